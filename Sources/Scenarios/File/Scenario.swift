@@ -60,12 +60,17 @@ public struct Scenario: Sendable {
   /// What is allowed and hardly meant, a line each.
   public var warnings: [String] {
     var warnings = strategy.strategy.warnings(in: topology)
-    func requires(_ measures: Measure...) -> Bool {
+    /// Whether a figure must stay small.
+    func asks(_ measures: Measure...) -> Bool {
       requirements.contains {
         if case .figure(let measure, _) = $0.subject { measures.contains(measure) } else { false }
       }
+        || expectations.contains {
+          guard case .measure(let measure, let comparison, _) = $0.subject else { return false }
+          return measures.contains(measure) && [.atMost, .less].contains(comparison)
+        }
     }
-    if requires(.rpo), strategy.strategy.shippingLag == .zero, topology.count > 1 {
+    if asks(.rpo), strategy.strategy.shippingLag == .zero, topology.count > 1 {
       warnings.append(
         "rpo is that of writes which leave their region as soon as they are acknowledged; lag: says how long a product "
           + "keeps them")
@@ -73,7 +78,7 @@ public struct Scenario: Sendable {
     let isLost = RegionLoss.windows(faults, topology, seed: seed).contains {
       $0.window.upperBound >= .zero + duration
     }
-    if requires(.rto, .rtoP50, .rtoLast), isLost, !clientsMove {
+    if asks(.rto, .rtoP50, .rtoLast), isLost, !clientsMove {
       warnings.append(
         "rto is never, as clients stay with their region and one does not come back; traffic: sends them elsewhere"
       )
