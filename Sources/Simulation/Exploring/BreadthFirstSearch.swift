@@ -33,7 +33,7 @@ extension StateSpace {
       while let (state, number) = level.popLast() {
         choices.removeAll(keepingCapacity: true)
         appendChoices(of: state, to: &choices)
-        for choice in choices {
+        for choice in choices where mayBeNew(after: state, choice, seen) {
           guard let successor = self.state(after: state, choice) else { continue }
           guard seen.insert(successor.fingerprint) || slip != nil else { continue }
           origins.append(Origin(number, choice))
@@ -53,6 +53,15 @@ extension StateSpace {
       level = next
     }
     return end(.complete)
+  }
+
+  /// Deliveries to different regions commute, so most lead where another order has led: that is told without making the state.
+  @inlinable func mayBeNew(after state: State, _ choice: Choice, _ seen: FingerprintSet) -> Bool {
+    guard choice.kind == .message else { return true }
+    let transition = delivery(Int(choice.place), in: state)
+    guard transition.replies.isEmpty, transition.slip == nil else { return true }
+    return !transition.isIdle(on: state.machines[transition.machine.region])
+      && !seen.contains(state.fingerprint(after: transition, of: Int(choice.place)))
   }
 
   @inlinable func path(to number: Int, _ origins: [Origin]) -> [Choice] {

@@ -20,6 +20,10 @@
     return true
   }
 
+  @usableFromInline func contains(_ fingerprint: UInt64) -> Bool {
+    slots[slot(of: max(1, fingerprint))] != 0
+  }
+
   /// Where it is, or would be.
   private func slot(of fingerprint: UInt64) -> Int {
     var place = Int(fingerprint & UInt64(slots.count - 1))

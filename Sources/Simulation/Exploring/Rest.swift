@@ -11,7 +11,7 @@ extension StateSpace {
     for _ in 0..<20_000 {
       if let flight = state.flights.first?.content {
         state.receive(at: 0)
-        _ = work(&state, flight.to.index) { $0.receive(flight.message, from: flight.from, &$1) }
+        work(&state, flight.to.index) { $0.receive(flight.message, from: flight.from, &$1) }
       } else if state.machines.allSatisfy({ $0.replica.unfinished == nil }) {
         return true
       } else {
@@ -34,7 +34,7 @@ extension StateSpace {
         let number = Int64(state.conversation.asked[client])
         let request = Request(
           id: Request.ID(number: number, client: UInt32(client)), operation: operation)
-        _ = work(&state, region) { $0.handle(request, &$1) }
+        work(&state, region) { $0.handle(request, &$1) }
       }
       guard settle(&state) else { return false }
       if answers.contains(where: { $0.client == client && $0.outcome.isServed }) { return true }

@@ -23,10 +23,15 @@ where Kind.Member: Hashable, Kind.Member.Message: Hashable {
   @usableFromInline @exclusivity(unchecked) var slip: String?
   /// How many inputs replicas have worked on.
   @usableFromInline @exclusivity(unchecked) var inputs = 0
+  /// What came of messages lately; a new one takes the slot of an old one.
+  @usableFromInline @exclusivity(unchecked) var deliveries:
+    [(key: UInt64, transition: Transition<Member>?)]
 
   @inlinable init(_ strategy: Kind, _ plan: ExplorationPlan) {
     self.strategy = strategy
     self.plan = plan
+    // Walks seldom meet a machine twice.
+    deliveries = Array(repeating: (0, nil), count: plan.walks == nil ? 1 << 16 : 1)
     let topology = plan.topology
     let stores = topology.ids.map { _ in MemoryStore(strategy.schema(in: topology)) }
     self.stores = stores
@@ -98,21 +103,17 @@ where Kind.Member: Hashable, Kind.Member.Message: Hashable {
       let request = Request(
         id: Request.ID(number: Int64(number), client: UInt32(place)),
         operation: plan.clients[place].program[number - 1])
-      _ = work(&next, region) { $0.handle(request, &$1) }
+      work(&next, region) { $0.handle(request, &$1) }
     case .message, .copy:
-      let flight = state.flights[place].content
       if choice.kind == .copy {
         next.left.copies -= 1
       } else {
         next.receive(at: place)
       }
-      let effects = work(&next, region) { $0.receive(flight.message, from: flight.from, &$1) }
+      let transition = delivery(place, in: state)
+      apply(transition, to: &next)
       // Who is told nothing new may as well never hear of it: that state is here already.
-      if effects == 0, slip == nil,
-        next.machines[region].fingerprint == state.machines[region].fingerprint
-      {
-        return nil
-      }
+      if transition.isIdle(on: state.machines[region]) { return nil }
     case .timers:
       next.left.timeouts -= 1
       // Most only look whether it is time.
@@ -142,7 +143,7 @@ where Kind.Member: Hashable, Kind.Member.Message: Hashable {
     } else {
       state.clocks[region] = now
     }
-    _ = work(&state, region) { $0.wake(alarm.timer, &$1) }
+    work(&state, region) { $0.wake(alarm.timer, &$1) }
   }
 
   /// A region starts with what its disk holds.
@@ -151,53 +152,25 @@ where Kind.Member: Hashable, Kind.Member.Message: Hashable {
     state.machines[region] = MachineState(
       region, strategy.makeReplica(for: Region.ID(region), in: plan.topology), machine.tables, [],
       machine.random)
-    _ = work(&state, region) { $0.start(&$1) }
+    work(&state, region) { $0.start(&$1) }
   }
 
-  /// Gives a region's replica an input, which is one batch.
-  ///
-  /// - Returns: How much it sent and answered.
+  /// Gives a region's replica an input.
   @inlinable func work(
     _ state: inout State, _ region: Int,
     _ input: (inout Member, inout Node<Member.Message>) -> Void
-  ) -> Int {
+  ) {
+    apply(transition(of: state.machines[region], at: state.clocks[region], input), to: &state)
+  }
+
+  @inlinable func apply(_ transition: Transition<Member>, to state: inout State) {
     inputs += 1
-    let before = state.machines[region]
-    let (store, host) = (stores[region], hosts[region].pointer)
-    host.pointee.replica = before.replica
-    host.pointee.node.random = before.random
-    store.tables = before.tables
-    host.pointee.carryOut(at: state.clocks[region], input)
-    guard let replica = host.pointee.replica.take() else { return 0 }
-    if let first = host.pointee.node.slips.first { slip = first }
-    if let broken = Member.brokenInvariant(
-      from: before.replica.invariantState, to: replica.invariantState)
-    {
-      slip = "it breaks an invariant: \(broken)"
-    }
-    var alarms = before.alarms
-    for timer in host.pointee.node.timers {
-      let at = state.clocks[region] + timer.after
-      let place = alarms.firstIndex { $0.at > at } ?? alarms.count
-      alarms.insert(MachineState<Member>.Alarm(timer.timer, at: at), at: place)
-    }
-    state.machines[region] = MachineState(
-      region, replica, store.tables, alarms, host.pointee.node.random)
-    let effects = host.pointee.node.outgoing.count + host.pointee.node.replies.count
-    for outgoing in host.pointee.node.outgoing {
-      var rest = outgoing.to
-      while rest != 0 {
-        let receiver = Region.ID(rest.trailingZeroBitCount)
-        state.send(Flight(outgoing.message, from: Region.ID(region), to: receiver))
-        rest &= rest - 1
-      }
-    }
-    for reply in host.pointee.node.replies
-    where state.conversation.answer(reply.request, reply.outcome) {
+    slip = transition.slip ?? slip
+    state.machines[transition.machine.region] = transition.machine
+    for flight in transition.sent { state.send(flight) }
+    for reply in transition.replies where state.conversation.answer(reply.request, reply.outcome) {
       answers.append((Int(reply.request.client), reply.outcome))
     }
-    host.pointee.forgetEffects()
-    return effects
   }
 
   /// What is wrong with a state that a step led to, in words; nil if nothing is.

@@ -157,8 +157,18 @@ import Histories
   }
 
   /// Equal for equal states, whatever order messages were sent in.
-  @inlinable var fingerprint: UInt64 {
-    var sum = conversation.fingerprint
+  @inlinable var fingerprint: UInt64 { fingerprint(machinesChangedBy: 0, underWay) }
+
+  /// That of the state after the message at a place has arrived, if no client hears anything by it.
+  @inlinable func fingerprint(after transition: Transition<Member>, of place: Int) -> UInt64 {
+    let machine = transition.machine
+    return fingerprint(
+      machinesChangedBy: machine.fingerprint &- machines[machine.region].fingerprint,
+      transition.sent.reduce(underWay &- flights[place].fingerprint) { $0 &+ $1.fingerprint })
+  }
+
+  @inlinable func fingerprint(machinesChangedBy change: UInt64, _ underWay: UInt64) -> UInt64 {
+    var sum = conversation.fingerprint &+ change
     for machine in machines { sum &+= machine.fingerprint }
     // What is on its way must not be taken for a part of a machine.
     sum ^= underWay &* 0x9fb2_1c65_1e98_df25

@@ -1,0 +1,86 @@
+// What one input makes of one region. A system has millions of states and a region a few thousand, so the same message
+// meets the same machine again and again: what comes of it is computed once, and shared by all states that have it
+// (Blom, van de Pol and Weber, "LTSmin: Distributed and Symbolic Reachability", 2010, section 2: local transition caching).
+
+import Histories
+
+/// A machine after an input, and its effects.
+@usableFromInline final class Transition<Member: Replica & Hashable>
+where Member.Message: Hashable {
+  @usableFromInline let machine: MachineState<Member>
+  @usableFromInline let sent: [Flight<Member.Message>]
+  @usableFromInline let replies: [(request: Request.ID, outcome: Outcome)]
+  /// What must be so and was not.
+  @usableFromInline let slip: String?
+
+  @inlinable init(
+    to machine: MachineState<Member>, sent: [Flight<Member.Message>],
+    replies: [(request: Request.ID, outcome: Outcome)], slip: String?
+  ) {
+    self.machine = machine
+    self.sent = sent
+    self.replies = replies
+    self.slip = slip
+  }
+
+  /// Whether it leaves a machine as it was, and nobody hears of it.
+  @inlinable func isIdle(on before: MachineState<Member>) -> Bool {
+    sent.isEmpty && replies.isEmpty && slip == nil && machine.fingerprint == before.fingerprint
+  }
+}
+
+extension StateSpace {
+  /// What comes of the arrival of the message at a place.
+  @inlinable func delivery(_ place: Int, in state: State) -> Transition<Member> {
+    let flight = state.flights[place]
+    let region = flight.content.to.index
+    let (machine, now) = (state.machines[region], state.clocks[region])
+    // With the machine's chance, so that a schedule does the same whatever was looked at before.
+    let key =
+      machine.fingerprint &+ flight.fingerprint &* 0x9fb2_1c65_1e98_df25
+      &+ (machine.random.s0 ^ UInt64(bitPattern: now.nanoseconds)) &* 0xc2b2_ae3d_27d4_eb4f
+    let slot = Int(truncatingIfNeeded: key >> 32) & (deliveries.count - 1)
+    if deliveries[slot].key == key, let known = deliveries[slot].transition { return known }
+    let transition = transition(of: machine, at: now) {
+      $0.receive(flight.content.message, from: flight.content.from, &$1)
+    }
+    deliveries[slot] = (key, transition)
+    return transition
+  }
+
+  /// Gives a machine's replica an input, which is one batch.
+  @inlinable func transition(
+    of before: MachineState<Member>, at now: Instant,
+    _ input: (inout Member, inout Node<Member.Message>) -> Void
+  ) -> Transition<Member> {
+    let region = before.region
+    let (store, host) = (stores[region], hosts[region].pointer)
+    host.pointee.replica = before.replica
+    host.pointee.node.random = before.random
+    store.tables = before.tables
+    host.pointee.carryOut(at: now, input)
+    defer { host.pointee.forgetEffects() }
+    let replica = host.pointee.replica.take() ?? before.replica
+    let broken = Member.brokenInvariant(
+      from: before.replica.invariantState, to: replica.invariantState)
+    var alarms = before.alarms
+    for timer in host.pointee.node.timers {
+      let at = now + timer.after
+      let place = alarms.firstIndex { $0.at > at } ?? alarms.count
+      alarms.insert(MachineState<Member>.Alarm(timer.timer, at: at), at: place)
+    }
+    var sent: [Flight<Member.Message>] = []
+    for outgoing in host.pointee.node.outgoing {
+      var rest = outgoing.to
+      while rest != 0 {
+        let receiver = Region.ID(rest.trailingZeroBitCount)
+        sent.append(Flight(outgoing.message, from: Region.ID(region), to: receiver))
+        rest &= rest - 1
+      }
+    }
+    return Transition(
+      to: MachineState(region, replica, store.tables, alarms, host.pointee.node.random),
+      sent: sent, replies: host.pointee.node.replies.isEmpty ? [] : host.pointee.node.replies,
+      slip: broken.map { "it breaks an invariant: \($0)" } ?? host.pointee.node.slips.first)
+  }
+}
