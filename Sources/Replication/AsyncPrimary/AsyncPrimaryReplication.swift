@@ -175,7 +175,9 @@ extension AsyncPrimary.Group {
       follower.matched = min(follower.matched, hint ?? 0)
     }
     follower.next = max(hint ?? 0, follower.matched) + 1
-    if hint == nil { follower.snapshot = takeSnapshot(node) }
+    // It has dropped entries of another history, as after a forced failover. A state from before the two parted it would
+    // take for its own; and a later one may never be acknowledged without it.
+    if hint == nil { follower.snapshot = takeSnapshot(node, atLeast: leaderState.opening) }
     leaderState.followers[peer.index] = follower
     node.tally(.retransmissions)
     probe(peer, &node)

@@ -17,8 +17,8 @@ extension AsyncPrimary {
 extension AsyncPrimary.Group {
   // MARK: The primary
 
-  func takeSnapshot(_ node: Host) -> AsyncPrimary.Snapshot {
-    let position = max(log.base, min(leaderState.acknowledged, shippable))
+  func takeSnapshot(_ node: Host, atLeast least: Int64 = 0) -> AsyncPrimary.Snapshot {
+    let position = max(least, log.base, min(leaderState.acknowledged, shippable))
     let state = log.past(before: position, node.store)
     let rows = StateRows.copy(of: AsyncPrimary.Tables.state, in: state, where: isOurs)
     return AsyncPrimary.Snapshot(

@@ -196,8 +196,12 @@ package struct ChainMember: Replica, Hashable {
     sent = max(sent, passed)
     while sent < min(applied, passed + window) {
       sent += 1
-      node.send(.update(clients[sent] ?? stored(sent, node)), to: successor)
+      send(sent, &node)
     }
+  }
+
+  private func send(_ number: Int64, _ node: inout Node<ChainMessage>) {
+    node.send(.update(clients[number] ?? stored(number, node)), to: successor)
   }
 
   /// What was sent before the timer went off last and is not confirmed goes again, and so does the last update if nobody
@@ -209,7 +213,8 @@ package struct ChainMember: Replica, Hashable {
       node.tally(.retransmissions)
       node.reach(Chain.Mark.sendsAgain)
       if isStill { window = 1 }
-      sent = min(passed, applied - 1)
+      sent = passed
+      if passed == applied { send(applied, &node) }
       push(&node)
     }
     before = Reach(settled: settled, passed: passed, sent: sent)
