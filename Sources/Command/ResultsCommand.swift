@@ -49,12 +49,13 @@ struct ResultsCommand: ParsableCommand {
     let results = try ResultsInput.open(file ?? "")
     if scenario { return Terminal.out(results.plan.text) }
     if let replay {
-      for design in results.plan.designs
-      where results.plan.isSwarm || design == results.plan.designs[0] {
-        Terminal.out(
-          "\(try ResultsReport.replay(results, design.variant, replay)) --seed \(replay)\n")
+      let lines = try results.plan.designs.compactMap {
+        try ResultsReport.replay(results, $0.variant, replay)
       }
-      return
+      if lines.isEmpty {
+        throw ValidationError("--replay: the file has no run with seed \(replay)")
+      }
+      return Terminal.out(lines.distinct.map { $0 + "\n" }.joined())
     }
     if let missing {
       let parts = try results.parts(lackingOf: missing).map(String.init)

@@ -36,15 +36,26 @@ struct SweepCommand: ParsableCommand {
   var shard: String?
   @Flag(
     help: """
-      Draw other faults, regions, distances and clients for each seed, in place of the file's: what strategies promise must hold.
+      Draw other faults, regions, distances, clients and tuning for each seed, in place of the file's: what strategies promise must hold.
       """)
   var swarm = false
+  @Flag(
+    help: """
+      As --swarm, but go on from runs in which the protocol did something rare, with more faults at that moment.
+      """)
+  var guided = false
+  @Option(help: "Only this variant.") var variant: String?
   @Option(name: .customLong("set"), help: "Change a setting: path=value. May be repeated.")
   var settings: [String] = []
   @OptionGroup var worlds: WorldOptions
 
   func validate() throws {
     try SeedOptions.validate(seeds ?? 1)
+    if guided, shard != nil {
+      throw ValidationError(
+        "--guided learns from all runs before, so it has no parts: give each machine another --seed"
+      )
+    }
   }
 
   func run() throws {
@@ -55,29 +66,17 @@ struct SweepCommand: ParsableCommand {
     }
     var outputs = OutputPaths(reading: [scenario])
     try outputs.tryFiles(["--out": out])
-    let scenarios = try ScenarioInput.load(scenario, settings)
+    let scenarios = try ScenarioInput.only(
+      variant, of: ScenarioInput.load(scenario, settings, variant: variant))
     for scenario in scenarios {
       for warning in scenario.warnings { Terminal.error("\(scenario.title): \(warning)") }
     }
     Terminal.catchInterrupt()
     let file = try open(scenarios)
-    let known = try scenarios.map { try file.seeds(of: $0.variant ?? "") }
-    let plan = file.plan
-    let seeds = (0..<plan.seeds).filter { (part ?? .whole).has($0) }
-      .map { plan.firstSeed + UInt64($0) }
-      .filter { seed in known.contains { !$0.contains(seed) } }
-    let swarms = Dictionary(
-      uniqueKeysWithValues: swarm
-        ? scenarios.map { ($0.variant, Swarm($0, file: scenario, settings: settings)) } : [])
-    try carryOut(seeds, file) { seed in
-      try zip(scenarios, known).filter { !$1.contains(seed) }.map { scenario, _ in
-        Job(scenario: try swarms[scenario.variant]?.scenario(seed) ?? scenario, seed: seed)
-      }
-    } drawn: { run in
-      swarms[run.variant]?.changes(run.seed) ?? []
-    }
+    let campaign = try Campaign(scenarios, into: file, part: part ?? .whole)
+    try carryOut(campaign, file)
     guard let part else { return try ResultsCommand.show(file) }
-    Terminal.tell("\(out): part \(part) is done, \(grouped(seeds.count)) seeds of it now\n")
+    Terminal.tell("\(out): part \(part) is done, \(grouped(campaign.seedsLeft)) seeds of it now\n")
   }
 
   /// The file, with this sweep as its plan.
@@ -97,34 +96,26 @@ struct SweepCommand: ParsableCommand {
     let sample = try Runner.run(
       scenarios[0], seed: scenarios[0].seed, .forDecisions, wallClock: Sweep.wallClock)
     let plan = SweepPlan(
-      scenarios, file: scenario, settings: settings, isSwarm: swarm, tool: ToolVersion.text,
+      scenarios, file: scenario, settings: settings,
+      search: guided ? .guided : swarm ? .swarm : .plain, tool: ToolVersion.text,
       sample: sample.run.digest, firstSeed: first, seeds: seeds)
     guard let old else { return try ResultsFile(creating: out, plan) }
     try ResultsInput.carryOut(on: out) { try old.extend(to: plan) }
     return old
   }
 
-  /// How many seeds have their scenarios in memory at a time.
-  private static let chunk = 500
-
-  private func carryOut(
-    _ seeds: [UInt64], _ file: ResultsFile, jobs: (UInt64) throws -> [Job],
-    drawn: @escaping @Sendable (Run) -> [String]
-  ) throws {
-    var progress = Progress(total: seeds.count * file.plan.designs.count)
+  private func carryOut(_ campaign: Campaign, _ file: ResultsFile) throws {
+    var progress = Progress(total: campaign.seedsLeft * file.plan.designs.count)
     var failure: (any Error)?
-    for start in stride(from: 0, to: seeds.count, by: Self.chunk) where !Terminal.isInterrupted {
-      let part = try seeds[start..<min(start + Self.chunk, seeds.count)].flatMap(jobs)
-      try Sweep(part, worlds.run).run(
-        threads: worlds.cores.threads, isInterrupted: { Terminal.isInterrupted },
-        keeping: { RunRecord($0.run, drawn: drawn($0.run)) }
+    try ResultsInput.carryOut(on: out) {
+      try campaign.run(
+        worlds.run, threads: worlds.cores.threads, isInterrupted: { Terminal.isInterrupted }
       ) { job, result in
         switch result {
         case .failure(let error):
           failure = failure ?? error
           Terminal.error("\(scenario): \(job.complaint(error))")
         case .success(let run):
-          try ResultsInput.carryOut(on: out) { try file.add(run) }
           for complaint in run.complaints { Terminal.error(complaint) }
           if !run.complaints.isEmpty { failure = failure ?? Status.ourBug }
         }

@@ -12,7 +12,7 @@ struct WhyCommand: ParsableCommand {
 
       Runs it without each of its faults, with several seeds; and goes on with other chance from many instants of the run: the \
       share of these futures that break in the same way is how certain it was by then. When faults come, and what operators and \
-      caches do, stays as it was.
+      caches do, stays as it was. The same with all faults ended at each instant says when the harm was done.
 
       Exit status: 0; 2 if no guarantee broke.
       """)

@@ -32,14 +32,22 @@ extension SweepReport.Group {
       """
       SELECT count(*), total(operations), total(lost_acknowledged_writes),
         total(lost_acknowledged_writes > 0), count(lost_acknowledged_writes), total(availability),
-        total(overloaded), max(unjudged)
+        total(overloaded)
       FROM runs WHERE variant = ?
       """, [.text(design.variant)])[0]
     func number(_ text: String) -> Int { Int(Double(text) ?? 0) }
     (runs, operations) = (number(total[0]), number(total[1]))
     (lost, runsWithLosses, tellsLosses) = (number(total[2]), number(total[3]), number(total[4]) > 0)
     (availability, overloaded) = (Double(total[5]) ?? 0, number(total[6]))
-    unjudged = runs == 0 ? nil : TextReport.unjudged(total[7], on: design.workload)
+    // Drawn runs have several workloads, and what one cannot judge another may.
+    let lists = try file.rows(
+      "SELECT DISTINCT unjudged FROM runs WHERE variant = ? ORDER BY length(unjudged) DESC, 1",
+      [.text(design.variant)])
+    let judged = try file.rows(
+      "SELECT DISTINCT name FROM checks WHERE variant = ?", [.text(design.variant)])
+    let names = lists.flatMap { $0[0].split(separator: ", ").map(String.init) }.distinct
+    unjudged = TextReport.unjudged(
+      names.filter { !judged.contains([$0]) }.joined(separator: ", "), on: design.workload)
     rows = try file.rows(
       """
       SELECT name, subject, basis, expectation, total(verdict = 'holds'), total(verdict = 'unknown'),
@@ -98,22 +106,25 @@ package struct ResultsReport {
 
   package var complaints: [String] { report.complaints }
 
-  /// What to type for a run of the sweep, but for its seed.
+  /// What to type for a run of the sweep; nil if the file cannot tell.
   package static func replay(
     _ file: ResultsFile, _ variant: String, _ seed: UInt64
-  ) throws -> String {
-    ReplayLine.text(
-      file.plan.file,
-      try file.settings(of: variant, seed).flatMap { ["--set", $0] }
-        + (file.plan.isSwarm && !variant.isEmpty ? ["--variant", variant] : []))
+  ) throws -> String? {
+    let isAlone = !variant.isEmpty && (file.plan.isSwarm || file.plan.designs.count == 1)
+    return try file.replay(of: variant, seed).map { settings, seed in
+      ReplayLine.text(
+        file.plan.file,
+        settings.flatMap { ["--set", $0] } + (isAlone ? ["--variant", variant] : []),
+        seed: seed)
+    }
   }
 
   package func text() throws -> String {
     let plan = file.plan
-    let bad = try file.firstBad() ?? (plan.designs[0].variant, plan.firstSeed)
+    let replay = try file.firstBad().flatMap { try Self.replay(file, $0.variant, $0.seed) }
     var lines = [
       "\(plan.scenario): \(grouped(count)) of \(grouped(plan.runs)) runs, seeds \(plan.firstSeed) to \(plan.last)",
-      "", report.text(replay: try Self.replay(file, bad.0, bad.1)),
+      "", report.text(firstBad: replay),
     ]
     lines += try breaks() + neverReached()
     if !missing.isEmpty {

@@ -146,6 +146,11 @@ package struct SweepReport {
 
   /// The table, and how to replay the first run that did not come out as it should.
   package func text(replay: String) -> String {
+    text(firstBad: firstBadSeed.map { "\(replay) --seed \($0)" })
+  }
+
+  /// - Parameter replay: All that is to be typed for that run, if there is one.
+  func text(firstBad replay: String?) -> String {
     var lines: [String] = []
     for group in groups {
       lines.append("\(group.title)  strategy \(group.strategy), \(grouped(group.runs)) seeds")
@@ -164,7 +169,7 @@ package struct SweepReport {
       lines += RunbookReport.lines(group.runbook)
     }
     lines.append("  \(conclusion)")
-    if let firstBadSeed { lines.append("  replay: \(replay) --seed \(firstBadSeed)") }
+    if let replay { lines.append("  replay: \(replay)") }
     let isBroken = groups.contains {
       $0.rows.contains {
         $0.subject == .guarantee && $0.outcome == .violated && $0.violated > 0

@@ -39,6 +39,9 @@ public protocol Strategy: Sendable {
   /// Its coverage marks, in words such as "an election ends without a leader": what must happen in some of many runs, or
   /// they have not tried what matters. Replicas tell of them by `node.reach`. By default none.
   var marks: [String] { get }
+  /// Options that change no promise, with values that make rare cases common: `["retain": ["2", "20"]]`. A swarm draws
+  /// those that a scenario leaves open (Zhou et al., "FoundationDB", 2021, section 4). By default none.
+  static var knobs: KeyValuePairs<String, [String]> { get }
   /// Whether clients can ask this of it as one request.
   func supports(_ operation: Operation) -> Bool
   /// A replica, with nothing but its configuration in it; `start` comes next.
@@ -88,6 +91,7 @@ extension Strategy {
   public var shippingLag: Duration? { nil }
   public func survivesDiskLoss(in topology: Topology) -> Bool { false }
   public var marks: [String] { [] }
+  public static var knobs: KeyValuePairs<String, [String]> { [:] }
 
   public func explore(_ plan: ExplorationPlan) -> Exploration? { nil }
 

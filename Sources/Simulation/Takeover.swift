@@ -59,7 +59,7 @@ public struct Succession: Sendable {
   /// Who took itself for the primary from when on, and until when.
   public internal(set) var roles: [RoleChange] = []
   /// The regions that take themselves for the primary, a bit each.
-  var primaries: UInt64 = 0
+  package internal(set) var primaries: UInt64 = 0
   /// Who took over, and from whom it had which writes.
   public internal(set) var takeovers: [Takeover] = []
   /// Writes that a takeover had lost and somebody brought back.

@@ -23,11 +23,26 @@ import Testing
     let cause = try cause(ShrinkerTests.unfenced, seed: 5)
     #expect(cause.withAll.broke == 6)
     #expect(cause.without.map(\.share.broke) == [6, 0])
-    #expect(cause.futures.count == 1 && cause.lastChance == nil, "certain from the start")
+    #expect(cause.futures.count == 1 && cause.futures.lastChance == nil, "certain from the start")
     let text = cause.text(replay: "again")
     #expect(
       text.contains("isolate: a}") && text.contains("necessary") && text.contains("not needed"))
     #expect(text.contains("likely from the start"))
+  }
+
+  /// A cut that heals loses nothing; the order to take over does, at its instant.
+  @Test func theCutDidNoHarmUntilThePromotion() throws {
+    let cause = try cause(
+      """
+      regions: [a, b, c]
+      strategy: {kind: async-primary, failover: manual, fencing: false}
+      workload: {kind: set, keys: 1, clients-per-region: 1, think: 100ms}
+      duration: 8s
+      faults: [{at: 1s, for: 6s, isolate: a}, {at: 4200ms, fail-over: b}]
+      """, seed: 1)
+    let last = try #require(cause.healed.lastChance)
+    #expect(cause.healed[...last].allSatisfy { $0.share.broke == 0 })
+    #expect(cause.text(replay: "").contains("The harm was done between 4.19 s and 4.20 s"))
   }
 
   /// Of two outages each is enough: that neither is needed alone does not mean that none is.
@@ -63,7 +78,7 @@ import Testing
       return run.signatures.contains { $0.check == "no-lost-writes" }
     }
     let cause = try cause(Self.aWrite, seed: UInt64(try #require(broken)))
-    let last = try #require(cause.lastChance)
+    let last = try #require(cause.futures.lastChance)
     #expect(cause.futures[last + 1].at > .seconds(6), "until the outage nothing is lost")
     #expect(
       cause.futures[0].share.value < 0.9 && cause.futures[cause.futures.count - 1].share.value == 1)

@@ -41,6 +41,7 @@ import Testing
   static let entries = [
     "{at: 1s, for: 2s, partition: [[us], [eu, asia]]}", "{at: 1s, for: 2s, isolate: any}",
     "{at: 1s, for: 2s, ring: true}", "{at: 1s, for: 2s, bridge: any}",
+    "{at: 1s, for: 2s, shape: chain}", "{at: 1s, cut-after: store, nth: 2, lasts: 1s}",
     "{at: 1s, for: 2s, one-way: {from: any, to: all}}",
     "{at: 1s, for: 2s, flap: random, period: 300ms}", "{at: 1s, for: 2s, cut-clients: any}",
     "{every: 1s, for: 500ms, crash: any}", "{at: 1s, for: 500ms, bit-rot: eu}",

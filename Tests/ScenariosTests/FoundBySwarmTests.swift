@@ -45,6 +45,31 @@ import Testing
       """, seed: seed)
   }
 
+  /// The word that the last update is settled was lost, and nobody asked again.
+  @Test func aChainWhoseLastWordIsLost() throws {
+    try expectAllWell(
+      """
+      regions: [a, b, c]
+      strategy: {kind: chain}
+      workload: {kind: counter, mix: {add: 1}}
+      script: [{at: 0s, client: a/0}, {at: 0s, client: a/1}]
+      duration: 2s
+      faults: [{at: 100ms, for: 1s, one-way: {from: b, to: a}}]
+      """)
+  }
+
+  /// A majority had dropped entries that a forced primary never had; it sent them a state from before that, for ever.
+  @Test func aForcedPrimaryOfFollowersWithAnotherPast() throws {
+    try expectAllWell(
+      """
+      regions: [a, b, c]
+      strategy: {kind: async-primary, failover: automatic, acknowledge: majority, retain: 2}
+      workload: {kind: register, clients-per-region: 2}
+      duration: 5s
+      faults: [{at: 0s, for: 4s, isolate: c}, {at: 3900ms, fail-over: c}]
+      """)
+  }
+
   /// Six reads one after the other, each a round of a majority, take longer than a client waits.
   @Test func finalReadsBetweenFarRegions() throws {
     let run = try carryOut(

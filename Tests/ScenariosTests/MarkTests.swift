@@ -22,13 +22,14 @@ import Testing
       duration: 10s
       """
     let scenario = try #require(try Scenario.load(Array(text.utf8), file: "s.yaml").first)
-    let swarm = try Swarm(scenario, file: "s.yaml", settings: [])
+    let swarm = Swarm(scenario)
     var options = RunOptions()
     options.store = .memory
     let marks = Set(scenario.strategy.strategy.marks)
     var reached: Set<String> = []
     for seed in UInt64(1)...20 {
-      let run = try Runner.run(try swarm.scenario(seed), seed: seed, options).run
+      let run = try Runner.run(swarm.scenario(swarm.variation(seed)).scenario, seed: seed, options)
+        .run
       reached.formUnion(run.marks.keys)
     }
     #expect(!marks.isEmpty && reached.isSubset(of: marks), "\(reached.subtracting(marks))")

@@ -200,9 +200,12 @@ import Testing
     for file in scenarios {
       let scenarios = try Scenario.load(path: root.appendingPathComponent(file).path)
       for scenario in scenarios {
-        let swarm = Swarm(scenario, file: file, settings: [])
-        for seed in UInt64(1)...4 { _ = try swarm.scenario(seed) }
-        #expect(swarm.changes(1) == swarm.changes(1) && swarm.changes(1) != swarm.changes(2))
+        let swarm = Swarm(scenario)
+        for seed in UInt64(1)...4 {
+          #expect(!swarm.scenario(swarm.variation(seed)).changes.isEmpty, "\(file), seed \(seed)")
+        }
+        let changes = [1, 1, 2].map { swarm.scenario(swarm.variation($0)).changes }
+        #expect(changes[0] == changes[1] && changes[0] != changes[2])
       }
     }
 

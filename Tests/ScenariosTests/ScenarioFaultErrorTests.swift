@@ -85,7 +85,7 @@ import Testing
       "3:30: 'chare' is not a known key here; did you mean 'share'?"),
   ]
   static let names =
-    "partition, isolate, ring, bridge, one-way, flap, cut-clients, crash, bit-rot, misdirected-write, "
+    "partition, isolate, ring, bridge, shape, one-way, cut-after, flap, cut-clients, crash, bit-rot, misdirected-write, "
     + "slow-disk, lose-syncs, full-disk, fail-syncs, pause, clock-step, clock-drift, lose, duplicate, delay, promote, switch-over, fail-over, add-member, remove-member, "
     + "move-tablet, outage, health-check-lies, route-away, stale-plan, name-servers-down, "
     + "zone-down, control-plane-down"

@@ -32,8 +32,8 @@ import Testing
       try members(["properties"]).keys.sorted() == [
         "about", "bug", "capacity", "clocks", "cost", "duration", "expect", "faults", "invariants",
         "machine",
-        "name", "network", "places", "preset", "regions", "requirements", "runbook", "seed",
-        "settle",
+        "name", "network", "places", "preset", "regions", "requirements", "runbook", "script",
+        "seed", "settle",
         "strategy", "traffic", "twin", "variants", "workload",
       ])
     let workloads = try #require(try members(["$defs", "workload"])["anyOf"] as? [[String: Any]])
@@ -42,7 +42,7 @@ import Testing
       register.keys.sorted() == [
         "clients-per-region", "distribution", "keys", "kind", "mix", "operations", "rate", "record",
         "retries",
-        "roam", "think", "timeout",
+        "roam", "seed", "think", "timeout",
       ])
     #expect(
       try members(["$defs", "network", "properties"]).keys.sorted() == [

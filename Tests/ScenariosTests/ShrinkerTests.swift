@@ -28,7 +28,7 @@ import Testing
   @Test func whatIsLeftShowsTheSame() throws {
     let shrinker = try shrunk(threads: 2)
     let best = shrinker.best
-    #expect(best.size.faults == 1 && best.size.operations <= 12, "\(best.document)")
+    #expect(best.size.faults == 1 && best.size.operations == 1, "\(best.document)")
     #expect(best.size < shrinker.first.size)
     let again = try Scenario.load(Array(best.document.utf8), file: "small.yaml")[0]
     let run = try Runner.run(again, seed: again.seed).run
@@ -47,11 +47,12 @@ import Testing
 
   @Test(arguments: [
     ("[a, b, c]", ["[c]", "[a, b]", "[b, c]", "[a, c]", "[a, b]"]),
-    ("{x: 8s}", ["{}", "{x: 1s}", "{x: 4s}", "{x: 7s}", "{x: 32s}"]),
+    ("{x: 8s}", ["{}", "{x: 1s}", "{x: 4s}", "{x: 7s}"]),
+    ("5020ms", ["5s", "6s", "1ms", "2510ms"]),
     ("{name: 8, kind: crdt}", []),
   ])
   func oneThingLess(_ text: String, _ simpler: [String]) throws {
     let setting = try #require(SettingParser.parse(Array(text.utf8), Problems()))
-    #expect(setting.simpler.map(\.flow) == simpler)
+    #expect(setting.simpler().map(\.flow) == simpler)
   }
 }

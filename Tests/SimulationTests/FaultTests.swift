@@ -311,6 +311,46 @@ private func whole(_ rule: String, _ tag: Int = 1) -> [String] {
     }
   }
 
+  /// Of five regions' four links each, how many are cut.
+  @Test(arguments: [("hub", [0, 3, 3, 3, 3]), ("chain", [2, 2, 2, 3, 3])])
+  func shapes(_ shape: String, _ cuts: [Int]) {
+    let links = list(PartialMesh.self, ["shape": some(shape)])[0].split(separator: " ").filter {
+      $0.contains("<>")
+    }
+    #expect("abcde".map { region in links.count { $0.contains(region) } }.sorted() == cuts)
+  }
+
+  @Test(arguments: [
+    ("append term 3 entries 7...9 commit 6", "append term entries"), ("found 0=1@1", "found"),
+    ("shard 2: pre-vote? term 1", "shard pre-vote? term"), ("", ""), ("[1] r2", ""),
+  ])
+  func kindsOfMessages(_ label: String, _ words: String) {
+    #expect(MessageKind(label: label).words == words)
+  }
+
+  /// A packet a second; the second `append` is the third, from a to b.
+  @Test(arguments: [("sender", [3]), ("receiver", [4])])
+  func aCutAfterAMessage(_ end: String, _ lost: [Int]) {
+    let topology = Topology(["a", "b", "c"])
+    var options = Options(
+      some(["cut-after": "append", "nth": "2", "silence": end, "lasts": "3s"]), topology: topology,
+      problems: Problems())
+    var rule = CutAfterMessage.Rule(fault: CutAfterMessage(&options), regions: 3)
+    var random = Random(seed: 1)
+    let packets = [
+      (0, 1, "append 1"), (1, 0, "appended 1"), (0, 1, "append 2"), (0, 2, "append 2"),
+      (1, 0, "appended 2"), (0, 2, "append 2"), (1, 0, "appended 2"),
+    ]
+    let dropped = packets.indices.filter { place in
+      let (from, to, label) = packets[place]
+      let packet = Packet(
+        link: topology.link(from: Region.ID(from), to: Region.ID(to)),
+        sentAt: Instant.zero + .seconds(Int64(place)), bytes: 1, label: label)
+      return rule.judge(packet, &random) == .drop
+    }
+    #expect(dropped == lost)
+  }
+
   /// Faults number links as the network does.
   @Test func linksAreTheNetworks() {
     let topology = Topology(["a", "b", "c"])

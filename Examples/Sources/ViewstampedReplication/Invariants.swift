@@ -10,14 +10,14 @@ extension Member {
     let lastNormal: Int64
     let committed: Int
     let log: [LogEntry]
-    /// What the paper's defect loses, checkers find.
+    /// What the paper's defect or a planted bug loses, checkers find.
     let isDefective: Bool
   }
 
   public var invariantState: InvariantState {
     InvariantState(
       isPrimary: isPrimary, view: view, lastNormal: lastNormal, committed: committed, log: log,
-      isDefective: plan.truncation != .withNewState)
+      isDefective: plan.truncation != .withNewState || plan.flaw != .none)
   }
 
   public static func brokenInvariant(

@@ -79,6 +79,9 @@ public struct Member: Replica, Hashable {
       node.reply(to: request.id, .fail(.notServing))
       return
     }
+    if plan.flaw == .readsAlone, isPrimary, request.operation.isReadOnly {
+      return node.reply(to: request.id, carryOut(request, Version(1, 0), node.store))
+    }
     asked.insert(request.id)
     if isPrimary {
       prepare(LogEntry(request: request, region: me), &node)
@@ -91,7 +94,7 @@ public struct Member: Replica, Hashable {
   private mutating func prepare(_ entry: LogEntry, _ node: inout Node<Message>) {
     let request = entry.request.id
     let last = node.store.get(LogRows.clients, [Int64(request.client)])?[0] ?? -1
-    guard last < request.number,
+    guard last < request.number || plan.flaw == .noClientTable,
       !log[committed...].contains(where: { $0.request.id == request })
     else { return }
     append(entry, &node)
@@ -128,7 +131,9 @@ public struct Member: Replica, Hashable {
       answer(request, outcome, me, &node)
     case .prepare(let view, let number, let entry, let committed):
       guard follows(view, sender, &node) else { return }
-      if number == log.count + 1 { append(entry, &node) }
+      if number == log.count + 1 || (plan.flaw == .skipsGap && number > log.count) {
+        append(entry, &node)
+      }
       guard number <= log.count else {
         askForState(of: view, after: log.count, sender, &node)
         return
@@ -146,7 +151,8 @@ public struct Member: Replica, Hashable {
     case .startViewChange(let view): join(view, sender, &node)
     case .doViewChange(let view, let log): take(log, of: sender, for: view, &node)
     case .startView(let view, let log, let committed):
-      guard view > self.view || (view == self.view && !isNormal) else { return }
+      let isAwaited = !isNormal || plan.flaw == .startsViewTwice
+      guard view > self.view || (view == self.view && isAwaited) else { return }
       adopt(view, log, committed: committed, &node)
       if log.count > committed { node.send(.prepareOK(view: view, number: log.count), to: sender) }
     case .getState(let view, let after): sendState(of: view, after: after, to: sender, &node)
@@ -159,7 +165,7 @@ public struct Member: Replica, Hashable {
   private mutating func follows(
     _ view: Int64, _ sender: Region.ID, _ node: inout Node<Message>
   ) -> Bool {
-    guard view >= self.view else { return false }
+    guard view >= self.view else { return plan.flaw == .followsOldView }
     heard = node.now
     if view == self.view, isNormal { return true }
     catchUp(with: view, sender, &node)
@@ -169,7 +175,8 @@ public struct Member: Replica, Hashable {
   /// An entry is committed once f others have it.
   mutating func commitWhatIsConfirmed(_ node: inout Node<Message>) {
     confirmed[me.index] = log.count
-    commit(upTo: confirmed.sorted(by: >)[quorum - 1], &node)
+    let needed = plan.flaw == .commitsEarly ? max(1, quorum - 1) : quorum
+    commit(upTo: confirmed.sorted(by: >)[needed - 1], &node)
   }
 
   /// Carries out entries in their order. The primary tells those who asked.
@@ -181,7 +188,7 @@ public struct Member: Replica, Hashable {
       let outcome = carryOut(entry.request, Version(1, Int64(committed)), node.store)
       if isPrimary { answer(entry.request.id, outcome, entry.region, &node) }
     }
-    keep(node)
+    if plan.flaw != .forgetsCommit { keep(node) }
   }
 
   private func carryOut(_ request: Request, _ version: Version, _ store: any Store) -> Outcome {

@@ -64,10 +64,11 @@ extension Member {
     guard view == self.view, !isNormal, primary(of: view) == me else { return }
     logs[sender] = theirs
     let all = logs.sorted { $0.key < $1.key }.map(\.value)
-    guard all.count >= quorum, logs[me] != nil,
-      let best = all.max(by: {
-        ($0.lastNormal, $0.entries.count) < ($1.lastNormal, $1.entries.count)
-      })
+    func rank(_ log: Message.Log) -> (Int64, Int) {
+      (plan.flaw == .longestLog ? 0 : log.lastNormal, log.entries.count)
+    }
+    guard all.count >= quorum - (plan.flaw == .fewLogs ? 1 : 0), logs[me] != nil,
+      let best = all.max(by: { rank($0) < rank($1) })
     else { return }
     node.tally(.promotions)
     adopt(view, best.entries, committed: all.map(\.committed).max() ?? 0, &node)
@@ -113,7 +114,7 @@ extension Member {
     node.reach(ViewstampedReplication.Mark.missesView)
     // What the paper says, and what loses entries that others count on.
     if plan.truncation == .atOnce { replace(after: committed, with: [], &node) }
-    askForState(of: view, after: committed, sender, &node)
+    askForState(of: view, after: plan.flaw == .keepsTail ? log.count : committed, sender, &node)
   }
 
   mutating func askForState(

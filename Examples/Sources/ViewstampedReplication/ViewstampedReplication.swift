@@ -37,6 +37,7 @@ public struct ViewstampedReplication: Strategy {
   public let heartbeat: Duration
   public let timeout: Duration
   public let truncation: Truncation
+  public let flaw: Flaw
 
   public init(_ options: inout Options) {
     heartbeat = options.duration(
@@ -48,6 +49,7 @@ public struct ViewstampedReplication: Strategy {
     truncation = options.choice(
       "truncate", default: .withNewState,
       "when a region that hears of a later view cuts its log back; at-once loses writes")
+    flaw = options.choice("flaw", default: Flaw.none, "a bug that is planted, for searches to find")
     if timeout <= heartbeat { options.reject("timeout", "timeout: must be longer than heartbeat") }
   }
 

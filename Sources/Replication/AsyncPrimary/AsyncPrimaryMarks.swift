@@ -11,6 +11,10 @@ extension AsyncPrimary {
     case goesOnAlone = "a primary goes on without acknowledgements"
   }
 
+  package static var knobs: KeyValuePairs<String, [String]> {
+    ["retain": ["2", "20"], "batch": ["10"]]
+  }
+
   package var marks: [String] {
     Mark.allCases.filter { mark in
       switch mark {

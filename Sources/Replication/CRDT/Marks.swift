@@ -8,6 +8,10 @@ extension CRDT {
     case rebuilds = "a region whose disk was damaged has everything again"
   }
 
+  package static var knobs: KeyValuePairs<String, [String]> {
+    ["anti-entropy": ["100ms"], "compact-log": ["false"]]
+  }
+
   package var marks: [String] {
     Mark.allCases.filter { mark in
       switch mark {

@@ -81,6 +81,8 @@ package struct Certification: Strategy {
     order.survivesDiskLoss(in: topology)
   }
 
+  package static var knobs: KeyValuePairs<String, [String]> { Raft.knobs }
+
   package var marks: [String] { order.marks }
 
   package func supports(_ operation: Operation) -> Bool { order.supports(operation) }

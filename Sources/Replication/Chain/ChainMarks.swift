@@ -7,6 +7,8 @@ extension Chain {
     case asksTail = "a region asks the tail, since its key has an update under way"
   }
 
+  package static var knobs: KeyValuePairs<String, [String]> { ["retry": ["100ms"]] }
+
   package var marks: [String] {
     Mark.allCases.filter { $0 != .asksTail || reads == .clean }.map(\.rawValue)
   }

@@ -8,6 +8,8 @@ extension CommitWait {
     case moves = "a tablet moves to another shard"
   }
 
+  package static var knobs: KeyValuePairs<String, [String]> { Raft.knobs }
+
   package var marks: [String] {
     let own = Mark.allCases.filter { $0 == .wounds || $0 == .waits || shards > 1 }
     // Its transactions are records to raft, which knows nothing of what they are.

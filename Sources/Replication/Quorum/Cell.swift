@@ -88,10 +88,11 @@ package struct CellList: Sendable, CustomStringConvertible, Hashable {
 
   package var description: String {
     if list.isEmpty { return "nothing" }
-    return list.map { cell in
+    // A whole set takes longer to write down than to send.
+    return list.prefix(16).map { cell in
       let element = cell.name.type == .element ? "/\(cell.name.element)" : ""
       return "\(cell.name.key)\(element)=\(cell.value)@\(cell.version.major)"
-    }.joined(separator: " ")
+    }.joined(separator: " ") + (list.count > 16 ? " +\(list.count - 16)" : "")
   }
 
   var bytes: Int { 40 * list.count }

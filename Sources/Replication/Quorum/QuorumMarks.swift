@@ -10,6 +10,8 @@ extension Quorum {
     case finishesOther = "an operation first finishes what another has begun"
   }
 
+  package static var knobs: KeyValuePairs<String, [String]> { ["retry": ["100ms"]] }
+
   package var marks: [String] {
     Mark.allCases.filter { mark in
       switch mark {

@@ -15,6 +15,10 @@ extension Raft {
     case aborts = "a transaction aborts, since what it depends on has changed"
   }
 
+  package static var knobs: KeyValuePairs<String, [String]> {
+    ["retain": ["2", "20"], "batch": ["10"], "snapshot-rows": ["100"]]
+  }
+
   package var marks: [String] {
     Mark.allCases.filter { mark in
       switch mark {

@@ -38,7 +38,7 @@ package struct Lever: Sendable, Hashable {
   /// what it is, or it stays the same.
   package func override(of scenario: Scenario, by factor: Ratio) -> String? {
     let name = path.joined(separator: ".")
-    let found = path.reduce(Optional(scenario.source)) { $0?.child($1) }
+    let found = path.reduce(Optional(scenario.source)) { $0?[$1] }
     let times = Double(factor.partsPerBillion) / 1e9
     switch kind {
     case .factor:
@@ -131,29 +131,5 @@ extension Comparison {
     }
     let few = Array(seeds.prefix(count))
     return first.map { (Comparison(name: name, turned, seeds: few), $0) }
-  }
-}
-
-extension Scenario {
-  /// The scenario with settings changed as `--set` would.
-  func changed(by texts: [String]) throws(ScenarioError) -> Scenario {
-    let problems = Problems()
-    let overrides = texts.enumerated().compactMap { Override($1, number: $0 + 1, problems) }
-    let tree = overrides.reduce(source) { $1.apply(to: $0, problems) }
-    let reader = ScenarioReader(catalog: catalog, problems: problems, stem: name)
-    let scenario = reader.read(tree)
-    guard var scenario, problems.all.isEmpty else {
-      throw ScenarioError(file: name, problems: problems.all, overrides: texts)
-    }
-    scenario.variant = variant
-    return scenario
-  }
-}
-
-extension Setting {
-  /// What a map has under a name.
-  fileprivate func child(_ name: String) -> Setting? {
-    guard case .map(let entries) = content else { return nil }
-    return entries.first { $0.name == name }?.value
   }
 }

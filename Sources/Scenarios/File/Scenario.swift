@@ -25,6 +25,8 @@ public struct Scenario: Sendable {
   package internal(set) var clocks: ClockPlan
   package internal(set) var strategy: StrategyPlan
   package internal(set) var workload: WorkloadPlan
+  /// When which client asks, in the order of time; nil: the load is drawn.
+  var script: [ClientTurn]?
   /// Where clients live and how they find a region; nil: each beside the region that it asks.
   package internal(set) var traffic: TrafficPlan?
   /// What regions' app tiers can serve; nil: whatever comes.
@@ -167,7 +169,7 @@ struct Variant {
   static let keys = [
     "regions", "duration", "settle", "requirements", "strategy", "workload", "network", "machine",
     "clocks", "places", "traffic", "capacity",
-    "faults", "invariants", "expect", "cost", "runbook",
+    "faults", "invariants", "expect", "cost", "runbook", "script",
   ]
   /// The keys under which a file has its variants.
   static let sections = ["variants", "twin"]

@@ -122,7 +122,7 @@ struct ScenarioReader {
       }
       machinePlan.durability = durability.value
     }
-    return Scenario(
+    var scenario = Scenario(
       name: head.name, about: head.about, variant: nil, bug: bug, preset: preset, seed: head.seed,
       topology: topology,
       network: networkPlan, machine: machinePlan, clocks: clockPlan, strategy: strategy,
@@ -131,6 +131,8 @@ struct ScenarioReader {
       faults: faults ?? [], invariants: invariants ?? [], expectations: expectations ?? [],
       cost: costPlan, runbook: runbook, requirements: requirements ?? [], catalog: catalog,
       source: tree)
+    scenario.script = sections.script.map { ClientTurn.list($0, of: scenario, problems) }
+    return scenario
   }
 
   /// Where clients live, and how they are directed.
@@ -269,6 +271,7 @@ struct Sections {
   let places: Setting?
   let traffic: Setting?
   let capacity: Setting?
+  let script: Setting?
   let faults: Setting?
   let invariants: Setting?
   let expect: Setting?
@@ -286,6 +289,8 @@ struct Sections {
     places = top.setting("places", "places", "where clients live; otherwise beside the regions")
     traffic = top.setting("traffic", "traffic", "how clients find a region")
     capacity = top.setting("capacity", "capacity", "what regions' app tiers can serve")
+    script = top.setting(
+      "script", "script", "when which client asks, in place of a drawn load; shrink writes it")
     faults = top.setting("faults", "faults", "what breaks, and when")
     invariants = top.setting("invariants", "invariants", "queries on every region's database")
     expect = top.setting("expect", "expect", "what must come out; checked besides the promises")

@@ -53,6 +53,7 @@ package struct ScenarioSchema {
   private var definitions: [(String, SchemaText)] {
     let invariant = fields { _ = Invariant(&$0, number: 1) }
     let place = fields { _ = PlacesPlan.Spot(&$0, load: Load.standard) }
+    let turn = fields { _ = ClientTurn(&$0, clients: [], duration: .longest) }
     let change = Variant.keys.map { key in
       (key, ["duration", "settle"].contains(key) ? SchemaText.duration : .reference(key))
     }
@@ -66,6 +67,7 @@ package struct ScenarioSchema {
       ("capacity", object(fields { _ = CapacityPlan(&$0, load: Load.standard) })),
       ("workload", .any(catalog.workloads.map { workload($0) })),
       ("strategy", .any(catalog.strategies.map { strategy($0) } + [presetStrategy])),
+      ("script", .list(of: object(turn, required: ["client"]), from: 1)),
       ("faults", .list(of: .any(catalog.faults.map { fault($0) }))),
       ("invariants", .list(of: object(invariant, required: ["sql"]))),
       ("expect", expect),
@@ -214,7 +216,7 @@ package struct ScenarioSchema {
     switch kind {
     case "regions", "network", "machine", "clocks", "strategy", "workload", "faults",
       "invariants", "expect", "variants", "twin", "bug", "preset", "places", "traffic",
-      "capacity", "cost", "requirements", "compute", "runbook":
+      "capacity", "cost", "requirements", "compute", "runbook", "script":
       return .reference(kind)
     case "latency", "a duration or {min: duration, max: duration}":
       let ends = SchemaText.properties([("min", .duration), ("max", .duration)])

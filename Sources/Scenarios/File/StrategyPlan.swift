@@ -58,9 +58,7 @@ package struct StrategyPlan: Sendable {
     _ setting: Setting, by changes: [String], _ catalog: Catalog, _ topology: Topology
   ) -> (any Strategy)? {
     let problems = Problems()
-    let tree = changes.reduce(setting) { tree, change in
-      Override(change, number: 1, problems)?.apply(to: tree, problems) ?? tree
-    }
+    let tree = setting.changed(by: changes, problems)
     let plan = StrategyPlan(tree, catalog, topology: topology, problems)
     return problems.all.isEmpty ? plan?.strategy : nil
   }

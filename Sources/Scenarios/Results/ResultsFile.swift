@@ -55,7 +55,7 @@ package final class ResultsFile {
       throw Unfit(description: "there is no such file")
     }
     connection = try ResultsFile.open(path)
-    let columns = "scenario, file, text, settings, swarm, tool, sample, first_seed, seeds"
+    let columns = "scenario, file, text, settings, search, tool, sample, first_seed, seeds"
     let rows = try? connection.rows("SELECT \(columns) FROM sweep")
     let designs = try? connection.rows(
       "SELECT variant, strategy, workload, marks FROM designs ORDER BY rowid")
@@ -87,6 +87,14 @@ package final class ResultsFile {
     return Set(rows.compactMap { UInt64($0[0]) })
   }
 
+  /// What a guide learns from a run; nil if nothing.
+  func coverage(of variant: String, _ seed: UInt64) throws -> Coverage? {
+    try connection.rows(
+      "SELECT features FROM coverage WHERE variant = ? AND seed = ?",
+      [.text(variant), .integer(Int64(seed))]
+    ).first.map { Coverage($0[0]) }
+  }
+
   /// Goes on with a sweep that this file has a part of.
   package func extend(to other: SweepPlan) throws {
     if let objection = other.objection(to: plan) { throw Unfit(description: objection) }
@@ -105,6 +113,9 @@ package final class ResultsFile {
         throw Contradiction(run.variant, "\(run.seed)", [known[0][0], run.digest])
       }
       try insert("runs", [variant, seed] + run.columns)
+      if let coverage = run.coverage {
+        try insert("coverage", [variant, seed, .text(coverage.text)])
+      }
       for (number, check) in run.checks.enumerated() {
         try insert("checks", [variant, seed, .integer(Int64(number))] + check.columns)
       }
@@ -142,7 +153,7 @@ package final class ResultsFile {
     let texts = [plan.scenario, plan.file, plan.text, plan.settings].map(Datum.text)
     try insert(
       "sweep",
-      texts + [.integer(plan.isSwarm ? 1 : 0), .text(plan.tool), .text(plan.sample)]
+      texts + [.text(plan.search.rawValue), .text(plan.tool), .text(plan.sample)]
         + [.integer(Int64(plan.firstSeed)), .integer(Int64(plan.seeds))])
     for design in plan.designs {
       let marks = design.marks.joined(separator: "\n")
@@ -173,7 +184,7 @@ package final class ResultsFile {
 extension RunRecord {
   fileprivate var columns: [Datum] {
     [
-      .text(digest), .text(outcome.rawValue), .integer(Int64(operations)),
+      .integer(Int64(runSeed)), .text(digest), .text(outcome.rawValue), .integer(Int64(operations)),
       .text(complaints.joined(separator: "\n")), .text(drawn), .text(unjudged),
       .integer(isOverloaded ? 1 : 0),
     ] + figures.map { $0.map(Datum.real) ?? .null }

@@ -8,7 +8,7 @@ package enum ResultsSchema {
       scenario TEXT NOT NULL, file TEXT NOT NULL,
       text TEXT NOT NULL,           -- the whole scenario file
       settings TEXT NOT NULL,       -- of --set, a line each
-      swarm INTEGER NOT NULL,       -- 1: each seed draws a variation of it
+      search TEXT NOT NULL,         -- plain; swarm or guided: each seed draws a variation of it
       tool TEXT NOT NULL,
       sample TEXT NOT NULL,         -- the digest of one run, by which builds are told apart
       first_seed INTEGER NOT NULL, seeds INTEGER NOT NULL);
@@ -22,6 +22,7 @@ package enum ResultsSchema {
     -- was nothing to measure, Inf for what never came.
     CREATE TABLE runs (
       variant TEXT NOT NULL, seed INTEGER NOT NULL,
+      run_seed INTEGER NOT NULL,    -- what --seed takes: with --guided that of the run from which it goes on
       digest TEXT NOT NULL,
       outcome TEXT NOT NULL,        -- holds: all as promised and expected; violated; unknown
       operations INTEGER NOT NULL,
@@ -46,6 +47,12 @@ package enum ResultsSchema {
       explanation TEXT,             -- NULL if all is well
       PRIMARY KEY (variant, seed, number)) WITHOUT ROWID;
 
+    -- What --guided has learnt from each run in which the strategy's assumptions held.
+    CREATE TABLE coverage (
+      variant TEXT NOT NULL, seed INTEGER NOT NULL,
+      features TEXT NOT NULL,       -- the run's events; then of each feature a hash, its millisecond and two regions
+      PRIMARY KEY (variant, seed));
+
     -- What happened when, in seconds from the first operation.
     CREATE TABLE events (
       variant TEXT NOT NULL, seed INTEGER NOT NULL, number INTEGER NOT NULL,
@@ -58,7 +65,7 @@ package enum ResultsSchema {
     """
 
   /// The tables with a row for each run or several, which a merge copies.
-  static let ofRuns = ["runs", "checks", "events"]
+  static let ofRuns = ["runs", "checks", "coverage", "events"]
 
   /// A figure's column.
   static func column(_ measure: Measure) -> String {

@@ -56,14 +56,18 @@ extension ResultsFile {
     return ranges
   }
 
-  /// What was changed for a run, as `--set` has it: for all, and for its seed alone.
-  package func settings(of variant: String, _ seed: UInt64) throws -> [String] {
-    let drawn = try rows(
-      "SELECT drawn FROM runs WHERE variant = ? AND seed = ?",
-      [.text(variant), .integer(Int64(seed))])
-    return [plan.settings, drawn.first?[0] ?? ""].flatMap {
-      $0.split(separator: "\n").map(String.init)
-    }
+  /// What gives a run again: what was changed for all and for its seed alone, as `--set` has it, and `--seed`. Nil if that
+  /// was to be drawn, and the file has no such run.
+  package func replay(of variant: String, _ seed: UInt64) throws -> (
+    settings: [String], seed: UInt64
+  )? {
+    let row = try rows(
+      "SELECT drawn, run_seed FROM runs WHERE variant = ? AND seed = ?",
+      [.text(variant), .integer(Int64(truncatingIfNeeded: seed))]
+    ).first
+    if row == nil, plan.isSwarm { return nil }
+    let settings = [plan.settings, row?[0] ?? ""].flatMap { $0.split(separator: "\n") }
+    return (settings.map(String.init), row.flatMap { UInt64($0[1]) } ?? seed)
   }
 
   /// The first run that did not come out as it should.

@@ -8,7 +8,11 @@ import Simulation
 /// A run as rows of the results file. Times are seconds from the first operation.
 package struct RunRecord: Sendable {
   let variant: String
-  let seed: UInt64
+  /// Its seed in the sweep, and that of its own chance: a guided run may go on from an earlier one.
+  var seed: UInt64
+  let runSeed: UInt64
+  /// What a guide learns from it.
+  var coverage: Coverage?
   let digest: String
   let outcome: Validity
   let operations: Int
@@ -56,13 +60,13 @@ package struct RunRecord: Sendable {
     self.drawn = drawn.joined(separator: "\n")
     let sample = Sample(run)
     variant = run.variant ?? ""
-    (seed, digest, complaints) = (run.seed, run.digest, run.complaints)
+    (seed, runSeed, digest, complaints) = (run.seed, run.seed, run.digest, run.complaints)
     operations = run.measures.ok + run.measures.fail + run.measures.info
     unjudged = run.unjudged.map(\.rawValue).joined(separator: ", ")
     isOverloaded = Measures.isOverloaded(run.measures.unasked)
     figures = Measure.allCases.map { sample[$0] }
     let isDrawn = !drawn.isEmpty
-    let isWaived = run.checks.contains { $0.name == RunCheck.assumptions.rawValue }
+    let isWaived = run.brokeAssumptions
     let outcomes = run.checks.map { isDrawn ? $0.drawnOutcome(isWaived: isWaived) : $0.outcome }
     outcome = run.isBelievable ? outcomes.max() ?? .unknown : .unknown
     checks = zip(run.checks, outcomes).map { check, outcome in

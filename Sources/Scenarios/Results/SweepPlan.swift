@@ -10,8 +10,7 @@ package struct SweepPlan: Sendable, Equatable {
   /// The whole scenario file, and what was changed on the command line, a line each.
   package var text: String
   package var settings: String
-  /// Whether each seed draws a variation of it.
-  package var isSwarm: Bool
+  package var search: Search
   /// The tool's version, and the digest that it gives for one run: two builds of a version may differ.
   package var tool: String
   package var sample: String
@@ -20,6 +19,19 @@ package struct SweepPlan: Sendable, Equatable {
   package var seeds: Int
   /// The variants, in the scenario's order.
   package var designs: [Design]
+
+  /// What is run with each seed.
+  package enum Search: String, Sendable {
+    /// The scenario.
+    case plain
+    /// A variation of it that the seed draws.
+    case swarm
+    /// A variation that the seed draws from what the runs before it came to.
+    case guided
+  }
+
+  /// Whether each seed has a variation of the scenario.
+  package var isSwarm: Bool { search != .plain }
 
   /// A variant of the scenario.
   package struct Design: Sendable, Equatable {
@@ -46,23 +58,26 @@ package struct SweepPlan: Sendable, Equatable {
 
   /// - Parameter sample: The digest of the first variant's run with the scenario's own seed.
   package init(
-    _ scenarios: [Scenario], file: String, settings: [String], isSwarm: Bool = false, tool: String,
+    _ scenarios: [Scenario], file: String, settings: [String], search: Search = .plain,
+    tool: String,
     sample: String, firstSeed: UInt64, seeds: Int
   ) {
     scenario = scenarios.first?.name ?? ""
     text = String(decoding: scenarios.first?.text ?? [], as: UTF8.self)
     designs = scenarios.map(Design.init)
     self.settings = settings.joined(separator: "\n")
-    (self.file, self.isSwarm) = (file, isSwarm)
+    (self.file, self.search) = (file, search)
     (self.tool, self.sample) = (tool, sample)
     (self.firstSeed, self.seeds) = (firstSeed, seeds)
   }
 
   /// A plan as the file has it, a text for each column.
   init?(_ row: [String], _ designs: [[String]]) {
-    guard row.count == 9, let first = UInt64(row[7]), let seeds = Int(row[8]) else { return nil }
+    guard row.count == 9, let first = UInt64(row[7]), let seeds = Int(row[8]),
+      let search = Search(rawValue: row[4])
+    else { return nil }
     (scenario, file, text, settings) = (row[0], row[1], row[2], row[3])
-    (isSwarm, tool, sample) = (row[4] == "1", row[5], row[6])
+    (self.search, tool, sample) = (search, row[5], row[6])
     (firstSeed, self.seeds) = (first, seeds)
     self.designs = designs.map(Design.init)
   }
@@ -83,7 +98,13 @@ package struct SweepPlan: Sendable, Equatable {
     if other.settings != settings {
       return "it is with \(told(other.settings)), not \(told(settings))"
     }
-    if other.isSwarm != isSwarm { return "it is \(other.isSwarm ? "" : "not ")of --swarm" }
+    if other.search != search {
+      return other.isSwarm ? "it is of --\(other.search)" : "it is not of --\(search)"
+    }
+    if search == .guided, other.firstSeed != firstSeed {
+      return
+        "it is guided from seed \(other.firstSeed) on, not from \(firstSeed): that is another search"
+    }
     if other.designs != designs { return "it is of other variants" }
     if other.tool != tool { return "it is of version \(other.tool), not \(tool)" }
     if other.sample != sample { return "it is of another build, which gives other runs" }

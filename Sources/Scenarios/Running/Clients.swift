@@ -40,6 +40,8 @@ final class Clients: Driver {
   @exclusivity(unchecked) private var clients: [Client] = []
   @exclusivity(unchecked) private var processes: Int32 = 0
   @exclusivity(unchecked) private var isOpen = false
+  @exclusivity(unchecked) private var player: TurnPlayer?
+  @exclusivity(unchecked) private var recorder: TurnRecorder?
   /// Readers still to finish, and what they may try.
   private(set) var unreadKeys = 0
   /// Whether the round of reads under way is the final one.
@@ -85,7 +87,7 @@ final class Clients: Driver {
     served = topology.ids.filter { $0 != witness }
     record.name(topology.regions)
     if let traffic {
-      settle(at: traffic.places, seed)
+      settle(at: traffic.places, load.seed ?? seed)
       router = TrafficRouter(
         traffic.routing, regions: topology.count, clientsAt: clients.compactMap(\.place),
         seed: seed)
@@ -93,7 +95,7 @@ final class Clients: Driver {
       for region in served {
         for number in 0..<load.clientsPerRegion {
           let stream = "client/\(topology.name(of: region))/\(number)"
-          add(region, .worker, Random(seed: seed, stream: stream))
+          add(region, .worker, Random(seed: load.seed ?? seed, stream: stream))
         }
       }
     }
@@ -153,13 +155,23 @@ final class Clients: Driver {
   /// Whether the starting state is not complete.
   var isSettingUp: Bool { !setupLeft.isEmpty }
 
-  /// Lets the load begin.
-  func open(_ world: inout World) {
+  /// Lets the load begin: the script's, if there is one.
+  func open(script: [ClientTurn]?, recordsTurns: Bool, _ world: inout World) {
     isOpen = true
-    for client in clients.indices {
-      if case .worker = clients[client].role { pace(client, &world) }
+    let streams = clients[..<workers].map(\.random)
+    if let script {
+      player = TurnPlayer(script, streams)
+      for turn in script {
+        world.setAlarm(UInt32(turn.client), Alarm.next.rawValue, at: world.now + turn.at)
+      }
+    } else {
+      if recordsTurns { recorder = TurnRecorder(streams, start: world.now) }
+      for client in 0..<workers { pace(client, &world) }
     }
   }
+
+  /// One for each of the workers' rows of the history, if they were played or recorded.
+  var turns: [ClientTurn] { player?.turns ?? recorder?.turns ?? [] }
 
   /// Lets no further operation begin.
   func close() {
@@ -342,7 +354,7 @@ final class Clients: Driver {
 
   /// Sets the alarm for a worker's next operation.
   private func pace(_ client: Int, _ world: inout World) {
-    guard isOpen else { return }
+    guard isOpen, player == nil else { return }
     let pause: Duration
     switch load.arrival {
     case .closed(let think):
@@ -356,6 +368,8 @@ final class Clients: Driver {
   private func beginNext(_ client: Int, intendedAt: Int64, _ world: inout World) {
     guard begun < load.operations ?? .max else { return }
     begun += 1
+    if let random = player?.next(of: client) { clients[client].random = random }
+    recorder?.note(client, drawingFrom: clients[client].random, at: world.now)
     let intent = workload.next(for: client, supports, &clients[client].random)
     roam(client)
     begin(intent, for: client, intendedAt: intendedAt, &world)

@@ -254,7 +254,7 @@ struct Judge {
       let isTold =
         switch check.basis {
         case .expected: true
-        case .promised: !follows || isRequired(guarantee)
+        case .promised: !follows || isAsked(guarantee)
         case .observed: telling.contains(model.name) || isAsked(guarantee)
         }
       if isTold { checks.append(check) }

@@ -26,6 +26,11 @@ package struct Load: Sendable {
   package let operations: Int?
   /// When a client sends again what failed; nil: it does not.
   package let retries: RetryRules?
+  /// What clients' chance comes from; nil: the run's seed.
+  let seed: UInt64?
+
+  /// The options that say when clients ask, as a script does.
+  static let pace = ["think", "rate", "operations"]
 
   /// Whether a client's requests may go to some other region than its own.
   package var roams: Bool { roam != .never || retries?.goesOn ?? false }
@@ -51,6 +56,9 @@ package struct Load: Sendable {
     operations = options.integer(
       "operations", in: 1...1_000_000_000,
       "all clients together stop after so many; otherwise when the time is up")
+    seed = options.integer(
+      "seed", in: 0...Int.max, "clients draw as with this seed, whatever that of the run is"
+    ).map(UInt64.init)
     let record = options.size(
       "record", "how large a record is, such as 2kB: what travels with every value, and is paid for"
     )

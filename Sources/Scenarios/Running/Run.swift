@@ -123,6 +123,9 @@ public struct Run: Sendable {
       }
   }
 
+  /// Whether something happened that its strategy need not survive.
+  var brokeAssumptions: Bool { checks.contains { $0.name == RunCheck.assumptions.rawValue } }
+
   /// Whether verdicts and figures are of what was to be run.
   public var isBelievable: Bool { defects.isEmpty && slips.isEmpty }
 

@@ -7,75 +7,6 @@ import Replication
 import Simulation
 import Storage
 
-/// How to carry out a run; nothing here changes what happens in it.
-public struct RunOptions: Sendable {
-  /// Which store each region has.
-  public enum StoreKind: String, CaseIterable, Sendable { case sqlite, memory }
-  /// Where each region keeps its data.
-  public var store = StoreKind.sqlite
-  /// Judge by what clients saw alone.
-  public var blackBox = false
-  /// The folder in which each region's database is left at the end of a run, as a real SQLite file.
-  public var keepDatabases: (@Sendable (_ scenario: Scenario, _ seed: UInt64) -> String)?
-  /// The digest after every event goes here at the end.
-  public var keepsTrail = false
-  /// Describe the events with these numbers (counted from 0).
-  public var describe: Range<Int>?
-  /// Judge only what a decision rests on: what is promised, expected or required, without what follows from
-  /// another promise.
-  public var judgesDemandsAlone = false
-  /// Have replicas say after every input whether what must always be so still is; done for one seed in eight in any
-  /// case.
-  public var checksInvariants = RunOptions.isDebug
-  /// Another future from some time on; nil: the one that the seed gives.
-  package var branch: Branch?
-  /// How much work a checker may do.
-  public var budget = Budget()
-  /// Told of every region's store before the run begins: to record its statements, say.
-  package var observeStore: (@Sendable (_ region: String, any DurableStore) -> Void)?
-
-  /// Everything is judged, on real databases.
-  public init() {}
-
-  private static var isDebug: Bool {
-    #if DEBUG
-      true
-    #else
-      false
-    #endif
-  }
-
-  /// Whether more is looked at with a seed than its result needs, since that doubles the work: one in eight, the
-  /// first among them.
-  static func isCrossExamined(_ seed: UInt64) -> Bool { seed % 8 == 1 }
-
-  /// For a decision, which needs nothing more: the same runs with stores in memory, which take a quarter less time.
-  public static var forDecisions: RunOptions {
-    var options = RunOptions()
-    options.store = .memory
-    options.judgesDemandsAlone = true
-    return options
-  }
-}
-
-/// One of the futures that a run could have had.
-package struct Branch: Sendable, Hashable {
-  /// From when on chance is another, counted from the first operation.
-  package let at: Duration
-  /// Which of them, from 1.
-  package let number: UInt64
-}
-
-/// A run, and what was asked for besides.
-public struct RunResult: Sendable {
-  /// What came out.
-  public let run: Run
-  /// The digest after every event.
-  public let trail: [UInt64]
-  /// Lines for the events that were to be described.
-  public let described: [String]
-}
-
 /// Runs scenarios.
 public enum Runner {
   /// One run.
@@ -101,7 +32,9 @@ public enum Runner {
     if let folder = options.keepDatabases?(scenario, seed) { try execution.export(to: folder) }
     let run = execution.run(
       checks, unjudged, measures, wallSeconds: played - began, checkSeconds: judged - played)
-    return RunResult(run: run, trail: execution.trail, described: execution.described)
+    return RunResult(
+      run: run, trail: execution.trail, described: execution.described,
+      turns: execution.clients.turns, coverage: execution.coverage?.coverage(of: run))
   }
 }
 
@@ -117,6 +50,7 @@ struct RunExecution: ~Copyable {
   let tiers: AppTiers?
   var world: World
   let eventLog = EventLog()
+  let coverage: CoverageRecorder?
 
   private var start = Instant.zero
   private var end = Instant.zero
@@ -149,6 +83,7 @@ struct RunExecution: ~Copyable {
     self.scenario = scenario
     self.seed = seed
     self.options = options
+    coverage = options.recordsCoverage ? CoverageRecorder() : nil
     let strategy = scenario.strategy.strategy
     self.strategy = strategy
     let topology = scenario.topology
@@ -229,7 +164,8 @@ struct RunExecution: ~Copyable {
     end = start + scenario.duration
     planFaults()
     tiers?.open(&world)
-    clients.open(&world)
+    clients.open(script: scenario.script, recordsTurns: options.recordsTurns, &world)
+    coverage?.observe(&world)
     clients.startRunbook(
       scenario.runbook?.runbook, until: end, number: scenario.faults.count, seed: seed, &world)
     let windows = scenario.faults.flatMap(\.windows)
@@ -247,6 +183,7 @@ struct RunExecution: ~Copyable {
     copies = survivingCopies()
     work(until: end)
     clients.close()
+    world.observeDelivery = nil
     tiers?.close(at: end)
     readMeters()
 
@@ -271,6 +208,7 @@ struct RunExecution: ~Copyable {
       world.run(until: max(world.now, start + branch.at))
       world.branch(branch.number)
       clients.branch(branch.number)
+      if branch.endsFaults { world.healEverything() }
     }
     world.run(until: instant)
   }

@@ -33,7 +33,7 @@ enum Workers {
         delivered += 1
         try each(delivered - 1, result)
       } else {
-        usleep(500)
+        _ = floor.news.wait(timeout: .now() + .milliseconds(20))
       }
     }
   }
@@ -47,6 +47,8 @@ private final class WorkFloor<Result: Sendable>: Sendable {
     var delivered = 0
   }
 
+  /// Signalled for each result.
+  let news = DispatchSemaphore(value: 0)
   private let count: Int
   private let doWork: @Sendable (Int, @escaping @Sendable () -> Bool) -> Result
   private let state = Mutex(State())
@@ -84,6 +86,7 @@ private final class WorkFloor<Result: Sendable>: Sendable {
       }
       let result = doWork(piece) { self.isStopped.load(ordering: .relaxed) }
       state.withLock { $0.finished[piece] = result }
+      news.signal()
     }
   }
 }

@@ -2,7 +2,7 @@
 //
 // Each fault is taken out in turn; the others do just what they did. Then the run is ended at many instants and goes on with
 // other chance (messages take other times, clients do other things): the share of these futures that break is how certain it
-// was by then.
+// was by then. The same with all faults ended at that instant says from when on no repair would have helped.
 
 import Checking
 import Simulation
@@ -27,7 +27,11 @@ package struct Cause {
   /// The same without all of those that alone are not needed: each may make up for the others. Nil if there are no two.
   package private(set) var withoutSpare: Share?
   /// Of the futures from an instant on, counted from the first operation; in the order of time.
-  package private(set) var futures: [(at: Duration, share: Share)] = []
+  package typealias Futures = [(at: Duration, share: Share)]
+  /// With the faults that were still to come.
+  package private(set) var futures: Futures = []
+  /// If all faults had ended at that instant; empty if it takes none.
+  package private(set) var healed: Futures = []
 
   private let scenario: Scenario
   private let threads: Int
@@ -46,7 +50,7 @@ package struct Cause {
 
   /// How many runs it takes.
   package func cost(seeds: Int, futures: Int) -> Int {
-    seeds * (scenario.faults.count + 2) + futures * (Cause.instants + 1 + Cause.halvings)
+    seeds * (scenario.faults.count + 2) + 2 * futures * (Cause.instants + 1 + Cause.halvings)
   }
 
   /// Finds out.
@@ -72,41 +76,43 @@ package struct Cause {
       for place in spare.reversed() { less.faults.remove(at: place) }
       withoutSpare = broken(others.map { Job(scenario: less, seed: $0) })
     }
-    func look(at instant: Duration) -> (at: Duration, share: Share) {
-      let jobs = (1...UInt64(futures)).map {
-        Job(scenario, run.seed, Branch(at: instant, number: $0))
+    self.futures = overTime(futures, endsFaults: false, broken)
+    guard (without.map(\.share) + [withoutSpare ?? withAll]).contains(where: isNeeded) else {
+      return
+    }
+    healed = overTime(futures, endsFaults: true, broken)
+  }
+
+  private func overTime(_ count: Int, endsFaults: Bool, _ broken: ([Job]) -> Share) -> Futures {
+    func look(at nanoseconds: Int64) -> (at: Duration, share: Share) {
+      let instant = Duration(nanoseconds: nanoseconds)
+      let jobs = (1...UInt64(count)).map {
+        Job(scenario, run.seed, Branch(at: instant, number: $0, endsFaults: endsFaults))
       }
       return (instant, broken(jobs))
     }
-    self.futures = [look(at: .zero)]
+    var futures = [look(at: 0)]
     // What is certain remains so.
-    guard self.futures[0].share.broke < futures else { return }
+    guard futures[0].share.broke < count else { return futures }
     let step = scenario.duration.nanoseconds / Int64(Cause.instants)
-    self.futures += (1...Cause.instants).map {
-      look(at: Duration(nanoseconds: step * Int64($0)))
-    }
+    futures += (1...Cause.instants).map { look(at: step * Int64($0)) }
     for _ in 0..<Cause.halvings {
-      guard let last = lastChance, !isInterrupted() else { return }
-      let (from, to) = (self.futures[last].at.nanoseconds, self.futures[last + 1].at.nanoseconds)
-      self.futures.insert(look(at: Duration(nanoseconds: (from + to) / 2)), at: last + 1)
+      guard futures.endsCertain, let last = futures.lastChance else { break }
+      let middle = (futures[last].at.nanoseconds + futures[last + 1].at.nanoseconds) / 2
+      futures.insert(look(at: middle), at: last + 1)
     }
+    return futures
   }
 
   /// Whether a fault, without which so many runs break, makes it at least twice as likely.
   package func isNeeded(_ share: Share) -> Bool { share.value < withAll.value / 2 }
-
-  /// After which instant it became certain: the last from which at least a tenth of the futures do not break; nil if there is
-  /// none.
-  package var lastChance: Int? {
-    futures.indices.dropLast().last { futures[$0].share.value <= 0.9 }
-  }
 
   private func share(of jobs: [Job], _ isInterrupted: () -> Bool, _ told: () -> Void) -> Share {
     var share = Share()
     let signature = signature
     Sweep(jobs, .forSearching).run(
       threads: threads, isInterrupted: isInterrupted,
-      keeping: { $0.run.isBelievable && $0.run.signatures.contains(signature) },
+      keeping: { $0.run.shows(signature) },
       each: { _, result in
         share.runs += 1
         if (try? result.get()) == true { share.broke += 1 }
@@ -114,4 +120,13 @@ package struct Cause {
       })
     return share
   }
+}
+
+extension Cause.Futures {
+  /// After which instant it became certain: the last from which at least a tenth of the futures do not break; nil if there is
+  /// none.
+  package var lastChance: Int? { indices.dropLast().last { self[$0].share.value <= 0.9 } }
+
+  /// Whether it had become certain when clients stopped.
+  package var endsCertain: Bool { last.map { $0.share.value > 0.9 } ?? false }
 }

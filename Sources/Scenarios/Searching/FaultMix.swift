@@ -80,6 +80,40 @@ package struct FaultMix: Sendable {
     ]
   }
 
+  /// When a drawn entry first does something, in milliseconds: its first number, be that `at` or `every`.
+  static func begin(of entry: String) -> Int {
+    Int(entry.drop { !$0.isNumber }.prefix(while: \.isNumber)) ?? 0
+  }
+
+  /// One entry of any kind.
+  func fault(_ random: inout Random, more: [Draw]) -> String {
+    random.pick(ofNetworks + ofMachines + more + ofDisks)(&random)
+  }
+
+  /// What follows the protocol, inside the fault model: whoever leads is hit again and again, regions fall silent after a
+  /// message, messages come again long after their time, and of the mesh a hub or a chain is left.
+  ///
+  /// - Parameter messages: The kinds of messages that there are.
+  func ofProtocols(_ messages: [String]) -> [Draw] {
+    guard regions.count > 1 else { return [] }
+    let (window, eighth) = (window, eighth)
+    let hunt: Draw = { random in
+      let every = eighth + random.below(2 * eighth)
+      let (length, how) = (1 + random.below(every), random.pick(["isolate", "crash", "pause"]))
+      return "{every: \(every)ms, for: \(length)ms, \(how): primary}"
+    }
+    let echo: Draw = { "{\(window(&$0)), duplicate: 50%, within: \(min(10_000, 4 * eighth))ms}" }
+    let cut: Draw = { random in
+      let kind = Setting.word(random.pick(messages)).flow
+      return "{\(moment(&random)), cut-after: \(kind), nth: \(1 + random.below(4)), "
+        + "silence: \(random.pick(["sender", "receiver"])), lasts: \(1 + random.below(3 * eighth))ms}"
+    }
+    let shape: Draw = { random in
+      "{\(random.below(4) == 0 ? "at: 0s" : window(&random)), shape: \(random.pick(["hub", "chain"]))}"
+    }
+    return [hunt, echo] + (messages.isEmpty ? [] : [cut, cut]) + (regions.count > 2 ? [shape] : [])
+  }
+
   // MARK: Beyond the fault model
 
   /// Draws an entry for a mix.

@@ -13,6 +13,8 @@ package struct Shrinker {
     /// Of clients; the testbed's own reads at the end are not counted.
     package let operations: Int
     package let regions: Int
+    /// How often faults happen, and what is left to chance: where they do, and what clients ask.
+    let vagueness: Int
     let duration: Int64
     let text: String
 
@@ -25,7 +27,7 @@ package struct Shrinker {
     }
 
     private var parts: [Int64] {
-      [Int64(faults), Int64(operations), Int64(regions), duration, Int64(text.utf8.count)]
+      [faults, operations, regions, vagueness].map(Int64.init) + [duration, Int64(text.utf8.count)]
     }
 
     package var description: String {
@@ -39,7 +41,11 @@ package struct Shrinker {
     package let scenario: Scenario
     package let seed: UInt64
     package let size: Size
-    let tree: Setting
+    let history: History
+    /// One for each of the history's first rows.
+    let turns: [ClientTurn]
+    /// The operations that show it.
+    let witness: History
     /// Whether nothing else came out otherwise than its file says.
     let isAsExpected: Bool
   }
@@ -65,32 +71,32 @@ package struct Shrinker {
   ///   - check: The name of the check whose anomaly to keep; nil: the first of the run's signatures.
   /// - Returns: nil if a run shows no such thing.
   package init?(_ scenario: Scenario, seed: UInt64, check: String?, threads: Int) throws {
-    let run = try Runner.run(scenario, seed: seed, .forSearching).run
-    guard let signature = try run.signature(of: check) else { return nil }
+    let result = try Runner.run(scenario, seed: seed, Shrinker.options)
+    guard let signature = try result.run.signature(of: check) else { return nil }
     self.signature = signature
     self.threads = threads
-    first = Small(
-      scenario: scenario, seed: seed, size: Size(run, scenario, scenario.source.document),
-      tree: scenario.source, isAsExpected: false)
+    first = Small(result, of: scenario, showing: signature, isAsExpected: false)
     best = first
     prepare()
   }
 
+  private static var options: RunOptions {
+    var options = RunOptions.forSearching
+    options.recordsTurns = true
+    return options
+  }
+
   /// Leaves out what is about other checks, and expects this one to fail.
   private mutating func prepare() {
-    guard case .map(let entries) = first.tree.content else { return }
-    func word(_ text: String) -> Setting { Setting(.scalar(text, quoted: false)) }
-    let violated = [Setting.Entry(name: signature.check, value: word("violated"))]
-    let head = [("name", first.scenario.name), ("seed", String(first.seed))]
-      .map { Setting.Entry(name: $0.0, value: word($0.1)) }
+    let nothing = Setting(.map([]))
+    let head = nothing.with("name", .word(first.scenario.name)).with("seed", .word("\(first.seed)"))
     let others = ["requirements", "cost", "runbook", "invariants"]
     let always = ["name", "seed", "about", "bug", "preset", "expect"]
     for names in [always + others, always] {
       // An invariant of the scenario's own is no guarantee that `expect` knows.
-      for expected in [violated, []] {
-        let rest = entries.filter { !names.contains($0.name) }
-        let expect = Setting.Entry(name: "expect", value: Setting(.map(expected)))
-        if let small = attempt(Setting(.map(head + rest + [expect])), orLarger: true) {
+      for expected in [nothing.with(signature.check, .word("violated")), nothing] {
+        let tree = Setting(.map(head.entries + first.scenario.source.without(names).entries))
+        if let small = attempt(tree.with("expect", expected), seeds: seeds, orLarger: true) {
           best = small
           return
         }
@@ -105,95 +111,90 @@ package struct Shrinker {
     runs most: Int, isInterrupted: () -> Bool = { false },
     told: (Small, _ runs: Int) -> Void = { _, _ in }
   ) {
-    search: while true {
-      for tree in candidates {
-        guard runs < most, !isInterrupted() else { return }
-        let before = runs
-        let small = attempt(tree)
-        told(small ?? best, runs - before)
-        if let small {
-          best = small
-          continue search
+    while !isSmallest {
+      let size = best.size
+      for pass in ShrinkPass.allCases {
+        var rest = pass.candidates(best)[...]
+        while let candidate = rest.popFirst() {
+          guard runs < most, !isInterrupted() else { return }
+          let before = runs
+          if let small = attempt(
+            candidate(), seeds: pass.isWorthAllSeeds(best) ? Shrinker.mostSeeds : seeds)
+          {
+            best = small
+            // What has failed a moment ago mostly fails again: it waits for the next round.
+            rest = pass.candidates(best).dropFirst(pass.startsOver ? 0 : rest.startIndex - 1)
+          }
+          told(best, runs - before)
         }
       }
-      guard seeds < Shrinker.mostSeeds else {
-        isSmallest = true
-        return
-      }
+      guard best.size == size else { continue }
+      isSmallest = seeds >= Shrinker.mostSeeds
       seeds *= 4
       tried = []
     }
   }
 
-  /// What is simpler by one change: first what makes runs short.
-  private var candidates: [Setting] {
-    let operations = best.size.operations
-    let problems = Problems()
-    let bold = [operations / 2, operations * 3 / 4, operations - 1].filter { $0 > 0 }.distinct
-      .map { "workload.operations=\($0)" }
-    let tree = best.tree
-    return (["workload.clients-per-region=1", "workload.keys=1"] + bold).compactMap {
-      Override($0, number: 1, problems)?.apply(to: tree, problems)
-    } + tree.simpler
-  }
-
   /// Runs a scenario; nil if it is none, does not show it, or is no smaller.
-  private mutating func attempt(_ tree: Setting, orLarger: Bool = false) -> Small? {
-    let text = tree.document
-    guard tried.insert(text).inserted,
-      let scenario = try? Scenario.load(
-        Array(text.utf8), file: first.scenario.name, catalog: first.scenario.catalog)[0]
+  private mutating func attempt(_ tree: Setting, seeds: Int, orLarger: Bool = false) -> Small? {
+    guard tried.insert(tree.document).inserted, let scenario = try? first.scenario.changed(to: tree)
     else { return nil }
-    let seeds = [best.seed] + (1..<UInt64(seeds)).filter { $0 != best.seed }
     let (signature, limit) = (signature, orLarger ? nil : best.size)
+    if let limit, let script = scenario.script, limit <= Size(scenario, operations: script.count) {
+      return nil
+    }
+    let seeds = [best.seed] + (1..<UInt64(seeds)).filter { $0 != best.seed }
     let mustBeAsExpected = best.isAsExpected
     var found: Small?
-    Sweep(seeds.map { Job(scenario: scenario, seed: $0) }, .forSearching).run(
+    Sweep(seeds.map { Job(scenario: scenario, seed: $0) }, Shrinker.options).run(
       threads: threads, isInterrupted: { found != nil },
       keeping: { result -> Small? in
-        let run = result.run
-        let size = Size(run, scenario, text)
-        guard run.isBelievable, run.signatures.contains(signature), limit.map({ size < $0 }) ?? true
-        else { return nil }
-        let isAsExpected = run.verdict == .holds
-        guard isAsExpected || !mustBeAsExpected else { return nil }
-        return Small(
-          scenario: scenario, seed: run.seed, size: size, tree: tree, isAsExpected: isAsExpected)
+        let isAsExpected = result.run.verdict == .holds
+        guard result.run.shows(signature), isAsExpected || !mustBeAsExpected else { return nil }
+        let small = Small(result, of: scenario, showing: signature, isAsExpected: isAsExpected)
+        return limit.map { small.size < $0 } ?? true ? small : nil
       },
       each: { _, result in
-        // What comes after it was run for nothing, or not at all.
-        guard found == nil else { return }
         runs += 1
-        found = (try? result.get()) ?? nil
+        found = try? result.get()
       })
     return found
   }
 }
 
 extension Shrinker.Small {
-  /// Its file: what is expected is what it shows.
+  init(_ result: RunResult, of scenario: Scenario, showing signature: Signature, isAsExpected: Bool)
+  {
+    self.init(
+      scenario: scenario, seed: result.run.seed,
+      size: Shrinker.Size(scenario, operations: scenario.script?.count ?? result.turns.count),
+      history: result.run.history, turns: result.turns,
+      witness: result.run.anomaly(of: signature)?.operations ?? History(),
+      isAsExpected: isAsExpected)
+  }
+
+  /// Its file: what is expected is what it shows, and beside each turn of its script stands what came of it.
   package var document: String {
-    let problems = Problems()
-    return (Override("seed=\(seed)", number: 1, problems)?.apply(to: tree, problems) ?? tree)
-      .document
+    let tree = scenario.source.with("seed", .word("\(seed)"))
+    guard let script = scenario.script else { return tree.document }
+    let entries = scenario.scripted(script, seed: seed)["script"]?.elements ?? []
+    var rows = Array(turns.indices)
+    let lines = zip(script, entries).map { turn, entry in
+      let row = rows.firstIndex { turns[$0] == turn }.map { rows.remove(at: $0) }
+      let what = row.map(history.label(of:)) ?? "never begun"
+      return "  - \(entry.flow)  # \(what.prefix { !$0.isNewline })\n"
+    }
+    return tree.without(["script"]).document + "script:\n" + lines.joined()
   }
 }
 
 extension Shrinker.Size {
-  init(_ run: Run, _ scenario: Scenario, _ text: String) {
-    let end = run.loadEnded.nanoseconds
+  init(_ scenario: Scenario, operations: Int) {
+    let drawn = scenario.source["faults"]?.elements.flatMap(\.entries).count(where: \.isAnyRegion)
     self.init(
-      faults: scenario.faults.count, operations: run.history.calls.count { $0 < end },
-      regions: scenario.topology.count, duration: scenario.duration.nanoseconds, text: text)
-  }
-}
-
-extension RunOptions {
-  /// All checks, on stores in memory.
-  static var forSearching: RunOptions {
-    var options = RunOptions()
-    options.store = .memory
-    options.checksInvariants = false
-    return options
+      faults: scenario.faults.count, operations: operations, regions: scenario.topology.count,
+      vagueness: scenario.faults.reduce(drawn ?? 0) { $0 + $1.windows.count }
+        + (scenario.script == nil ? 1 : 0),
+      duration: scenario.duration.nanoseconds, text: scenario.source.document)
   }
 }

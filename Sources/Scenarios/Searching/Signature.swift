@@ -28,6 +28,14 @@ extension Run {
     return signatures.first { check == nil || $0.check == check }
   }
 
+  /// Whether it broke in this way, and can be believed.
+  func shows(_ signature: Signature) -> Bool { isBelievable && signatures.contains(signature) }
+
+  /// The anomaly that a signature is of.
+  package func anomaly(of signature: Signature) -> Anomaly? {
+    checks.first { $0.name == signature.check }?.verdict.anomalies.first
+  }
+
   /// Whether a guarantee broke that should have held.
   package var breaksUnexpectedly: Bool {
     checks.contains {

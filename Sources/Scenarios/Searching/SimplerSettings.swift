@@ -4,40 +4,51 @@
 import Simulation
 
 extension Setting {
-  /// What a scenario cannot do without, or what only names it.
-  private static let kept: Set<String> = [
-    "name", "seed", "expect", "regions", "strategy", "workload", "kind",
-  ]
+  /// What a scenario cannot do without, or is no smaller without.
+  private static let needed = ["regions", "strategy", "workload", "script"]
 
   /// The same with one thing less, the largest things first.
-  package var simpler: [Setting] {
+  ///
+  /// - Parameter names: What a map has under these stays as it is.
+  func simpler(keeping names: [String] = []) -> [Setting] {
     switch content {
     case .scalar(let text, let quoted):
-      return quoted ? [] : Setting.otherNumbers(text).map { Setting(.scalar($0, quoted: false)) }
+      return quoted ? [] : Setting.otherNumbers(text).map(Setting.word)
     case .list(let elements):
-      return Setting.shorter(elements).map { Setting(.list($0)) }
-        + Setting.replacing(elements, with: \.simpler).map { Setting(.list($0)) }
+      return (elements.shorter() + elements.replacingOne { $0.simpler() }).map {
+        Setting(.list($0))
+      }
     case .map(let entries):
-      let fewer = entries.indices.filter { !Setting.kept.contains(entries[$0].name) }.map { place in
-        entries.enumerated().filter { $0.offset != place }.map(\.element)
-      }
-      let others = Setting.replacing(entries) { entry in
-        ["name", "seed", "expect", "kind"].contains(entry.name)
-          ? []
-          : entry.value.simpler.map { Entry(name: entry.name, mark: entry.mark, value: $0) }
-      }
-      return (fewer + others).map { Setting(.map($0)) }
+      let open = entries.filter { !(names + ["name", "seed", "expect", "kind"]).contains($0.name) }
+      return open.filter { !Setting.needed.contains($0.name) }.map { without([$0.name]) }
+        + open.flatMap { entry in entry.value.simpler().map { with(entry.name, $0) } }
     }
   }
 
-  /// A list without a half, a quarter and so on, down to one element (Zeller and Hildebrandt, "Simplifying and Isolating
+  /// "8s" as "1s", "4s" and "7s"; "5020ms" as "5s" and "6s", too.
+  private static func otherNumbers(_ text: String) -> [String] {
+    guard let (number, scale, unit) = Quantity.split(text), scale == 0, number > 0 else {
+      return []
+    }
+    let units = ["ns", "us", "ms", "s"].drop { $0 != unit }.dropFirst()
+    let round = zip(units, [1_000, 1_000_000, 1_000_000_000] as [Int64]).reversed().flatMap {
+      unit, size in
+      ["\(number / size)\(unit)", "\(number / size + 1)\(unit)"]
+    }
+    let less = [1, number / 2] + (number <= 16 ? [number - 1] : [])
+    return round + less.distinct.filter { $0 != number && $0 > 0 }.map { "\($0)\(unit)" }
+  }
+}
+
+extension Array {
+  /// Without a half, a quarter and so on, down to one element (Zeller and Hildebrandt, "Simplifying and Isolating
   /// Failure-Inducing Input", 2002, section 3).
-  private static func shorter(_ elements: [Setting]) -> [[Setting]] {
-    var found: [[Setting]] = []
-    var size = (elements.count + 1) / 2
-    while size > 0, elements.count > 1 {
-      for start in stride(from: 0, to: elements.count, by: size) {
-        found.append(Array(elements[..<start] + elements[min(start + size, elements.count)...]))
+  func shorter(mostParts: Int = .max) -> [[Element]] {
+    var found: [[Element]] = []
+    var size = (count + 1) / 2
+    while size > 0, count > 1, count / size <= mostParts {
+      for start in stride(from: 0, to: count, by: size) {
+        found.append(Array(self[..<start] + dropFirst(start + size)))
       }
       size = size == 1 ? 0 : (size + 1) / 2
     }
@@ -45,24 +56,13 @@ extension Setting {
   }
 
   /// All, one of them changed.
-  private static func replacing<Element>(
-    _ elements: [Element], with others: (Element) -> [Element]
-  ) -> [[Element]] {
-    elements.indices.flatMap { place in
-      others(elements[place]).map { other in
-        var all = elements
+  func replacingOne(with others: (Element) -> [Element]) -> [[Element]] {
+    indices.flatMap { place in
+      others(self[place]).map { other in
+        var all = self
         all[place] = other
         return all
       }
     }
-  }
-
-  /// "8s" as "1s", "4s" and "32s": a longer pause between operations makes fewer of them.
-  private static func otherNumbers(_ text: String) -> [String] {
-    guard let (number, scale, unit) = Quantity.split(text), scale == 0,
-      (1...1_000_000_000).contains(number)
-    else { return [] }
-    return [1, number / 2, number - 1, number * 4].distinct.filter { $0 != number && $0 > 0 }
-      .map { "\($0)\(unit)" }
   }
 }

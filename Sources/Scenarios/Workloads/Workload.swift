@@ -74,7 +74,6 @@ extension Workload {
 public struct Mix: Sendable {
   private let names: [String]
   private let weights: [Int]
-  private let sum: Int
 
   /// Reads `mix: {read: 50, write: 50}`; an operation that is left out does not occur.
   ///
@@ -87,7 +86,6 @@ public struct Mix: Sendable {
     let about = "how often each operation comes, by weight; default {\(text)}"
     guard var section = options.section("mix", about) else {
       weights = fallback.map(\.1)
-      sum = weights.reduce(0, +)
       return
     }
     var read: [Int] = []
@@ -98,7 +96,6 @@ public struct Mix: Sendable {
     let total = read.reduce(0, +)
     if total == 0 { options.reject("mix", "mix: at least one operation needs a weight above 0") }
     weights = read
-    sum = max(1, total)
   }
 
   /// Whether an operation occurs at all.
@@ -108,12 +105,19 @@ public struct Mix: Sendable {
 
   /// The name of an operation.
   public func draw(_ random: inout Random) -> String {
-    var left = random.below(sum)
-    for (name, weight) in zip(names, weights) {
-      if left < weight { return name }
+    names[random.place(weighted: weights)]
+  }
+}
+
+extension Random {
+  /// A place among weights, each as likely as it is heavy; the first if all are 0.
+  mutating func place(weighted weights: [Int]) -> Int {
+    var left = below(max(1, weights.reduce(0, +)))
+    for (place, weight) in weights.enumerated() {
+      if left < weight { return place }
       left -= weight
     }
-    return names[0]
+    return 0
   }
 }
 

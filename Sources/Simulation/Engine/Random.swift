@@ -31,6 +31,16 @@ public struct Random: Sendable {
   /// Goes on as one of many other streams, by its number.
   package mutating func branch(_ number: UInt64) { self = Random(seed: next() &+ number) }
 
+  /// Goes on to where a copy of it has come; gives how many numbers that has drawn meanwhile.
+  package mutating func catchUp(with copy: Random) -> Int {
+    var count = 0
+    while (s0, s1, s2, s3) != (copy.s0, copy.s1, copy.s2, copy.s3) {
+      _ = next()
+      count += 1
+    }
+    return count
+  }
+
   /// SplitMix64 (Steele, Lea and Flood, "Fast Splittable Pseudorandom Number Generators").
   static func splitMix(_ state: inout UInt64) -> UInt64 {
     state &+= 0x9e37_79b9_7f4a_7c15

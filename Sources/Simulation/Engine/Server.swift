@@ -63,6 +63,8 @@ struct Server {
 extension World {
   /// Whether a region's server runs.
   package func isUp(_ region: Region.ID) -> Bool { servers[region.index].isUp }
+  /// How often a region's server has crashed.
+  package func crashes(of region: Region.ID) -> Int { servers[region.index].crashes }
   /// Whether a region's server runs but does nothing.
   package func isPaused(_ region: Region.ID) -> Bool { servers[region.index].isPaused }
   /// Whether a region's server runs and takes itself for the primary.

@@ -89,6 +89,7 @@ extension ReplicaHost {
     if !node.outgoing.isEmpty {
       for outgoing in node.outgoing {
         if world.isTraced { world.traceEffect(.message, outgoing.message.label, of: region) }
+        if world.readsLabels { world.announce(outgoing.message.label) }
         let receivers = outgoing.to.nonzeroBitCount
         // One use for each receiver and one for us, so that a loss cannot free it under our hands.
         let slot = messages.insert(outgoing.message, uses: receivers + 1)

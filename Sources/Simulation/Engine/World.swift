@@ -54,6 +54,9 @@ public struct World: ~Copyable {
   package var trace: ((Instant, String) -> Void)?
   /// Told of each region whose damaged disk is about to be replaced by an empty one.
   package var losesDisk: ((Region.ID) -> Void)?
+  /// Told of each message that gets into a server, by its label.
+  package var observeDelivery:
+    ((_ label: String, _ from: Region.ID, _ to: Region.ID, borrowing World) -> Void)?
   /// Set to keep `digest.short` after every event.
   package var trail: [UInt64]?
 
@@ -65,6 +68,8 @@ public struct World: ~Copyable {
   package internal(set) var messageTrace: MessageTrace?
   /// The same as a word that replicas' modules read after every input.
   @usableFromInline var isTraced = false
+  /// Whether a fault waits for a message by its label, which takes longer to make than the message to send.
+  @usableFromInline var readsLabels = false
   /// Whether the strategy knows of no orders: they do nothing then.
   @usableFromInline var ignoresOrders = false
   /// Whether a region took over because an operator forced it to, whatever it lacked.
@@ -201,6 +206,9 @@ public struct World: ~Copyable {
     return (count ?? 0) * recordBytes
   }
 
+  /// Tells packet rules what is sent next.
+  @usableFromInline mutating func announce(_ label: String) { network.label = label }
+
   /// Puts a message on the wire; says how many copies are under way: 0, 1 or 2.
   @usableFromInline mutating func transmit(
     _ slot: Int, from: Int, to: Int, bytes: Int
@@ -289,6 +297,8 @@ public struct World: ~Copyable {
         return cluster.discard(Int(event.payload))
       }
       delivered += 1
+      observeDelivery?(
+        cluster.label(Int(event.payload)), Region.ID(Int(event.peer)), Region.ID(region), self)
       accept(Input(.message, peer: event.peer, payload: event.payload), at: region)
     case .request:
       arrive(request: Int(event.payload), over: uplink(from: event.peer, to: region), at: region)

@@ -47,7 +47,8 @@ extension Fault {
 public enum Faults {
   /// All that scenarios know without a catalog of their own.
   public static let all: [any Fault.Type] = [
-    Partition.self, Isolation.self, MajoritiesRing.self, Bridge.self, OneWayCut.self,
+    Partition.self, Isolation.self, MajoritiesRing.self, Bridge.self, PartialMesh.self,
+    OneWayCut.self, CutAfterMessage.self,
     Flapping.self, CutClients.self, Crash.self, BitRot.self, MisdirectedWrite.self, SlowDisk.self,
     LostSyncs.self, FullDisk.self, FailedSyncs.self, Pause.self, ClockStep.self, ClockDrift.self,
     PacketLoss.self, PacketDuplication.self, PacketDelay.self, Promotion.self,

@@ -249,6 +249,7 @@ extension World {
       let random = Random(seed: seed, stream: "rule/\(tag)")
       let id = network.install(rule, on: links(of: wire), fault: fault, random: random)
       faults.rules[tag] = (id, fault)
+      if rule is CutAfterMessage.Rule { readsLabels = true }
     case .remove(let tag):
       if let rule = faults.rules.removeValue(forKey: tag) { network.remove(rule.id) }
     case .crash(let target):

@@ -43,6 +43,8 @@ extension FaultAction {
       "duplicate \(Quantity.text(rule.share)) within \(rule.within)"
     case let rule as Delay:
       "delay \(Quantity.text(rule.share)) by \(rule.by.lowerBound) to \(rule.by.upperBound)"
+    case let rule as CutAfterMessage.Rule:
+      "silence the \(rule.fault.end) of \(rule.fault.kind.words) number \(rule.fault.nth)"
     default: String(describing: type(of: rule))
     }
   }

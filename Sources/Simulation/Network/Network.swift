@@ -98,6 +98,8 @@ package struct Network: Sendable {
   private var installed: [Installed] = []
   private var random: Random
   private var nextRule = 0
+  /// Of the message that is being sent, if `World.readsLabels`.
+  var label = ""
   /// When the last arrives of all packets that were sent so far.
   package private(set) var lastArrival = Instant.zero
 
@@ -214,7 +216,7 @@ package struct Network: Sendable {
     var held = Duration.zero
     var copyAfter: Duration?
     if links[index].rules > 0 {
-      switch judge(Packet(link: id, sentAt: now, bytes: bytes)) {
+      switch judge(Packet(link: id, sentAt: now, bytes: bytes, label: label)) {
       case .pass: break
       case .drop:
         links[index].dropped += 1

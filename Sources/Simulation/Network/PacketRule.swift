@@ -19,6 +19,8 @@ public struct Packet: Sendable {
   public let sentAt: Instant
   /// Its size on the wire.
   public let bytes: Int
+  /// Between regions, and only in runs with a fault that asks for it: the label of its message.
+  var label = ""
 }
 
 /// A rule about packets; the first installed rule that does not pass decides.

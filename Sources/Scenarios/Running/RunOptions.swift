@@ -1,0 +1,90 @@
+// How a run is carried out, and what is kept of it besides its result.
+
+import Checking
+import Simulation
+
+/// How to carry out a run; nothing here changes what happens in it.
+public struct RunOptions: Sendable {
+  /// Which store each region has.
+  public enum StoreKind: String, CaseIterable, Sendable { case sqlite, memory }
+  /// Where each region keeps its data.
+  public var store = StoreKind.sqlite
+  /// Judge by what clients saw alone.
+  public var blackBox = false
+  /// The folder in which each region's database is left at the end of a run, as a real SQLite file.
+  public var keepDatabases: (@Sendable (_ scenario: Scenario, _ seed: UInt64) -> String)?
+  /// The digest after every event goes here at the end.
+  public var keepsTrail = false
+  /// Describe the events with these numbers (counted from 0).
+  public var describe: Range<Int>?
+  /// Judge only what a decision rests on: what is promised, expected or required, without what follows from
+  /// another promise.
+  public var judgesDemandsAlone = false
+  /// Have replicas say after every input whether what must always be so still is; done for one seed in eight in any
+  /// case.
+  public var checksInvariants = RunOptions.isDebug
+  /// Another future from some time on; nil: the one that the seed gives.
+  package var branch: Branch?
+  /// Keep the load as a script; not together with `branch`.
+  var recordsTurns = false
+  /// Keep what the protocol has been through.
+  var recordsCoverage = false
+  /// How much work a checker may do.
+  public var budget = Budget()
+  /// Told of every region's store before the run begins: to record its statements, say.
+  package var observeStore: (@Sendable (_ region: String, any DurableStore) -> Void)?
+
+  /// Everything is judged, on real databases.
+  public init() {}
+
+  private static var isDebug: Bool {
+    #if DEBUG
+      true
+    #else
+      false
+    #endif
+  }
+
+  /// Whether more is looked at with a seed than its result needs, since that doubles the work: one in eight, the
+  /// first among them.
+  static func isCrossExamined(_ seed: UInt64) -> Bool { seed % 8 == 1 }
+
+  /// For a decision, which needs nothing more: the same runs with stores in memory, which take a quarter less time.
+  public static var forDecisions: RunOptions {
+    var options = RunOptions()
+    options.store = .memory
+    options.judgesDemandsAlone = true
+    return options
+  }
+
+  /// All checks, on stores in memory.
+  static var forSearching: RunOptions {
+    var options = RunOptions()
+    options.store = .memory
+    options.checksInvariants = false
+    return options
+  }
+}
+
+/// One of the futures that a run could have had.
+package struct Branch: Sendable, Hashable {
+  /// From when on chance is another, counted from the first operation.
+  package let at: Duration
+  /// Which of them, from 1.
+  package let number: UInt64
+  /// Whether all faults end at that instant, and no more come.
+  var endsFaults = false
+}
+
+/// A run, and what was asked for besides.
+public struct RunResult: Sendable {
+  /// What came out.
+  public let run: Run
+  /// The digest after every event.
+  public let trail: [UInt64]
+  /// Lines for the events that were to be described.
+  public let described: [String]
+  /// The load as a script, if that was asked for: a turn for each of the history's first rows.
+  let turns: [ClientTurn]
+  let coverage: Coverage?
+}

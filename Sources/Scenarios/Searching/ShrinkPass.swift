@@ -1,0 +1,101 @@
+// What the shrinker tries, in its order: first what makes later runs short.
+
+import Histories
+import Simulation
+
+/// One way to make scenarios simpler.
+enum ShrinkPass: CaseIterable {
+  /// Fewer faults, or once and at a named region what came often and anywhere.
+  case faults
+  /// Fewer clients, keys and operations of a load that is drawn.
+  case load
+  /// Some of the operations that the run had, as a script.
+  case operations
+  /// Any setting left out, or any number another.
+  case settings
+
+  /// Whether its first candidates are worth another try as soon as one has succeeded.
+  var startsOver: Bool { self != .settings }
+
+  /// Operations that make a run of a millisecond.
+  private static let few = 16
+
+  /// Smaller numbers make an anomaly rarer, after which nothing more can be taken out: so that is tried hard before.
+  func isWorthAllSeeds(_ small: Shrinker.Small) -> Bool {
+    self != .settings && small.size.operations <= Self.few
+  }
+
+  /// Trees that are simpler by one change, the boldest first; each is made when its turn comes.
+  func candidates(_ small: Shrinker.Small) -> [() -> Setting] {
+    let trees: [Setting]
+    switch self {
+    case .faults: trees = small.simplerFaults
+    case .load: trees = small.lighterLoads
+    case .settings:
+      // A long script has thousands of numbers, and none is worth a run.
+      let tree = small.scenario.source
+      trees = tree.simpler(keeping: small.size.operations > Self.few ? ["script"] : [])
+    case .operations:
+      return small.fewerRows.map { rows in
+        { small.scenario.scripted(rows.map { small.turns[$0] }, seed: small.seed) }
+      }
+    }
+    return trees.map { tree in { tree } }
+  }
+}
+
+extension Setting.Entry {
+  var isAnyRegion: Bool { value.flow == RegionChoice.Word.any.rawValue }
+}
+
+extension Shrinker.Small {
+  /// So many fit into a scenario's file.
+  private static let mostTurns = 5_000
+
+  fileprivate var simplerFaults: [Setting] {
+    let tree = scenario.source
+    guard let faults = tree["faults"]?.elements else { return [] }
+    let plainer = faults.replacingOne { fault in
+      let windows = scenario.faults.first { $0.text == fault.flow }?.windows ?? []
+      let once = windows.prefix(windows.count > 1 ? 32 : 0).map { window in
+        let at = Setting.Entry(name: "at", value: .word("\(window.lowerBound - Instant.zero)"))
+        return Setting(.map([at] + fault.without(["every", "from", "until"]).entries))
+      }
+      return once
+        + fault.entries.filter(\.isAnyRegion).flatMap { entry in
+          scenario.topology.regions.map { fault.with(entry.name, .word($0)) }
+        }
+    }
+    return [tree.without(["faults"])]
+      + (faults.shorter() + plainer).map { tree.with("faults", Setting(.list($0))) }
+  }
+
+  fileprivate var lighterLoads: [Setting] {
+    guard scenario.script == nil else { return [] }
+    let counts = [size.operations / 2, size.operations * 3 / 4].map { "operations=\($0)" }
+    return (["clients-per-region=1", "keys=1"] + counts).map {
+      scenario.source.changed(by: ["workload.\($0)"], Problems())
+    }
+  }
+
+  /// Rows to keep: those of the witness and what is near them; all but those of a kind; all but a stretch.
+  fileprivate var fewerRows: [[Int]] {
+    let rows = Array(turns.indices)
+    let calls = Set(witness.calls)
+    let shown = rows.filter { calls.contains(history.calls[$0]) }
+    let keys = Set(shown.map { history.keys[$0] })
+    let ofKeys = rows.filter { keys.contains(history.keys[$0]) }
+    let near = [0, 2, 8, 32].map { reach in
+      ofKeys.filter { row in shown.contains { abs($0 - row) <= reach } }
+    }
+    func withoutEach(_ kind: (Int) -> some Hashable) -> [[Int]] {
+      rows.map(kind).distinct.prefix(16).map { one in
+        rows.filter { kind($0) != one || calls.contains(history.calls[$0]) }
+      }
+    }
+    let kinds = withoutEach { history.functions[$0] } + withoutEach { history.regions[$0] }
+    return (near + [ofKeys] + kinds + rows.shorter(mostParts: 64) + [rows]).filter {
+      !$0.isEmpty && $0.count <= Self.mostTurns
+    }
+  }
+}
