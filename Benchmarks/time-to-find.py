@@ -113,8 +113,8 @@ def cell(trials):
     """All that was spent for each find: the estimate of a mean waiting time where some trials give up."""
     found, seeds, seconds = map(sum, zip(*trials))
     if not found:
-        return f"none in {seeds} seeds, {seconds:.0f} s"
-    return f"{seeds / found:.0f} seeds, {seconds / found:.1f} s" + (f" ({found} of {len(trials)})" if found < len(trials) else "")
+        return f"none in {seeds}, {seconds:.0f} s"
+    return f"{seeds / found:.0f}, {seconds / found:.1f} s" + (f" ({found} of {len(trials)})" if found < len(trials) else "")
 
 
 searches = options.searches.split(",")

@@ -71,6 +71,9 @@ struct SweepCommand: ParsableCommand {
     for scenario in scenarios {
       for warning in scenario.warnings { Terminal.error("\(scenario.title): \(warning)") }
     }
+    if swarm || guided, scenarios.contains(where: { $0.duration < .milliseconds(100) }) {
+      throw ValidationError("faults need a duration of 100ms or more to be drawn in")
+    }
     Terminal.catchInterrupt()
     let file = try open(scenarios)
     let campaign = try Campaign(scenarios, into: file, part: part ?? .whole)

@@ -43,18 +43,23 @@ extension Cause {
     return [
       "How certain it was: of \(grouped(count)) futures from each instant on, so many break so:"
     ]
-      + chart(futures) + ["", conclusion, ""]
+      + chart(futures, turningAfter: futures.lastChance) + ["", conclusion, ""]
   }
 
   /// Until when an end of the faults would have helped.
   private var noReturn: [String] {
-    guard healed.endsCertain, let place = healed.lastChance else { return [] }
-    let (before, after) = (healed[place], healed[place + 1])
+    guard let place = healed.lastUnlikely else { return [] }
+    // A risk that grows slowly has no instant: it is told from where it was small.
+    let before = healed[...place].last { $0.share.value <= 0.1 } ?? healed[0]
+    let after = healed[place + 1]
+    let shown = Array(
+      healed.prefix((healed.firstIndex { $0.share.value > 0.9 } ?? healed.count) + 1))
     return ["Had all faults ended at an instant, so many of \(grouped(count)) futures break so:"]
-      + chart(healed) + [
+      + chart(shown, turningAfter: place) + [
         "",
-        "The harm was done between \(Self.text(before.at)) and \(Self.text(after.at)); until then an end of all faults "
-          + "could have averted it (\(percentText(1 - before.share.value)) of the futures).", "",
+        "The harm was done between \(Self.text(before.at)) and \(Self.text(after.at)): with all faults ended before, "
+          + "\(percentText(before.share.value)) break; after, \(percentText(after.share.value)).",
+        "",
       ]
   }
 
@@ -71,7 +76,7 @@ extension Cause {
   }
 
   /// A bar for each instant, and between them what happened.
-  private func chart(_ futures: Futures) -> [String] {
+  private func chart(_ futures: Futures, turningAfter turn: Int?) -> [String] {
     let timeline = Timeline(run)
     // Whatever comes after it was certain says the same.
     let settled = futures.lastIndex { $0.share.broke < $0.share.runs } ?? 0
@@ -86,7 +91,7 @@ extension Cause {
       let between = { (at: Duration) in future.at < at && at <= shown[place + 1].at }
       let told =
         timeline.events.filter { between($0.at) }.map { "\(timeline.time(of: $0))  \($0.text)" }
-        + (place == futures.lastChance ? witnessed(between) : [])
+        + (place == turn ? witnessed(between) : [])
       return [line] + told.prefix(6).map { "                         \($0)" }
     }
   }
@@ -115,7 +120,7 @@ extension Cause {
     guard let place = futures.lastChance else {
       let least = futures.map(\.share.value).min() ?? 0
       return
-        "It was all but certain from the start: \(percentText(least)) or more broke from every instant on."
+        "It was likely from the start: \(percentText(least)) or more broke from every instant on."
     }
     let (before, after) = (futures[place], futures[place + 1])
     return

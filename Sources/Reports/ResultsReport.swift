@@ -50,13 +50,14 @@ extension SweepReport.Group {
       names.filter { !judged.contains([$0]) }.joined(separator: ", "), on: design.workload)
     rows = try file.rows(
       """
-      SELECT name, subject, basis, expectation, total(verdict = 'holds'), total(verdict = 'unknown'),
+      SELECT name, subject, coalesce(max(nullif(basis, 'observed')), 'observed'), max(expectation),
+        total(verdict = 'holds'), total(verdict = 'unknown'),
         total(verdict = 'violated'), total(outcome <> 'holds'),
         min(CASE WHEN outcome <> 'holds' THEN seed END),
         (SELECT explanation FROM checks AS first
          WHERE first.variant = checks.variant AND first.name = checks.name AND first.verdict = 'violated'
          ORDER BY seed LIMIT 1), total(outcome = 'violated'),
-        min(seed)
+        min(seed), total(basis = 'observed')
       FROM checks WHERE variant = ? GROUP BY name ORDER BY min(number)
       """, [.text(design.variant)]
     ).map { row in
@@ -67,6 +68,7 @@ extension SweepReport.Group {
         number(row[4]), number(row[5]), number(row[6])
       )
       (check.bad, check.badSeed, check.violation) = (number(row[7]), UInt64(row[8]), row[9])
+      check.waived = number(row[12])
       check.outcome = number(row[10]) > 0 ? .violated : check.bad > 0 ? .unknown : .holds
       // Of drawn runs some have nothing to judge; if all have, nobody has looked.
       if check.basis != .observed, check.holds + check.violated == 0, check.outcome == .holds {
@@ -126,6 +128,13 @@ package struct ResultsReport {
       "\(plan.scenario): \(grouped(count)) of \(grouped(plan.runs)) runs, seeds \(plan.firstSeed) to \(plan.last)",
       "", report.text(firstBad: replay),
     ]
+    if plan.isSwarm {
+      lines += [
+        "Faults were drawn: strategies are held to their promises alone. What expect: says is",
+        "about the file's own faults, and was not asked. What to type for the run of a seed:",
+        "  " + ReplayLine.text("results", file.path, ["--replay", "SEED"]), "",
+      ]
+    }
     lines += try breaks() + neverReached()
     if !missing.isEmpty {
       lines += ["  missing: seeds \(Self.text(missing))", ""]
@@ -170,7 +179,9 @@ package struct ResultsReport {
         way.isExpected ? "·" : "✗", before.map { $0.contains(way) ? "known" : "new" } ?? "", way,
         runs, "seed \(seed)")
     }
-    let gone = before.map { $0.subtracting(all.map(\.way)) } ?? []
+    let gone =
+      before.map { $0.subtracting(all.map(\.way)).filter { total[$0.variant, default: 0] > 0 } }
+      ?? []
     rows += gone.map { row("✓", "gone", $0, 0, "") }.sorted { $0.joined() < $1.joined() }
     guard !rows.isEmpty else { return [] }
     let more = all.count > 20 ? ["      and \(all.count - 20) more"] : []

@@ -9,8 +9,8 @@ package struct SweepReport {
   struct Row {
     let name: String
     let subject: Check.Subject
-    let basis: Check.Basis
-    let expectation: String
+    var basis: Check.Basis
+    var expectation: String
     var holds = 0
     var unknown = 0
     var violated = 0
@@ -22,9 +22,13 @@ package struct SweepReport {
     /// What was said in the first run in which it was violated, expected or not.
     var violation = ""
 
+    /// In how many runs nothing was asked of it.
+    var waived = 0
+
     /// What it should have done.
     var demand: String {
       switch basis {
+      case .promised where waived > 0: "promised in \(grouped(holds + violated + unknown - waived))"
       case .promised: "promised"
       case .expected: "expected \(expectation)"
       case .observed: "not promised"
@@ -65,7 +69,9 @@ package struct SweepReport {
         overloaded > 0
           ? "overloaded in \(grouped(overloaded)) of \(grouped(runs)) runs: requests found no free client or no answer, and "
             + "figures are of the rest" : nil,
-        withdrawn.map { "in \(grouped($0.violated)) of \(grouped(runs)) runs \($0.violation)" },
+        withdrawn.map {
+          "in \(grouped($0.violated)) of \(grouped(runs)) runs less is promised; the first: \($0.violation)"
+        },
         unjudged,
       ].compactMap { $0 }
     }
@@ -233,6 +239,11 @@ extension SweepReport.Group {
           expectation: check.expectation))
     }
     guard let place = rows.firstIndex(where: { $0.name == check.name }) else { return }
+    if check.basis == .observed {
+      rows[place].waived += 1
+    } else {
+      (rows[place].basis, rows[place].expectation) = (check.basis, check.expectation)
+    }
     switch check.verdict.validity {
     case .holds: rows[place].holds += 1
     case .unknown: rows[place].unknown += 1

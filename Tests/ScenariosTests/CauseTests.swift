@@ -40,9 +40,17 @@ import Testing
       duration: 8s
       faults: [{at: 1s, for: 6s, isolate: a}, {at: 4200ms, fail-over: b}]
       """, seed: 1)
-    let last = try #require(cause.healed.lastChance)
+    let last = try #require(cause.healed.lastUnlikely)
     #expect(cause.healed[...last].allSatisfy { $0.share.broke == 0 })
     #expect(cause.text(replay: "").contains("The harm was done between 4.19 s and 4.20 s"))
+  }
+
+  @Test func aDipByChanceIsNoTurningPoint() {
+    func futures(_ shares: [Int]) -> Cause.Futures {
+      shares.map { (.zero, Cause.Share(broke: $0, runs: 100)) }
+    }
+    #expect(futures([0, 0, 92, 100, 88, 94]).lastUnlikely == 1)
+    #expect(futures([95, 90, 95, 100]).lastChance == nil)
   }
 
   /// Of two outages each is enough: that neither is needed alone does not mean that none is.

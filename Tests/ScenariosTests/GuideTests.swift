@@ -74,14 +74,14 @@ import Testing
   }
 
   @Test func aSwarmDrawsWhatTheFileLeavesOpen() {
-    let swarm = Swarm(scenarios[0])
+    let swarm = Swarm(scenarios[0], keeping: ["clocks.skew=1ms"])
     let drawn = (1...60).flatMap { swarm.scenario(swarm.variation($0)).changes }.joined()
     for part in [
       "kind: set", "kind: counter", "strategy.retain", "shape: hub", "shape: chain", "cut-after: ",
     ] {
       #expect(drawn.contains(part))
     }
-    #expect(!drawn.contains("strategy.batch"))
+    #expect(!drawn.contains("strategy.batch") && !drawn.contains("clocks.skew"))
   }
 
   /// It was left out where a stronger promise held.

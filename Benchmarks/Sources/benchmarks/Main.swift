@@ -1,4 +1,4 @@
-// `benchmarks [engine|storage|end-to-end|read|check]...`: each with its baseline in the same run. All by default.
+// `benchmarks [engine|storage|end-to-end|sweep|read|check]...`: each with its baseline in the same run. All by default.
 
 @main
 enum Main {
@@ -8,6 +8,7 @@ enum Main {
     if wants("engine") { WorkloadW.run() }
     if wants("storage") { try StorageCost.run() }
     if wants("end-to-end") { try EndToEnd.run() }
+    if wants("sweep") { try SweepCost.run() }
     if wants("read") { try ReadCost.run() }
     if wants("check") { try CheckCost.run() }
   }

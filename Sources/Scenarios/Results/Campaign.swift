@@ -3,6 +3,8 @@
 // A guide learns between generations of seeds, whose sizes are fixed, and from nothing but what the file keeps: so results
 // depend neither on the number of threads nor on where a sweep was ended.
 
+import Simulation
+
 /// The work that a file of results still needs.
 package struct Campaign {
   private let file: ResultsFile
@@ -35,7 +37,8 @@ package struct Campaign {
     each: (Job, Result<RunRecord, any Error>) -> Void = { _, _ in }
   ) throws {
     let search = file.plan.search
-    let swarms = search == .plain ? [] : scenarios.map(Swarm.init)
+    let settings = file.plan.settings.split(separator: "\n").map(String.init)
+    let swarms = search == .plain ? [] : scenarios.map { Swarm($0, keeping: settings) }
     var guides = search == .guided ? swarms.map(Guide.init) : []
     var options = options
     options.recordsCoverage = search == .guided
@@ -78,8 +81,17 @@ package struct Campaign {
     guard let variation = piece.variation else {
       return RunRecord(try Runner.run(scenarios[piece.design], seed: piece.seed, options).run)
     }
-    let (scenario, changes) = swarms[piece.design].scenario(variation)
-    let result = try Runner.run(scenario, seed: variation.seed, options)
+    var (scenario, changes) = swarms[piece.design].scenario(variation)
+    var result = try Runner.run(scenario, seed: variation.seed, options)
+    // Slow is not stuck: the file's `settle` was not chosen for far regions that catch up in small batches.
+    let isLate = result.run.checks.contains {
+      $0.name == RunCheck.quiesced.rawValue && $0.outcome == .violated
+    }
+    if isLate, result.run.isBelievable {
+      scenario.settle = min(scenario.settle * 20, ScenarioReader.longest)
+      changes.append("settle=\(scenario.settle)")
+      result = try Runner.run(scenario, seed: variation.seed, options)
+    }
     var record = RunRecord(result.run, drawn: changes)
     record.seed = piece.seed
     // Where nothing is promised any more, nothing is to be found.

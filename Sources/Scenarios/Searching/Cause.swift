@@ -97,7 +97,7 @@ package struct Cause {
     let step = scenario.duration.nanoseconds / Int64(Cause.instants)
     futures += (1...Cause.instants).map { look(at: step * Int64($0)) }
     for _ in 0..<Cause.halvings {
-      guard futures.endsCertain, let last = futures.lastChance else { break }
+      guard let last = endsFaults ? futures.lastUnlikely : futures.lastChance else { break }
       let middle = (futures[last].at.nanoseconds + futures[last + 1].at.nanoseconds) / 2
       futures.insert(look(at: middle), at: last + 1)
     }
@@ -123,9 +123,17 @@ package struct Cause {
 }
 
 extension Cause.Futures {
-  /// After which instant it became certain: the last from which at least a tenth of the futures do not break; nil if there is
-  /// none.
-  package var lastChance: Int? { indices.dropLast().last { self[$0].share.value <= 0.9 } }
+  /// After which instant it became certain: the last from which at least a tenth of the futures do not break. Nil if it did
+  /// not, or never was much in doubt: a step from 90 to 95 % is chance.
+  package var lastChance: Int? {
+    guard endsCertain, contains(where: { $0.share.value < 0.75 }) else { return nil }
+    return lastIndex { $0.share.value <= 0.9 }
+  }
+
+  /// After which instant most futures break for the first time; nil if they do from the start, or never.
+  package var lastUnlikely: Int? {
+    firstIndex { $0.share.value > 0.5 }.flatMap { $0 > 0 ? $0 - 1 : nil }
+  }
 
   /// Whether it had become certain when clients stopped.
   package var endsCertain: Bool { last.map { $0.share.value > 0.9 } ?? false }

@@ -9,8 +9,8 @@ import Simulation
 struct Guide {
   private let swarm: Swarm
   private var corpus: [Entry] = []
-  /// Where each feature is in the corpus.
-  private var places: [UInt32: Int] = [:]
+  /// Where each feature is in the corpus, once for each workload: the cheapest would push out the one that sees a bug.
+  private var places: [[Int]: Int] = [:]
 
   /// A feature, and the cheapest run that had it.
   private struct Entry {
@@ -21,10 +21,12 @@ struct Guide {
     /// How many runs had it, or went on from it.
     var visits = 1
 
-    /// Small clusters are cheap, and little can happen in them: up to five regions, each link counts.
+    /// Small clusters are cheap, and little can happen in them: up to five regions, each link counts. The file's own
+    /// workload has two thirds, as in a swarm.
     var weight: Int {
       let regions = min(5, variation.regions.count)
-      return 1 + (regions * (regions - 1)) << 44 / visits / cost
+      let worth = max(1, regions * (regions - 1)) * (variation.workload == 0 ? 4 : 1)
+      return 1 + (worth << 44) / visits / cost
     }
   }
 
@@ -54,8 +56,9 @@ struct Guide {
       let left = max(1, 100 - 100 * feature.milliseconds / whole)
       let cost = coverage.cost * (1 + faults) * 100 / left
       var entry = Entry(feature: feature, variation: variation, cost: cost)
-      guard let place = places[feature.id] else {
-        places[feature.id] = corpus.count
+      let key = [variation.workload, Int(feature.id)]
+      guard let place = places[key] else {
+        places[key] = corpus.count
         corpus.append(entry)
         continue
       }

@@ -46,7 +46,9 @@ struct Swarm: Sendable {
     ("machine.sync", ["100us", "2ms", "20ms"]), ("clocks.skew", ["0s", "50ms", "1s"]),
   ]
 
-  init(_ scenario: Scenario) {
+  /// - Parameter settings: What somebody has set, as `--set` has it: that is not drawn, but for faults.
+  init(_ scenario: Scenario, keeping settings: [String] = []) {
+    func isOpen(_ path: String) -> Bool { !settings.contains { $0.hasPrefix(path + "=") } }
     self.scenario = scenario
     // Its own faults are not drawn, and may be about regions that are not.
     func allows(_ changes: String...) -> Bool {
@@ -55,19 +57,21 @@ struct Swarm: Sendable {
     let own = scenario.topology.regions
     let all = own + Swarm.spareRegions.filter { !own.contains($0) }
     let others = (2...7).filter { $0 != own.count && $0 <= all.count }.map { Array(all.prefix($0)) }
-    regions = [own] + others.filter { allows(Swarm.setting(of: $0)) }
+    regions = [own] + others.filter { isOpen("regions") && allows(Swarm.setting(of: $0)) }
 
     let judged = scenario.guaranteesAskedFor.map { "\($0.rawValue): judged" }
     func expect(_ entries: [String]) -> String { "expect={\(entries.joined(separator: ", "))}" }
     workloads =
       [[expect(judged)]]
-      + Swarm.otherWorkloads(scenario).filter { allows($0) }.map { workload in
+      + Swarm.otherWorkloads(scenario).filter { isOpen("workload.kind") && allows($0) }.map {
+        workload in
         [expect(judged.filter { allows(workload, expect([$0])) }), workload]
       }
 
     let strategy = scenario.source["strategy"].map { EmbeddedPreset.resolved($0, Problems()) }
     let open = type(of: scenario.strategy.strategy).knobs.filter { strategy?[$0.key] == nil }
     knobs = (Swarm.knobs + open.map { ("strategy.\($0.key)", $0.value) })
+      .filter { isOpen($0.0) }
       .map { path, values in values.map { "\(path)=\($0)" }.filter { allows($0) } }
       .filter { !$0.isEmpty }
 

@@ -28,7 +28,7 @@ package struct CutAfterMessage: Fault {
     end = options.choice("silence", default: End.sender, "whose packets are lost from then on")
     lasts = options.duration(
       "lasts", in: .microseconds(1)...Duration.longest,
-      "for how long; otherwise until the fault ends")
+      "for how long; at and for say when it waits for the message, and it ends with them")
     options.needs(2, Self.name)
   }
 
