@@ -45,7 +45,7 @@ struct ExploreCommand: ParsableCommand {
       """)
   var clocksDiffer = false
   @Option(
-    help: "Look at no more states than this, for each program; a million take about a gigabyte.")
+    help: "Look at no more states than this, for each program; a million take up to a gigabyte.")
   var states = 2_000_000
   @Option(
     help: """

@@ -77,6 +77,9 @@ extension ExplorationSurvey {
         "  \(isMissing ? "?" : "✓") \(judged): \(what)"
           + (isMissing ? ", though the scenario expects it to break: allow more" : ""))
     }
+    if find == nil, bounds.schedule == nil, !unreached.isEmpty {
+      lines += ["", "  Hard cases that no schedule came to:"] + unreached.map { "    ·  \($0)" }
+    }
     let rate = grouped(Int(Double(states) / max(seconds, 1e-3)))
     lines += [
       "",

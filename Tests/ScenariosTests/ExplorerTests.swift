@@ -55,6 +55,17 @@ import Testing
     #expect(proof.states > 10_000)
   }
 
+  /// A read may find a region behind; without a time-out no election fails.
+  @Test func marksThatNoScheduleReachesAreTold() throws {
+    let abd = try survey("{kind: quorum, linearizable: true}")
+    let repairs = "a read brings a region up to date"
+    #expect(abd.explorer.scenario.strategy.strategy.marks.contains(repairs))
+    #expect(!abd.unreached.contains(repairs))
+    let raft = try survey("{kind: raft}", programs: 1)
+    #expect(raft.outcome == .holds && raft.unreached.contains { $0.contains("election") })
+    #expect(raft.unreached.allSatisfy { raft.report.contains($0) })
+  }
+
   /// What was found is there again at once by its name, and not where the reader does write.
   @Test(arguments: [nil, 1_000])
   func aScheduleIsFollowedAgain(walks: Int?) throws {

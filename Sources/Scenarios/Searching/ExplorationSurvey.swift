@@ -25,6 +25,8 @@ package struct ExplorationSurvey {
   /// The most steps of a schedule.
   package private(set) var depth = 0
   package private(set) var find: Find?
+  /// The strategy's coverage marks that no schedule reached: what a proof within these bounds says nothing of.
+  package private(set) var unreached: [String]
   private var attempts: [Attempt] = []
 
   /// What came of a program, in all rounds.
@@ -57,6 +59,7 @@ package struct ExplorationSurvey {
     isInterrupted: @escaping @Sendable () -> Bool = { false }
   ) throws(Explorer.Refusal) {
     self.explorer = explorer
+    unreached = explorer.scenario.strategy.strategy.marks
     let all = try explorer.programs(programs)
     let rounds = explorer.bounds.walks.map(Self.rounds) ?? [nil]
     let pieces = rounds.flatMap { walks in all.indices.map { (program: $0, walks: walks) } }
@@ -102,6 +105,7 @@ package struct ExplorationSurvey {
     _ exploration: Exploration, of program: Explorer.Program, to place: Int
   ) throws(Explorer.Refusal) {
     states += exploration.states
+    unreached.removeAll(where: exploration.marks.contains)
     depth = max(depth, exploration.depth)
     attempts[place].served = max(attempts[place].served, exploration.served)
     attempts[place].read? += exploration.read

@@ -145,6 +145,8 @@ public struct Exploration: Sendable {
   package let served: Int
   /// At the end of how many random schedules every region was read.
   package let read: Int
+  /// The coverage marks that some schedule reached.
+  @usableFromInline package var marks: Set<String> = []
 
   @usableFromInline init(
     _ ending: Ending, states: Int = 0, depth: Int = 0, served: Int = 0, read: Int = 0

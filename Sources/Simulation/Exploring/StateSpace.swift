@@ -53,7 +53,9 @@ where Kind.Member: Hashable, Kind.Member.Message: Hashable {
     }
     if let slip { return Exploration(.defect("before the clients begin, \(slip)")) }
     if let schedule = plan.schedule { return follow(schedule, from: first) }
-    return plan.walks.map { walk(from: first, $0) } ?? searchBreadthFirst(from: first)
+    var exploration = plan.walks.map { walk(from: first, $0) } ?? searchBreadthFirst(from: first)
+    exploration.marks = Set(hosts.flatMap { $0.pointer.pointee.node.marks.keys })
+    return exploration
   }
 
   // MARK: Steps
