@@ -71,7 +71,7 @@ extension ExplorationSurvey {
             + "at the end of \(grouped(read)) of which every region was read"
         }
         ?? (bounds.schedule == nil
-          ? "no order of messages breaks it, nor does losing any, with \(programs) programs"
+          ? "no order of messages breaks it, nor does losing any, with \(programs) program\(programs == 1 ? "" : "s")"
           : "the schedule does not break it")
       lines.append(
         "  \(isMissing ? "?" : "✓") \(judged): \(what)"

@@ -73,6 +73,14 @@ import Testing
     #expect((41...60).count { guide.variation($0).seed == 9 } >= 3)
   }
 
+  @Test func itBeginsWithTheFileAsItIs() {
+    var guide = Guide(Swarm(scenarios[0]))
+    for first in (1...4).map({ guide.variation($0) }) {
+      #expect(first.regions == ["a", "b", "c"] && first.workload == 0)
+      #expect(first.knobs.allSatisfy { $0 == nil })
+    }
+  }
+
   @Test func aSwarmDrawsWhatTheFileLeavesOpen() {
     let swarm = Swarm(scenarios[0], keeping: ["clocks.skew=1ms"])
     let drawn = (1...60).flatMap { swarm.scenario(swarm.variation($0)).changes }.joined()

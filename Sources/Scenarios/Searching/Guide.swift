@@ -9,22 +9,25 @@ import Simulation
 struct Guide {
   private let swarm: Swarm
   private var corpus: [Entry] = []
-  /// Where each feature is in the corpus, once for each workload: the cheapest would push out the one that sees a bug.
+  /// Where each feature is in the corpus, once for each workload and once more for the file as it is: the cheapest, in
+  /// which hardly anybody works, would push out the one that sees a bug.
   private var places: [[Int]: Int] = [:]
 
   /// A feature, and the cheapest run that had it.
   private struct Entry {
     var feature: Coverage.Feature
     var variation: Variation
+    /// Whether only its faults are not the file's.
+    var isAsWritten: Bool
     /// Its events, and more for each fault and for coming late: a cluster that is dead, or out of time, shows nothing more.
     var cost: Int
     /// How many runs had it, or went on from it.
     var visits = 1
 
-    /// Small clusters are cheap, and little can happen in them: up to five regions, each link counts. The file's own
-    /// workload has two thirds, as in a swarm.
+    /// Small clusters are cheap, and little can happen in them: up to five regions, each link counts; the file's own
+    /// counts in full. Its workload has two thirds, as in a swarm.
     var weight: Int {
-      let regions = min(5, variation.regions.count)
+      let regions = isAsWritten ? 5 : min(5, variation.regions.count)
       let worth = max(1, regions * (regions - 1)) * (variation.workload == 0 ? 4 : 1)
       return 1 + (worth << 44) / visits / cost
     }
@@ -51,12 +54,16 @@ struct Guide {
     let before = spent[move] ?? (0, 0)
     spent[move] = (before.runs + 1, before.cost + coverage.cost)
     let begins = variation.faults.map(FaultMix.begin)
+    let isAsWritten =
+      variation.regions == swarm.scenario.topology.regions && variation.workload == 0
+      && variation.knobs.allSatisfy { $0 == nil }
     for feature in coverage.features {
       let faults = begins.count { $0 <= feature.milliseconds }
       let left = max(1, 100 - 100 * feature.milliseconds / whole)
       let cost = coverage.cost * (1 + faults) * 100 / left
-      var entry = Entry(feature: feature, variation: variation, cost: cost)
-      let key = [variation.workload, Int(feature.id)]
+      var entry = Entry(
+        feature: feature, variation: variation, isAsWritten: isAsWritten, cost: cost)
+      let key = [variation.workload, isAsWritten ? 1 : 0, Int(feature.id)]
       guard let place = places[key] else {
         places[key] = corpus.count
         corpus.append(entry)
@@ -76,7 +83,9 @@ struct Guide {
       return 1 + (move.rawValue << 30) / max(1, cost / runs)
     }
     let move = corpus.isEmpty ? .draw : Move.allCases[random.place(weighted: weights)]
-    var next = swarm.variation(seed)
+    // As a fuzzer begins with the inputs that it was given: what is drawn first would else be the ancestor of all.
+    let asWritten = corpus.isEmpty || move == .draw && random.below(3) == 0
+    var next = swarm.variation(seed, faultsAlone: asWritten)
     if move != .draw {
       let place = random.place(weighted: corpus.map(\.weight))
       corpus[place].visits += 1
@@ -116,6 +125,8 @@ struct Guide {
     let regions = variation.regions
     // Just before it, just after it, or when what it began is under way.
     var at = max(0, feature.milliseconds + random.pick([-random.below(200), 1, random.below(200)]))
+    // What happens all the time first does at the very beginning, when there is nothing to lose yet.
+    if at < whole / 20 { at += random.below(1 + whole / 5) }
     for _ in 0...random.below(3) where at < whole {
       let length = 1 + random.below(1 + whole / random.pick([2, 2, 4, 20]))
       let window = "at: \(at)ms, for: \(length)ms"

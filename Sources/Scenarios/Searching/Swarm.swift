@@ -118,17 +118,19 @@ struct Swarm: Sendable {
   }
 
   /// What a seed draws.
-  func variation(_ seed: UInt64) -> Variation {
+  ///
+  /// - Parameter faultsAlone: Whether all else stays as the file has it.
+  func variation(_ seed: UInt64, faultsAlone: Bool = false) -> Variation {
     var random = Random(seed: seed, stream: "swarm")
-    let regions = random.pick(self.regions)
+    let regions = faultsAlone ? self.regions[0] : random.pick(self.regions)
     let mix = Swarm.mix(regions, scenario.duration)
     // In every other run all that is promised must hold.
     let more = kinds(besidesThoseOf: mix, staysInModel: random.below(2) == 0)
     return Variation(
       seed: seed, regions: regions,
-      workload: random.below(2) == 0 ? 0 : random.below(workloads.count),
+      workload: faultsAlone || random.below(2) == 0 ? 0 : random.below(workloads.count),
       faults: mix.faults(&random, more: more, share: random.pick([10, 25, 50])),
-      knobs: knobs.map { random.below(2) == 0 ? random.pick($0) : nil })
+      knobs: knobs.map { !faultsAlone && random.below(2) == 0 ? random.pick($0) : nil })
   }
 
   /// The kinds of faults that this scenario can have besides those that all can.
