@@ -35,7 +35,7 @@ struct Options {
     }
   }
 
-  /// The mutants to run, in the order of files and lines.
+  /// The mutants to run, in random order: what has been run when one loses patience is a fair sample.
   func choose(_ all: [Mutant], before: String?) -> [Mutant] {
     var mutants = all
     if !files.isEmpty {
@@ -47,9 +47,8 @@ struct Options {
           .filter { ["survived", "not met"].contains($0[0]) }.map { String($0[1]) })
       mutants = mutants.filter { names.contains($0.name) }
     }
-    guard let count, count < mutants.count else { return mutants }
     var generator = Shuffling(state: seed)
-    return Array(mutants.shuffled(using: &generator).prefix(count)).sorted { $0.number < $1.number }
+    return Array(mutants.shuffled(using: &generator).prefix(count ?? .max))
   }
 }
 

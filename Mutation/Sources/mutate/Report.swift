@@ -8,14 +8,14 @@ struct Report {
   private struct Row {
     var counts: [Outcome: Int] = [:]
     subscript(outcome: Outcome) -> Int { counts[outcome, default: 0] }
-    var met: Int { counts.values.reduce(0, +) - self[.notMet] }
-    var killed: Int { self[.killed] + self[.timedOut] }
+    var all: Int { counts.values.reduce(0, +) }
 
+    /// A mutant that no test meets counts against the rate: that fault would not be found either.
     func line(_ name: String) -> String {
-      let share = met == 0 ? "   -" : String(format: "%3d%%", killed * 100 / met)
-      return String(
-        format: "%6d %6d %6d %8d %7d  %@  ", met, self[.killed], self[.timedOut], self[.survived],
-        self[.notMet], share) + name
+      String(
+        format: "%6d %6d %6d %8d %7d  %3d%%  ", all, self[.killed], self[.timedOut],
+        self[.survived],
+        self[.notMet], (self[.killed] + self[.timedOut]) * 100 / max(all, 1)) + name
     }
   }
 
@@ -29,7 +29,7 @@ struct Report {
       folders[folder, default: Row()].counts[outcome, default: 0] += 1
       all.counts[outcome, default: 0] += 1
     }
-    let head = "   met killed    out survived not met  rate"
+    let head = "   all killed    out survived not met  rate"
     return
       (list(.survived, "Survivors") + list(.notMet, "Not met by any test") + [head]
       + files.sorted { $0.key < $1.key }.map { $1.line($0) } + [head]
@@ -38,7 +38,8 @@ struct Report {
   }
 
   private func list(_ outcome: Outcome, _ title: String) -> [String] {
-    let names = outcomes.filter { $0.outcome == outcome }.map { "  \($0.mutant.name)" }
+    let names = outcomes.filter { $0.outcome == outcome }.map(\.mutant)
+      .sorted { $0.number < $1.number }.map { "  \($0.name)" }
     return names.isEmpty ? [] : ["\(title):"] + names + [""]
   }
 }

@@ -10,6 +10,8 @@ struct Part: Sendable {
   var thing: String?
   var met: Set<Int> = []
   var seconds = 0.0
+
+  var isQuick: Bool { thing == nil && seconds < 0.3 }
 }
 
 struct Suite: Sendable {
@@ -63,19 +65,17 @@ struct Suite: Sendable {
     return part
   }
 
-  /// Runs the parts that meet a mutant, quick ones first, until one fails.
+  /// Runs the parts that meet a mutant until one fails: first those that are quick and meet little else, as they are about it.
   func outcome(of mutant: Mutant) -> Outcome {
-    let meeting = parts.filter { $0.met.contains(mutant.number) }
-    guard !meeting.isEmpty else { return .notMet }
-    let isQuick = { (part: Part) in part.thing == nil && part.seconds < 0.15 }
-    let isFirst = { (part: Part) in part.filter == program.subject.repeated[0] }
-    let stages = [
-      meeting.filter(isQuick), meeting.filter(isFirst),
-      meeting.filter { !isQuick($0) && !isFirst($0) },
-    ]
-    for stage in stages where !stage.isEmpty {
-      let seconds = 3 + 3 * Int(stage.map(\.seconds).reduce(0, +))
-      let (_, outcome) = program.run(stage, ["MUTANT": "\(mutant.number)"], seconds: seconds)
+    var rest = parts.filter { $0.met.contains(mutant.number) }
+      .sorted { $0.seconds * Double($0.met.count) < $1.seconds * Double($1.met.count) }[...]
+    guard !rest.isEmpty else { return .notMet }
+    while let first = rest.first {
+      // Most functions take less time than starting the program does.
+      let stage = first.isQuick ? rest.prefix(while: \.isQuick) : rest.prefix(1)
+      rest.removeFirst(stage.count)
+      let seconds = 3 + Int(3 * stage.map(\.seconds).reduce(0, +))
+      let (_, outcome) = program.run(Array(stage), ["MUTANT": "\(mutant.number)"], seconds: seconds)
       if outcome != .survived { return outcome }
     }
     return .survived

@@ -40,7 +40,7 @@ struct TestProgram: Sendable {
     let pipe = Pipe()
     process.standardOutput = pipe
     process.standardError = pipe
-    do { try process.run() } catch { return ("\(error)", .killed) }
+    do { try process.run() } catch { fatalError("the tests cannot be started: \(error)") }
     var output = Data()
     var hasFailed = false
     while case let chunk = pipe.fileHandleForReading.availableData, !chunk.isEmpty {
