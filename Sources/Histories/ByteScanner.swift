@@ -34,7 +34,7 @@ struct ByteScanner {
   }
 
   /// Up to eight bytes as one number, for names that are looked up; 0 if there are more.
-  func word(_ range: Range<Int>) -> UInt64 {
+  @inline(__always) func word(_ range: Range<Int>) -> UInt64 {
     guard !range.isEmpty, range.count <= 8 else { return 0 }
     if range.upperBound >= 8 {
       return bytes.eight(before: range.upperBound) & (.max >> UInt64(64 - 8 * range.count))
@@ -58,7 +58,7 @@ struct ByteScanner {
   }
 
   /// Steps over a byte if it comes next.
-  mutating func accept(_ byte: UInt8) -> Bool {
+  @inline(__always) mutating func accept(_ byte: UInt8) -> Bool {
     guard position < end, bytes[position] == byte else { return false }
     position += 1
     return true
@@ -84,7 +84,7 @@ struct ByteScanner {
   }
 
   /// Steps over an integer if one stands here that fits in 64 bits.
-  mutating func acceptInteger() -> Int64? {
+  @inline(__always) mutating func acceptInteger() -> Int64? {
     let bytes = bytes
     var place = position
     let sign = byte

@@ -47,7 +47,9 @@ struct ByteView {
   /// Part of the bytes as text. What is not UTF-8 is told by its number, so that two texts are equal only if their bytes are.
   func text(_ range: Range<Int>) -> String {
     precondition(range.lowerBound >= 0 && range.upperBound <= base.count)
-    return String(telling: UnsafeBufferPointer(rebasing: base[range]))
+    let bytes = UnsafeBufferPointer(rebasing: base[range])
+    return bytes.allSatisfy { $0 < 0x80 }
+      ? String(decoding: bytes, as: UTF8.self) : String(telling: bytes)
   }
 
   /// The same without a mark of its byte order, which some editors put before UTF-8.
@@ -70,8 +72,12 @@ struct ByteView {
   /// How many line ends there are in part of the bytes.
   func lineEnds(_ range: Range<Int>) -> Int {
     precondition(range.lowerBound >= 0 && range.upperBound <= base.count)
-    var count = 0
-    for byte in UnsafeBufferPointer(rebasing: base[range]) where byte == 0x0A { count &+= 1 }
+    guard let start = base.baseAddress else { return 0 }
+    let end = UnsafeRawPointer(start + range.upperBound)
+    var (next, count) = (UnsafeRawPointer(start + range.lowerBound), 0)
+    while next < end, let found = memchr(next, 0x0A, end - next) {
+      (next, count) = (UnsafeRawPointer(found) + 1, count + 1)
+    }
     return count
   }
 

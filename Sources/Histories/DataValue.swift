@@ -138,6 +138,9 @@ protocol NotationReader {
   /// Steps from a map's key to its value.
   mutating func skipToMapValue(opened: Int) throws
 
+  /// Steps over an integer with nothing behind it, as most values are. May leave it to `scalar`.
+  mutating func plainInteger() -> Int64?
+
   /// The value that stands here and is no collection.
   mutating func scalar() throws -> DataValue.Kind
 
@@ -151,8 +154,16 @@ extension NotationReader {
     -> DataValue.Kind
   { .map(pairs) }
 
+  mutating func plainInteger() -> Int64? { nil }
+
   /// The value that stands here.
-  mutating func value() throws -> DataValue {
+  @inline(__always) mutating func value() throws -> DataValue {
+    let start = scanner.position
+    if let integer = plainInteger() { return DataValue(kind: .integer(integer), offset: start) }
+    return try otherValue()
+  }
+
+  private mutating func otherValue() throws -> DataValue {
     try skipTags()
     let offset = scanner.position
     guard !scanner.isAtEnd else { throw scanner.fail("expected a value") }
@@ -171,6 +182,8 @@ extension NotationReader {
     let opened = try enter()
     var items: [DataValue] = []
     while try another(isFirst: items.isEmpty, close: UInt8(ascii: close), opened: opened) {
+      // Pairs and steps are allocated once, most lists twice; doubling from one would do it five times.
+      if items.count == 0 || items.count == 4 { items.reserveCapacity(items.isEmpty ? 4 : 30) }
       items.append(try value())
     }
     depth -= 1

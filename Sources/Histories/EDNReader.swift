@@ -13,7 +13,7 @@ struct EDNReader: NotationReader {
     scanner.position + 1 < scanner.end ? scanner.bytes[scanner.position + 1] : 0
   }
 
-  mutating func skipSpace() throws {
+  @inline(__always) mutating func skipSpace() throws {
     skipBlanks()
     while scanner.byte == UInt8(ascii: "#"), peek == UInt8(ascii: "_") {
       try discard()
@@ -22,7 +22,7 @@ struct EDNReader: NotationReader {
   }
 
   /// Steps over `#_` and the value that it takes away; `#_ #_ a b` takes away two.
-  private mutating func discard() throws {
+  @inline(never) private mutating func discard() throws {
     var values = 0
     repeat {
       while scanner.byte == UInt8(ascii: "#"), peek == UInt8(ascii: "_") {
@@ -38,7 +38,7 @@ struct EDNReader: NotationReader {
   }
 
   /// Steps over blanks, commas and comments.
-  private mutating func skipBlanks() {
+  @inline(__always) private mutating func skipBlanks() {
     let (end, bytes) = (scanner.end, scanner.bytes)
     var place = scanner.position
     defer { scanner.position = place }
@@ -64,14 +64,14 @@ struct EDNReader: NotationReader {
     }
   }
 
-  mutating func another(isFirst: Bool, close: UInt8, opened: Int) throws -> Bool {
+  @inline(__always) mutating func another(isFirst: Bool, close: UInt8, opened: Int) throws -> Bool {
     try skipSpace()
     if scanner.accept(close) { return false }
     guard !scanner.isAtEnd else { throw scanner.fail(at: opened, "this is never closed") }
     return true
   }
 
-  mutating func name() throws -> Range<Int>? {
+  @inline(__always) mutating func name() throws -> Range<Int>? {
     let isKeyword = scanner.byte == UInt8(ascii: ":")
     if isKeyword {
       let word = token()
@@ -80,7 +80,7 @@ struct EDNReader: NotationReader {
     return try scanner.plainString()
   }
 
-  mutating func skipToMapValue(opened: Int) throws {
+  @inline(__always) mutating func skipToMapValue(opened: Int) throws {
     try skipSpace()
     guard scanner.byte != UInt8(ascii: "}") else {
       throw scanner.fail(at: opened, "this map has a key without a value")
@@ -101,7 +101,6 @@ struct EDNReader: NotationReader {
       return .keyword(scanner.bytes.text(word.lowerBound + 1..<word.upperBound))
     default: break
     }
-    if let integer = plainInteger() { return .integer(integer) }
     let word = token()
     guard !word.isEmpty else { throw scanner.fail("expected a value") }
     if let number = try scanner.number(word, suffixes: ".eEMN/") { return number }
@@ -117,8 +116,8 @@ struct EDNReader: NotationReader {
   private static let yes = ByteScanner.word("true")
   private static let no = ByteScanner.word("false")
 
-  /// Steps over an integer with nothing behind it, as most values are.
-  private mutating func plainInteger() -> Int64? {
+  @inline(__always) mutating func plainInteger() -> Int64? {
+    guard scanner.byte &- 0x30 < 10 else { return nil }
     let start = scanner.position
     if let integer = scanner.acceptInteger(), scanner.isAtEnd || isBreak(scanner.byte) {
       return integer
@@ -128,7 +127,7 @@ struct EDNReader: NotationReader {
   }
 
   /// Steps over what is written without a blank or bracket.
-  private mutating func token() -> Range<Int> {
+  @inline(__always) private mutating func token() -> Range<Int> {
     let (start, end, bytes) = (scanner.position, scanner.end, scanner.bytes)
     var place = start
     while place < end, !isBreak(bytes[place]) { place += 1 }
@@ -138,7 +137,8 @@ struct EDNReader: NotationReader {
 
   @inline(__always)
   private func isBreak(_ byte: UInt8) -> Bool {
-    switch byte {
+    if byte &- UInt8(ascii: "a") < 26 { return false }
+    return switch byte {
     case 0x20, 0x09, 0x0A, 0x0D, UInt8(ascii: ","), UInt8(ascii: "["), UInt8(ascii: "]"),
       UInt8(ascii: "("), UInt8(ascii: ")"), UInt8(ascii: "{"), UInt8(ascii: "}"),
       UInt8(ascii: "\""), UInt8(ascii: ";"):

@@ -13,7 +13,7 @@ struct EventAssembly {
   private var names = KeyNames()
   private var built = History()
   /// The rows of the operations that are open.
-  private var open: [Int32: Int] = [:]
+  private var open = IntegerMap<Int>()
   /// Rows of what drains took beside their first element.
   private var drained: [Int] = []
   /// How far lines have been counted, and how many.
@@ -109,19 +109,20 @@ struct EventAssembly {
       !usesTimes
       ? Int64(place) : isOneLog ? clock.time(of: event, at: event.time ?? 0) : event.time ?? 0
     guard let completion = event.completion else {
-      if let other = open.updateValue(built.count, forKey: event.process) {
+      if let other = open[Int64(event.process)] {
         throw fail(
           event,
           "\(name(of: event)) has another operation open, of line \(built.lines[other])")
       }
+      open[Int64(event.process)] = built.count
       append(try invocation(event, time))
       return
     }
     if !hasInvocations {
-      open[event.process] = built.count
+      open[Int64(event.process)] = built.count
       append(try invocation(event, Int64(place)))
     }
-    guard let row = open.removeValue(forKey: event.process) else {
+    guard let row = open[Int64(event.process)].take() else {
       throw fail(event, "\(name(of: event)) has no operation open that this could end")
     }
     try complete(

@@ -102,7 +102,8 @@ struct EventSurvey {
       if members.count == 2, members[1].members != nil { hasKeyedCollections = true }
     }
     let isTold = event.completion == .ok
-    let function = event.value.isSteps ? .transaction : event.function
+    let function =
+      event.function == .transaction || event.value.isSteps ? .transaction : event.function
     plainUse.formUnion(ValueUse.told(by: function, event.value, isTold: isTold))
     if let pair = event.value.elements, pair.count == 2 {
       keyedUse.formUnion(ValueUse.told(by: function, pair[1], isTold: isTold))

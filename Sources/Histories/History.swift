@@ -11,11 +11,20 @@ public enum Function: UInt8, Sendable, CaseIterable {
   /// The name in history files.
   public var name: String {
     switch self {
+    case .read: "read"
+    case .write: "write"
     case .compareAndSet: "cas"
     case .increment: "add"
     case .insert: "insert"
+    case .remove: "remove"
+    case .append: "append"
+    case .transfer: "transfer"
     case .transaction: "txn"
-    default: String(describing: self)
+    case .acquire: "acquire"
+    case .release: "release"
+    case .enqueue: "enqueue"
+    case .dequeue: "dequeue"
+    case .generate: "generate"
     }
   }
 }

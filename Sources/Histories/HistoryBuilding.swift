@@ -20,13 +20,18 @@ enum FunctionNames {
   /// The function that part of a file names.
   static func function(_ name: Range<Int>, in scanner: ByteScanner) -> Function? {
     let word = scanner.word(name)
-    if word != 0, let known = words.first(where: { $0.0 == word }) { return known.1 }
-    return function(scanner.bytes.text(name))
+    return function(word: word) ?? function(scanner.bytes.text(name))
   }
 
   static func function(_ name: String) -> Function? {
-    let name = name.lowercased()
+    var name = name
+    if let known = function(word: name.withUTF8 { word(ByteView($0)) }) { return known }
+    name = name.lowercased()
     return table.first { $0.name == name }?.function
+  }
+
+  private static func function(word: UInt64) -> Function? {
+    word == 0 ? nil : words.first { $0.0 == word }?.1
   }
 
   /// The name in the table that a wrong name is most like.
@@ -72,19 +77,18 @@ extension Function {
 /// Numbers for the keys of a file: the numbers themselves if all keys are plain numbers, else the
 /// order in which names first appear.
 struct KeyNames {
-  private var numbers: [Int64: Key] = [:]
+  private var numbers = IntegerMap<Key>()
   /// Keys that are no numbers: `:x` is not `"x"`.
   private var named: [ValueName: Key] = [:]
   private var names: [String] = []
   private var isTaken: Set<String> = []
   private var plain: [Int64] = []
-  private var lastNumber: (number: Int64, key: Key)?
 
   mutating func key(_ number: Int64) -> Key {
-    if let lastNumber, lastNumber.number == number { return lastNumber.key }
-    let key = numbers[number] ?? new(String(number))
-    if numbers.updateValue(key, forKey: number) == nil { plain.append(number) }
-    lastNumber = (number, key)
+    if let key = numbers[number] { return key }
+    let key = new(String(number))
+    numbers[number] = key
+    plain.append(number)
     return key
   }
 

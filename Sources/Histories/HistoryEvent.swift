@@ -72,17 +72,17 @@ struct MapEvents<Notation: NotationReader>: EventSource {
         collection = nil
       }
       try notation.skipSpace()
-      guard !scanner.isAtEnd else { return false }
+      guard !notation.scanner.isAtEnd else { return false }
       try notation.skipTags()
       let close: UInt8
-      switch scanner.byte {
+      switch notation.scanner.byte {
       case UInt8(ascii: "["): close = UInt8(ascii: "]")
       case UInt8(ascii: "("): close = UInt8(ascii: ")")
       case UInt8(ascii: "]"), UInt8(ascii: ")"), UInt8(ascii: "}"):
-        throw scanner.fail("nothing is open that this could close")
+        throw notation.scanner.fail("nothing is open that this could close")
       default: return true
       }
-      collection = (scanner.position, close, true)
+      collection = (notation.scanner.position, close, true)
       notation.scanner.position += 1
     }
   }
@@ -115,9 +115,9 @@ struct MapEvents<Notation: NotationReader>: EventSource {
 
   /// The event in the map that stands here; nil if it is left out.
   private mutating func readEvent() throws -> HistoryEvent? {
-    let opened = scanner.position
+    let opened = notation.scanner.position
     guard notation.scanner.accept(UInt8(ascii: "{")) else {
-      throw scanner.fail("expected an operation: a map")
+      throw notation.scanner.fail("expected an operation: a map")
     }
     var event = HistoryEvent(value: DataValue(kind: .null, offset: opened), offset: opened)
     var rest = Rest()
@@ -130,7 +130,7 @@ struct MapEvents<Notation: NotationReader>: EventSource {
       try readField(name, &event, &rest)
     }
     if let process = rest.process, leftOut.takes(process: process) { return nil }
-    if let function = rest.function, leftOut.takes(function: function, in: scanner.bytes) {
+    if let function = rest.function, leftOut.takes(function: function, in: notation.scanner.bytes) {
       return nil
     }
     try finish(&event, rest)
@@ -140,20 +140,20 @@ struct MapEvents<Notation: NotationReader>: EventSource {
   private mutating func readField(
     _ field: Range<Int>?, _ event: inout HistoryEvent, _ rest: inout Rest
   ) throws {
-    let name = field.map(scanner.word) ?? 0
+    let name = notation.scanner.word(field ?? 0..<0)
     switch name {
     case Self.type: rest.type = try word()
     case Self.function: rest.function = try word()
     default:
       let value = try notation.value()
-      guard !take(value, as: name, &event, &rest), let field else { return }
-      let meant = leftOut.takes(field: field, in: scanner)
+      guard !Self.take(value, as: name, &event, &rest), let field else { return }
+      let meant = leftOut.takes(field: field, in: notation.scanner)
       rest.strangers.add(field, at: value.offset, meaning: meant)
     }
   }
 
   /// Takes what a field says; false if that means nothing here.
-  private func take(
+  private static func take(
     _ value: DataValue, as name: UInt64, _ event: inout HistoryEvent, _ rest: inout Rest
   ) -> Bool {
     switch name {
@@ -192,11 +192,11 @@ struct MapEvents<Notation: NotationReader>: EventSource {
   /// Checks the map as a whole.
   private mutating func finish(_ event: inout HistoryEvent, _ rest: Rest) throws {
     guard let type = rest.type else {
-      throw scanner.fail(at: event.offset, "this operation has no :type")
+      throw notation.scanner.fail(at: event.offset, "this operation has no :type")
     }
-    event.completion = try scanner.completion(type)
+    event.completion = try notation.scanner.completion(type)
     if let place = rest.strangeTime {
-      throw scanner.fail(
+      throw notation.scanner.fail(
         at: place, "a time is a whole number, such as nanoseconds since some moment")
     }
     let slip = rest.strangers.slip { field in
@@ -207,19 +207,20 @@ struct MapEvents<Notation: NotationReader>: EventSource {
       }
     }
     if let slip {
-      throw scanner.fail(at: slip.place, "this is no field; did you mean `:\(slip.field)`?")
+      throw notation.scanner.fail(
+        at: slip.place, "this is no field; did you mean `:\(slip.field)`?")
     }
     if let process = rest.process, !process.isNull {
-      event.process = try scanner.process(process, &processes)
+      event.process = try notation.scanner.process(process, &processes)
     } else {
       try setUnnamed(&event)
     }
-    try setFunction(&event, rest)
+    try Self.setFunction(&event, rest, notation.scanner)
     if let stranger = rest.strangers.last, !rest.hasValue, event.function == .read,
       event.completion == .ok
     {
-      let name = scanner.bytes.text(stranger.name)
-      throw scanner.fail(
+      let name = notation.scanner.bytes.text(stranger.name)
+      throw notation.scanner.fail(
         at: stranger.place,
         "what this read returned belongs in :value; :\(name) means nothing here")
     }
@@ -241,7 +242,9 @@ struct MapEvents<Notation: NotationReader>: EventSource {
     scanner.fail(at: offset, "this operation has no :process")
   }
 
-  private func setFunction(_ event: inout HistoryEvent, _ rest: Rest) throws {
+  private static func setFunction(_ event: inout HistoryEvent, _ rest: Rest, _ scanner: ByteScanner)
+    throws
+  {
     if let function = rest.function {
       try scanner.setFunction(function, &event)
     } else if event.value.elements != nil {

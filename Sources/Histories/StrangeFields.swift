@@ -38,6 +38,7 @@ struct StrangeFields {
 
   /// One that is meant for a field which is not there, and where it stands.
   func slip(isThere: (Meant) -> Bool) -> (field: Meant, place: Int)? {
+    guard last != nil else { return nil }
     for (field, place) in [(Meant.value, value), (.key, key), (.process, process)] {
       if let place, !isThere(field) { return (field, place) }
     }

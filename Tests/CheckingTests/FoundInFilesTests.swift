@@ -36,6 +36,37 @@ import Testing
     #expect(verdict(history, .readWriteRegister, "strong-serializable").validity == expected)
   }
 
+  /// An append that nobody read follows the last one that was read: here that is the only edge back.
+  @Test func anUnreadAppendFollowsTheLastThatWasRead() throws {
+    let history = try serial(
+      ["[[:append :x 1] [:r :y [1]]]", "[[:append :x 2] [:append :y 1]]", "[[:r :x [1]]]"],
+      areConcurrent: true)
+    #expect(verdict(history, .listAppend, "read-committed").validity == .violated)
+  }
+
+  @Test func theElementThatNobodyAppendedIsNamed() throws {
+    let history = try serial(["[[:append :x 1]]", "[[:r :x [1 77]]]"])
+    let anomaly = try #require(verdict(history, .listAppend, "serializable").anomalies.first)
+    #expect(anomaly.explanation.contains { $0.contains("77") && !$0.contains("77]") })
+  }
+
+  /// Reading a value is not writing it once more, which would excuse the second update.
+  @Test func aReadDoesNotHideALostUpdate() throws {
+    let history = try lines([
+      ":f :write, :value 1", ":f :read, :value 1", ":f :cas, :value [1 2]", ":f :cas, :value [1 3]",
+    ])
+    #expect(verdict(history, .register, "no-lost-updates").validity == .violated)
+  }
+
+  /// Processes and keys on both sides of what readers keep in arrays.
+  @Test(arguments: [0, 65_535, 65_536, 2_000_000_000]) func largeNumbers(_ number: Int) throws {
+    let history = try lines(
+      [":f :write, :key \(number), :value -7", ":f :read, :key \(number), :value +7"],
+      process: "\(number)")
+    #expect(history.keys.map(Int.init) == [number, number] && history.values == [-7, 7])
+    #expect(history.processes.map(Int.init) == [number, number])
+  }
+
   /// Each line is asked and answered before the next; `?` before a line: its outcome is unknown.
   private func lines(_ lines: [String], process: String = "0") throws -> History {
     let events = lines.flatMap { line -> [String] in
