@@ -60,16 +60,57 @@ public struct Conformance: Sendable {
   /// Runs all of it.
   ///
   /// - Parameter seeds: Those that each workload is run with; each draws faults of its own.
-  /// - Throws: `ConformanceFailure` for the first promise that was not kept, `ScenarioError` if the options are wrong.
+  /// - Throws: `ConformanceFailure` for the first promise that was not kept, if nothing is served without faults, or nothing judged with them;
+  ///   `ScenarioError` if the options are wrong.
   public func check(seeds: Range<UInt64> = 0..<4) throws {
     for workload in workloads {
-      for seed in seeds { _ = try run(workload, regions: regions ?? 3, seed: seed) }
+      try checkProgress(workload, seed: seeds.lowerBound)
+      let count = regions ?? 3
+      let shown = try seeds.count {
+        Self.judgesAnything(try run(workload, regions: count, seed: $0))
+      }
+      guard shown > 0 else {
+        throw ConformanceFailure(
+          what:
+            "no run of \(workload) proves anything: no promise could be judged",
+          witness: [], seed: seeds.lowerBound,
+          scenario: text(workload, regions: count, seed: seeds.lowerBound))
+      }
     }
-    guard let workload = workloads.first else { return }
+    guard let workload = workloads.first else {
+      // Wrong options leave no workload either: loading tells what is wrong.
+      _ = try scenario("register", regions: regions ?? 3, seed: seeds.lowerBound)
+      throw ConformanceFailure(
+        what: "there is no workload to try it with", witness: [], seed: seeds.lowerBound,
+        scenario: text("register", regions: regions ?? 3, seed: seeds.lowerBound))
+    }
     for count in regions == nil ? [1, 2, 5, 7] : [] {
       _ = try run(workload, regions: count, seed: seeds.lowerBound)
     }
     try compareStores(seed: seeds.lowerBound)
+  }
+
+  private static func judgesAnything(_ run: Run) -> Bool {
+    let promised = run.checks.filter { $0.basis == .promised }
+    return promised.isEmpty || promised.contains { $0.outcome == .holds }
+  }
+
+  /// A strategy that never answers, or never writes, breaks no promise: without faults it must serve some
+  /// reads and some updates, if it is asked for more than a few.
+  package func checkProgress(_ workload: String, seed: UInt64) throws {
+    let text = text(workload, regions: regions ?? 3, seed: seed, hasFaults: false)
+    var options = RunOptions()
+    options.store = .memory
+    let history = try Runner.run(load(text), seed: seed, options).run.history
+    for (kind, isRead) in [("reads", true), ("updates", false)] {
+      let asked = (0..<history.count).filter { (history.functions[$0] == .read) == isRead }
+      guard asked.count >= 10, !asked.contains(where: { history.completions[$0] == .ok }) else {
+        continue
+      }
+      throw ConformanceFailure(
+        what: "without any fault none of \(asked.count) \(kind) succeeded", witness: [], seed: seed,
+        scenario: text)
+    }
   }
 
   /// Runs one workload with one seed.
@@ -121,12 +162,17 @@ public struct Conformance: Sendable {
   // MARK: Scenarios
 
   private func scenario(_ workload: String, regions count: Int, seed: UInt64) throws -> Scenario {
-    let text = text(workload, regions: count, seed: seed)
-    return try Scenario.load(Array(text.utf8), file: "conformance.yaml", catalog: catalog)[0]
+    try load(text(workload, regions: count, seed: seed))
+  }
+
+  private func load(_ text: String) throws -> Scenario {
+    try Scenario.load(Array(text.utf8), file: "conformance.yaml", catalog: catalog)[0]
   }
 
   /// A scenario whose faults are drawn from the seed.
-  private func text(_ workload: String, regions count: Int, seed: UInt64) -> String {
+  private func text(_ workload: String, regions count: Int, seed: UInt64, hasFaults: Bool = true)
+    -> String
+  {
     var random = Random(seed: seed, stream: "swarm \(options) \(workload)")
     let names = (0..<count).map { "r\($0)" }
     let faults = FaultMix(names, duration: .seconds(8), window: Self.window).faults(
@@ -140,7 +186,7 @@ public struct Conformance: Sendable {
       strategy: \(options)
       workload: {kind: \(workload), clients-per-region: 3, think: 60ms, timeout: 1s}
       duration: 8s
-      faults: \(faults.isEmpty ? "[]" : "\n  - " + faults.joined(separator: "\n  - "))
+      faults: \(faults.isEmpty || !hasFaults ? "[]" : "\n  - " + faults.joined(separator: "\n  - "))
       """
   }
 }

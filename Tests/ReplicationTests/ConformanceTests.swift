@@ -234,6 +234,7 @@ extension Conformance: CustomTestStringConvertible {
   @Test(arguments: Conformance.all)
   func keepsItsPromisesUnderFaults(_ configuration: Conformance) throws {
     for workload in configuration.workloads {
+      try configuration.checkProgress(workload, seed: 0)
       var outcomes: [Validity: Int] = [:]
       for seed in Self.seeds(of: configuration) {
         let run = try configuration.run(
@@ -272,6 +273,17 @@ extension Conformance: CustomTestStringConvertible {
     for seed in 100..<(102 as UInt64) { try configuration.compareStores(seed: seed) }
   }
 
+  @Test func whatWasNotTriedDoesNotPass() throws {
+    let catalog = Catalog.standard.adding(strategies: [Boastful.self])
+    let mute = Conformance("{kind: boastful, answers: false}", catalog: catalog)
+    let failure = try #require(throws: ConformanceFailure.self) { try mute.check() }
+    #expect(failure.what.hasPrefix("without any fault none of"))
+    #expect(throws: ScenarioError.self) { try Conformance("{kind: rafft}").check() }
+    #expect(throws: ScenarioError.self) { try Conformance("{kind: raft, reeds: log}").check() }
+    #expect(throws: ConformanceFailure.self) { try Conformance("{kind: raft}", []).check() }
+    #expect(throws: ConformanceFailure.self) { try Conformance("{kind: raft}").check(seeds: 0..<0) }
+  }
+
   /// A strategy that does not keep its word is told with the operations that show it, and with how to see it again.
   @Test func tellsWhatWasBroken() throws {
     let catalog = Catalog.standard.adding(strategies: [Boastful.self])
@@ -291,7 +303,10 @@ extension Conformance: CustomTestStringConvertible {
 private struct Boastful: Strategy {
   static let name = "boastful"
   static let summary = "Promises all, sends nothing"
-  init(_ options: inout Options) {}
+  let answers: Bool
+  init(_ options: inout Options) {
+    answers = options.flag("answers", default: true, "whether it answers")
+  }
   func schema(in topology: Topology) -> Schema {
     Schema(tables: Objects.tables, views: Objects.views)
   }
@@ -302,7 +317,9 @@ private struct Boastful: Strategy {
     default: false
     }
   }
-  func makeReplica(for region: Region.ID, in topology: Topology) -> Member { Member() }
+  func makeReplica(for region: Region.ID, in topology: Topology) -> Member {
+    Member(answers: answers)
+  }
 
   struct Silence: Payload {
     var label: String { "nothing" }
@@ -310,13 +327,14 @@ private struct Boastful: Strategy {
   }
 
   struct Member: Replica {
+    let answers: Bool
     mutating func start(_ node: inout Node<Silence>) {}
     mutating func receive(
       _ message: Silence, from sender: Region.ID, _ node: inout Node<Silence>
     ) {}
     mutating func handle(_ request: Request, _ node: inout Node<Silence>) {
       var attempt = Attempt(node.store)
-      guard let answer = attempt.perform(request.operation) else { return }
+      guard answers, let answer = attempt.perform(request.operation) else { return }
       for change in attempt.changes { Objects.apply(change, Version(1, 1), to: node.store) }
       node.reply(to: request.id, .ok(answer, nil))
     }
