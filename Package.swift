@@ -82,7 +82,7 @@ let package = Package(
       name: "ScenariosTests",
       dependencies: [
         "Checking", "Histories", "Replication", "Reports", "Scenarios", "Simulation", "Splitbrain",
-        "SplitbrainTool", "Traffic",
+        "SplitbrainTool", "Storage", "Traffic",
       ]),
   ],
   swiftLanguageModes: [.v6]

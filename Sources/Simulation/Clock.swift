@@ -2,30 +2,30 @@
 
 /// Two readings a server has: a wall clock that can be set, and a monotonic one that cannot. Both
 /// run at the same wrong speed.
-public struct Clock: Sendable {
+@usableFromInline package struct Clock: Sendable {
   private var anchor = Instant.zero
   private var wall: Duration
   private var monotonic = Duration.zero
-  private(set) public var drift: Ratio
+  private(set) package var drift: Ratio
   /// The speed error it has by itself; faults add to it.
   private let ownDrift: Ratio
 
   /// A clock that is so far off, and runs so much faster than true time.
-  public init(offset: Duration = .zero, drift: Ratio = .never) {
+  @usableFromInline package init(offset: Duration = .zero, drift: Ratio = .never) {
     wall = offset
     self.drift = drift
     ownDrift = drift
   }
 
   /// Wall-clock reading at a true instant.
-  public func wall(at now: Instant) -> Instant { .zero + wall + local(now - anchor) }
+  package func wall(at now: Instant) -> Instant { .zero + wall + local(now - anchor) }
 
   /// Monotonic reading at a true instant.
-  public func monotonic(at now: Instant) -> Instant { .zero + monotonic + local(now - anchor) }
+  package func monotonic(at now: Instant) -> Instant { .zero + monotonic + local(now - anchor) }
 
   /// How much true time passes until this clock has counted `duration`, and not a tick less: whoever wakes then and looks
   /// at it finds that the time has come.
-  public func trueTime(of duration: Duration) -> Duration {
+  package func trueTime(of duration: Duration) -> Duration {
     guard drift != .never else { return duration }
     var time = Duration(nanoseconds: duration.nanoseconds - scaled(duration.nanoseconds))
     while local(time) < duration { time = time + (duration - local(time)) }
@@ -33,10 +33,10 @@ public struct Clock: Sendable {
   }
 
   /// Sets the wall clock forward or back.
-  public mutating func step(by offset: Duration) { wall = wall + offset }
+  package mutating func step(by offset: Duration) { wall = wall + offset }
 
   /// From now on it runs so much faster or slower than by itself.
-  public mutating func addDrift(_ drift: Ratio, at now: Instant) {
+  package mutating func addDrift(_ drift: Ratio, at now: Instant) {
     let passed = local(now - anchor)
     wall = wall + passed
     monotonic = monotonic + passed

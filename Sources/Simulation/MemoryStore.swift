@@ -8,21 +8,19 @@
 @usableFromInline package final class MemoryStore: DurableStore {
   /// The whole content, by table; set between transactions.
   @usableFromInline @exclusivity(unchecked) var tables: [SortedRows]
-  /// Undo steps of the open transaction and of each unsynced commit, oldest commit first.
-  @exclusivity(unchecked) private var open: [Undo] = []
-  @exclusivity(unchecked) private var commits: [[Undo]] = []
+  /// What takes back the unsynced commits and the open transaction, oldest first; and where each commit ends in it.
+  @exclusivity(unchecked) private var undoLog = UniqueArray<Undo>()
+  @exclusivity(unchecked) private var commits = UniqueArray<Int>()
   @exclusivity(unchecked) private var isDamaged = false
   private let shapes: TableShapes
   @exclusivity(unchecked) private var inBatch = false
 
-  private enum Undo {
-    case remove(table: Int, key: Row)
-    case put(table: Int, row: Row)
-  }
+  /// What a key had before; nil: no row.
+  private typealias Undo = (table: Int, key: Row, columns: Row?)
 
   /// An empty database with the tables of a schema.
   @usableFromInline package init(_ schema: Schema) {
-    tables = schema.tables.map { SortedRows(keyWidth: $0.key.count) }
+    tables = schema.tables.map(SortedRows.init)
     shapes = TableShapes(schema)
   }
 
@@ -33,22 +31,21 @@
 
   @usableFromInline package func get(_ table: Table, _ key: Row) -> Row? {
     guard admits(shapes.objection(table, key: key.count)) else { return nil }
-    return tables[table.ordinal].row(key).map { Array($0[key.count...]) }
+    return tables[table.ordinal].get(key)
   }
 
   @usableFromInline package func put(_ table: Table, _ key: Row, _ columns: Row) {
     guard admits(shapes.objection(table, key: key.count, columns: columns.count)) else { return }
     guard admits(inBatch ? nil : TableShapes.writesOutside) else { return }
-    let old = tables[table.ordinal].put(key + columns)
-    open.append(
-      old.map { .put(table: table.ordinal, row: $0) } ?? .remove(table: table.ordinal, key: key))
+    let old = tables[table.ordinal].put(key, columns)
+    undoLog.append((table.ordinal, key, old))
   }
 
   @usableFromInline package func delete(_ table: Table, _ key: Row) {
     guard admits(shapes.objection(table, key: key.count)) else { return }
     guard admits(inBatch ? nil : TableShapes.writesOutside) else { return }
     guard let old = tables[table.ordinal].remove(key) else { return }
-    open.append(.put(table: table.ordinal, row: old))
+    undoLog.append((table.ordinal, key, old))
   }
 
   @usableFromInline package func rows(
@@ -59,23 +56,33 @@
       prefix: prefix, from: from, limit: limit, backwards: backwards)
   }
 
+  @usableFromInline package func scan(_ table: Table, prefix: Row, _ body: (Row) -> Void) {
+    guard admits(shapes.objection(table, prefix: prefix.count)) else { return }
+    let snapshot = tables[table.ordinal]
+    snapshot.scan(prefix: prefix, body)
+  }
+
   @usableFromInline package func begin() { inBatch = true }
 
   @usableFromInline package func commit() -> Bool {
     inBatch = false
-    guard !open.isEmpty else { return false }
-    commits.append(open)
-    open.removeAll(keepingCapacity: true)
+    guard undoLog.count > end(ofCommits: commits.count) else { return false }
+    commits.append(undoLog.count)
     return true
   }
 
-  @usableFromInline package func synced() { commits.removeAll(keepingCapacity: true) }
+  @usableFromInline package func synced() {
+    undoLog.removeFirst(end(ofCommits: commits.count))
+    commits.removeAll()
+  }
 
   @usableFromInline package func crash(surviving: Int, _ random: inout Random) {
     inBatch = false
-    undo(open)
-    open.removeAll()
-    while commits.count > surviving, let last = commits.popLast() { undo(last) }
+    while undoLog.count > end(ofCommits: surviving) {
+      let (table, key, columns) = undoLog.removeLast()
+      if let columns { tables[table].put(key, columns) } else { tables[table].remove(key) }
+    }
+    undoLog.removeAll()
     commits.removeAll()
   }
 
@@ -92,12 +99,6 @@
     for table in tables.indices { tables[table].removeAll() }
   }
 
-  private func undo(_ steps: [Undo]) {
-    for step in steps.reversed() {
-      switch step {
-      case .remove(let table, let key): tables[table].remove(key)
-      case .put(let table, let row): tables[table].put(row)
-      }
-    }
-  }
+  /// Where so many of the oldest unsynced commits end in the undo log.
+  private func end(ofCommits count: Int) -> Int { count > 0 ? commits[count - 1] : 0 }
 }

@@ -2,141 +2,168 @@
 // of a database that is elsewhere.
 //
 // The rows stand in blocks, as in a B-tree of two levels: an insertion moves the rest of one block, not all rows that follow,
-// which counts in tables of a million.
+// which counts in tables of a million. A block is the columns of its rows one after another, so that a search follows no pointers.
 
 /// A sorted table. Each row is its key's columns, then the others.
 @usableFromInline package struct SortedRows: Sendable, Hashable {
+  private typealias Columns = UnsafeBufferPointer<Int64>
+
   /// The most rows of a block.
-  private static let limit = 256
+  private static let limit = 64
 
   /// None is empty, but for the one of an empty table.
-  private var blocks: [[Row]] = [[]]
+  private var blocks: [[Int64]] = [[]]
+  /// A key between each block and the next: not before any row of the one, before all of the other.
+  private var separators: [Int64] = []
   private let keyWidth: Int
-
-  /// - Parameter keyWidth: How many columns the key has.
-  package init(keyWidth: Int) { self.keyWidth = keyWidth }
-
+  private let width: Int
   /// How many rows there are.
-  @usableFromInline var count: Int { blocks.reduce(0) { $0 + $1.count } }
+  @usableFromInline private(set) var count = 0
 
-  /// Where a row is, or would be. Its `row` can be the end of a block.
-  private struct Place: Equatable {
+  package init(_ table: Table) {
+    keyWidth = table.key.count
+    width = keyWidth + table.columns.count
+  }
+
+  /// Where a row begins, or would. Its `offset` can be the end of a block.
+  private struct Place {
     var block: Int
-    var row: Int
+    var offset: Int
+    /// Whether the row there begins with what was sought.
+    var isMatch: Bool
   }
 
-  /// The row with this key.
-  package func row(_ key: Row) -> Row? {
-    let place = first(notBefore: key)
-    return holds(key, at: place) ? blocks[place.block][place.row] : nil
+  /// The columns that follow this key.
+  package func get(_ key: Row) -> Row? {
+    let place = find(key)
+    return place.isMatch ? columns(at: place) : nil
   }
 
-  /// Inserts a row, or replaces the one with its key, which it returns.
-  @discardableResult package mutating func put(_ row: Row) -> Row? {
-    let place = first(notBefore: row, width: keyWidth)
-    if holds(row, width: keyWidth, at: place) {
-      let old = blocks[place.block][place.row]
-      blocks[place.block][place.row] = row
+  /// Inserts a row, or replaces the columns of the one with its key, which it returns.
+  @discardableResult package mutating func put(_ key: Row, _ columns: Row) -> Row? {
+    precondition(key.count == keyWidth && key.count + columns.count == width)
+    let place = find(key)
+    if place.isMatch {
+      let old = self.columns(at: place)
+      columns.withColumns {
+        blocks[place.block].replaceSubrange(
+          place.offset + keyWidth..<place.offset + width, with: $0)
+      }
       return old
     }
-    blocks[place.block].insert(row, at: place.row)
-    if blocks[place.block].count > Self.limit { split(place.block) }
+    (key + columns).withColumns { blocks[place.block].insert(contentsOf: $0, at: place.offset) }
+    count += 1
+    if blocks[place.block].count > Self.limit * width { split(place.block) }
     return nil
   }
 
-  /// Removes the row with this key and returns it.
+  /// Removes the row with this key and returns its other columns.
   @discardableResult package mutating func remove(_ key: Row) -> Row? {
-    let place = first(notBefore: key)
-    guard holds(key, at: place) else { return nil }
-    let row = blocks[place.block].remove(at: place.row)
-    if blocks[place.block].isEmpty, blocks.count > 1 { blocks.remove(at: place.block) }
-    return row
+    let place = find(key)
+    guard place.isMatch else { return nil }
+    let old = columns(at: place)
+    blocks[place.block].removeSubrange(place.offset..<place.offset + width)
+    count -= 1
+    if blocks[place.block].isEmpty, blocks.count > 1 {
+      blocks.remove(at: place.block)
+      let separator = min(place.block, blocks.count - 1) * keyWidth
+      separators.removeSubrange(separator..<separator + keyWidth)
+    }
+    return old
   }
 
-  package mutating func removeAll() { blocks = [[]] }
+  package mutating func removeAll() { (blocks, separators, count) = ([[]], [], 0) }
 
   /// Rows in key order whose first columns equal `prefix` and whose next key column is at least `from`; the last of them
   /// first if `backwards`.
   package func rows(prefix: Row, from: Int64, limit: Int, backwards: Bool) -> [Row] {
-    guard limit > 0 else { return [] }
-    let start = first(notBefore: prefix.count < keyWidth && from > .min ? prefix + [from] : prefix)
-    return backwards ? last(limit, of: prefix, from: start) : next(limit, of: prefix, from: start)
+    var result: [Row] = []
+    scan(prefix: prefix, from: from, limit: limit, backwards: backwards) { result.append($0) }
+    return result
   }
 
-  private func next(_ limit: Int, of prefix: Row, from start: Place) -> [Row] {
-    var result: [Row] = []
-    var row = start.row
-    for block in blocks[start.block...] {
-      while row < block.count {
-        guard result.count < limit, Self.order(block[row], prefix, prefix.count) == 0 else {
-          return result
+  /// The same rows, one after another.
+  package func scan(
+    prefix: Row, from: Int64 = .min, limit: Int = .max, backwards: Bool = false,
+    _ body: (Row) -> Void
+  ) {
+    var lowest = prefix
+    if prefix.count < keyWidth { lowest.append(from) }
+    let (start, end) = (find(lowest), find(prefix, isBehind: true))
+    var left = limit
+    for step in 0...end.block - start.block {
+      guard left > 0 else { return }
+      let block = backwards ? end.block - step : start.block + step
+      blocks[block].withUnsafeBufferPointer { columns in
+        let low = block == start.block ? start.offset : 0
+        let high = block == end.block ? end.offset : columns.count
+        for row in 0..<min(left, (high - low) / width) {
+          let offset = backwards ? high - (row + 1) * width : low + row * width
+          body(Self.row(columns, offset..<offset + width))
+          left -= 1
         }
-        result.append(block[row])
-        row += 1
       }
-      row = 0
     }
-    return result
   }
 
-  private func last(_ limit: Int, of prefix: Row, from start: Place) -> [Row] {
-    var result: [Row] = []
-    var place = first { Self.order($0, prefix, prefix.count) > 0 }
-    while place != start, result.count < limit {
-      if place.row == 0 {
-        place = Place(block: place.block - 1, row: blocks[place.block - 1].count)
-        continue
-      }
-      place.row -= 1
-      result.append(blocks[place.block][place.row])
+  private func columns(at place: Place) -> Row {
+    blocks[place.block].withUnsafeBufferPointer {
+      Self.row($0, place.offset + keyWidth..<place.offset + width)
     }
-    return result
+  }
+
+  @inline(__always) private static func row(_ block: Columns, _ range: Range<Int>) -> Row {
+    var row = Row()
+    row.append(columns: Columns(rebasing: block[range]))
+    return row
+  }
+
+  private mutating func split(_ block: Int) {
+    let half = Self.limit / 2 * width
+    let lastKey = Array(blocks[block][half - width..<half - width + keyWidth])
+    separators.insert(contentsOf: lastKey, at: block * keyWidth)
+    blocks.insert(Array(blocks[block][half...]), at: block + 1)
+    blocks[block].removeSubrange(half...)
   }
 
   // MARK: Search
 
-  /// The first row that is not before these columns, or the end.
-  private func first(notBefore key: Row, width: Int? = nil) -> Place {
-    let width = width ?? key.count
-    return first { Self.order($0, key, width) >= 0 }
-  }
-
-  /// The first row for which this is so, as it is for all that follow it; else the end of the last block.
-  @inline(__always) private func first(where isIt: (Row) -> Bool) -> Place {
-    // The first block whose last row is one.
-    var low = 0
-    var high = blocks.count - 1
-    while low < high {
-      let middle = (low + high) / 2
-      if blocks[middle].last.map(isIt) ?? true { high = middle } else { low = middle + 1 }
+  /// The place before all rows that begin with these columns, or behind them.
+  private func find(_ prefix: Row, isBehind: Bool = false) -> Place {
+    precondition(prefix.count <= keyWidth)
+    return prefix.withColumns { prefix in
+      let block = separators.withUnsafeBufferPointer {
+        Self.bisect($0, keyWidth, prefix, isBehind)
+      }
+      return blocks[block].withUnsafeBufferPointer { rows in
+        let offset = Self.bisect(rows, width, prefix, isBehind) * width
+        return Place(
+          block: block, offset: offset,
+          isMatch: offset < rows.count && Self.order(rows, offset, prefix) == 0)
+      }
     }
-    let block = low
-    low = 0
-    high = blocks[block].count
+  }
+
+  /// How many of these rows come before that place.
+  @inline(__always) private static func bisect(
+    _ rows: Columns, _ width: Int, _ prefix: Columns, _ isBehind: Bool
+  ) -> Int {
+    var (low, high) = (0, rows.count / width)
     while low < high {
-      let middle = (low + high) / 2
-      if isIt(blocks[block][middle]) { high = middle } else { low = middle + 1 }
+      let middle = (low + high) >> 1
+      let isBefore = order(rows, middle * width, prefix) < (isBehind ? 1 : 0)
+      if isBefore { low = middle + 1 } else { high = middle }
     }
-    return Place(block: block, row: low)
+    return low
   }
 
-  private func holds(_ key: Row, width: Int? = nil, at place: Place) -> Bool {
-    place.row < blocks[place.block].count
-      && Self.order(blocks[place.block][place.row], key, width ?? key.count) == 0
-  }
-
-  /// How two rows stand in their first columns: negative, zero or positive.
-  @inline(__always) private static func order(_ one: Row, _ other: Row, _ width: Int) -> Int {
-    for column in 0..<width where one[column] != other[column] {
-      return one[column] < other[column] ? -1 : 1
+  /// How the row at an offset stands to a prefix: -1, 0 or 1.
+  @inline(__always) private static func order(_ rows: Columns, _ offset: Int, _ prefix: Columns)
+    -> Int
+  {
+    for column in prefix.indices where rows[offset + column] != prefix[column] {
+      return rows[offset + column] < prefix[column] ? -1 : 1
     }
     return 0
-  }
-
-  private mutating func split(_ block: Int) {
-    let half = blocks[block].count / 2
-    let tail = Array(blocks[block][half...])
-    blocks[block].removeSubrange(half...)
-    blocks.insert(tail, at: block + 1)
   }
 }

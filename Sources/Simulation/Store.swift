@@ -25,6 +25,11 @@ public struct Table: Sendable, Hashable {
     self.key = key
     self.columns = columns
   }
+
+  /// The key of a whole row.
+  package func key(of row: Row) -> Row { Row(row.prefix(key.count)) }
+  /// What follows the key in a whole row.
+  package func columns(of row: Row) -> Row { Row(row.dropFirst(key.count)) }
 }
 
 /// What a strategy stores.
@@ -53,9 +58,6 @@ public struct Schema: Sendable {
   }
 }
 
-/// A row: the key's columns, then the others.
-public typealias Row = [Int64]
-
 /// What a replica may do with its region's database. Every call happens inside the transaction of
 /// the current batch of inputs.
 public protocol Store: AnyObject {
@@ -68,9 +70,16 @@ public protocol Store: AnyObject {
   /// Whole rows in key order whose first key columns equal `prefix` and whose next key column is at
   /// least `from`; the last of them first if `backwards`.
   func rows(_ table: Table, prefix: Row, from: Int64, limit: Int, backwards: Bool) -> [Row]
+  /// Shows the whole rows whose first key columns equal `prefix`, in key order, without collecting them. What `body`
+  /// writes is not among them.
+  func scan(_ table: Table, prefix: Row, _ body: (Row) -> Void)
 }
 
 extension Store {
+  public func scan(_ table: Table, prefix: Row, _ body: (Row) -> Void) {
+    rows(table, prefix: prefix).forEach(body)
+  }
+
   /// All rows of a table in key order.
   public func rows(_ table: Table) -> [Row] {
     rows(table, prefix: [], from: .min, limit: .max, backwards: false)

@@ -26,13 +26,13 @@ public struct Takeover: Sendable, Hashable {
 }
 
 /// A write that a takeover had lost and that was done again since.
-public struct Restored: Sendable, Hashable {
+package struct Restored: Sendable, Hashable {
   /// The version of the write.
-  public let version: Version
+  package let version: Version
   /// The shard that orders it.
-  public let shard: Int
+  package let shard: Int
 
-  public init(_ version: Version, shard: Int) {
+  package init(_ version: Version, shard: Int) {
     self.version = version
     self.shard = shard
   }
@@ -55,18 +55,18 @@ public struct RoleChange: Sendable, Hashable {
 }
 
 /// What the world knows of changes of primary.
-public struct Succession: Sendable {
+@usableFromInline package struct Succession: Sendable {
   /// Who took itself for the primary from when on, and until when.
-  public internal(set) var roles: [RoleChange] = []
+  package internal(set) var roles: [RoleChange] = []
   /// The regions that take themselves for the primary, a bit each.
   package internal(set) var primaries: UInt64 = 0
   /// Who took over, and from whom it had which writes.
-  public internal(set) var takeovers: [Takeover] = []
+  package internal(set) var takeovers: [Takeover] = []
   /// Writes that a takeover had lost and somebody brought back.
-  public internal(set) var restored: [Restored] = []
+  package internal(set) var restored: [Restored] = []
 
   /// Nothing yet.
-  public init() {}
+  @usableFromInline init() {}
 
   @usableFromInline var isEmpty: Bool { takeovers.isEmpty && restored.isEmpty }
 

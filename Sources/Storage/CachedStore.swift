@@ -22,7 +22,7 @@ package final class CachedStore: DurableStore {
     database = try SQLiteStore(schema)
     self.schema = schema
     shapes = TableShapes(schema)
-    tables = schema.tables.map { SortedRows(keyWidth: $0.key.count) }
+    tables = schema.tables.map(SortedRows.init)
   }
 
   package var failure: String? { database.failure }
@@ -35,7 +35,7 @@ package final class CachedStore: DurableStore {
   package func get(_ table: Table, _ key: Row) -> Row? {
     if isBypassed { return database.get(table, key) }
     guard admits(shapes.objection(table, key: key.count)), failure == nil else { return nil }
-    return tables[table.ordinal].row(key).map { Array($0[key.count...]) }
+    return tables[table.ordinal].get(key)
   }
 
   package func rows(
@@ -49,8 +49,15 @@ package final class CachedStore: DurableStore {
       prefix: prefix, from: from, limit: limit, backwards: backwards)
   }
 
+  package func scan(_ table: Table, prefix: Row, _ body: (Row) -> Void) {
+    if isBypassed { return database.scan(table, prefix: prefix, body) }
+    guard admits(shapes.objection(table, prefix: prefix.count)), failure == nil else { return }
+    let snapshot = tables[table.ordinal]
+    snapshot.scan(prefix: prefix, body)
+  }
+
   package func put(_ table: Table, _ key: Row, _ columns: Row) {
-    if database.replace(table, key, columns) { tables[table.ordinal].put(key + columns) }
+    if database.replace(table, key, columns) { tables[table.ordinal].put(key, columns) }
   }
 
   package func delete(_ table: Table, _ key: Row) {
@@ -88,7 +95,9 @@ package final class CachedStore: DurableStore {
   private func recall() {
     for table in schema.tables {
       tables[table.ordinal].removeAll()
-      for row in database.rows(table) { tables[table.ordinal].put(row) }
+      for row in database.rows(table) {
+        tables[table.ordinal].put(table.key(of: row), table.columns(of: row))
+      }
     }
   }
 }

@@ -5,6 +5,7 @@
 
 import CSQLite
 import Histories
+import Simulation
 
 /// What SQLite answered instead of success.
 package struct SQLiteError: Error, Sendable, CustomStringConvertible {
@@ -172,11 +173,9 @@ package final class Statement {
   }
 
   /// Binds whole numbers to the places from `start`.
-  @inline(__always) package func bind(_ values: [Int64], from start: Int32 = 1) {
-    var place = start
-    for value in values {
-      sqlite3_bind_int64(handle, place, value)
-      place += 1
+  @inline(__always) package func bind(_ values: Row, from start: Int32 = 1) {
+    values.withColumns { values in
+      for place in values.indices { bind(values[place], at: start + Int32(place)) }
     }
   }
 
@@ -211,9 +210,9 @@ package final class Statement {
   }
 
   /// The first `count` columns of the present row, all whole numbers.
-  @inline(__always) func integers(_ count: Int) -> [Int64] {
-    var row = [Int64](repeating: 0, count: count)
-    for column in 0..<count { row[column] = sqlite3_column_int64(handle, Int32(column)) }
+  @inline(__always) func integers(_ count: Int) -> Row {
+    var row = Row()
+    for column in 0..<Int32(count) { row.append(integer(column)) }
     return row
   }
 

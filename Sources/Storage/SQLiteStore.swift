@@ -20,12 +20,13 @@ package final class SQLiteStore: DurableStore {
   /// How the database is laid out.
   package struct Options: Sendable {
     /// Bytes per page. Small pages suit small rows: a commit writes whole pages.
-    package var pageSize = 1024
-    /// A commit that leaves more pages than this in the write-ahead log starts a checkpoint.
-    package var checkpointPages = 1000
+    package var pageSize: Int
+    /// A commit that leaves more pages than this in the write-ahead log starts a checkpoint. A short log stays in the
+    /// processor's cache.
+    package var checkpointPages: Int
     /// Whether there is no disk below that could lose or damage anything: for a copy that is only read.
     var isCopy = false
-    package init(pageSize: Int = 1024, checkpointPages: Int = 1000) {
+    package init(pageSize: Int = 1024, checkpointPages: Int = 250) {
       self.pageSize = pageSize
       self.checkpointPages = checkpointPages
     }

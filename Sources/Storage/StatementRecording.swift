@@ -3,13 +3,14 @@
 
 import CSQLite
 import Simulation
+import Simulation
 
 /// Hears every statement that a store runs.
 package protocol StatementRecorder: AnyObject {
   /// What created the database, and the statements by number.
   func begin(setup: [String], statements: [String])
   /// A statement was run with these values bound.
-  func executed(_ statement: Int, _ bindings: [Int64])
+  func executed(_ statement: Int, _ bindings: Row)
   /// The write-ahead log was copied into the database.
   func checkpointed()
   /// The disk completed a sync.
@@ -38,7 +39,7 @@ package final class StatementRecording: StatementRecorder {
     self.statements = statements
   }
 
-  package func executed(_ statement: Int, _ bindings: [Int64]) {
+  package func executed(_ statement: Int, _ bindings: Row) {
     steps.append(Int32(statement))
     self.bindings.append(contentsOf: bindings)
   }

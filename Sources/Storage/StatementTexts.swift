@@ -28,10 +28,8 @@ struct StatementTexts {
       texts.append("SELECT \(columns) FROM \(name) WHERE \(matches)")
       texts.append("INSERT OR REPLACE INTO \(name) VALUES (\(places.joined(separator: ", ")))")
       texts.append("DELETE FROM \(name) WHERE \(matches)")
-      for prefix in 0...table.key.count {
-        texts.append(Self.scan(table, prefix: prefix, order: "ASC"))
-        texts.append(Self.scan(table, prefix: prefix, order: "DESC"))
-      }
+      let select = "SELECT \(Self.list(table.key + table.columns)) FROM \(name)"
+      texts += Self.scans(select, key: table.key.map(Self.quoted))
     }
   }
 
@@ -53,13 +51,15 @@ struct StatementTexts {
     return "CREATE TABLE \(name) (\(columns)PRIMARY KEY (\(list(table.key)))) WITHOUT ROWID"
   }
 
-  /// Whole rows whose first key columns are given, from a value of the next one.
-  private static func scan(_ table: Table, prefix: Int, order: String) -> String {
-    var matches = table.key.prefix(prefix).map { "\(quoted($0)) = ?" }
-    if prefix < table.key.count { matches.append("\(quoted(table.key[prefix])) >= ?") }
-    let sorted = table.key.map { "\(quoted($0)) \(order)" }.joined(separator: ", ")
-    return "SELECT \(list(table.key + table.columns)) FROM \(quoted(table.name))"
-      + " WHERE \(matches.joined(separator: " AND ")) ORDER BY \(sorted) LIMIT ?"
+  /// Whole rows whose first key columns are given, from a value of the next one: for each number of those, both ways.
+  private static func scans(_ select: String, key: [String]) -> [String] {
+    let orders = [" ASC", " DESC"].map { key.joined(separator: $0 + ", ") + $0 }
+    return (0...key.count).flatMap { prefix in
+      let matches =
+        key.prefix(prefix + 1).joined(separator: " = ? AND ")
+        + (prefix < key.count ? " >= ?" : " = ?")
+      return orders.map { "\(select) WHERE \(matches) ORDER BY \($0) LIMIT ?" }
+    }
   }
 
   private static func list(_ names: [String]) -> String {

@@ -19,7 +19,7 @@ extension SQLiteStore {
     begin()
     for table in schema.tables {
       for row in rows(table) {
-        put(table, Array(row.prefix(table.key.count)), Array(row.dropFirst(table.key.count)))
+        put(table, table.key(of: row), table.columns(of: row))
       }
     }
     if commit() { synced() }

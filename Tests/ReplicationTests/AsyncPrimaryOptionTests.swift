@@ -290,7 +290,7 @@ private func lab(
     #expect(lab.read(2, at: 2) == .value(11), "one after the other")
     #expect(lab.read(3, at: 2) == .value(5))
     #expect(lab.rows("tail", at: 0).isEmpty)
-    #expect(lab.rows("aside", at: 0).map { $0[5...6] } == [[1, 10]])
+    #expect(lab.rows("aside", at: 0).map { Row($0[5...6]) } == [[1, 10]])
   }
 
   /// Two regions have the same tail.

@@ -52,7 +52,7 @@ private func lab(
     #expect(lab.perform(.transaction([.transaction([])])) == .fail(.unsupported))
     #expect(lab.perform(.transaction([])) == .ok(.steps([]), nil))
     lab.expectConverged(data)
-    #expect(lab.rows("members", at: regions - 1).map { $0.prefix(2) } == [[3, 1]])
+    #expect(lab.rows("members", at: regions - 1).map { Row($0.prefix(2)) } == [[3, 1]])
     #expect(lab.tally(.retransmissions) == 0)
     #expect(lab.tally(.promotions) == 0)
   }

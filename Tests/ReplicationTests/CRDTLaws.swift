@@ -38,7 +38,7 @@ final class LawState {
     for table in types.tables {
       for row in store.rows(table) {
         let width = table.key.count
-        copy.store.put(table, Array(row.prefix(width)), Array(row.dropFirst(width)))
+        copy.store.put(table, Row(row.prefix(width)), Row(row.dropFirst(width)))
       }
     }
     copy.included = included

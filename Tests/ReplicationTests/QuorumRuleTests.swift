@@ -58,7 +58,7 @@ import Testing
       var copies = Array(repeating: Gathering(.siblings), count: 3)
       var exact = Array(repeating: [Exact](), count: 3)
       func sync(_ from: Int, _ to: Int) {
-        for cell in copies[from].cells { copies[to].note(cell, from: Region.ID(to)) }
+        copies[to].note(copies[from].cells, from: Region.ID(to))
         let union =
           exact[from]
           + exact[to].filter { mine in
@@ -88,7 +88,7 @@ import Testing
         let cell = Cell(
           name: .register(0), value: Value(step), version: Version(known + 1, Int64(region)),
           seen: seen)
-        copies[region].note(cell, from: Region.ID(region))
+        copies[region].note([cell], from: Region.ID(region))
         exact[region] =
           exact[region].filter { !past.contains($0.cell.version) } + [Exact(cell: cell, past: past)]
         siblings += copies[region].cells.count > 1 ? 1 : 0
@@ -100,7 +100,7 @@ import Testing
       // All ways to bring all together come to the same.
       let ways = [[0, 1, 2], [2, 1, 0], [1, 2, 0, 1]].map { order in
         order.reduce(into: Gathering(.siblings)) { all, region in
-          for cell in copies[region].cells { all.note(cell, from: Region.ID(region)) }
+          all.note(copies[region].cells, from: Region.ID(region))
         }
       }
       #expect(ways.allSatisfy { Set($0.cells) == Set(ways[0].cells) })

@@ -82,7 +82,7 @@ private func lab(
       } + [.nothing, .configuration(Raft.Members(mask: .max))]
     for content in contents {
       let entry = Raft.Entry(place: place, content: content)
-      let rows = entry.rows.enumerated().map { [9, Int64($0)] + $1 }
+      let rows: [Row] = entry.rows.enumerated().map { [9, Int64($0)] + $1 }
       #expect(Raft.Entry(rows: rows[...]) == entry)
     }
     #expect(Raft.Entry(rows: [[9, 0, 3, 2, 0, 2, 0, 1, 1]]) == nil)

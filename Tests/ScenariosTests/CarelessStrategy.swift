@@ -112,7 +112,7 @@ struct Careless: Strategy {
         node.reply(to: request, outcome)
         if slip == .twice, node.region.index == 1 { node.reply(to: request, outcome) }
       case .copy(let row):
-        node.store.put(Careless.items, [row[0]], Array(row[1...]))
+        node.store.put(Careless.items, [row[0]], Row(row[1...]))
       }
     }
 
@@ -120,8 +120,8 @@ struct Careless: Strategy {
       switch operation {
       case .write(let key, let value):
         stamp += 1
-        let row = [Int64(key), value, stamp]
-        node.store.put(Careless.items, [row[0]], Array(row[1...]))
+        let row: Row = [Int64(key), value, stamp]
+        node.store.put(Careless.items, [row[0]], Row(row[1...]))
         if slip != .primaryOnly { node.broadcast(.copy(row)) }
         return .ok(.done, version(stamp, key))
       case .read(let key, _):

@@ -4,6 +4,7 @@
 import Foundation
 import Histories
 import Simulation
+import Storage
 import Testing
 
 @testable import Scenarios
@@ -27,9 +28,16 @@ import Testing
       Array(text.utf8), file: "s.yaml", catalog: .standard)
     var options = RunOptions()
     options.store = store
-    return try Runner.run(
-      try #require(scenarios.first), seed: seed, options, wallClock: { 0 }
-    ).run
+    // A run and its hooks stay on the thread that calls it.
+    nonisolated(unsafe) var databases: [SQLiteStore] = []
+    options.observeStore = { _, store in
+      if let store = store as? CachedStore { databases.append(store.database) }
+    }
+    let run = try Runner.run(try #require(scenarios.first), seed: seed, options, wallClock: { 0 })
+      .run
+    #expect(databases.count == (store == .sqlite ? run.topology.count : 0))
+    #expect(databases.flatMap { $0.integrityCheck() } == [], "\(strategy), \(faults), seed \(seed)")
+    return run
   }
 
   private func verdict(_ run: Run, _ name: String) -> String? {
@@ -129,13 +137,15 @@ import Testing
   }()
 
   /// Nothing acknowledged is lost in silence: a strategy keeps what it promises, or the run says that a disk has broken
-  /// what the strategy counts on. Either way what the final reads miss is told as lost.
+  /// what the strategy counts on. Either way what the final reads miss is told as lost, and SQLite finds every
+  /// database whole.
   @Test(arguments: strategies, kinds.indices)
   func survivedOrTold(_ strategy: String, _ kind: Int) throws {
     let (faults, isKept) = Self.kinds[kind]
     var told = 0
     for seed in Self.seeds {
-      let run = try run(faults, strategy: strategy, workload: "set", think: "40ms", seed: seed)
+      let run = try run(
+        faults, strategy: strategy, workload: "set", think: "40ms", seed: seed, store: .sqlite)
       let place: Comment = "\(strategy), \(faults), seed \(seed)"
       #expect(run.complaints == [], place)
       let broken = run.checks.filter { $0.basis == .promised && $0.outcome == .violated }

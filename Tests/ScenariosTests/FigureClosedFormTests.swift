@@ -2,7 +2,7 @@
 // then not depend on how clients ask.
 
 import Histories
-import Simulation
+@testable import Simulation
 import Testing
 
 @testable import Scenarios

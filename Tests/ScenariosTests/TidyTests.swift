@@ -140,7 +140,10 @@ import Testing
     let declaration =
       /^\s*(?:@\w+(?:\([^)]*\))? )*public (?:.*?\b(?:func|var|let|init|struct|enum|class|protocol|typealias)\b) ?(\w+)?/
     // Of the standard library's protocols.
-    var inherited: Set<String> = ["description", "rawValue"]
+    var inherited: Set<String> = [
+      "description", "rawValue", "hash", "startIndex", "endIndex", "append", "replaceSubrange",
+      "withContiguousStorageIfAvailable",
+    ]
     var own: [(path: String, name: String, isDocumented: Bool)] = []
     let base = Self.root.appendingPathComponent("Sources")
     for path in (FileManager.default.subpaths(atPath: base.path) ?? []).sorted()
@@ -171,7 +174,7 @@ import Testing
     }
     let bare = own.filter { !$0.isDocumented && !inherited.contains($0.name) }
     #expect(bare.isEmpty, "\(bare.prefix(5).map { "\($0.path): \($0.name)" })")
-    #expect((500...890).contains(own.count), "\(own.count) public declarations")
+    #expect((500...885).contains(own.count), "\(own.count) public declarations")
   }
 
   /// Where the field has a word, code uses it; these are words of our own that had taken its place.

@@ -8,25 +8,42 @@ import Testing
   /// A row in lexicographic order, for Swift's own sort.
   private func precedes(_ one: Row, _ other: Row) -> Bool { one.lexicographicallyPrecedes(other) }
 
+  /// As logs lose their beginning or their end: whole blocks go, and their keys come back.
+  @Test(arguments: [0..<300, 100..<400, 200..<500, 0..<500] as [Range<Int64>])
+  func blocksThatWereEmptiedFillAgain(_ gone: Range<Int64>) {
+    var table = SortedRows(Table(0, "t", key: ["a"], columns: []))
+    func keys(from: Int64 = .min) -> [Int64] {
+      table.rows(prefix: [], from: from, limit: .max, backwards: false).map { $0[0] }
+    }
+    let all = Array(Int64(0)..<500)
+    for key in all { table.put([key], []) }
+    for key in gone { table.remove([key]) }
+    #expect(keys(from: 250) == all[250...].filter { !gone.contains($0) })
+    for key in gone.reversed() { table.put([key], []) }
+    #expect(keys() == all)
+    #expect(all.allSatisfy { table.get([$0]) == [] })
+  }
+
   /// Draws of few keys empty blocks, draws of many split them.
   @Test(arguments: [3, 12, 60], 1...4) func sameAsAnArray(keys: Int, seed: UInt64) {
     var random = Random(seed: seed, stream: "rows")
-    var table = SortedRows(keyWidth: 2)
+    var table = SortedRows(Table(0, "t", key: ["a", "b"], columns: ["step"]))
     var plain: [Row] = []
     func draw() -> Int64 { Int64(random.below(keys)) - 1 }
     for step in 0..<20_000 {
-      let key = [draw(), draw()]
+      let key: Row = [draw(), draw()]
       // Grows for a while, then shrinks to nothing.
       let isGrowing = step % 10_000 < 6_000
       let place = plain.firstIndex { $0.starts(with: key) }
       if random.below(10) < (isGrowing ? 7 : 1) {
         let row = key + [Int64(step)]
-        #expect(table.put(row) == place.map { plain[$0] })
+        #expect(table.put(key, [Int64(step)]) == place.map { [plain[$0][2]] })
         if let place { plain[place] = row } else { plain.append(row) }
       } else {
-        #expect(table.remove(key) == place.map { plain.remove(at: $0) })
+        #expect(table.remove(key) == place.map { [plain.remove(at: $0)[2]] })
       }
-      #expect(table.row(key) == plain.first { $0.starts(with: key) })
+      #expect(table.get(key).map { key + $0 } == plain.first { $0.starts(with: key) })
+      #expect(table.count == plain.count)
       guard step % 50 == 0 else { continue }
       plain.sort(by: precedes)
       let prefix = Row(key.prefix(random.below(3)))

@@ -36,13 +36,13 @@ struct Workload {
     var seen: [[Row]] = []
     for _ in 0..<(1 + random.below(writes)) {
       let table = random.pick(schema.tables)
-      let key = table.key.map { _ in Int64(random.below(keys)) - 2 }
+      let key = Row(table.key.map { _ in Int64(random.below(keys)) - 2 })
       switch random.below(8) {
-      case 0...3: store.put(table, key, table.columns.map { _ in draw() })
+      case 0...3: store.put(table, key, Row(table.columns.map { _ in draw() }))
       case 4: store.delete(table, key)
       case 5: seen.append(store.get(table, key).map { [$0] } ?? [])
       default:
-        let prefix = Array(key.prefix(random.below(key.count + 1)))
+        let prefix = Row(key.prefix(random.below(key.count + 1)))
         seen.append(
           store.rows(
             table, prefix: prefix,

@@ -9,7 +9,7 @@ import Storage
 
 enum EndToEnd {
   /// The most that a run may cost, in its SQL's time.
-  private static let limit = 2.0
+  private static let limit = 1.5
 
   private static let scenarios = """
     name: end-to-end
@@ -80,7 +80,7 @@ enum EndToEnd {
       func begin(setup: [String], statements: [String]) {
         recordings.all[region].begin(setup: setup, statements: statements)
       }
-      func executed(_ statement: Int, _ bindings: [Int64]) {
+      func executed(_ statement: Int, _ bindings: Row) {
         recordings.all[region].executed(statement, bindings)
         took()
       }

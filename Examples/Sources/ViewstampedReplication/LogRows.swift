@@ -31,7 +31,7 @@ enum LogRows {
 
   static func remove(number: Int, from store: any Store) {
     for row in store.rows(entries, prefix: [Int64(number)]) {
-      store.delete(entries, Array(row.prefix(2)))
+      store.delete(entries, Row(row.prefix(2)))
     }
   }
 
@@ -55,7 +55,7 @@ enum LogRows {
 
 extension Operation {
   /// Kind, key and two numbers more; a transaction is stored step by step.
-  fileprivate var numbers: [Int64] {
+  fileprivate var numbers: Row {
     switch self {
     case .read(let key, let type): [0, Int64(key), Int64(type.rawValue), 0]
     case .write(let key, let value): [1, Int64(key), value, 0]
@@ -69,8 +69,8 @@ extension Operation {
     }
   }
 
-  fileprivate init(numbers: ArraySlice<Int64>) {
-    let all = Array(numbers)
+  fileprivate init(numbers: Slice<Row>) {
+    let all = Row(numbers)
     let key = Key(all[1])
     switch all[0] {
     case 1: self = .write(key, all[2])

@@ -72,12 +72,12 @@ extension AsyncPrimary.Group {
   /// The primary has decided about some.
   mutating func settle(_ places: [Place], taken: Bool, _ node: inout Host) {
     for place in places {
-      let prefix = [log.home, place.epoch, place.position]
+      let prefix: Row = [log.home, place.epoch, place.position]
       for row in node.store.rows(Tables.tail, prefix: prefix) {
         if !taken {
-          node.store.put(Tables.aside, Array(row.prefix(4)), Array(row.dropFirst(4)))
+          node.store.put(Tables.aside, Row(row.prefix(4)), Row(row.dropFirst(4)))
         }
-        node.store.delete(Tables.tail, Array(row.prefix(4)))
+        node.store.delete(Tables.tail, Row(row.prefix(4)))
       }
     }
     orphans = countOrphans(node)

@@ -75,7 +75,7 @@ extension CRDT {
 
     /// Notes a client's update; false if it, or a later one of that client, was noted before.
     func isNew(_ request: Request.ID, in store: any Store) -> Bool {
-      let client = [Int64(request.client)]
+      let client: Row = [Int64(request.client)]
       if let last = store.get(requests, client), last[0] >= request.number { return false }
       store.put(requests, client, [request.number])
       return true

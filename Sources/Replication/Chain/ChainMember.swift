@@ -97,7 +97,7 @@ package struct ChainMember: Replica, Hashable {
       }
       return
     }
-    let name = [Int64(request.id.client), request.id.number]
+    let name: Row = [Int64(request.id.client), request.id.number]
     guard node.store.get(Chain.requests, name) == nil else { return }
     let number = applied + 1
     // Who is refused learns something, too: by then what he is refused for has to be committed.

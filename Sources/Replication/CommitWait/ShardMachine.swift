@@ -124,7 +124,7 @@ extension CommitWait {
     static func prepared(_ number: Int64, _ store: any Store) -> Prepared? {
       let rows = store.rows(Tables.prepared, prefix: [number])
       guard let first = rows.first,
-        case .transaction(let steps) = Operation(rows: rows.map { Array($0[5...]) })
+        case .transaction(let steps) = Operation(rows: rows.map { Row($0[5...]) })
       else { return nil }
       return Prepared(
         id: Request.ID(number: number, client: UInt32(truncatingIfNeeded: first[2])),

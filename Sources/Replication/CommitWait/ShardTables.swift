@@ -78,6 +78,9 @@ extension CommitWait {
 
     func get(_ table: Table, _ key: Row) -> Row? { store.get(outer(table), key) }
     func put(_ table: Table, _ key: Row, _ columns: Row) { store.put(outer(table), key, columns) }
+    func scan(_ table: Table, prefix: Row, _ body: (Row) -> Void) {
+      store.scan(outer(table), prefix: prefix, body)
+    }
     func delete(_ table: Table, _ key: Row) { store.delete(outer(table), key) }
     func rows(
       _ table: Table, prefix: Row, from: Int64, limit: Int, backwards: Bool

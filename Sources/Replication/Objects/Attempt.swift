@@ -65,7 +65,8 @@ public struct Attempt {
 
   private mutating func elements(of key: Int64) -> [Value] {
     if let row = store.get(Objects.sets, [key]) { see(row[0], row[1]) }
-    var elements = store.rows(Objects.members, prefix: [key]).map { $0[1] }
+    var elements: [Value] = []
+    store.scan(Objects.members, prefix: [key]) { elements.append($0[1]) }
     for own in changes where own.key == key {
       if own.kind == .remove {
         elements.removeAll { $0 == own.value }
@@ -77,9 +78,14 @@ public struct Attempt {
   }
 
   private mutating func list(of key: Int64) -> [Value] {
-    let rows = store.rows(Objects.lists, prefix: [key])
-    if let last = rows.last { see(last[3], last[4]) }
-    return rows.map { $0[2] }
+    var elements: [Value] = []
+    var last: Version?
+    store.scan(Objects.lists, prefix: [key]) { row in
+      elements.append(row[2])
+      last = Version(row[3], row[4])
+    }
+    if let last { see(last.major, last.minor) }
+    return elements
       + changes.filter { $0.kind == .append && $0.key == key }.map(\.value)
   }
 

@@ -79,7 +79,7 @@ public enum Objects {
     _ change: Change, _ version: Version, to store: any Store
   ) -> Displaced {
     var displaced = Displaced()
-    let stamp = [version.major, version.minor]
+    let stamp: Row = [version.major, version.minor]
     switch change.kind {
     case .nothing: break
     case .put:
@@ -123,7 +123,7 @@ public enum Objects {
 
   /// Takes back the last change that was applied and not yet taken back.
   public static func revert(_ change: Change, _ displaced: Displaced, in store: any Store) {
-    let before = [displaced.version.major, displaced.version.minor]
+    let before: Row = [displaced.version.major, displaced.version.minor]
     switch change.kind {
     case .nothing: break
     case .put:

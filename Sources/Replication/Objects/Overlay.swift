@@ -42,7 +42,7 @@ final class Overlay: Store {
     }
     let hidden = Set(own.keys.map(\.key))
     var found = base.rows(table, prefix: prefix, from: from, limit: .max, backwards: false)
-      .filter { !hidden.contains(Array($0.prefix(table.key.count))) }
+      .filter { !hidden.contains(table.key(of: $0)) }
     for (place, columns) in own {
       if let columns { found.append(place.key + columns) }
     }

@@ -21,7 +21,7 @@ enum StateRows {
   ) {
     for table in tables {
       for row in store.rows(table) where belongs(row, table) {
-        store.delete(table, Array(row.prefix(table.key.count)))
+        store.delete(table, table.key(of: row))
       }
     }
     put(rows, of: tables, in: store)
@@ -31,13 +31,13 @@ enum StateRows {
   static func put(_ rows: [Row], of tables: [Table], in store: any Store) {
     for row in rows {
       guard let table = tables.first(where: { Int64($0.ordinal) == row[0] }) else { continue }
-      let key = Array(row.dropFirst().prefix(table.key.count))
-      store.put(table, key, Array(row.dropFirst(1 + table.key.count)))
+      let key = Row(row.dropFirst().prefix(table.key.count))
+      store.put(table, key, Row(row.dropFirst(1 + table.key.count)))
     }
   }
 
   /// Copied rows that were written one after the other; a number that is no table's ends them.
-  static func split(_ numbers: Row, of tables: [Table]) -> [Row] {
+  static func split(_ numbers: [Int64], of tables: [Table]) -> [Row] {
     var rows: [Row] = []
     var start = 0
     while start < numbers.count,
@@ -45,7 +45,7 @@ enum StateRows {
     {
       let end = start + 1 + table.key.count + table.columns.count
       guard end <= numbers.count else { break }
-      rows.append(Array(numbers[start..<end]))
+      rows.append(Row(numbers[start..<end]))
       start = end
     }
     return rows

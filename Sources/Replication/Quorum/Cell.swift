@@ -112,10 +112,29 @@ struct Gathering: Sendable, Hashable {
     holders = Array(repeating: 0, count: cells.count)
   }
 
-  /// A region has this write.
-  mutating func note(_ cell: Cell, from region: Region.ID) {
+  /// A region has these writes. They mostly come in the order of their elements, and are merged in one pass then.
+  mutating func note(_ writes: [Cell], from region: Region.ID) {
+    if cells.isEmpty,
+      writes.indices.dropFirst().allSatisfy({
+        writes[$0 - 1].name.element < writes[$0].name.element
+      })
+    {
+      cells = writes
+      holders = Array(repeating: region.bit, count: writes.count)
+      return
+    }
+    var place = 0
+    for cell in writes {
+      while place > 0, cells[place - 1].name.element >= cell.name.element { place -= 1 }
+      while place < cells.count, cells[place].name.element < cell.name.element { place += 1 }
+      note(cell, from: region, first: place)
+    }
+  }
+
+  /// - Parameter first: Where the writes of its element begin.
+  @inline(__always) private mutating func note(_ cell: Cell, from region: Region.ID, first: Int) {
     let bit = region.bit
-    var place = firstPlace(of: cell.name.element)
+    var place = first
     while place < cells.count, cells[place].name.element == cell.name.element {
       if cells[place].version == cell.version {
         holders[place] |= bit
@@ -136,16 +155,6 @@ struct Gathering: Sendable, Hashable {
   /// The cells for whose holders a condition holds.
   func cells(where condition: (UInt64) -> Bool) -> [Cell] {
     cells.indices.filter { condition(holders[$0]) }.map { cells[$0] }
-  }
-
-  private func firstPlace(of element: Value) -> Int {
-    var low = 0
-    var high = cells.count
-    while low < high {
-      let middle = (low + high) / 2
-      if cells[middle].name.element < element { low = middle + 1 } else { high = middle }
-    }
-    return low
   }
 }
 

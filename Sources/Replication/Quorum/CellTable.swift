@@ -6,7 +6,7 @@ import Histories
 import Simulation
 
 /// A table of cells.
-struct CellTable: Sendable {
+final class CellTable: Sendable {
   let table: Table
   private let conflicts: Conflicts
   /// How many regions `seen` has columns for.
@@ -38,13 +38,16 @@ struct CellTable: Sendable {
   func cells(
     _ type: CellType, _ key: Key, _ element: Value?, prefix: Row = [], in store: any Store
   ) -> [Cell] {
-    let set = prefix + [type.rawValue, Int64(key)]
-    guard let element else { return store.rows(table, prefix: set).map(cell) }
-    let name = set + [element]
-    guard conflicts == .lastWriterWins else {
-      return store.rows(table, prefix: name).map(cell)
+    var name = prefix + [type.rawValue, Int64(key)]
+    if let element {
+      name.append(element)
+      if conflicts == .lastWriterWins {
+        return store.get(table, name).map { [cell(name + $0)] } ?? []
+      }
     }
-    return store.get(table, name).map { [cell(name + $0)] } ?? []
+    var cells: [Cell] = []
+    store.scan(table, prefix: name) { cells.append(cell($0)) }
+    return cells
   }
 
   /// Every write in the table.
@@ -62,7 +65,7 @@ struct CellTable: Sendable {
     if old.contains(where: { $0.version == cell.version || $0.replaces(cell, conflicts) }) {
       return nil
     }
-    let replaced = old.filter { cell.replaces($0, conflicts) }
+    let replaced = conflicts == .lastWriterWins ? old : old.filter { cell.replaces($0, conflicts) }
     if conflicts == .siblings {
       for old in replaced { store.delete(table, key(old, prefix)) }
     }
@@ -77,29 +80,26 @@ struct CellTable: Sendable {
   }
 
   private func columns(_ cell: Cell) -> Row {
-    let seen = regions > 0 ? cell.seen.components(regions) : []
-    let version = [cell.version.major, cell.version.minor]
-    return conflicts == .siblings ? [cell.value] + seen : [cell.value] + version + seen
+    let own: Row =
+      conflicts == .siblings ? [cell.value] : [cell.value, cell.version.major, cell.version.minor]
+    return regions > 0 ? own + cell.seen.components(regions) : own
   }
 
   /// The cell of a whole row.
   func cell(_ row: Row) -> Cell {
-    let own = row[prefixes..<(row.count - extras)]
-    let first = own.startIndex
-    let name = CellName(
-      type: CellType(rawValue: own[first]) ?? .register,
-      key: Key(truncatingIfNeeded: own[first + 1]), element: own[first + 2])
-    let version: Version
-    let value: Value
-    if conflicts == .siblings {
-      version = Version(own[first + 3], own[first + 4])
-      value = own[first + 5]
-    } else {
-      value = own[first + 3]
-      version = Version(own[first + 4], own[first + 5])
+    precondition(row.count == prefixes + 6 + regions + extras)
+    return row.withColumns { row in
+      let own = UnsafeBufferPointer(rebasing: row[prefixes...])
+      let name = CellName(
+        type: CellType(rawValue: own[0]) ?? .register, key: Key(truncatingIfNeeded: own[1]),
+        element: own[2])
+      let (value, version) =
+        conflicts == .siblings
+        ? (own[5], Version(own[3], own[4])) : (own[3], Version(own[4], own[5]))
+      return Cell(
+        name: name, value: value, version: version,
+        seen: regions > 0 ? VersionVector(own[6..<6 + regions]) : VersionVector())
     }
-    return Cell(
-      name: name, value: value, version: version, seen: VersionVector(own[(first + 6)...]))
   }
 }
 

@@ -106,8 +106,8 @@ struct Threshold: Sendable, Hashable {
   }
 }
 
-/// All that a coordinator must know about a range of keys.
-struct Plan: Sendable {
+/// All that a coordinator must know about a range of keys. A class, as every operation in hand refers to one.
+final class Plan: Sendable {
   let homes: [Region.ID]
   let standIns: [Region.ID]
   /// All homes, a bit each.

@@ -40,6 +40,16 @@ struct Pending: Sendable, Hashable {
     for stand in standIns where stand.region == region { heard |= stand.home.bit }
   }
 
+  /// What the client hears, once: when enough regions have stored the cells.
+  mutating func answerIfStored() -> (Request.ID, Outcome)? {
+    guard !answered, plan.write.isMet(by: heard) else { return nil }
+    answered = true
+    return (request.id, outcome)
+  }
+
+  /// An update goes on until all homes have it; what a read writes back need reach no more than a quorum.
+  var isOver: Bool { heard == plan.all || answered && !isUpdate }
+
   /// From now on these cells are stored.
   mutating func startWriting(_ cells: [Cell], then outcome: Outcome, isUpdate: Bool) {
     phase = .writing
@@ -80,7 +90,7 @@ extension QuorumReplica {
     pending[id] = operation
     if strategy.isSloppy { findStandIns(id, suspects, &node) }
     ask(id, &node)
-    if pending[id] != nil { node.wake(TimerID(id), after: strategy.retryEvery) }
+    if pending.keys.contains(id) { node.wake(TimerID(id), after: strategy.retryEvery) }
   }
 
   /// Gives a write its version.
@@ -147,10 +157,8 @@ extension QuorumReplica {
       return
     }
     pending.values[place].hear(sender)
-    for cell in cells {
-      notice(cell.version)
-      pending.values[place].gathering.note(cell, from: sender)
-    }
+    for index in cells.indices { notice(cells[index].version) }
+    pending.values[place].gathering.note(cells, from: sender)
     let operation = pending.values[place]
     guard operation.plan.read.isMet(by: operation.heard) else { return }
     if let value = operation.value {
@@ -203,13 +211,10 @@ extension QuorumReplica {
       return
     }
     pending.values[place].hear(sender)
-    let operation = pending.values[place]
-    if operation.plan.write.isMet(by: operation.heard), !operation.answered {
-      pending.values[place].answered = true
-      node.reply(to: operation.request.id, operation.outcome)
-      if !operation.isUpdate { pending[id] = nil }
+    if let (request, outcome) = pending.values[place].answerIfStored() {
+      node.reply(to: request, outcome)
     }
-    if operation.heard == operation.plan.all { pending[id] = nil }
+    if pending.values[place].isOver { pending.remove(at: place) }
   }
 
   private func answer(to operation: Pending) -> Outcome {
@@ -265,7 +270,7 @@ extension QuorumReplica {
     if strategy.isSloppy { findStandIns(id, silent, &node) }
     node.tally(.retransmissions)
     ask(id, &node)
-    if pending[id] != nil { node.wake(TimerID(id), after: strategy.retryEvery) }
+    if pending.keys.contains(id) { node.wake(TimerID(id), after: strategy.retryEvery) }
   }
 
   /// Sloppy quorums: the first regions behind the homes take the place of those that are down.

@@ -57,14 +57,14 @@ extension QuorumReplica {
   private mutating func keepHint(
     of name: CellName, _ cells: [Cell], for home: Region.ID, _ node: inout Node<QuorumMessage>
   ) {
-    let (prefix, store) = ([Int64(home.raw)], node.store)
+    let (prefix, store) = ([Int64(home.raw)] as Row, node.store)
     let old = tables.hints.cells(name.type, name.key, name.element, prefix: prefix, in: store)
     var merged = Gathering(strategy.conflicts)
-    for cell in old + cells { merged.note(cell, from: home) }
+    merged.note(old + cells, from: home)
     guard Set(merged.cells) != Set(old) else { return }
     for cell in old { store.delete(tables.hints.table, tables.hints.key(cell, prefix)) }
     let number = self.number()
-    let extra = [number, node.wallClock.nanoseconds]
+    let extra: Row = [number, node.wallClock.nanoseconds]
     for cell in merged.cells { tables.hints.keep(cell, prefix: prefix, extra: extra, in: store) }
     node.tally(.hints)
     node.reach(Quorum.Mark.keepsHint)
@@ -74,7 +74,7 @@ extension QuorumReplica {
   /// A home has what was kept for it.
   mutating func forgetHint(_ number: Int64, _ store: any Store) {
     guard let place = hints.place(of: number) else { return }
-    let (name, prefix) = (place.name, [Int64(place.home.raw)])
+    let (name, prefix) = (place.name, [Int64(place.home.raw)] as Row)
     for cell in tables.hints.cells(name.type, name.key, name.element, prefix: prefix, in: store) {
       store.delete(tables.hints.table, tables.hints.key(cell, prefix))
     }

@@ -132,7 +132,7 @@ package struct QuorumReplica: Replica, Hashable {
     case Timer.antiEntropy: compareWithNext(&node)
     case ..<0: tryAgain(-timer.number, &node)
     default:
-      if pending[timer.number] != nil {
+      if pending.keys.contains(timer.number) {
         remind(timer.number, &node)
       } else {
         remindAcceptors(timer.number, &node)
@@ -170,7 +170,7 @@ package struct QuorumReplica: Replica, Hashable {
 
   /// Notes a client's update; false if it, or a later one of that client, was noted before.
   private func isNew(_ request: Request.ID, _ store: any Store) -> Bool {
-    let client = [Int64(request.client)]
+    let client: Row = [Int64(request.client)]
     if let last = store.get(tables.requests, client), last[0] >= request.number { return false }
     store.put(tables.requests, client, [request.number])
     return true

@@ -29,7 +29,7 @@ extension Raft {
 
     /// Code, key, value and a second value, as operations have them.
     var rows: [Row] {
-      let head = [Code.writeSet.rawValue, 0, snapshot, Int64(observed.count + changes.count)]
+      let head: Row = [Code.writeSet.rawValue, 0, snapshot, Int64(observed.count + changes.count)]
       return [head] + observed.map { [Code.observed.rawValue, $0, 0, 0] }
         + changes.map { [Code.change.rawValue, $0.key, $0.value, $0.kind.rawValue] }
     }

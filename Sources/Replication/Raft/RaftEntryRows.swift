@@ -67,7 +67,7 @@ extension Raft.Entry {
         content = .request(Request(id: id, operation: operation))
         return
       }
-      let own = rows.map { Array($0[3...6]) }
+      let own = rows.map { Row($0[3...6]) }
       if code == .writeSet {
         guard let writeSet = Raft.WriteSet(id, rows: own) else { return nil }
         content = .writeSet(writeSet)
@@ -127,7 +127,7 @@ extension Operation {
   }
 
   /// One that is a single row.
-  init?(row: ArraySlice<Int64>) {
+  init?(row: Slice<Row>) {
     let start = row.startIndex
     guard let code = Raft.Code(rawValue: row[start]) else { return nil }
     let key = Key(truncatingIfNeeded: row[start + 1])

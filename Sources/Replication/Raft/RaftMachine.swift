@@ -24,11 +24,11 @@ extension Raft {
     package var extra: Int64
     package var operation: Operation?
     /// Rows with their tables' numbers (`StateRows`), one after the other.
-    package var rowsTaken: Row
+    package var rowsTaken: [Int64]
 
     init(
       kind: Int64, id: Request.ID, timestamp: Int64, extra: Int64 = 0,
-      operation: Operation? = nil, rowsTaken: Row = []
+      operation: Operation? = nil, rowsTaken: [Int64] = []
     ) {
       self.kind = kind
       self.id = id

@@ -409,7 +409,7 @@ extension Raft.Member {
 
   /// Notes a client's newest write; false if it, or a later one, was carried out before.
   func isNew(_ id: Request.ID, _ place: Raft.Place, _ node: Node<Message>) -> Bool {
-    let client = [Int64(id.client)]
+    let client: Row = [Int64(id.client)]
     let session = node.store.get(Raft.Tables.sessions, client)
     if plan.deduplicate, let session, session[0] >= id.number { return false }
     node.store.put(Raft.Tables.sessions, client, [id.number, place.index])

@@ -111,11 +111,12 @@ extension Measures {
   }
 
   init(
-    _ clients: Clients, _ world: borrowing World, facts: Facts, scenario: Scenario,
+    _ driver: RunDriver, _ world: borrowing World, facts: Facts, scenario: Scenario,
     capacity: (plan: CapacityPlan, record: [TierLog])?, bill: Bill?,
     from start: Instant, to end: Instant, faults: [FaultTime],
     losses: [RegionLoss.Window], orphans: [Int], lostWithDisks: [Int]
   ) {
+    let clients = driver.clients
     let history = clients.record.history
     let load = start.nanoseconds..<end.nanoseconds
     let rows = (0..<history.count).filter {
@@ -180,7 +181,7 @@ extension Measures {
     } else {
       traffic = nil
     }
-    if let runbookPlan = scenario.runbook, let log = clients.runbookDriver?.execution.log {
+    if let runbookPlan = scenario.runbook, let log = driver.runbook?.execution.log {
       runbook = RunbookRecord(
         runbookPlan, log, recoveries, traffic, faults: faults, from: start)
     } else {

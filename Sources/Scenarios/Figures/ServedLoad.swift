@@ -24,7 +24,7 @@ struct ServedLoad {
     let ownTime = Duration(nanoseconds: loadEnd.longestWait)
     // Who waited for a free client when the load stopped might have found one, unless he had waited long.
     let patience = min(timeout, ownTime * 4)
-    let late = clients.neverBegun.filter { $0 < (end - patience).nanoseconds }
+    let late = clients.record.neverBegun.filter { $0 < (end - patience).nanoseconds }
     neverBegun = late.count
     // Who waited a time-out's length for a free client had given up, as those had who never began.
     func hasBegunLate(_ row: Int) -> Bool {

@@ -13,6 +13,8 @@ struct ClientRecord {
   private(set) var askers: [UInt32] = []
   /// Acknowledged writes whose version is not their row's.
   private(set) var placed: [PlacedWrite] = []
+  /// When the open-loop arrivals were due that had found no free client when the load stopped.
+  var neverBegun: [Int64] = []
 
   /// Whether an operation was answered, be it with a condition of its own that did not hold.
   func isServed(_ row: Int) -> Bool { history.completions[row] == .ok || refusedByCondition[row] }

@@ -8,16 +8,17 @@ import Traffic
 
 /// A runbook under way, and what it has been told of clients.
 struct RunbookDriver {
-  var execution: RunbookExecution
+  private(set) var execution: RunbookExecution
+  private let clients: Clients
   /// The number of the fault that its orders count as.
-  let number: Int
+  private let number: Int
   /// When the load ends. Faults end in the same instant: what is seen from then on is no longer evidence.
-  let end: Instant
-  private(set) var sights: [RunbookView.Sight]
+  private let end: Instant
+  private var sights: [RunbookView.Sight]
   /// By region: the operator's client there, and since when its probe has been under way.
-  let probers: [Int]
-  var probed: [Instant?]
-  var probes: Value = 0
+  private let probers: [Int]
+  private var probed: [Instant?]
+  private var probes: Value = 0
   /// By region: whether it is cut off from clients, or taken out of the records.
   private var isFenced: [Bool]
   private var isAway: [Bool]
@@ -28,32 +29,62 @@ struct RunbookDriver {
   /// Registers that no workload uses.
   static let key: Key = 2_000_000_000
 
+  /// Begins at once.
   init(
-    _ execution: RunbookExecution, until end: Instant, number: Int, probers: [Int], clients: Int
+    _ runbook: Runbook, until end: Instant, number: Int, _ clients: Clients, seed: UInt64,
+    _ world: inout World
   ) {
-    self.execution = execution
+    execution = RunbookExecution(runbook, from: world.now, seed: seed)
+    self.clients = clients
     self.end = end
     self.number = number
-    self.probers = probers
+    probers = world.topology.ids.map { clients.add(.prober, at: $0) }
     sights = probers.map { _ in RunbookView.Sight() }
     probed = probers.map { _ in nil }
     isFenced = probers.map { _ in false }
     isAway = isFenced
-    sent = Array(repeating: nil, count: clients)
+    sent = Array(repeating: nil, count: clients.workers)
+    setAlarm(&world)
   }
 
-  /// A client's write was acknowledged.
-  mutating func acknowledged(_ region: Int, at now: Instant) { sights[region].acknowledged = now }
+  mutating func wake(_ world: inout World) {
+    execution.wake(look(clients.router, world), at: world.now)
+    let actions = execution.orders.compactMap { action($0) }
+    // What an order does is not to be probed before it is done.
+    let regions = execution.orders.isEmpty ? execution.probes : []
+    execution.orders = []
+    world.schedule(actions.map { TimedAction(world.now, $0) }, fault: number)
+    for region in regions where probed[region.index] == nil { probe(region, &world) }
+    setAlarm(&world)
+  }
 
   /// A probe has ended.
-  mutating func ended(_ region: Region.ID, _ isAccepted: Bool) {
-    guard let asked = probed[region.index] else { return }
-    sights[region.index].probe = RunbookProbe(asked: asked, isAccepted: isAccepted)
-    probed[region.index] = nil
+  mutating func ended(_ ending: Clients.Ending) {
+    let region = clients.home(of: ending.client).index
+    guard let asked = probed[region].take() else { return }
+    sights[region].probe = RunbookProbe(asked: asked, isAccepted: ending.completion == .ok)
+  }
+
+  private mutating func probe(_ region: Region.ID, _ world: inout World) {
+    probed[region.index] = world.now
+    probes += 1
+    let key = Self.key + Key(region.raw)
+    let intent = Intent(
+      function: .write, key: key, procedure: Procedure(.single(.write(key, probes))))
+    clients.begin(intent, for: probers[region.index], &world)
+  }
+
+  private func setAlarm(_ world: inout World) {
+    if let alarm = execution.alarm, alarm < end {
+      world.setAlarm(RunDriver.runbookAlarm, 0, at: alarm)
+    }
   }
 
   /// What there is to be seen now, of all that the runbook looks for.
-  mutating func look(_ router: TrafficRouter?, _ world: borrowing World) -> RunbookView {
+  private mutating func look(_ router: TrafficRouter?, _ world: borrowing World) -> RunbookView {
+    for region in sights.indices {
+      sights[region].acknowledged = clients.lastAcknowledged[region]
+    }
     for condition in execution.sought {
       let region = condition.region
       sights[region.index].isUp = world.isUp(region) && !world.isPaused(region)
@@ -82,7 +113,7 @@ struct RunbookDriver {
   }
 
   /// What an order does to the world; nothing if it has been done already.
-  mutating func action(_ order: RunbookOrder) -> FaultAction? {
+  private mutating func action(_ order: RunbookOrder) -> FaultAction? {
     let region = order.region
     // One fence a region: a number of its own, far from those of faults.
     let tag = Int.max - region.index
@@ -105,48 +136,5 @@ struct RunbookDriver {
     case .scale: return .scale(region, to: order.replicas)
     case .wait, .verify: return nil
     }
-  }
-}
-
-extension Clients {
-  /// Alarms of this client's number are the runbook's.
-  static var runbooksAlarms: UInt32 { .max - 1 }
-
-  /// Lets a runbook begin, if there is one.
-  func startRunbook(
-    _ runbook: Runbook?, until end: Instant, number: Int, seed: UInt64, _ world: inout World
-  ) {
-    guard let runbook else { return }
-    runbookDriver = RunbookDriver(
-      RunbookExecution(runbook, from: world.now, seed: seed), until: end, number: number,
-      probers: world.topology.ids.map { addProber(at: $0) }, clients: workers)
-    setRunbooksAlarm(&world)
-  }
-
-  func wakeRunbook(_ world: inout World) {
-    guard var runbookDriver else { return }
-    let view = runbookDriver.look(router, world)
-    runbookDriver.execution.wake(view, at: world.now)
-    let actions = runbookDriver.execution.orders.compactMap { runbookDriver.action($0) }
-    // What an order does is not to be probed before it is done.
-    let regions = runbookDriver.execution.orders.isEmpty ? runbookDriver.execution.probes : []
-    runbookDriver.execution.orders = []
-    self.runbookDriver = runbookDriver
-    world.schedule(actions.map { TimedAction(world.now, $0) }, fault: runbookDriver.number)
-    for region in regions where runbookDriver.probed[region.index] == nil { probe(region, &world) }
-    setRunbooksAlarm(&world)
-  }
-
-  private func probe(_ region: Region.ID, _ world: inout World) {
-    guard let prober = runbookDriver?.probers[region.index] else { return }
-    runbookDriver?.probed[region.index] = world.now
-    runbookDriver?.probes += 1
-    probe(prober, RunbookDriver.key + Key(region.raw), runbookDriver?.probes ?? 0, &world)
-  }
-
-  private func setRunbooksAlarm(_ world: inout World) {
-    guard let runbookDriver, let alarm = runbookDriver.execution.alarm, alarm < runbookDriver.end
-    else { return }
-    world.setAlarm(Self.runbooksAlarms, 0, at: alarm)
   }
 }

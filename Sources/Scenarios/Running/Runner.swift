@@ -34,7 +34,7 @@ public enum Runner {
       checks, unjudged, measures, wallSeconds: played - began, checkSeconds: judged - played)
     return RunResult(
       run: run, trail: execution.trail, described: execution.described,
-      turns: execution.clients.turns, coverage: execution.coverage?.coverage(of: run))
+      turns: execution.driver.load.turns, coverage: execution.coverage?.coverage(of: run))
   }
 }
 
@@ -46,7 +46,7 @@ struct RunExecution: ~Copyable {
   let strategy: any Strategy
   let schema: Schema
   let stores: [any DurableStore]
-  let clients: Clients
+  let driver: RunDriver
   let tiers: AppTiers?
   var world: World
   let eventLog = EventLog()
@@ -65,6 +65,7 @@ struct RunExecution: ~Copyable {
   /// Faults whose operator took longer than the clients worked.
   private var lateFaults: Set<Int> = []
 
+  var clients: Clients { driver.clients }
   var trail: [UInt64] { world.trail ?? [] }
   var described: [String] { eventLog.lines }
 
@@ -93,11 +94,8 @@ struct RunExecution: ~Copyable {
     if let observe = options.observeStore {
       for (region, store) in zip(topology.regions, stores) { observe(region, store) }
     }
-    clients = Clients(
-      workload: scenario.workload.workload, load: scenario.workload.load, topology: topology,
-      witness: strategy.witness, traffic: scenario.traffic, seed: seed,
-      supports: { strategy.supports($0) })
-    tiers = scenario.capacity.map { [clients] in
+    driver = RunDriver(scenario, seed: seed)
+    tiers = scenario.capacity.map { [clients = driver.clients] in
       AppTiers($0, topology: topology, clients: clients, seed: seed)
     }
     world = World(
@@ -105,7 +103,7 @@ struct RunExecution: ~Copyable {
       network: scenario.network.makeNetwork(
         seed: seed, places: scenario.traffic?.places.places ?? []),
       clocks: scenario.clocks.makeClocks(for: topology, seed: seed), stores: stores,
-      machine: scenario.machine, cluster: strategy.makeCluster(), driver: clients, admission: tiers,
+      machine: scenario.machine, cluster: strategy.makeCluster(), driver: driver, admission: tiers,
       seed: seed)
     world.recordBytes = scenario.workload.load.recordBytes ?? 0
     world.checksInvariants =
@@ -153,10 +151,12 @@ struct RunExecution: ~Copyable {
 
   mutating func play() {
     world.boot()
-    clients.startDirector(&world)
+    driver.startRouter(&world)
     world.settle(within: .seconds(30))
-    clients.beginSetup(at: world.primary ?? Region.ID(0), &world)
-    wait(atMost: .seconds(60)) { clients, _ in !clients.isSettingUp }
+    driver.setup = Setup(
+      driver.load.workload.setup(strategy.supports), at: world.primary ?? Region.ID(0), clients,
+      &world)
+    wait(atMost: .seconds(60)) { $0.setup?.isDone == true }
     world.settle(within: .seconds(30))
 
     start = world.now
@@ -164,10 +164,12 @@ struct RunExecution: ~Copyable {
     end = start + scenario.duration
     planFaults()
     tiers?.open(&world)
-    clients.open(script: scenario.script, recordsTurns: options.recordsTurns, &world)
+    driver.load.open(script: scenario.script, recordsTurns: options.recordsTurns, &world)
     coverage?.observe(&world)
-    clients.startRunbook(
-      scenario.runbook?.runbook, until: end, number: scenario.faults.count, seed: seed, &world)
+    if let runbook = scenario.runbook?.runbook {
+      driver.runbook = RunbookDriver(
+        runbook, until: end, number: scenario.faults.count, clients, seed: seed, &world)
+    }
     let windows = scenario.faults.flatMap(\.windows)
     let first = windows.map { start + ($0.lowerBound - .zero) }.min() ?? end
     // A log that leaves late leaves nothing at first, which no month does.
@@ -182,18 +184,16 @@ struct RunExecution: ~Copyable {
     work(until: max(world.now, end - Duration(nanoseconds: 1)))
     copies = survivingCopies()
     work(until: end)
-    clients.close()
+    driver.load.close()
     world.observeDelivery = nil
     tiers?.close(at: end)
     readMeters()
 
     world.healEverything()
     verifyHealed()
-    wait(atMost: scenario.workload.load.timeout + .seconds(1)) { clients, _ in
-      clients.outstanding == 0
-    }
+    wait(atMost: scenario.workload.load.timeout + .seconds(1)) { $0.clients.outstanding == 0 }
     // Whatever still waits to be admitted would change something after the final reads.
-    wait(atMost: .seconds(3_600)) { [tiers] _, _ in tiers?.isEmpty ?? true }
+    wait(atMost: .seconds(3_600)) { [tiers] _ in tiers?.isEmpty ?? true }
     unfinished = world.settle(within: scenario.settle)
     readEverything(isFinal: false)
     let again = world.settle(within: scenario.settle)
@@ -207,7 +207,7 @@ struct RunExecution: ~Copyable {
     if let branch = options.branch, world.branch == 0, start + branch.at <= instant {
       world.run(until: max(world.now, start + branch.at))
       world.branch(branch.number)
-      clients.branch(branch.number)
+      driver.load.branch(branch.number)
       if branch.endsFaults { world.healEverything() }
     }
     world.run(until: instant)
@@ -253,9 +253,9 @@ struct RunExecution: ~Copyable {
         checks: world.checkBytes))
   }
 
-  private mutating func wait(atMost bound: Duration, until done: (Clients, Instant) -> Bool) {
+  private mutating func wait(atMost bound: Duration, until done: (RunDriver) -> Bool) {
     let limit = world.now + bound
-    while world.now < limit, !done(clients, world.now) {
+    while world.now < limit, !done(driver) {
       world.run(until: world.now + .milliseconds(10))
     }
   }
@@ -290,10 +290,12 @@ struct RunExecution: ~Copyable {
   }
 
   private mutating func readEverything(isFinal: Bool) {
-    clients.readEverything(isFinal: isFinal, &world)
-    wait(atMost: scenario.settle) { clients, _ in clients.unreadKeys == 0 }
-    guard clients.unreadKeys > 0, isFinal else { return }
-    unfinished.append("\(clients.unreadKeys) final reads were never answered")
+    driver.finalReads.begin(
+      driver.load.workload.finalReads(strategy.supports), in: driver.load.regions, isFinal: isFinal,
+      &world)
+    wait(atMost: scenario.settle) { $0.finalReads.unanswered == 0 }
+    guard driver.finalReads.unanswered > 0, isFinal else { return }
+    unfinished.append("\(driver.finalReads.unanswered) final reads were never answered")
   }
 
   // MARK: Afterwards
@@ -308,7 +310,7 @@ struct RunExecution: ~Copyable {
   }
 
   mutating func judge() throws -> ([Check], unjudged: [Guarantee], Measures) {
-    clients.tellNames()
+    clients.record.name(driver.load.workload.dictionary, driver.load.workload.keyNames)
     // Before anything looks at versions: figures rest on them, too.
     if !world.succession.restored.isEmpty { clients.record.setVersionsAside() }
     let noOrder =
@@ -322,9 +324,9 @@ struct RunExecution: ~Copyable {
       scenario: scenario, options: options, history: clients.record.history, measures: measures,
       faults: faultReports, unfinished: unfinished, databases: try databases(),
       readableDatabases: try scenario.invariants.isEmpty ? [] : readableDatabases(),
-      isSetUp: !clients.isSettingUp, clockError: world.clockError,
+      isSetUp: driver.setup?.isDone == true, clockError: world.clockError,
       disksReplaced: world.disksReplaced, commitsForgotten: world.commitsForgotten,
-      wasForced: world.wasForced, emulatesUpdates: clients.emulatesUpdates,
+      wasForced: world.wasForced, emulatesUpdates: driver.load.emulatesUpdates,
       loadEnded: end, noOrder: noOrder,
       seed: seed)
     return (try judge.checks(&defects), judge.unjudged, measures)
@@ -351,7 +353,7 @@ struct RunExecution: ~Copyable {
       }
     }
     return Measures(
-      clients, world, facts: scenario.workload.workload.facts, scenario: scenario,
+      driver, world, facts: scenario.workload.workload.facts, scenario: scenario,
       capacity: tiers.flatMap { tiers in scenario.capacity.map { ($0, tiers.record) } },
       bill: bill,
       from: start, to: end,
@@ -417,7 +419,7 @@ struct RunExecution: ~Copyable {
         entry.version?.minor ?? 0,
       ])
     }
-    digest.mix(history.pool)
+    digest.mix(contentsOf: history.pool)
     for store in databasesAlone {
       for table in schema.tables {
         for row in store.rows(table) { digest.mix(row) }

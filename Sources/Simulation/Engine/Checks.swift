@@ -50,13 +50,13 @@ extension World {
   }
 
   /// The way to a region from where somebody lives: a place plus one, or 0 for beside the region.
-  func uplink(from origin: UInt8, to region: Int) -> Link.ID {
+  @inline(__always) func uplink(from origin: UInt8, to region: Int) -> Link.ID {
     origin == 0
       ? network.uplink(of: region) : network.uplink(from: Int(origin) - 1, to: region)
   }
 
   /// The way back.
-  func downlink(from region: Int, to origin: UInt8) -> Link.ID {
+  @inline(__always) func downlink(from region: Int, to origin: UInt8) -> Link.ID {
     origin == 0
       ? network.downlink(of: region) : network.downlink(from: region, to: Int(origin) - 1)
   }

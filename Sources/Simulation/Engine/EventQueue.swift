@@ -1,9 +1,9 @@
 // The queue of a world: events come out in the order (instant, sequence of scheduling).
 //
-// A timing wheel of 16 us slots over a two-level bitmap (Varghese and Lauck, "Hashed and
+// A timing wheel of 131 us slots over a two-level bitmap (Varghese and Lauck, "Hashed and
 // Hierarchical Timing Wheels", scheme 6) holds the next half second; a binary heap holds what lies
 // further ahead and refills the wheel as it turns. A slot is sorted when it is opened; it holds a
-// few events, or a burst of thousands. Benchmarks/ guards the speed.
+// few events, or a burst of thousands. So few slots stay in the processor's first cache.
 
 /// What happens: a tag and a few integers. Messages and answers wait in slabs under `payload`.
 @usableFromInline struct Event: Sendable {
@@ -44,44 +44,28 @@ struct Ticket {
 }
 
 struct EventQueue: ~Copyable {
-  private static let shift: Int64 = 14
-  private static let slots = 1 << 15
+  private static let shift: Int64 = 17
+  private static let slots = 64 * 64
   private static let mask = slots - 1
   /// So many tickets of one slot are sorted by insertion.
   private static let few = 32
 
-  /// First ticket of each slot, plus one; 0 is empty.
-  private let heads: UnsafeMutablePointer<Int32>
+  /// First ticket of each slot; -1 is empty.
+  private var heads = UniqueArray<Int32>(count: slots) { -1 }
   /// A bit a slot; a bit a word of those.
-  private let occupied: UnsafeMutablePointer<UInt64>
-  private let summary: UnsafeMutablePointer<UInt64>
-  private var tickets: [Ticket] = []
+  private var occupied = UniqueArray<UInt64>(count: slots / 64) { 0 }
+  private var summary: UInt64 = 0
+  private var tickets = UniqueArray<Ticket>()
   private var free: Int32 = -1
   /// The slot that is open, as an absolute number, and its tickets in order.
   private var openSlot: Int64 = 0
-  private var open: [Ticket] = []
+  private var open = UniqueArray<Ticket>()
   private var opened = 0
   /// Tickets beyond the wheel: a binary heap.
-  private var far: [Ticket] = []
-  private var inWheel = 0
+  private var far = UniqueArray<Ticket>()
   private var scheduled: Int64 = 0
 
-  init() {
-    heads = .allocate(capacity: Self.slots)
-    heads.initialize(repeating: 0, count: Self.slots)
-    occupied = .allocate(capacity: Self.slots / 64)
-    occupied.initialize(repeating: 0, count: Self.slots / 64)
-    summary = .allocate(capacity: Self.slots / 4096)
-    summary.initialize(repeating: 0, count: Self.slots / 4096)
-  }
-
-  deinit {
-    heads.deallocate()
-    occupied.deallocate()
-    summary.deallocate()
-  }
-
-  var isEmpty: Bool { opened == open.count && inWheel == 0 && far.isEmpty }
+  var isEmpty: Bool { opened == open.count && summary == 0 && far.isEmpty }
 
   mutating func schedule(_ event: Event, at instant: Int64) {
     scheduled &+= 1
@@ -97,7 +81,7 @@ struct EventQueue: ~Copyable {
   }
 
   /// The next event, if it happens at `limit` or before.
-  mutating func next(until limit: Int64) -> (at: Int64, event: Event)? {
+  @inline(__always) mutating func next(until limit: Int64) -> (at: Int64, event: Event)? {
     while opened == open.count {
       guard let slot = nextSlot(), slot << Self.shift <= limit else { return nil }
       openSlot(slot)
@@ -108,7 +92,7 @@ struct EventQueue: ~Copyable {
     return (ticket.at, ticket.event)
   }
 
-  private mutating func insertIntoOpen(_ ticket: Ticket) {
+  @inline(__always) private mutating func insertIntoOpen(_ ticket: Ticket) {
     var place = open.count
     open.append(ticket)
     while place > opened, Ticket.precedes(ticket, open[place - 1]) {
@@ -119,71 +103,62 @@ struct EventQueue: ~Copyable {
   }
 
   /// Adds to the slot that is being opened: in order while they are few, else `openSlot` sorts.
-  private mutating func collect(_ ticket: Ticket) {
+  @inline(__always) private mutating func collect(_ ticket: Ticket) {
     if open.count < Self.few { insertIntoOpen(ticket) } else { open.append(ticket) }
   }
 
-  private mutating func insertIntoWheel(_ ticket: Ticket, _ slot: Int64) {
+  @inline(__always) private mutating func insertIntoWheel(_ ticket: Ticket, _ slot: Int64) {
     let place = Int(slot) & Self.mask
     var ticket = ticket
-    ticket.next = heads[place] - 1
+    ticket.next = heads[place]
     if free >= 0 {
       let index = free
       free = tickets[Int(index)].next
       tickets[Int(index)] = ticket
-      heads[place] = index + 1
+      heads[place] = index
     } else {
       tickets.append(ticket)
-      heads[place] = Int32(tickets.count)
+      heads[place] = Int32(tickets.count - 1)
     }
     occupied[place >> 6] |= 1 << UInt64(place & 63)
-    summary[place >> 12] |= 1 << UInt64((place >> 6) & 63)
-    inWheel += 1
+    summary |= 1 << UInt64(place >> 6)
   }
 
   /// The next slot that holds something.
-  private func nextSlot() -> Int64? {
-    if inWheel == 0 { return far.first.map { $0.at >> Self.shift } }
+  @inline(__always) private func nextSlot() -> Int64? {
+    if summary == 0 { return far.isEmpty ? nil : far[0].at >> Self.shift }
     let start = Int(openSlot + 1) & Self.mask
-    let place = firstOccupied(from: start) ?? firstOccupied(from: 0) ?? start
-    return openSlot + 1 + Int64((place - start) & Self.mask)
+    return openSlot + 1 + Int64((firstOccupied(from: start) - start) & Self.mask)
   }
 
-  private func firstOccupied(from start: Int) -> Int? {
+  /// Goes round the wheel, which is not empty.
+  @inline(__always) private func firstOccupied(from start: Int) -> Int {
     let word = start >> 6
-    let rest = occupied[word] & (~0 << UInt64(start & 63))
+    let rest = occupied[word] & (~0 &<< UInt64(start & 63))
     if rest != 0 { return word << 6 + rest.trailingZeroBitCount }
-    var group = (word + 1) >> 6
-    guard group < Self.slots / 4096 else { return nil }
-    var words = summary[group] & (~0 << UInt64((word + 1) & 63))
-    while words == 0 {
-      group += 1
-      guard group < Self.slots / 4096 else { return nil }
-      words = summary[group]
-    }
-    let found = group << 6 + words.trailingZeroBitCount
+    let later = summary & (~1 &<< UInt64(word))
+    let found = (later != 0 ? later : summary).trailingZeroBitCount
     return found << 6 + occupied[found].trailingZeroBitCount
   }
 
   private mutating func openSlot(_ slot: Int64) {
     openSlot = slot
-    open.removeAll(keepingCapacity: true)
+    open.removeAll()
     opened = 0
     let place = Int(slot) & Self.mask
-    var index = heads[place] - 1
+    var index = heads[place]
     while index >= 0 {
       let ticket = tickets[Int(index)]
       collect(ticket)
       tickets[Int(index)].next = free
       free = index
       index = ticket.next
-      inWheel -= 1
     }
-    heads[place] = 0
+    heads[place] = -1
     occupied[place >> 6] &= ~(1 << UInt64(place & 63))
-    if occupied[place >> 6] == 0 { summary[place >> 12] &= ~(1 << UInt64((place >> 6) & 63)) }
-    while let first = far.first, first.at >> Self.shift < slot + Int64(Self.slots) {
-      let ticket = popFar(first)
+    if occupied[place >> 6] == 0 { summary &= ~(1 << UInt64(place >> 6)) }
+    while !far.isEmpty, far[0].at >> Self.shift < slot + Int64(Self.slots) {
+      let ticket = popFar()
       if ticket.at >> Self.shift <= slot {
         collect(ticket)
       } else {
@@ -205,7 +180,8 @@ struct EventQueue: ~Copyable {
     far[place] = ticket
   }
 
-  private mutating func popFar(_ first: Ticket) -> Ticket {
+  private mutating func popFar() -> Ticket {
+    let first = far[0]
     let last = far.removeLast()
     guard !far.isEmpty else { return first }
     var place = 0

@@ -17,36 +17,24 @@
 }
 
 /// First come, first served. What was taken goes by the half, so that a long queue costs no more.
-struct Inbox {
-  private var inputs: [Input] = []
+struct Inbox: ~Copyable {
+  private var inputs = UniqueArray<Input>()
   private var taken = 0
 
   var count: Int { inputs.count - taken }
   var isEmpty: Bool { count == 0 }
   /// All that wait, in order.
-  var waiting: ArraySlice<Input> { inputs[taken...] }
+  var waiting: [Input] { (taken..<inputs.count).map { inputs[$0] } }
 
-  mutating func append(_ input: Input) { inputs.append(input) }
+  @inline(__always) mutating func append(_ input: Input) { inputs.append(input) }
 
-  mutating func take(atMost most: Int) -> [Input] {
-    var next: [Input] = []
-    if taken == 0, inputs.count <= most {
-      swap(&next, &inputs)
-      return next
-    }
-    next = Array(waiting.prefix(most))
-    taken += next.count
+  @inline(__always) mutating func removeFirst() -> Input {
+    let first = inputs[taken]
+    taken += 1
     if taken * 2 >= inputs.count {
       inputs.removeFirst(taken)
       taken = 0
     }
-    return next
-  }
-
-  /// Takes an array back that it gave, so that a quiet server allocates nothing.
-  mutating func reuse(_ array: inout [Input]) {
-    guard inputs.isEmpty else { return }
-    array.removeAll(keepingCapacity: true)
-    swap(&array, &inputs)
+    return first
   }
 }

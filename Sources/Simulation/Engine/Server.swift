@@ -40,7 +40,7 @@ package struct Machine: Sendable, Hashable {
   }
 }
 
-struct Server {
+struct Server: ~Copyable {
   var isUp = false
   var isPaused = false
   /// A batch has been computed and is on its way to the disk.
@@ -165,7 +165,7 @@ extension World {
     countDelivery()
     if let request = requests.peek(slot) {
       entrust(request.id, to: region)
-      messageTrace?.admit(request.id)
+      if isTraced { messageTrace?.admit(request.id) }
     }
     accept(Input(.request, payload: Int64(slot)), at: region)
   }
@@ -180,7 +180,7 @@ extension World {
   }
 
   /// A strategy whose replicas answer each message with more than one would go on for ever: the run ends here.
-  private mutating func lookForFlood(at region: Int) {
+  @inline(never) private mutating func lookForFlood(at region: Int) {
     let waiting = servers[region].inbox.waiting.count { $0.kind == .message }
     servers[region].mostWaiting *= 2
     guard waiting >= Server.flood else { return }
@@ -190,20 +190,25 @@ extension World {
     isFlooded = true
   }
 
-  @usableFromInline mutating func takeInbox(_ region: Int) -> [Input] {
+  /// Gives the number of the batch's inputs.
+  @usableFromInline mutating func beginBatch(_ region: Int) -> Int {
     if isTraced { messageTrace?.beginBatch(region) }
-    return servers[region].inbox.take(atMost: machine.largestBatch)
+    return min(servers[region].inbox.count, machine.largestBatch)
+  }
+
+  @usableFromInline mutating func nextInput(_ region: Int) -> Input {
+    let input = servers[region].inbox.removeFirst()
+    note(input, at: region)
+    return input
+  }
+
+  @usableFromInline mutating func note(failure: String, ofDatabase region: Int) {
+    faults.defects.append("\(topology.regions[region]): the database failed: \(failure)")
   }
 
   /// A batch has been computed and committed: true if its outputs may leave at once.
-  @usableFromInline mutating func endBatch(
-    _ region: Int, _ inputs: inout [Input], wrote: Bool
-  ) -> Bool {
-    if let failure = stores[region].failure {
-      faults.defects.append("\(topology.regions[region]): the database failed: \(failure)")
-    }
-    var takes = machine.cpu * inputs.count
-    servers[region].inbox.reuse(&inputs)
+  @usableFromInline mutating func endBatch(_ region: Int, inputs: Int, wrote: Bool) -> Bool {
+    var takes = machine.cpu * inputs
     let hasDiskFault = !faults.disks.isEmpty && faults.disks[region]?.faults.isEmpty == false
     if wrote, machine.durability == .afterSync {
       takes = takes + machine.sync

@@ -4,61 +4,69 @@
 // worth). It moves the world's inputs into a replica's host and effects out of it; everything about time, network and
 // faults is the world's, and not generic.
 
+import Histories
+
 extension ReplicaHost {
+  /// Takes so many of the inputs that wait, as one transaction; true if that wrote.
   @inlinable mutating func work(
-    _ inputs: [Input], _ messages: inout Slab<Member.Message>, _ world: inout World
-  ) {
-    let names = world.topology.regions
+    inputs: Int, _ messages: inout Slab<Member.Message>, _ world: inout World
+  ) -> Bool {
+    let region = node.region.index
+    if branch != world.branch { follow(world.branch) }
+    node.trueNow = world.now
+    node.clock = world.clocks[region]
+    store.begin()
     var seen = node.replies.count
-    for input in inputs {
+    for _ in 0..<inputs {
+      let input = world.nextInput(region)
       let payload = Int(truncatingIfNeeded: input.payload)
-      world.note(input, at: node.region.index)
       switch input.kind {
       case .message:
         guard let message = messages.take(payload) else { continue }
         take { $0.receive(message, from: Region.ID(Int(input.peer)), &$1) }
-        inspect(
-          &seen, "message \(message.label) from \(names[Int(input.peer)])", &world)
+        inspect(&seen, &world) { "message \(message.label) from \($0.regions[Int(input.peer)])" }
       case .request:
         guard let request = world.requests.take(payload) else { continue }
         take { $0.handle(request, &$1) }
-        inspect(
-          &seen, "\(request.operation) of client \(request.id.client)", &world)
+        inspect(&seen, &world) { _ in "\(request.operation) of client \(request.id.client)" }
       case .timer:
         take { $0.wake(TimerID(input.payload), &$1) }
-        inspect(&seen, "timer \(input.payload)", &world)
+        inspect(&seen, &world) { _ in "timer \(input.payload)" }
       case .start:
         take { $0.start(&$1) }
-        inspect(&seen, "its start", &world)
+        inspect(&seen, &world) { _ in "its start" }
       case .command:
         guard let command = Command(rawValue: input.payload) else { continue }
         take { $0.handle(command, &$1) }
         if node.ignoresOrders { world.ignoresOrders = true }
         if command == .failOver, !node.succession.isEmpty { world.wasForced = true }
-        inspect(&seen, "the order \(command)", &world)
+        inspect(&seen, &world) { _ in "the order \(command)" }
       }
     }
     world.noteRest()
+    let wrote = store.commit()
+    if let failure = store.failure { world.note(failure: failure, ofDatabase: region) }
+    return wrote
   }
 
   /// Looks at what the replica did with an input: what no replica can do is told and taken back.
   ///
   /// - Parameter seen: How many answers were looked at before.
   @inlinable mutating func inspect(
-    _ seen: inout Int, _ input: @autoclosure () -> String, _ world: inout World
+    _ seen: inout Int, _ world: inout World, input: (Topology) -> String
   ) {
     let region = node.region.index
     while seen < node.replies.count {
       let request = node.replies[seen].request
       if let objection = world.objection(toAnswering: request, from: region) {
-        world.blame(region, on: input(), objection)
+        world.blame(region, on: input(node.topology), objection)
         node.replies.remove(at: seen)
       } else {
         seen += 1
       }
     }
     if !node.slips.isEmpty {
-      for slip in node.slips { world.blame(region, on: input(), slip) }
+      for slip in node.slips { world.blame(region, on: input(node.topology), slip) }
       node.slips.removeAll()
     }
     if world.isTraced {
@@ -68,12 +76,12 @@ extension ReplicaHost {
     }
     if world.checksInvariants, let state = replica?.ask({ $0.invariantState }) {
       if let before = invariantState, let broken = Member.brokenInvariant(from: before, to: state) {
-        world.blame(region, on: input(), "breaks an invariant: \(broken)")
+        world.blame(region, on: input(node.topology), "breaks an invariant: \(broken)")
       }
       invariantState = state
     }
     if let misuse = store.misuse {
-      world.blame(region, on: input(), misuse)
+      world.blame(region, on: input(node.topology), misuse)
       store.misuse = nil
     }
   }
@@ -86,67 +94,58 @@ extension ReplicaHost {
   @inlinable mutating func release(
     _ region: Int, _ messages: inout Slab<Member.Message>, _ world: inout World
   ) {
-    if !node.outgoing.isEmpty {
-      for outgoing in node.outgoing {
-        if world.isTraced { world.traceEffect(.message, outgoing.message.label, of: region) }
-        if world.readsLabels { world.announce(outgoing.message.label) }
-        let receivers = outgoing.to.nonzeroBitCount
-        // One use for each receiver and one for us, so that a loss cannot free it under our hands.
-        let slot = messages.insert(outgoing.message, uses: receivers + 1)
-        var bytes = outgoing.message.bytes
-        if world.recordBytes > 0 { bytes += world.bytes(ofRecords: outgoing.message.records) }
-        var rest = outgoing.to
-        while rest != 0 {
-          let copies = world.transmit(
-            slot, from: region, to: rest.trailingZeroBitCount, bytes: bytes)
-          if copies == 0 { messages.discard(slot) }
-          if copies == 2 { messages.uses[slot] += 1 }
-          rest &= rest - 1
-        }
-        messages.discard(slot)
+    node.outgoing.drain { outgoing in
+      if world.isTraced { world.traceEffect(.message, outgoing.message.label, of: region) }
+      if world.readsLabels { world.announce(outgoing.message.label) }
+      let receivers = outgoing.to.nonzeroBitCount
+      // One use for each receiver and one for us, so that a loss cannot free it under our hands.
+      let slot = messages.insert(outgoing.message, uses: receivers + 1)
+      var bytes = outgoing.message.bytes
+      if world.recordBytes > 0 { bytes += world.bytes(ofRecords: outgoing.message.records) }
+      var rest = outgoing.to
+      while rest != 0 {
+        let copies = world.transmit(
+          slot, from: region, to: rest.trailingZeroBitCount, bytes: bytes)
+        if copies == 0 { messages.discard(slot) }
+        if copies == 2 { messages.uses[slot] += 1 }
+        rest &= rest - 1
       }
-      node.outgoing.removeAll(keepingCapacity: true)
+      messages.discard(slot)
     }
-    if !node.replies.isEmpty {
-      for reply in node.replies {
-        if world.isTraced { world.traceEffect(.answer, of: region) }
-        world.answer(reply.request, reply.outcome, from: region)
-      }
-      node.replies.removeAll(keepingCapacity: true)
+    node.replies.drain { reply in
+      if world.isTraced { world.traceEffect(.answer, of: region) }
+      world.answer(reply.request, reply.outcome, from: region)
     }
     if !node.succession.isEmpty {
       world.note(node.succession)
       node.succession = Succession()
     }
-    if !node.timers.isEmpty {
-      for timer in node.timers {
-        if world.isTraced { world.traceEffect(.timer, of: region) }
-        world.setTimer(timer.timer, after: timer.after, at: region)
-      }
-      node.timers.removeAll(keepingCapacity: true)
+    node.timers.drain { timer in
+      if world.isTraced { world.traceEffect(.timer, of: region) }
+      world.setTimer(timer.timer, after: timer.after, at: region)
     }
   }
 }
 
-@usableFromInline struct ReplicaHosts<Member: Replica> {
+@usableFromInline struct ReplicaHosts<Member: Replica>: ~Copyable {
   @usableFromInline let make: (Region.ID, Topology) -> Member
-  @usableFromInline var hosts: [ReplicaHost<Member>] = []
+  @usableFromInline var hosts = UniqueArray<ReplicaHost<Member>>()
   @usableFromInline var messages = Slab<Member.Message>()
 
   @usableFromInline init(make: @escaping (Region.ID, Topology) -> Member) { self.make = make }
 
   /// Nil for what no replica counts.
   @inlinable var tallies: [Int?] {
-    let counted = hosts.reduce(0) { $0 | $1.node.counted }
+    let counted = hosts.indices.reduce(0) { $0 | hosts[$1].node.counted }
     return Tally.allCases.map { tally in
       counted >> tally.rawValue & 1 == 0
-        ? nil : hosts.reduce(0) { $0 + $1.node.tallies[tally.rawValue] }
+        ? nil : hosts.indices.reduce(0) { $0 + hosts[$1].node.tallies[tally.rawValue] }
     }
   }
 
   /// The marks that any replica has reached, and when the first of them did.
   @inlinable var marks: [String: Instant] {
-    hosts.reduce(into: [:]) { $0.merge($1.node.marks) { min($0, $1) } }
+    hosts.indices.reduce(into: [:]) { $0.merge(hosts[$1].node.marks) { min($0, $1) } }
   }
 
   @inlinable mutating func isPrimary(_ region: Int) -> Bool {
@@ -173,13 +172,8 @@ extension ReplicaHost {
   }
 
   @inlinable mutating func work(_ region: Int, _ world: inout World) {
-    var inputs = world.takeInbox(region)
-    if hosts[region].branch != world.branch { hosts[region].follow(world.branch) }
-    hosts[region].node.trueNow = world.now
-    hosts[region].node.clock = world.clocks[region]
-    let store = hosts[region].store
-    store.begin()
-    hosts[region].work(inputs, &messages, &world)
+    let inputs = world.beginBatch(region)
+    let wrote = hosts[region].work(inputs: inputs, &messages, &world)
     world.note(isPrimary: isPrimary(region), at: region)
     if world.checksInvariants {
       let running = hosts.indices.compactMap { hosts[$0].invariantState }
@@ -187,8 +181,7 @@ extension ReplicaHost {
         world.blame(region, on: "its last batch", "breaks an invariant: \(broken)")
       }
     }
-    let wrote = store.commit()
-    if world.endBatch(region, &inputs, wrote: wrote) {
+    if world.endBatch(region, inputs: inputs, wrote: wrote) {
       hosts[region].release(region, &messages, &world)
     }
   }
@@ -200,10 +193,10 @@ extension ReplicaHost {
 
 /// A value with a fixed address. The closures of a `Cluster` share the replicas through it; a class's
 /// stored property would be checked for overlapping access dynamically, 15 % of the loop.
-@usableFromInline final class StableBox<Value> {
+@usableFromInline final class StableBox<Value: ~Copyable> {
   @usableFromInline let pointer: UnsafeMutablePointer<Value>
 
-  @usableFromInline init(_ value: Value) {
+  @usableFromInline init(_ value: consuming Value) {
     pointer = .allocate(capacity: 1)
     pointer.initialize(to: value)
   }
@@ -211,5 +204,16 @@ extension ReplicaHost {
   deinit {
     pointer.deinitialize(count: 1)
     pointer.deallocate()
+  }
+}
+
+extension Array {
+  /// Hands over the elements in order, and keeps the room that they took. Most batches leave one effect of a kind, which
+  /// is quicker to take off than `removeAll` is.
+  @inlinable @inline(__always) mutating func drain(_ body: (Element) -> Void) {
+    if isEmpty { return }
+    if count == 1 { return body(removeLast()) }
+    forEach(body)
+    removeAll(keepingCapacity: true)
   }
 }

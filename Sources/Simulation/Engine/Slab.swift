@@ -1,16 +1,17 @@
 // Where messages wait while their tickets travel: the queue moves integers, the slab keeps values.
 
 /// Values under small integers, each for a number of uses.
-@usableFromInline struct Slab<Element> {
-  @usableFromInline var elements: [Element?] = []
-  @usableFromInline var uses: [Int32] = []
-  @usableFromInline var free: [Int32] = []
+@usableFromInline struct Slab<Element>: ~Copyable {
+  @usableFromInline var elements = UniqueArray<Element?>()
+  @usableFromInline var uses = UniqueArray<Int32>()
+  @usableFromInline var free = UniqueArray<Int32>()
 
   @inlinable init() {}
 
   /// Keeps a value until it was taken `uses` times.
   @inlinable mutating func insert(_ element: consuming Element, uses count: Int) -> Int {
-    if let slot = free.popLast() {
+    if !free.isEmpty {
+      let slot = free.removeLast()
       elements[Int(slot)] = element
       uses[Int(slot)] = Int32(count)
       return Int(slot)

@@ -95,7 +95,7 @@ extension World {
   }
 
   /// Keeps in the mark what a replica is about to work on.
-  @usableFromInline mutating func note(_ input: Input, at region: Int) {
+  @inline(__always) mutating func note(_ input: Input, at region: Int) {
     if isTraced { messageTrace?.cause = input.traced == 0 ? nil : Int(input.traced) - 1 }
     mark.pointer.pointee.region = UInt8(truncatingIfNeeded: region)
     mark.pointer.pointee.sender = input.peer

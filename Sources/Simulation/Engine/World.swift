@@ -88,14 +88,14 @@ public struct World: ~Copyable {
   var queue = EventQueue()
   @usableFromInline var requests = Slab<Request>()
   var answers = Slab<(request: Request.ID, outcome: Outcome)>()
-  var servers: [Server]
+  var servers: UniqueArray<Server>
   /// How many unsynced commits survive a crash, and what debris the others leave: by region.
   var crashRandom: [Random]
   var debrisRandom: [Random]
   var faults = FaultState()
   let seed: UInt64
   /// Every request so far, in the order of their numbers.
-  var entrusted: [Entrusted] = []
+  var entrusted = UniqueArray<Entrusted>()
   /// What strategies' code did that no replica can, in the order in which it did.
   package internal(set) var slips: [Slip] = []
   /// The changes of primary that strategies have told of, in order.
@@ -119,7 +119,7 @@ public struct World: ~Copyable {
     self.driver = driver
     self.admission = admission
     self.seed = seed
-    servers = Array(repeating: Server(), count: topology.count)
+    servers = UniqueArray(count: topology.count) { Server() }
     checkBytes = Array(repeating: (0, 0), count: topology.count)
     crashRandom = topology.regions.map { Random(seed: seed, stream: "crash/\($0)") }
     debrisRandom = topology.regions.map { Random(seed: seed, stream: "debris/\($0)") }
@@ -175,13 +175,12 @@ public struct World: ~Copyable {
         .request, from: .client(client), to: .region(region), "request",
         isLost: arrivals.first == nil, over: uplink(from: origin, to: region.index))
     }
-    for arrival in [arrivals.first, arrivals.second] {
-      guard let arrival else { continue }
+    for arrival in arrivals {
       let slot = requests.insert(Request(id: id, operation: operation), uses: 1)
       let event = Event(
         .request, node: region.raw, peer: origin, token: client, payload: Int64(slot))
       queue.schedule(event, at: arrival.nanoseconds)
-      messageTrace?.expect(event, at: arrival)
+      if isTraced { messageTrace?.expect(event, at: arrival) }
     }
     return id
   }
@@ -225,10 +224,10 @@ public struct World: ~Copyable {
       .message, node: UInt8(truncatingIfNeeded: to), peer: UInt8(truncatingIfNeeded: from),
       token: arrivals.number, payload: Int64(slot))
     queue.schedule(event, at: first.nanoseconds)
-    messageTrace?.expect(event, at: first)
+    if isTraced { messageTrace?.expect(event, at: first) }
     guard let second = arrivals.second else { return 1 }
     queue.schedule(event, at: second.nanoseconds)
-    messageTrace?.expect(event, at: second)
+    if isTraced { messageTrace?.expect(event, at: second) }
     return 2
   }
 
@@ -248,14 +247,13 @@ public struct World: ~Copyable {
         .answer, from: .region(Region.ID(region)), to: .client(request.client), outcome.label,
         isLost: arrivals.first == nil, over: link)
     }
-    for arrival in [arrivals.first, arrivals.second] {
-      guard let arrival else { continue }
+    for arrival in arrivals {
       let slot = answers.insert((request, outcome), uses: 1)
       let event = Event(
         .reply, node: UInt8(truncatingIfNeeded: region), peer: origin, token: request.client,
         payload: Int64(slot))
       queue.schedule(event, at: arrival.nanoseconds)
-      messageTrace?.expect(event, at: arrival)
+      if isTraced { messageTrace?.expect(event, at: arrival) }
     }
   }
 
@@ -275,7 +273,7 @@ public struct World: ~Copyable {
 
   // MARK: The loop
 
-  private mutating func happen(_ at: Int64, _ event: Event) {
+  @inline(__always) private mutating func happen(_ at: Int64, _ event: Event) {
     now = Instant(nanoseconds: at)
     events += 1
     digest.mix(at)
@@ -328,7 +326,7 @@ public struct World: ~Copyable {
     }
   }
 
-  private func describe(_ event: Event) {
+  @inline(never) private func describe(_ event: Event) {
     let place = topology.regions[Int(event.node)]
     let what: String
     switch event.kind {

@@ -45,7 +45,44 @@ public struct Link: Sendable {
 
   package init(latency: Latency) { self.latency = latency }
 
-  mutating func wait(_ number: UInt32, until leaves: Instant, at now: Instant) {
+  /// Takes a packet whose fate the rules have decided; says when it arrives.
+  @inline(__always) mutating func carry(
+    _ size: Int, _ fate: Fate, at now: Instant, _ random: inout Random
+  ) -> Arrivals {
+    sent += 1
+    bytes += size
+    var held = Duration.zero
+    var copyAfter: Duration?
+    switch fate {
+    case .pass: break
+    case .drop: return drop()
+    case .delay(let duration): held = max(.zero, duration)
+    case .duplicate(let after): copyAfter = max(.zero, after)
+    }
+    if random.chance(loss) { return drop() }
+    if copyAfter == nil, random.chance(duplication) { copyAfter = latency.draw(&random) }
+    if random.chance(reordering) { held = held + random.within(.zero...reorderBy) }
+    let number = UInt32(truncatingIfNeeded: sent)
+    var leaves = now
+    if bandwidth > 0 {
+      leaves = max(now, busyUntil) + Duration(nanoseconds: Int64(size) * 8_000_000_000 / bandwidth)
+      busyUntil = leaves
+      wait(number, until: leaves, at: now)
+    }
+    var arrives = leaves + latency.draw(&random) + held
+    if inOrder {
+      arrives = max(arrives, lastArrival)
+      lastArrival = arrives
+    }
+    return Arrivals(first: arrives, second: copyAfter.map { arrives + $0 }, number: number)
+  }
+
+  private mutating func drop() -> Arrivals {
+    dropped += 1
+    return Arrivals()
+  }
+
+  private mutating func wait(_ number: UInt32, until leaves: Instant, at now: Instant) {
     while gone < queue.count, queue[gone].leaves <= now { gone += 1 }
     if gone * 2 >= queue.count {
       queue.removeFirst(gone)
@@ -81,11 +118,13 @@ package struct Place: Sendable, Hashable {
 }
 
 /// When a packet arrives: never, once, or twice.
-struct Arrivals {
+struct Arrivals: Sequence, IteratorProtocol {
   var first: Instant?
   var second: Instant?
   /// The packet's number on its link.
   var number: UInt32 = 0
+
+  mutating func next() -> Instant? { first.take() ?? second.take() }
 }
 
 /// All links, and the rules that faults have installed on them.
@@ -210,48 +249,12 @@ package struct Network: Sendable {
 
   /// Sends a packet; says when it arrives.
   mutating func send(_ bytes: Int, over id: Link.ID, at now: Instant) -> Arrivals {
-    let index = id.index
-    links[index].sent += 1
-    links[index].bytes += bytes
-    var held = Duration.zero
-    var copyAfter: Duration?
-    if links[index].rules > 0 {
-      switch judge(Packet(link: id, sentAt: now, bytes: bytes, label: label)) {
-      case .pass: break
-      case .drop:
-        links[index].dropped += 1
-        return Arrivals()
-      case .delay(let duration): held = max(.zero, duration)
-      case .duplicate(let after): copyAfter = max(.zero, after)
-      }
-    }
-    if random.chance(links[index].loss) {
-      links[index].dropped += 1
-      return Arrivals()
-    }
-    if copyAfter == nil, random.chance(links[index].duplication) {
-      copyAfter = links[index].latency.draw(&random)
-    }
-    if random.chance(links[index].reordering) {
-      held = held + random.within(.zero...links[index].reorderBy)
-    }
-    var leaves = now
-    if links[index].bandwidth > 0 {
-      leaves = max(now, links[index].busyUntil)
-      leaves = leaves + transmission(of: bytes, at: links[index].bandwidth)
-      links[index].busyUntil = leaves
-      links[index].wait(UInt32(truncatingIfNeeded: links[index].sent), until: leaves, at: now)
-    }
-    var arrives = leaves + links[index].latency.draw(&random) + held
-    if links[index].inOrder {
-      arrives = max(arrives, links[index].lastArrival)
-      links[index].lastArrival = arrives
-    }
-    let copyArrives = copyAfter.map { arrives + $0 }
-    lastArrival = max(lastArrival, copyArrives ?? arrives)
-    return Arrivals(
-      first: arrives, second: copyArrives,
-      number: UInt32(truncatingIfNeeded: links[index].sent))
+    let fate =
+      links[id.index].rules == 0
+      ? .pass : judge(Packet(link: id, sentAt: now, bytes: bytes, label: label))
+    let arrivals = links[id.index].carry(bytes, fate, at: now, &random)
+    if let last = arrivals.second ?? arrivals.first { lastArrival = max(lastArrival, last) }
+    return arrivals
   }
 
   /// Latencies, losses and what rules draw are others from now on.
@@ -295,9 +298,5 @@ package struct Network: Sendable {
       return fate
     }
     return .pass
-  }
-
-  private func transmission(of bytes: Int, at bandwidth: Int64) -> Duration {
-    Duration(nanoseconds: Int64(bytes) * 8_000_000_000 / bandwidth)
   }
 }

@@ -91,9 +91,9 @@ extension CRDT.Member {
   private mutating func adopt(_ snapshot: CRDT.Snapshot, _ store: any Store) {
     for table in tables {
       let width = table.key.count
-      for row in store.rows(table) { store.delete(table, Array(row.prefix(width))) }
+      for row in store.rows(table) { store.delete(table, Row(row.prefix(width))) }
       for item in snapshot.items where item.table == table.ordinal {
-        store.put(table, Array(item.row.prefix(width)), Array(item.row.dropFirst(width)))
+        store.put(table, Row(item.row.prefix(width)), Row(item.row.dropFirst(width)))
       }
     }
     if let heard = snapshot.clock { clock.merge(heard) }

@@ -52,7 +52,7 @@ extension CRDT.Member {
     case .adopt:
       for table in types.tables {
         for row in node.store.rows(table) {
-          node.store.delete(table, Array(row.prefix(table.key.count)))
+          node.store.delete(table, table.key(of: row))
           node.tally(.discarded)
         }
       }
@@ -93,7 +93,7 @@ extension CRDT.Member {
     for item in state.items {
       let table = types.tables[item.table]
       let width = table.key.count
-      rows.put(table, Array(item.row.prefix(width)), Array(item.row.dropFirst(width)))
+      rows.put(table, Row(item.row.prefix(width)), Row(item.row.dropFirst(width)))
     }
     take(state, touching: rows.touched, &node)
   }

@@ -43,14 +43,14 @@ extension CRDT {
 
     func effect(_ entry: Entry, on rows: inout Rows) -> Bool {
       guard entry.kind == .transfer else { return sums.effect(entry, on: &rows) }
-      let key = [Int64(entry.key), Int64(entry.origin.raw), entry.detail[0]]
+      let key: Row = [Int64(entry.key), Int64(entry.origin.raw), entry.detail[0]]
       let given = rows.get(transfers, key)?[0] ?? 0
       rows.put(transfers, key, [given &+ entry.value])
       return false
     }
 
     func join(_ table: Table, _ mine: Row, _ theirs: Row) -> Row {
-      zip(mine, theirs).map { max($0, $1) }
+      Row(zip(mine, theirs).lazy.map { max($0, $1) })
     }
 
     func read(_ key: Key, in store: any Store) -> (Answer, Version?) {

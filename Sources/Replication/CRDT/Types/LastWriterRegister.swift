@@ -54,7 +54,7 @@ extension CRDT {
     /// Whether it met a write that its author had not seen. The other direction need not be asked: what
     /// is here was delivered first, so its author had not seen this one either.
     private func put(_ key: Int64, _ value: Value, _ write: Entry, on rows: inout Rows) -> Bool {
-      let new = [
+      let new: Row = [
         value, write.timestamp.wall, write.timestamp.logical, Int64(write.origin.raw),
         write.sequence,
       ]

@@ -37,12 +37,12 @@ extension CRDT {
         }
         if Removal.isIn(row) { continue }
         if write.seen.includes(row[2], of: origin) {
-          rows.put(table, Array(row.prefix(3)), [row[3]] + Removal.by(write))
+          rows.put(table, Row(row.prefix(3)), [row[3]] + Removal.by(write))
         } else {
           remain = true
         }
       }
-      let key = [Int64(write.key), Int64(write.origin.raw), write.sequence]
+      let key: Row = [Int64(write.key), Int64(write.origin.raw), write.sequence]
       rows.put(table, key, [write.value] + removal)
       return remain
     }
@@ -54,7 +54,7 @@ extension CRDT {
     func collect(_ obsolete: Obsolescence, in store: any Store) {
       for row in store.rows(table) {
         if let removal = Removal(row), obsolete.covers(removal) {
-          store.delete(table, Array(row.prefix(3)))
+          store.delete(table, Row(row.prefix(3)))
         }
       }
     }

@@ -42,11 +42,11 @@ extension CRDT {
     func effect(_ entry: Entry, on rows: inout Rows) -> Bool {
       for row in rows.all(table, [Int64(entry.key), entry.value])
       where !Removal.isIn(row) && entry.seen.includes(row[3], of: Region.ID(Int(row[2]))) {
-        rows.put(table, Array(row.prefix(4)), [row[4], row[5]] + Removal.by(entry))
+        rows.put(table, Row(row.prefix(4)), [row[4], row[5]] + Removal.by(entry))
       }
       let isRemove = entry.kind == .remove
       if !isRemove || policy == .removeWins {
-        let dot = [Int64(entry.key), entry.value, Int64(entry.origin.raw), entry.sequence]
+        let dot: Row = [Int64(entry.key), entry.value, Int64(entry.origin.raw), entry.sequence]
         rows.put(table, dot, [isRemove ? 1 : 0, entry.timestamp.wall] + Removal.none)
       }
       return false
@@ -80,7 +80,7 @@ extension CRDT {
       for row in element {
         let isForgotten =
           Removal(row).map(obsolete.covers) ?? (row[4] == 1 ? isSettled(row) : isShutForGood)
-        if isForgotten { store.delete(table, Array(row.prefix(4))) }
+        if isForgotten { store.delete(table, Row(row.prefix(4))) }
       }
     }
 

@@ -37,7 +37,7 @@ extension CRDT {
     }
 
     func join(_ table: Table, _ mine: Row, _ theirs: Row) -> Row {
-      zip(mine, theirs).map { max($0, $1) }
+      Row(zip(mine, theirs).lazy.map { max($0, $1) })
     }
 
     /// The sum; nothing if nobody has ever added.

@@ -39,7 +39,7 @@ extension CRDT {
 
     func effect(_ entry: Entry, on rows: inout Rows) -> Bool {
       if entry.kind == .append {
-        let node = [Int64(entry.key), Int64(entry.origin.raw), entry.sequence]
+        let node: Row = [Int64(entry.key), Int64(entry.origin.raw), entry.sequence]
         rows.put(table, node, [entry.value] + entry.detail.prefix(3) + Removal.none)
         return false
       }
@@ -47,7 +47,7 @@ extension CRDT {
       where row[3] == entry.value && !Removal.isIn(row)
         && entry.seen.includes(row[2], of: Region.ID(Int(row[1])))
       {
-        rows.put(table, Array(row.prefix(3)), Array(row[3..<7]) + Removal.by(entry))
+        rows.put(table, Row(row.prefix(3)), Row(row[3..<7]) + Removal.by(entry))
       }
       return false
     }
@@ -62,7 +62,7 @@ extension CRDT {
       var children: [Row: Int] = [:]
       for node in nodes { children[parent(of: node), default: 0] += 1 }
       for node in nodes.sorted(by: { $0[4] > $1[4] }) {
-        let name = Array(node.prefix(3))
+        let name = Row(node.prefix(3))
         guard let removal = Removal(node), obsolete.covers(removal), children[name] ?? 0 == 0
         else { continue }
         store.delete(table, name)
@@ -89,7 +89,7 @@ extension CRDT {
       var order: [Row] = []
       while let node = stack.popLast() {
         order.append(node)
-        stack += children[Array(node.prefix(3))] ?? []
+        stack += children[Row(node.prefix(3))] ?? []
       }
       return order
     }

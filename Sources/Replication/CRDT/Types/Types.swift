@@ -62,8 +62,8 @@ extension CRDT {
       var conflicts = 0
       for other in others {
         let (table, owner) = (tables[other.table], owners[other.table])
-        let key = Array(other.row.prefix(table.key.count))
-        let columns = Array(other.row.dropFirst(table.key.count))
+        let key = table.key(of: other.row)
+        let columns = table.columns(of: other.row)
         guard let current = rows.get(table, key) else {
           // What was here and is forgotten does not come back.
           if let dot = owner.maker(table, key), mine.includes(dot.sequence, of: dot.origin) {

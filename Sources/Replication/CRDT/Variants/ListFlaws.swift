@@ -20,7 +20,7 @@ extension CRDT {
         entry.kind == .append && $0[3] == entry.value && Removal.isIn($0)
       }
       guard let old else { return right.effect(entry, on: &rows) }
-      rows.put(right.table, Array(old.prefix(3)), Array(old[3..<7]) + Removal.none)
+      rows.put(right.table, Row(old.prefix(3)), Row(old[3..<7]) + Removal.none)
       return false
     }
 
@@ -66,7 +66,7 @@ extension CRDT {
       let nodes = rows.all(table, [key])
       if entry.kind == .remove {
         for node in nodes where node[2] == entry.value && !Removal.isIn(node) {
-          rows.put(table, Array(node.prefix(2)), Array(node[2..<6]) + Removal.by(entry))
+          rows.put(table, Row(node.prefix(2)), Row(node[2..<6]) + Removal.by(entry))
         }
         return false
       }
@@ -77,7 +77,7 @@ extension CRDT {
       }
       let place = goesFirst.map { $0 + 1 } ?? first
       for node in nodes[place...].reversed() {
-        rows.put(table, [key, node[1] + 1], Array(node[2...]))
+        rows.put(table, [key, node[1] + 1], Row(node[2...]))
       }
       let node = [entry.value, rank, Int64(entry.origin.raw), entry.sequence]
       rows.put(table, [key, Int64(place)], node + Removal.none)

@@ -13,7 +13,7 @@ extension CRDT {
     var tables: [Table] { right.tables }
 
     func effect(_ write: Entry, on rows: inout Rows) -> Bool {
-      let key = [Int64(write.key)]
+      let key: Row = [Int64(write.key)]
       guard let current = rows.get(right.table, key) else { return right.effect(write, on: &rows) }
       let isLater = write.seen.includes(current[4], of: Region.ID(Int(current[3])))
       if isLater ? write.timestamp.wall >= current[1] : write.timestamp.wall > current[1] {
@@ -63,7 +63,7 @@ extension CRDT {
     var tables: [Table] { right.tables + [births] }
 
     func effect(_ write: Entry, on rows: inout Rows) -> Bool {
-      let key = [Int64(write.key)]
+      let key: Row = [Int64(write.key)]
       if rows.get(births, key) == nil {
         rows.put(births, key, [write.timestamp.wall, write.timestamp.logical])
       }
