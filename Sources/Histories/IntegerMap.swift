@@ -1,5 +1,4 @@
-// Processes and keys of a file are mostly small numbers, and are looked up for every event: hashing them took a tenth
-// of the time to read it.
+// Processes and keys of a file are mostly small numbers, and are looked up for every event: those need no hashing.
 
 /// A dictionary whose small keys are places in an array.
 struct IntegerMap<Value> {

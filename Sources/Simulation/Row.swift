@@ -1,4 +1,4 @@
-// Replicas make, read and write millions of short rows. As arrays each was an allocation, and together a fifth of a run.
+// Replicas make, read and write millions of short rows. As arrays each was an allocation.
 
 /// Columns of a table: a whole row, its key, or what follows the key. Written and used like an array of integers:
 /// `store.put(table, [key], [value, version])`. Up to 14 columns stand in the value itself; only more are allocated.

@@ -21,8 +21,7 @@ package final class SQLiteStore: DurableStore {
   package struct Options: Sendable {
     /// Bytes per page. Small pages suit small rows: a commit writes whole pages.
     package var pageSize: Int
-    /// A commit that leaves more pages than this in the write-ahead log starts a checkpoint. A short log stays in the
-    /// processor's cache.
+    /// A commit that leaves more pages than this in the write-ahead log starts a checkpoint.
     package var checkpointPages: Int
     /// Whether there is no disk below that could lose or damage anything: for a copy that is only read.
     var isCopy = false
