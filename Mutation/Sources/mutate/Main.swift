@@ -1,8 +1,10 @@
 // Puts faults into the code of a module, one at a time, and tells which the tests do not find.
 //
-//   mutate PACKAGE [--module Checking|Replication] [--files A,B] [--count N] [--seed N] [--jobs N] [--again]
+//   mutate PACKAGE [--module Checking|Replication] [--files A,B] [--count N] [--seed N] [--jobs N] [--seconds S]
+//                  [--resume | --again] [--tests A,B]
 //
-// --again runs only those that were not found the last time.
+// --seconds is the most that is spent on one mutant. --resume goes on after an interruption. --again runs those that have
+// not been found, with more time, or with --tests that are new.
 
 import Foundation
 
@@ -21,18 +23,20 @@ struct Main {
       package: URL(fileURLWithPath: options.package).standardizedFileURL, subject: options.subject)
     let notes = workshop.folder.appendingPathComponent("outcomes.txt")
     let program = TestProgram(subject: options.subject, path: workshop.program.path)
-    let suite = try Suite(program, jobs: options.jobs)
-    say("\(suite.parts.count) parts of the tests")
-    let chosen = options.choose(
-      workshop.mutants, before: try? String(contentsOf: notes, encoding: .utf8))
-    let log = try Log(notes, count: chosen.count)
-    let outcomes = try inParallel(options.jobs, chosen) { mutant in
+    let suite = try Suite(program, names: options.tests, jobs: options.jobs)
+    let log = try Log(notes, goesOn: options.isAgain || options.resumes)
+    let chosen = options.choose(workshop.mutants)
+    let open = chosen.filter { options.isAgain ? log[$0]?.isFound == false : log[$0] == nil }
+    say("\(open.count) mutants to run, \(suite.parts.count) parts of the tests")
+    _ = try inParallel(options.jobs, open) { mutant in
       let start = Date()
-      let outcome = suite.outcome(of: mutant)
+      var outcome = suite.outcome(of: mutant, within: options.seconds)
+      // Some of the tests do not take back what all have shown.
+      if !options.tests.isEmpty, !outcome.isFound, let before = log[mutant], before != .notMet {
+        outcome = before
+      }
       log.add(mutant, outcome, Date().timeIntervalSince(start))
-      return outcome
     }
-    let report = Report(outcomes: zip(chosen, outcomes).map { (mutant: $0, outcome: $1) })
-    say(report.text)
+    say(Report(outcomes: chosen.compactMap { mutant in log[mutant].map { (mutant, $0) } }).text)
   }
 }

@@ -10,18 +10,33 @@ struct Options {
   var count: Int?
   var seed: UInt64 = 1
   var jobs = ProcessInfo.processInfo.activeProcessorCount
+  /// Parts of the names of tests; nothing for all tests.
+  var tests: [String] = []
+  var seconds = Double.infinity
   var isAgain = false
+  var resumes = false
   var subject = Subject.checking
 
   init(_ arguments: [String]) throws {
     var rest = arguments.dropFirst()
+    func list() -> [String] {
+      rest.popFirst()?.split(whereSeparator: { ", ".contains($0) }).map(String.init) ?? []
+    }
+    func number<Number: LosslessStringConvertible>(_ option: String) throws -> Number {
+      guard let number = rest.popFirst().flatMap(Number.init) else {
+        throw Failure("\(option) needs a number")
+      }
+      return number
+    }
     while let argument = rest.popFirst() {
       switch argument {
-      case "--files":
-        files = rest.popFirst()?.split(whereSeparator: { ", ".contains($0) }).map(String.init) ?? []
-      case "--count": count = rest.popFirst().flatMap(Int.init)
-      case "--seed": seed = rest.popFirst().flatMap(UInt64.init) ?? seed
-      case "--jobs": jobs = rest.popFirst().flatMap(Int.init) ?? jobs
+      case "--files": files = list()
+      case "--tests": tests = list()
+      case "--count": count = try number(argument) as Int
+      case "--seed": seed = try number(argument)
+      case "--jobs": jobs = try number(argument)
+      case "--seconds": seconds = try number(argument)
+      case "--resume": resumes = true
       case "--again": isAgain = true
       case "--module":
         let name = rest.popFirst() ?? ""
@@ -36,16 +51,10 @@ struct Options {
   }
 
   /// The mutants to run, in random order: what has been run when one loses patience is a fair sample.
-  func choose(_ all: [Mutant], before: String?) -> [Mutant] {
+  func choose(_ all: [Mutant]) -> [Mutant] {
     var mutants = all
     if !files.isEmpty {
       mutants = mutants.filter { one in files.contains { one.file.hasSuffix($0) } }
-    }
-    if isAgain, let before {
-      let names = Set(
-        before.split(separator: "\n").map { $0.split(separator: "\t") }
-          .filter { ["survived", "not met"].contains($0[0]) }.map { String($0[1]) })
-      mutants = mutants.filter { names.contains($0.name) }
     }
     var generator = Shuffling(state: seed)
     return Array(mutants.shuffled(using: &generator).prefix(count ?? .max))

@@ -13,8 +13,8 @@ struct Report {
     /// A mutant that no test meets counts against the rate: that fault would not be found either.
     func line(_ name: String) -> String {
       String(
-        format: "%6d %6d %6d %8d %7d  %3d%%  ", all, self[.killed], self[.timedOut],
-        self[.survived],
+        format: "%6d %6d %6d %8d %10d %7d  %3d%%  ", all, self[.killed], self[.timedOut],
+        self[.survived], self[.unfinished],
         self[.notMet], (self[.killed] + self[.timedOut]) * 100 / max(all, 1)) + name
     }
   }
@@ -29,9 +29,11 @@ struct Report {
       folders[folder, default: Row()].counts[outcome, default: 0] += 1
       all.counts[outcome, default: 0] += 1
     }
-    let head = "   all killed    out survived not met  rate"
+    let head = "   all killed    out survived unfinished not met  rate"
     return
-      (list(.survived, "Survivors") + list(.notMet, "Not met by any test") + [head]
+      (list(.survived, "Survivors")
+      + list(.unfinished, "Survivors of the tests that there was time for")
+      + list(.notMet, "Not met by any test") + [head]
       + files.sorted { $0.key < $1.key }.map { $1.line($0) } + [head]
       + folders.sorted { $0.key < $1.key }.map { $1.line($0) } + [all.line("in all")])
       .joined(separator: "\n") + "\n"

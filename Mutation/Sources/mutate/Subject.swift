@@ -8,13 +8,13 @@ struct Subject: Sendable {
   /// Parts of the names of tests that do not say whether the module is right: those about the brute force, and those that
   /// find any change at all.
   let notJudging: [String]
-  /// Tests that run once for each of several things: beginnings of their names. The first says most.
-  let repeated: [String]
+  /// Whether a test runs once for each of several things, by its name.
+  let isRepeated: @Sendable (String) -> Bool
   /// The environment variable that chooses among these things, with commas between.
   let variable: String
-  /// What to set so that the first repeated test prints a line for each of them.
-  let listing: (variable: String, value: String)
-  /// What such a line has before the thing's name.
+  /// A test that prints a line for each of them, and what to set so that it does.
+  let listing: (test: String, variable: String, value: String)
+  /// What such a line begins with, before the thing's name.
   let mark: String
 
   var tests: String { "\(module)Tests" }
@@ -24,20 +24,20 @@ struct Subject: Sendable {
 
   static let checking = Subject(
     module: "Checking",
-    leftAlone: ["Sources/Checking/Witnesses/Prose.swift"], notJudging: ["mutants("],
-    repeated: ["CheckingTests.TwinTests/agree", "CheckingTests.MetamorphicTests/"],
-    variable: "SPLITBRAIN_CHECKERS", listing: ("SPLITBRAIN_TWINS", "100"), mark: "twin ")
+    leftAlone: [
+      "Sources/Checking/Witnesses/Prose.swift", "Sources/Checking/Witnesses/ReasonProse.swift",
+    ], notJudging: ["mutants("],
+    isRepeated: { $0.hasSuffix("(twin:)") },
+    variable: "SPLITBRAIN_CHECKERS", listing: ("TwinTests/agree", "SPLITBRAIN_TWINS", "100"),
+    mark: "twin ")
 
   /// Judged by the conformance suite: golden traces would find every mutant that sends another message, right or wrong.
   static let replication = Subject(
     module: "Replication",
     notJudging: ["GoldenTests"],
-    repeated: [
-      "ReplicationTests.ConformanceTests/keepsItsPromisesUnderFaults",
-      "ReplicationTests.ConformanceTests/keepsItsPromisesInClusters",
-      "ReplicationTests.ConformanceTests/isTheSame",
-    ],
-    variable: "SPLITBRAIN_STRATEGY", listing: ("SPLITBRAIN_SWARM", "1"), mark: "swarm {kind: ")
+    isRepeated: { $0.contains(/ConformanceTests.(keepsItsPromises|isTheSame|serves)/) },
+    variable: "SPLITBRAIN_STRATEGY",
+    listing: ("keepsItsPromisesUnderFaults", "SPLITBRAIN_SWARM", "1"), mark: "swarm ")
 
   /// What follows the package's own manifest: it leaves the module's tests and all that they need, the module with the
   /// runtime of its mutants.

@@ -7,8 +7,12 @@ enum Outcome: String, Sendable {
   case killed
   case timedOut = "timed out"
   case survived
+  /// It survived the tests that there was time for; others that meet it were not run.
+  case unfinished
   /// No test ever comes to where it makes a difference.
   case notMet = "not met"
+
+  var isFound: Bool { self == .killed || self == .timedOut }
 }
 
 struct TestProgram: Sendable {
@@ -26,7 +30,12 @@ struct TestProgram: Sendable {
   }
 
   /// Runs the program until it ends, fails for the first time, or has used up its time on the processor.
-  func run(_ arguments: [String], _ environment: [String: String] = [:], seconds: Int)
+  ///
+  /// - Parameter printedOnly: Without what the testing library says in between.
+  func run(
+    _ arguments: [String], _ environment: [String: String] = [:], seconds: Int,
+    printedOnly: Bool = false
+  )
     -> (output: String, outcome: Outcome)
   {
     let process = Process()
@@ -39,7 +48,10 @@ struct TestProgram: Sendable {
       .merging(environment) { $1 }
     let pipe = Pipe()
     process.standardOutput = pipe
-    process.standardError = pipe
+    process.standardError = printedOnly ? FileHandle.nullDevice : pipe
+    // `waitUntilExit` polls, which takes longer than most tests do.
+    let ended = DispatchSemaphore(value: 0)
+    process.terminationHandler = { _ in ended.signal() }
     do { try process.run() } catch { fatalError("the tests cannot be started: \(error)") }
     var output = Data()
     var hasFailed = false
@@ -51,7 +63,8 @@ struct TestProgram: Sendable {
         kill(process.processIdentifier, SIGKILL)
       }
     }
-    process.waitUntilExit()
+    ended.wait()
+    try? pipe.fileHandleForReading.close()
     let isOver = process.terminationReason == .uncaughtSignal
     let outcome: Outcome =
       hasFailed

@@ -32,6 +32,12 @@ struct Workshop {
     let manifest = try Data(contentsOf: package.appendingPathComponent("Package.swift"))
     try write([UInt8](manifest) + Array(subject.manifest.utf8), to: "Package.swift")
     try build()
+    // `a + b + c` has two places that begin at `a`, and long expressions are cut short.
+    var seen: [String: Int] = [:]
+    for (place, mutant) in mutants.enumerated() {
+      seen[mutant.name, default: 0] += 1
+      if let nth = seen[mutant.name], nth > 1 { mutants[place].fault += " (\(nth))" }
+    }
   }
 
   // MARK: Files
@@ -105,18 +111,21 @@ struct Workshop {
       if errors.isEmpty { errors = try compile(["--build-tests"]) }
       guard !errors.isEmpty else { return try remember(rejected) }
       let before = rejected.count
-      for error in errors {
-        let own = points.filter { $0.point.file == error.file }
-        let near = own.filter { $0.lines.contains(error.line) }
-        let exact = near.filter { $0.lines == error.line...error.line }
-        // What is missing at the end of a function is a statement before. Else the nearest is to blame: sometimes the
-        // compiler complains of the beginning of a long expression.
-        let left = own.filter { ["left out", "continue", "break"].contains($0.point.kind) }
-        let distance = own.map { abs($0.lines.lowerBound - error.line) }.min()
-        let nearest = own.filter { abs($0.lines.lowerBound - error.line) == distance }
-        let guilty =
-          !near.isEmpty ? near : left.allSatisfy { rejected.contains($0.point) } ? nearest : left
-        rejected.formUnion((exact.isEmpty ? guilty : exact).map(\.point))
+      for (file, errors) in Dictionary(grouping: errors, by: \.file) {
+        let own = points.filter { $0.point.file == file }
+        var guilty = errors.flatMap { error in
+          let near = own.filter { $0.lines.contains(error.line) }
+          let exact = near.filter { $0.lines.count == 1 }
+          return exact.isEmpty ? near : exact
+        }
+        // Errors elsewhere mostly follow from those. Else the nearest is to blame: the compiler complains at the end of a
+        // function of what is missing, and at the beginning of a long expression.
+        for error in guilty.isEmpty ? errors : [] {
+          guilty += own.sorted {
+            abs($0.lines.lowerBound - error.line) < abs($1.lines.lowerBound - error.line)
+          }.prefix(8)
+        }
+        rejected.formUnion(guilty.map(\.point))
       }
       guard rejected.count > before else { throw Failure("no mutant is to blame for the errors") }
     }
@@ -154,7 +163,8 @@ struct Workshop {
     let process = Process()
     process.executableURL = URL(fileURLWithPath: "/usr/bin/env")
     process.arguments =
-      ["swift", "build", "-c", "release", "-Xswiftc", "-enable-testing"] + what
+      ["swift", "build", "-c", "release", "-Xswiftc", "-enable-testing", "-Xswiftc", "-gnone"]
+      + what
     process.currentDirectoryURL = folder
     let pipe = Pipe()
     process.standardOutput = pipe
