@@ -138,7 +138,7 @@ protocol NotationReader {
   /// Steps from a map's key to its value.
   mutating func skipToMapValue(opened: Int) throws
 
-  /// Steps over an integer with nothing behind it, as most values are. May leave it to `scalar`.
+  /// Steps over an integer with no sign and nothing behind it, as most values are. May leave it to `scalar`.
   mutating func plainInteger() -> Int64?
 
   /// The value that stands here and is no collection.

@@ -41,7 +41,9 @@ struct EventAssembly {
     var assembly = EventAssembly(source.scanner, survey, dialect)
     var whole = EventSurvey()
     var source = source
+    if isGuess, !survey.isIndependent, !survey.use.isWhole(.read) { source.allowIntegerSteps() }
     var place = 0
+    var hasRoom = !isGuess
     /// Events that stand in the file in another order than they happened.
     var waiting: [(event: HistoryEvent, line: Int)] = []
     while let event = try source.next() {
@@ -56,6 +58,11 @@ struct EventAssembly {
         waiting.append((event, assembly.line))
       }
       place += 1
+      // A sixteenth of the file tells how large the rest will be.
+      if !hasRoom, event.offset > source.scanner.end / 16 {
+        assembly.built.reserve(times: source.scanner.end / source.scanner.position + 3)
+        hasRoom = true
+      }
     }
     if isGuess, !whole.agrees(with: survey) { return nil }
     assembly.survey.sort(&waiting)
@@ -251,9 +258,9 @@ struct EventAssembly {
       (entry.shape, entry.extra) = (.scalar, built.value(of: items[0]))
       entry.value = built.value(of: items[1])
     case .vector(let items) where entry.function == .transaction:
-      let steps = try items.map { try step($0) }
       entry.shape = .steps
-      (entry.value, entry.extra) = built.store(steps: steps)
+      (entry.value, entry.extra) =
+        try event.steps?.store(in: &built, &names) ?? built.store(steps: items.map { try step($0) })
     case .map where entry.function == .transfer:
       guard let from = value["from"], let to = value["to"], let amount = value["amount"]?.integer
       else { throw fail(event, "a transfer needs :from, :to and :amount") }

@@ -104,7 +104,7 @@ struct EventSurvey {
     let isTold = event.completion == .ok
     let function =
       event.function == .transaction || event.value.isSteps ? .transaction : event.function
-    plainUse.formUnion(ValueUse.told(by: function, event.value, isTold: isTold))
+    plainUse.formUnion(event.steps?.use ?? ValueUse.told(by: function, event.value, isTold: isTold))
     if let pair = event.value.elements, pair.count == 2 {
       keyedUse.formUnion(ValueUse.told(by: function, pair[1], isTold: isTold))
     }

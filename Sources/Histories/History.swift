@@ -324,6 +324,13 @@ public struct History: Sendable {
     lines.reserveCapacity(rows)
   }
 
+  /// Makes room for a multiple of all that it holds.
+  mutating func reserve(times factor: Int) {
+    reserve(count * factor)
+    pool.reserveCapacity(pool.count * factor)
+    steps.reserveCapacity(steps.count * factor)
+  }
+
   /// Puts a list into the pool; gives what belongs in a row's `value` and `extra`.
   public mutating func store(_ list: some Collection<Int64>) -> (value: Int64, extra: Int64) {
     pool.append(contentsOf: list)

@@ -16,6 +16,8 @@ struct HistoryEvent {
   var foundNothing = false
   var key: DataValue?
   var value: DataValue
+  /// The steps of a transaction, where the source was asked for them; `value` is an empty vector then.
+  var steps: IntegerSteps?
   var time: Int64?
   /// Its place in the history, if the file tells that.
   var index: Int64?
@@ -33,6 +35,12 @@ protocol EventSource {
   var processes: ProcessNames { get }
   var leftOut: LeftOut { get }
   mutating func next() throws -> HistoryEvent?
+  /// Allows it to give `HistoryEvent.steps`. Its errors may then be at the wrong place.
+  mutating func allowIntegerSteps()
+}
+
+extension EventSource {
+  mutating func allowIntegerSteps() {}
 }
 
 /// Events as maps: in one or more vectors, lists or arrays, or one after another.
@@ -44,12 +52,15 @@ struct MapEvents<Notation: NotationReader>: EventSource {
   private var unnamed: (process: Int32, offset: Int)?
   /// The collection that is open, if any: where it begins, what ends it, whether it is still empty.
   private var collection: (opened: Int, close: UInt8, isFirst: Bool)?
+  private var steps: IntegerSteps?
 
   init(_ bytes: ByteView, _ leftOut: LeftOut) {
     (notation, self.leftOut) = (Notation(ByteScanner(bytes)), leftOut)
   }
 
   var scanner: ByteScanner { notation.scanner }
+
+  mutating func allowIntegerSteps() { steps = IntegerSteps() }
 
   mutating func next() throws -> HistoryEvent? {
     while try findElement() {
@@ -143,13 +154,31 @@ struct MapEvents<Notation: NotationReader>: EventSource {
     let name = notation.scanner.word(field ?? 0..<0)
     switch name {
     case Self.type: rest.type = try word()
-    case Self.function: rest.function = try word()
+    case Self.function:
+      guard event.steps == nil else { throw scanner.fail("this operation has another :f") }
+      rest.function = try word()
     default:
+      if name == Self.value, try readSteps(&event, &rest) { return }
       let value = try notation.value()
       guard !Self.take(value, as: name, &event, &rest), let field else { return }
       let meant = leftOut.takes(field: field, in: notation.scanner)
       rest.strangers.add(field, at: value.offset, meaning: meant)
     }
+  }
+
+  /// Takes the value that stands here if it is of a transaction of integers.
+  private mutating func readSteps(_ event: inout HistoryEvent, _ rest: inout Rest) throws -> Bool {
+    guard let function = rest.function, scanner.word(function) == ByteScanner.word("txn") else {
+      return false
+    }
+    let start = scanner.position
+    guard try steps?.read(&notation) == true else {
+      (notation.scanner.position, event.steps) = (start, nil)
+      return false
+    }
+    (event.value, event.steps) = (DataValue(kind: .vector([]), offset: start), steps)
+    rest.hasValue = true
+    return true
   }
 
   /// Takes what a field says; false if that means nothing here.

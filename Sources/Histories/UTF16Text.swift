@@ -6,9 +6,10 @@ package enum UTF16Text {
   package static func decoded(_ file: some RandomAccessCollection<UInt8>) -> [UInt8]? {
     guard isMarked(file), file.count.isMultiple(of: 2) else { return nil }
     let bytes = Array(file)
-    let isLittle = bytes[0] == 0xFF
-    let units = stride(from: 2, to: bytes.count, by: 2).map { place in
-      UInt16(bytes[isLittle ? place + 1 : place]) << 8 | UInt16(bytes[isLittle ? place : place + 1])
+    let high = bytes[0] == 0xFF ? 1 : 0
+    let units = stride(from: 2, to: bytes.count, by: 2).map { (place: Int) -> UInt16 in
+      let (upper, lower) = (bytes[place + high], bytes[place + 1 - high])
+      return UInt16(upper) << 8 | UInt16(lower)
     }
     return String(validating: units, as: UTF16.self).map { Array($0.utf8) }
   }

@@ -1,0 +1,71 @@
+// Nearly all bytes of Elle's histories are transactions of integers: [[:append 3 7] [:r 4 [1 2]] [:r 5 nil]]. As a
+// `DataValue` each bracket is an allocation; here they are read into two arrays that are used again and again.
+
+/// The steps of a transaction that only reads, writes and appends integers under integer keys.
+struct IntegerSteps {
+  /// With the keys of the file; lists begin at their `value` in `elements`.
+  private var steps: [(key: Int64, step: Step)] = []
+  private var elements: [Int64] = []
+
+  /// What they tell of how the file uses values.
+  var use: ValueUse {
+    steps.reduce([]) { $0.union(.told(byStep: $1.step.function, holdsCollection: false)) }
+  }
+
+  /// Reads the value that stands here in place of the last; false if it is anything else, and then the cursor is anywhere.
+  mutating func read(_ notation: inout some NotationReader) throws -> Bool {
+    steps.removeAll(keepingCapacity: true)
+    elements.removeAll(keepingCapacity: true)
+    guard notation.scanner.accept(UInt8(ascii: "[")) else { return false }
+    while try notation.anotherOfVector(isFirst: steps.isEmpty) {
+      guard notation.scanner.accept(UInt8(ascii: "[")), let name = try notation.name(),
+        let function = FunctionNames.function(name, in: notation.scanner),
+        function == .read || function == .write || function == .append,
+        try notation.anotherOfVector(), let key = notation.plainInteger(),
+        try notation.anotherOfVector(), let step = try readValue(of: function, &notation),
+        try !notation.anotherOfVector()
+      else { return false }
+      steps.append((key, step))
+    }
+    return true
+  }
+
+  private mutating func readValue(of function: Function, _ notation: inout some NotationReader)
+    throws -> Step?
+  {
+    if let value = notation.plainInteger() {
+      return Step(function: function, key: 0, shape: .scalar, value: value)
+    }
+    guard function == .read else { return nil }
+    guard notation.scanner.accept(UInt8(ascii: "[")) else {
+      return try notation.value().isNull
+        ? Step(function: .read, key: 0, shape: .none, value: 0) : nil
+    }
+    let start = elements.count
+    while try notation.anotherOfVector(isFirst: elements.count == start) {
+      guard let element = notation.plainInteger() else { return nil }
+      elements.append(element)
+    }
+    return Step(
+      function: .read, key: 0, shape: .list, value: Int64(start),
+      extra: Int64(elements.count - start))
+  }
+
+  /// Puts them into a history's pools; gives what belongs in a row's `value` and `extra`.
+  func store(in history: inout History, _ names: inout KeyNames) -> (value: Int64, extra: Int64) {
+    let start = history.store(elements).value
+    for (key, var step) in steps {
+      step.key = names.key(key)
+      if step.shape == .list { step.value += start }
+      history.steps.append(step)
+    }
+    return (Int64(history.steps.count - steps.count), Int64(steps.count))
+  }
+}
+
+extension NotationReader {
+  @inline(__always) fileprivate mutating func anotherOfVector(isFirst: Bool = false) throws -> Bool
+  {
+    try another(isFirst: isFirst, close: UInt8(ascii: "]"), opened: scanner.position)
+  }
+}
