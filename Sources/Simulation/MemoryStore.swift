@@ -25,7 +25,7 @@
   }
 
   /// Memory does not fail.
-  @usableFromInline package let failure: String? = nil
+  @usableFromInline package var failure: String? { nil }
   @usableFromInline @exclusivity(unchecked) package var misuse: String?
   @usableFromInline package var unsynced: Int { commits.count }
 

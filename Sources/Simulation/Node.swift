@@ -83,12 +83,12 @@ public struct Node<Message: Payload> {
   /// Sends a message to one region. To itself it is delivered at once, as the batch's next effect
   /// that costs nothing: strategies should rather call themselves.
   @inlinable public mutating func send(_ message: Message, to receiver: Region.ID) {
-    guard receiver.index < topology.count else {
-      slips.append(
-        "sends \(message.label) to region number \(receiver.index) of \(topology.count)")
-      return
-    }
+    guard receiver.index < topology.count else { return refuse(message.label, to: receiver) }
     outgoing.append(Outgoing(message, 1 << UInt64(receiver.raw)))
+  }
+
+  @usableFromInline @inline(never) mutating func refuse(_ label: String, to receiver: Region.ID) {
+    slips.append("sends \(label) to region number \(receiver.index) of \(topology.count)")
   }
 
   /// Sends a message to every other region.

@@ -81,9 +81,13 @@ extension World {
 
   /// Keeps what a region takes itself for, if that is news.
   @usableFromInline mutating func note(isPrimary: Bool, at region: Int) {
-    let bit: UInt64 = 1 << UInt64(region)
-    guard (succession.primaries & bit != 0) != isPrimary else { return }
-    succession.primaries ^= bit
+    if (succession.primaries &>> region & 1 == 1) != isPrimary {
+      changeRole(isPrimary: isPrimary, at: region)
+    }
+  }
+
+  @inline(never) private mutating func changeRole(isPrimary: Bool, at region: Int) {
+    succession.primaries ^= 1 << region
     succession.roles.append(RoleChange(region: Region.ID(region), at: now, isPrimary: isPrimary))
   }
 }

@@ -29,7 +29,7 @@ public struct Topology: Sendable, Hashable {
   }
 
   /// How many regions.
-  public var count: Int { regions.count }
+  @inlinable public var count: Int { regions.count }
   /// How many make a majority.
   public var majority: Int { regions.count / 2 + 1 }
   /// Every region's number, ascending.

@@ -167,8 +167,9 @@ package final class SimulatedDisk {
 
   /// Makes the present content the only one.
   func forget() {
-    operations.removeAll(keepingCapacity: true)
-    marks.removeAll(keepingCapacity: true)
+    // Most batches write nothing.
+    if !operations.isEmpty { operations.removeAll(keepingCapacity: true) }
+    if !marks.isEmpty { marks.removeAll(keepingCapacity: true) }
     arenaCount = 0
   }
 

@@ -82,6 +82,26 @@ enum WorkloadW {
   ]
 
   static func run() {
+    var best = Fastest()
+    var (engine, bare) = (play(), BareHeap.run())
+    for _ in 0..<7 {
+      engine = play()
+      best.add([engine.seconds, timed { bare = BareHeap.run() }])
+    }
+    let rate = Double(engine.delivered) / best.seconds[0] / 1e6
+    let bareRate = Double(bare.delivered) / best.seconds[1] / 1e6
+    print(
+      "workload W: \(engine.delivered) messages in \(fixed(best.seconds[0], 3)) CPU s, best of 7")
+    print("  engine            \(fixed(rate, 2)) M messages / CPU s")
+    print("  bare heap loop    \(fixed(bareRate, 2)) M messages / CPU s")
+    print("  ratio             \(fixed(rate / bareRate, 2))")
+    expect(engine.delivered, 1_999_880, "messages delivered")
+    expect(engine.driver.lastCompletion.nanoseconds / 1_000, 236_432_839, "last completion, us")
+    expect(engine.driver.sum, 590_769_671_366_410, "sum over completions")
+    expect(bare.sum, 590_769_671_366_410, "sum over completions, bare loop")
+  }
+
+  private static func play() -> (seconds: Double, delivered: Int, driver: ClosedLoop) {
     let topology = Topology(["n0", "n1", "n2", "n3", "n4"])
     let network = Network(
       regions: 5, between: { .constant(.milliseconds(milliseconds[$0][$1])) },
@@ -98,23 +118,7 @@ enum WorkloadW {
       world.setAlarm(
         UInt32(client), 0, at: .zero + .microseconds(Int64(client) * 137))
     }
-    let before = cpuSeconds()
-    world.run(while: { driver.completions < 200_000 })
-    let took = cpuSeconds() - before
-
-    let bareBefore = cpuSeconds()
-    let bare = BareHeap.run()
-    let bareTook = cpuSeconds() - bareBefore
-
-    let rate = Double(world.delivered) / took / 1e6
-    let bareRate = Double(bare.delivered) / bareTook / 1e6
-    print("workload W: \(world.delivered) messages in \(fixed(took, 3)) CPU s")
-    print("  engine            \(fixed(rate, 2)) M messages / CPU s")
-    print("  bare heap loop    \(fixed(bareRate, 2)) M messages / CPU s")
-    print("  ratio             \(fixed(rate / bareRate, 2))")
-    expect(world.delivered, 1_999_880, "messages delivered")
-    expect(driver.lastCompletion.nanoseconds / 1_000, 236_432_839, "last completion, us")
-    expect(driver.sum, 590_769_671_366_410, "sum over completions")
-    expect(bare.sum, 590_769_671_366_410, "sum over completions, bare loop")
+    let took = timed { world.run(while: { driver.completions < 200_000 }) }
+    return (took, world.delivered, driver)
   }
 }

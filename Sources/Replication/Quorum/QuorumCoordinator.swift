@@ -40,6 +40,13 @@ struct Pending: Sendable, Hashable {
     for stand in standIns where stand.region == region { heard |= stand.home.bit }
   }
 
+  /// Takes what a region has found; true if the read can be answered now, or is over.
+  mutating func gather(_ cells: [Cell], from region: Region.ID) -> Bool {
+    hear(region)
+    gathering.note(cells, from: region)
+    return answered ? heard == plan.all : plan.read.isMet(by: heard)
+  }
+
   /// What the client hears, once: when enough regions have stored the cells.
   mutating func answerIfStored() -> (Request.ID, Outcome)? {
     guard !answered, plan.write.isMet(by: heard) else { return nil }
@@ -156,11 +163,9 @@ extension QuorumReplica {
     guard let place = pending.index(forKey: id), pending.values[place].phase == .reading else {
       return
     }
-    pending.values[place].hear(sender)
     for index in cells.indices { notice(cells[index].version) }
-    pending.values[place].gathering.note(cells, from: sender)
+    guard pending.values[place].gather(cells, from: sender) else { return }
     let operation = pending.values[place]
-    guard operation.plan.read.isMet(by: operation.heard) else { return }
     if let value = operation.value {
       // Phase two of a linearizable write: a version above all that a quorum has seen.
       var writing = operation

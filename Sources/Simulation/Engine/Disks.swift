@@ -62,11 +62,11 @@ extension World {
 
   /// Has a region's disk keep what was written. False if it does not, and the server has stopped.
   mutating func sync(_ region: Int) -> Bool {
-    let commits = stores[region].unsynced
     guard !faults.disks.isEmpty else {
       stores[region].synced()
       return true
     }
+    let commits = stores[region].unsynced
     for fault in faults.disks[region]?.faults ?? [] where commits > 0 {
       switch fault.what {
       case .slow: continue

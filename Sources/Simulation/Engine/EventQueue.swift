@@ -168,7 +168,7 @@ struct EventQueue: ~Copyable {
     if open.count > Self.few { open.sort(by: Ticket.precedes) }
   }
 
-  private mutating func pushFar(_ ticket: Ticket) {
+  @inline(never) private mutating func pushFar(_ ticket: Ticket) {
     var place = far.count
     far.append(ticket)
     while place > 0 {
@@ -180,7 +180,7 @@ struct EventQueue: ~Copyable {
     far[place] = ticket
   }
 
-  private mutating func popFar() -> Ticket {
+  @inline(never) private mutating func popFar() -> Ticket {
     let first = far[0]
     let last = far.removeLast()
     guard !far.isEmpty else { return first }

@@ -137,7 +137,7 @@ package struct MessageTrace: Sendable {
 
   // MARK: In a batch
 
-  mutating func beginBatch(_ region: Int) { batches[region] = Batch() }
+  @inline(never) mutating func beginBatch(_ region: Int) { batches[region] = Batch() }
 
   fileprivate mutating func finish(_ region: Int, _ effects: [Int]) {
     batches[region].inputs.append((cause, effects))

@@ -170,11 +170,15 @@ extension World {
     accept(Input(.request, payload: Int64(slot)), at: region)
   }
 
-  mutating func accept(_ input: Input, at region: Int) {
+  mutating func accept(_ input: Input, at region: Int) { accept(input, at: region, cluster.work) }
+
+  @inline(__always) mutating func accept(
+    _ input: Input, at region: Int, _ work: (Int, inout World) -> Void
+  ) {
     var input = input
     if isTraced { input.traced = Int32((messageTrace?.cause ?? -1) + 1) }
     servers[region].inbox.append(input)
-    if !servers[region].isBusy, !servers[region].isPaused { cluster.work(region, &self) }
+    if !servers[region].isBusy, !servers[region].isPaused { work(region, &self) }
     if servers[region].isPaused { faults.countPaused(region) }
     if servers[region].inbox.count >= servers[region].mostWaiting { lookForFlood(at: region) }
   }

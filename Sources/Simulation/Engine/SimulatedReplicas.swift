@@ -8,7 +8,7 @@ import Histories
 
 extension ReplicaHost {
   /// Takes so many of the inputs that wait, as one transaction; true if that wrote.
-  @inlinable mutating func work(
+  @inlinable @inline(__always) mutating func work(
     inputs: Int, _ messages: inout Slab<Member.Message>, _ world: inout World
   ) -> Bool {
     let region = node.region.index
@@ -131,6 +131,8 @@ extension ReplicaHost {
   @usableFromInline let make: (Region.ID, Topology) -> Member
   @usableFromInline var hosts = UniqueArray<ReplicaHost<Member>>()
   @usableFromInline var messages = Slab<Member.Message>()
+  /// The invariant states of the replicas that run, kept from batch to batch.
+  @usableFromInline var running: [Member.InvariantState] = []
 
   @usableFromInline init(make: @escaping (Region.ID, Topology) -> Member) { self.make = make }
 
@@ -168,6 +170,7 @@ extension ReplicaHost {
   @inlinable mutating func crash(_ region: Int) {
     hosts[region].replica = nil
     hosts[region].invariantState = nil
+    running = []
     hosts[region].forgetEffects()
   }
 
@@ -176,7 +179,11 @@ extension ReplicaHost {
     let wrote = hosts[region].work(inputs: inputs, &messages, &world)
     world.note(isPrimary: isPrimary(region), at: region)
     if world.checksInvariants {
-      let running = hosts.indices.compactMap { hosts[$0].invariantState }
+      if running.count == hosts.count, let state = hosts[region].invariantState {
+        running[region] = state
+      } else {
+        running = hosts.indices.compactMap { hosts[$0].invariantState }
+      }
       if let broken = Member.brokenInvariant(among: running) {
         world.blame(region, on: "its last batch", "breaks an invariant: \(broken)")
       }

@@ -9,7 +9,9 @@
   @inlinable init() {}
 
   /// Keeps a value until it was taken `uses` times.
-  @inlinable mutating func insert(_ element: consuming Element, uses count: Int) -> Int {
+  @inlinable @inline(__always) mutating func insert(_ element: consuming Element, uses count: Int)
+    -> Int
+  {
     if !free.isEmpty {
       let slot = free.removeLast()
       elements[Int(slot)] = element

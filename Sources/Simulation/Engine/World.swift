@@ -132,9 +132,7 @@ public struct World: ~Copyable {
 
   /// Runs all events up to and including an instant, which then is now.
   package mutating func run(until limit: Instant) {
-    while !isFlooded, let (at, event) = queue.next(until: limit.nanoseconds) {
-      happen(at, event)
-    }
+    run(until: limit.nanoseconds) { true }
     now = max(now, limit)
   }
 
@@ -151,7 +149,15 @@ public struct World: ~Copyable {
 
   /// Runs while the condition holds and there are events.
   package mutating func run(while condition: () -> Bool) {
-    while !isFlooded, condition(), let (at, event) = queue.next(until: .max) { happen(at, event) }
+    run(until: .max, while: condition)
+  }
+
+  @inline(__always) private mutating func run(until limit: Int64, while condition: () -> Bool) {
+    // Held here, or it is retained and released for every message.
+    let work = cluster.work
+    while !isFlooded, condition(), let (at, event) = queue.next(until: limit) {
+      happen(at, event, work)
+    }
   }
 
   // MARK: What clients do
@@ -273,7 +279,9 @@ public struct World: ~Copyable {
 
   // MARK: The loop
 
-  @inline(__always) private mutating func happen(_ at: Int64, _ event: Event) {
+  @inline(__always) private mutating func happen(
+    _ at: Int64, _ event: Event, _ work: (Int, inout World) -> Void
+  ) {
     now = Instant(nanoseconds: at)
     events += 1
     digest.mix(at)
@@ -297,7 +305,7 @@ public struct World: ~Copyable {
       delivered += 1
       observeDelivery?(
         cluster.label(Int(event.payload)), Region.ID(Int(event.peer)), Region.ID(region), self)
-      accept(Input(.message, peer: event.peer, payload: event.payload), at: region)
+      accept(Input(.message, peer: event.peer, payload: event.payload), at: region, work)
     case .request:
       arrive(request: Int(event.payload), over: uplink(from: event.peer, to: region), at: region)
     case .reply:

@@ -57,7 +57,7 @@ package struct Latency: Sendable, Hashable {
   }
 
   /// One delay.
-  package func draw(_ random: inout Random) -> Duration {
+  @inline(__always) package func draw(_ random: inout Random) -> Duration {
     switch shape {
     case .constant:
       return base

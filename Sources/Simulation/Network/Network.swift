@@ -248,10 +248,9 @@ package struct Network: Sendable {
   }
 
   /// Sends a packet; says when it arrives.
-  mutating func send(_ bytes: Int, over id: Link.ID, at now: Instant) -> Arrivals {
-    let fate =
-      links[id.index].rules == 0
-      ? .pass : judge(Packet(link: id, sentAt: now, bytes: bytes, label: label))
+  @inline(__always) mutating func send(_ bytes: Int, over id: Link.ID, at now: Instant) -> Arrivals
+  {
+    let fate = links[id.index].rules == 0 ? .pass : judge(bytes, over: id, at: now)
     let arrivals = links[id.index].carry(bytes, fate, at: now, &random)
     if let last = arrivals.second ?? arrivals.first { lastArrival = max(lastArrival, last) }
     return arrivals
@@ -269,7 +268,7 @@ package struct Network: Sendable {
   }
 
   /// Whether a packet never left, although it was given to a link.
-  mutating func neverLeft(_ number: UInt32, over id: Link.ID) -> Bool {
+  @inline(__always) mutating func neverLeft(_ number: UInt32, over id: Link.ID) -> Bool {
     guard !links[id.index].lost.isEmpty else { return false }
     guard links[id.index].lost.contains(where: { $0.contains(number) }) else { return false }
     links[id.index].dropped += 1
@@ -288,7 +287,10 @@ package struct Network: Sendable {
     return true
   }
 
-  private mutating func judge(_ packet: Packet) -> Fate {
+  @inline(never) private mutating func judge(_ bytes: Int, over link: Link.ID, at now: Instant)
+    -> Fate
+  {
+    let packet = Packet(link: link, sentAt: now, bytes: bytes, label: label)
     for place in installed.indices where installed[place].links[packet.link.index] {
       var random = installed[place].random
       let fate = installed[place].rule.judge(packet, &random)
