@@ -1,6 +1,6 @@
 // Holds a strategy to what it promises: random faults inside its fault model (loss, duplication, delay, partitions of every
 // shape, faults that hunt the primary, crashes, pauses, wrong clocks, failing disks), in clusters of one to seven regions,
-// on a real disk and in memory. In a test it is one line:
+// on a real disk and in memory. When the faults are over it must serve again (Liveness.swift). In a test it is one line:
 //
 //     @Test func keepsItsPromises() throws { try Conformance("{kind: mine}", catalog: mine).check() }
 
@@ -27,7 +27,8 @@ public struct Conformance: Sendable {
   ///   - workloads: By default registers, counters, sets, lists, a bank and transactions, as far as the strategy has what
   ///     they need.
   ///   - regions: How many regions it is for; nil: any number.
-  ///   - faults: More kinds than those that every strategy must stand, each drawn in two runs of five.
+  ///   - faults: More kinds than those that every strategy must stand, each drawn in two runs of five. They must be over
+  ///     after eight seconds, as those of `window` are, or come `every` so often.
   ///   - catalog: Where the strategy and the workloads are.
   public init(
     _ options: String, _ workloads: [String]? = nil, regions: Int? = nil,
@@ -60,11 +61,11 @@ public struct Conformance: Sendable {
   /// Runs all of it.
   ///
   /// - Parameter seeds: Those that each workload is run with; each draws faults of its own.
-  /// - Throws: `ConformanceFailure` for the first promise that was not kept, if nothing is served without faults, or nothing judged with them;
+  /// - Throws: `ConformanceFailure` for the first promise that was not kept, if it does not serve without faults or after them, or nothing was judged;
   ///   `ScenarioError` if the options are wrong.
   public func check(seeds: Range<UInt64> = 0..<4) throws {
     for workload in workloads {
-      try checkProgress(workload, seed: seeds.lowerBound)
+      try checkLiveness(workload, seeds: seeds)
       let count = regions ?? 3
       let shown = try seeds.count {
         Self.judgesAnything(try run(workload, regions: count, seed: $0))
@@ -95,35 +96,19 @@ public struct Conformance: Sendable {
     return promised.isEmpty || promised.contains { $0.outcome == .holds }
   }
 
-  /// A strategy that never answers, or never writes, breaks no promise: without faults it must serve some
-  /// reads and some updates, if it is asked for more than a few.
-  package func checkProgress(_ workload: String, seed: UInt64) throws {
-    let text = text(workload, regions: regions ?? 3, seed: seed, hasFaults: false)
-    var options = RunOptions()
-    options.store = .memory
-    let history = try Runner.run(load(text), seed: seed, options).run.history
-    for (kind, isRead) in [("reads", true), ("updates", false)] {
-      let asked = (0..<history.count).filter { (history.functions[$0] == .read) == isRead }
-      guard asked.count >= 10, !asked.contains(where: { history.completions[$0] == .ok }) else {
-        continue
-      }
-      throw ConformanceFailure(
-        what: "without any fault none of \(asked.count) \(kind) succeeded", witness: [], seed: seed,
-        scenario: text)
-    }
-  }
-
   /// Runs one workload with one seed.
   ///
   /// - Throws: `ConformanceFailure` if a promise was not kept, or the strategy's code slipped.
   public func run(_ workload: String, regions count: Int, seed: UInt64) throws -> Run {
-    var options = RunOptions()
+    try run(text(workload, regions: count, seed: seed), seed: seed, RunOptions())
+  }
+
+  func run(_ text: String, seed: UInt64, _ options: RunOptions) throws -> Run {
+    var options = options
     options.checksInvariants = true
-    let run = try outcome(workload, regions: count, seed: seed, options)
+    let run = try Runner.run(load(text), seed: seed, options, wallClock: { 0 }).run
     func failure(_ what: String, _ witness: [String] = []) -> ConformanceFailure {
-      ConformanceFailure(
-        what: what, witness: witness, seed: seed,
-        scenario: text(workload, regions: count, seed: seed))
+      ConformanceFailure(what: what, witness: witness, seed: seed, scenario: text)
     }
     if let complaint = run.complaints.first { throw failure(complaint) }
     for check in run.checks where check.basis == .promised && check.outcome == .violated {
@@ -143,7 +128,7 @@ public struct Conformance: Sendable {
     var inMemory = RunOptions()
     inMemory.store = .memory
     let digests = try [RunOptions(), RunOptions(), inMemory].map {
-      try outcome(workload, regions: count, seed: seed, $0).digest
+      try Runner.run(scenario(workload, regions: count, seed: seed), seed: seed, $0).run.digest
     }
     guard Set(digests).count > 1 else { return }
     throw ConformanceFailure(
@@ -152,14 +137,9 @@ public struct Conformance: Sendable {
       witness: [], seed: seed, scenario: text(workload, regions: count, seed: seed))
   }
 
-  private func outcome(
-    _ workload: String, regions count: Int, seed: UInt64, _ options: RunOptions
-  ) throws -> Run {
-    let scenario = try scenario(workload, regions: count, seed: seed)
-    return try Runner.run(scenario, seed: seed, options, wallClock: { 0 }).run
-  }
-
   // MARK: Scenarios
+
+  static let faultsEnd = Duration.seconds(8)
 
   private func scenario(_ workload: String, regions count: Int, seed: UInt64) throws -> Scenario {
     try load(text(workload, regions: count, seed: seed))
@@ -170,13 +150,20 @@ public struct Conformance: Sendable {
   }
 
   /// A scenario whose faults are drawn from the seed.
-  private func text(_ workload: String, regions count: Int, seed: UInt64, hasFaults: Bool = true)
-    -> String
-  {
+  ///
+  /// - Parameter changed: Makes the scenario's faults of those that were drawn.
+  func text(
+    _ workload: String, regions count: Int, seed: UInt64,
+    clients: String = "clients-per-region: 3, think: 60ms, timeout: 1s",
+    duration: Duration = faultsEnd,
+    faults changed: ([String], inout Random) -> [String] = { drawn, _ in drawn }
+  ) -> String {
     var random = Random(seed: seed, stream: "swarm \(options) \(workload)")
     let names = (0..<count).map { "r\($0)" }
-    let faults = FaultMix(names, duration: .seconds(8), window: Self.window).faults(
+    let drawn = FaultMix(names, duration: Self.faultsEnd, window: Self.window).faults(
       &random, more: self.faults)
+    var further = Random(seed: seed, stream: "further faults \(options) \(workload)")
+    let faults = changed(drawn, &further)
     return """
       name: conformance
       regions: [\(names.joined(separator: ", "))]
@@ -184,9 +171,9 @@ public struct Conformance: Sendable {
       machine: {cpu: \(random.below(200))us, sync: \(random.below(3_000))us}
       clocks: {skew: \(random.below(200))ms, drift: 100ppm}
       strategy: \(options)
-      workload: {kind: \(workload), clients-per-region: 3, think: 60ms, timeout: 1s}
-      duration: 8s
-      faults: \(faults.isEmpty || !hasFaults ? "[]" : "\n  - " + faults.joined(separator: "\n  - "))
+      workload: {kind: \(workload), \(clients)}
+      duration: \(duration)
+      faults: \(faults.isEmpty ? "[]" : "\n  - " + faults.joined(separator: "\n  - "))
       """
   }
 }

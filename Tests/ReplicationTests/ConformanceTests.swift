@@ -14,13 +14,19 @@ extension Conformance: CustomTestStringConvertible {
   public var testDescription: String { options }
   /// The strategy's name alone.
   var strategy: Substring { options.dropFirst("{kind: ".count).prefix { $0 != "," && $0 != "}" } }
+  /// With its place among all: `raft-31`.
+  var label: String {
+    "\(strategy)-\(Self.everything.firstIndex { $0.options == options && $0.workloads == workloads } ?? 0)"
+  }
 
-  /// What is held to its promises: all that follows, or the strategies in `SPLITBRAIN_STRATEGY` alone.
+  /// What is held to its promises: all that follows, or the strategies or labels in `SPLITBRAIN_STRATEGY` alone.
   static let all: [Conformance] = {
     guard let names = ProcessInfo.processInfo.environment["SPLITBRAIN_STRATEGY"] else {
       return everything
     }
-    return everything.filter { names.split(separator: ",").contains($0.strategy) }
+    return everything.filter { one in
+      names.split(separator: ",").contains { $0 == one.strategy || $0 == one.label }
+    }
   }()
 
   /// The plain form of every strategy in the Catalog, and the settings that change what it promises.
@@ -60,6 +66,7 @@ extension Conformance: CustomTestStringConvertible {
       hold(
         "{kind: crdt, set: remove-wins, conflict-unit: row, counter: bounded}",
         ["shared-set", "register", "counter"]),
+      hold("{kind: crdt, lag: 300ms, batch: 5}", ["register", "set"]),
       hold("{kind: crdt, delivery: any-order}", ["counter", "register"]),
       hold("{kind: crdt, delivery: at-least-once, resync: false}", ["register"]),
       hold("{kind: crdt, exchange: state, tombstones: 1s}", ["counter", "set"]),
@@ -75,6 +82,8 @@ extension Conformance: CustomTestStringConvertible {
         "{kind: raft, reads: local, pre-vote: false}",
         ["register", "bank", "list-append", "long-fork"]),
       hold("{kind: raft, reads: leader, check-quorum: false}", ["register"]),
+      hold(
+        "{kind: certification, reads: synced}", ["register, mix: {read: 40, write: 20, cas: 40}"]),
       hold("{kind: raft, deduplicate: false}", ["register", "counter"]),
     ] + quorums + shards
 
@@ -202,13 +211,23 @@ extension Conformance: CustomTestStringConvertible {
       faults.append { "{at: \(1 + $0.below(6))s, switch-over: any}" }
       faults.append { "{at: \(1 + $0.below(6))s, promote: any}" }
     }
-    // The others promise nothing to whoever loses a disk.
-    if ["raft", "certification", "commit-wait"].contains(where: {
-      options.hasPrefix("{kind: \($0)")
-    }) {
-      faults.append { "{\(window(&$0)), bit-rot: any}" }
+    func isOf(_ kinds: String...) -> Bool { kinds.contains { options.hasPrefix("{kind: \($0)") } }
+    let bitRot: FaultDraw = { "{\(window(&$0)), bit-rot: any}" }
+    if isOf("raft") {
+      // Of three regions it stands the loss of one: its disk, or its membership.
+      faults.append {
+        $0.chance(.percent(50)) ? bitRot(&$0) : "{at: \(1 + $0.below(4))s, remove-member: any}"
+      }
+      faults.append { "{every: \(500 + $0.below(1_500))ms, add-member: any}" }
     }
-    if options.hasPrefix("{kind: commit-wait") {
+    // Nobody reconfigures a chain, and a region of a quorum that has lost its disk may never come to rest. Without resync an
+    // empty disk stays empty, and a primary's takes the bank's money with it.
+    if isOf("certification", "commit-wait") || isOf("crdt") && !options.contains("resync: false")
+      || isOf("async-primary") && !workloads.contains("bank")
+    {
+      faults.append(bitRot)
+    }
+    if isOf("commit-wait") {
       faults.append { "{every: \(300 + $0.below(900))ms, move-tablet: any}" }
     }
     return Conformance(options, workloads, regions: regions, faults: faults)
@@ -234,7 +253,6 @@ extension Conformance: CustomTestStringConvertible {
   @Test(arguments: Conformance.all)
   func keepsItsPromisesUnderFaults(_ configuration: Conformance) throws {
     for workload in configuration.workloads {
-      try configuration.checkProgress(workload, seed: 0)
       var outcomes: [Validity: Int] = [:]
       for seed in Self.seeds(of: configuration) {
         let run = try configuration.run(
@@ -245,10 +263,54 @@ extension Conformance: CustomTestStringConvertible {
       }
       if Self.number("SPLITBRAIN_SWARM") != nil {
         print(
-          "swarm \(configuration.options) \(workload): seeds \(Self.seeds(of: configuration)), held "
+          "swarm \(configuration.label): \(configuration.options) \(workload): seeds \(Self.seeds(of: configuration)), held "
             + "\(outcomes[.holds] ?? 0), unknown \(outcomes[.unknown] ?? 0)")
       }
     }
+  }
+
+  @Test(arguments: Conformance.all)
+  func servesAgainAfterFaults(_ configuration: Conformance) throws {
+    for workload in configuration.workloads {
+      try configuration.checkLiveness(workload, seeds: Self.seeds(of: configuration))
+    }
+  }
+
+  @Test(arguments: [
+    ("all", "succeeded"), ("updates", "updates succeeded"),
+    ("one-region", "nothing succeeded in r1"),
+    ("one-key", "got no answer"), ("rest", "does not come to rest"),
+  ])
+  func whatARestartEndsForGoodIsTold(_ what: String, _ words: String) throws {
+    let catalog = Catalog.standard.adding(strategies: [Fragile.self])
+    try Conformance("{kind: fragile}", catalog: catalog).checkLiveness("register", seeds: 0..<8)
+    let failure = try #require(throws: ConformanceFailure.self) {
+      try Conformance("{kind: fragile, loses: \(what)}", ["register, keys: 3"], catalog: catalog)
+        .check(seeds: 0..<8)
+    }
+    #expect(
+      failure.what.hasPrefix("14s after the last fault") && failure.what.contains(words),
+      "\(failure)")
+  }
+
+  /// To promise less would pass all of this more easily: what is promised changes only together with that file.
+  @Test func promisesAreAsWrittenDown() throws {
+    let lines = try Conformance.all.map { one in
+      let regions = (0..<(one.regions ?? 3)).map { "r\($0)" }
+      let text =
+        "{name: p, regions: \(regions), network: {latency: 10ms}, strategy: \(one.options), workload: {kind: register}, duration: 1s}"
+      let scenario = try Scenario.load(text.utf8, file: "p.yaml", catalog: .standard)[0]
+      let promises = scenario.strategy.strategy.promises(in: scenario.topology).map(\.rawValue)
+        .sorted()
+      return "\(one.options)\n  \(promises.joined(separator: " "))\n"
+    }
+    let file = URL(filePath: #filePath).deletingLastPathComponent().appending(
+      path: "Golden/promises.txt")
+    if ProcessInfo.processInfo.environment["REWRITE_GOLDEN"] != nil {
+      try Data(lines.distinct.joined().utf8).write(to: file)
+    }
+    let kept = try String(contentsOf: file, encoding: .utf8)
+    #expect(lines.filter { !kept.contains($0) } == [])
   }
 
   /// Runs that once broke a promise. A region that rebuilt its disk ran transactions on the empty state.
@@ -262,15 +324,16 @@ extension Conformance: CustomTestStringConvertible {
     _ = try configuration.run("register", regions: count, seed: UInt64(count))
   }
 
-  /// Real SQLite on a disk that tears sectors, against plain arrays: the same run to the byte. Also
-  /// where many commits are on their way to the disk when it stops.
-  @Test(
-    arguments: Conformance.all + [
-      .hold("{kind: quorum, linearizable: true, durability: before-sync}", ["set"]),
-      .hold("{kind: crdt, durability: before-sync}", ["register"]),
-    ])
+  /// Real SQLite on a disk that tears sectors, against plain arrays: the same run to the byte.
+  @Test(arguments: Conformance.all)
   func isTheSameOnDiskAndInMemory(_ configuration: Conformance) throws {
     for seed in 100..<(102 as UInt64) { try configuration.compareStores(seed: seed) }
+  }
+
+  @Test func alsoWhereManyCommitsAreOnTheirWayToTheDisk() throws {
+    try isTheSameOnDiskAndInMemory(
+      .hold("{kind: quorum, linearizable: true, durability: before-sync}", ["set"]))
+    try isTheSameOnDiskAndInMemory(.hold("{kind: crdt, durability: before-sync}", ["register"]))
   }
 
   @Test func whatWasNotTriedDoesNotPass() throws {
@@ -337,6 +400,50 @@ private struct Boastful: Strategy {
       guard answers, let answer = attempt.perform(request.operation) else { return }
       for change in attempt.changes { Objects.apply(change, Version(1, 1), to: node.store) }
       node.reply(to: request.id, .ok(answer, nil))
+    }
+  }
+}
+
+/// Promises nothing, and is not the same after a restart.
+private struct Fragile: Strategy {
+  enum Loss: String, CaseIterable {
+    case nothing, all, updates, rest
+    case oneRegion = "one-region"
+    case oneKey = "one-key"
+  }
+  static let name = "fragile"
+  static let summary = "Does not get over a restart"
+  static let starts = Table(Objects.tables.count, "starts", key: ["id"], columns: ["count"])
+  let loss: Loss
+  init(_ options: inout Options) {
+    loss = options.choice("loses", default: .nothing, "what a restart ends")
+  }
+  func schema(in topology: Topology) -> Schema {
+    Schema(tables: Objects.tables + [Self.starts], views: Objects.views)
+  }
+  func promises(in topology: Topology) -> Set<Guarantee> { [] }
+  func supports(_ operation: Histories.Operation) -> Bool { true }
+  func makeReplica(for region: Region.ID, in topology: Topology) -> Member { Member(loss: loss) }
+
+  struct Member: Replica {
+    typealias Message = Boastful.Silence
+    var loss: Loss
+    var unfinished: String? { loss == .rest ? "recovering" : nil }
+
+    mutating func start(_ node: inout Node<Message>) {
+      if node.store.get(starts, [0]) == nil { loss = .nothing }
+      node.store.put(starts, [0], [1])
+    }
+    mutating func receive(_ message: Message, from sender: Region.ID, _ node: inout Node<Message>) {
+    }
+    mutating func handle(_ request: Request, _ node: inout Node<Message>) {
+      switch (loss, request.operation, node.region.index) {
+      case (.oneKey, .write(0, _), _): break
+      case (.all, _, _), (.updates, .write, _), (.oneRegion, _, 1):
+        node.reply(to: request.id, .fail(.notServing))
+      default:
+        node.reply(to: request.id, .ok(request.operation.isReadOnly ? .value(nil) : .done, nil))
+      }
     }
   }
 }

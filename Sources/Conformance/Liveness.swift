@@ -1,0 +1,103 @@
+// A strategy that never answers breaks no promise, nor does one that stops for good at its first lost message. So after the
+// faults comes a calm, at the end of which it must serve as it does without them: the global stabilization time of Dwork,
+// Lynch and Stockmeyer, "Consensus in the Presence of Partial Synchrony", 1988, section 1.2.
+
+import Histories
+import Scenarios
+import Simulation
+
+extension Conformance {
+  /// When it must have recovered, and until when it is watched.
+  private static let recovered = Duration.seconds(22)
+  private static let end = Duration.seconds(30)
+  /// Few and patient: a strategy that is slow, or overloaded, is not stuck.
+  private static let clients = "clients-per-region: 1, think: 200ms, timeout: 5s"
+
+  /// One run without faults, and one with them for each seed. Promises are judged in them, too.
+  package func checkLiveness(_ workload: String, seeds: Range<UInt64>) throws {
+    var usual: Service?
+    var options = RunOptions()
+    options.store = .memory
+    for seed in [seeds.lowerBound] + seeds {
+      let text = text(
+        workload, regions: regions ?? 3, seed: seed, clients: Self.clients, duration: Self.end
+      ) { drawn, random in
+        usual == nil ? [] : (drawn + harshFaults(&random)).map(Self.ending)
+      }
+      let run = try run(text, seed: seed, options)
+      let service = Service(run, from: usual == nil ? .zero : Self.recovered)
+      if let lack = service.lack(beside: usual)
+        ?? (run.unfinished.isEmpty ? nil : "it does not come to rest")
+      {
+        let when =
+          usual == nil
+          ? "without any fault" : "\(Self.recovered - Self.faultsEnd) after the last fault"
+        throw ConformanceFailure(
+          what: "\(when) \(lack)", witness: run.unfinished, seed: seed, scenario: text)
+      }
+      usual = usual ?? service
+    }
+  }
+
+  /// Restarts so brief that messages of the life before still arrive, and so much loss that every kind of message meets it.
+  private func harshFaults(_ random: inout Random) -> [String] {
+    let restarts =
+      "{every: \(100 + random.below(500))ms, for: \(1 + random.below(20))ms, crash: any}"
+    let loss = "{at: 1s, for: 7s, lose: \(10 + random.below(40))%}"
+    return (regions == 1 ? [restarts] : [restarts, loss]).filter { _ in random.chance(.percent(50))
+    }
+  }
+
+  /// A fault that does not come again in the calm.
+  private static func ending(_ fault: String) -> String {
+    guard fault.contains("every:"), !fault.contains("until:") else { return fault }
+    return fault.replacing("every:", with: "until: \(faultsEnd - .seconds(1)), every:")
+  }
+}
+
+/// What clients got from some moment of a run on.
+private struct Service {
+  private struct Count {
+    var (asked, served, unanswered) = (0, 0, 0)
+    /// Fewer may all have been refused with good reason.
+    var isStarved: Bool { served == 0 && (asked >= 12 || unanswered >= 2) }
+
+    mutating func add(_ completion: Completion) {
+      asked += 1
+      if completion == .ok { served += 1 }
+      if completion == .info { unanswered += 1 }
+    }
+  }
+
+  private var (all, reads, updates) = (Count(), Count(), Count())
+  private var regions: [Count]
+
+  init(_ run: Run, from: Duration) {
+    let history = run.history
+    regions = Array(repeating: Count(), count: run.topology.count)
+    for row in 0..<history.count
+    where history.calls[row] >= from.nanoseconds && !history.finals[row] {
+      let entry = history[row]
+      let isRead =
+        entry.function == .transaction
+        ? history.steps(of: row).allSatisfy { $0.function == .read } : entry.function == .read
+      if isRead { reads.add(entry.completion) } else { updates.add(entry.completion) }
+      all.add(entry.completion)
+      regions[Int(entry.region)].add(entry.completion)
+    }
+  }
+
+  /// What is wrong with it; nil if nothing is.
+  ///
+  /// - Parameter usual: The service without faults. Passive regions may refuse all; which they are may have changed since.
+  func lack(beside usual: Service?) -> String? {
+    if reads.isStarved { return "none of \(reads.asked) reads succeeded" }
+    if updates.isStarved { return "none of \(updates.asked) updates succeeded" }
+    if all.unanswered > 1 + all.asked / 20 {
+      return "\(all.unanswered) of \(all.asked) operations got no answer"
+    }
+    let idle = regions.indices.filter { regions[$0].served == 0 && regions[$0].asked > 0 }
+    guard let usual, idle.count > usual.regions.count(where: { $0.served == 0 }) else { return nil }
+    return "nothing succeeded in \(idle.map { "r\($0)" }.joined(separator: ", "))"
+  }
+}
