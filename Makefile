@@ -20,7 +20,7 @@ TOOL  = .build/release/splitbrain
 # One build for the tool and its tests: the checkers and their twins judge a million histories, which takes 40 minutes
 # without optimization and three with it. `swift test` alone would build with other flags than `swift build`, and each
 # then undoes the other's work.
-RELEASE = -c release -Xswiftc -enable-testing
+RELEASE = -c release -Xswiftc -enable-testing -Xswiftc -gline-tables-only
 
 # What is formatted.
 SWIFT_FILES = Sources Tests Package.swift Benchmarks/Sources Benchmarks/Package.swift Fuzzing/Sources \
@@ -129,15 +129,17 @@ SWARM ?= 2000
 swarm: tests
 	SPLITBRAIN_SWARM=$(SWARM) $(SWIFT) test $(RELEASE) --skip-build --filter keepsItsPromisesUnderFaults
 
-# Faults in the checkers' own code, one at a time: which do the tests not find? There are some 7,800: take a sample, or files.
+# Faults in the checkers' own code, one at a time: which do the tests not find? There are some 9,000: take a sample, or files.
 # MODULE=Replication: the same in the strategies, which the conformance suite must find.
 # MUTANTS=200: a sample, by SEED. FILES='Sources/Checking/Invariants/*.swift': only these. AGAIN=1: only those that were not
-# found the last time. JOBS: how many at once.
+# found the last time, also with TESTS=A,B alone. RESUME=1: go on after an interruption. EACH=10: at most so many seconds of
+# tests for one mutant. JOBS: how many at once.
 SEED ?= 1
 MODULE ?= Checking
 mutants:
 	$(SWIFT) run --package-path Mutation mutate . --module $(MODULE) --seed $(SEED) $(if $(MUTANTS),--count $(MUTANTS)) \
-	  $(if $(FILES),--files "$(wildcard $(FILES))") $(if $(JOBS),--jobs $(JOBS)) $(if $(AGAIN),--again)
+	  $(if $(FILES),--files "$(wildcard $(FILES))") $(if $(JOBS),--jobs $(JOBS)) $(if $(AGAIN),--again) \
+	  $(if $(RESUME),--resume) $(if $(TESTS),--tests "$(TESTS)") $(if $(EACH),--seconds $(EACH))
 
 # What it finds is kept in Fuzzing/.build/FORMAT; inputs that were interesting too, for the next time.
 FUZZ_SECONDS ?= 600

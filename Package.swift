@@ -87,3 +87,8 @@ let package = Package(
   ],
   swiftLanguageModes: [.v6]
 )
+
+// Tests spend their time in the library, and optimizing them takes longer than running them. Not so the checkers' brute force.
+for target in package.targets where target.isTest && target.name != "CheckingTests" {
+  target.swiftSettings = [.unsafeFlags(["-Onone"])]
+}

@@ -80,10 +80,12 @@ public struct TerraformImport: Sendable {
     let routings = try Readers.routings.flatMap { try $0.routings(survey) }
     let database = try choose(databases, choices.database)
     var routing = try choose(routings, choices.traffic)
-    var assumptions = (database?.remarks.assumptions ?? []) + (routing?.remarks.assumptions ?? [])
-    var omissions =
-      survey.plan.remarks + (database?.remarks.omissions ?? []) + (routing?.remarks.omissions ?? [])
-    var regions = ((database?.regions ?? []) + (routing?.regions ?? [])).distinct
+    // One by one: as sums of `?? []` these lines took the type checker a quarter of a minute.
+    let remarks = [database?.remarks, routing?.remarks].compactMap { $0 }
+    var assumptions = remarks.flatMap(\.assumptions)
+    var omissions = survey.plan.remarks + remarks.flatMap(\.omissions)
+    var regions = database?.regions ?? []
+    regions = (regions + (routing?.regions ?? [])).distinct
     if regions.isEmpty {
       regions = try survey.plan.resources.filter { !$0.isData }.compactMap {
         try survey.plan.region(of: $0, fallback: survey.fallback)?.region

@@ -8,20 +8,24 @@ import Scenarios
 package enum BillReport {
   /// Lines of a run's report.
   static func lines(_ bill: Bill) -> [String] {
-    let cells = bill.items.map { item in
-      [
-        item.name, "\(amount(item.quantity)) \(item.unit)",
-        item.price.map { "$\(price($0.dollars)) for each \($0.unit)" } ?? "",
-        item.dollars.map { "$\(fixed($0, 2))" } ?? "NOT PRICED",
-        item.price.map { $0.date.isEmpty ? $0.source : "\($0.source), \($0.date)" } ?? "",
-      ]
-    }
+    let cells = bill.items.map(Self.cells)
     let million = bill.perMillionOperations.map { "; $\(fixed($0, 3)) for a million operations" }
     let short = bill.isWhole ? "" : ", without what is not priced"
-    return [
-      "  cost          $\(fixed(bill.monthly, 2)) a month\(short)\(million ?? ""); "
-        + "\(bill.provider.rawValue), \(basis(bill)) x \(grouped(bill.scale))"
-    ] + TextTable.lines(cells).map { "      \($0)" } + incident(bill)
+    let scale = "\(bill.provider.rawValue), \(basis(bill)) x \(grouped(bill.scale))"
+    let head =
+      "  cost          $\(fixed(bill.monthly, 2)) a month\(short)\(million ?? ""); \(scale)"
+    let table: [String] = TextTable.lines(cells).map { "      \($0)" }
+    return [head] + table + incident(bill)
+  }
+
+  private static func cells(of item: Bill.Item) -> [String] {
+    let each: String? = item.price.map { "$\(price($0.dollars)) for each \($0.unit)" }
+    let sum: String? = item.dollars.map { "$\(fixed($0, 2))" }
+    let source: String? = item.price.map {
+      $0.date.isEmpty ? $0.source : "\($0.source), \($0.date)"
+    }
+    let quantity = "\(amount(item.quantity)) \(item.unit)"
+    return [item.name, quantity, each ?? "", sum ?? "NOT PRICED", source ?? ""]
   }
 
   private static func basis(_ bill: Bill) -> String {

@@ -39,8 +39,8 @@ import Testing
   @Test func whoIsServedIsServedToTheEnd() throws {
     for seed in 1...10 {
       let measures = try run(
-        "[{at: 40s, partition: [[a], [b], [c]]}]", strategy: "{kind: crdt}",
-        load: "clients-per-region: 20, think: 5ms, timeout: 1s", duration: "42s",
+        "[{at: 4s, partition: [[a], [b], [c]]}]", strategy: "{kind: crdt}",
+        load: "clients-per-region: 20, think: 5ms, timeout: 1s", duration: "6s",
         seed: UInt64(seed))
       #expect(measures.availability == 1 && measures.finalAvailability == 1, "seed \(seed)")
     }
