@@ -1,5 +1,5 @@
-// What a checker found, as data: the operations that show it, the order in which some of them must have come, and why
-// that cannot be. Each report makes of it what it needs: text (Witnesses/Prose.swift), JSON, a drawing.
+// What a checker found, as data: the operations that show it, and the reasons why they contradict each other. Each report
+// makes of it what it needs: text (Witnesses/ReasonProse.swift), JSON, a drawing.
 
 import Histories
 
@@ -9,13 +9,12 @@ public struct Anomaly: Sendable {
   public let name: String
   /// The operations that show it: a history of their own, which can be judged again. Empty if no operation does.
   public let operations: History
-  /// Why they contradict each other, a sentence a step. Transactions are called T1, T2, ... in the order of
-  /// `operations`, others by their rows.
-  public let reasons: [String]
-  /// Where the argument is a chain of operations that must come one before the other: its links.
-  public let links: [Link]
+  /// Why they contradict each other; the last one is the conclusion.
+  package let reasons: [Reason]
   /// Whether the operations alone violate nothing: the argument rests on more than is shown.
   public internal(set) var isPartial = false
+  /// By which row the reasons know each operation: that of the history which the checker had, a part or a view of the whole.
+  private let rowsInReasons: [Int]
 
   /// One operation must come before another.
   public struct Link: Sendable, Equatable {
@@ -23,25 +22,26 @@ public struct Anomaly: Sendable {
     public let before: Int
     /// The row that comes later.
     public let after: Int
-    /// Why, in a word: ww, wr, rw, process, realtime.
+    /// Why, in a word: ww, wr, rw, process, realtime, commit order.
     public let reason: String
-
-    /// A link between two rows.
-    package init(before: Int, after: Int, reason: String) {
-      self.before = before
-      self.after = after
-      self.reason = reason
-    }
   }
 
   /// An anomaly whose operations are told in the order that is given.
-  package init(
-    _ name: String, operations: History = History(), reasons: [String], links: [Link] = []
-  ) {
+  package init(_ name: String, inOrder rows: [Int], of history: History, because reasons: [Reason])
+  {
     self.name = name
-    self.operations = operations
     self.reasons = reasons
-    self.links = links
+    operations = history.excerpt(rows)
+    rowsInReasons = rows
+  }
+
+  /// An anomaly of some rows, in any order.
+  package init(_ name: String, _ rows: [Int], of history: History, because reasons: [Reason]) {
+    self.init(name, inOrder: Set(rows).sorted(), of: history, because: reasons)
+  }
+
+  package init(_ name: String, _ rows: [Int], of history: History, because reason: Reason) {
+    self.init(name, rows, of: history, because: [reason])
   }
 
   /// An anomaly of some operations.
@@ -50,18 +50,46 @@ public struct Anomaly: Sendable {
   ///   - name: A stable name, in words joined by hyphens.
   ///   - rows: The rows that show it, in any order.
   ///   - history: The history that was judged.
-  ///   - reasons: Why they contradict each other, a sentence a step; the last one is the conclusion.
+  ///   - reasons: Why they contradict each other, a sentence a step; the last one is the conclusion. Transactions are
+  ///     called T1, T2, ... in the order of their rows.
   public init(_ name: String, _ rows: [Int], of history: History, because reasons: String...) {
-    self.init(name, operations: history.excerpt(Set(rows).sorted()), reasons: reasons)
+    self.init(name, rows, of: history, because: reasons.map(Reason.stated))
   }
 
   /// An anomaly of something else than operations, such as what a database holds.
-  public init(_ name: String, because reasons: String...) {
-    self.init(name, operations: History(), reasons: reasons)
+  public init(_ name: String, because reasons: String...) { self.init(name, stating: reasons) }
+
+  package init(_ name: String, stating reasons: [String]) {
+    self.init(name, [], of: History(), because: reasons.map(Reason.stated))
   }
 
   /// The rows of the operations in the history that was judged, each once.
   public var rows: [Int] { (0..<operations.count).map(operations.origin).distinct }
+
+  /// Where an operation of which a reason speaks is among `operations`; nil for any other term.
+  package func place(of term: Term) -> Int? {
+    guard case .row(let row) = term else { return nil }
+    return rowsInReasons.firstIndex(of: row)
+  }
+
+  /// Where the argument is a cycle of operations that must come one before the other: its links. Where it goes case by
+  /// case through orders of versions: those links of the cases that are certain.
+  public var links: [Link] {
+    var links: [Link] = []
+    for case .cycle(let steps) in reasons { links += steps.compactMap(link) }
+    for case .cycleIf(_, let steps) in reasons {
+      for link in steps.compactMap(link) where !links.contains(link) { links.append(link) }
+    }
+    return links
+  }
+
+  private func link(_ step: Dependency) -> Link? {
+    guard !step.isSupposed, let before = place(of: step.before), let after = place(of: step.after)
+    else { return nil }
+    return Link(
+      before: operations.origin(of: before), after: operations.origin(of: after),
+      reason: step.kind.rawValue)
+  }
 }
 
 extension Anomaly: CustomStringConvertible {

@@ -72,11 +72,7 @@ public struct Verdict: Sendable {
       validity = .violated
       let others = self.anomalyCount > 1 ? " and \(self.anomalyCount - 1) more" : ""
       let figures = counts.isEmpty || summary.isEmpty ? "" : "; in all \(summary)"
-      // The steps of a cycle say nothing one by one.
-      let reason =
-        first.links.isEmpty
-        ? first.reasons.last : "a cycle of \(count(first.links.count, "transaction"))"
-      explanation = "\(first.name)\(others): \(reason ?? summary)\(figures)"
+      explanation = "\(first.name)\(others): \(first.conclusion ?? summary)\(figures)"
     } else if let unknown {
       validity = .unknown
       explanation = unknown

@@ -144,7 +144,8 @@ public enum JSONReport {
       ("name", .string(anomaly.name)),
       ("rows", .array(anomaly.rows.map { .integer(Int64($0)) })),
       ("operations", .array(anomaly.told.map { .encoded(anomaly.operations.jsonLine($0)) })),
-      ("reasons", .array(anomaly.reasons.map { .string($0) })),
+      ("reasons", .array(anomaly.sentences.map { .string($0) })),
+      ("argument", anomaly.argument),
       ("partial", .bool(anomaly.isPartial)),
       ("explanation", .array(anomaly.explanation.map { .string($0) })),
       (

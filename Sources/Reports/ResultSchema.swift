@@ -244,6 +244,9 @@ package enum ResultSchema {
       "operations": .told(
         "As history files have them: `splitbrain check` judges them again.", .list(.map(.anything))),
       "reasons": .list(.text),
+      "argument": .told(
+        "The reasons as data: each has a `kind`, and the rows, keys and values of which it speaks.",
+        .list(.map(.anything))),
       "partial": .told("Whether these operations alone violate nothing.", .flag),
       "explanation": .list(.text),
       "links": .list(.object(["before": .whole, "after": .whole, "reason": .text])),

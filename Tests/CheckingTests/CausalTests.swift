@@ -122,7 +122,7 @@ struct CausalTests {
     #expect(
       verdict.anomalies.first?.explanation.suffix(2) == [
         "row 3 comes before row 5, which saw row 0 instead: so row 3 comes before row 0",
-        "row 0, row 1, row 2, row 3, row 0: each comes before the next: a cycle",
+        "row 0 precedes row 1 precedes row 2 precedes row 3 precedes row 0: a cycle",
       ], "\(verdict)")
   }
 

@@ -173,7 +173,7 @@ struct LinearizableTests {
     #expect(verdict.anomalies.first?.rows == [0, 1])
     #expect(
       verdict.anomalies.first?.explanation.last
-        == "row 1 came after row 0: process 0 called it when that had returned")
+        == "row 0 < row 1, because process 0 did row 0 before row 1")
     // Somebody else may have found nothing then.
     verdict = Linearizable().check(touching((0, .write, 1, 0, 5), (1, .read, 0, 5, 9)))
     #expect(verdict.validity == .holds)

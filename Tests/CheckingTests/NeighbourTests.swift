@@ -51,6 +51,28 @@ struct NeighbourTests {
     }
   }
 
+  /// A loop that ends where it should go on overlooks all that comes later: here that is everything.
+  @Test("what says nothing comes first", arguments: Twin.chosen)
+  func noiseFirst(twin: Twin) throws {
+    let idle = try ["w x 1", "add x 1", "ins x 1", "app x 1", "enq x 1", "r x nil"]
+      .map { try History(diagram: "C0: |-\($0)-|") }.filter { twin.judge($0, Facts()).judged == 0 }
+    try forEach(twin, 60, seed: 122) { sample, verdict, random in
+      let later = sample.history.elsewhere.renamed(Renaming(time: { $0 + 100 }))
+      var refused = later.part((0..<later.count).filter(later.isAnsweredRead))
+        .renamed(Renaming(process: { $0 - 5_000 }, time: { $0 - 1 }))
+      refused.completions = refused.completions.map { _ in .fail }
+      let noisy = refused.beside(later)
+      expect(twin.judge(noisy, sample.facts), like: verdict, noisy)
+      guard verdict.validity == .violated, !idle.isEmpty else { return }
+      let both = random.generator.pick(idle).beside(later)
+      let together = twin.judge(both, sample.facts)
+      #expect(
+        together.validity == .violated
+          || together.validity == .unknown && (together.namesReason || twin.name == "linearizable"),
+        "\(together)\n\(both.picture)")
+    }
+  }
+
   @Test("figures of two objects add up", arguments: Twin.adding)
   func sums(twin: Twin) throws {
     var before: (sample: Sample, verdict: Verdict)?

@@ -55,11 +55,7 @@ struct MetamorphicTests {
       key: { 900 - 3 * $0 }, value: value, process: { 5_000 - $0 },
       time: { pace * $0 + 1_000 })
     try forEach(twin, seed: 102) { sample, verdict, _ in
-      var facts = sample.facts
-      facts.initial = value(facts.initial)
-      facts.total = facts.total.map(value)
-      if inProportion { facts.counterStart = value(facts.counterStart) }
-      let other = twin.judge(sample.history.renamed(names), facts)
+      let other = twin.judge(sample.history.renamed(names), twin.renamed(sample.facts, value))
       #expect(other.validity == verdict.validity, "\(other)")
       #expect(other.anomalyCount == verdict.anomalyCount)
       return other.validity == verdict.validity

@@ -58,7 +58,7 @@ struct WeakIsolationTests {
       ("w 0 1, w 0 2 == r 0 1", "session-read-committed", "G1b"),
       ("w 0 1, r 0 2 == w 0 2", "session-read-committed", "internal"),
       ("r 0 1, w 0 1", "session-read-committed", "future-read"),
-      ("r 1 1 | w 0 1 == r 0 1 | w 1 1", "session-read-committed", "G1c"),
+      ("r 1 1 | w 0 1 == r 0 1 | w 1 1", "session-read-committed", "G1c-process"),
       ("w 0 1 | w 0 2 == r 0 2, r 0 1", "session-read-committed", "non-monotonic-read"),
       ("w 0 1 == w 0 2 == r 0 1, r 0 2", "session-read-atomic", "fractured-read"),
       ("w 0 1, w 1 1 | w 0 2, w 1 2 == r 1 1, r 0 2", "session-read-atomic", "fractured-read"),
@@ -82,7 +82,7 @@ struct WeakIsolationTests {
     #expect(anomaly.rows == [0, 1, 2, 3])
     #expect(
       anomaly.explanation.contains {
-        $0.contains("although it knew of") && $0.contains("which wrote 0 too")
+        $0.contains("T4 read key 0 from T1, although it knew of T2, which wrote it too")
       }, "\(anomaly.explanation)")
   }
 
@@ -134,7 +134,9 @@ struct WeakIsolationTests {
     for _ in 0..<2_000 {
       guard let anomaly = try check(name, random.next()).anomalies.first else { continue }
       #expect(!anomaly.rows.isEmpty)
-      #expect(!anomaly.explanation.contains { $0.contains("the model requires it") })
+      for case .cycle(let steps) in anomaly.reasons {
+        #expect(steps.allSatisfy { $0.kind != .commitOrder || $0.ground != nil })
+      }
     }
   }
 

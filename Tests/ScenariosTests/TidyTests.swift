@@ -193,6 +193,14 @@ import Testing
     }
   }
 
+  /// Sentences are for checkers from outside: ours give reasons, which every medium can render and a test can judge.
+  @Test func checkersWriteNoSentences() {
+    for (path, code) in Self.sources("Sources/Checking")
+    where !path.hasSuffix("/Anomaly.swift") && !path.hasSuffix("/ReasonProse.swift") {
+      #expect(!code.contains(/Anomaly\([^{}]*because:\s*"|\.stated\b|stating:/), "\(path)")
+    }
+  }
+
   @Test func filesOpenWithWhatTheyAreFor() throws {
     let base = Self.root.appendingPathComponent("Sources")
     for path in (FileManager.default.subpaths(atPath: base.path) ?? []).sorted()

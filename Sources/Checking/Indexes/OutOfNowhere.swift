@@ -50,6 +50,7 @@ extension History {
     var writers = ValueIndex()
     var isLock = false
     var isChanged = false
+    var isCollection = false
     for row in rows.lazy.map(Int.init) {
       switch functions[row] {
       case .read, .dequeue, .release: continue
@@ -58,14 +59,15 @@ extension History {
         if shapes[row] != .scalar, completions[row] != .fail { return nil }
         isLock = true
       case .transfer, .transaction, .generate: return nil
+      case .insert, .append, .enqueue: isCollection = true
       default: break
       }
       isChanged = true
       guard !isLock || functions[row] == .acquire else { continue }
       for value in plainValues(of: row) { writers[value] = (writers[value] ?? 0) + 1 }
     }
-    // What was there at first counts as much as any number of writes.
-    writers[facts.initial] = 2
+    // What was there at first counts as much as any number of writes; a collection was empty.
+    if !isCollection { writers[facts.initial] = 2 }
     if startsAnywhere, let value = firstExpected(rows, writers) { writers[value] = 2 }
     if isLock || !isChanged {
       for value in [facts.free, facts.counterStart] where !writers.contains(value) {

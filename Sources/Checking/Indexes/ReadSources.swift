@@ -129,11 +129,6 @@ struct ReadSources {
   /// A read of a value that nobody wrote.
   func anomaly(_ row: Int, _ failed: Int?) -> Anomaly {
     let value = history.functions[row] == .read ? history.values[row] : history.extras[row]
-    return Anomaly(
-      failed == nil ? "phantom-read" : "failed-but-visible", [row] + (failed.map { [$0] } ?? []),
-      of: history,
-      because: failed == nil
-        ? "nobody wrote \(history.name(ofValue: value))"
-        : "an operation that failed must not be seen")
+    return Anomaly(unwritten: .value(value), read: row, failed: failed, of: history)
   }
 }

@@ -36,9 +36,8 @@ package enum ToldVersions {
     guard seen.validity == .holds else { return nil }
     return Anomaly(
       "order-against-time", [first.before, first.after, first.read], of: history,
-      because:
-        "the second write came after the first and was read, but its version is the older one; so it is with "
-        + "\(older.count) of \(confirmed) writes, though all answers are linearizable")
+      because: .versionAgainstTime(
+        earlier: .row(first.before), later: .row(first.after), times: older.count, of: confirmed))
   }
 }
 
@@ -62,8 +61,7 @@ extension ToldVersions {
         }
         return Anomaly(
           "equal-versions", [other, row], of: history,
-          because: "both transactions write \(history.name(of: step.key)), and both have version "
-            + "\(version.major).\(version.minor)")
+          because: .writesShareVersion(one: .row(other), other: .row(row), version: version))
       }
     }
     return nil
@@ -96,7 +94,8 @@ private struct ToldRegister {
     for (first, second) in zip(writes, writes.dropFirst()) where first.version == second.version {
       return Anomaly(
         "equal-versions", [first.row, second.row], of: history,
-        because: "both writes were acknowledged, and both have version \(text(first.version))")
+        because: .writesShareVersion(
+          one: .row(first.row), other: .row(second.row), version: first.version))
     }
     for read in reads {
       guard let write = self.write(of: read.version),
@@ -104,7 +103,8 @@ private struct ToldRegister {
       else { continue }
       return Anomaly(
         "two-values-of-one-version", [write, read.row], of: history,
-        because: "both have version \(text(read.version)), with different values")
+        because: .valuesShareVersion(
+          write: .row(write), read: .row(read.row), version: read.version))
     }
     return nil
   }
@@ -143,5 +143,4 @@ private struct ToldRegister {
     return writes[place].row
   }
 
-  private func text(_ version: Version) -> String { "\(version.major).\(version.minor)" }
 }

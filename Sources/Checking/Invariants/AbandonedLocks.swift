@@ -60,7 +60,8 @@ package struct NoAbandonedLocks: Checker {
 private struct Loss {
   /// What shows it: the acquire, if there was one, and what its holder did last about the lock.
   private let witness: [Int]
-  private let reason: String
+  /// What ended each acquire that was answered: a release, or the next acquire of its holder.
+  private let ends: [Int]
   /// How many acquires failed since, and from the first one's call to the last one's return.
   private(set) var refused = 0
   private(set) var waited: Int64 = 0
@@ -73,7 +74,7 @@ private struct Loss {
     }
     // One acquire told its number as a rule; where several did, one that nothing ended is enough.
     let told = acquires.filter { history.completions[$0] == .ok }
-    let ends = told.compactMap { acquire in
+    ends = told.compactMap { acquire in
       rows.lazy.map(Int.init).first { row in
         guard row > acquire else { return false }
         let isOwn = history.owner(of: row) == history.owner(of: acquire)
@@ -89,12 +90,7 @@ private struct Loss {
     }
     guard ends.count == told.count else { return nil }
     let last = ends.first
-    reason =
-      told.isEmpty
-      ? "nobody was told that it is his"
-      : ends.contains { history.functions[$0] == .release }
-        ? "its holder is done with it, and it is taken"
-        : "its holder asked for it anew: nobody knows that he has it"
+
     witness = Set(acquires.prefix(1) + told + ends).sorted()
     let since = [acquires.first, last].compactMap { $0 }.max().map { history.calls[$0] } ?? .min
     var begin = Int64.max
@@ -111,6 +107,14 @@ private struct Loss {
   }
 
   func anomaly(_ history: History, _ read: Int) -> Anomaly {
-    Anomaly("abandoned-lock", witness + [read], of: history, because: reason)
+    let reason: Reason =
+      if let release = ends.first(where: { history.functions[$0] == .release }) {
+        .heldAfterRelease(read: .row(read), release: .row(release))
+      } else if let acquire = ends.first {
+        .heldUnknowingly(read: .row(read), acquire: .row(acquire))
+      } else {
+        .heldByNobody(read: .row(read))
+      }
+    return Anomaly("abandoned-lock", witness + [read], of: history, because: reason)
   }
 }

@@ -13,9 +13,15 @@ package struct BankChecker: Checker {
   package init() {}
 
   package func check(_ history: History, _ facts: Facts, _ budget: Budget) -> Verdict {
-    let reads = (0..<history.count).filter {
+    let answered = (0..<history.count).filter {
       history.functions[$0] == .read && history.completions[$0] == .ok
-        && history.shapes[$0] == .map
+    }
+    // Where others find accounts, to find nothing is to find no money.
+    let banks = Set(answered.filter { history.shapes[$0] == .map }.map { history.keys[$0] })
+    let reads = answered.filter {
+      history.shapes[$0] == .map
+        || history.shapes[$0] == .none && !facts.emptyReadsSayNothing
+          && banks.contains(history.keys[$0])
     }
     let widest = reads.reduce(0) { max($0, history.list(of: $1).count / 2) }
     let accounts = facts.accounts > 0 ? facts.accounts : widest
@@ -25,39 +31,38 @@ package struct BankChecker: Checker {
     for read in reads {
       let balances = balances(history, read)
       let numbers = balances.compactMap(history.number)
-      if balances.isEmpty {
-        continue
-      } else if numbers.count == balances.count {
+      if numbers.count == balances.count {
         sums.append(
           Sum(
-            read: read, accounts: numbers.count, total: numbers.reduce(0, &+),
+            read: read, accounts: numbers.count, total: numbers.reduce(0) { $0 + Int128($1) },
             least: numbers.min() ?? 0))
       } else if balances.contains(History.nothing) {
         findings.add(
           Anomaly(
-            "nil-balance", [read], of: history, because: "an account holds nothing, not even 0"))
+            "nil-balance", [read], of: history, because: .nilBalance(read: .row(read))))
       } else {
         unknown = unknown ?? "\(history.reference(to: read)) read a balance that is no integer"
       }
     }
-    let whole = sums.filter { $0.accounts >= accounts }
-    let standard = facts.total.map { (total: $0, read: Int?.none) } ?? BankChecker.usual(whole)
+    let whole = sums.filter { $0.accounts >= max(1, accounts) }
+    let standard =
+      facts.total.map { (total: Int128($0), read: Int?.none) } ?? BankChecker.usual(whole)
     for sum in sums {
       if let standard, sum.total != standard.total {
         findings.add(
           sum.accounts >= accounts
             ? wrongTotal(history, sum, standard)
             : Anomaly(
-              "missing-account", [sum.read], of: history,
-              because:
-                "the read returned \(sum.accounts) of \(accounts) accounts, which hold \(sum.total) of "
-                + "\(standard.total)"))
+              "missing-account", [sum.read] + (standard.read.map { [$0] } ?? []), of: history,
+              because: .missingAccounts(
+                read: .row(sum.read), found: sum.accounts, of: accounts, sum: sum.total,
+                total: standard.total)))
       }
       if !facts.allowsNegative, sum.least < 0 {
         findings.add(
           Anomaly(
             "negative-balance", [sum.read], of: history,
-            because: "an account holds \(sum.least) (--allow-negative permits it)"))
+            because: .negativeBalance(read: .row(sum.read), balance: sum.least)))
       }
     }
     // One read agrees with itself whatever it holds.
@@ -76,7 +81,7 @@ package struct BankChecker: Checker {
     let read: Int
     /// Some leave out accounts that hold 0.
     let accounts: Int
-    let total: Value
+    let total: Int128
     let least: Value
   }
 
@@ -88,25 +93,20 @@ package struct BankChecker: Checker {
 
   /// The total that most reads found, of equally many the one found first, and the first read that found it: the first
   /// read of all may be the wrong one.
-  private static func usual(_ sums: [Sum]) -> (total: Value, read: Int?)? {
-    var votes: [Value: Int] = [:]
+  private static func usual(_ sums: [Sum]) -> (total: Int128, read: Int?)? {
+    var votes: [Int128: Int] = [:]
     for sum in sums { votes[sum.total, default: 0] += 1 }
     let most = votes.values.max()
     return sums.first { votes[$0.total] == most }.map { ($0.total, $0.read) }
   }
 
   private func wrongTotal(
-    _ history: History, _ sum: Sum, _ standard: (total: Value, read: Int?)
+    _ history: History, _ sum: Sum, _ standard: (total: Int128, read: Int?)
   ) -> Anomaly {
-    guard let other = standard.read else {
-      return Anomaly(
-        "wrong-total", [sum.read], of: history,
-        because: "the accounts hold \(sum.total), not the total of \(standard.total)")
-    }
-    return Anomaly(
-      "wrong-total", [sum.read, other], of: history,
-      because:
-        "the accounts hold \(sum.total) in \(history.reference(to: sum.read)) and \(standard.total) in "
-        + "\(history.reference(to: other)), as in most reads; --total tells which is right")
+    Anomaly(
+      "wrong-total", [sum.read] + (standard.read.map { [$0] } ?? []), of: history,
+      because: .wrongTotal(
+        read: .row(sum.read), sum: sum.total, total: standard.total,
+        usual: standard.read.map(Term.row)))
   }
 }

@@ -43,9 +43,8 @@ package struct CausalReverse: Checker {
         findings.add(
           Anomaly(
             "causal-reverse", [missed, latest, read], of: history,
-            because:
-              "the read saw \(history.name(ofValue: history.values[latest])) and missed \(history.name(ofValue: history.values[missed])), which had "
-              + "returned before \(history.name(ofValue: history.values[latest])) was called"))
+            because: .sawLaterMissedEarlier(
+              read: .row(read), saw: history.value(of: latest), missed: history.value(of: missed))))
       }
     }
     return findings.verdict(

@@ -30,9 +30,7 @@ package struct Converged: Checker {
         findings.add(
           Anomaly(
             "diverged", [first, read], of: history,
-            because:
-              "\(place(history, first)) and \(place(history, read)) disagree on \(history.name(of: groups.keys[group])) in the end"
-          ))
+            because: .diverged(one: .row(first), other: .row(read), key: .key(groups.keys[group]))))
       }
       screen(history, facts, groups, group, final, &findings)
     }
@@ -40,10 +38,6 @@ package struct Converged: Checker {
       Self.name, judged: judged, unknown: history.valueOutOfNowhere(facts),
       summary: judged == 0
         ? "no key was read twice at the end" : "\(count(judged, "pair")) of final reads agree")
-  }
-
-  private func place(_ history: History, _ read: Int) -> String {
-    history.regionName(of: read) ?? "region \(history.regions[read])"
   }
 
   /// What a read returned, in one form: ascending values, or key and value in turn for maps. Where
@@ -55,6 +49,7 @@ package struct Converged: Checker {
     case .scalar: return history.values[row] == facts.initial ? [] : [history.values[row]]
     case .list where kind == .other: return Array(history.list(of: row))
     case .list: return history.list(of: row).sorted()
+    case .string: return history.strings[Int(history.values[row])].utf8.map(Value.init)
     case .map:
       let list = Array(history.list(of: row))
       let pairs = stride(from: 0, to: list.count - 1, by: 2).map { (list[$0], list[$0 + 1]) }
@@ -85,14 +80,7 @@ package struct Converged: Checker {
           if register.row(of: value) != nil { continue }
           write = failed.row(of: value)
         }
-        let reason =
-          write == nil
-          ? "nobody wrote \(history.name(ofValue: value))"
-          : "only a failed operation wrote \(history.name(ofValue: value))"
-        findings.add(
-          Anomaly(
-            write == nil ? "phantom-read" : "failed-but-visible",
-            (write.map { [$0] } ?? []) + [read], of: history, because: reason))
+        findings.add(Anomaly(unwritten: .value(value), read: read, failed: write, of: history))
       }
     }
   }

@@ -65,14 +65,13 @@ struct CounterReads {
         let isSettled = isFinal || allSettled
         let found = findings.count
         judge(history, row, isSettled, sums, facts)
-        guard findings.count == found, history.shapes[row] == .scalar else { continue }
-        let value = history.values[row] &- facts.counterStart
+        guard findings.count == found else { continue }
+        let value = history.shapes[row] == .scalar ? history.values[row] &- facts.counterStart : 0
         if isSettled {
           running.removeAll { history.end(of: $0) < history.calls[row] }
           judgeSettled(history, row, value, sums, running, groups[group].dropFirst(place + 1))
         } else if !sums.possible.contains(value) {
-          let all = count(sums.increments.count, "increment")
-          complain(history, row, sums, "no sum of the \(all)")
+          complain(history, row, sums, .noSum(read: .row(row), increments: sums.increments.count))
         }
       }
     }
@@ -93,7 +92,7 @@ struct CounterReads {
     }
     complain(
       history, row, sums,
-      "\(known) was acknowledged, and with that no sum of \(count(others.count, "other increment"))"
+      .noSum(read: .row(row), increments: others.count, acknowledged: known)
     )
   }
 
@@ -109,25 +108,22 @@ struct CounterReads {
     if value < low { below += 1 } else { above += 1 }
     let name =
       isSettled ? (value < low ? "lost-increment" : "extra-increment") : "impossible-count"
-    let reason =
-      low == high
-      ? "\(history.reference(to: row)) should have read \(low)"
-      : "\(history.reference(to: row)) should have read something between \(low) and \(high)"
+
     let seen = value &- facts.counterStart
     findings.add(
       Anomaly(
         name, sums.evidence(row, seen: seen, isTooLow: value < low) + [row], of: history,
-        because: reason))
+        because: .outOfBounds(read: .row(row), least: low, most: high)))
   }
 
   /// Within bounds there are counts that nobody can have made: no 7 of two increments by 5.
   private mutating func complain(
-    _ history: History, _ row: Int, _ sums: CounterSums, _ reason: String
+    _ history: History, _ row: Int, _ sums: CounterSums, _ reason: Reason
   ) {
     findings.add(
       Anomaly(
         "impossible-count", sums.increments + [row], of: history,
-        because: "\(reason) makes \(history.name(ofValue: history.values[row]))"))
+        because: reason))
   }
 
   func verdict(_ checker: String) -> Verdict {

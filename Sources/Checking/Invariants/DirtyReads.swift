@@ -123,19 +123,9 @@ private struct Screening {
   }
 
   private mutating func noteUnwritten(_ failure: Int?, _ read: Int, _ value: Value) {
+    if failure == nil { invented += 1 } else { failed += 1 }
     let history = history
-    guard let failure else {
-      invented += 1
-      return findings.add(
-        Anomaly(
-          "phantom-read", [read], of: history,
-          because: "nobody wrote \(history.name(ofValue: value))"))
-    }
-    failed += 1
-    findings.add(
-      Anomaly(
-        "failed-but-visible", [failure, read], of: history,
-        because: "\(history.name(ofValue: value)) failed, yet it was read"))
+    findings.add(Anomaly(unwritten: .value(value), read: read, failed: failure, of: history))
   }
 
   private mutating func noteDirty(_ rows: [Int], _ value: Value) {
@@ -144,9 +134,7 @@ private struct Screening {
     findings.add(
       Anomaly(
         "dirty-read", rows, of: history,
-        because:
-          "\(history.name(ofValue: value)) was read but never committed: it is absent from every final read"
-      ))
+        because: .uncommitted(value: .value(value))))
   }
 
   func verdict(_ checker: String) -> Verdict {

@@ -57,22 +57,18 @@ package struct ExactlyOnce: Checker {
       let entry = ledger[value]
       let attempts = entry?.attempts ?? []
       guard times > attempts.count else { continue }
-      let name = history.name(ofValue: value)
       guard !attempts.isEmpty else {
-        let failed = entry?.failed.map { [$0] } ?? []
         findings.add(
           Anomaly(
-            failed.isEmpty ? "phantom-effect" : "failed-but-visible", failed + [read], of: history,
-            because: failed.isEmpty ? "nobody asked for \(name)" : "\(name) failed, yet it is there"
-          ))
+            "phantom-effect", unwritten: .value(value), read: read, failed: entry?.failed,
+            of: history))
         continue
       }
       guard totals.doubled.insert(attempts[0]).inserted else { continue }
       findings.add(
         Anomaly(
           "applied-twice", attempts + [read], of: history,
-          because: "\(name) was asked for \(count(attempts.count, "time")) and is there "
-            + "\(count(times, "time"))"))
+          because: .repeated(value: .value(value), times: times, writes: attempts.count)))
     }
   }
 
@@ -88,7 +84,7 @@ package struct ExactlyOnce: Checker {
       findings.add(
         Anomaly(
           "never-applied", [lost, read], of: history,
-          because: "\(history.name(ofValue: entry.value)) was acknowledged but is missing"))
+          because: .missing(write: .row(lost), value: .value(entry.value), read: .row(read))))
     }
   }
 }

@@ -61,8 +61,7 @@ package struct Fencing: Checker {
           Anomaly(
             "stale-token-accepted",
             (holders.isEmpty ? asked.map { [$0] } ?? [] : holders) + [newer, older], of: history,
-            because:
-              "token \(history.values[older]) was accepted after token \(history.values[newer])"))
+            because: .tokenOutOfOrder(older: .row(older), newer: .row(newer))))
       }
     }
     return findings.verdict(
@@ -86,13 +85,13 @@ package struct Fencing: Checker {
       findings.add(
         Anomaly(
           "duplicate-token", [other, row], of: history,
-          because: "both got token \(history.values[row])"))
+          because: .bothGot(one: .row(other), other: .row(row), value: history.value(of: row))))
     }
     for (older, newer) in overtaken(history, acquired) {
       findings.add(
         Anomaly(
           "shrinking-token", [newer, older], of: history,
-          because: "token \(history.values[older]) was given after token \(history.values[newer])"))
+          because: .tokenOutOfOrder(older: .row(older), newer: .row(newer))))
     }
   }
 

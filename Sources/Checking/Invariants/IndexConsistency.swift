@@ -35,14 +35,15 @@ package struct IndexConsistency: Checker {
           missing += 1
           findings.add(
             anomaly(
-              history, "missing-from-index", value, rows, read, "record \(value) has no entry"))
+              history, "missing-from-index", value, rows, read,
+              .unindexed(read: .row(read), record: value)))
         }
         for value in seen where value < 0 && (value == .min || !all.contains(-value)) {
           dangling += 1
           findings.add(
             anomaly(
               history, "dangling-entry", 0 &- value, rows, read,
-              "no record \(value.magnitude) is where it leads"))
+              .danglingEntry(read: .row(read), record: value.magnitude)))
         }
       }
     }
@@ -60,7 +61,7 @@ package struct IndexConsistency: Checker {
   /// With what last changed the row before the read was over.
   private func anomaly(
     _ history: History, _ name: String, _ value: Value, _ rows: [Int], _ read: Int,
-    _ reason: String
+    _ reason: Reason
   ) -> Anomaly {
     let changed = rows.last { row in
       [.insert, .remove].contains(history.functions[row]) && history.completions[row] != .fail

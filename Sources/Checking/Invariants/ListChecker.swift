@@ -54,24 +54,19 @@ package struct ListChecker: Checker {
       let life = elements[value]
       let begun = life?.appends.filter { !history.precedes(read, $0) } ?? []
       guard times > begun.count else { continue }
-      let value = history.name(ofValue: value)
-      let name: String
-      let reason: String
-      var witness: [Int]
+      let value = Term.value(value)
       if !begun.isEmpty {
-        (name, witness) = ("duplicate-element", begun)
-        reason =
-          "\(value) was appended \(count(begun.count, "time")) and is there \(count(times, "time"))"
+        findings.add(
+          Anomaly(
+            "duplicate-element", begun + [read], of: history,
+            because: .repeated(value: value, times: times, writes: begun.count)))
       } else if let later = life?.appends.first {
-        (name, witness, reason) = ("future-read", [later], "\(value) came only later")
-      } else if let failed = life?.failed {
-        (name, witness) = ("failed-but-visible", [failed])
-        reason = "only a failed operation appended \(value)"
+        findings.add(Anomaly(early: value, read: read, write: later, of: history))
       } else {
-        (name, witness, reason) = ("phantom-element", [], "nobody appended \(value)")
+        findings.add(
+          Anomaly(
+            "phantom-element", unwritten: value, read: read, failed: life?.failed, of: history))
       }
-      findings.add(
-        Anomaly(name, witness + [read], of: history, because: reason))
     }
   }
 
@@ -102,8 +97,7 @@ package struct ListChecker: Checker {
       findings.add(
         Anomaly(
           "lost-element", [append, read], of: history,
-          because:
-            "\(history.name(ofValue: value)) was acknowledged, but is missing from a final read"))
+          because: .missing(write: .row(append), value: .value(value), read: .row(read))))
     }
   }
 }
@@ -230,10 +224,10 @@ struct ListOrder {
       for value in [link.first, link.second] { rows.formUnion(elements[value]?.appends ?? []) }
     }
     let claims = links.map {
-      "\(history.reference(to: $0.read)) has \(history.name(ofValue: $0.first)) before \(history.name(ofValue: $0.second))"
+      Reason.listedBefore(read: .row($0.read), first: .value($0.first), second: .value($0.second))
     }
     return Anomaly(
-      "incompatible-order", operations: history.excerpt(rows.sorted()),
-      reasons: claims + ["no order of these elements agrees with all of these reads"])
+      "incompatible-order", Array(rows), of: history,
+      because: claims + [.circular(members: links.map { .value($0.first) })])
   }
 }

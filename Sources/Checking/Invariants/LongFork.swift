@@ -57,12 +57,10 @@ package struct LongFork: Checker {
   private static func anomaly(
     _ history: History, _ reads: [Int], _ keys: [Key], _ writers: [Key: Int]
   ) -> Anomaly {
-    let names = keys.map { history.name(of: $0) }
-    return Anomaly(
+    Anomaly(
       "long-fork", reads + keys.compactMap { writers[$0] }, of: history,
-      because:
-        "\(history.reference(to: reads[0])) saw the write of key \(names[0]) and missed that of key \(names[1]), \(history.reference(to: reads[1])) "
-        + "the other way round: no order of the two writes explains both")
+      because: .fork(
+        one: .row(reads[0]), itsKey: .key(keys[0]), other: .row(reads[1]), otherKey: .key(keys[1])))
   }
 }
 

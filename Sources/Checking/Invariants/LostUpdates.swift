@@ -55,8 +55,7 @@ package struct NoLostUpdates: Checker {
         findings.add(
           Anomaly(
             "lost-update", [other, row], of: history,
-            because:
-              "both started from \(history.name(ofValue: base)): one did not see the other's work"))
+            because: .sameBase(one: .row(other), other: .row(row), base: .value(base))))
       }
     }
     return findings.verdict(

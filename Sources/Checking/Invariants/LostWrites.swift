@@ -150,11 +150,10 @@ package struct LostWrites: Sendable {
 
   func anomaly(_ loss: Loss) -> Anomaly {
     let rows = [loss.write, loss.read] + (loss.instead >= 0 ? [loss.instead] : [])
-    let lost = history.reference(to: loss.write)
-    let reason =
+    let reason: Reason =
       loss.instead >= 0
-      ? "\(lost) was acknowledged, and at the end the older \(history.reference(to: loss.instead)) is there"
-      : "\(lost) was acknowledged but is missing from the final read"
+      ? .replacedByOlder(write: .row(loss.write), older: .row(loss.instead))
+      : .missing(write: .row(loss.write), value: nil, read: .row(loss.read))
     return Anomaly("lost-write", rows, of: history, because: reason)
   }
 }

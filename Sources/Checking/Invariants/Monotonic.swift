@@ -76,8 +76,6 @@ package struct Monotonic: Checker {
     findings.add(
       Anomaly(
         name, rows, of: history,
-        because:
-          "\(history.reference(to: rows[rows.count - 1])) was called after \(history.reference(to: rows[rows.count - 2])) had returned, and saw less"
-      ))
+        because: .sawLess(read: .row(rows[rows.count - 1]), than: .row(rows[rows.count - 2]))))
   }
 }

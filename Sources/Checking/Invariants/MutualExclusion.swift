@@ -26,7 +26,7 @@ package struct MutualExclusion: Checker {
         if let longest, hold.from < longest.until,
           hold.from < hold.until || longest.from < hold.from
         {
-          findings.add(anomaly(history, longest, hold, history.name(of: groups.keys[group])))
+          findings.add(anomaly(history, longest, hold))
         }
         if hold.until > longest?.until ?? .min { longest = hold }
       }
@@ -39,12 +39,12 @@ package struct MutualExclusion: Checker {
   }
 
   private func anomaly(
-    _ history: History, _ first: Hold, _ second: Hold, _ name: String
+    _ history: History, _ first: Hold, _ second: Hold
   ) -> Anomaly {
     // With what shows how long both went on, or they might have lapsed.
     let rows = [first.acquire, second.acquire] + [first.last, second.last].filter { $0 >= 0 }
     return Anomaly(
       "two-holders", rows, of: history,
-      because: "from \(history.time(second.from)) on both held lock \(name)")
+      because: .twoHolders(lock: .key(history.keys[first.acquire]), from: .instant(second.from)))
   }
 }

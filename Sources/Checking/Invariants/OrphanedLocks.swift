@@ -61,7 +61,7 @@ package struct NoOrphanedLocks: Checker {
       let witness = Array(acquires.prefix(1)) + [release, read]
       return Anomaly(
         "resurrected-lock", witness, of: history,
-        because: "it was given back, and is taken again by nobody")
+        because: .heldAfterRelease(read: .row(read), release: .row(release)))
     }
     // Who was never answered does not say which number he has.
     let mayHaveIt = rows.map(Int.init).contains {
@@ -72,6 +72,6 @@ package struct NoOrphanedLocks: Checker {
     let witness = Array(acquires.prefix(1)) + [read]
     return Anomaly(
       acquires.isEmpty ? "phantom-holder" : "failed-but-visible", witness, of: history,
-      because: "nobody was told that it is his")
+      because: .heldByNobody(read: .row(read)))
   }
 }

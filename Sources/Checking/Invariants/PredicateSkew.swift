@@ -28,9 +28,8 @@ package struct PredicateSkew: Checker {
       findings.add(
         Anomaly(
           "G2", Array(succeeded.prefix(2)), of: history,
-          because:
-            "both found nothing under key \(history.name(of: groups.keys[group])) and inserted: one of "
-            + "them did not see the other, whichever came first"))
+          because: .phantomSkew(
+            one: .row(succeeded[0]), other: .row(succeeded[1]), key: .key(groups.keys[group]))))
     }
     let looks = Looks(history)
     judged += looks.judged
@@ -38,9 +37,7 @@ package struct PredicateSkew: Checker {
       findings.add(
         Anomaly(
           "G2", [one, two], of: history,
-          because:
-            "each saw nothing where the other inserted: one of them did not see the other, whichever "
-            + "came first"))
+          because: .phantomSkew(one: .row(one), other: .row(two), key: nil)))
     }
     return findings.verdict(
       Self.name, judged: judged, unknown: history.valueOutOfNowhere(facts),

@@ -38,21 +38,18 @@ package struct ReferentialIntegrity: Checker {
             guard let failed = orders.failed[value] else { continue }
             judged += 1
             findings.add(
-              Anomaly(
-                "failed-but-visible", [failed, read], of: history,
-                because: "only a failed operation placed \(history.name(ofValue: value))"))
+              Anomaly(unwritten: .value(value), read: read, failed: failed, of: history))
             continue
           }
           judged += 1
           let missing = history.list(of: insert).dropFirst().filter { !all.contains($0) }
           guard !missing.isEmpty else { continue }
           dangling += 1
-          let items = history.names(ofValues: missing)
+
           findings.add(
             Anomaly(
               "dangling-reference", [insert, read], of: history,
-              because:
-                "\(history.name(ofValue: value)) is there without \(items), which it refers to"))
+              because: .dangling(read: .row(read), value: .value(value), without: Array(missing))))
         }
         reads += judged > judgedBefore ? 1 : 0
       }
@@ -62,19 +59,18 @@ package struct ReferentialIntegrity: Checker {
       let judgedBefore = judged
       for sight in orders.sights(of: read) {
         judged += 1
-        let name = history.name(ofValue: sight.order)
+
         if sight.isFailed {
           findings.add(
-            Anomaly(
-              "failed-but-visible", [sight.insert, read], of: history,
-              because: "only a failed operation placed \(name)"))
+            Anomaly(unwritten: .value(sight.order), read: read, failed: sight.insert, of: history))
         } else if !sight.missing.isEmpty {
           dangling += 1
-          let items = sight.missing.map(history.name(ofValue:)).joined(separator: ", ")
+
           findings.add(
             Anomaly(
               "dangling-reference", [sight.insert, read], of: history,
-              because: "\(name) is there without \(items), which it refers to"))
+              because: .dangling(
+                read: .row(read), value: .value(sight.order), without: sight.missing)))
         }
       }
       reads += judged > judgedBefore ? 1 : 0

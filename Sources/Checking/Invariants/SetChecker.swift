@@ -55,20 +55,13 @@ package struct SetChecker: Checker {
     for value in history.list(of: read) {
       if elements.mayBeSeen(value, by: read, history) { continue }
       let life = elements[value]
-      let value = history.name(ofValue: value)
       if let insert = life?.inserts.first {
-        findings.add(
-          Anomaly(
-            "future-read", [read, Int(insert)], of: history,
-            because: "\(value) came only later"))
-      } else if let life, life.failedInsert >= 0 {
-        findings.add(
-          Anomaly(
-            "failed-but-visible", [life.failedInsert, read], of: history,
-            because: "only a failed operation inserted \(value)"))
+        findings.add(Anomaly(early: .value(value), read: read, write: Int(insert), of: history))
       } else {
+        let failed = life.flatMap { $0.failedInsert >= 0 ? $0.failedInsert : nil }
         findings.add(
-          Anomaly("phantom-element", [read], of: history, because: "nobody inserted \(value)"))
+          Anomaly(
+            "phantom-element", unwritten: .value(value), read: read, failed: failed, of: history))
       }
     }
   }
@@ -81,8 +74,7 @@ package struct SetChecker: Checker {
       findings.add(
         Anomaly(
           "lost-element", [insert, read], of: history,
-          because:
-            "\(history.name(ofValue: history.values[insert])) was acknowledged and nobody removed it, yet it is gone"
+          because: .missing(write: .row(insert), value: history.value(of: insert), read: .row(read))
         ))
     }
     var sorted: [Value] = []
@@ -91,7 +83,8 @@ package struct SetChecker: Checker {
         findings.add(
           Anomaly(
             "duplicate-element", [read], of: history,
-            because: "\(history.name(ofValue: value)) is there twice"))
+            because: .repeated(value: .value(value), times: list.count { $0 == value }, writes: nil)
+          ))
         continue
       }
       sorted.append(value)
@@ -101,8 +94,7 @@ package struct SetChecker: Checker {
       findings.add(
         Anomaly(
           "resurrected-element", [Int(insert), remove, read], of: history,
-          because:
-            "\(history.name(ofValue: value)) was removed after every insert of it, yet it is there")
+          because: .resurrected(read: .row(read), value: .value(value), remove: .row(remove)))
       )
     }
   }

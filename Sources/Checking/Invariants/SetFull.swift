@@ -31,7 +31,9 @@ package struct SetFull: Checker {
         findings.add(
           Anomaly(
             "duplicate-element", [insert, read], of: history,
-            because: "\(history.name(ofValue: history.values[insert])) is there twice"))
+            because: .repeated(
+              value: history.value(of: insert),
+              times: history.list(of: read).count { $0 == history.values[insert] }, writes: nil)))
       }
       for element in timelines.elements {
         let outcome = element.outcome(history)
@@ -52,14 +54,12 @@ package struct SetFull: Checker {
     let isKnownByRead = knower != element.insert
     if isKnownByRead { rows.append(knower) }
     if present >= 0, isKnownByRead, present != knower { rows.append(present) }
-    let value = history.name(ofValue: history.values[element.insert])
-    let known =
-      isKnownByRead
-      ? "\(value) was seen by \(history.reference(to: knower))" : "\(value) was acknowledged"
+
     return Anomaly(
       "lost-element", rows, of: history,
-      because:
-        "\(known), yet \(history.reference(to: element.lastAbsent)) and all later reads miss it")
+      because: .vanished(
+        value: history.value(of: element.insert), knownBy: .row(knower),
+        missedFrom: .row(element.lastAbsent)))
   }
 }
 

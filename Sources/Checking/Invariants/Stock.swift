@@ -35,9 +35,8 @@ package struct Stock: Checker {
       ranLow = ranLow || sales.asked > facts.counterStart
       if let (excess, rows) = sales.worst {
         oversold &+= excess.taken &- excess.supply
-        let reason =
-          "\(excess.taken) were sold by \(history.time(excess.time)), and there can not have been "
-          + "more than \(excess.supply)"
+        let reason = Reason.oversold(
+          sold: excess.taken, by: .instant(excess.time), supply: excess.supply)
         findings.add(Anomaly("oversold", rows, of: history, because: reason))
       }
       for row in rows.lazy.map(Int.init)
@@ -49,7 +48,7 @@ package struct Stock: Checker {
         findings.add(
           Anomaly(
             "negative-stock", change + [row], of: history,
-            because: "there can not be less than nothing"))
+            because: .negativeStock(read: .row(row))))
       }
     }
     return findings.verdict(

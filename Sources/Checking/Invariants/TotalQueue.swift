@@ -59,48 +59,44 @@ package struct TotalQueue: Checker {
     totals.untold += max(0, untold - max(0, spared - missing.count))
     guard let end = queue.end else { return }
     totals.drained += queue.acknowledged
-    let doubt =
-      spared == 0
-      ? "" : ", even if \(count(spared, "dequeue")) of unknown outcome took another each"
+
     for (enqueue, element) in missing.dropFirst(spared) {
       totals.lost += 1
-      let times = element.acknowledged.count
-      let value = history.name(ofValue: element.value)
-      let reason =
-        times == 1
-        ? "\(value) was acknowledged, never taken, and is not there"
-        : "\(value) was acknowledged \(times) times, was taken "
-          + "\(count(element.taken.count, "time")), and is not there often enough"
+      let reason = Reason.undelivered(
+        value: .value(element.value), enqueued: element.acknowledged.count,
+        taken: element.taken.count, unknownDequeues: spared)
       let others = element.acknowledged.filter { $0 != enqueue } + element.taken
       findings.add(
-        Anomaly("lost-element", [enqueue] + others + [end], of: history, because: reason + doubt))
+        Anomaly("lost-element", [enqueue] + others + [end], of: history, because: reason))
     }
   }
 
   /// Whether an element was taken more often than it can have been put in by then.
   private func excess(
     _ history: History, _ element: QueueElements.Element
-  ) -> (name: String, rows: [Int], reason: String)? {
+  ) -> (name: String, rows: [Int], reason: Reason)? {
     let attempts = element.attempts
     let excess = Overdraft(history, takes: element.taken, puts: attempts) { _ in 1 }
     guard let excess else { return nil }
     let dequeues = excess.takes
-    let value = history.name(ofValue: element.value)
+    let (value, last) = (Term.value(element.value), Term.row(dequeues[dequeues.count - 1]))
     if excess.supply < attempts.count {
+      let late = Term.row(attempts[attempts.count - 1])
       return (
-        "future-read", dequeues + attempts, "\(value) was put in only after it was taken"
+        "future-read", dequeues + attempts, .readTooEarly(read: last, value: value, write: late)
       )
     }
     guard attempts.isEmpty else {
-      let reason =
-        "\(value) was taken \(count(dequeues.count, "time")) and was put in "
-        + count(attempts.count, "time")
+      let reason = Reason.repeated(value: value, times: dequeues.count, writes: attempts.count)
       return ("duplicate-delivery", attempts + dequeues, reason)
     }
     guard let failed = element.failed else {
-      return ("unexpected-element", dequeues, "nobody put \(value) in")
+      return ("unexpected-element", dequeues, .unwritten(read: last, value: value))
     }
-    return ("failed-but-visible", [failed] + dequeues, "only a failed operation put \(value) in")
+    return (
+      "failed-but-visible", [failed] + dequeues,
+      .aborted(read: last, value: value, write: .row(failed))
+    )
   }
 }
 

@@ -14,12 +14,17 @@ package struct UniqueIDs: Checker {
     var findings = Findings()
     var attempted = 0
     var drawn = 0
+    var empty: Int?
     let groups = KeyRows(history)
     for group in 0..<groups.count {
       var first: [Value: Int] = [:]
       for row in groups[group].lazy.map(Int.init) where history.functions[row] == .generate {
         attempted += 1
-        guard history.completions[row] == .ok, history.shapes[row] == .scalar else { continue }
+        guard history.completions[row] == .ok else { continue }
+        guard history.shapes[row] == .scalar else {
+          empty = empty ?? row
+          continue
+        }
         drawn += 1
         let value = history.values[row]
         guard let other = first[value] else {
@@ -29,11 +34,12 @@ package struct UniqueIDs: Checker {
         findings.add(
           Anomaly(
             "duplicate-id", [other, row], of: history,
-            because: "both got \(history.name(ofValue: value))"))
+            because: .bothGot(one: .row(other), other: .row(row), value: .value(value))))
       }
     }
     return findings.verdict(
       Self.name, judged: drawn,
+      unknown: empty.map { "\(history.reference(to: $0)) succeeded without an identifier" },
       summary: drawn == 0
         ? "no identifier was drawn"
         : "duplicated \(findings.count) of \(count(drawn, "identifier"))",

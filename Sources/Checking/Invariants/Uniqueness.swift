@@ -31,18 +31,17 @@ package struct Uniqueness: Checker {
         findings.add(
           Anomaly(
             "phantom-winner", [read], of: history,
-            because: "nobody whose claim may have succeeded is that"))
+            because: .unclaimed(read: .row(read))))
       }
       guard let first = witnesses.first else { continue }
-      let name = history.name(of: groups.keys[group])
+
       if witnesses.count > 1 { twice += 1 }
       for other in witnesses.dropFirst() {
         findings.add(
           Anomaly(
             "two-winners", first.rows + other.rows, of: history,
-            because:
-              "\(name) went to \(history.name(ofValue: first.user)) and to \(history.name(ofValue: other.user))"
-          ))
+            because: .twoWinners(
+              key: .key(groups.keys[group]), one: .value(first.user), other: .value(other.user))))
       }
     }
     return findings.verdict(

@@ -71,12 +71,15 @@ struct GrowingSet {
       if let wrong = GrowingSet.firstExtra(before, read.list) {
         return complain(
           [reads[place - 1].row, read.row],
-          "neither holds all that the other does: "
-            + "\(history.name(ofValue: wrong)) is only in the smaller")
+          .incompatibleSets(
+            smaller: .row(reads[place - 1].row), larger: .row(read.row),
+            onlyInSmaller: .value(wrong)))
       }
       for (at, value) in read.list.enumerated() {
         if at > 0, read.list[at - 1] == value {
-          return complain([read.row], "\(history.name(ofValue: value)) is there twice")
+          return complain(
+            [read.row],
+            .repeated(value: .value(value), times: read.list.count { $0 == value }, writes: nil))
         }
         if blocks[value] == nil { blocks[value] = 2 * group }
       }
@@ -97,8 +100,7 @@ struct GrowingSet {
       }
       return complain(
         [pair.before, pair.after] + reader(after: pair.after, in: second),
-        "by what reads returned \(history.reference(to: pair.after)) must come before \(history.reference(to: pair.before)), which its "
-          + "process did first")
+        .reversedByReads(dependency: Dependency(pair.before, .process, pair.after)))
     }
   }
 
@@ -117,7 +119,7 @@ struct GrowingSet {
     for read in rows
     where history.functions[read] == .read && history.completions[read] == .ok {
       for value in history.list(of: read) where !isInserted.contains(value) {
-        complain([read], "nobody inserted \(history.name(ofValue: value))")
+        complain([read], .unwritten(read: .row(read), value: .value(value)))
         return false
       }
     }
@@ -139,8 +141,7 @@ struct GrowingSet {
         let block = sorted.first { $0.row == latest }?.block ?? 0
         return complain(
           [latest, item.row] + reader(after: latest, in: block),
-          "by what reads returned \(history.reference(to: latest)) must come before \(history.reference(to: item.row)), which was over "
-            + "before it was called")
+          .reversedByReads(dependency: Dependency(item.row, .realtime, latest)))
       }
       if item.isBound, own < 0 || history.calls[item.row] > history.calls[own] { own = item.row }
     }
@@ -162,7 +163,7 @@ struct GrowingSet {
     return nil
   }
 
-  private mutating func complain(_ rows: [Int], _ reason: String) {
+  private mutating func complain(_ rows: [Int], _ reason: Reason) {
     anomaly = Anomaly("no-order", rows, of: history, because: reason)
   }
 }

@@ -102,11 +102,10 @@ public struct ModelChecker<Model: SequentialModel>: Sendable {
     let shown = (search.pending.suffix(7) + [search.stuck]).sorted()
     return Anomaly(
       "no-order", shown, of: history,
-      because:
-        "the \(count(search.placed.count, "operation")) that returned before have orders; after them "
-        + search.stuckStates.joined(separator: ", or "),
-      "no linearization allows \(history.reference(to: search.stuck)) to complete\(history.deadline(of: search.stuck))"
-    )
+      because: [
+        .linearized(operations: search.placed.count),
+        .noLinearization(stuck: .row(search.stuck), states: search.stuckStates),
+      ])
   }
 }
 
@@ -130,8 +129,4 @@ extension History {
     return !functions[row].isAlwaysPossible
   }
 
-  /// " by 12 ms": until when an operation must have happened, if anybody knows.
-  func deadline(of row: Int) -> String {
-    evidence.contains(.realTime) ? " by \(time(returns[row]))" : ""
-  }
 }

@@ -84,14 +84,10 @@ struct ModelWitness<Model: SequentialModel> {
     }
     if known.count + helpers.count > ModelWitness.mostShown { helpers = [] }
     let shown = (known + helpers).sorted()
-    let rest = possible.count - helpers.count
-    let whatever =
-      rest == 0 ? "" : ", whether or not any of \(count(rest, "other operation")) had happened"
+
     return Anomaly(
       "no-order", shown, of: history,
-      because:
-        "no linearization of these operations allows \(history.reference(to: stuck)) to complete"
-        + "\(history.deadline(of: stuck))\(whatever): before it "
-        + search.stuckStates.joined(separator: ", or "))
+      because: .noLinearization(
+        stuck: .row(stuck), states: search.stuckStates, whatever: possible.count - helpers.count))
   }
 }

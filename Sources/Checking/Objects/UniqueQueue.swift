@@ -74,21 +74,18 @@ struct UniqueQueue {
   private mutating func take(_ item: Int, _ row: Int) {
     let value = history.values[row]
     guard let place = places[value].map(Int.init) else {
-      let own = failed[value]
       return anomaly =
         anomaly
-        ?? tell(
-          own == nil ? "unexpected-element" : "failed-but-visible", [own, row].compactMap { $0 },
-          own == nil
-            ? "nobody put \(history.name(ofValue: value)) in"
-            : "an operation that failed must not be seen")
+        ?? Anomaly(
+          "unexpected-element", unwritten: .value(value), read: row, failed: failed[value],
+          of: history)
     }
     guard elements[place].dequeue < 0 else {
       let rows = [rows[Int(elements[place].enqueue)], rows[Int(elements[place].dequeue)], row]
       return anomaly =
         anomaly
         ?? tell(
-          "duplicate-delivery", rows, "\(history.name(ofValue: value)) was put in once")
+          "duplicate-delivery", rows, .repeated(value: .value(value), times: 2, writes: 1))
     }
     elements[place].dequeue = Int32(item)
   }
@@ -113,8 +110,8 @@ struct UniqueQueue {
   private func judge(_ spans: QueueSpans) -> Outcome {
     for (place, element) in elements.enumerated() where element.dequeue >= 0 {
       guard spans.taken[place] < spans.put[place] else { continue }
-      return .violated(
-        tell("future-read", rows(of: place), "it was taken before it was put in"))
+      let (enqueue, dequeue) = (rows[Int(element.enqueue)], rows[Int(element.dequeue)])
+      return .violated(Anomaly(early: value(place), read: dequeue, write: enqueue, of: history))
     }
     let helpers = unknowns.map { spans.calls[$0] }.sorted()
     var until = spans.leaves
@@ -180,7 +177,7 @@ struct UniqueQueue {
 
   // MARK: What is wrong
 
-  private func tell(_ name: String, _ rows: [Int], _ reason: String) -> Anomaly {
+  private func tell(_ name: String, _ rows: [Int], _ reason: Reason) -> Anomaly {
     Anomaly(name, rows, of: history, because: reason)
   }
 
@@ -188,12 +185,12 @@ struct UniqueQueue {
     [elements[place].enqueue, elements[place].dequeue].filter { $0 >= 0 }.map { rows[Int($0)] }
   }
 
-  private func name(_ place: Int) -> String { history.name(ofValue: elements[place].value) }
+  private func value(_ place: Int) -> Term { .value(elements[place].value) }
 
   private func overtaken(_ place: Int, _ other: Int) -> Anomaly {
     tell(
       "out-of-order", rows(of: place) + rows(of: other),
-      "\(name(place)) was put in before \(name(other)), and taken after it")
+      .overtaken(value: value(place), by: value(other)))
   }
 
   private func notHelped(_ late: [Int], _ deadlines: Deadlines, _ helpers: [Int32]) -> Anomaly {
@@ -203,22 +200,17 @@ struct UniqueQueue {
     let inTime = known.filter {
       history.calls[$0] <= history.returns[rows(of: Int(deadlines.other[last]))[1]]
     }
-    let doubt =
-      inTime.isEmpty
-      ? "nobody took it"
-      : "nobody took it, even if \(count(inTime.count, "dequeue")) of unknown outcome took "
-        + "another each"
+
     return tell(
       "out-of-order", others.flatMap(rows) + inTime,
-      "\(name(last)) was put in before \(name(Int(deadlines.other[last]))), which was taken, and "
-        + doubt)
+      .leftBehind(
+        value: value(last), by: value(Int(deadlines.other[last])), unknownDequeues: inTime.count))
   }
 
   private func neverEmpty(_ item: Int, _ cover: [Int]) -> Anomaly {
     tell(
       "not-empty", cover.flatMap(rows) + [rows[item]],
-      "\(history.reference(to: rows[item])) found nothing, and all the time "
-        + (cover.count == 1 ? "\(name(cover[0])) was there" : "one of these values was there"))
+      .notEmpty(dequeue: .row(rows[item]), values: cover.map { elements[$0].value }))
   }
 }
 

@@ -56,18 +56,18 @@ struct UnitCounter {
       case (.read, true):
         let seen = history.shapes[row] == .scalar ? history.values[row] : start
         guard let needed = UnitCounter.steps(from: start, to: seen, unit) else {
-          return complain(row, "no number of increments makes \(history.name(ofValue: seen))")
+          return complain(row, .noSum(read: .row(row), increments: nil))
         }
         let least = countAtCall[row] ?? 0
         guard needed >= least else {
           return complain(
-            row, "in every order \(count(least, "increment")) had happened when it was called",
+            row, .tooFewIncrements(read: .row(row), happened: least),
             before: evidence(row, needed, order, start))
         }
         while happened < needed {
           guard let next = pending.pop() else {
             return complain(
-              row, "no more than \(count(happened, "increment")) had been called by then")
+              row, .tooManyIncrements(read: .row(row), called: happened))
           }
           isDone.insert(next)
           happened += 1
@@ -106,7 +106,7 @@ struct UnitCounter {
     return increments + (most.map { [$0] } ?? [])
   }
 
-  private mutating func complain(_ row: Int, _ reason: String, before: [Int] = []) {
+  private mutating func complain(_ row: Int, _ reason: Reason, before: [Int] = []) {
     anomaly = Anomaly("no-order", before + [row], of: history, because: reason)
   }
 }

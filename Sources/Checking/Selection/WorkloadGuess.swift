@@ -17,9 +17,7 @@ package struct WorkloadGuess: Sendable {
     for function in history.functions { counts[Int(function.rawValue)] += 1 }
     let workload = WorkloadGuess.workload(of: history) { counts[Int($0.rawValue)] > 0 }
     self.workload = workload
-    let candidates = WorkloadGuess.candidates(of: history, workload) {
-      counts[Int($0.rawValue)] > 0
-    }
+    let candidates = WorkloadGuess.candidates(of: history, workload)
     ambiguity =
       candidates.isEmpty
       ? nil
@@ -31,7 +29,7 @@ package struct WorkloadGuess: Sendable {
   /// What a history may be about as well as what it is guessed to be: a register whose every read returned several
   /// values may be a set whose inserts are called `write`, as in Jepsen's causal-reverse.
   private static func candidates(
-    of history: History, _ workload: HistoryWorkload, _ has: (Function) -> Bool
+    of history: History, _ workload: HistoryWorkload
   ) -> [HistoryWorkload] {
     let reads = (0..<history.count).filter {
       history.functions[$0] == .read && history.completions[$0] == .ok
@@ -59,7 +57,7 @@ package struct WorkloadGuess: Sendable {
     if has(.transaction) {
       if history.steps.contains(where: { $0.function == .append }) { return .listAppend }
       // Which write a read saw must be plain for isolation to be judged.
-      return ValueTable.isUnique(history) ? .readWriteRegister : .multiRegister
+      return ValueTable.isUnique(history.asTransactions) ? .readWriteRegister : .multiRegister
     }
     if has(.transfer) || history.shapes.contains(.map) { return .bank }
     if has(.generate) { return .uniqueIDs }
@@ -83,7 +81,7 @@ package struct WorkloadGuess: Sendable {
     let inserts = (0..<history.count).filter { history.functions[$0] == .insert }
     return !inserts.isEmpty
       && inserts.allSatisfy { row in
-        let list = history.list(of: row)
+        let list = Array(history.list(of: row))
         return list.count == 2 && list[0] > 0 && list[1] == -list[0]
       }
   }

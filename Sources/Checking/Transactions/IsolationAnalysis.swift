@@ -52,7 +52,7 @@ package struct IsolationAnalysis: Sendable {
       if !budget.isLate { lists.addEdges(to: &builder) }
       areCycles = IsolationAnalysis.addCycles(
         &builder, &findings, budget, evidence: lists.evidence(for:)
-      ) { lists.reason($0, $1, $2) }
+      ) { lists.versions(of: $0) }
       if !budget.isLate { lists.addVanished(to: &findings) }
       if areCycles == true { lists.addOverwritten(to: &findings) }
       // Without any cycle even the strongest model holds.
@@ -66,25 +66,26 @@ package struct IsolationAnalysis: Sendable {
       if !budget.isLate { register.addEdges(order, to: &builder) }
       areCycles = IsolationAnalysis.addCycles(
         &builder, &findings, budget, evidence: { register.evidence(for: $0, order) }
-      ) { register.reason($0, order, $1, $2) }
+      ) { register.terms(of: $0, order) }
       if !budget.isLate { register.addVanished(order, to: &findings) }
       if areCycles == true { register.addOverwritten(order, to: &findings) }
       if areCycles != nil { instance = OrderInstance(register, order, builder) }
     }
     dependencies = builder.dataEdges
     orders = builder.edges.count - builder.dataEdges
+    let collection: String? = several.map { read in
+      let reader = history.reference(to: Int(transactions.rows[read.transaction]))
+      let key = history.name(of: history.steps[read.step].key)
+      return
+        "\(reader) read a collection from key \(key): transactions are judged over registers that hold one value"
+    }
+    let late: String? =
+      areCycles != nil
+      ? nil
+      : "time limit reached: among \(count(history.count, "transaction")) no anomaly was seen without "
+        + "a cycle, and cycles were not all looked for"
     let foreign = transactions.foreign
-    unknown =
-      foreign ?? IsolationAnalysis.complaint(transactions, repeated)
-      ?? several.map { read in
-        let row = Int(transactions.rows[read.transaction])
-        return
-          "\(history.reference(to: row)) read a collection from key \(history.name(of: history.steps[read.step].key)): "
-          + "transactions are judged over registers that hold one value"
-      }
-      ?? (areCycles == nil
-        ? "time limit reached: among \(count(history.count, "transaction")) no anomaly was seen without "
-          + "a cycle, and cycles were not all looked for" : nil)
+    unknown = foreign ?? IsolationAnalysis.complaint(transactions, repeated) ?? collection ?? late
     // A value written twice makes every conclusion from reads doubtful.
     var doubts = IsolationAnalysis.missing(history)
     if findings.names.contains("phantom-read") {
@@ -220,7 +221,7 @@ package struct IsolationAnalysis: Sendable {
   private static func addCycles(
     _ builder: inout DependencyBuilder, _ findings: inout IsolationFindings, _ budget: Budget,
     evidence: (DependencyCycle) -> [IsolationFindings.Evidence],
-    _ reason: (CycleLink, String, String) -> String?
+    _ reason: (CycleLink) -> VersionPair?
   ) -> Bool? {
     guard !budget.isLate else { return nil }
     builder.addProcessOrder()

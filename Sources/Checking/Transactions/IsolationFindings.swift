@@ -1,5 +1,4 @@
-// Anomalies as they are found: each kind counted, the first few told in the manner of Elle: Let T1 = ..., T2 = ...
-// Then T1 < T2, because ...; however, T2 < T1, because ...: a contradiction.
+// Anomalies of transactions as they are found: each kind is counted, and the first few are kept with their reasons.
 
 import Histories
 
@@ -16,8 +15,8 @@ struct IsolationFindings {
   /// Transactions that show in which order others came.
   struct Evidence {
     var nodes: [Int]
-    /// What they show, from their names.
-    var sentence: ([String]) -> String
+    /// What they show, given the terms for them.
+    var reason: ([Term]) -> Reason
   }
 
   private let transactions: Transactions
@@ -30,19 +29,14 @@ struct IsolationFindings {
   /// The names of all that was found.
   var names: [String] { groups.map(\.name) }
 
-  /// Adds an anomaly of some transactions; they and the sentence are only asked for if it is kept.
-  mutating func add(
-    _ name: String, _ nodes: @autoclosure () -> [Int], _ sentence: ([String]) -> String
-  ) {
-    add(name, nodes(), restingOn: []) { [sentence($0)] }
-  }
-
-  /// The same with several sentences, and the links that they tell.
-  /// - Parameter evidence: What it rests on beside its transactions; told before them.
+  /// Adds an anomaly of some transactions; they and the reason are only asked for if it is kept.
+  ///
+  /// - Parameters:
+  ///   - evidence: What it rests on beside its transactions; told before the reason.
+  ///   - reason: Given the terms for the transactions.
   mutating func add(
     _ name: String, _ nodes: @autoclosure () -> [Int],
-    restingOn evidence: @autoclosure () -> [Evidence],
-    links: [Anomaly.Link] = [], _ sentences: ([String]) -> [String]
+    restingOn evidence: @autoclosure () -> [Evidence] = [], _ reason: ([Term]) -> Reason
   ) {
     var place = groups.firstIndex { $0.name == name } ?? groups.count
     if place == groups.count { groups.append(Group(name: name, count: 0, kept: [])) }
@@ -50,16 +44,11 @@ struct IsolationFindings {
     groups[place].count += 1
     guard groups[place].kept.count < IsolationFindings.kept else { return }
     let (own, evidence) = (nodes(), evidence())
-    var distinct: [Int] = []
-    for node in own + evidence.flatMap(\.nodes) where !distinct.contains(node) {
-      distinct.append(node)
-    }
-    func called(_ node: Int) -> String { "T\((distinct.firstIndex(of: node) ?? 0) + 1)" }
-    let told = evidence.map { $0.sentence($0.nodes.map(called)) }
+    let rows = (own + evidence.flatMap(\.nodes)).distinct.map { Int(transactions.rows[$0]) }
+    let grounds = evidence.map { $0.reason($0.nodes.map(transactions.term)) }
+    let reasons = grounds + [reason(own.map(transactions.term))]
     groups[place].kept.append(
-      Anomaly(
-        name, operations: transactions.history.excerpt(distinct.map { Int(transactions.rows[$0]) }),
-        reasons: told + sentences(own.map(called)), links: links))
+      Anomaly(name, inOrder: rows, of: transactions.history, because: reasons))
   }
 
   /// Adds an anomaly that somebody else found.
@@ -67,38 +56,37 @@ struct IsolationFindings {
     groups.append(Group(name: name, count: 1, kept: [anomaly], compared: compared))
   }
 
-  /// Adds a cycle, each edge with its reason.
-  /// - Parameter evidence: What its edges rest on beside the transactions of the cycle.
+  /// Adds a cycle.
+  /// - Parameters:
+  ///   - evidence: What its edges rest on beside the transactions of the cycle.
+  ///   - versions: What an edge is about.
   mutating func add(
     _ cycle: DependencyCycle, evidence: (DependencyCycle) -> [Evidence],
-    _ reason: (CycleLink, String, String) -> String?
+    _ versions: (CycleLink) -> VersionPair?
   ) {
-    let history = transactions.history
-    let rows = transactions.rows
-    let links = cycle.links.map {
-      Anomaly.Link(
-        before: Int(rows[$0.source]), after: Int(rows[$0.target]), reason: $0.kind.name)
+    let transactions = transactions
+    add(cycle.name, cycle.links.map(\.source), restingOn: evidence(cycle)) { _ in
+      .cycle(
+        dependencies: cycle.links.map {
+          Dependency(
+            transactions.term($0.source), $0.kind, transactions.term($0.target), versions($0))
+        })
     }
-    add(cycle.name, cycle.links.map(\.source), restingOn: evidence(cycle), links: links) { names in
-      cycle.links.indices.map { place in
-        let link = cycle.links[place]
-        let isLast = place == cycle.links.count - 1
-        let (source, target) = (names[place], names[isLast ? 0 : place + 1])
-        let (before, after) = (Int(rows[link.source]), Int(rows[link.target]))
-        let why: String
-        if link.kind == .process {
-          why =
-            "process \(history.name(ofProcess: history.processes[before])) did \(source) before \(target)"
-        } else if link.kind == .realtime {
-          why =
-            "\(source) had returned at \(history.time(history.returns[before])) before "
-            + "\(target) was called at \(history.time(history.calls[after]))"
-        } else {
-          why = reason(link, source, target) ?? "\(target) depends on \(source)"
-        }
-        return "\(isLast ? "However, " : "Then ")\(source) < \(target), because \(why)"
-          + (isLast ? ": a contradiction" : "")
-      }
-    }
+  }
+}
+
+/// The version that the source of an edge wrote or read, and the one that its target wrote after it.
+typealias VersionPair = (earlier: Term, later: Term?)
+
+extension Dependency {
+  /// Of an edge that is of several kinds the strongest counts.
+  init(_ before: Term, _ kinds: EdgeKinds, _ after: Term, _ versions: VersionPair?) {
+    let strongest: [(EdgeKinds, Kind)] = [
+      ([.rw, .pass], .rw), (.ww, .ww), (.wr, .wr), (.process, .process),
+    ]
+    self.init(
+      before: before, after: after,
+      kind: strongest.first { !kinds.isDisjoint(with: $0.0) }?.1 ?? .realtime,
+      earlier: versions?.earlier, later: versions?.later)
   }
 }

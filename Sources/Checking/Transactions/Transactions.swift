@@ -135,7 +135,8 @@ struct Transactions {
   }
 
   /// The name of a key given by its small number.
-  func name(_ key: Int32) -> String { history.name(of: keys[Int(key)]) }
+  /// A transaction, as reasons speak of it.
+  func term(_ transaction: Int) -> Term { .row(Int(rows[transaction])) }
 
   private static func number(_ steps: [Step]) -> (keys: [Key], numbers: [Int32]) {
     guard var low = steps.first?.key else { return ([], []) }

@@ -14,16 +14,11 @@ extension ListAppend {
     guard !findings.names.isEmpty || order.contains(-1) else { return }
     for node in 0..<transactions.count where transactions.completion(node) == .ok {
       guard let (seen, missed) = vanished(from: node) else { continue }
-      findings.add("OTV", [node, Int(writes.writers[seen])]) { names in
-        "\(names[0]) observed \(names[1])'s append of \(told(seen)), and after that a list without its "
-          + "append of \(told(missed))"
+      findings.add("OTV", [node, Int(writes.writers[seen])]) {
+        .observedThenMissed(
+          read: $0[0], write: $0[1], observed: term(seen), missed: term(missed), instead: nil)
       }
     }
-  }
-
-  private func told(_ write: Int) -> String {
-    "\(transactions.history.name(ofValue: writes.values[write])) to key "
-      + transactions.name(writes.keys[write])
   }
 
   /// A write that a transaction saw, and another by the same transaction that it missed later.
@@ -79,11 +74,10 @@ extension Register {
             let missed = last(writer, later.key), missed != later.version,
             let path = order.path(later.version, missed, ranks)
           else { continue }
-          findings.add("OTV", [node, writer], restingOn: evidence(along: path, order)) { names in
-            [
-              "\(names[0]) observed \(describe(earlier.version)), which \(names[1]) wrote, and after that "
-                + "\(describe(later.version)), which is older than \(names[1])'s \(describe(missed))"
-            ]
+          findings.add("OTV", [node, writer], restingOn: evidence(along: path, order)) {
+            .observedThenMissed(
+              read: $0[0], write: $0[1], observed: term(earlier.version), missed: term(missed),
+              instead: term(later.version))
           }
           break search
         }

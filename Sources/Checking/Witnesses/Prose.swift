@@ -1,4 +1,4 @@
-// Findings as sentences. What people read of operations is made here, so that all checkers speak alike.
+// Operations as sentences, the same for all checkers; ReasonProse.swift has those of the reasons.
 
 import Histories
 
@@ -27,7 +27,7 @@ extension Anomaly {
     }
     let rest = operations.count - told.count
     if rest > 0 { lines.insert("... and \(rest) more", at: lines.count - 1) }
-    return lines + reasons + (isPartial ? [Anomaly.restsOnMore] : [])
+    return lines + sentences + (isPartial ? [Anomaly.restsOnMore] : [])
   }
 }
 
@@ -114,7 +114,7 @@ extension History {
   }
 
   /// What a read returned.
-  private func answer(_ row: Int) -> String {
+  func answer(_ row: Int) -> String {
     switch shapes[row] {
     case .scalar: return name(ofValue: values[row])
     case .list: return shown(list(of: row))

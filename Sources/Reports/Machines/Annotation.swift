@@ -74,7 +74,7 @@ extension CheckReport {
         rule: verdict.checker, level: verdict.validity == .violated ? .error : .warning,
         file: file,
         mark: Mark(line: lines?.map(\.line).max() ?? 1, column: 1),
-        message: ([verdict.explanation] + (witness?.reasons ?? [])).filter { !$0.isEmpty }
+        message: ([verdict.explanation] + (witness?.sentences ?? [])).filter { !$0.isEmpty }
           .joined(separator: "; "),
         related: lines ?? [])
     }

@@ -410,7 +410,7 @@ struct Judge {
     let verdict = Verdict(
       checker: RunCheck.quiesced.rawValue, judged: 1,
       anomalies: unfinished.isEmpty
-        ? [] : [Anomaly("still-busy", reasons: unfinished)],
+        ? [] : [Anomaly("still-busy", stating: unfinished)],
       summary: "no pending work after healing")
     let promised = self.promised.contains(.converged)
     return Check(

@@ -71,7 +71,7 @@ struct RegionViews {
       let rest = differing.count > 1 ? " (and on \(differing.count - 1) more)" : ""
       return Anomaly(
         "diverged",
-        reasons: lines + ["what regions hold in \(view) differs\(rest), whatever they answer"])
+        stating: lines + ["what regions hold in \(view) differs\(rest), whatever they answer"])
     }
   }
 

@@ -58,8 +58,11 @@ extension History {
   }
 
   /// This and another history at once, which share neither keys nor processes.
-  func beside(_ other: History) -> History {
-    let all = (0..<count).map { (self, $0) } + (0..<other.count).map { (other, $0) }
+  func beside(_ other: History) -> History { History.together([self, other]) }
+
+  /// The rows of several histories in the order of their calls.
+  static func together(_ histories: [History]) -> History {
+    let all = histories.flatMap { history in (0..<history.count).map { (history, $0) } }
     let sorted = all.enumerated().sorted { left, right in
       let (one, two) = (left.element, right.element)
       return (one.0.calls[one.1], left.offset) < (two.0.calls[two.1], right.offset)

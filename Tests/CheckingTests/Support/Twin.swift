@@ -33,7 +33,7 @@ struct Twin: Sendable, CustomTestStringConvertible {
   let exceptions: Exceptions
   /// At least so many of a hundred histories hold, and so many are violated.
   let share: Int
-  let judge: @Sendable (History, Facts) -> Verdict
+  private let check: @Sendable (History, Facts, Budget) -> Verdict
   /// The next history; nil if there is nothing to judge.
   let draw: @Sendable (inout RandomHistories) throws -> Sample?
 
@@ -44,25 +44,38 @@ struct Twin: Sendable, CustomTestStringConvertible {
     _ name: String, _ about: String = "", _ exceptions: Exceptions = [], share: Int = 20,
     _ draw: @escaping @Sendable (inout RandomHistories) throws -> Sample?
   ) {
-    self.init(name, about, exceptions, share: share, draw) { history, facts in
+    self.init(name, about, exceptions, share: share, draw) { history, facts, budget in
       guard let checker = Checkers.named(name) else {
         return Verdict(checker: name, judged: 0, anomalies: [], unknown: "no such checker")
       }
-      return checker.init().check(history, facts, Budget())
+      return checker.init().check(history, facts, budget)
     }
   }
 
   init(
     _ name: String, _ about: String, _ exceptions: Exceptions, share: Int,
     _ draw: @escaping @Sendable (inout RandomHistories) throws -> Sample?,
-    judge: @escaping @Sendable (History, Facts) -> Verdict
+    judge: @escaping @Sendable (History, Facts, Budget) -> Verdict
   ) {
     self.name = name
     self.about = about
     self.exceptions = exceptions
     self.share = share
     self.draw = draw
-    self.judge = judge
+    check = judge
+  }
+
+  func judge(_ history: History, _ facts: Facts, _ budget: Budget = Budget()) -> Verdict {
+    check(history, facts, budget)
+  }
+
+  /// The same facts of a history with other values.
+  func renamed(_ facts: Facts, _ value: (Value) -> Value) -> Facts {
+    var facts = facts
+    facts.initial = value(facts.initial)
+    facts.total = facts.total.map(value)
+    if exceptions.contains(.values) { facts.counterStart = value(facts.counterStart) }
+    return facts
   }
 
   /// All, or those of the checkers that are asked for.

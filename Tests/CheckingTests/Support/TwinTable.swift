@@ -216,8 +216,8 @@ extension Twin {
       return history.readings(atMost: 100).map { readings in
         Sample(history: history) { readings.contains { BruteIsolation($0).holds(name) } }
       }
-    } judge: { history, facts in
-      let all = HistoryVerdict(history, .multiRegister, models: [name], facts, Budget())
+    } judge: { history, facts, budget in
+      let all = HistoryVerdict(history, .multiRegister, models: [name], facts, budget)
       return all.verdicts[0]
     }
   }
@@ -231,11 +231,11 @@ extension Twin {
         defer { random.generator = transactions.dice }
         let history = transactions.next()
         return Sample(history: history) { BruteIsolation(history).holds(name) }
-      } judge: { history, facts in
+      } judge: { history, facts, budget in
         guard let model = IsolationModel.named(name) else {
           return Verdict(checker: name, judged: 0, anomalies: [], unknown: "no such model")
         }
-        return IsolationAnalysis(history, facts).verdict(model)
+        return IsolationAnalysis(history, facts, budget).verdict(model)
       }
     }
   }

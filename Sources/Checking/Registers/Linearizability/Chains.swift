@@ -58,7 +58,7 @@ extension RegisterHistory {
         findings.add(
           anomaly(
             "phantom-read", rows + evidence(cluster, clusters, proofs),
-            "nobody wrote \(name(of: expected))"))
+            .unwritten(read: .row(rows[0]), value: term(of: expected))))
       }
       guard parent >= 0 else { continue }
       if child[parent] >= 0 {
@@ -139,7 +139,7 @@ extension RegisterHistory {
   /// Two clusters of one block, in this order, of which the later must come first by real time.
   private func disorder(_ earlier: Zone, _ later: Zone) -> Anomaly {
     let rows = [earlier.write, later.write, later.firstRow, earlier.lastRow]
-    let made = "\(name(of: history.values[Int(later.write)])) was made of what was there before it"
+    let made = Reason.derived(value: term(of: history.values[Int(later.write)]))
     return anomaly(
       "stale-read", rows.filter { $0 >= 0 }.map(Int.init), made, before(later, earlier))
   }
@@ -151,20 +151,22 @@ extension RegisterHistory {
     let proof = [first, second].flatMap { evidence($0, clusters, proofs) }
     return anomaly(
       "lost-update", Set(writes + proof).sorted(),
-      "\(reference(to: writes[0])) and \(reference(to: writes[1])) both replaced the same "
-        + "\(name(of: history.extras[writes[0]])), which was written once")
+      .sameBase(
+        one: .row(writes[0]), other: .row(writes[1]), base: term(of: history.extras[writes[0]])))
   }
 
   private func cycle(
     through start: Int, _ clusters: [Zone], _ proofs: [Int32], _ isPlaced: inout [Bool]
   ) -> Anomaly {
-    var rows = Set(evidence(start, clusters, proofs))
+    var writes: [Int] = []
     var cluster = start
     while cluster >= 0, !isPlaced[cluster] {
       isPlaced[cluster] = true
-      rows.insert(Int(clusters[cluster].write))
+      writes.append(Int(clusters[cluster].write))
       cluster = Int(clusters[cluster].parent)
     }
-    return anomaly("circular-cas", rows.sorted(), "each expected what another wrote: a cycle")
+    return anomaly(
+      "circular-cas", writes + evidence(start, clusters, proofs),
+      .eachExpectedAnother(writes: writes.map(Term.row)))
   }
 }

@@ -78,9 +78,7 @@ package struct Linearizable: Checker {
       history.completions[$0] == .ok && !history.list(of: $0).isEmpty
     }
     return read.map {
-      Anomaly(
-        "phantom-read", [$0], of: history,
-        because: "nobody wrote to \(history.name(of: history.keys[$0]))")
+      Anomaly(unwritten: .values(Array(history.list(of: $0))), read: $0, failed: nil, of: history)
     }
   }
 
@@ -183,9 +181,7 @@ struct RegisterHistory {
         findings.add(
           anomaly(
             "siblings", (own.map { [$0] } ?? history.change(among: rows)) + [row],
-            history.list(of: row).count == 1
-              ? "a collection of one value is not that value"
-              : "a register holds one value, not several"))
+            .siblings(read: .row(row), count: history.list(of: row).count)))
         continue
       case (.read, .value(let seen)): value = seen
       case (.compareAndSet, _): value = history.extras[row]
@@ -198,8 +194,9 @@ struct RegisterHistory {
       }
       let call = needsSearch ? earliest[value] ?? 0 : history.calls[write]
       if history.returns[row] < call || !needsSearch && history.precedes(row, write) {
-        let reason = "it was read before it was written" + hint(of: value, readBy: row)
-        findings.add(anomaly("future-read", [row, write], reason))
+        let reason = Reason.readTooEarly(
+          read: .row(row), value: term(of: value), write: .row(write))
+        findings.add(anomaly("future-read", [row, write], hinted(reason, value, readBy: row)))
       }
     }
     isViolated = findings.count > before
@@ -215,47 +212,38 @@ struct RegisterHistory {
     return earliest
   }
 
-  /// What to pass if a value is what registers start at: told of reads that were called before any write of
+  /// With the hint that a value may be what registers start at: told of reads that were called before any write of
   /// their register had returned.
-  private func hint(of value: Value, readBy row: Int) -> String {
-    guard facts.initial == History.nothing, text == nil else { return "" }
+  private func hinted(_ reason: Reason, _ value: Value, readBy row: Int) -> Reason {
+    guard facts.initial == History.nothing, text == nil else { return reason }
     let isAfterWrites = rows.contains { other in
       history.functions[Int(other)] != .read && history.completions[Int(other)] == .ok
         && history.precedes(Int(other), row)
     }
-    let name = name(of: value)
-    return isAfterWrites ? "" : "; if registers start at \(name): --initial \(name)"
+    return isAfterWrites ? reason : .unlessInitial(reason: reason, value: .value(value))
   }
 
   private func unwritten(_ value: Value, _ row: Int) -> Anomaly {
-    let write = failed.row(of: value)
-    if let write, !history.precedes(row, write) {
+    let (read, seen) = (Term.row(row), term(of: value))
+    if let write = failed.row(of: value), !history.precedes(row, write) {
       return anomaly(
-        "failed-but-visible", [write, row], "an operation that failed must not be seen")
+        "failed-but-visible", [write, row], .aborted(read: read, value: seen, write: .row(write)))
     }
-    let reason =
-      "nobody wrote \(name(of: value))" + (write == nil ? "" : " before it was read")
-      + hint(of: value, readBy: row)
-    return anomaly("phantom-read", [row], reason)
+    return anomaly(
+      "phantom-read", [row], hinted(.unwritten(read: read, value: seen), value, readBy: row))
   }
 
   /// An anomaly that tells its rows in turn and then why they are wrong.
-  func anomaly(_ name: String, _ rows: [Int], _ reasons: String...) -> Anomaly {
+  func anomaly(_ name: String, _ rows: [Int], _ reasons: Reason...) -> Anomaly {
     anomaly(name, rows, reasons)
   }
 
-  func anomaly(_ name: String, _ rows: [Int], _ reasons: [String]) -> Anomaly {
-    let rows = Set(text?.withTellers(rows) ?? rows).sorted()
-    return Anomaly(name, operations: (text?.history ?? history).excerpt(rows), reasons: reasons)
+  func anomaly(_ name: String, _ rows: [Int], _ reasons: [Reason]) -> Anomaly {
+    Anomaly(name, text?.withTellers(rows) ?? rows, of: text?.history ?? history, because: reasons)
   }
 
-  /// An operation, as its user knows it.
-  func reference(to row: some BinaryInteger) -> String {
-    (text?.history ?? history).reference(to: Int(row))
-  }
-
-  /// A value, for people.
-  func name(of value: Value) -> String {
-    text?.name(value) ?? history.name(ofValue: value)
+  /// A value, as its user knows it.
+  func term(of value: Value) -> Term {
+    text?.term(of: value) ?? .value(value)
   }
 }

@@ -55,13 +55,16 @@ extension RegisterHistory {
     var witness = SearchWitness(self, upTo: stuck, steps: steps)
     let rows = witness.shrink()
     let shown = rows.prefix(SearchWitness.mostShown)
-    let held = witness.startsAnywhere ? ", whatever the register held before," : ""
-    let others = rows.count > shown.count ? " and \(rows.count - shown.count) others" : ""
+
+    // Another that returned at the same instant may be all that is left.
+    let blamed =
+      rows.contains(stuck)
+      ? stuck : rows.last { history.returns[$0] == history.returns[stuck] } ?? stuck
     return anomaly(
       "no-order", Array(shown),
-      "no order of these \(count(shown.count, "operation"))\(others)\(held) explains that "
-        + "\(history.describe(stuck)) (\(reference(to: stuck)), done at \(history.time(history.returns[stuck])))"
-    )
+      .noOrder(
+        explains: shown.contains(blamed) ? .row(blamed) : nil, unshown: rows.count - shown.count,
+        fromAnyValue: witness.startsAnywhere))
   }
 }
 

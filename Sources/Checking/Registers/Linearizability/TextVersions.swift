@@ -93,19 +93,19 @@ struct TextVersions {
     for (place, row) in writers.enumerated() {
       guard row >= 0 else {
         if place < pieces.count - 1 {
-          complain([read], "nobody can have written \(name(-2 - Value(pieces[place]))) there")
+          complain([read], .misplaced(read: .row(read), piece: term(of: -2 - Value(pieces[place]))))
         }
         last = -2 - Value(pieces[place])
         continue
       }
       if history.functions[row] == .write {
-        if place > 0 { complain([row, read], "a put leaves nothing before what it puts") }
+        if place > 0 { complain([row, read], .putAfterOthers(write: .row(row), read: .row(read))) }
       } else if seen[row] == -1 {
         (seen[row], teller[row]) = (last, Int32(read))
       } else if seen[row] != last {
         complain(
           [row, Int(teller[row]), read],
-          "it was appended once, and came after \(name(seen[row])) and after \(name(last))")
+          .twoPredecessors(write: .row(row), one: term(of: seen[row]), other: term(of: last)))
       }
       last = Value(row) + 1
     }
@@ -145,16 +145,16 @@ struct TextVersions {
     return rows
   }
 
-  private mutating func complain(_ rows: [Int], _ reason: String) {
+  private mutating func complain(_ rows: [Int], _ reason: Reason) {
     findings.add(
       Anomaly("incompatible-order", rows, of: history, because: reason))
   }
 
-  /// A value of the registers, for people.
-  func name(_ value: Value) -> String {
-    guard value != 0 else { return "\"\"" }
+  /// The string that a value of the registers stands for.
+  func term(of value: Value) -> Term {
+    guard value != 0 else { return .text("") }
     let string = value < 0 ? -2 - value : history.values[Int(value) - 1]
-    return "\"\(history.strings[Int(string)])\""
+    return .text(history.strings[Int(string)])
   }
 
   /// Some rows, and the gets that told what appends among them came after.

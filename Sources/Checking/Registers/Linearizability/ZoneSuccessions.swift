@@ -52,18 +52,17 @@ extension RegisterHistory {
     }
   }
 
-  private func tell(_ rows: [Int32], _ reasons: [String]) -> Anomaly {
+  private func tell(_ rows: [Int32], _ reasons: [Reason]) -> Anomaly {
     anomaly("stale-read", rows.filter { $0 >= 0 }.map(Int.init), reasons)
   }
 
-  private func reason(_ pair: Succession) -> String {
-    "\(reference(to: pair.after)) came after \(reference(to: pair.before)): process "
-      + "\(history.name(ofProcess: history.processes[Int(pair.after)])) called it when that had returned"
+  private func reason(_ pair: Succession) -> Reason {
+    .precedes(dependency: Dependency(Int(pair.before), .process, Int(pair.after)))
   }
 
   /// Two clusters of one block of which the later comes first by a succession.
   private func disorder(_ earlier: Zone, _ later: Zone, _ pair: Succession) -> Anomaly {
-    let made = "\(name(of: history.values[Int(later.write)])) was made of what was there before it"
+    let made = Reason.derived(value: term(of: history.values[Int(later.write)]))
     return tell([earlier.write, later.write, pair.before, pair.after], [made, reason(pair)])
   }
 
@@ -81,6 +80,6 @@ extension RegisterHistory {
       return writeRead(by: Int(row)).map(Int32.init)
     }
     return tell(
-      rows + writes, pairs.map(reason) + ["what they wrote and read forms a cycle"])
+      rows + writes, pairs.map(reason) + [.contradiction])
   }
 }

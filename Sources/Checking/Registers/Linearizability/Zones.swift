@@ -146,20 +146,17 @@ extension RegisterHistory {
       "stale-read", rows.filter { $0 >= 0 }.map(Int.init), before(left, right), before(right, left))
   }
 
-  func before(_ left: Zone, _ right: Zone) -> String {
-    let reason =
-      left.firstRow < 0
-      ? "it was there at the start"
-      : "\(reference(to: left.firstRow)) returned at \(history.time(left.firstReturn)), before "
-        + "\(reference(to: right.lastRow)) was called at \(history.time(right.lastCall))"
-    return "\(value(of: left)) precedes \(value(of: right)): \(reason)"
+  func before(_ left: Zone, _ right: Zone) -> Reason {
+    let order = Dependency(Int(left.firstRow), .realtime, Int(right.lastRow))
+    return .older(
+      value: value(of: left), than: value(of: right), because: left.firstRow < 0 ? nil : order)
   }
 
-  private func value(of zone: Zone) -> String {
+  private func value(of zone: Zone) -> Term {
     let first =
       zone.write >= 0
-      ? name(of: history.values[Int(zone.write)])
-      : "the initial value \(name(of: text == nil ? facts.initial : 0))"
-    return zone.isBlock ? "\(first) and the values derived from it by cas" : first
+      ? term(of: history.values[Int(zone.write)])
+      : .initialValue(term(of: text == nil ? facts.initial : 0))
+    return zone.isBlock ? .block(first) : first
   }
 }

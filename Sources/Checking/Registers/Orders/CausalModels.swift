@@ -90,7 +90,7 @@ struct OrderJudge {
         findings.add(
           Anomaly(
             "siblings", [row], of: history,
-            because: "a register holds one value, not several"))
+            because: .siblings(read: .row(row), count: history.list(of: row).count)))
       }
     }
     if findings.count == 0, !keepsTime(read, budget) {

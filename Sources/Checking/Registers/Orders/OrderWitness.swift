@@ -37,18 +37,16 @@ struct OrderWitness {
     }
     let (few, small) = part(rows)
     let found = model.judge(few, small, budget)
-    var steps: [String] = []
+    var steps = [Reason.noOrder(explains: nil)]
     var name = "no-order"
     if case .broken(let order, let contradiction, let viewer) = found {
       name = self.name(contradiction, order)
       let who = viewer.map {
         history.processes[rows[Int(small.rows[small.nodes(of: $0).lowerBound])]]
       }
-      steps = sentences(order, contradiction, who) { rows[Int(small.rows[$0])] }
-    } else {
-      steps = ["no order of these \(count(rows.count, "operation")) explains them all"]
+      steps = reasons(order, contradiction, who) { .row(rows[Int(small.rows[$0])]) }
     }
-    return Anomaly(name, operations: history.excerpt(rows), reasons: steps)
+    return Anomaly(name, inOrder: rows, of: history, because: steps)
   }
 
   private func part(_ rows: [Int]) -> (ReadSources, SessionTable) {
@@ -69,36 +67,28 @@ struct OrderWitness {
     }
   }
 
-  private func sentences(
+  private func reasons(
     _ order: HappensBefore, _ contradiction: Contradiction, _ viewer: Int32?,
-    _ row: (Int) -> Int
-  ) -> [String] {
-    func name(_ node: Int) -> String { history.reference(to: row(node)) }
-    let who = viewer.map { "for process \(history.name(ofProcess: $0)), " } ?? ""
+    _ operation: (Int) -> Term
+  ) -> [Reason] {
+    func viewed(_ reason: Reason) -> Reason {
+      viewer.map { .inView(of: .process($0), reason: reason) } ?? reason
+    }
     let evidence = Evidence(order, contradiction)
-    var told = evidence.edges.map { edge in
-      let (source, target, read) = (Int(edge.source), Int(edge.target), Int(edge.read))
-      let saw = Int(order.table.sources[read])
-      switch edge.rule {
+    let edges: [Reason] = evidence.edges.map { edge in
+      let (read, target) = (operation(Int(edge.read)), operation(Int(edge.target)))
+      let saw = Int(order.table.sources[Int(edge.read)])
+      return switch edge.rule {
       case .overwritten:
-        return
-          "\(who)\(name(source)) comes before \(name(read)), which saw \(name(target)) instead: "
-          + "so \(name(source)) comes before \(name(target))"
-      case .missed:
-        let seen = saw < 0 ? "the initial value" : name(saw)
-        return
-          "\(name(read)) saw \(seen) and not \(name(target)), which is newer: so \(name(read)) "
-          + "comes before \(name(target))"
+        viewed(.overwrittenBefore(write: operation(Int(edge.source)), read: read, saw: target))
+      case .missed: .readBefore(read: read, saw: saw < 0 ? nil : operation(saw), write: target)
       }
     }
-    switch contradiction {
+    return switch contradiction {
     case .initial(let write, let read):
-      told.append("\(who)\(name(write)) comes before \(name(read)), which saw nothing written")
-    case .cycle:
-      let cycle = evidence.cycle.map(name).joined(separator: ", ")
-      told.append("\(who)\(cycle): each comes before the next: a cycle")
-    case .gaveUp: break
+      edges + [viewed(.sawNothingAfter(write: operation(write), read: operation(read)))]
+    case .cycle: edges + [viewed(.circular(members: evidence.cycle.dropLast().map(operation)))]
+    case .gaveUp: edges
     }
-    return told
   }
 }

@@ -182,9 +182,7 @@ struct SessionJudge {
     findings.add(
       Anomaly(
         SessionJudge.anomaly(guarantee), rows, of: history,
-        because:
-          "\(history.reference(to: step.row)) has an older version than \(history.reference(to: earlier.row)) of the same session"
-      )
+        because: .olderInSession(operation: .row(step.row), than: .row(earlier.row)))
     )
   }
 
@@ -206,9 +204,7 @@ struct SessionJudge {
       findings.add(
         Anomaly(
           SessionJudge.anomaly(guarantee), earlier + [later], of: history,
-          because:
-            "\(history.reference(to: later)) saw the initial value, which the session knew was gone"
-        ))
+          because: .initialInSession(read: .row(later))))
     }
     for cycle in orders.graph.cycles() {
       let shown = anomaly(cycle, orders, steps, guarantees)
@@ -273,7 +269,7 @@ struct SessionJudge {
     }
     return Anomaly(
       SessionJudge.anomaly(guarantees), rows, of: history,
-      because: "whichever write each of these reads saw, \(name) is broken")
+      because: .whicheverWasRead(breaks: name))
   }
 
   private func anomaly(
@@ -284,9 +280,9 @@ struct SessionJudge {
     let causes = cycle.filter { $0.row >= 0 }.flatMap { link in
       [link.row, steps.read(of: orders.write(of: link.source), before: link.row) ?? link.row]
     }
-    let values = (writes + writes.prefix(1)).map { history.name(ofValue: history.values[$0]) }
+
     return Anomaly(
       SessionJudge.anomaly(guarantees), writes + causes, of: history,
-      because: "the order of the writes would be \(values.joined(separator: ", ")): a cycle")
+      because: .circular(members: writes.map(history.value)))
   }
 }

@@ -95,11 +95,12 @@ package struct BoundedStaleness: Checker {
       case .versions(let most): Array(newer.rows.prefix(Int(clamping: most &+ 1)))
       }
     let rows = (newer.seen.map { [$0] } ?? []) + shown + [read]
-    let lag = count(Int(staleness.lags[place]), "newer write")
+
     return Anomaly(
       "stale-read", rows, of: history,
-      because: "\(lag) had returned before \(history.reference(to: read)) was called, the first "
-        + "\(history.duration(staleness.ages[place])) before")
+      because: .stale(
+        read: .row(read), newerWrites: Int(staleness.lags[place]),
+        age: .duration(staleness.ages[place])))
   }
 
   /// The write that a read saw, and the newer ones in the order of their returns.

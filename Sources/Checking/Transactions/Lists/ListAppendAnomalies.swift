@@ -37,13 +37,13 @@ extension ListAppend {
         guard !list.isEmpty else { continue }
         if isPrefix(key, list) {
           if list.count > Int(firstFailed[key]) {
-            addAborted(node, key, write(key, at: Int(firstFailed[key])), &findings)
+            addAborted(node, write(key, at: Int(firstFailed[key])), &findings)
           }
           if list.count > Int(firstPhantom[key]) {
             addPhantom(node, key, list.lowerBound + Int(firstPhantom[key]), &findings)
           }
           if list.count > Int(firstRepeat[key]) {
-            addDuplicate(node, key, list.lowerBound + Int(firstRepeat[key]), &findings)
+            addDuplicate(node, key, list, list.lowerBound + Int(firstRepeat[key]), &findings)
           }
         } else {
           checkOddList(node, key, list, &findings)
@@ -62,36 +62,38 @@ extension ListAppend {
       .min()
   }
 
-  func value(_ write: Int) -> String {
-    transactions.history.name(ofValue: writes.values[write])
+  /// An append, as reasons speak of it.
+  func term(_ write: Int) -> Term { element(Int(writes.keys[write]), writes.values[write]) }
+
+  private func element(_ key: Int, _ value: Value) -> Term {
+    .element(transactions.keys[key], value)
   }
 
   private func addAborted(
-    _ reader: Int, _ key: Int, _ write: Int?, _ findings: inout IsolationFindings
+    _ reader: Int, _ write: Int?, _ findings: inout IsolationFindings
   ) {
     guard let write else { return }
-    findings.add("G1a", [reader, Int(writes.writers[write])]) { names in
-      "\(names[0]) observed \(names[1])'s append of \(value(write)) to key "
-        + "\(transactions.name(Int32(key))), but \(names[1]) failed"
+    findings.add("G1a", [reader, Int(writes.writers[write])]) {
+      .aborted(read: $0[0], value: term(write), write: $0[1])
     }
   }
 
   private func addPhantom(
     _ reader: Int, _ key: Int, _ place: Int, _ findings: inout IsolationFindings
   ) {
-    findings.add("phantom-read", [reader]) { names in
-      let value = transactions.history.name(ofValue: transactions.history.pool[place])
-      return "\(names[0]) observed \(value) in key \(transactions.name(Int32(key))), which nobody "
-        + "appended"
+    findings.add("phantom-read", [reader]) {
+      .unwritten(read: $0[0], value: element(key, transactions.history.pool[place]))
     }
   }
 
   private func addDuplicate(
-    _ reader: Int, _ key: Int, _ place: Int, _ findings: inout IsolationFindings
+    _ reader: Int, _ key: Int, _ list: Range<Int>, _ place: Int, _ findings: inout IsolationFindings
   ) {
-    findings.add("duplicate-elements", [reader]) { names in
-      let value = transactions.history.name(ofValue: transactions.history.pool[place])
-      return "\(names[0]) observed \(value) more than once in key \(transactions.name(Int32(key)))"
+    let pool = transactions.history.pool
+    findings.add("duplicate-elements", [reader]) { _ in
+      .repeated(
+        value: element(key, pool[place]), times: pool[list].count { $0 == pool[place] }, writes: nil
+      )
     }
   }
 
@@ -101,9 +103,8 @@ extension ListAppend {
   ) {
     findings.add(
       "incompatible-order", [node] + [reader(of: key, holding: length(key))].compactMap { $0?.node }
-    ) { names in
-      "\(names[0]) and \(names[1]) read lists of key \(transactions.name(Int32(key))) of which "
-        + "neither begins with the other"
+    ) {
+      .incompatibleLists(one: $0[0], other: $0[1], key: .key(transactions.keys[key]))
     }
     let pool = transactions.history.pool
     if let place = list.first(where: { writes.find(Int32(key), pool[$0]) == nil }) {
@@ -111,12 +112,12 @@ extension ListAppend {
     }
     let failed = list.lazy.compactMap { writes.find(Int32(key), pool[$0]) }
       .first { !mayHaveHappened($0) }
-    if let failed { addAborted(node, key, failed, &findings) }
+    if let failed { addAborted(node, failed, &findings) }
     let sorted = pool[list].sorted()
     if let twice = zip(sorted, sorted.dropFirst()).first(where: { $0 == $1 })?.0,
       let place = list.first(where: { pool[$0] == twice })
     {
-      addDuplicate(node, key, place, &findings)
+      addDuplicate(node, key, list, place, &findings)
     }
   }
 
@@ -128,9 +129,8 @@ extension ListAppend {
       ? write(key, at: list.count - 1)
       : writes.find(Int32(key), transactions.history.pool[list.upperBound - 1])
     guard let last, isIntermediate[last], Int(writes.writers[last]) != node else { return }
-    findings.add("G1b", [node, Int(writes.writers[last])]) { names in
-      "\(names[0]) observed \(names[1])'s append of \(value(last)) to key "
-        + "\(transactions.name(Int32(key))), but not \(names[1])'s later append to it"
+    findings.add("G1b", [node, Int(writes.writers[last])]) {
+      .intermediate(read: $0[0], value: term(last), write: $0[1])
     }
   }
 
@@ -148,11 +148,8 @@ extension ListAppend {
         findings.add(
           "dirty-update", [dirty, write].map { Int(writes.writers[$0]) },
           restingOn: [evidence(of: key, holding: place + 1)].compactMap { $0 }
-        ) { names in
-          [
-            "\(names[1]) appended \(value(write)) to key \(transactions.name(Int32(key))) on top of "
-              + "\(names[0])'s append of \(value(dirty)), but \(names[0]) failed"
-          ]
+        ) {
+          .dirtyUpdate(write: $0[1], value: term(write), failed: $0[0], base: term(dirty))
         }
       }
     }
@@ -183,9 +180,8 @@ extension ListAppend {
       }
     }
     guard !isRight else { return }
-    findings.add("internal", [node]) { names in
-      "\(names[0]) read a list of key \(transactions.name(Int32(key))) that contradicts what it had "
-        + "read and appended itself"
+    findings.add("internal", [node]) {
+      .internallyInconsistent(read: $0[0], value: .key(transactions.keys[key]), own: nil)
     }
   }
 
@@ -198,9 +194,8 @@ extension ListAppend {
     for place in before
     where Int(transactions.stepKeys[place]) == key && history.steps[place].function == .read {
       guard history.pool[transactions.list(place)].contains(step.value) else { continue }
-      findings.add("future-read", [node]) { names in
-        "\(names[0]) observed \(history.name(ofValue: step.value)) in key "
-          + "\(transactions.name(Int32(key))) before it appended it itself"
+      findings.add("future-read", [node]) {
+        .readTooEarly(read: $0[0], value: element(key, step.value), write: $0[0])
       }
       return
     }

@@ -72,20 +72,14 @@ extension ListAppend {
     return late.sorted()
   }
 
-  /// Why one transaction must come before another.
-  func reason(_ link: CycleLink, _ source: String, _ target: String) -> String? {
+  /// The versions for which one transaction must come before another.
+  func versions(of link: CycleLink) -> VersionPair? {
     switch link.kind {
-    case .ww: writeReason(link, source, target)
-    case .wr: readReason(link, source, target)
-    case .rw: overwriteReason(link, source, target)
+    case .ww: writes(of: link).map { (term($0.before), term($0.after)) }
+    case .wr: observed(link).map { (term($0), nil) }
+    case .rw: overwritten(link)
     default: nil
     }
-  }
-
-  private func writeReason(_ link: CycleLink, _ source: String, _ target: String) -> String? {
-    guard let (before, after) = writes(of: link) else { return nil }
-    return "\(target) appended \(value(after)) after \(source) appended \(value(before)) to key "
-      + transactions.name(writes.keys[after])
   }
 
   /// The writes for which one transaction comes before another: to one key, one right after the other.
@@ -111,20 +105,19 @@ extension ListAppend {
     return nil
   }
 
-  private func readReason(_ link: CycleLink, _ source: String, _ target: String) -> String? {
+  private func observed(_ link: CycleLink) -> Int? {
     let history = transactions.history
     for place in transactions.steps(link.target) where history.steps[place].function == .read {
       let key = transactions.stepKeys[place]
       guard let last = seen(Int(key), transactions.list(place))?.last,
         Int(writes.writers[last]) == link.source
       else { continue }
-      return "\(target) observed \(source)'s append of "
-        + "\(history.name(ofValue: writes.values[last])) to key \(transactions.name(key))"
+      return last
     }
     return nil
   }
 
-  private func overwriteReason(_ link: CycleLink, _ source: String, _ target: String) -> String? {
+  private func overwritten(_ link: CycleLink) -> VersionPair? {
     let history = transactions.history
     for place in transactions.steps(link.source) where history.steps[place].function == .read {
       let key = transactions.stepKeys[place]
@@ -136,12 +129,7 @@ extension ListAppend {
           let write = writes.find(key, step.value)
         else { continue }
         guard known == write || (known == nil && places[write] < 0) else { continue }
-        let value = history.name(ofValue: step.value)
-        let name = transactions.name(key)
-        return count == 0
-          ? "\(source) observed the initial state of key \(name), which \(target) changed by "
-            + "appending \(value)"
-          : "\(source) did not observe \(target)'s append of \(value) to key \(name)"
+        return (.prefix(transactions.keys[Int(key)], length: count), term(write))
       }
     }
     return nil

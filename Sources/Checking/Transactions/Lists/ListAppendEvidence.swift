@@ -27,9 +27,10 @@ extension ListAppend {
   /// Who shows in which order the first appends to a key came.
   func evidence(of key: Int, holding count: Int) -> IsolationFindings.Evidence? {
     reader(of: key, holding: count).map { reader in
-      IsolationFindings.Evidence(nodes: [reader.node]) { names in
-        "\(names[0]) shows the order of appends to key \(transactions.name(Int32(key))): "
-          + elements(of: reader.list)
+      IsolationFindings.Evidence(nodes: [reader.node]) {
+        .listOrder(
+          read: $0[0], key: .key(transactions.keys[key]),
+          elements: Array(transactions.history.pool[reader.list]))
       }
     }
   }
@@ -56,10 +57,4 @@ extension ListAppend {
     return shortest
   }
 
-  /// The elements of a list, for people: the last ones of a long list.
-  private func elements(of list: Range<Int>) -> String {
-    let history = transactions.history
-    let shown = history.pool[list].suffix(12).map(history.name(ofValue:))
-    return (shown.count < list.count ? "... " : "") + shown.joined(separator: " ")
-  }
 }

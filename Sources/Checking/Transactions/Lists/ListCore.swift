@@ -102,11 +102,3 @@ struct ListCore {
     return nil
   }
 }
-
-extension ListAppend {
-  /// "the append of 3 to key x".
-  func describe(_ write: Int) -> String {
-    "the append of \(transactions.history.name(ofValue: writes.values[write])) to key "
-      + transactions.name(writes.keys[write])
-  }
-}

@@ -126,11 +126,10 @@ struct Register {
     version < keyCount ? Int32(version) : values.keys[version - keyCount]
   }
 
-  /// "x = 3", "x before any write".
-  func describe(_ version: Int) -> String {
-    let name = transactions.name(key(version))
-    guard version >= keyCount else { return "key \(name) before any write" }
-    let value = values.values[version - keyCount]
-    return "key \(name) = \(transactions.history.name(ofValue: value))"
+  /// A version, as reasons speak of it.
+  func term(_ version: Int) -> Term {
+    let key = transactions.keys[Int(key(version))]
+    return version < keyCount
+      ? .initialState(key) : .version(key, values.values[version - keyCount])
   }
 }

@@ -34,15 +34,10 @@ extension Register {
     }
   }
 
-  /// Why one transaction must come before another.
-  func reason(
-    _ link: CycleLink, _ order: VersionOrder, _ source: String, _ target: String
-  ) -> String? {
-    guard let (seen, other) = versions(of: link, order) else { return nil }
-    if link.kind == .wr { return "\(target) read \(describe(seen)), which \(source) wrote" }
-    let verb = link.kind == .ww ? "wrote" : "read"
-    return "\(source) \(verb) \(describe(seen)), and \(target) wrote \(describe(other)), which "
-      + "comes later"
+  /// The versions of an edge, as reasons speak of them.
+  func terms(of link: CycleLink, _ order: VersionOrder) -> VersionPair? {
+    guard !link.kind.isDisjoint(with: .data) else { return nil }
+    return versions(of: link, order).map { (term($0), link.kind == .wr ? nil : term($1)) }
   }
 
   /// The versions for which one transaction comes before another: that of the first and that of the second.
@@ -76,9 +71,9 @@ extension Register {
         if let own = earlier.last(where: { transactions.stepKeys[$0] == key }),
           self.version(own) != version
         {
-          findings.add("internal", [node]) { names in
-            "\(names[0]) read \(describe(Int(version))), though before it saw or wrote "
-              + describe(Int(self.version(own)))
+          findings.add("internal", [node]) {
+            .internallyInconsistent(
+              read: $0[0], value: term(Int(version)), own: term(Int(self.version(own))))
           }
           if !earlier.contains(where: { isWrite($0, of: key) }) {
             addUnrepeated(node, Int(self.version(own)), Int(version), &findings)
@@ -87,24 +82,23 @@ extension Register {
         guard version >= keyCount else { continue }
         let writer = Int(originators[Int(version)])
         guard writer >= 0 else {
-          findings.add("phantom-read", [node]) { names in
-            "\(names[0]) read \(describe(Int(version))), which nobody wrote"
+          findings.add("phantom-read", [node]) {
+            .unwritten(read: $0[0], value: term(Int(version)))
           }
           continue
         }
         if writer == node {
           guard values.places[Int(version) - keyCount] > Int32(place) else { continue }
-          findings.add("future-read", [node]) { names in
-            "\(names[0]) read \(describe(Int(version))) before it wrote that itself"
+          findings.add("future-read", [node]) {
+            .readTooEarly(read: $0[0], value: term(Int(version)), write: $0[0])
           }
         } else if transactions.completion(writer) == .fail {
-          findings.add("G1a", [node, writer]) { names in
-            "\(names[0]) read \(describe(Int(version))), which \(names[1]) wrote, but \(names[1]) "
-              + "failed"
+          findings.add("G1a", [node, writer]) {
+            .aborted(read: $0[0], value: term(Int(version)), write: $0[1])
           }
         } else if writers[Int(version)] < 0 {
-          findings.add("G1b", [node, writer]) { names in
-            "\(names[0]) read \(describe(Int(version))), which \(names[1]) wrote and then overwrote"
+          findings.add("G1b", [node, writer]) {
+            .intermediate(read: $0[0], value: term(Int(version)), write: $0[1])
           }
         }
       }
@@ -122,9 +116,8 @@ extension Register {
   ) {
     let others = [first, second].map { Int(originators[$0]) }.filter { $0 >= 0 && $0 != node }
     guard !others.isEmpty else { return }
-    findings.add("G-single-item", [node] + others) { names in
-      "\(names[0]) read \(describe(first)) and then \(describe(second)): \(names[1]) came both before and "
-        + "after it"
+    findings.add("G-single-item", [node] + others) {
+      .unrepeatable(read: $0[0], first: term(first), second: term(second), write: $0[1])
     }
   }
 
@@ -146,11 +139,9 @@ extension Register {
       findings.add(
         "lost-update", [Int(writers[between]), Int(access.transaction)],
         restingOn: evidence(along: path, order)
-      ) { names in
-        [
-          "\(names[1]) read \(describe(Int(access.read))) and wrote \(describe(Int(access.write))) over "
-            + "\(names[0])'s \(describe(between)): one update is lost"
-        ]
+      ) {
+        .overwritten(
+          write: $0[0], lost: term(between), update: $0[1], with: term(Int(access.write)))
       }
       // One tells all: which are there at all is asked, not how many.
       return
@@ -164,7 +155,7 @@ extension Register {
       guard transactions.completion(Int(access.transaction)) == .ok else { continue }
       updates.add(Int(access.read), access.transaction)
     }
-    updates.report(to: &findings) { "read \(describe($0)) and then wrote it" }
+    updates.report(to: &findings, term)
   }
 }
 
@@ -191,9 +182,7 @@ extension ListAppend {
     updates.report(to: &findings) { state in
       var key = 0
       while key + 1 < transactions.keys.count, Int(starts[key + 1]) + key + 1 <= state { key += 1 }
-      let count = state - Int(starts[key]) - key
-      return "read the first \(Checking.count(count, "element")) of key "
-        + "\(transactions.name(Int32(key))) and then appended to it"
+      return .prefix(transactions.keys[key], length: state - Int(starts[key]) - key)
     }
   }
 }
@@ -220,11 +209,8 @@ extension ListAppend {
       findings.add(
         "lost-update", [other, node],
         restingOn: [evidence(of: Int(key), holding: Int(places[write]) + 1)].compactMap { $0 }
-      ) { names in
-        [
-          "\(names[1]) read key \(transactions.name(key)) without \(names[0])'s append of \(value(next)) and "
-            + "then appended \(value(write)) after it: one update is lost"
-        ]
+      ) {
+        .overwritten(write: $0[0], lost: term(next), update: $0[1], with: term(write))
       }
     }
   }
@@ -246,10 +232,10 @@ struct LostUpdates {
     }
   }
 
-  func report(to findings: inout IsolationFindings, _ describe: (Int) -> String) {
+  func report(to findings: inout IsolationFindings, _ term: (Int) -> Term) {
     for pair in pairs {
-      findings.add("lost-update", [Int(pair.one), Int(pair.two)]) { names in
-        "\(names[0]) and \(names[1]) both \(describe(pair.state)): one update is lost"
+      findings.add("lost-update", [Int(pair.one), Int(pair.two)]) {
+        .sameBase(one: $0[0], other: $0[1], base: term(pair.state))
       }
     }
   }

@@ -38,38 +38,33 @@ extension Register {
   private func evidence(
     _ before: Int, _ after: Int, _ ground: VersionOrder.Ground?
   ) -> IsolationFindings.Evidence? {
-    let (earlier, later) = (describe(before), describe(after))
+    func shown(by nodes: [Int]?, _ assumption: Reason.Assumption) -> IsolationFindings.Evidence? {
+      let (earlier, later) = (term(before), term(after))
+      return nodes.map { nodes in
+        IsolationFindings.Evidence(nodes: nodes) {
+          .versionOrder(earlier: earlier, later: later, by: assumption, shownBy: $0)
+        }
+      }
+    }
     switch ground {
     case .first, nil: return nil
     case .follows:
-      return accesses.first { $0.read == Int32(before) && $0.write == Int32(after) }.map { access in
-        IsolationFindings.Evidence(nodes: [Int(access.transaction)]) { names in
-          "\(names[0]) wrote \(later) after it had read \(earlier)"
-        }
-      }
+      let access = accesses.first { $0.read == Int32(before) && $0.write == Int32(after) }
+      return shown(by: access.map { [Int($0.transaction)] }, .writesFollowReads)
     case .told:
       guard writers[before] >= 0, writers[after] >= 0 else { return nil }
-      return IsolationFindings.Evidence(nodes: [before, after].map { Int(writers[$0]) }) { names in
-        "\(names[0]) wrote \(earlier), and the database told that \(names[1])'s \(later) came after it"
-      }
+      return shown(by: [before, after].map { Int(writers[$0]) }, .told)
     case .sequential:
-      return pair(before, after) { history, first, second in
+      let pair = pair(before, after) { history, first, second in
         history.processes[first] == history.processes[second]
           && history.returns[first] <= history.calls[second]
-      }.map { pair in
-        IsolationFindings.Evidence(nodes: pair) { names in
-          "one process did \(names[0]), which left it with \(earlier), before \(names[1]), which "
-            + "met \(later)"
-        }
       }
+      return shown(by: pair, .sequential)
     case .linearizable:
-      return pair(before, after) { history, first, second in
+      let pair = pair(before, after) { history, first, second in
         history.returns[first] < history.calls[second]
-      }.map { pair in
-        IsolationFindings.Evidence(nodes: pair) { names in
-          "\(names[0]), which left \(earlier), was over before \(names[1]), which met \(later)"
-        }
       }
+      return shown(by: pair, .linearizable)
     }
   }
 

@@ -39,35 +39,37 @@ struct VersionOrder {
       // Only what somebody saw, or may have left behind.
       edges.add(Int(register.key(version)), version, VersionOrder.initial)
     }
-    var steps: [(EdgeKinds, String)] = [(VersionOrder.initial, "")]
+    var steps: [(EdgeKinds, Reason.Assumption)] = []
     if register.transactions.history.hasVersions {
-      steps.append((VersionOrder.told, "the versions that the database told"))
+      steps.append((VersionOrder.told, .told))
       VersionOrder.addTold(register, &edges)
     }
     if assumptions.contains(.writesFollowReads) {
-      steps.append((VersionOrder.follows, "writes following reads in each transaction"))
+      steps.append((VersionOrder.follows, .writesFollowReads))
       for access in register.accesses where access.read >= 0 && access.write >= 0 {
         guard access.read != access.write else { continue }
         edges.add(Int(access.read), Int(access.write), VersionOrder.follows)
       }
     }
     if assumptions.contains(.sequential) {
-      steps.append((VersionOrder.sequential, "each process seeing each key in order"))
+      steps.append((VersionOrder.sequential, .sequential))
       VersionOrder.addSequential(register, &edges)
     }
     if assumptions.contains(.linearizable) {
-      steps.append((VersionOrder.linearizable, "each key being linearizable"))
+      steps.append((VersionOrder.linearizable, .linearizable))
       VersionOrder.addLinearizable(register, &edges)
     }
     graph = DependencyGraph(
       edges, weights: [UInt8](repeating: 1, count: register.versionCount))
-    for (kind, name) in steps {
+    // Nothing leads to an initial state, so these edges alone make no cycle.
+    kinds = VersionOrder.initial
+    for (kind, assumption) in steps {
       let parts = Components(graph, kinds.union(kind))
       guard parts.hasCycle else {
         kinds.formUnion(kind)
         continue
       }
-      report(register, parts, kinds.union(kind), name, &findings)
+      report(register, parts, kinds.union(kind), assumption, &findings)
     }
   }
 
@@ -129,7 +131,7 @@ struct VersionOrder {
   func ranks() -> [Int32] { Components(graph, kinds).number }
 
   private func report(
-    _ register: Register, _ parts: Components, _ mask: EdgeKinds, _ assumption: String,
+    _ register: Register, _ parts: Components, _ mask: EdgeKinds, _ assumption: Reason.Assumption,
     _ findings: inout IsolationFindings
   ) {
     var starts: [(source: Int, edge: Int)] = []
@@ -147,10 +149,7 @@ struct VersionOrder {
       findings.add(
         "cyclic-versions", [], restingOn: register.evidence(along: cycle, self, among: mask)
       ) { _ in
-        [
-          "given \(assumption), \(cycle.map(register.describe).joined(separator: " < ")): "
-            + "a contradiction"
-        ]
+        .given(assumption: assumption, reason: .circular(members: versions.map(register.term)))
       }
     }
   }

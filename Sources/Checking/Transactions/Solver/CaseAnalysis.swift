@@ -1,4 +1,4 @@
-// Why no order of versions explains some transactions, in words: a cycle of what is certain, or of two
+// Why no order of versions explains some transactions: a cycle of what is certain, or of two
 // versions one first, what follows, then the other. Made for the few transactions of a witness.
 
 struct CaseAnalysis {
@@ -12,36 +12,32 @@ struct CaseAnalysis {
 
   /// Cases that together contradict some assumptions.
   private struct Proof {
-    var lines: [String] = []
-    /// What is certain of what the lines argue with, whichever version came first.
-    var certain: [CycleLink] = []
+    var cases: [Reason] = []
     /// The assumptions that they rest on.
     var used: Set<OrderLiteral> = []
   }
 
   private let instance: OrderInstance
   private let question: OrderQuery
-  private let names: [String]
+  /// The transactions that are shown.
+  private let shown: [Term]
   private let pairs: [(one: Int32, two: Int32)]
   /// How many more contradictions may be looked for.
   private var patience = 400
-  private static let mostLines = 40
+  private static let mostCases = 40
 
-  init(_ instance: OrderInstance, _ question: OrderQuery, _ names: [String]) {
+  init(_ instance: OrderInstance, _ question: OrderQuery, _ shown: [Term]) {
     self.instance = instance
     self.question = question
-    self.names = names
+    self.shown = shown
     pairs = instance.polygraph.pairs()
   }
 
-  /// One sentence for each case, and what is certain in them.
-  mutating func sentences() -> (lines: [String], certain: [CycleLink]) {
-    let proof = proof([])
-    let rest = proof.lines.count > CaseAnalysis.mostLines || patience <= 0
-    return (
-      proof.lines.prefix(CaseAnalysis.mostLines) + (rest ? ["and so on for all other orders"] : []),
-      proof.certain
-    )
+  /// One reason for each case.
+  mutating func reasons() -> [Reason] {
+    let cases = proof([]).cases
+    let hasMore = cases.count > CaseAnalysis.mostCases || patience <= 0
+    return cases.prefix(CaseAnalysis.mostCases) + (hasMore ? [.otherCases] : [])
   }
 
   /// The contradiction that some assumptions lead to.
@@ -63,8 +59,7 @@ struct CaseAnalysis {
     let one = proof(assumed + [first])
     guard one.used.contains(first) else { return one }
     return Proof(
-      lines: one.lines + others.lines,
-      certain: one.certain + others.certain.filter { !one.certain.contains($0) },
+      cases: one.cases + others.cases,
       used: one.used.union(others.used).subtracting([first, first ^ 1]))
   }
 
@@ -153,25 +148,15 @@ struct CaseAnalysis {
     return nil
   }
 
-  /// "If key x = 1 came before key x = 2, then T1 < T2, because ..., and T2 < T1, because ...: a contradiction".
+  /// A cycle with the assumptions that it needs.
   private func proof(_ cycle: [Edge], _ assumed: [OrderLiteral]) -> Proof {
     let used = assumed.filter { literal in cycle.contains { $0.assumed == literal } }
-    let suppositions = used.map { literal in
-      let (one, two) = ordered(literal)
-      return "\(instance.describe(one)) came before \(instance.describe(two))"
+    let steps = links(cycle).map(dependency)
+    guard !used.isEmpty else { return Proof(cases: [.cycle(dependencies: steps)]) }
+    let supposed = used.map(ordered).map {
+      Reason.older(value: instance.term($0), than: instance.term($1), because: nil)
     }
-    let opening = suppositions.isEmpty ? "" : "If \(suppositions.joined(separator: " and ")), then "
-    let links = links(cycle)
-    var certain: [CycleLink] = []
-    for link in links where link.assumed < 0 {
-      guard let source = transaction(link.source), let target = transaction(link.target) else {
-        continue
-      }
-      let link = CycleLink(source: source, target: target, kind: link.kind)
-      if !certain.contains(link) { certain.append(link) }
-    }
-    let line = opening + links.map(clause).joined(separator: "; and ") + ": a contradiction"
-    return Proof(lines: [line], certain: certain, used: Set(used))
+    return Proof(cases: [.cycleIf(supposed: supposed, dependencies: steps)], used: Set(used))
   }
 
   /// A cycle from transaction to transaction, without the nodes between.
@@ -193,7 +178,7 @@ struct CaseAnalysis {
   private func transaction(_ node: Int) -> Int? {
     guard node < instance.transactions.count else { return nil }
     let transaction = Int(instance.transactions[node])
-    return transaction < names.count ? transaction : nil
+    return transaction < shown.count ? transaction : nil
   }
 
   /// Whether a node is a transaction, seen or not.
@@ -201,30 +186,24 @@ struct CaseAnalysis {
     transaction(node) != nil || instance.polygraph.writers.contains(Int32(node))
   }
 
-  private func name(_ node: Int) -> String {
-    if let transaction = transaction(node) { return names[transaction] }
+  private func term(_ node: Int) -> Term {
+    if let transaction = transaction(node) { return shown[transaction] }
     let version = instance.polygraph.writers.firstIndex(of: Int32(node)) ?? 0
-    return "whoever wrote \(instance.describe(Int32(version)))"
+    return .writer(of: instance.term(Int32(version)))
   }
 
-  private func clause(_ edge: Edge) -> String {
-    let (source, target) = (name(edge.source), name(edge.target))
-    let why: String?
-    if edge.kind == .process {
-      why = "one process did \(source) before \(target)"
-    } else if edge.kind == .realtime {
-      why = "\(source) had returned before \(target) was called"
-    } else if edge.assumed >= 0, edge.kind == .rw {
+  private func dependency(_ edge: Edge) -> Dependency {
+    var versions: VersionPair?
+    if edge.assumed >= 0, edge.kind == .rw {
       let (one, two) = ordered(edge.assumed)
-      why = "\(source) read \(instance.describe(one)) and \(target) wrote \(instance.describe(two))"
+      versions = (instance.term(one), instance.term(two))
     } else if edge.assumed < 0, let one = transaction(edge.source),
       let two = transaction(edge.target)
     {
-      why = instance.reason(CycleLink(source: one, target: two, kind: edge.kind), source, target)
-    } else {
-      why = nil
+      versions = instance.versions(of: CycleLink(source: one, target: two, kind: edge.kind))
     }
-    let reason = why.map { ", because \($0)" } ?? ""
-    return "\(source) < \(target)\(reason)"
+    var dependency = Dependency(term(edge.source), edge.kind, term(edge.target), versions)
+    dependency.isSupposed = edge.assumed >= 0
+    return dependency
   }
 }

@@ -136,19 +136,19 @@ struct OrderInstance {
     return OrderProblem.answer(polygraph, question, &budget)
   }
 
-  /// Why one transaction must come before another, as the data tell.
-  func reason(_ link: CycleLink, _ source: String, _ target: String) -> String? {
+  /// The versions for which one transaction must come before another, as the data tell.
+  func versions(of link: CycleLink) -> VersionPair? {
     switch objects {
-    case .lists(let lists): lists.reason(link, source, target)
-    case .registers(let register, let order): register.reason(link, order, source, target)
+    case .lists(let lists): lists.versions(of: link)
+    case .registers(let register, let order): register.terms(of: link, order)
     }
   }
 
-  /// "key x = 3".
-  func describe(_ version: Int32) -> String {
+  /// A version, as reasons speak of it.
+  func term(_ version: Int32) -> Term {
     switch objects {
-    case .lists(let lists): lists.describe(Int(version))
-    case .registers(let register, _): register.describe(Int(version))
+    case .lists(let lists): lists.term(Int(version))
+    case .registers(let register, _): register.term(Int(version))
     }
   }
 }

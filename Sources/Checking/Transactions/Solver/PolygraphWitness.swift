@@ -58,22 +58,12 @@ struct PolygraphWitness {
 
   func anomaly() -> Anomaly {
     let part = history.part(rows)
-    let transactions = Transactions(part)
-    let shown = Array((0..<transactions.count).prefix(PolygraphWitness.mostShown))
-    var findings = IsolationFindings(transactions)
-    var lines = ["These and more, \(rows.count) in all, contradict each other"]
-    var links: [Anomaly.Link] = []
-    if isTold {
-      var cases = CaseAnalysis(OrderInstance(part, facts), question, shown.map { "T\($0 + 1)" })
-      let told = cases.sentences()
-      lines = told.lines
-      func row(_ node: Int) -> Int { part.origin(of: Int(transactions.rows[node])) }
-      links = told.certain.map {
-        Anomaly.Link(before: row($0.source), after: row($0.target), reason: $0.kind.name)
-      }
+    let shown = Transactions(part).rows.prefix(PolygraphWitness.mostShown).map(Int.init)
+    guard isTold else {
+      let reason = Reason.noOrder(explains: nil, unshown: rows.count - shown.count)
+      return Anomaly(question.anomaly, inOrder: shown, of: part, because: [reason])
     }
-    findings.add(question.anomaly, shown, restingOn: [], links: links) { _ in lines }
-    return findings.groups.first?.kept.first
-      ?? Anomaly(question.anomaly, rows, of: history)
+    var cases = CaseAnalysis(OrderInstance(part, facts), question, shown.map(Term.row))
+    return Anomaly(question.anomaly, inOrder: shown, of: part, because: cases.reasons())
   }
 }

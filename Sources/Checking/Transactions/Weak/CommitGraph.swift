@@ -10,12 +10,11 @@ import Histories
 enum CommitReason {
   case session, reads, model
 
-  /// As drawings and JSON have it.
-  var word: String {
+  var kind: Dependency.Kind {
     switch self {
-    case .session: "process"
-    case .reads: "wr"
-    case .model: "commit order"
+    case .session: .process
+    case .reads: .wr
+    case .model: .commitOrder
     }
   }
 }

@@ -12,9 +12,13 @@ struct ListTransactions {
   private(set) var told: [(before: Int, after: Int, witness: Int, key: Key)] = []
 
   private var elements: [Element: Key] = [:]
+  /// The list of each register that stands for an element.
+  private var lists: [Key: Key] = [:]
   /// What anybody appended; other elements tell nothing of who came first.
   private var appended: Set<Element> = []
-  private var next: Key = 0
+  /// The keys of the lists, and the last one that was given to an element: those after them, round the end of the range.
+  private let taken: Set<Key>
+  private var last: Key
 
   private struct Element: Hashable {
     var key: Key
@@ -22,10 +26,11 @@ struct ListTransactions {
   }
 
   init(_ history: History) {
+    taken = Set(history.steps.lazy.map(\.key))
+    last = taken.max() ?? 0
     for step in history.steps where step.function == .append {
       appended.insert(Element(key: step.key, value: step.value))
     }
-    next = (history.steps.map(\.key).max() ?? 0) + 1
     registers = History(namesOf: history)
     registers.evidence = history.evidence
     for row in 0..<history.count {
@@ -45,10 +50,13 @@ struct ListTransactions {
   private mutating func register(_ key: Key, _ value: Value) -> Key {
     let element = Element(key: key, value: value)
     if let known = elements[element] { return known }
-    elements[element] = next
-    next += 1
-    return next - 1
+    repeat { last &+= 1 } while taken.contains(last)
+    (elements[element], lists[last]) = (last, key)
+    return last
   }
+
+  /// The list that a register stands for, or for an element of which.
+  func list(of register: Key) -> Key { lists[register] ?? register }
 
   private mutating func translate(_ history: History, _ row: Int, _ steps: inout [Step]) {
     var own: [Key: [Value]] = [:]

@@ -38,6 +38,9 @@ struct TransactionTable {
   /// A row that read or wrote what no register holds.
   private(set) var unreadable: Int?
   private(set) var findings = Findings()
+  /// What witnesses show: the rows as they were given, with their lists and their processes.
+  private let given: History
+  private let lists: ListTransactions?
 
   var count: Int { rows.count }
   var sessionCount: Int { sessionStarts.count - 1 }
@@ -50,7 +53,20 @@ struct TransactionTable {
     Int(readStarts[transaction])..<Int(readStarts[transaction + 1])
   }
 
-  init(_ history: History, _ facts: Facts) {
+  /// The key that a user knows for one of the registers that are judged.
+  func key(of register: Key) -> Term { .key(lists?.list(of: register) ?? register) }
+
+  private func version(_ register: Key, _ value: Value) -> Term {
+    lists.map { .element($0.list(of: register), value) } ?? .version(register, value)
+  }
+
+  /// - Parameters:
+  ///   - lists: The same transactions over registers, if they are over lists.
+  ///   - countsSessions: If not, each transaction is a session of its own.
+  init(_ given: History, _ lists: ListTransactions?, countsSessions: Bool, _ facts: Facts) {
+    (self.given, self.lists) = (given, lists)
+    let registers = lists?.registers ?? given
+    let history = countsSessions ? registers : registers.withoutSessions
     var failed: [Int32] = []
     order(history, &failed)
     let names = number(history)
@@ -183,10 +199,10 @@ struct TransactionTable {
           if value == nil, facts.emptyReadsSayNothing { continue }
           answers += 1
           if stamp[Int(key)] == transaction {
-            if value != own[Int(key)] { notOwn(history, row, step, own[Int(key)]) }
+            if value != own[Int(key)] { notOwn(row, step, own[Int(key)]) }
             continue
           }
-          let writer = writer(history, facts, transaction, step, value, key, table)
+          let writer = writer(facts, transaction, step, value, key, table)
           guard let writer else { continue }
           readKeys.append(key)
           readWriters.append(writer)
@@ -197,7 +213,7 @@ struct TransactionTable {
 
   /// The transaction that a read of another's value read from; nil if there is no right one.
   private mutating func writer(
-    _ history: History, _ facts: Facts, _ transaction: Int, _ step: Step, _ value: Value?,
+    _ facts: Facts, _ transaction: Int, _ step: Step, _ value: Value?,
     _ key: Int32, _ table: ValueTable
   ) -> Int32? {
     guard let value else { return TransactionTable.initially }
@@ -205,9 +221,7 @@ struct TransactionTable {
     let found = table.find(key, value)
     guard found >= 0 else {
       if value == facts.initial { return TransactionTable.initially }
-      add(
-        history, "phantom-read", [row],
-        "nobody wrote \(history.name(ofValue: value)) to \(history.name(of: step.key))")
+      add("phantom-read", [row], .unwritten(read: .row(row), value: version(step.key, value)))
       return nil
     }
     let record = table.records[found]
@@ -216,34 +230,35 @@ struct TransactionTable {
       answers -= 1
       return nil
     }
-    func what() -> String { "\(history.name(ofValue: value)) of \(history.name(of: step.key))" }
-    if record.transaction < 0 {
-      add(history, "G1a", [Int(record.row), row], "\(what()) was read, but its transaction failed")
-    } else if record.transaction == transaction {
-      add(history, "future-read", [row], "\(what()) was read before the same transaction wrote it")
-    } else if record.isIntermediate {
-      add(
-        history, "G1b", [Int(record.row), row],
-        "\(what()) was read, but its transaction overwrote it before it ended")
-    } else {
+    guard record.transaction < 0 || record.transaction == transaction || record.isIntermediate
+    else {
       return record.transaction
+    }
+    let (read, seen, write) = (Term.row(row), version(step.key, value), Term.row(Int(record.row)))
+    if record.transaction < 0 {
+      add("G1a", [Int(record.row), row], .aborted(read: read, value: seen, write: write))
+    } else if record.transaction == transaction {
+      add("future-read", [row], .readTooEarly(read: read, value: seen, write: read))
+    } else {
+      add("G1b", [Int(record.row), row], .intermediate(read: read, value: seen, write: write))
     }
     return nil
   }
 
-  private mutating func notOwn(_ history: History, _ row: Int, _ step: Step, _ own: Value) {
-    let seen = step.shape == .scalar ? history.name(ofValue: step.value) : "nothing"
+  private mutating func notOwn(_ row: Int, _ step: Step, _ own: Value) {
+    let seen: Term =
+      step.shape == .scalar ? .version(step.key, step.value) : .initialState(step.key)
     add(
-      history, "internal", [row],
-      "it read \(seen) from \(history.name(of: step.key)) after it had written \(history.name(ofValue: own)) there itself"
+      "internal", [row],
+      lists == nil
+        ? .internallyInconsistent(read: .row(row), value: seen, own: .version(step.key, own))
+        : .internallyInconsistent(read: .row(row), value: key(of: step.key), own: nil)
     )
   }
 
-  private mutating func add(
-    _ history: History, _ name: String, _ rows: [Int], _ reason: String
-  ) {
-    findings.add(
-      Anomaly(name, rows, of: history, because: reason))
+  private mutating func add(_ name: String, _ rows: [Int], _ reason: Reason) {
+    let given = given
+    findings.add(Anomaly(name, rows, of: given, because: reason))
   }
 
   /// The keys that transactions wrote; those of transactions that did not happen are left out.

@@ -75,8 +75,7 @@ struct WeakJudge {
     if countsSessions, let reason = HistoryEvidence.sessions.reason(missingFrom: history) {
       return Verdict(checker: name, judged: 0, anomalies: [], unknown: reason)
     }
-    let registers = lists?.registers ?? history
-    let table = TransactionTable(countsSessions ? registers : registers.withoutSessions, facts)
+    let table = TransactionTable(history, lists, countsSessions: countsSessions, facts)
     var findings = table.findings
     if let foreign = table.foreign {
       return findings.verdict(

@@ -1,6 +1,5 @@
-// A cycle of the commit order in words: the transactions, then one sentence for each step of the cycle
-// with its reason. Edges carry no reasons, so that there may be millions of them: the reader that made
-// one necessary is found again here.
+// A cycle of the commit order, each step with its reason. Edges carry no reasons, so that there may be millions of them:
+// the reader that made one necessary is found again here.
 
 import Histories
 
@@ -25,57 +24,28 @@ struct WeakWitness {
   /// The shortest cycle of the graph.
   func anomaly() -> Anomaly {
     let cycle = graph.shortestCycle()
-    var members: [Int] = []
-    func add(_ transaction: Int) {
-      if !members.contains(transaction) { members.append(transaction) }
-    }
-    for step in cycle { add(step.source) }
-    var reasons: [CommitGraphReason] = []
-    for step in cycle {
-      let reason = reason(step)
-      reasons.append(reason)
-      if let reader = reason.reader { add(reader) }
-      for between in reason.path { add(between.source) }
-    }
-    // Named in the order of the rows.
-    members.sort { table.rows[$0] < table.rows[$1] }
-    let sentences = zip(cycle, reasons).map { sentence($0, $1, members) }
+    let demands = cycle.map(demand)
+    let members = cycle.map(\.source) + demands.flatMap { $0?.members ?? [] }
     let isCircular = cycle.allSatisfy { $0.reason != .model }
+    let form = cycle.contains { $0.reason == .session } ? "-process" : ""
     return Anomaly(
-      isCircular ? "G1c" : cycleName, operations: operations(members),
-      reasons: sentences + ["a cycle: no transaction of it can commit first"],
-      links: cycle.map {
-        Anomaly.Link(
-          before: Int(table.rows[$0.source]), after: Int(table.rows[$0.target]),
-          reason: $0.reason.word)
-      })
+      isCircular ? "G1c" + form : cycleName, members.map(row), of: history,
+      because: .cycle(dependencies: zip(cycle, demands).map { dependency($0, $1?.reason) }))
   }
 
   /// A read of the initial state by a transaction that knew of a write.
   func missedWrite(_ missed: (reader: Int, key: Int32, writer: Int32)) -> Anomaly {
-    let writer = Int(missed.writer)
-    let path = graph.path(from: writer, to: missed.reader)
-    let members = (path.map(\.source) + [missed.reader])
-      .sorted { table.rows[$0] < table.rows[$1] }
-    func name(_ transaction: Int) -> String {
-      "T\((members.firstIndex(of: transaction) ?? -1) + 1)"
-    }
-    let key = history.name(of: table.keys[Int(missed.key)])
-    let links = path.map { link in knew(link, name) }.joined(separator: ", ")
-    let reason =
-      "\(name(missed.reader)) knew of \(name(writer)), which wrote \(key), and yet found \(key) never written "
-      + "(\(links))"
-    return Anomaly(cycleName, operations: operations(members), reasons: [reason])
+    let path = graph.path(from: Int(missed.writer), to: missed.reader)
+    let demand = knowledge(path, of: missed.key, saw: nil)
+    return Anomaly(cycleName, demand.members.map(row), of: history, because: demand.reason)
   }
 
-  private func operations(_ members: [Int]) -> History {
-    history.excerpt(members.map { Int(table.rows[$0]) })
-  }
+  private func row(_ transaction: Int) -> Int { Int(table.rows[transaction]) }
 
-  private func knew(_ link: CommitStep, _ name: (Int) -> String) -> String {
-    link.reason == .reads
-      ? "\(name(link.target)) read from \(name(link.source))"
-      : "\(name(link.target)) follows \(name(link.source)) in its session"
+  private func dependency(_ step: CommitStep, _ ground: Reason? = nil) -> Dependency {
+    var dependency = Dependency(row(step.source), step.reason.kind, row(step.target))
+    dependency.ground = ground
+    return dependency
   }
 
   private var cycleName: String {
@@ -86,38 +56,46 @@ struct WeakWitness {
     }
   }
 
-  private struct CommitGraphReason {
-    var reader: Int?
-    var key: Int32 = 0
-    /// The list whose order the reader shows.
-    var shown: Key?
-    var path: [CommitStep] = []
-  }
+  /// Why the model demands an edge, and the transactions that show it.
+  private typealias Demand = (reason: Reason, members: [Int])
 
   /// For an edge of the model: who read which key from its target and knew of its source, and how.
-  private func reason(_ step: CommitStep) -> CommitGraphReason {
-    guard step.reason == .model else { return CommitGraphReason() }
+  private func demand(_ step: CommitStep) -> Demand? {
+    guard step.reason == .model else { return nil }
     if let ground = told.ground(step.source, step.target) {
-      return CommitGraphReason(reader: ground.reader, shown: ground.key)
+      let reason = Reason.appendedLater(
+        read: .row(row(ground.reader)), key: .key(ground.key), first: .row(row(step.source)),
+        second: .row(row(step.target)))
+      return (reason, [ground.reader])
     }
     let written = Array(table.writes(step.source))
-    var best: CommitGraphReason?
+    var best: (path: [CommitStep], key: Int32)?
     for reader in 0..<table.count where reader != step.source {
       for read in table.reads(reader) {
         let key = table.readKeys[read]
         guard Int(table.readWriters[read]) == step.target,
           written[firstIndex(in: written, notBelow: key)...].first == key
         else { continue }
-        let path = knowledge(of: step.source, reader, read)
+        let path = path(from: step.source, reader, read)
         guard !path.isEmpty, path.count < best?.path.count ?? .max else { continue }
-        best = CommitGraphReason(reader: reader, key: key, path: path)
+        best = (path, key)
       }
     }
-    return best ?? CommitGraphReason()
+    return best.map { knowledge($0.path, of: $0.key, saw: step.target) }
+  }
+
+  /// That the last of a path knew of the first one's write of a key, and saw another's or none.
+  private func knowledge(_ path: [CommitStep], of key: Int32, saw other: Int?) -> Demand {
+    let members = path.map(\.source) + path.suffix(1).map(\.target)
+    let reason = Reason.knewOf(
+      read: .row(row(members[path.count])), write: .row(row(members[0])),
+      key: table.key(of: table.keys[Int(key)]), saw: other.map { .row(row($0)) },
+      path: path.map { dependency($0) })
+    return (reason, members)
   }
 
   /// How a reader knew of a transaction when it made one of its reads; empty if it did not.
-  private func knowledge(of source: Int, _ reader: Int, _ read: Int) -> [CommitStep] {
+  private func path(from source: Int, _ reader: Int, _ read: Int) -> [CommitStep] {
     let reads = table.reads(reader)
     let didRead = CommitStep(source: source, target: reader, reason: .reads)
     switch model {
@@ -133,28 +111,4 @@ struct WeakWitness {
     }
   }
 
-  private func sentence(
-    _ step: CommitStep, _ reason: CommitGraphReason, _ members: [Int]
-  ) -> String {
-    func name(_ transaction: Int) -> String {
-      "T\((members.firstIndex(of: transaction) ?? -1) + 1)"
-    }
-    let (first, second) = (name(step.source), name(step.target))
-    let claim = "\(first) < \(second): "
-    switch step.reason {
-    case .session: return claim + "\(second) comes later in the same session"
-    case .reads: return claim + "\(second) read from \(first)"
-    case .model:
-      guard let reader = reason.reader else { return claim + "the model requires it" }
-      if let shown = reason.shown {
-        return claim
-          + "\(name(reader)) shows that \(second) appended to \(history.name(of: shown)) after \(first)"
-      }
-      let key = history.name(of: table.keys[Int(reason.key)])
-      let how = reason.path.map { knew($0, name) }
-      return claim
-        + "\(name(reader)) read \(key) from \(second), although it knew of \(first), which "
-        + "wrote \(key) too (\(how.joined(separator: ", ")))"
-    }
-  }
 }

@@ -1,0 +1,86 @@
+// A verdict can be right and its argument wrong. What a witness says is held against the operations that it shows.
+
+import Histories
+import Testing
+
+@testable import Checking
+
+@Suite struct WitnessTruthTests {
+  @Test(arguments: Twin.chosen)
+  func saysWhatIsSo(twin: Twin) throws {
+    try twin.forEach(Twins.part(120), seed: 114) { sample, verdict, _ in
+      for anomaly in verdict.anomalies {
+        let falsehood = anomaly.falsehood(in: sample.history, sample.facts)
+        try #require(falsehood == nil, "\(anomaly)\n\(sample.history.picture)")
+      }
+    }
+  }
+
+  /// Weak models judge lists as registers under keys of their own making, which witnesses once showed.
+  @Test func ofListsWitnessesShowLists() throws {
+    let lines = [
+      #"{"process": 0, "call": 0, "return": 1, "f": "txn", "value": [["append", "x", 1]], "ok": false}"#,
+      #"{"process": 1, "call": 2, "return": 3, "f": "txn", "value": [["r", "x", [1]]], "ok": true}"#,
+    ]
+    let history = try History(jsonLines: Array(lines.joined(separator: "\n").utf8))
+    #expect(
+      SessionReadAtomic().check(history, Facts(), Budget()).anomalies.first?.explanation == [
+        "Let T1 = process 0: append x 1 (line 1), which failed",
+        "Let T2 = process 1: read x [1] (line 2)",
+        "T2 observed T1's append of 1 to key x, but T1 failed",
+      ])
+  }
+
+  @Test func theJudgeTellsWhatIsNotSo() throws {
+    let history = try History(
+      diagram: """
+        C0:  |-w x 1-|
+        C1:             |-r x 1-|
+        """)
+    let (write, read, one) = (Term.row(0), Term.row(1), Term.value(1))
+    func step(_ before: Term, _ kind: Dependency.Kind, _ after: Term) -> Dependency {
+      Dependency(before: before, after: after, kind: kind)
+    }
+    func falsehood(_ reason: Reason) -> String? {
+      Anomaly("lie", [0, 1], of: history, because: reason).falsehood(in: history, Facts())
+    }
+    #expect(falsehood(.precedes(dependency: step(write, .wr, read))) == nil)
+    let lies: [Reason] = [
+      .unwritten(read: read, value: one), .unwritten(read: read, value: .value(2)),
+      .aborted(read: read, value: one, write: write),
+      .readTooEarly(read: read, value: one, write: write),
+      .missing(write: write, value: one, read: read), .nilBalance(read: .row(2)),
+      .twoHolders(lock: .key(9), from: .instant(0)),
+      .precedes(dependency: step(read, .realtime, write)),
+      .precedes(dependency: step(write, .process, read)),
+      .precedes(dependency: step(write, .ww, read)),
+      .cycle(dependencies: [step(write, .wr, read)]), .stated(words: "take my word"),
+    ]
+    for lie in lies { #expect(falsehood(lie) != nil, "\(lie)") }
+  }
+}
+
+extension Anomaly {
+  fileprivate func falsehood(in history: History, _ facts: Facts) -> String? {
+    let judge = ReasonJudge(anomaly: self, whole: history, facts: facts)
+    if reasons.isEmpty { return "a reason is missing" }
+    if let term = ReasonJudge.terms(in: reasons).first(where: { !judge.isKnown($0) }) {
+      return "\(term) is not shown"
+    }
+    if let reason = reasons.first(where: { !judge.isSo($0) }) { return "\(reason) is not so" }
+    // Adya, "Weak Consistency", 1999, chapters 3 and 4; the endings are Elle's.
+    guard case .cycle(let steps) = reasons.last, links.count == steps.count else { return nil }
+    let kinds = steps.map(\.kind)
+    let overwrites = kinds.count { $0 == .rw }
+    let fits = [
+      "G0": overwrites == 0 && !kinds.contains(.wr), "G1c": overwrites == 0 && kinds.contains(.wr),
+      "G-single": overwrites == 1, "G-nonadjacent": overwrites > 1, "G2": overwrites > 1,
+    ]
+    guard let fit = fits.first(where: { name.hasPrefix($0.key) }) else { return nil }
+    guard Set(links.map(\.before)).count == links.count else { return "no simple cycle" }
+    let order = [Dependency.Kind.realtime, .process]
+    return fit.value
+      && order.first(where: kinds.contains) == order.first { name.hasSuffix($0.rawValue) }
+      ? nil : "another name fits"
+  }
+}
