@@ -43,7 +43,7 @@ extension History {
   package func excerpt(_ rows: [Int]) -> History {
     var excerpt = History(namesOf: self)
     excerpt.strings = []
-    (excerpt.evidence, excerpt.hasOwnLines) = (evidence, hasOwnLines)
+    excerpt.evidence = evidence
     for row in rows {
       var entry = self[row]
       switch entry.shape {
@@ -58,11 +58,17 @@ extension History {
         }
         (entry.value, entry.extra) = excerpt.store(steps: own)
       }
-      excerpt.append(entry)
-      excerpt.origins.append(Int32(origin(of: row)))
-      if !lines.isEmpty { excerpt.lines.append(lines[row]) }
+      excerpt.append(entry, for: row, of: self)
     }
     return excerpt
+  }
+
+  /// Appends what stands for a row of another history, or for a step of it, and is called as that is.
+  package mutating func append(_ entry: Entry, for row: Int, of other: History) {
+    append(entry)
+    origins.append(Int32(other.origin(of: row)))
+    if row < other.lines.count { lines.append(other.lines[row]) }
+    hasOwnLines = other.hasOwnLines
   }
 
   /// The same history without real time: all operations are concurrent, those of each process in its order.

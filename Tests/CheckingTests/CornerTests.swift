@@ -8,7 +8,7 @@ import Testing
 extension History {
   /// Operations one after the other, with `;` between: function and value. Before them `!` says failed, `?` unknown and `.`
   /// final; after them more fields may follow.
-  fileprivate init(serial text: String) throws {
+  init(serial text: String) throws {
     let events = text.split(separator: "; ").map { operation in
       let words = operation.drop { "!?.".contains($0) }.split(separator: " ", maxSplits: 1)
       let end = operation.first == "!" ? "fail" : operation.first == "?" ? "info" : "ok"
@@ -67,6 +67,11 @@ extension History {
     g2 | txn [[:r 1 nil] [:insert 2 1]]; txn [[:r 2 []] [:insert 1 1]] | G2 0 1
     g2 | txn [[:r 1 nil] [:insert 2 1]]; !txn [[:r 2 []] [:insert 1 1]] | holds
     g2 | txn [[:r 1 nil] [:insert 2 1]]; txn [[:remove 2 1]]; txn [[:r 2 []] [:insert 1 1]] | holds
+    total-queue | enqueue 1; dequeue 1; .read [1] | duplicate-delivery 0 1 2
+    total-queue | enqueue 1; enqueue 1; .read [1 1 1] | duplicate-delivery 0 1 2
+    total-queue | enqueue 1; enqueue 1; dequeue 1; .read [1]; .read [1] | holds
+    total-queue | enqueue 1; .read [1]; dequeue 1 | holds
+    total-queue | enqueue 1; !enqueue 2; .read [1 2 3] | failed-but-visible 1 2, unexpected-element 2
     linearizable | enqueue 1; enqueue 2; read [1 2] | holds
     linearizable-set | read nil; insert 1; read [1] | holds
     """

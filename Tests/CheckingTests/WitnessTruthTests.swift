@@ -31,6 +31,29 @@ import Testing
       ])
   }
 
+  /// Sentences that were false of their history, or named what the file does not have.
+  @Test(arguments: [
+    (
+      "linearizable", #"append "a"; append "b"; read "ba""#,
+      "by what reads returned line 2 must come before line 1, but"
+    ),
+    ("no-dirty-reads", "!txn [[:append 0 1]]; txn [[:r 0 [1]]]", "line 2 read 1, which line 1"),
+    (
+      "linearizable-set", "!insert 1; read [1]",
+      "line 2 read 1, which line 1 inserted, but line 1 failed"
+    ),
+    ("converged", "write 1; write 2; .read 1; .read 2", "line 3 and line 4 disagree on key 0"),
+    ("stock", "add 1; add -2", "2 were sold by time 3,"),
+    (
+      "total-queue", "enqueue 1; dequeue 1; .read [1]",
+      "1 was put in once and taken once, yet line 3 finds it there once"
+    ),
+  ])
+  func speaksOfItsHistory(_ checker: String, _ history: String, _ words: String) throws {
+    let verdict = try #require(Checkers.named(checker)).init().check(History(serial: history))
+    #expect(verdict.explanation.contains(words), "\(verdict)")
+  }
+
   @Test func theJudgeTellsWhatIsNotSo() throws {
     let history = try History(
       diagram: """
@@ -69,7 +92,11 @@ extension Anomaly {
     }
     if let reason = reasons.first(where: { !judge.isSo($0) }) { return "\(reason) is not so" }
     // Adya, "Weak Consistency", 1999, chapters 3 and 4; the endings are Elle's.
-    guard case .cycle(let steps) = reasons.last, links.count == steps.count else { return nil }
+    guard case .cycle(let steps) = reasons.last, steps.allSatisfy({ place(of: $0.before) != nil })
+    else { return nil }
+    guard links.map(\.reason) == steps.map(\.kind.rawValue),
+      links.map(\.before) == steps.compactMap({ place(of: $0.before).map(operations.origin) })
+    else { return "its links are not those of its cycle" }
     let kinds = steps.map(\.kind)
     let overwrites = kinds.count { $0 == .rw }
     let fits = [

@@ -18,8 +18,7 @@ extension History {
         if shapes[row] == .list || shapes[row] == .map {
           (entry.value, entry.extra) = parts.store(list(of: row))
         }
-        parts.append(entry)
-        parts.origins.append(Int32(row))
+        parts.append(entry, for: row, of: self)
         continue
       }
       for step in steps(of: row) where step.function != .read || completions[row] == .ok {
@@ -33,8 +32,7 @@ extension History {
         }
         // A transaction's version orders its writes; what its reads saw it does not tell.
         entry.version = step.function == .read ? nil : version(of: row)
-        parts.append(entry)
-        parts.origins.append(Int32(row))
+        parts.append(entry, for: row, of: self)
       }
     }
     return parts

@@ -3,7 +3,7 @@
 //
 //   lost        acknowledged, and neither taken nor left when the queue was seen empty or read out
 //   unexpected  elements taken though nobody (or only a failed operation) put them in, or before that
-//   duplicated  elements taken more often than they were put in
+//   duplicated  elements taken, or taken and left in the end, more often than they were put in
 //   recovered   taken although nobody told whether it was put in: allowed, and counted
 //
 // A loss is judged only against evidence that the queue was drained after the acknowledgement: a final
@@ -49,9 +49,13 @@ package struct TotalQueue: Checker {
       totals.recovered +=
         element.acknowledged.isEmpty && !element.attempts.isEmpty
         ? min(element.attempts.count, element.taken.count) : 0
-      guard let (name, rows, reason) = excess(history, element) else { continue }
-      if name == "duplicate-delivery" { totals.duplicated += 1 } else { totals.unexpected += 1 }
-      findings.add(Anomaly(name, rows, of: history, because: reason))
+      guard let anomaly = excess(history, element) else { continue }
+      if anomaly.name == "duplicate-delivery" {
+        totals.duplicated += 1
+      } else {
+        totals.unexpected += 1
+      }
+      findings.add(anomaly)
     }
     let (missing, untold) = queue.missing(history)
     // Each of these may have taken one.
@@ -71,32 +75,47 @@ package struct TotalQueue: Checker {
     }
   }
 
-  /// Whether an element was taken more often than it can have been put in by then.
-  private func excess(
-    _ history: History, _ element: QueueElements.Element
-  ) -> (name: String, rows: [Int], reason: Reason)? {
-    let attempts = element.attempts
-    let excess = Overdraft(history, takes: element.taken, puts: attempts) { _ in 1 }
-    guard let excess else { return nil }
-    let dequeues = excess.takes
-    let (value, last) = (Term.value(element.value), Term.row(dequeues[dequeues.count - 1]))
-    if excess.supply < attempts.count {
-      let late = Term.row(attempts[attempts.count - 1])
-      return (
-        "future-read", dequeues + attempts, .readTooEarly(read: last, value: value, write: late)
-      )
+  /// Whether an element came out more often than it can have been put in by then. A final read takes out what is left
+  /// after the dequeues before it; those beside it and other reads may have the same.
+  private func excess(_ history: History, _ element: QueueElements.Element) -> Anomaly? {
+    if let excess = Overdraft(
+      history, takes: element.taken, puts: element.attempts, amount: { _ in 1 })
+    {
+      return anomaly(history, element, excess)
     }
-    guard attempts.isEmpty else {
-      let reason = Reason.repeated(value: value, times: dequeues.count, writes: attempts.count)
-      return ("duplicate-delivery", attempts + dequeues, reason)
+    for (read, times) in element.finalReads {
+      let takes = element.taken.filter { history.precedes($0, read) } + [read]
+      let excess = Overdraft(history, takes: takes, puts: element.attempts) {
+        $0 == read ? Int64(times) : 1
+      }
+      if let excess { return anomaly(history, element, excess) }
     }
-    guard let failed = element.failed else {
-      return ("unexpected-element", dequeues, .unwritten(read: last, value: value))
+    return nil
+  }
+
+  private func anomaly(_ history: History, _ element: QueueElements.Element, _ excess: Overdraft)
+    -> Anomaly
+  {
+    let (value, attempts) = (Term.value(element.value), element.attempts)
+    let last = excess.takes[excess.takes.count - 1]
+    guard let latest = attempts.last else {
+      return Anomaly(
+        "unexpected-element", unwritten: value, read: last, failed: element.failed, of: history)
     }
-    return (
-      "failed-but-visible", [failed] + dequeues,
-      .aborted(read: last, value: value, write: .row(failed))
-    )
+    let rows = excess.takes + attempts
+    guard excess.supply == attempts.count else {
+      return Anomaly(
+        "future-read", rows, of: history,
+        because: .readTooEarly(read: .row(last), value: value, write: .row(latest)))
+    }
+    let taken = excess.takes.count { history.functions[$0] == .dequeue }
+    let left = Int(excess.taken) - taken
+    return Anomaly(
+      "duplicate-delivery", rows, of: history,
+      because: left == 0 || taken == 0
+        ? .repeated(value: value, times: taken + left, writes: attempts.count)
+        : .takenAndLeft(
+          read: .row(last), value: value, taken: taken, left: left, enqueued: attempts.count))
   }
 }
 
@@ -110,8 +129,11 @@ struct QueueElements {
     var failed: Int?
     /// Dequeues that returned it.
     var taken: [Int] = []
+    /// Those that have it, and how often.
+    var finalReads: [(row: Int, times: Int)] = []
+
     /// How often it is left, in the final read that has most of it.
-    var left = 0
+    var left: Int { finalReads.map(\.times).max() ?? 0 }
   }
 
   private(set) var elements: [Element] = []
@@ -133,7 +155,7 @@ struct QueueElements {
       case .dequeue: end = row
       case .read where completion == .ok && history.finals[row]:
         end = row
-        readOut(history.list(of: row))
+        readOut(row, history.list(of: row))
       default: break
       }
     }
@@ -151,13 +173,13 @@ struct QueueElements {
     acknowledged += 1
   }
 
-  private mutating func readOut(_ list: ArraySlice<Value>) {
+  private mutating func readOut(_ row: Int, _ list: ArraySlice<Value>) {
     let sorted = list.sorted()
     var start = 0
     for next in sorted.indices.dropFirst() + [sorted.count] where start < sorted.count {
       guard next == sorted.count || sorted[next] != sorted[start] else { continue }
       let place = place(sorted[start])
-      elements[place].left = max(elements[place].left, next - start)
+      elements[place].finalReads.append((row, next - start))
       start = next
     }
   }

@@ -119,7 +119,9 @@ struct GrowingSet {
     for read in rows
     where history.functions[read] == .read && history.completions[read] == .ok {
       for value in history.list(of: read) where !isInserted.contains(value) {
-        complain([read], .unwritten(read: .row(read), value: .value(value)))
+        let failed = rows.first { history.functions[$0] == .insert && history.values[$0] == value }
+        anomaly = Anomaly(
+          "phantom-element", unwritten: .value(value), read: read, failed: failed, of: history)
         return false
       }
     }

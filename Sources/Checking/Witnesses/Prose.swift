@@ -110,7 +110,7 @@ extension History {
   /// A length of time, in the unit that suits it where the length of a tick is known.
   func duration(_ ticks: Int64) -> String {
     ticksPerSecond > 0
-      ? timeText(Double(ticks) / Double(ticksPerSecond)) : "\(ticks) ticks"
+      ? timeText(Double(ticks) / Double(ticksPerSecond)) : "\(ticks) tick\(ticks == 1 ? "" : "s")"
   }
 
   /// What a read returned.

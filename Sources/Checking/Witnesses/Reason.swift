@@ -140,6 +140,7 @@ package indirect enum Reason: Sendable, Equatable {
 
   /// - Parameter unknownDequeues: How many may each have taken another.
   case undelivered(value: Term, enqueued: Int, taken: Int, unknownDequeues: Int)
+  case takenAndLeft(read: Term, value: Term, taken: Int, left: Int, enqueued: Int)
   case overtaken(value: Term, by: Term)
   case leftBehind(value: Term, by: Term, unknownDequeues: Int)
   case notEmpty(dequeue: Term, values: [Value])

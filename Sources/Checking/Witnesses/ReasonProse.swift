@@ -33,7 +33,7 @@ extension Anomaly {
     case .aborted(let read, let value, let write):
       "\(saw(read, value, of: write)), but \(self[write]) failed"
     case .intermediate(let read, .element(let key, let value), let write):
-      "\(saw(read, .element(key, value), of: write)), but not \(self[write])'s later append to it"
+      "\(self[read])'s list ends in \(self[write])'s \(change(.element(key, value))), which was not its last append to it"
     case .intermediate(let read, let value, let write):
       "\(saw(read, value, of: write)) and then overwrote"
     case .uncommitted(let value):
@@ -46,7 +46,7 @@ extension Anomaly {
     case .siblings(_, 1): "a collection of one value is not that value"
     case .siblings: "a register holds one value, not several"
     case .internallyInconsistent(let read, let value, let own?):
-      "\(saw(read, value)), though before it saw or wrote \(self[own])"
+      "\(saw(read, value)), though it had earlier read or written \(self[own])"
     case .internallyInconsistent(let read, let key, nil):
       "\(self[read]) read a list of \(self[key]) that contradicts what it had read and appended itself"
     case .unlessInitial(let reason, let value):
@@ -108,13 +108,13 @@ extension Anomaly {
     case .appendedLater(let read, let key, let first, let second):
       "\(self[read]) shows that \(self[second]) appended to \(self[key]) after \(self[first])"
     case .incompatibleLists(let one, let other, let key):
-      "\(self[one]) and \(self[other]) read lists of \(self[key]) of which neither begins with the other"
+      "\(self[one])\(one == other ? "" : " and \(self[other])") read lists of \(self[key]) of which neither begins with the other"
     case .incompatibleSets(_, _, let value):
       "neither holds all that the other does: \(self[value]) is only in the smaller"
     case .misplaced(_, let piece): "nobody can have written \(self[piece]) there"
     case .putAfterOthers: "a put leaves nothing before what it puts"
-    case .twoPredecessors(_, let one, let other):
-      "it was appended once, and came after \(self[one]) and after \(self[other])"
+    case .twoPredecessors(let write, let one, let other):
+      "\(self[write]) appended \(answer(of: write)) once, and that was read both after \(self[one]) and after \(self[other])"
     case .writesShareVersion(_, _, let version):
       "both writes were acknowledged, and both have version \(version.major).\(version.minor)"
     case .valuesShareVersion(_, _, let version):
@@ -183,7 +183,7 @@ extension Anomaly {
     case .wrongTotal(_, let sum, let total, nil):
       "the accounts hold \(sum), not the total of \(total)"
     case .wrongTotal(let read, let sum, let total, let usual?):
-      "the accounts hold \(sum) in \(self[read]) and \(total) in \(self[usual]), as in most reads; "
+      "the accounts hold \(sum) in \(self[read]) and \(total) in \(self[usual]), and no total is found more often; "
         + "--total tells which is right"
     case .oversold(let sold, let instant, let supply):
       "\(sold) were sold by \(self[instant]), and there can not have been more than \(supply)"
@@ -194,10 +194,12 @@ extension Anomaly {
     case .undelivered(let value, let enqueued, let taken, let unknown):
       "\(self[value]) was acknowledged \(times(enqueued)), was taken \(times(taken)), and is not there "
         + "often enough\(despite(unknown))"
+    case .takenAndLeft(let read, let value, let taken, let left, let enqueued):
+      "\(self[value]) was put in \(times(enqueued)) and taken \(times(taken)), yet \(self[read]) finds it there \(times(left))"
     case .overtaken(let value, let other):
       "\(self[value]) was put in before \(self[other]), and taken after it"
     case .leftBehind(let value, let other, let unknown):
-      "\(self[value]) was put in before \(self[other]), which was taken, and nobody took it\(despite(unknown))"
+      "\(self[other]) was taken and \(self[value]), which was put in before it, was not\(despite(unknown))"
     case .notEmpty(let dequeue, let values):
       "\(self[dequeue]) found nothing, and all the time "
         + "\(values.count == 1 ? self[.value(values[0])] : "one of \(operations.shown(values))") was there"
@@ -367,9 +369,7 @@ extension Anomaly {
   }
 
   private func region(of operation: Term) -> String {
-    place(of: operation).text {
-      operations.regionName(of: $0) ?? "region \(operations.regions[$0])"
-    }
+    place(of: operation).flatMap(operations.regionName) ?? self[operation]
   }
 
   private func despite(_ unknownDequeues: Int) -> String {
@@ -393,13 +393,16 @@ extension Anomaly {
     case .values(let values): operations.shown(values)
     case .text(let text): "\"\(text)\""
     case .initialValue(let value): "the initial value \(self[value])"
+    case .block(let first) where operations.shapes.contains(.string):
+      "\(self[first]) and what was appended to it"
     case .block(let first): "\(self[first]) and the values derived from it by cas"
     case .version(let key, let value): "\(self[.key(key)]) = \(self[.value(value)])"
-    case .initialState(let key): "\(self[.key(key)]) before any write"
+    case .initialState(let key): "the initial state of \(self[.key(key)])"
     case .element(let key, let value): "\(self[.value(value)]) in \(self[.key(key)])"
     case .prefix(let key, 0): "the empty list of \(self[.key(key)])"
     case .prefix(let key, let length): "the first \(count(length, "element")) of \(self[.key(key)])"
-    case .instant(let ticks): operations.time(ticks)
+    case .instant(let ticks):
+      (operations.ticksPerSecond > 0 ? "" : "time ") + operations.time(ticks)
     case .duration(let ticks): operations.duration(ticks)
     }
   }

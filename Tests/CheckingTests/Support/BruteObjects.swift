@@ -72,6 +72,17 @@ struct BruteObjects: BruteJudge {
       }
     }
     guard matches(takes[...], puts) else { return false }
+    // What is left in the end was put in, too, and not taken before.
+    for read in drafts where read.entry.isFinal && read.entry.completion == .ok {
+      let left = read.list.map { value in
+        var entry = read.entry
+        entry.value = value
+        return entry
+      }
+      guard matches((takes.filter { isBefore($0, read.entry) } + left)[...], puts) else {
+        return false
+      }
+    }
     let sure = puts.filter { $0.completion == .ok }
     guard let end = queueEnd else { return true }
     return isExplained(sure.filter { isBefore($0, end) })

@@ -42,6 +42,7 @@ extension RandomHistories {
       if !state.isEmpty, generator.chance(25) {
         state.remove(at: generator.below(state.count))
       }
+      if generator.chance(8) { state.append(Int64(1 + generator.below(3))) }
       drafts.append(finalRead(after: drafts, list: state))
     }
     return drafts

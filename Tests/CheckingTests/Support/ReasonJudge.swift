@@ -76,6 +76,8 @@ struct ReasonJudge {
       isOver(other, before: read) && seen(read, nil) != seen(other, nil)
     case .diverged(let one, let other, _): one != other && entry(one)?.key == entry(other)?.key
 
+    // What appends to a string came after is told by gets.
+    case .sameBase(let one, let other, .text): one != other
     case .sameBase(let one, let other, let base): one != other && saw(one, base) && saw(other, base)
     case .overwritten(let write, let lost, let update, let value):
       wrote(write, lost) && wrote(update, value) && lost.key == value.key && write != update
@@ -121,6 +123,9 @@ struct ReasonJudge {
         && operations.contains { one in
           wrote(one, value) && operations.contains { wrote($0, other) && isOver(one, before: $0) }
         }
+    case .takenAndLeft(let read, let value, let taken, let left, let enqueued):
+      taken + left > enqueued && seen(read, nil).count { $0 == value.value } == left
+        && operations.count { isOver($0, before: read) && saw($0, value) } == taken
     case .notEmpty(let dequeue, let values):
       entry(dequeue)?.shape == Shape.none
         && values.allSatisfy { value in operations.contains { wrote($0, .value(value)) } }
@@ -206,8 +211,11 @@ struct ReasonJudge {
   }
 
   private func saw(_ operation: Term, _ version: Term) -> Bool {
-    // Strings are made of pieces, which are not asked.
-    if case .text = version { return true }
+    if case .text(let piece) = version {
+      return entry(operation).map {
+        $0.function == .read && shown.strings[Int($0.value)].contains(piece)
+      } ?? false
+    }
     return steps(operation).contains { step in
       guard step.function == .read, step.key == version.key ?? step.key else { return false }
       switch version {

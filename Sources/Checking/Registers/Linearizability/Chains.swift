@@ -58,7 +58,7 @@ extension RegisterHistory {
         findings.add(
           anomaly(
             "phantom-read", rows + evidence(cluster, clusters, proofs),
-            .unwritten(read: .row(rows[0]), value: term(of: expected))))
+            .unwritten(read: reader(of: rows[0]), value: term(of: expected))))
       }
       guard parent >= 0 else { continue }
       if child[parent] >= 0 {

@@ -194,8 +194,13 @@ struct RegisterHistory {
       }
       let call = needsSearch ? earliest[value] ?? 0 : history.calls[write]
       if history.returns[row] < call || !needsSearch && history.precedes(row, write) {
-        let reason = Reason.readTooEarly(
-          read: .row(row), value: term(of: value), write: .row(write))
+        // An append to a string reads nothing: gets tell what came before it.
+        let reason: Reason =
+          reader(of: row) == .row(row)
+          ? .readTooEarly(read: .row(row), value: term(of: value), write: .row(write))
+          : .reversedByReads(
+            dependency: Dependency(
+              row, history.returns[row] < history.calls[write] ? .realtime : .process, write))
         findings.add(anomaly("future-read", [row, write], hinted(reason, value, readBy: row)))
       }
     }
@@ -224,7 +229,7 @@ struct RegisterHistory {
   }
 
   private func unwritten(_ value: Value, _ row: Int) -> Anomaly {
-    let (read, seen) = (Term.row(row), term(of: value))
+    let (read, seen) = (reader(of: row), term(of: value))
     if let write = failed.row(of: value), !history.precedes(row, write) {
       return anomaly(
         "failed-but-visible", [write, row], .aborted(read: read, value: seen, write: .row(write)))
@@ -241,6 +246,9 @@ struct RegisterHistory {
   func anomaly(_ name: String, _ rows: [Int], _ reasons: [Reason]) -> Anomaly {
     Anomaly(name, text?.withTellers(rows) ?? rows, of: text?.history ?? history, because: reasons)
   }
+
+  /// Who saw what an operation came after.
+  func reader(of row: Int) -> Term { .row(text?.reader(of: row) ?? row) }
 
   /// A value, as its user knows it.
   func term(of value: Value) -> Term {

@@ -150,6 +150,9 @@ struct TextVersions {
       Anomaly("incompatible-order", rows, of: history, because: reason))
   }
 
+  /// The get that shows what an append came after; any other row stands for itself.
+  func reader(of row: Int) -> Int { teller[row] < 0 ? row : Int(teller[row]) }
+
   /// The string that a value of the registers stands for.
   func term(of value: Value) -> Term {
     guard value != 0 else { return .text("") }
