@@ -142,5 +142,4 @@ private struct ToldRegister {
     guard place < writes.count, writes[place].version == version else { return nil }
     return writes[place].row
   }
-
 }

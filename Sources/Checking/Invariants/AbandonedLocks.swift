@@ -90,7 +90,6 @@ private struct Loss {
     }
     guard ends.count == told.count else { return nil }
     let last = ends.first
-
     witness = Set(acquires.prefix(1) + told + ends).sorted()
     let since = [acquires.first, last].compactMap { $0 }.max().map { history.calls[$0] } ?? .min
     var begin = Int64.max

@@ -108,7 +108,6 @@ struct CounterReads {
     if value < low { below += 1 } else { above += 1 }
     let name =
       isSettled ? (value < low ? "lost-increment" : "extra-increment") : "impossible-count"
-
     let seen = value &- facts.counterStart
     findings.add(
       Anomaly(

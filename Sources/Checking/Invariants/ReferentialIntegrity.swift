@@ -45,7 +45,6 @@ package struct ReferentialIntegrity: Checker {
           let missing = history.list(of: insert).dropFirst().filter { !all.contains($0) }
           guard !missing.isEmpty else { continue }
           dangling += 1
-
           findings.add(
             Anomaly(
               "dangling-reference", [insert, read], of: history,
@@ -59,13 +58,11 @@ package struct ReferentialIntegrity: Checker {
       let judgedBefore = judged
       for sight in orders.sights(of: read) {
         judged += 1
-
         if sight.isFailed {
           findings.add(
             Anomaly(unwritten: .value(sight.order), read: read, failed: sight.insert, of: history))
         } else if !sight.missing.isEmpty {
           dangling += 1
-
           findings.add(
             Anomaly(
               "dangling-reference", [sight.insert, read], of: history,

@@ -54,7 +54,6 @@ package struct SetFull: Checker {
     let isKnownByRead = knower != element.insert
     if isKnownByRead { rows.append(knower) }
     if present >= 0, isKnownByRead, present != knower { rows.append(present) }
-
     return Anomaly(
       "lost-element", rows, of: history,
       because: .vanished(

@@ -63,7 +63,6 @@ package struct TotalQueue: Checker {
     totals.untold += max(0, untold - max(0, spared - missing.count))
     guard let end = queue.end else { return }
     totals.drained += queue.acknowledged
-
     for (enqueue, element) in missing.dropFirst(spared) {
       totals.lost += 1
       let reason = Reason.undelivered(

@@ -34,7 +34,6 @@ package struct Uniqueness: Checker {
             because: .unclaimed(read: .row(read))))
       }
       guard let first = witnesses.first else { continue }
-
       if witnesses.count > 1 { twice += 1 }
       for other in witnesses.dropFirst() {
         findings.add(

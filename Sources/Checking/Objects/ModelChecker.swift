@@ -128,5 +128,4 @@ extension History {
     }
     return !functions[row].isAlwaysPossible
   }
-
 }

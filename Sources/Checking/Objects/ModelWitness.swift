@@ -84,7 +84,6 @@ struct ModelWitness<Model: SequentialModel> {
     }
     if known.count + helpers.count > ModelWitness.mostShown { helpers = [] }
     let shown = (known + helpers).sorted()
-
     return Anomaly(
       "no-order", shown, of: history,
       because: .noLinearization(

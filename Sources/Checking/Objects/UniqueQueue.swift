@@ -200,7 +200,6 @@ struct UniqueQueue {
     let inTime = known.filter {
       history.calls[$0] <= history.returns[rows(of: Int(deadlines.other[last]))[1]]
     }
-
     return tell(
       "out-of-order", others.flatMap(rows) + inTime,
       .leftBehind(

@@ -280,7 +280,6 @@ struct SessionJudge {
     let causes = cycle.filter { $0.row >= 0 }.flatMap { link in
       [link.row, steps.read(of: orders.write(of: link.source), before: link.row) ?? link.row]
     }
-
     return Anomaly(
       SessionJudge.anomaly(guarantees), writes + causes, of: history,
       because: .circular(members: writes.map(history.value)))

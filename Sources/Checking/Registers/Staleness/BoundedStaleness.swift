@@ -95,7 +95,6 @@ package struct BoundedStaleness: Checker {
       case .versions(let most): Array(newer.rows.prefix(Int(clamping: most &+ 1)))
       }
     let rows = (newer.seen.map { [$0] } ?? []) + shown + [read]
-
     return Anomaly(
       "stale-read", rows, of: history,
       because: .stale(

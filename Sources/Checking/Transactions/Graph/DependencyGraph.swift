@@ -24,7 +24,6 @@ struct EdgeKinds: OptionSet, Sendable {
   static let data: EdgeKinds = [.ww, .wr, .rw, .pass]
 
   static let all = EdgeKinds(rawValue: 63)
-
 }
 
 /// A directed graph whose edges are grouped by source. Nodes below `transactions` are transactions.

@@ -110,5 +110,4 @@ struct WeakWitness {
       return graph.path(from: source, to: reader)
     }
   }
-
 }
