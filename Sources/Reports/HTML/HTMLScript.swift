@@ -58,11 +58,17 @@ enum HTMLScript {
         }
         const colours = ["read", "write", "fail", "info", "lost"].map(colour);
         const last = first(until * whole);
+        // Of a million bars most fall on the pixels of the one before them: by lane and kind, where that one was.
+        const drawn = new Map();
         for (let i = first(Math.max(0, from * whole - longest)); i < last; i++) {
           const kind = ends[i] === 0 ? (functions[i] === 0 ? 0 : 1) : ends[i] + 1;
           const left = x(calls[i] / whole), right = x((calls[i] + lengths[i]) / whole);
+          const y = tops[regions[i]] + lanes[i] * lane, row = y * colours.length + kind;
+          const pixels = Math.round(left * scale) * 65536 + Math.round((right - left) * scale);
+          if (drawn.get(row) === pixels) continue;
+          drawn.set(row, pixels);
           pen.fillStyle = colours[kind];
-          pen.fillRect(left, tops[regions[i]] + lanes[i] * lane, Math.max(ends[i] === 2 ? 3 : 1, right - left), lane - 1);
+          pen.fillRect(left, y, Math.max(ends[i] === 2 ? 3 : 1, right - left), lane - 1);
         }
         pen.fillStyle = colour("primary");
         for (const [region, begin, end] of data.primaries) {
