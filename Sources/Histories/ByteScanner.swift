@@ -35,9 +35,10 @@ struct ByteScanner {
 
   /// Up to eight bytes as one number, for names that are looked up; 0 if there are more.
   @inline(__always) func word(_ range: Range<Int>) -> UInt64 {
-    guard !range.isEmpty, range.count <= 8 else { return 0 }
-    if range.upperBound >= 8 {
-      return bytes.eight(before: range.upperBound) & (.max >> UInt64(64 - 8 * range.count))
+    let count = range.upperBound &- range.lowerBound
+    guard count > 0, count <= 8 else { return 0 }
+    if range.lowerBound <= bytes.count &- 8 {
+      return bytes.eight(at: range.lowerBound).bits.byteSwapped &>> (64 &- 8 &* count)
     }
     var word: UInt64 = 0
     for place in range { word = word << 8 | UInt64(bytes[place]) }
@@ -85,6 +86,19 @@ struct ByteScanner {
 
   /// Steps over an integer if one stands here that fits in 64 bits.
   @inline(__always) mutating func acceptInteger() -> Int64? {
+    if position <= end &- 8 {
+      let eight = bytes.eight(at: position)
+      let digits = eight.count(from: "0", through: "9")
+      if digits > 0, digits < 8 {
+        position &+= digits
+        return eight.number(ofDigits: digits)
+      }
+    }
+    return acceptLongInteger()
+  }
+
+  /// The same of one that may have a sign, or any number of digits.
+  private mutating func acceptLongInteger() -> Int64? {
     let bytes = bytes
     var place = position
     let sign = byte
@@ -94,6 +108,10 @@ struct ByteScanner {
     var value: Int64 = 0
     // So many fit in any case.
     let safe = min(end, digits + 18)
+    if place <= end - 8, bytes.eight(at: place).count(from: "0", through: "9") == 8 {
+      value = bytes.eight(at: place).number(ofDigits: 8)
+      place += 8
+    }
     while place < safe, bytes[place] &- 0x30 < 10 {
       value = value &* 10 &+ Int64(bytes[place] &- 0x30)
       place += 1

@@ -25,17 +25,16 @@ struct ByteView {
 
   @inline(__always)
   subscript(place: Int) -> UInt8 {
-    precondition(place >= 0 && place < base.count)
+    precondition(UInt(bitPattern: place) < UInt(bitPattern: base.count))
     return base[place]
   }
 
-  /// The eight bytes before a place as one number, the first one highest.
+  /// The eight bytes from a place on.
   @inline(__always)
-  func eight(before place: Int) -> UInt64 {
-    precondition(place >= 8 && place <= base.count)
-    return UInt64(
-      bigEndian: UnsafeRawBufferPointer(base).loadUnaligned(
-        fromByteOffset: place - 8, as: UInt64.self))
+  func eight(at place: Int) -> EightBytes {
+    precondition(place >= 0 && place <= base.count &- 8)
+    let bits = UnsafeRawBufferPointer(base).loadUnaligned(fromByteOffset: place, as: UInt64.self)
+    return EightBytes(bits: UInt64(littleEndian: bits))
   }
 
   /// Part of the bytes, as a collection.

@@ -14,6 +14,12 @@ struct EDNReader: NotationReader {
   }
 
   @inline(__always) mutating func skipSpace() throws {
+    // Mostly there is one blank or none; all that means nothing begins with a byte below the digits, or with `;`.
+    _ = scanner.accept(0x20)
+    if scanner.byte < UInt8(ascii: "0") || scanner.byte == UInt8(ascii: ";") { try skipMuch() }
+  }
+
+  private mutating func skipMuch() throws {
     skipBlanks()
     while scanner.byte == UInt8(ascii: "#"), peek == UInt8(ascii: "_") {
       try discard()
@@ -65,6 +71,7 @@ struct EDNReader: NotationReader {
   }
 
   @inline(__always) mutating func another(isFirst: Bool, close: UInt8, opened: Int) throws -> Bool {
+    if close == UInt8(ascii: "}") { _ = scanner.accept(UInt8(ascii: ",")) }
     try skipSpace()
     if scanner.accept(close) { return false }
     guard !scanner.isAtEnd else { throw scanner.fail(at: opened, "this is never closed") }
@@ -74,8 +81,8 @@ struct EDNReader: NotationReader {
   @inline(__always) mutating func name() throws -> Range<Int>? {
     let isKeyword = scanner.byte == UInt8(ascii: ":")
     if isKeyword {
-      let word = token()
-      return word.lowerBound + 1..<word.upperBound
+      scanner.position &+= 1
+      return token()
     }
     return try scanner.plainString()
   }
@@ -130,14 +137,15 @@ struct EDNReader: NotationReader {
   @inline(__always) private mutating func token() -> Range<Int> {
     let (start, end, bytes) = (scanner.position, scanner.end, scanner.bytes)
     var place = start
-    while place < end, !isBreak(bytes[place]) { place += 1 }
+    if place <= end &- 8 { place &+= bytes.eight(at: place).count(from: "a", through: "z") }
+    while place < end, !isBreak(bytes[place]) { place &+= 1 }
     scanner.position = place
     return start..<place
   }
 
   @inline(__always)
   private func isBreak(_ byte: UInt8) -> Bool {
-    if byte &- UInt8(ascii: "a") < 26 { return false }
+    if byte == 0x20 { return true }
     return switch byte {
     case 0x20, 0x09, 0x0A, 0x0D, UInt8(ascii: ","), UInt8(ascii: "["), UInt8(ascii: "]"),
       UInt8(ascii: "("), UInt8(ascii: ")"), UInt8(ascii: "{"), UInt8(ascii: "}"),

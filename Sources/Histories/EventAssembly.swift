@@ -165,12 +165,12 @@ struct EventAssembly {
   ) throws {
     if event.isDrain { return try drain(row, event, completion, at: time) }
     var entry = built[row]
-    if completion == .ok, event.value.isNull,
+    if completion == .ok, entry.shape == .steps, event.value.isNull,
       built.steps(of: row).contains(where: { $0.function == .read })
     {
       throw fail(event, "the answer to a transaction that reads tells what it read")
     }
-    if completion == .ok, tells(entry, event) {
+    if completion == .ok, Self.tells(entry, event) {
       let isBare = survey.areAnswersBare && entry.function == .read
       try fill(&entry, event, knownKey: isBare ? entry.key : nil)
     }
@@ -221,7 +221,7 @@ struct EventAssembly {
   }
 
   /// Whether the value of an operation is only known when it ends.
-  private func tells(_ entry: Entry, _ event: HistoryEvent) -> Bool {
+  private static func tells(_ entry: Entry, _ event: HistoryEvent) -> Bool {
     switch entry.function {
     case .read, .dequeue, .generate: true
     // Owners and tokens are often told only then.

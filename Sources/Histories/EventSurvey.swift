@@ -67,13 +67,13 @@ struct EventSurvey {
   }
 
   /// Whether every value is a pair of a key and the value proper, as `jepsen.independent` makes them.
-  var isIndependent: Bool {
+  @inline(__always) var isIndependent: Bool {
     canBeIndependent && judged > 0 && (!hasBareReads && !hasBareAnswers || invocations > 0)
   }
 
   /// Whether reads were asked with a key, [key nil], and answered without, as some of elle-cli's are: an answer
   /// belongs to the key of its invocation, even if it has two elements.
-  var areAnswersBare: Bool { isIndependent && hasBareReads }
+  @inline(__always) var areAnswersBare: Bool { isIndependent && hasBareReads }
 
   /// Whether a read returned a collection, beside its key, so that `add` inserts into a set.
   var hasCollections: Bool {
@@ -85,7 +85,7 @@ struct EventSurvey {
 
   /// The order of the file, unless its indexes or, without any, its times tell of another. Indexes come first: times
   /// may be too coarse, or taken a moment before.
-  var order: Order {
+  @inline(__always) var order: Order {
     if indexes.isWhole, indexes.differs, !hasOwnIndexes {
       return indexes.isOrdered ? .file : .index
     }

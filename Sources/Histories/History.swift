@@ -218,7 +218,7 @@ public struct History: Sendable {
   }
 
   /// The operation in a row.
-  public subscript(row: Int) -> Entry {
+  @inline(__always) public subscript(row: Int) -> Entry {
     Entry(
       process: processes[row], function: functions[row], key: keys[row], shape: shapes[row],
       value: values[row], extra: extras[row], completion: completions[row], call: calls[row],

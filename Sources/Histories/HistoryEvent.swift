@@ -125,7 +125,7 @@ struct MapEvents<Notation: NotationReader>: EventSource {
   private static var error: UInt64 { ByteScanner.word("error") }
 
   /// The event in the map that stands here; nil if it is left out.
-  private mutating func readEvent() throws -> HistoryEvent? {
+  @inline(__always) private mutating func readEvent() throws -> HistoryEvent? {
     let opened = notation.scanner.position
     guard notation.scanner.accept(UInt8(ascii: "{")) else {
       throw notation.scanner.fail("expected an operation: a map")
@@ -158,12 +158,24 @@ struct MapEvents<Notation: NotationReader>: EventSource {
       guard event.steps == nil else { throw scanner.fail("this operation has another :f") }
       rest.function = try word()
     default:
+      if takeInteger(as: name, &event) { return }
       if name == Self.value, try readSteps(&event, &rest) { return }
       let value = try notation.value()
       guard !Self.take(value, as: name, &event, &rest), let field else { return }
       let meant = leftOut.takes(field: field, in: notation.scanner)
       rest.strangers.add(field, at: value.offset, meaning: meant)
     }
+  }
+
+  /// Takes an integer that stands here in a field that mostly has one, without making a `DataValue` that is not kept.
+  @inline(__always) private mutating func takeInteger(
+    as name: UInt64, _ event: inout HistoryEvent
+  ) -> Bool {
+    guard name == Self.time || name == Self.index, let integer = notation.plainInteger() else {
+      return false
+    }
+    if name == Self.time { event.time = integer } else { event.index = integer }
+    return true
   }
 
   /// Takes the value that stands here if it is of a transaction of integers.
@@ -212,14 +224,14 @@ struct MapEvents<Notation: NotationReader>: EventSource {
   }
 
   /// A name as a value; nil if something else stands here.
-  private mutating func word() throws -> Range<Int>? {
+  @inline(__always) private mutating func word() throws -> Range<Int>? {
     if let word = try notation.name() { return word }
     _ = try notation.value()
     return nil
   }
 
   /// Checks the map as a whole.
-  private mutating func finish(_ event: inout HistoryEvent, _ rest: Rest) throws {
+  @inline(__always) private mutating func finish(_ event: inout HistoryEvent, _ rest: Rest) throws {
     guard let type = rest.type else {
       throw notation.scanner.fail(at: event.offset, "this operation has no :type")
     }

@@ -19,8 +19,7 @@ struct IntegerSteps {
     guard notation.scanner.accept(UInt8(ascii: "[")) else { return false }
     while try notation.anotherOfVector(isFirst: steps.isEmpty) {
       guard notation.scanner.accept(UInt8(ascii: "[")), let name = try notation.name(),
-        let function = FunctionNames.function(name, in: notation.scanner),
-        function == .read || function == .write || function == .append,
+        let function = Self.function(notation.scanner.word(name)),
         try notation.anotherOfVector(), let key = notation.plainInteger(),
         try notation.anotherOfVector(), let step = try readValue(of: function, &notation),
         try !notation.anotherOfVector()
@@ -28,6 +27,16 @@ struct IntegerSteps {
       steps.append((key, step))
     }
     return true
+  }
+
+  /// By the names that Elle has for them.
+  @inline(__always) private static func function(_ word: UInt64) -> Function? {
+    switch word {
+    case ByteScanner.word("r"): .read
+    case ByteScanner.word("w"): .write
+    case ByteScanner.word("append"): .append
+    default: nil
+    }
   }
 
   private mutating func readValue(of function: Function, _ notation: inout some NotationReader)
