@@ -34,6 +34,9 @@ struct Pending: Sendable, Hashable {
   var standIns: [StandIn] = []
   var gathering: Gathering
 
+  /// Mutating, so that a dictionary lends the operation and does not copy it.
+  mutating func isIn(_ phase: Phase) -> Bool { self.phase == phase }
+
   /// A home, or somebody in its stead, has answered.
   mutating func hear(_ region: Region.ID) {
     heard |= region.bit & plan.all
@@ -55,7 +58,7 @@ struct Pending: Sendable, Hashable {
   }
 
   /// An update goes on until all homes have it; what a read writes back need reach no more than a quorum.
-  var isOver: Bool { heard == plan.all || answered && !isUpdate }
+  var isOver: Bool { mutating get { heard == plan.all || answered && !isUpdate } }
 
   /// From now on these cells are stored.
   mutating func startWriting(_ cells: [Cell], then outcome: Outcome, isUpdate: Bool) {
@@ -160,7 +163,7 @@ extension QuorumReplica {
   mutating func found(
     _ id: Int64, _ cells: [Cell], from sender: Region.ID, _ node: inout Node<QuorumMessage>
   ) {
-    guard let place = pending.index(forKey: id), pending.values[place].phase == .reading else {
+    guard let place = pending.index(forKey: id), pending.values[place].isIn(.reading) else {
       return
     }
     for index in cells.indices { notice(cells[index].version) }
@@ -212,7 +215,7 @@ extension QuorumReplica {
   mutating func stored(
     _ id: Int64, from sender: Region.ID, _ node: inout Node<QuorumMessage>
   ) {
-    guard let place = pending.index(forKey: id), pending.values[place].phase == .writing else {
+    guard let place = pending.index(forKey: id), pending.values[place].isIn(.writing) else {
       return
     }
     pending.values[place].hear(sender)

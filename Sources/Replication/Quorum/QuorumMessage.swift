@@ -15,13 +15,13 @@ package struct QuorumMessage: Payload, Hashable {
     case found(id: Int64, CellList)
     case store(id: Int64, CellList, standingIn: Region.ID?)
     case stored(id: Int64)
-    // Consensus.
+    // Consensus. What is large and rare is boxed, or every message would be as large.
     case prepare(id: Int64, Key, ballot: Version)
-    case promise(id: Int64, Promise)
-    case accept(id: Int64, Cell)
-    case accepted(id: Int64, Acceptance)
+    indirect case promise(id: Int64, Promise)
+    indirect case accept(id: Int64, Cell)
+    indirect case accepted(id: Int64, Acceptance)
     // Anti-entropy.
-    case hashes(MerkleComparison)
+    indirect case hashes(MerkleComparison)
     case alike(range: Int, root: UInt64)
     case leaves(range: Int, [Int], CellList, isReply: Bool)
   }
@@ -40,6 +40,10 @@ package struct QuorumMessage: Payload, Hashable {
     case .found(_, let cells): "found \(cells)"
     case .store(_, let cells, let home): "store \(cells)" + Self.text(home)
     case .stored: "stored"
+    // A read asks without a ballot, and is promised nothing.
+    case .prepare(_, let key, .initial): "look at key \(key)"
+    case .promise(_, let promise) where promise.ballot == .initial:
+      promise.newest.map { "has \($0.value)@\($0.version.major)" } ?? "has nothing"
     case .prepare(_, let key, let ballot): "prepare key \(key) ballot \(ballot.major)"
     case .promise(_, let promise):
       (promise.isGranted ? "promise" : "refuse to promise") + " ballot \(promise.ballot.major)"
