@@ -117,9 +117,10 @@ public struct TerraformImport: Sendable {
     assumptions += network.remarks
     omissions += others(databases, than: database) + others(routings, than: routing)
     let known = Set(Readers.types.map(\.name))
-    let used = Set(
-      databases.flatMap { [$0.resource] + $0.parts }.map(\.address)
-        + routings.flatMap { [$0.resource] + $0.parts }.map(\.address))
+    var used = Set(databases.map(\.resource.address))
+    used.formUnion(databases.flatMap(\.parts).map(\.address))
+    used.formUnion(routings.map(\.resource.address))
+    used.formUnion(routings.flatMap(\.parts).map(\.address))
     omissions += idle(survey.plan.resources, known, used)
     omissions += UnreadType.remarks(of: survey.plan.resources)
     let unread = counts(

@@ -119,9 +119,9 @@ extension AsyncPrimary {
         }
         last -= 1
       }
-      while let leaderState = reigns.last, leaderState.position > last {
+      while let opening = reigns.last, opening.position > last {
         reigns.removeLast()
-        store.delete(Tables.reigns, [home, leaderState.position])
+        store.delete(Tables.reigns, [home, opening.position])
       }
       return undone
     }
@@ -145,8 +145,8 @@ extension AsyncPrimary {
       for row in store.rows(Tables.reigns, prefix: [home]) {
         store.delete(Tables.reigns, [home, row[1]])
       }
-      for leaderState in reigns {
-        store.put(Tables.reigns, [home, leaderState.position], [leaderState.epoch])
+      for opening in reigns {
+        store.put(Tables.reigns, [home, opening.position], [opening.epoch])
       }
       self.reigns = reigns
       base = place.position

@@ -7,7 +7,7 @@ import Simulation
 extension CommitWait {
   /// What a client of this region waits for.
   struct Asked {
-    enum RunExecution: Equatable {
+    enum Stage: Equatable {
       /// Its shards' leaders are to decide.
       case deciding
       /// It reads as of a timestamp. With hybrid clocks, what is newer but not after `limit` may have
@@ -24,7 +24,7 @@ extension CommitWait {
     let homes: [Key: Int]
     /// Its shards; of a read all that it has turned out to need.
     var shards: [Int]
-    var stage: RunExecution
+    var stage: Stage
     var sentAt = Raft.longAgo
     /// A leader may have heard of it.
     var isOut = false
