@@ -147,6 +147,9 @@ public enum Checkers {
     NoLostUpdates.self, ListChecker.self,
   ]
 
+  /// Those that no workload has among its models. They judge any history, when they are asked for.
+  package static let unassigned = all.filter { HistoryWorkload.judged(by: $0.name).isEmpty }
+
   /// The checker with this name or alias.
   public static func named(_ name: String) -> (any Checker.Type)? {
     all.first { $0.name == name || $0.aliases.contains(name) }

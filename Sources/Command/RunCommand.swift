@@ -18,8 +18,8 @@ struct RunCommand: ParsableCommand {
   @Option(help: "The seed; the scenario's own if not given.") var seed: UInt64?
   @Option(help: "Number of seeds, starting at --seed.") var seeds: Int?
   @OptionGroup var worlds: WorldOptions
-  @Option(help: "text or json (JSON Lines: one object a run, and a summary).") var format =
-    OutputFormat.text
+  @Option(help: "What is printed; json is JSON Lines: one object a run, and a summary.")
+  var format = RunFormat.text
   @Flag(help: "All checks with their witnesses, and all figures, in place of the story.")
   var details = false
   @Flag(
@@ -70,7 +70,7 @@ struct RunCommand: ParsableCommand {
       throw ValidationError("--verify-determinism takes one seed")
     }
     if verifyDeterminism,
-      format != .text || !files.isEmpty || out != nil || keepDatabases != nil
+      !format.isText || !files.isEmpty || out != nil || keepDatabases != nil
     {
       throw ValidationError("--verify-determinism compares two runs and reports neither")
     }
@@ -126,7 +126,7 @@ struct RunCommand: ParsableCommand {
     _ jobList: [Job], _ options: RunOptions, _ folders: RunFolders, _ source: Provenance
   ) throws {
     Terminal.catchInterrupt()
-    var report = SweepReport(keepsSamples: files.needsSamples)
+    var report = SweepReport(keepsSamples: files.needsSamples || format.needsSamples)
     var pages = ReportWriter(files, source)
     var trails: [UInt64] = []
     var shown: [(run: Run, remedy: Remedy?)] = []
@@ -149,7 +149,7 @@ struct RunCommand: ParsableCommand {
         for line in result.described { Terminal.error(line) }
         try show(result.run, folders, manySeeds: manySeeds)
         if !manySeeds {
-          let isTold = (format == .text && !details) || files.html != nil
+          let isTold = (format.isText && !details) || files.html != nil
           shown.append(
             (result.run, isTold ? Remedy.best(for: job.scenario, after: result.run) : nil))
         }
@@ -159,7 +159,12 @@ struct RunCommand: ParsableCommand {
     progress.end()
     // A file of half the runs would look like one of all.
     if !Terminal.isInterrupted { try pages.write(report, shown) }
-    conclude(report, of: jobList.count, shown, manySeeds: manySeeds)
+    switch format {
+    case .text: conclude(report, shown, manySeeds: manySeeds)
+    case .json: Terminal.out(report.json(planned: jobList.count).line + "\n")
+    case .whole(let format):
+      if !Terminal.isInterrupted { Terminal.out(format.text(report, source)) }
+    }
     Terminal.annotate(report.annotations(source))
     if let trail { try Determinism.write(trails, to: trail) }
     try Terminal.endIfInterrupted(after: report.runs, of: jobList.count)
@@ -170,10 +175,9 @@ struct RunCommand: ParsableCommand {
 
   /// What is said of all runs together.
   private func conclude(
-    _ report: SweepReport, of planned: Int, _ shown: [(run: Run, remedy: Remedy?)],
+    _ report: SweepReport, _ shown: [(run: Run, remedy: Remedy?)],
     manySeeds: Bool
   ) {
-    guard format == .text else { return Terminal.out(report.json(planned: planned).line + "\n") }
     if quiet, report.verdict == .holds { return }
     if manySeeds {
       Terminal.tell(report.text(replay: replay))
@@ -193,6 +197,7 @@ struct RunCommand: ParsableCommand {
   private func show(_ run: Run, _ folders: RunFolders, manySeeds: Bool) throws {
     let text = TextReport(replay: replay, colours: color.isWanted)
     switch format {
+    case .whole: break
     case .json: Terminal.out(JSONReport.object(run).line + "\n")
     case .text:
       let isTold = details && !manySeeds && !(quiet && run.verdict == .holds)

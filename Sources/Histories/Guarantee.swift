@@ -94,7 +94,7 @@ public struct Guarantee: RawRepresentable, Sendable, Hashable, Comparable {
 
   /// What depends on how an application uses a strategy: no strategy promises these by itself, though some
   /// come with a model that it promises.
-  public static let ofApplications: [Guarantee] = [
+  package static let ofApplications: [Guarantee] = [
     .totalQueue, .uniqueIDs, .uniqueness, .stock, .referentialIntegrity, .indexConsistency,
     .causalReverse, .longFork, .monotonic, .g2, .mutualExclusion, .noOrphanedLocks,
     .noAbandonedLocks, .fencing, .noLostUpdates, .exactlyOnce,

@@ -45,6 +45,11 @@ package struct ComparisonTable {
   }
 
   var rows: [[String]] {
+    var shown: Set<Measure> = [.rto, .rpo]
+    func figure(_ name: String, _ measure: Measure) -> [[String]] {
+      shown.insert(measure)
+      return self.figure(name, measure)
+    }
     var rows = comparison.guarantees.map { name in
       [name] + candidates.map { share($0.score(name)) }
     }
@@ -78,7 +83,10 @@ package struct ComparisonTable {
       rows += figure("$ a month", .cost)
       rows += figure("$ a million", .costPerMillion)
     }
-    return rows
+    let asked = Measure.allCases.filter { measure in
+      !shown.contains(measure) && candidates.contains { $0.scenario.limits(measure) }
+    }
+    return asked.isEmpty ? rows : rows + [[""]] + asked.flatMap { figure($0.rawValue, $0) }
   }
 
   private func share(_ score: Score) -> String {

@@ -42,6 +42,7 @@ public enum JSONReport {
       (
         "responseTime", .object(measures.latencies.map { ($0.name, latency($0.latency.response)) })
       ),
+      ("figures", .object(Measure.allCases.map { ($0.rawValue, value($0, measures)) })),
       ("availability", value(.availability, measures)),
       ("finalAvailability", value(.finalAvailability, measures)),
       ("servedRequests", value(.servedRequests, measures)),

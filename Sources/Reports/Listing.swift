@@ -104,7 +104,8 @@ package struct Listing {
   private var modelEntries: [Entry] {
     let isolation = IsolationModel.all.map { ($0.name, $0.aliases, $0.implies) }
     let names = Set(isolation.map(\.0))
-    let others = (Checkers.all + catalog.checkers).filter { !names.contains($0.name) }
+    let added = catalog.checkers.filter { Checkers.named($0.name) == nil }
+    let others = (Checkers.all + added).filter { !names.contains($0.name) }
       .map { checker in
         let register = RegisterModel.all.first { $0.name == checker.name }
         return (checker.name, checker.aliases, register?.implies ?? [])

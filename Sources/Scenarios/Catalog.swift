@@ -15,7 +15,7 @@ public struct Catalog: Sendable {
   public let workloads: [any Workload.Type]
   /// The entries of a scenario's `faults`.
   public let faults: [any Fault.Type]
-  /// Checkers besides the library's own (`Checkers.all`). Their names are guarantees that scenarios can
+  /// Checkers besides those that the library's workloads name. Their names are guarantees that scenarios can
   /// expect and strategies can promise: then they judge, whatever the workload.
   public let checkers: [any Checker.Type]
 
@@ -44,7 +44,7 @@ public struct Catalog: Sendable {
       CausalReverseWorkload.self, LongForkWorkload.self, MonotonicWorkload.self,
       PredicateSkewWorkload.self, QueueWorkload.self, LockWorkload.self, StateLockWorkload.self,
       RetryWorkload.self, ProfilesWorkload.self,
-    ])
+    ], checkers: Checkers.unassigned)
 
   /// The same with more in it. What has the name of something that is there takes its place.
   public func adding(

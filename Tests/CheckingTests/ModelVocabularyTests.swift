@@ -39,14 +39,15 @@ struct ModelVocabularyTests {
     #expect(HistoryWorkload.register.model(named: "linearizable-queue") == nil)
     #expect(HistoryWorkload.judged(by: "linearizable-queue") == [.queue, .fifoQueue])
     #expect(HistoryWorkload.set.model(named: "linearizable") == "linearizable-set")
-    for checker in Checkers.all {
-      #expect(!HistoryWorkload.judged(by: checker.name).isEmpty, "\(checker.name)")
-    }
+    // What a strategy can promise is judged of some workload; other checkers judge any, when asked.
+    #expect(
+      Checkers.unassigned.allSatisfy { !Guarantee.all.contains(Guarantee(rawValue: $0.name)) })
   }
 
   @Test("every model has a guide: what it says, needs and forbids")
   func guides() throws {
-    for name in Checkers.all.map({ $0.name }) + IsolationModel.all.map(\.name) {
+    let assigned = Checkers.all.map { $0.name }.filter { !HistoryWorkload.judged(by: $0).isEmpty }
+    for name in assigned + IsolationModel.all.map(\.name) {
       let guide = try #require(ModelGuide.named(name), "\(name)")
       #expect(guide.name == name && !guide.meaning.isEmpty && !guide.breaks.isEmpty)
     }

@@ -127,6 +127,15 @@ import Testing
   }
 
   /// Names end with their units, every sample belongs to the metric before it, and nothing follows the end.
+  @Test(arguments: ["markdown", "csv", "metrics"])
+  func aFormatPrintsWhatItsFileHas(_ name: String) throws {
+    let (scenario, file) = try (CommandLineTests.file(Self.text), CommandLineTests.file(""))
+    let run = try CommandLineTests.run(
+      "run", scenario, "--seeds", "2", "--format", name, "--\(name)", file + ".out")
+    #expect(run.status == 1 && !run.output.isEmpty, "\(run.errors)")
+    #expect(run.output == (try String(contentsOfFile: file + ".out", encoding: .utf8)))
+  }
+
   @Test func metricsFollowOpenMetrics() throws {
     let text = try Made().report.metrics
     #expect(text.hasSuffix("\n# EOF\n"))

@@ -1,5 +1,5 @@
 // The figures that a run gives, each with its name, its unit and what it means. Expectations, requirements, tables, JSON
-// and `explain` know them from here; Measures.swift has how each is taken from a run.
+// and `explain` know them from here: a new one is a case, and the compiler asks for the rest.
 
 import Histories
 import Simulation
@@ -102,7 +102,7 @@ public enum Measure: String, Sendable, Hashable, CaseIterable {
   }
 
   /// Whether it is measured from a fault.
-  public var isOfFaults: Bool {
+  package var isOfFaults: Bool {
     switch self {
     case .rto, .rtoFirst, .rtoP50, .rtoLast, .rpo: true
     default: false

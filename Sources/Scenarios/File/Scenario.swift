@@ -59,6 +59,14 @@ public struct Scenario: Sendable {
   /// that stay is then not promised.
   public var clientsMove: Bool { traffic?.clientsMove ?? false || workload.load.roams }
 
+  /// Whether something is expected or required of a figure.
+  package func limits(_ figure: Measure) -> Bool {
+    requirements.contains { if case .figure(figure, _) = $0.subject { true } else { false } }
+      || expectations.contains {
+        if case .measure(figure, _, _) = $0.subject { true } else { false }
+      }
+  }
+
   /// What is allowed and hardly meant, a line each.
   public var warnings: [String] {
     var warnings = strategy.strategy.warnings(in: topology)

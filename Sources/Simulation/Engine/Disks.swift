@@ -1,31 +1,37 @@
 // What a region's disk may do to the server above it. A disk has a say in one place only, `sync`: when what a batch
-// wrote is to be kept before its outputs leave. So a new way to fail is a case here and a line there, and stores of
-// every kind fail alike.
+// wrote is to be kept before its outputs leave. So a new way to fail is a `DiskFault` in the file of its fault, and
+// stores of every kind fail alike.
 //
 // A server stops at the first sync that fails: what the disk holds then, nobody can say, and to ask again is no help
 // (Rebello et al., "Can Applications Recover from fsync Failures?", 2020, sections 3 and 6).
 
-/// What can be wrong with a disk while its server runs.
-public enum DiskFault: Sendable, Hashable {
-  /// Every sync takes so much longer.
-  case slow(by: Duration)
-  /// It says that a sync is done, and keeps nothing: a write cache that lies.
-  case losesSyncs
-  /// It has no room for what is written.
-  case full
-  /// Every sync ends in an error: what was written is there, or not.
-  case failsSyncs
-}
+/// What is wrong with a disk while its server runs.
+public struct DiskFault: Sendable {
+  /// What becomes of a sync.
+  public enum Sync: Sendable {
+    /// What was written is kept.
+    case done
+    /// The disk says that it is, and keeps nothing: a write cache that lies.
+    case claimed
+    /// An error, and the last commit is not there: no room.
+    case refused
+    /// An error; what was written is there, or not.
+    case failed
+  }
 
-extension DiskFault {
-  /// What the disk does, in words.
-  var text: String {
-    switch self {
-    case .slow(let time): "takes \(time) longer for a sync"
-    case .losesSyncs: "loses syncs"
-    case .full: "is full"
-    case .failsSyncs: "fails to sync"
-    }
+  let text: String
+  let delay: Duration
+  let sync: @Sendable (Int) -> Sync
+
+  /// - Parameters:
+  ///   - text: What the disk does, after "the disk of us": "is full". It tells this from what else one fault does to a disk.
+  ///   - delay: How much longer every sync takes.
+  ///   - sync: What becomes of a sync, by how many this has decided before.
+  public init(
+    _ text: String, delay: Duration = .zero,
+    sync: @escaping @Sendable (Int) -> Sync = { _ in .done }
+  ) {
+    (self.text, self.delay, self.sync) = (text, delay, sync)
   }
 }
 
@@ -39,8 +45,16 @@ public enum DiskDamage: String, Sendable, CaseIterable {
 
 /// What is wrong with one disk.
 struct DiskState {
+  struct Spoilt {
+    /// The fault's.
+    let number: Int
+    let what: DiskFault
+    var syncs = 0
+    var hasLied = false
+  }
+
   /// In the order in which they began.
-  var faults: [(number: Int, what: DiskFault)] = []
+  var faults: [Spoilt] = []
   /// How many commits it said it had kept, and has not.
   var claimed = 0
 }
@@ -52,10 +66,9 @@ extension World {
   /// How much longer than usual a region's disk takes for a sync.
   mutating func slowness(ofDisk region: Int) -> Duration {
     var sum = Duration.zero
-    for fault in faults.disks[region]?.faults ?? [] {
-      guard case .slow(let time) = fault.what else { continue }
+    for fault in faults.disks[region]?.faults ?? [] where fault.what.delay > .zero {
       faults.effects[fault.number, default: 0] += 1
-      sum = sum + time
+      sum = sum + fault.what.delay
     }
     return sum
   }
@@ -67,16 +80,18 @@ extension World {
       return true
     }
     let commits = stores[region].unsynced
-    for fault in faults.disks[region]?.faults ?? [] where commits > 0 {
-      switch fault.what {
-      case .slow: continue
-      case .losesSyncs:
+    for (place, fault) in (faults.disks[region]?.faults ?? []).enumerated() where commits > 0 {
+      faults.disks[region]?.faults[place].syncs += 1
+      let sync = fault.what.sync(fault.syncs)
+      switch sync {
+      case .done: continue
+      case .claimed:
         faults.effects[fault.number, default: 0] += 1
+        faults.disks[region]?.faults[place].hasLied = true
         faults.disks[region]?.claimed = commits
         return true
-      case .full, .failsSyncs:
-        // Of what a disk has no room for nothing is there.
-        let caught = crash(region, losing: fault.what == .full ? 1 : 0)
+      case .refused, .failed:
+        let caught = crash(region, losing: sync == .refused ? 1 : 0)
         faults.effects[fault.number, default: 0] += 1 + caught
         faults.down[region, default: []].append(fault.number)
         return false
@@ -88,13 +103,15 @@ extension World {
   }
 
   mutating func spoilDisk(of region: Int, _ what: DiskFault, by fault: Int) {
-    faults.disks[region, default: DiskState()].faults.append((fault, what))
+    faults.disks[region, default: DiskState()].faults.append(.init(number: fault, what: what))
   }
 
   /// Ends what a fault did to a disk. A cache that held everything back lets go of it.
   mutating func mendDisk(of region: Int, _ what: DiskFault, by fault: Int) {
-    faults.disks[region]?.faults.removeAll { $0 == (fault, what) }
-    if what == .losesSyncs, servers[region].isUp, !servers[region].isBusy { _ = sync(region) }
+    func ends(_ one: DiskState.Spoilt) -> Bool { one.number == fault && one.what.text == what.text }
+    let hasLied = faults.disks[region]?.faults.contains { ends($0) && $0.hasLied } ?? false
+    faults.disks[region]?.faults.removeAll(where: ends)
+    if hasLied, servers[region].isUp, !servers[region].isBusy { _ = sync(region) }
     if FaultState.release(&faults.down[region], fault) { restart(region) }
   }
 

@@ -18,6 +18,7 @@ package struct FailedSyncs: Fault {
   package func actions(
     in window: Range<Instant>, on topology: Topology, _ random: inout Random, _ tags: inout Tags
   ) -> [TimedAction] {
-    window.spoilDisks(.failsSyncs, of: choice.aims(in: topology, &random, &tags))
+    let fault = DiskFault("fails to sync") { _ in .failed }
+    return window.spoilDisks(fault, of: choice.aims(in: topology, &random, &tags))
   }
 }

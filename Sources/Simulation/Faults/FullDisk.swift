@@ -18,6 +18,7 @@ package struct FullDisk: Fault {
   package func actions(
     in window: Range<Instant>, on topology: Topology, _ random: inout Random, _ tags: inout Tags
   ) -> [TimedAction] {
-    window.spoilDisks(.full, of: choice.aims(in: topology, &random, &tags))
+    let fault = DiskFault("is full") { _ in .refused }
+    return window.spoilDisks(fault, of: choice.aims(in: topology, &random, &tags))
   }
 }

@@ -18,6 +18,7 @@ package struct LostSyncs: Fault {
   package func actions(
     in window: Range<Instant>, on topology: Topology, _ random: inout Random, _ tags: inout Tags
   ) -> [TimedAction] {
-    window.spoilDisks(.losesSyncs, of: choice.aims(in: topology, &random, &tags))
+    let fault = DiskFault("loses syncs") { _ in .claimed }
+    return window.spoilDisks(fault, of: choice.aims(in: topology, &random, &tags))
   }
 }

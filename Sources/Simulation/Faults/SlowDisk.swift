@@ -22,7 +22,8 @@ package struct SlowDisk: Fault {
   package func actions(
     in window: Range<Instant>, on topology: Topology, _ random: inout Random, _ tags: inout Tags
   ) -> [TimedAction] {
-    window.spoilDisks(.slow(by: time), of: choice.aims(in: topology, &random, &tags))
+    let fault = DiskFault("takes \(time) longer for a sync", delay: time)
+    return window.spoilDisks(fault, of: choice.aims(in: topology, &random, &tags))
   }
 }
 
