@@ -9,11 +9,16 @@ import Testing
     try #require(Checkers.named(checker)).init().check(history)
   }
 
+  private func verdict(_ model: String, _ history: History, _ facts: Facts = Facts()) throws
+    -> Verdict
+  {
+    IsolationAnalysis(history, facts).verdict(try #require(IsolationModel.named(model)))
+  }
+
   private func anomalies(_ model: String, _ history: History, _ facts: Facts = Facts()) throws
     -> [String]
   {
-    IsolationAnalysis(history, facts).verdict(try #require(IsolationModel.named(model))).anomalies
-      .map(\.name)
+    try verdict(model, history, facts).anomalies.map(\.name)
   }
 
   @Test(arguments: [
@@ -64,6 +69,67 @@ import Testing
       ])
   }
 
+  /// The second transaction overlaps the first, and shows nothing.
+  @Test func anOrderOfVersionsIsShownByWhoCameLater() throws {
+    let lines = """
+      {"process": 0, "call": 0, "return": 1, "f": "txn", "value": [["w", 1, 1]], "ok": true}
+      {"process": 1, "call": 1, "return": 3, "f": "txn", "value": [["r", 1, null]], "ok": true}
+      {"process": 2, "call": 2, "return": 8, "f": "txn", "value": [["r", 1, null]], "ok": true}
+      """
+    let history = try History(jsonLines: Array(lines.utf8))
+    let verdict = try verdict("serializable", history, Facts(versionAssumptions: .linearizable))
+    #expect(verdict.anomalies.map(\.rows) == [[0, 2]])
+  }
+
+  @Test func theLinksOfACycle() throws {
+    let history = try History(
+      serial: "txn [[:append 1 1] [:r 2 [1]]]; txn [[:append 2 1] [:r 1 [1]]] :process 1")
+    let links = try verdict("read-committed", history).anomalies.flatMap(\.links)
+    #expect(Set(links.map { "\($0.before) \($0.reason) \($0.after)" }) == ["0 wr 1", "1 wr 0"])
+  }
+
+  /// Many who read a key before many wrote it are joined through one node, which must not count as a second rw.
+  @Test func anAntiDependencyOnOneOfManyIsOne() throws {
+    let history = try History(
+      serial: "txn [[:r 0 []]]; txn [[:r 0 []]]; txn [[:append 0 3]]; txn [[:append 0 4]]; "
+        + "txn [[:append 0 5] [:append 1 1]]; txn [[:r 1 [1]] [:append 2 1]]; txn [[:r 0 []] [:r 2 [1]]]"
+    )
+    #expect(try anomalies("snapshot-isolation", history).contains("G-single-item"))
+  }
+
+  /// Its first append was read, so its second has happened too; and neither order of the appends to key 2 will do.
+  @Test func whatIsUnreadOfAnUnknownTransactionThatHappened() throws {
+    let history = try History(
+      serial: "?txn [[:append 1 1] [:append 2 2]]; "
+        + "txn [[:r 1 []] [:append 2 3] [:append 3 4]] :process 1; txn [[:r 1 [1]] [:r 3 []]] :process 2"
+    )
+    #expect(try verdict("snapshot-isolation", history).validity == .violated)
+  }
+
+  /// A long fork in either order of the writes to key 0, each over a key that many write and many find empty.
+  @Test func aPrefixIsBrokenInEitherOrderOfWrites() throws {
+    let sides = [1, 2].flatMap { side in
+      let (mark, many, other) = (10 + side, 20 + side, 30 + side)
+      return ["[:w 0 \(side)] [:w \(mark) 1]", "[:r 0 \(3 - side)] [:r \(other) 1]"]
+        + ["[:w \(many) 1] [:w \(other) 1]", "[:w \(many) 2]", "[:w \(many) 3]"]
+        + Array(repeating: "[:r \(mark) 1] [:r \(many) nil]", count: 3)
+    }
+    let serial = sides.enumerated().map { "txn [\($1)] :process \($0)" }.joined(separator: "; ")
+    #expect(try verdict("prefix", History(serial: serial)).validity == .violated)
+  }
+
+  /// Two processes go on at one instant, in an order that no single line of all calls and returns need have.
+  @Test func aQueueAtOneInstant() throws {
+    let history = History([
+      Entry(process: 0, function: .dequeue, key: 0, value: 3, call: 1, return: 1),
+      Entry(process: 0, function: .enqueue, key: 0, value: 1, call: 1, return: 2),
+      Entry(process: 2, function: .enqueue, key: 0, value: 2, call: 1, return: 1),
+      Entry(process: 2, function: .enqueue, key: 0, value: 3, call: 1, return: 2),
+      Entry(process: 2, function: .dequeue, key: 0, value: 2, call: 2, return: 3),
+    ])
+    #expect(try check("linearizable-queue", history).validity == .holds)
+  }
+
   @Test func withoutSessionsProcessesHaveNoOrder() throws {
     var history = try History(serial: "txn [[:append 1 1]]; txn [[:r 1 []]]; txn [[:r 1 [1]]]")
     #expect(try anomalies("strong-session-serializable", history) != [])
@@ -72,6 +138,8 @@ import Testing
   }
 
   @Test func figures() throws {
+    let twice = try History(serial: "write 1; write 1; read 1 :process 1")
+    #expect(try check("monotonic-writes", twice).judged == 1)
     #expect(
       try check("no-lost-writes", History(serial: "insert 1; ?insert 2 :process 1; .read [1]"))
         .judged == 1)

@@ -371,13 +371,6 @@ private func lab(
   }
 }
 
-extension Outcome {
-  fileprivate var isOK: Bool {
-    if case .ok = self { return true }
-    return false
-  }
-}
-
 /// MySQL's semi-synchronous replication: after a while without an acknowledgement the primary goes on alone.
 @Suite struct AsyncPrimaryFallback {
   @Test func goesOnAloneUntilSomebodyHasCaughtUp() throws {

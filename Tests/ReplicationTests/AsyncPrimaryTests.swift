@@ -497,13 +497,6 @@ private func lab(
   }
 }
 
-extension Outcome {
-  fileprivate var isOK: Bool {
-    if case .ok = self { return true }
-    return false
-  }
-}
-
 /// Something that a closure notes.
 private final class Flag {
   var isUp = false

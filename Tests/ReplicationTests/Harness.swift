@@ -70,6 +70,21 @@ struct Wires {
   var areForClientsToo = true
 }
 
+extension Wires {
+  /// 40 ms between any two regions.
+  static let even = Wires(latency: .constant(.milliseconds(40)))
+}
+
+extension Outcome {
+  var isOK: Bool { if case .ok = self { true } else { false } }
+}
+
+struct Delivery {
+  let label: String
+  let to: Int
+  let at: Instant
+}
+
 struct OptionsRefused: Error, CustomStringConvertible { let description: String }
 
 /// A running cluster.
@@ -244,6 +259,15 @@ final class Lab<Kind: Strategy> {
   var primary: Int? { world.primary?.index }
 
   func tally(_ event: Tally) -> Int { world.tallies[event.rawValue] ?? 0 }
+
+  /// What gets into servers while something is done, in order.
+  func deliveries(during body: () throws -> Void) rethrows -> [Delivery] {
+    var seen: [Delivery] = []
+    world.observeDelivery = { seen.append(Delivery(label: $0, to: $2.index, at: $3.now)) }
+    defer { world.observeDelivery = nil }
+    try body()
+    return seen
+  }
 
   /// All rows of a table in a region.
   func rows(_ name: String, at region: Int) -> [Row] {

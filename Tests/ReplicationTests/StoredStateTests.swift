@@ -34,6 +34,20 @@ import Testing
     }
   }
 
+  @Test(arguments: [(1, 1), (3, 1), (5, 2), (7, 3), (20, 4)])
+  func aBatchHasTheWholeEntriesThatItsRowsHold(rows: Int, entries: Int) {
+    let store = MemoryStore(AsyncPrimary.Tables.schema)
+    var log = AsyncPrimary.Log(home: 0)
+    let all = (1...4).map { position in
+      AsyncPrimary.Entry(
+        place: .init(epoch: 3, position: position), client: 0, request: position, origin: .start,
+        changes: [Change(.put, key: 0, value: 1), Change(.put, key: 1, value: 1)])
+    }
+    store.begin()
+    for entry in all { log.append(entry, store) }
+    #expect(log.entries(from: 1, limit: rows, store) == Array(all.prefix(entries)))
+  }
+
   @Test func anOverlayReadsAsAStoreThatWasWritten() {
     let table = Table(0, "pairs", key: ["first", "second"], columns: ["value"])
     let (base, written) = (
