@@ -44,12 +44,16 @@ static: sqlite
 
 # Of each public declaration, by DocC, which is part of Swift; a warning is an error.
 DOCC ?= $(dir $(realpath $(shell command -v $(SWIFT))))docc
-SYMBOLS = .build/*/symbolgraph
-reference: sqlite
-	rm -rf $(SYMBOLS)
-	# It ends with an error after all modules, as it does not find that of the tests.
-	$(SWIFT) package dump-symbol-graph --minimum-access-level public --skip-synthesized-members || \
-	  test -f $(SYMBOLS)/SplitbrainTesting.symbols.json
+SYMBOLS = .build/symbols
+MODULES = Histories Checking Importing Simulation Storage Replication Traffic Scenarios Reports SplitbrainTesting SplitbrainCommand
+# From the modules of the tests' build: `swift package dump-symbol-graph` would make another.
+reference: tests
+	rm -rf $(SYMBOLS) && mkdir $(SYMBOLS)
+	target=$$($(SWIFT) -print-target-info | sed -n 's/.*"triple": "\(.*\)".*/\1/p' | head -n 1); \
+	for module in $(MODULES); do \
+	  $(dir $(DOCC))swift-symbolgraph-extract -module-name $$module -target $$target -skip-synthesized-members \
+	    -I .build/release/Modules -I Sources/CSQLite -I .build/checkouts/Yams/Sources/CYaml/include \
+	    -output-dir $(SYMBOLS) || exit 1; done
 	$(DOCC) convert --warnings-as-errors \
 	  --additional-symbol-graph-dir $(SYMBOLS) --output-path .build/reference \
 	  --fallback-display-name Splitbrain --fallback-bundle-identifier splitbrain --transform-for-static-hosting

@@ -3,28 +3,23 @@
 # and release builds, with 1 and 2 threads, on the simulated disk and in memory.
 #   sh Tests/scenarios.sh TOOL DEBUG_TOOL [SEEDS]
 # DEBUG_TOOL is that of Examples/, which knows what is there besides.
+# Most of it is runs on one thread: so it is cut into tasks, a process each, as many at a time as there are cores.
 set -eu
 tool=$1
 debug=$2
 seeds=${3:-10}
-passed=0
-failed=0
 
 expect() { # NAME STATUS COMMAND...
   name=$1
   wanted=$2
   shift 2
-  set +e
-  output=$("$@" 2>&1)
-  status=$?
-  set -e
+  status=0
+  output=$("$@" 2>&1) || status=$?
   if [ "$status" = "$wanted" ] && ! echo "$output" | grep -q "witness is partial"; then
-    passed=$((passed + 1))
     echo "ok    $name"
   else
-    failed=$((failed + 1))
-    echo "WRONG $name: exit status $status, expected $wanted"
-    echo "$output" | tail -n 30
+    printf 'WRONG %s: exit status %s, expected %s\n%s\n' "$name" "$status" "$wanted" \
+      "$(echo "$output" | tail -n 30 | sed 's/^/  /')"
   fi
 }
 
@@ -37,48 +32,66 @@ digests() { # TOOL SCENARIO SEEDS [OPTIONS...]: the digests of a few seeds, in o
 }
 
 same() { # NAME LEFT RIGHT
-  if [ -n "$2" ] && [ "$2" = "$3" ]; then
-    passed=$((passed + 1))
-    echo "ok    $1"
-  else
-    failed=$((failed + 1))
-    echo "WRONG $1: the digests differ"
-  fi
+  if [ -n "$2" ] && [ "$2" = "$3" ]; then echo "ok    $1"; else echo "WRONG $1: the digests differ"; fi
 }
 
-for file in $(find scenarios -name '*.yaml' -not -path '*/catalogue/*' | sort); do
+scenario() { # FILE
   # In memory, which is twice as fast; that a disk makes the same runs is asked below.
-  expect "$file: $seeds seeds" 0 "$tool" run "$file" --seeds "$seeds" --store memory
+  expect "$1: $seeds seeds" 0 "$tool" run "$1" --seeds "$seeds" --store memory
   # Presets are configurations of strategies whose determinism the other files show.
-  case "$file" in scenarios/presets/* | scenarios/benchmarks/*) continue ;; esac
-  expect "$file: two processes" 0 "$tool" run "$file" --verify-determinism
-  one=$(digests "$tool" "$file" 2 --jobs 1)
-  same "$file: 1 and 2 threads" "$one" "$(digests "$tool" "$file" 2 --jobs 2)"
-  same "$file: disk and memory" "$one" "$(digests "$tool" "$file" 2 --store memory)"
-  # A debug build takes ten times as long.
-  same "$file: debug and release" "$(digests "$tool" "$file" 1 --store memory)" \
-    "$(digests "$debug" "$file" 1 --store memory)"
-done
+  case "$1" in scenarios/presets/* | scenarios/benchmarks/*) return ;; esac
+  expect "$1: two processes" 0 "$tool" run "$1" --verify-determinism
+  plain=$(digests "$tool" "$1" 2 --store memory --jobs 1)
+  same "$1: in memory on 1 thread, on disks on 2" "$plain" "$(digests "$tool" "$1" 2 --jobs 2)"
+  # A debug build takes ten times as long: the first of the two seeds.
+  first=$(echo "$plain" | head -n $(($(echo "$plain" | wc -l) / 2)))
+  same "$1: debug and release" "$first" "$(digests "$debug" "$1" 1 --store memory)"
+}
 
 # Every known bug is found, and its safe twin is quiet.
-expect "the catalogue, 30 seeds" 0 "$tool" catalogue --seeds 30 --store memory
+catalogue() { expect "the catalogue, 30 seeds" 0 "$tool" catalogue --seeds 30 --store memory; }
 
 # What another package adds runs through the whole command line.
-for file in Examples/scenarios/*.yaml; do
-  expect "$file: 3 seeds" 0 "$debug" run "$file" --seeds 3 --store memory
-  expect "$file: two processes" 0 "$debug" run "$file" --verify-determinism
-done
-# The same defect without its script of faults: from the design alone.
-expect "the examples' defect, explored" 0 "$debug" explore \
-  Examples/scenarios/catalogue/b49-state-transfer-forgets.yaml --variant unsafe \
-  --set workload.keys=1 --set seed=12 --walks 1000000
-expect "the examples' catalogue" 0 "$debug" catalogue --directory Examples/scenarios/catalogue --seeds 1 --store memory
+example() { # FILE
+  expect "$1: 3 seeds" 0 "$debug" run "$1" --seeds 3 --store memory
+  expect "$1: two processes" 0 "$debug" run "$1" --verify-determinism
+}
+
+defect() {
+  # The same defect without its script of faults: from the design alone.
+  expect "the examples' defect, explored" 0 "$debug" explore \
+    Examples/scenarios/catalogue/b49-state-transfer-forgets.yaml --variant unsafe \
+    --set workload.keys=1 --set seed=12 --walks 1000000
+  expect "the examples' catalogue" 0 "$debug" catalogue --directory Examples/scenarios/catalogue --seeds 1 --store memory
+}
 
 # CI must be able to go red: a scenario that expects what does not happen.
-canary=$(mktemp)
-trap 'rm -f "$canary"' EXIT
-sed 's/^expect:.*/expect: {linearizable: violated}/' Tests/canary.yaml >"$canary"
-expect "the canary fails" 1 "$tool" run "$canary"
+canary() {
+  canary=$(mktemp)
+  trap 'rm -f "$canary"' EXIT
+  sed 's/^expect:.*/expect: {linearizable: violated}/' Tests/canary.yaml >"$canary"
+  expect "the canary fails" 1 "$tool" run "$canary"
+}
 
-echo "$passed passed, $failed failed"
+tasks() {
+  printf '%s\n' catalogue defect canary
+  find Examples/scenarios -maxdepth 1 -name '*.yaml' | sort | sed 's/^/example /'
+  find scenarios -name '*.yaml' -not -path '*/catalogue/*' | sort | sed 's/^/scenario /'
+}
+
+# One task, as it is called below.
+if [ $# -gt 3 ]; then
+  shift 3
+  "$@"
+  exit
+fi
+
+told=$(mktemp)
+trap 'rm -f "$told"' EXIT
+{
+  tasks | xargs -L 1 -P "$(getconf _NPROCESSORS_ONLN)" sh "$0" "$tool" "$debug" "$seeds" ||
+    echo "WRONG a task did not come to its end"
+} | tee "$told"
+failed=$(grep -c '^WRONG' "$told" || true)
+echo "$(grep -c '^ok' "$told") passed, $failed failed"
 [ "$failed" = 0 ]

@@ -1,13 +1,10 @@
-// Sorted tables against a plain sorted array, large enough for many blocks.
+// Sorted tables against a plain array with a place for every key, large enough for many blocks.
 
 import Testing
 
 @testable import Simulation
 
 @Suite struct SortedRowsTests {
-  /// A row in lexicographic order, for Swift's own sort.
-  private func precedes(_ one: Row, _ other: Row) -> Bool { one.lexicographicallyPrecedes(other) }
-
   /// As logs lose their beginning or their end: whole blocks go, and their keys come back.
   @Test(arguments: [0..<300, 100..<400, 200..<500, 0..<500] as [Range<Int64>])
   func blocksThatWereEmptiedFillAgain(_ gone: Range<Int64>) {
@@ -28,28 +25,33 @@ import Testing
   @Test(arguments: [3, 12, 60], 1...4) func sameAsAnArray(keys: Int, seed: UInt64) {
     var random = Random(seed: seed, stream: "rows")
     var table = SortedRows(Table(0, "t", key: ["a", "b"], columns: ["step"]))
-    var plain: [Row] = []
+    var plain = [Int64?](repeating: nil, count: keys * keys)
+    var count = 0
     func draw() -> Int64 { Int64(random.below(keys)) - 1 }
     for step in 0..<20_000 {
       let key: Row = [draw(), draw()]
       // Grows for a while, then shrinks to nothing.
       let isGrowing = step % 10_000 < 6_000
-      let place = plain.firstIndex { $0.starts(with: key) }
+      let place = Int(key[0] + 1) * keys + Int(key[1] + 1)
+      let old = plain[place].map { [$0] as Row }
       if random.below(10) < (isGrowing ? 7 : 1) {
-        let row = key + [Int64(step)]
-        #expect(table.put(key, [Int64(step)]) == place.map { [plain[$0][2]] })
-        if let place { plain[place] = row } else { plain.append(row) }
+        #expect(table.put(key, [Int64(step)]) == old)
+        plain[place] = Int64(step)
       } else {
-        #expect(table.remove(key) == place.map { [plain.remove(at: $0)[2]] })
+        #expect(table.remove(key) == old)
+        plain[place] = nil
       }
-      #expect(table.get(key).map { key + $0 } == plain.first { $0.starts(with: key) })
-      #expect(table.count == plain.count)
+      count += (plain[place] == nil ? 0 : 1) - (old == nil ? 0 : 1)
+      #expect(table.get(key) == plain[place].map { [$0] })
+      #expect(table.count == count)
       guard step % 50 == 0 else { continue }
-      plain.sort(by: precedes)
+      let rows = plain.indices.compactMap { place in
+        plain[place].map { [Int64(place / keys - 1), Int64(place % keys - 1), $0] as Row }
+      }
       let prefix = Row(key.prefix(random.below(3)))
       let from = random.below(3) == 0 ? Int64.min : draw()
       let limit = random.below(3) == 0 ? Int.max : random.below(400)
-      let fits = plain.filter {
+      let fits = rows.filter {
         $0.starts(with: prefix) && (prefix.count == 2 || $0[prefix.count] >= from)
       }
       for backwards in [false, true] {
