@@ -7,7 +7,7 @@ import Histories
 enum CheckCost {
   static func run() throws {
     let count = 1_000_000
-    print("check: judging against reading the same JSON Lines, CPU s, best of 3")
+    print("check: judging against reading the same JSON Lines, CPU s, best of \(Rounds.count)")
     for (isStale, expected) in [(false, Validity.holds), (true, .violated)] {
       let file = MadeHistory.register(count, processes: 50, hasStaleRead: isStale)
       let name = isStale ? "register, one stale read" : "register, 50 processes"
@@ -27,9 +27,9 @@ enum CheckCost {
     _ name: String, _ file: [UInt8], _ workload: HistoryWorkload, _ models: [String], _ count: Int,
     _ unit: String, _ expected: Validity
   ) throws {
-    var best = Fastest()
+    var best = Rounds()
     var found = Validity.unknown
-    for _ in 0..<3 {
+    for _ in 0..<Rounds.count {
       var history = History()
       let reading = try timed { history = try History(jsonLines: file) }
       let judging = timed {
@@ -42,7 +42,7 @@ enum CheckCost {
     print("  \(models[0]): \(name), \(count) \(unit)")
     print("    parse only      \(fixed(reading, 3)) s, \(file.count / 1_000_000) MB")
     print("    judging         \(fixed(judging, 3)) s, \(rate) k \(unit)/s")
-    print("    ratio           \(fixed(judging / reading, 2))")
+    print("    ratio           \(best.ratio(1, to: 0))")
     expect(found, expected, "verdict")
   }
 }

@@ -31,20 +31,17 @@ enum EndToEnd {
   private static func measure(_ scenario: Scenario) throws {
     let recordings = Recordings()
     let recorded = try play(scenario, recordings)
-    var testbed = Fastest()
-    var sql = Fastest()
-    for _ in 0..<3 {
+    var best = Rounds()
+    for _ in 0..<Rounds.count {
       let run = try play(scenario, nil)
-      expect(run.digest, recorded.digest, "digest")
-      testbed.add([run.wallSeconds])
-      sql.add([try timed { try recordings.replay() }])
+      if run.digest != recorded.digest { expect(run.digest, recorded.digest, "digest") }
+      best.add([run.wallSeconds, try timed { try recordings.replay() }])
     }
     let name = "quorum, \(scenario.variant ?? "")"
-    print("end to end: \(name), \(recorded.history.count) operations, best of 3")
-    print("  whole run         \(fixed(testbed.seconds[0], 3)) CPU s, \(recorded.events) events")
-    print("  its SQL alone     \(fixed(sql.seconds[0], 3)) CPU s, \(recordings.count) statements")
-    let ratio = testbed.seconds[0] / sql.seconds[0]
-    print("  ratio             \(fixed(ratio, 2)) (at most \(fixed(limit, 1)))")
+    print("end to end: \(name), \(recorded.history.count) operations, best of \(Rounds.count)")
+    print("  whole run         \(fixed(best.seconds[0], 3)) CPU s, \(recorded.events) events")
+    print("  its SQL alone     \(fixed(best.seconds[1], 3)) CPU s, \(recordings.count) statements")
+    print("  ratio             \(best.ratio(0, to: 1)), at most \(fixed(limit, 1))")
   }
 
   /// The statements of every region, and whose turn it was.

@@ -20,12 +20,22 @@ func timed(_ body: () throws -> Void) rethrows -> Double {
   return cpuSeconds() - before
 }
 
-/// The fastest of several measurements of the same things: the rest is noise of the machine.
-struct Fastest {
-  private(set) var seconds: [Double] = []
+/// Rounds in which the same things are measured one after another. A shared machine changes its speed from second to second, so
+/// the fastest times of two things may be of two different machines: ratios are taken within a round.
+struct Rounds {
+  static let count = 9
+  private var rounds: [[Double]] = []
 
-  mutating func add(_ measured: [Double]) {
-    seconds = seconds.isEmpty ? measured : zip(seconds, measured).map { min($0, $1) }
+  mutating func add(_ measured: [Double]) { rounds.append(measured) }
+
+  /// The least of each.
+  var seconds: [Double] { rounds[0].indices.map { place in rounds.map { $0[place] }.min() ?? 0 } }
+
+  /// Of one thing's time to another's: the median, and the quartiles.
+  func ratio(_ one: Int, to other: Int) -> String {
+    let ratios = rounds.map { $0[one] / $0[other] }.sorted()
+    let quartiles = (1...3).map { fixed(ratios[(ratios.count - 1) * $0 / 4], 2) }
+    return "\(quartiles[1]) (\(quartiles[0]) to \(quartiles[2]))"
   }
 }
 

@@ -4,7 +4,7 @@ import Histories
 
 enum ReadCost {
   static func run() throws {
-    print("read: history files, against finding their line ends, CPU s, best of 3")
+    print("read: history files, against finding their line ends, CPU s, best of \(Rounds.count)")
     let registers = MadeHistory.register(500_000, processes: 50, hasStaleRead: false)
     let lists = MadeHistory.lists(100_000, processes: 20)
     for (name, lines) in [("register", registers), ("list-append", lists)] {
@@ -17,9 +17,9 @@ enum ReadCost {
   private static func measure(
     _ name: String, _ file: [UInt8], _ rows: Int, _ read: ([UInt8]) throws -> History
   ) throws {
-    var best = Fastest()
+    var best = Rounds()
     var (found, lines) = (0, 0)
-    for _ in 0..<3 {
+    for _ in 0..<Rounds.count {
       let reading = try timed { found = try read(file).count }
       let finding = timed { lines = file.reduce(0) { $0 + ($1 == 0x0a ? 1 : 0) } }
       best.add([reading, finding])

@@ -64,22 +64,22 @@ enum StorageCost {
 
   static func run() throws {
     let recordings = try record()
-    var store = Fastest()
-    var plain = Fastest()
-    var memory = Fastest()
-    for _ in 0..<3 {
-      store.add(try timeStore())
-      plain.add(try time(recordings, on: .simulatedDisk))
-      memory.add(try time(recordings, on: .memory))
+    var best = Rounds()
+    for _ in 0..<Rounds.count {
+      let ours = try timeStore()
+      best.add(try ours + time(recordings, on: .simulatedDisk) + time(recordings, on: .memory))
     }
-    print("storage: \(rows) rows of 3 columns, per CPU s, best of 3; ratio: our time to theirs")
+    print(
+      "storage: \(rows) rows of 3 columns, per CPU s, best of \(Rounds.count); ratio: our time to theirs"
+    )
     for (place, phase) in Phase.allCases.enumerated() where phase != .fill {
       let count = Double(phase.count)
       print("  \(phase.name)")
-      print("    SQLiteStore     \(fixed(count / store.seconds[place] / 1e3, 0)) k/s")
-      for (name, other) in [("C, same disk ", plain), ("C, :memory:  ", memory)] {
-        let rate = fixed(count / other.seconds[place] / 1e3, 0)
-        let ratio = fixed(store.seconds[place] / other.seconds[place], 2)
+      print("    SQLiteStore     \(fixed(count / best.seconds[place] / 1e3, 0)) k/s")
+      for (name, turn) in [("C, same disk ", 1), ("C, :memory:  ", 2)] {
+        let other = turn * Phase.allCases.count + place
+        let rate = fixed(count / best.seconds[other] / 1e3, 0)
+        let ratio = best.ratio(place, to: other)
         print("    \(name)   \(rate) k/s, ratio \(ratio)")
       }
     }

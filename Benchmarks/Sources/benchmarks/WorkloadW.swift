@@ -82,19 +82,20 @@ enum WorkloadW {
   ]
 
   static func run() {
-    var best = Fastest()
+    var best = Rounds()
     var (engine, bare) = (play(), BareHeap.run())
-    for _ in 0..<7 {
+    for _ in 0..<Rounds.count {
       engine = play()
       best.add([engine.seconds, timed { bare = BareHeap.run() }])
     }
     let rate = Double(engine.delivered) / best.seconds[0] / 1e6
     let bareRate = Double(bare.delivered) / best.seconds[1] / 1e6
     print(
-      "workload W: \(engine.delivered) messages in \(fixed(best.seconds[0], 3)) CPU s, best of 7")
+      "workload W: \(engine.delivered) messages in \(fixed(best.seconds[0], 3)) CPU s, best of \(Rounds.count)"
+    )
     print("  engine            \(fixed(rate, 2)) M messages / CPU s")
     print("  bare heap loop    \(fixed(bareRate, 2)) M messages / CPU s")
-    print("  ratio             \(fixed(rate / bareRate, 2))")
+    print("  ratio             \(best.ratio(1, to: 0))")
     expect(engine.delivered, 1_999_880, "messages delivered")
     expect(engine.driver.lastCompletion.nanoseconds / 1_000, 236_432_839, "last completion, us")
     expect(engine.driver.sum, 590_769_671_366_410, "sum over completions")
