@@ -26,6 +26,23 @@ import Testing
       lab.answer(.transaction([.write(0, 1), .write(1, 1)]), at: 2) == .steps([.done, .done]))
   }
 
+  /// An entry after the successor was told to stand would leave its log too short to be elected.
+  @Test(arguments: ["hybrid", "interval"])
+  func readsDoNotSpoilAHandOver(clock: String) throws {
+    let lab = try Lab(
+      CommitWait.self, ["shards": "1", "leaders": "r0", "clock": clock], wires: .even)
+    #expect(lab.settle() == [])
+    lab.node(0).crash()
+    lab.run(for: .seconds(5))
+    let (interim, elections) = (try #require(lab.primary), lab.tally(.promotions))
+    lab.node(0).restart()
+    for _ in 0..<100 {
+      lab.ask(.read(0, .register), at: interim)
+      lab.run(for: .milliseconds(10))
+    }
+    #expect(lab.primary == 0 && lab.tally(.promotions) == elections + 1)
+  }
+
   /// Taft et al., "CockroachDB", 2020, section 4.2: the uncertainty interval.
   @Test func aReadSeesWhatAClockAheadHasStamped() throws {
     let lab = try Lab(
