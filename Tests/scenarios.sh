@@ -75,8 +75,10 @@ canary() {
 
 tasks() {
   printf '%s\n' catalogue defect canary
-  find Examples/scenarios -maxdepth 1 -name '*.yaml' | sort | sed 's/^/example /'
-  find scenarios -name '*.yaml' -not -path '*/catalogue/*' | sort | sed 's/^/scenario /'
+  # A pattern that finds nothing stays, and fails as a file.
+  printf 'example %s\n' Examples/scenarios/*.yaml
+  printf 'scenario %s\n' scenarios/*.yaml
+  find scenarios -mindepth 2 -name '*.yaml' -not -path '*/catalogue/*' | sort | sed 's/^/scenario /'
 }
 
 # One task, as it is called below.

@@ -104,7 +104,12 @@ package struct ComparisonTable {
   /// The median, and below it its interval.
   private func figure(_ name: String, _ measure: Measure) -> [[String]] {
     let spreads = candidates.map { $0.spread(measure) }
-    let medians = [name] + spreads.map { one($0.median, measure) + missing($0) }
+    let medians =
+      [name]
+      + zip(candidates, spreads).map { candidate, spread in
+        (candidate.firstMiss(of: measure) == nil ? "" : "✗ ") + one(spread.median, measure)
+          + missing(spread)
+      }
     guard spreads.contains(where: { $0.interval != nil }) else { return [medians] }
     return [medians, ["  95 %"] + spreads.map { interval($0, measure) }]
   }
@@ -179,8 +184,9 @@ package struct ComparisonTable {
     var lines: [String] = []
     for candidate in candidates {
       var bySeed: [(seed: UInt64, names: [String])] = []
-      for name in comparison.guarantees {
-        guard let seed = candidate.score(name).firstViolation else { continue }
+      let violations = comparison.guarantees.map { ($0, candidate.score($0).firstViolation) }
+      let misses = Measure.allCases.map { ($0.rawValue, candidate.firstMiss(of: $0)) }
+      for case (let name, let seed?) in violations + misses {
         if let place = bySeed.firstIndex(where: { $0.seed == seed }) {
           bySeed[place].names.append(name)
         } else {
@@ -284,7 +290,7 @@ package struct ComparisonTable {
   static func figure(_ figure: Figure, _ candidate: Candidate) -> JSON {
     let spread = candidate.spread(figure)
     func number(_ value: Double?) -> JSON {
-      value.map { $0.isFinite ? .number($0) : .string("never") } ?? .null
+      .figure(value)
     }
     return .object([
       ("name", .string(figure.measure.rawValue)),
@@ -299,7 +305,7 @@ package struct ComparisonTable {
   private static func json(_ interval: Interval?) -> JSON {
     guard let interval else { return .null }
     return .array(
-      [interval.low, interval.high].map { $0.isFinite ? .number($0) : .string("never") })
+      [interval.low, interval.high].map(JSON.figure))
   }
 
   // MARK: Text

@@ -42,7 +42,7 @@ public enum JSONReport {
       (
         "responseTime", .object(measures.latencies.map { ($0.name, latency($0.latency.response)) })
       ),
-      ("figures", .object(Measure.allCases.map { ($0.rawValue, value($0, measures)) })),
+      ("figures", figures(Sample(run))),
       ("availability", value(.availability, measures)),
       ("finalAvailability", value(.finalAvailability, measures)),
       ("servedRequests", value(.servedRequests, measures)),
@@ -76,6 +76,11 @@ public enum JSONReport {
       ),
     ]
     return .object(ToolVersion.head(kind: "run") + fields + aftermath(run))
+  }
+
+  /// All figures as `compare` and spreadsheets have them. What never came is no null, which scripts take for less than any limit.
+  private static func figures(_ sample: Sample) -> JSON {
+    .object(Measure.allCases.map { ($0.rawValue, .figure(sample[$0])) })
   }
 
   /// A figure in what people count in; null if there was nothing to measure, or if it never came.
@@ -253,5 +258,12 @@ extension Validity {
     case .violated: "not-as-expected"
     case .unknown: "unknown"
     }
+  }
+}
+
+extension JSON {
+  /// Null if there was nothing to measure; "never" for what never came.
+  static func figure(_ value: Double?) -> JSON {
+    value.map { $0.isFinite ? .number($0) : .string("never") } ?? .null
   }
 }

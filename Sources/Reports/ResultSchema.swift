@@ -63,8 +63,8 @@ package enum ResultSchema {
     "latency": .told("Service time, by function.", .map(.part("latency"))),
     "responseTime": .told("From when an operation was due, by function.", .map(.part("latency"))),
     "figures": .told(
-      "Every figure by its name in `expect:`, in the unit that `explain` tells; null if there was nothing to measure, or it never came.",
-      .map(.maybe(.number))),
+      "Every figure by its name in `expect:`, in the unit that `explain` tells; null if there was nothing to measure.",
+      .map(.part("never"))),
     "availability": figure(.availability), "finalAvailability": figure(.finalAvailability),
     "servedRequests": figure(.servedRequests), "phases": .list(.part("phase")),
     "staleness": .maybe(.part("staleness")), "conflicts": figure(.conflicts, .maybe(.whole)),

@@ -101,16 +101,21 @@ import Testing
 
   /// A figure needs no line in any report.
   @Test func whatIsAskedOfAFigureIsShown() throws {
-    let path = try CommandLineTests.file(Self.outage + "expect: {p95: '< 10s'}\n")
+    let path = try CommandLineTests.file(Self.outage + "expect: {p95: '< 1ns'}\n")
     let table = try CommandLineTests.run("compare", path, "--seeds", "1").output
     #expect(table.contains("\n  p95 ") && !table.contains("\n  rto "), "\(table)")
-    let run = try CommandLineTests.run("run", path, "--variant", "consensus", "--format", "json")
+    #expect(
+      table.contains(/p95 +✗/) && table.contains(/consensus breaks .*p95\n +replay/), "\(table)")
+    let run = try CommandLineTests.run(
+      "run", path, "--variant", "one primary", "--set", "faults=[{at: 2s, outage: a}]", "--format",
+      "json")
     let line = try #require(run.output.split(separator: "\n").first)
     let object = try JSONSerialization.jsonObject(with: Data(line.utf8)) as? [String: Any]
     let figures = try #require(object?["figures"] as? [String: Any])
     #expect(Set(figures.keys) == Set(Measure.allCases.map(\.rawValue)))
     #expect(figures["availability"] as? Double == object?["availability"] as? Double)
     #expect(figures["p95"] is Double && figures["shed"] is NSNull)
+    #expect(figures["rto"] as? String == "never")
   }
 
   @Test func compareAndDecideSpeakJSON() throws {

@@ -27,6 +27,11 @@ package struct Candidate: Sendable {
   /// Whether everything that would be billed has a price.
   package var isBillWhole: Bool { samples.areBillsWhole }
 
+  /// The first seed with which a figure was not as expected.
+  package func firstMiss(of measure: Measure) -> UInt64? {
+    samples.first { $0.broken.contains(measure.rawValue) }?.seed
+  }
+
   /// In how many runs a guarantee held and in how many it was judged; the first seed that broke it.
   package func score(_ guarantee: String) -> Score {
     var score = Score()

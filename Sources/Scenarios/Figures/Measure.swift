@@ -1,5 +1,5 @@
 // The figures that a run gives, each with its name, its unit and what it means. Expectations, requirements, tables, JSON
-// and `explain` know them from here: a new one is a case, and the compiler asks for the rest.
+// and `explain` know them from here: a new one is a case, and the compiler asks for its unit, direction, definition and amount.
 
 import Histories
 import Simulation
@@ -97,7 +97,16 @@ public enum Measure: String, Sendable, Hashable, CaseIterable {
   public var isBetterHigher: Bool {
     switch self {
     case .availability, .finalAvailability, .servedRequests, .throughput: true
-    default: false
+    // No default: a new figure has to say.
+    case .rto, .rtoFirst, .rtoP50, .rtoLast, .rpo, .errorTime, .finalLoad, .queueDepth, .shed,
+      .wasted,
+      .retries, .failoverTime, .runbookTime, .unverifiedSteps, .recordRegressions,
+      .lostAcknowledgedWrites, .lostUpdates, .conflicts, .refusedReads, .p50, .p95, .p99, .max,
+      .readP99,
+      .writeP99, .responseP99, .steadyP50, .steadyP99, .steadyWriteP99, .staleness,
+      .versionStaleness,
+      .staleReads, .cost, .costPerMillion:
+      false
     }
   }
 
