@@ -43,6 +43,24 @@ import Testing
     #expect(lab.primary == 0 && lab.tally(.promotions) == elections + 1)
   }
 
+  /// The same of what transactions log that began before it.
+  @Test(arguments: 0..<4 as Range<Int64>) func transactionsDoNotSpoilAHandOver(_ phase: Int64)
+    throws
+  {
+    let lab = try Lab(CommitWait.self, ["shards": "2", "leaders": "r0"], wires: .even)
+    #expect(lab.settle() == [])
+    lab.node(0).crash()
+    lab.run(for: .seconds(5))
+    let elections = lab.tally(.promotions)
+    lab.node(0).restart()
+    for number in 0..<200 {
+      let key = Key(2 * number)
+      lab.ask(.transaction([.write(key, 1), .write(key + 1, 1)]), at: 1 + number % 2)
+      lab.run(for: .milliseconds(3 + phase))
+    }
+    #expect(lab.primary == 0 && lab.tally(.promotions) == elections + 2)
+  }
+
   /// Taft et al., "CockroachDB", 2020, section 4.2: the uncertainty interval.
   @Test func aReadSeesWhatAClockAheadHasStamped() throws {
     let lab = try Lab(

@@ -112,10 +112,10 @@ extension CommitWait.Member {
   }
 
   /// Has the log go beyond what reads wait for, when this region's own clock allows it: one entry at
-  /// a time, for all reads that came meanwhile. None during a hand-over: the successor's log would be too short to be elected.
+  /// a time, for all reads that came meanwhile.
   mutating func tick(_ shard: Int, _ node: inout Node<Message>) {
     guard let leadership = shards[shard].leadership, !leadership.isTicking,
-      leadership.wanted > leadership.given, shards[shard].raft.takesWork
+      leadership.wanted > leadership.given
     else { return }
     let now = latest(&node)
     guard now >= leadership.wanted else {

@@ -194,6 +194,7 @@ extension Raft.Member {
         leaderState.hasSentTimeoutNow = false
         // Nobody else is tried for a while, or clients would wait all the time.
         leaderState.nextSuccession = now + plan.electionTimeout * 2
+        while !leaderState.heldBack.isEmpty { add(leaderState.heldBack.removeFirst(), &node) }
         routeAgain(&node)
       }
       return

@@ -29,7 +29,7 @@ extension Raft.Member {
   /// each from the same configuration, whose majorities do not meet (Ongaro, "bug in single-server
   /// membership changes", raft-dev, 2015).
   mutating func reviewChanges(_ node: inout Node<Message>) {
-    while role == .leader, let change = leaderState.changes.first {
+    while role == .leader, leaderState.successor == nil, let change = leaderState.changes.first {
       let changed = change.applied(to: members)
       if changed == members || changed.count == 0 {
         leaderState.changes.removeFirst()

@@ -49,6 +49,8 @@ extension Raft {
     /// Whom it hands over to.
     var successor: Region.ID?
     var hasSentTimeoutNow = false
+    /// What was to be logged meanwhile: with it the successor's log would be too short to be elected.
+    var heldBack: [Entry.Content] = []
     var successionBegan = Instant.zero
     var nextSuccession = Instant.zero
     /// Changes of the members that operators ordered and that are not in the log yet.

@@ -63,7 +63,7 @@ extension Raft.Member {
     route(request, &node)
   }
 
-  /// A second copy of a write: answered already.
+  /// A second copy of a write. What the first was answered is not kept, so a client that has missed it is not told again.
   private func isCarriedOut(_ request: Request, _ node: Node<Message>) -> Bool {
     guard plan.deduplicate, !request.operation.isReadOnly else { return false }
     let session = node.store.get(Raft.Tables.sessions, [Int64(request.id.client)])
@@ -135,8 +135,10 @@ extension Raft.Member {
     add(.request(request), &node)
   }
 
-  /// Puts something new into the log, and sends it.
+  /// Puts something new into the log, and sends it. During a hand-over that waits (section 3.10): for good if the
+  /// successor is elected, as an entry that never left would be lost.
   mutating func add(_ content: Raft.Entry.Content, _ node: inout Node<Message>) {
+    guard leaderState.successor == nil else { return leaderState.heldBack.append(content) }
     record(content, node)
     advance(&node)
     for peer in node.peers { push(to: peer, &node) }
