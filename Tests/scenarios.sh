@@ -40,7 +40,7 @@ scenario() { # FILE
   expect "$1: $seeds seeds" 0 "$tool" run "$1" --seeds "$seeds" --store memory
   # Presets are configurations of strategies whose determinism the other files show.
   case "$1" in scenarios/presets/* | scenarios/benchmarks/*) return ;; esac
-  expect "$1: two processes" 0 "$tool" run "$1" --verify-determinism
+  expect "$1: two processes" 0 "$tool" run "$1" --verify-determinism --messages 1000
   plain=$(digests "$tool" "$1" 2 --store memory --jobs 1)
   same "$1: in memory on 1 thread, on disks on 2" "$plain" "$(digests "$tool" "$1" 2 --jobs 2)"
   # A debug build takes ten times as long: the first of the two seeds.
@@ -54,7 +54,7 @@ catalogue() { expect "the catalogue, 30 seeds" 0 "$tool" catalogue --seeds 30 --
 # What another package adds runs through the whole command line.
 example() { # FILE
   expect "$1: 3 seeds" 0 "$debug" run "$1" --seeds 3 --store memory
-  expect "$1: two processes" 0 "$debug" run "$1" --verify-determinism
+  expect "$1: two processes" 0 "$debug" run "$1" --verify-determinism --messages 1000
 }
 
 defect() {

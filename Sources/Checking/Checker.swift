@@ -23,7 +23,7 @@ public struct Budget: Sendable {
   }
 
   /// What suits so many operations: a long history has more orders of writes to try, a few for each.
-  public init(operations: Int) { self.init(steps: 20_000_000 + 200 * operations) }
+  package init(operations: Int) { self.init(steps: 20_000_000 + 200 * operations) }
 
   /// Whether the person who waits has waited long enough.
   var isLate: Bool { deadline?() == true }
@@ -56,15 +56,15 @@ public struct Facts: Sendable, Equatable {
   /// How many accounts a bank has; 0: whatever the widest read covers.
   public var accounts: Int
   /// The sum of all balances of a bank; nil: all complete reads must agree.
-  public var total: Value?
+  public var total: Int64?
   /// Whether a balance may be below zero.
   public var allowsNegative: Bool
   /// What a register holds before the first write. An empty read means the same.
-  public var initial: Value
+  public var initial: ValueID
   /// What a lock holds that nobody has.
-  var free: Value { initial == History.nothing ? 0 : initial }
+  var free: ValueID { initial == History.nothing ? 0 : initial }
   /// What a counter holds before the first increment.
-  public var counterStart: Value
+  public var counterStart: Int64
   /// Whether a failed compare-and-set tells that the register did not hold the expected value.
   /// By default it only means that nothing happened.
   public var failedCompareAndSetObserves: Bool
@@ -82,8 +82,8 @@ public struct Facts: Sendable, Equatable {
 
   /// What is not said is as people mostly mean it.
   public init(
-    accounts: Int = 0, total: Value? = nil, allowsNegative: Bool = false, initial: Value? = nil,
-    counterStart: Value = 0, failedCompareAndSetObserves: Bool = false,
+    accounts: Int = 0, total: Int64? = nil, allowsNegative: Bool = false, initial: ValueID? = nil,
+    counterStart: Int64 = 0, failedCompareAndSetObserves: Bool = false,
     emptyReadsSayNothing: Bool = false, versionAssumptions: VersionAssumptions = [],
     maxStaleness: StalenessBound? = nil, permits: Int = 2
   ) {
@@ -100,7 +100,7 @@ public struct Facts: Sendable, Equatable {
   }
 
   /// Of counters.
-  package static func ofCounters(from start: Value = 0) -> Facts {
+  package static func ofCounters(from start: Int64 = 0) -> Facts {
     var facts = Facts(counterStart: start)
     facts.areCounters = true
     return facts

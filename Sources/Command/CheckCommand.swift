@@ -146,6 +146,11 @@ struct CheckCommand: ParsableCommand {
     facts.failedCompareAndSetObserves = failedCasObserves
     facts.initial = start ?? History.nothing
     facts.counterStart = start.flatMap(history.number) ?? 0
+    if let start, start != History.nothing, history.number(of: start) == nil,
+      history.functions.contains(.increment)
+    {
+      throw ValidationError("--initial: a counter begins with an integer")
+    }
     facts.emptyReadsSayNothing = emptyReadsSayNothing
     facts.permits = permits
     facts.total = total

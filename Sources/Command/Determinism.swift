@@ -1,18 +1,28 @@
 // --verify-determinism: the same run in a second process (whose hash seeds differ), compared event by
-// event.
+// event, and message by message.
 
 import ArgumentParser
 import Foundation
 import Splitbrain
 
 enum Determinism {
-  static func write(_ trail: [UInt64], to path: String) throws {
+  static func write(_ trail: [UInt64], _ messages: WireRecord, to path: String) throws {
     try WholeFile.write(trail.withUnsafeBytes { Array($0) }, to: path)
+    try WholeFile.write(Array(messages.lines), to: path + ".messages")
+  }
+
+  /// What a file holds, which is gone then: whoever cannot write what comes next ends the process.
+  private static func take(_ path: String) -> Data {
+    defer { try? FileManager.default.removeItem(atPath: path) }
+    return FileManager.default.contents(atPath: path) ?? Data()
   }
 
   /// Runs each scenario here and in a child process; exits with 70 at the first difference.
+  ///
+  /// - Parameter messages: Of how many messages the contents are compared.
   static func verify(
-    _ scenarios: [Scenario], file: String, _ settings: [String], seed: UInt64, _ options: RunOptions
+    _ scenarios: [Scenario], file: String, _ settings: [String], seed: UInt64, messages: Int,
+    _ options: RunOptions
   ) throws {
     for scenario in scenarios {
       var arguments = ["run", file, "--seed", "\(seed)", "--format", "json"]
@@ -21,16 +31,19 @@ enum Determinism {
       if options.blackBox { arguments += ["--black-box"] }
       if options.store == .memory { arguments += ["--store", "memory"] }
       let path = NSTemporaryDirectory() + "splitbrain-trail-\(getpid())-\(seed)"
-      defer { try? FileManager.default.removeItem(atPath: path) }
+      defer { for file in [path, path + ".messages"] { _ = take(file) } }
 
-      let here = try Runner.run(scenario, seed: seed, options, wallClock: Sweep.wallClock)
-      let output = try child(arguments + ["--trail", path])
-      let data = FileManager.default.contents(atPath: path) ?? Data()
-      // Now, since whoever cannot write what comes next ends the process.
-      try? FileManager.default.removeItem(atPath: path)
-      let there = data.withUnsafeBytes { [UInt64]($0.bindMemory(to: UInt64.self)) }
+      let output = try child(arguments + ["--trail", path, "--messages", "\(messages)"])
+      let there = take(path).withUnsafeBytes { [UInt64]($0.bindMemory(to: UInt64.self)) }
+      let record = WireRecord(lines: take(path + ".messages"))
+      var comparing = options
+      comparing.objectionToMessage = { record.objection(to: $0) }
+      let here = try Runner.run(scenario, seed: seed, comparing, wallClock: Sweep.wallClock)
       let name = scenario.variant.map { "\(scenario.name) / \($0)" } ?? scenario.name
 
+      // Either may have come of the other: both are told.
+      let complaint = here.run.complaints.first
+      if let complaint { Terminal.out("\(name): NOT deterministic: \(complaint)\n") }
       if let place = firstDifference(here.trail, there) {
         Terminal.out("\(name): NOT deterministic: event \(place) differs between two processes\n")
         var describing = options
@@ -39,12 +52,15 @@ enum Determinism {
         for line in again.described { Terminal.out("  \(line)\n") }
         throw Status.ourBug
       }
+      if complaint != nil { throw Status.ourBug }
       guard output.contains("\"digest\":\"\(here.run.digest)\"") else {
         Terminal.out("\(name): NOT deterministic: the events agree, history or databases do not\n")
         throw Status.ourBug
       }
+      let contents =
+        (record.compared == messages ? "the first " : "") + "\(record.compared) messages"
       Terminal.out(
-        "\(name): deterministic: \(here.trail.count) events in each of two processes, "
+        "\(name): deterministic: \(here.trail.count) events and \(contents) in each of two processes, "
           + "digest \(here.run.digest)\n")
     }
   }

@@ -44,12 +44,20 @@ struct RunCommand: ParsableCommand {
   @Option(name: .customLong("set"), help: "Change a setting: path=value. May be repeated.")
   var settings: [String] = []
   @Option(help: "Run only this variant of the scenario.") var variant: String?
-  @Flag(help: "Run twice, in two processes, and compare every event.")
+  @Flag(help: "Run twice, in two processes, and compare every event and what messages hold.")
   var verifyDeterminism = false
+  @Option(
+    help:
+      "With --verify-determinism: of how many messages the contents are compared, from the first on (100,000)."
+  )
+  var messages: Int?
   @Flag(help: "Judge by what clients saw alone, without the true version order.")
   var blackBox = false
   @OptionGroup(title: "Files to write when all runs are done") var files: ReportFiles
-  @Option(help: .init("Write the digest after every event to this file.", visibility: .hidden))
+  @Option(
+    help: .init(
+      "Write the digest after every event to this file, and the messages beside it.",
+      visibility: .hidden))
   var trail: String?
   @Option(help: .init("Print what happened at event N and before.", visibility: .hidden))
   var describeEvent: Int?
@@ -68,6 +76,12 @@ struct RunCommand: ParsableCommand {
     }
     if (seeds ?? 1) > 1, verifyDeterminism || trail != nil {
       throw ValidationError("--verify-determinism takes one seed")
+    }
+    if let messages {
+      guard messages >= 0 else { throw ValidationError("--messages must not be negative") }
+      guard verifyDeterminism || trail != nil else {
+        throw ValidationError("--messages is of --verify-determinism")
+      }
     }
     if verifyDeterminism,
       !format.isText || !files.isEmpty || out != nil || keepDatabases != nil
@@ -110,7 +124,8 @@ struct RunCommand: ParsableCommand {
     options.keepDatabases = folders.databases(below: keepDatabases, manySeeds: (seeds ?? 1) > 1)
     let first = seed ?? scenarios[0].seed
     if verifyDeterminism {
-      try Determinism.verify(scenarios, file: scenario, settings, seed: first, options)
+      try Determinism.verify(
+        scenarios, file: scenario, settings, seed: first, messages: messages ?? 100_000, options)
       return
     }
     let jobList = (0..<UInt64(seeds ?? 1)).flatMap { offset in
@@ -129,6 +144,9 @@ struct RunCommand: ParsableCommand {
     var report = SweepReport(keepsSamples: files.needsSamples || format.needsSamples)
     var pages = ReportWriter(files, source)
     var trails: [UInt64] = []
+    var options = options
+    let sent = WireRecord(most: messages ?? .max)
+    if trail != nil { options.objectionToMessage = { sent.keep($0) } }
     var shown: [(run: Run, remedy: Remedy?)] = []
     let manySeeds = (seeds ?? 1) > 1
     var progress = Progress(total: quiet ? 0 : jobList.count)
@@ -166,7 +184,7 @@ struct RunCommand: ParsableCommand {
       if !Terminal.isInterrupted { Terminal.out(format.text(report, source)) }
     }
     Terminal.annotate(report.annotations(source))
-    if let trail { try Determinism.write(trails, to: trail) }
+    if let trail { try Determinism.write(trails, sent, to: trail) }
     try Terminal.endIfInterrupted(after: report.runs, of: jobList.count)
     for complaint in report.complaints { Terminal.error(complaint) }
     if !report.complaints.isEmpty || failure != nil { throw Status.ourBug }

@@ -89,6 +89,22 @@ public struct Conformance: Sendable {
       _ = try run(workload, regions: count, seed: seeds.lowerBound)
     }
     try compareStores(seed: seeds.lowerBound)
+    for workload in workloads { try compareMessages(workload, seed: seeds.lowerBound) }
+  }
+
+  /// One run with faults, twice: every message is the same in both, also after it has been through its wire form.
+  package func compareMessages(_ workload: String, seed: UInt64) throws {
+    let (record, text) = (WireRecord(), text(workload, regions: regions ?? 3, seed: seed))
+    let looks: [@Sendable (any Payload) -> String?] = [
+      { record.keep($0) }, { record.objection(to: $0) },
+    ]
+    for look in looks {
+      var options = RunOptions.forDecisions
+      options.objectionToMessage = look
+      let run = try Runner.run(load(text), seed: seed, options, wallClock: { 0 }).run
+      guard let complaint = run.complaints.first else { continue }
+      throw ConformanceFailure(what: complaint, witness: [], seed: seed, scenario: text)
+    }
   }
 
   private static func judgesAnything(_ run: Run) -> Bool {

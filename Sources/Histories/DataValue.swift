@@ -141,6 +141,9 @@ protocol NotationReader {
   /// Steps over an integer with no sign and nothing behind it, as most values are. May leave it to `scalar`.
   mutating func plainInteger() -> Int64?
 
+  /// What mostly stands between two elements of a vector: one byte or two.
+  static var separator: StaticString { get }
+
   /// The value that stands here and is no collection.
   mutating func scalar() throws -> DataValue.Kind
 
@@ -153,8 +156,6 @@ extension NotationReader {
   func meaning(of pairs: [(key: DataValue, value: DataValue)], at offset: Int) throws
     -> DataValue.Kind
   { .map(pairs) }
-
-  mutating func plainInteger() -> Int64? { nil }
 
   /// The value that stands here.
   @inline(__always) mutating func value() throws -> DataValue {

@@ -133,6 +133,8 @@ struct EDNReader: NotationReader {
     return nil
   }
 
+  static var separator: StaticString { " " }
+
   /// Steps over what is written without a blank or bracket.
   @inline(__always) private mutating func token() -> Range<Int> {
     let (start, end, bytes) = (scanner.position, scanner.end, scanner.bytes)

@@ -255,7 +255,7 @@ struct EventAssembly {
       (entry.shape, entry.value) = (.string, built.place(ofString: text))
     case .vector(let items) where entry.function == .compareAndSet:
       guard items.count == 2 else { throw fail(event, "cas needs [old new]") }
-      (entry.shape, entry.extra) = (.scalar, built.value(of: items[0]))
+      (entry.shape, entry.expected) = (.scalar, built.value(of: items[0]))
       entry.value = built.value(of: items[1])
     case .vector(let items) where entry.function == .transaction:
       entry.shape = .steps
@@ -265,14 +265,16 @@ struct EventAssembly {
       guard let from = value["from"], let to = value["to"], let amount = value["amount"]?.integer
       else { throw fail(event, "a transfer needs :from, :to and :amount") }
       entry.key = names.key(of: from)
-      (entry.shape, entry.value, entry.extra) = (.scalar, amount, Int64(names.key(of: to)))
+      (entry.shape, entry.value, entry.extra) = (
+        .scalar, built.value(of: amount), Int64(names.key(of: to))
+      )
     case .map where entry.function.isOfLock:
       try own(&entry, value, event)
     case .vector(let balances) where entry.function == .read && use.contains(.accounts):
       entry.shape = .map
       (entry.value, entry.extra) = built.store(
         balances.enumerated().flatMap { place, balance in
-          [Int64(names.key(Int64(place))), built.value(of: balance)]
+          [ValueID(names.key(Int64(place))), built.value(of: balance)]
         })
     case .vector(let items) where !use.isWhole(entry.function),
       .set(let items) where !use.isWhole(entry.function):
@@ -280,14 +282,12 @@ struct EventAssembly {
       (entry.value, entry.extra) = built.store(items.map { built.value(of: $0) })
     case .map(let pairs) where !use.isWhole(entry.function):
       entry.shape = .map
-      var list: [Int64] = []
+      var list: [ValueID] = []
       for pair in pairs {
-        list.append(Int64(account(pair.key)))
+        list.append(ValueID(account(pair.key)))
         list.append(built.value(of: pair.value))
       }
       (entry.value, entry.extra) = built.store(list)
-    case .integer(let number) where entry.function == .increment:
-      (entry.shape, entry.value) = (.scalar, number)
     default: (entry.shape, entry.value) = (.scalar, built.value(of: value))
     }
   }
@@ -299,9 +299,9 @@ struct EventAssembly {
     guard let client = value["client"] else {
       throw fail(event, "\(entry.function.name) needs a token, or a map with a :client")
     }
-    entry.extra = built.dictionary.number(of: client.name)
+    entry.extra = built.dictionary.number(of: client.name).code
     guard let fence = (value["fence"] ?? value["token"])?.integer else { return }
-    (entry.shape, entry.value) = (.scalar, fence)
+    (entry.shape, entry.value) = (.scalar, built.value(of: fence))
   }
 
   /// Refuses what cannot be the value of a function.
@@ -353,7 +353,7 @@ struct EventAssembly {
       guard pair.count == 2 else {
         throw scanner.fail(at: items[2].offset, "cas needs [old new]")
       }
-      (step.shape, step.extra) = (.scalar, built.value(of: pair[0]))
+      (step.shape, step.expected) = (.scalar, built.value(of: pair[0]))
       step.value = built.value(of: pair[1])
     case .vector(let members) where isSeveral(function),
       .set(let members) where isSeveral(function):

@@ -43,15 +43,15 @@ public enum Completion: UInt8, Sendable, CaseIterable {
 public enum Shape: UInt8, Sendable {
   /// Nothing: a read of a register never written, or a read that was not answered.
   case none
-  /// One integer.
+  /// One value.
   case scalar
   /// A range of the pool: the elements of a set, the siblings of a register.
   case list
   /// A range of the pool with key, value, key, value, ...: the balances of a bank, by `Key`.
   case map
-  /// A range of `steps`: a transaction.
+  /// A transaction.
   case steps
-  /// A number of `strings`.
+  /// A text.
   case string
 }
 
@@ -66,7 +66,7 @@ public struct Entry: Sendable, Hashable {
   /// What `value` and `extra` stand for.
   public var shape: Shape
   /// Written value, read value, amount; or where its list begins in the pool.
-  public var value: Int64
+  public var value: ValueID
   /// Expected value of a compare-and-set, receiver of a transfer; or how long its list is.
   public var extra: Int64
   /// Whether it happened, as far as the client knows.
@@ -83,7 +83,7 @@ public struct Entry: Sendable, Hashable {
   public var version: Version?
 
   public init(
-    process: Int32, function: Function, key: Key, shape: Shape = .scalar, value: Int64 = 0,
+    process: Int32, function: Function, key: Key, shape: Shape = .scalar, value: ValueID = 0,
     extra: Int64 = 0, completion: Completion = .ok, call: Int64, return returned: Int64,
     region: UInt8 = 0, isFinal: Bool = false, version: Version? = nil
   ) {
@@ -100,6 +100,12 @@ public struct Entry: Sendable, Hashable {
     self.isFinal = isFinal
     self.version = version
   }
+
+  /// What a compare-and-set expected.
+  @inlinable package var expected: ValueID {
+    get { ValueID(extra) }
+    set { extra = newValue.code }
+  }
 }
 
 /// One step of a transaction.
@@ -111,17 +117,26 @@ public struct Step: Sendable, Hashable {
   /// What `value` and `extra` stand for.
   public var shape: Shape
   /// Written or read value; or where its list begins in the pool.
-  public var value: Int64
+  public var value: ValueID
   /// How long its list is.
   public var extra: Int64
 
-  public init(function: Function, key: Key, shape: Shape, value: Int64, extra: Int64 = 0) {
+  public init(function: Function, key: Key, shape: Shape, value: ValueID, extra: Int64 = 0) {
     self.function = function
     self.key = key
     self.shape = shape
     self.value = value
     self.extra = extra
   }
+
+  /// What a compare-and-set expected.
+  @inlinable package var expected: ValueID {
+    get { ValueID(extra) }
+    set { extra = newValue.code }
+  }
+
+  /// Where its list is in the pool.
+  @inlinable package var places: Range<Int> { Int(value.code)..<Int(value.code + extra) }
 }
 
 /// A history: who asked what when, and what they were told.
@@ -138,7 +153,7 @@ public struct History: Sendable {
   /// What value and extra of each row stand for.
   public internal(set) var shapes: [Shape] = []
   /// Written value, read value, amount; or where the row's list begins in the pool.
-  public internal(set) var values: [Int64] = []
+  public internal(set) var values: [ValueID] = []
   /// Expected value of a compare-and-set, receiver of a transfer; or how long the row's list is.
   public internal(set) var extras: [Int64] = []
   /// Whether each happened, as far as its client knows.
@@ -155,11 +170,11 @@ public struct History: Sendable {
   public internal(set) var versions: [Version] = []
 
   /// Lists of all rows, one after another.
-  public internal(set) var pool: [Int64] = []
+  @usableFromInline package internal(set) var pool: [ValueID] = []
   /// Steps of all transactions, one after another.
-  public internal(set) var steps: [Step] = []
+  @usableFromInline package internal(set) var steps: [Step] = []
   /// The strings of rows of shape string, each once.
-  public internal(set) var strings: [String] = []
+  package internal(set) var strings: [String] = []
   /// Names of keys that are not plain numbers; empty if all are.
   public var keyNames: [String] = []
   /// What processes stand for that have names.
@@ -168,7 +183,7 @@ public struct History: Sendable {
   package internal(set) var leftOut = LeftOut()
   /// What values stand for that are no plain integers.
   package var dictionary = ValueDictionary()
-  private var stringPlaces: [ValueName: Int64] = [:]
+  private var stringPlaces: [ValueName: ValueID] = [:]
   /// Names of regions, for people; empty if unknown.
   public var regionNames: [String] = []
   /// Ticks of `calls` and `returns` a second, for people; 0 if unknown.
@@ -233,27 +248,50 @@ public struct History: Sendable {
 
   /// The list of a row of shape list or map.
   @inlinable
-  public func list(of row: Int) -> ArraySlice<Int64> {
+  public func list(of row: Int) -> ArraySlice<ValueID> {
     guard shapes[row] == .list || shapes[row] == .map else { return [] }
-    return pool[Int(values[row])..<Int(values[row] + extras[row])]
+    return pool[places(of: row)]
   }
+
+  /// The list of a step of shape list.
+  @inlinable
+  public func list(of step: Step) -> ArraySlice<ValueID> { pool[step.places] }
+
+  /// Where a row's list is in `pool`, or its transaction in `steps`.
+  @inlinable
+  package func places(of row: Int) -> Range<Int> {
+    Int(values[row].code)..<Int(values[row].code + extras[row])
+  }
+
+  /// What the compare-and-set in a row expected.
+  @inlinable
+  public func expected(of row: Int) -> ValueID { ValueID(extras[row]) }
+
+  /// The account that the transfer in a row goes to.
+  package func receiver(of row: Int) -> Key { Key(truncatingIfNeeded: extras[row]) }
+
+  /// The place in `strings` of a row of shape string.
+  package func stringNumber(of row: Int) -> Int { Int(values[row].code) }
+
+  /// The text of a row of shape string.
+  public func string(of row: Int) -> String { strings[stringNumber(of: row)] }
 
   /// The steps of a transaction row.
   @inlinable
   public func steps(of row: Int) -> ArraySlice<Step> {
     guard shapes[row] == .steps else { return [] }
-    return steps[Int(values[row])..<Int(values[row] + extras[row])]
+    return steps[places(of: row)]
   }
 
   /// The name of the region a row was asked of, if known.
-  public func regionName(of row: Int) -> String? {
+  package func regionName(of row: Int) -> String? {
     Int(regions[row]) < regionNames.count ? regionNames[Int(regions[row])] : nil
   }
 
   /// The place of a string in `strings`.
-  mutating func place(ofString text: String) -> Int64 {
+  mutating func place(ofString text: String) -> ValueID {
     if let place = stringPlaces[.string(text)] { return place }
-    let place = Int64(strings.count)
+    let place = ValueID(strings.count)
     strings.append(text)
     stringPlaces[.string(text)] = place
     return place
@@ -265,15 +303,15 @@ public struct History: Sendable {
   }
 
   /// The client that a lock operation names as its owner, if it does.
-  package func lockOwner(of row: Int) -> Value? {
+  package func lockOwner(of row: Int) -> ValueID? {
     guard functions[row].isOfLock, extras[row] != 0,
       shapes[row] == .none || shapes[row] == .scalar
     else { return nil }
-    return extras[row]
+    return ValueID(extras[row])
   }
 
   /// The row as its user knows it.
-  public func origin(of row: Int) -> Int { row < origins.count ? Int(origins[row]) : row }
+  package func origin(of row: Int) -> Int { row < origins.count ? Int(origins[row]) : row }
 
   /// The line of its file, if it comes from one that has a line for each.
   package func line(of row: Int) -> Int? {
@@ -332,20 +370,20 @@ public struct History: Sendable {
   }
 
   /// Puts a list into the pool; gives what belongs in a row's `value` and `extra`.
-  public mutating func store(_ list: some Collection<Int64>) -> (value: Int64, extra: Int64) {
+  public mutating func store(_ list: some Collection<ValueID>) -> (value: ValueID, extra: Int64) {
     pool.append(contentsOf: list)
-    return (Int64(pool.count - list.count), Int64(list.count))
+    return (ValueID(pool.count - list.count), Int64(list.count))
   }
 
   /// Puts a transaction's steps into the pool; gives what belongs in a row's `value` and `extra`.
-  public mutating func store(steps list: [Step]) -> (value: Int64, extra: Int64) {
+  public mutating func store(steps list: [Step]) -> (value: ValueID, extra: Int64) {
     steps.append(contentsOf: list)
-    return (Int64(steps.count - list.count), Int64(list.count))
+    return (ValueID(steps.count - list.count), Int64(list.count))
   }
 
   /// Ends an operation that was appended as open (completion info, return never).
   package mutating func complete(
-    _ row: Int, _ completion: Completion, at time: Int64, shape: Shape, value: Int64,
+    _ row: Int, _ completion: Completion, at time: Int64, shape: Shape, value: ValueID,
     extra: Int64, version: Version?
   ) {
     completions[row] = completion

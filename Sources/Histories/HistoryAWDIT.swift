@@ -105,7 +105,7 @@ extension History {
     evidence = [.sessions, .invocations]
     append(
       Entry(
-        process: session, function: .transaction, key: 0, shape: .steps, value: Int64(first),
+        process: session, function: .transaction, key: 0, shape: .steps, value: ValueID(first),
         extra: Int64(length), completion: completion, call: Int64(count),
         return: Int64(1 << 40) + Int64(count)))
     lines.append(line)

@@ -131,9 +131,9 @@ struct KeyNames {
       if history.functions[row] == .transfer {
         history.extras[row] = plain[Int(history.extras[row])]
       } else if history.shapes[row] == .map {
-        let list = Int(history.values[row])
-        for place in stride(from: list, to: list + Int(history.extras[row]), by: 2) {
-          history.pool[place] = plain[Int(history.pool[place])]
+        let list = history.places(of: row)
+        for place in stride(from: list.lowerBound, to: list.upperBound, by: 2) {
+          history.pool[place] = ValueID(plain[Int(history.pool[place].account)])
         }
       }
     }

@@ -14,7 +14,7 @@ extension History {
   /// Reads a picture.
   /// - Throws: `HistoryError` at what can not be understood.
   public init(diagram: String) throws {
-    var entries: [(entry: Entry, list: [Int64], line: Int)] = []
+    var entries: [(entry: Entry, list: [ValueID], line: Int)] = []
     var names = KeyNames()
     for (line, text) in diagram.split(separator: "\n", omittingEmptySubsequences: false)
       .enumerated()
@@ -54,7 +54,7 @@ private struct DiagramLine {
     HistoryError(line: line, column: position + 1, message: message)
   }
 
-  mutating func entries(_ names: inout KeyNames) throws -> [(entry: Entry, list: [Int64])] {
+  mutating func entries(_ names: inout KeyNames) throws -> [(entry: Entry, list: [ValueID])] {
     guard let colon = bytes.firstIndex(of: UInt8(ascii: ":")) else {
       if bytes.allSatisfy({ $0 == UInt8(ascii: " ") }) { return [] }
       throw fail("expected a client such as `C0:`")
@@ -65,7 +65,7 @@ private struct DiagramLine {
       let region = label.count > 1 ? UInt8(label[1]) : 0
     else { throw fail("expected a client such as `C0:` or `C0@1:`") }
     position = colon + 1
-    var found: [(Entry, [Int64])] = []
+    var found: [(Entry, [ValueID])] = []
     while let start = bytes[position...].firstIndex(of: UInt8(ascii: "|")) {
       position = start
       guard let end = bytes[(start + 1)...].firstIndex(where: { isEnd($0) }) else {
@@ -96,7 +96,7 @@ private struct DiagramLine {
 
   private func operation(
     _ body: String, _ names: inout KeyNames
-  ) throws -> (Entry, [Int64]) {
+  ) throws -> (Entry, [ValueID]) {
     var text = Substring(body)
     while let letter = text.first, letter == "-" || letter == " " { text = text.dropFirst() }
     while let letter = text.last, letter == "-" || letter == " " { text = text.dropLast() }
@@ -116,13 +116,13 @@ private struct DiagramLine {
     entry.isFinal = words[0] == "final"
     entry.key = Int64(words[1]).map { names.key($0) } ?? names.key(words[1])
     let rest = words.dropFirst(2)
-    let numbers = rest.compactMap { $0 == "nil" ? History.nothing : Int64($0) }
+    let numbers = rest.compactMap { $0 == "nil" ? History.nothing : Int64($0).map { ValueID($0) } }
     guard numbers.count == rest.count else { throw fail("expected numbers after `\(words[1])`") }
     if text.contains("[") || text.contains("{") {
       entry.shape = text.contains("[") ? .list : .map
       guard entry.shape == .map else { return (entry, numbers) }
       let accounts = numbers.enumerated().map { place, number in
-        place % 2 == 0 ? Int64(names.key(number)) : number
+        place % 2 == 0 ? ValueID(names.key(number.code)) : number
       }
       return (entry, accounts)
     }
@@ -133,7 +133,7 @@ private struct DiagramLine {
     entry.value = numbers[0]
     if function == .compareAndSet {
       guard numbers.count == 2 else { throw fail("expected `cas key old new`") }
-      (entry.extra, entry.value) = (numbers[0], numbers[1])
+      (entry.expected, entry.value) = (numbers[0], numbers[1])
     }
     return (entry, [])
   }

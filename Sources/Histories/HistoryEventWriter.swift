@@ -123,7 +123,7 @@ private struct EventWriter {
     }
     if isEnd, let version = history.version(of: row) {
       name("version")
-      addList([version.major, version.minor])
+      addList([ValueID(version.major), ValueID(version.minor)])
     }
     add(isJSON ? "}" : "}\n")
     index += 1
@@ -140,23 +140,23 @@ private struct EventWriter {
 
   private mutating func addValue(_ row: Int, isTold: Bool) {
     switch (history.functions[row], history.shapes[row]) {
-    case (.compareAndSet, .scalar): addList([history.extras[row], history.values[row]])
+    case (.compareAndSet, .scalar): addList([history.expected(of: row), history.values[row]])
     case (.transfer, _):
       add("{")
       name("from", isFirst: true)
       addKey(history.keys[row])
       name("to")
-      addKey(Key(truncatingIfNeeded: history.extras[row]))
+      addKey(history.receiver(of: row))
       name("amount")
-      add(history.values[row])
+      addScalar(history.values[row])
       add("}")
     case (_, _) where history.lockOwner(of: row) != nil:
       add("{")
       name("client", isFirst: true)
-      addScalar(history.extras[row])
+      addScalar(ValueID(history.extras[row]))
       if history.shapes[row] == .scalar {
         name("fence")
-        add(history.values[row])
+        addScalar(history.values[row])
       }
       add("}")
     case (.transaction, .steps): addSteps(history.steps(of: row), isTold: isTold)
@@ -165,7 +165,7 @@ private struct EventWriter {
     case (_, .scalar): addScalar(history.values[row])
     case (_, .list): addList(history.list(of: row), isSet: hasSets)
     case (_, .map): addMap(history.list(of: row))
-    case (_, .string): addString(history.strings[Int(history.values[row])])
+    case (_, .string): addString(history.string(of: row))
     default: addNull()
     }
   }
@@ -181,10 +181,10 @@ private struct EventWriter {
       comma()
       switch (step.function, step.shape) {
       case (.read, _) where !isTold: addNull()
-      case (.compareAndSet, .scalar): addList([step.extra, step.value])
+      case (.compareAndSet, .scalar): addList([step.expected, step.value])
       case (_, .scalar): addScalar(step.value)
       case (_, .list):
-        addList(history.pool[Int(step.value)..<Int(step.value + step.extra)])
+        addList(history.list(of: step))
       default: addNull()
       }
       add("]")
@@ -192,7 +192,7 @@ private struct EventWriter {
     add("]")
   }
 
-  private mutating func addList(_ list: some Collection<Int64>, isSet: Bool = false) {
+  private mutating func addList(_ list: some Collection<ValueID>, isSet: Bool = false) {
     let isSet = isSet && !isJSON
     add(isSet ? "#{" : "[")
     var isFirst = true
@@ -204,7 +204,7 @@ private struct EventWriter {
     add(isSet ? "}" : "]")
   }
 
-  private mutating func addMap(_ list: ArraySlice<Int64>) {
+  private mutating func addMap(_ list: ArraySlice<ValueID>) {
     add("{")
     for (place, value) in list.enumerated() {
       if place % 2 == 1 {
@@ -212,7 +212,7 @@ private struct EventWriter {
         addScalar(value)
       } else {
         if place > 0 { add(", ") }
-        let key = Key(truncatingIfNeeded: value)
+        let key = value.account
         if isJSON { addString(history.name(of: key)) } else { addKey(key) }
       }
     }
@@ -244,7 +244,7 @@ private struct EventWriter {
     }
   }
 
-  private mutating func addScalar(_ value: Int64) {
+  private mutating func addScalar(_ value: ValueID) {
     output.append(value: value, of: history, isJSON: isJSON)
   }
 

@@ -25,8 +25,9 @@ extension History {
       reserve(JSONLinesReader.estimatedLines(bytes))
       var reader = JSONLinesReader(bytes, use, leftOut)
       while try reader.readLine(into: &self) {}
-      // Only the whole file tells how it uses collections and strings. Most have none.
-      guard reader.seenUse.isSubset(of: use) else {
+      // Only the whole file tells how it uses collections and strings. Most have none, and that lists are appended to
+      // changes nothing by itself.
+      guard reader.seenUse.subtracting(.lists).isSubset(of: use) else {
         use.formUnion(reader.seenUse)
         continue
       }
@@ -51,7 +52,10 @@ private struct JSONLinesReader {
   private var seen: Fields = []
   private var transfer: (from: Key, to: Key, amount: Int64) = (0, 0, 0)
   private var complexValue: Int?
-  private var client: Value?
+  /// Whether its value is in `integerSteps`.
+  private var hasIntegerSteps = false
+  private var integerSteps = IntegerSteps()
+  private var client: ValueID?
   /// How the file uses values, and how the lines up to here do.
   private let use: ValueUse
   private(set) var seenUse: ValueUse = []
@@ -113,6 +117,7 @@ private struct JSONLinesReader {
     isLeftOut = false
     strangers = StrangeFields()
     complexValue = nil
+    hasIntegerSteps = false
     client = nil
     if scanner.byte == UInt8(ascii: "[") {
       throw scanner.fail(
@@ -210,7 +215,7 @@ private struct JSONLinesReader {
       entry.completion = acceptNull() ? .info : try boolean() ? .ok : .fail
     case Self.old:
       try note(.old, "old")
-      entry.extra = try state(&history)
+      entry.expected = try state(&history)
     case Self.new:
       try note(.new, "new")
       entry.value = try state(&history)
@@ -310,13 +315,13 @@ private struct JSONLinesReader {
   }
 
   /// What a compare-and-set expects or writes.
-  private mutating func state(_ history: inout History) throws -> Value {
+  private mutating func state(_ history: inout History) throws -> ValueID {
     if scanner.isAtCollection { seenUse.insert(.wholeValues) }
     return try scanner.element(&history)
   }
 
   /// Numbers are names too, as in events.
-  private mutating func readClient(_ history: inout History) throws -> Value {
+  private mutating func readClient(_ history: inout History) throws -> ValueID {
     history.dictionary.number(of: try scanner.data().name)
   }
 
@@ -340,10 +345,21 @@ private struct JSONLinesReader {
     if let integer = scanner.acceptWholeInteger() {
       entry.value = history.value(of: integer)
       entry.shape = .scalar
-    } else {
+    } else if !readIntegerSteps() {
       complexValue = scanner.position
       try scanner.skipJSON()
     }
+  }
+
+  /// Takes the value that stands here if it is of a transaction of integers, as nearly all of long files are.
+  private mutating func readIntegerSteps() -> Bool {
+    guard entry.function == .transaction, !use.isWhole(.read) else { return false }
+    var reader = JSONReader(scanner)
+    guard (try? integerSteps.read(&reader)) == true,
+      scanner.bytes.lineEnds(scanner.position..<reader.scanner.position) == 0
+    else { return false }
+    (scanner.position, hasIntegerSteps) = (reader.scanner.position, true)
+    return true
   }
 
   /// Checks the line as a whole and appends its row.
@@ -366,6 +382,10 @@ private struct JSONLinesReader {
     if let complexValue {
       scanner.position = complexValue
       try readComplexValue(&history)
+    } else if hasIntegerSteps {
+      seenUse.formUnion(integerSteps.use)
+      entry.shape = .steps
+      (entry.value, entry.extra) = integerSteps.store(in: &history, &names)
     }
     if entry.function == .transfer {
       guard seen.isSuperset(of: [.from, .to, .amount]) else {
@@ -373,7 +393,9 @@ private struct JSONLinesReader {
         throw scanner.fail("a transfer needs `from`, `to` and `amount`")
       }
       entry.shape = .scalar
-      (entry.key, entry.value, entry.extra) = (transfer.from, transfer.amount, Int64(transfer.to))
+      (entry.key, entry.value, entry.extra) = (
+        transfer.from, history.value(of: transfer.amount), Int64(transfer.to)
+      )
     } else if entry.shape == .none, entry.function.needsValue {
       guard seen.contains(.value), entry.function != .increment else {
         scanner.position = start
@@ -385,7 +407,7 @@ private struct JSONLinesReader {
       throw scanner.fail("a transaction needs steps [[\"f\", key, value], ...]")
     }
     if let client, entry.function.isOfLock, entry.shape == .none || entry.shape == .scalar {
-      entry.extra = client
+      entry.extra = client.code
     }
     guard seen.contains(.ok) else {
       scanner.position = start
@@ -426,7 +448,7 @@ private struct JSONLinesReader {
       var nested: ValueUse = []
       let pair = try scanner.elements(&history, &nested)
       guard pair.count == 2 else { throw scanner.fail("cas needs [old, new]") }
-      (entry.shape, entry.extra, entry.value) = (.scalar, pair[0], pair[1])
+      (entry.shape, entry.expected, entry.value) = (.scalar, pair[0], pair[1])
       if !nested.isEmpty { seenUse.insert(.wholeValues) }
     case .transfer where !isList: try readTransfer()
     case .compareAndSet, .increment, .transfer:

@@ -64,7 +64,7 @@ private struct JSONLinesWriter {
   private mutating func addValue(_ row: Int) {
     if history.functions[row] == .compareAndSet, history.shapes[row] != .list {
       add(", \"old\": ")
-      addElement(history.extras[row])
+      addElement(history.expected(of: row))
       add(", \"new\": ")
       addElement(history.values[row])
       return
@@ -73,9 +73,9 @@ private struct JSONLinesWriter {
       add(", \"from\": ")
       addKey(history.keys[row])
       add(", \"to\": ")
-      addKey(Key(truncatingIfNeeded: history.extras[row]))
+      addKey(history.receiver(of: row))
       add(", \"amount\": ")
-      add(history.values[row])
+      addElement(history.values[row])
       return
     }
     if let owner = history.lockOwner(of: row) {
@@ -89,16 +89,16 @@ private struct JSONLinesWriter {
     case .list: addElements(history.list(of: row))
     case .map: addMap(history.list(of: row))
     case .steps: addSteps(history.steps(of: row))
-    case .string: output.append(quoted: history.strings[Int(history.values[row])])
+    case .string: output.append(quoted: history.string(of: row))
     }
   }
 
-  private mutating func addMap(_ list: ArraySlice<Int64>) {
+  private mutating func addMap(_ list: ArraySlice<ValueID>) {
     add("{")
     for (place, value) in list.enumerated() {
       if place % 2 == 0 {
         if place > 0 { add(", ") }
-        output.append(quoted: history.name(of: Key(truncatingIfNeeded: value)))
+        output.append(quoted: history.name(of: value.account))
         add(": ")
       } else {
         addElement(value)
@@ -117,9 +117,9 @@ private struct JSONLinesWriter {
       addKey(step.key)
       add(", ")
       switch (step.function, step.shape) {
-      case (.compareAndSet, _): addElements([step.extra, step.value])
+      case (.compareAndSet, _): addElements([step.expected, step.value])
       case (_, .scalar): addElement(step.value)
-      case (_, .list): addElements(history.pool[Int(step.value)..<Int(step.value + step.extra)])
+      case (_, .list): addElements(history.list(of: step))
       default: add("null")
       }
       add("]")
@@ -127,7 +127,7 @@ private struct JSONLinesWriter {
     add("]")
   }
 
-  private mutating func addElements(_ list: ArraySlice<Int64>) {
+  private mutating func addElements(_ list: ArraySlice<ValueID>) {
     add("[")
     for (place, value) in list.enumerated() {
       if place > 0 { add(", ") }
@@ -136,7 +136,7 @@ private struct JSONLinesWriter {
     add("]")
   }
 
-  private mutating func addElement(_ value: Value) {
+  private mutating func addElement(_ value: ValueID) {
     output.append(value: value, of: history, isJSON: true)
   }
 

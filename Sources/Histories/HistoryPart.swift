@@ -49,12 +49,11 @@ extension History {
       switch entry.shape {
       case .none, .scalar: break
       case .list, .map: (entry.value, entry.extra) = excerpt.store(list(of: row))
-      case .string: entry.value = excerpt.place(ofString: strings[Int(entry.value)])
+      case .string: entry.value = excerpt.place(ofString: string(of: row))
       case .steps:
         var own = Array(steps(of: row))
         for place in own.indices where own[place].shape == .list {
-          let list = pool[Int(own[place].value)..<Int(own[place].value + own[place].extra)]
-          (own[place].value, own[place].extra) = excerpt.store(list)
+          (own[place].value, own[place].extra) = excerpt.store(list(of: own[place]))
         }
         (entry.value, entry.extra) = excerpt.store(steps: own)
       }

@@ -5,7 +5,7 @@
 struct IntegerSteps {
   /// With the keys of the file; lists begin at their `value` in `elements`.
   private var steps: [(key: Int64, step: Step)] = []
-  private var elements: [Int64] = []
+  private var elements: [ValueID] = []
 
   /// What they tell of how the file uses values.
   var use: ValueUse {
@@ -29,11 +29,11 @@ struct IntegerSteps {
     return true
   }
 
-  /// By the names that Elle has for them.
+  /// By their usual names; others take the general way.
   @inline(__always) private static func function(_ word: UInt64) -> Function? {
     switch word {
-    case ByteScanner.word("r"): .read
-    case ByteScanner.word("w"): .write
+    case ByteScanner.word("r"), ByteScanner.word("read"): .read
+    case ByteScanner.word("w"), ByteScanner.word("write"): .write
     case ByteScanner.word("append"): .append
     default: nil
     }
@@ -43,7 +43,7 @@ struct IntegerSteps {
     throws -> Step?
   {
     if let value = notation.plainInteger() {
-      return Step(function: function, key: 0, shape: .scalar, value: value)
+      return Step(function: function, key: 0, shape: .scalar, value: ValueID(value))
     }
     guard function == .read else { return nil }
     guard notation.scanner.accept(UInt8(ascii: "[")) else {
@@ -52,23 +52,45 @@ struct IntegerSteps {
     }
     let start = elements.count
     while try notation.anotherOfVector(isFirst: elements.count == start) {
+      readRun(&notation)
       guard let element = notation.plainInteger() else { return nil }
-      elements.append(element)
+      elements.append(ValueID(element))
     }
     return Step(
-      function: .read, key: 0, shape: .list, value: Int64(start),
+      function: .read, key: 0, shape: .list, value: ValueID(start),
       extra: Int64(elements.count - start))
   }
 
+  /// Takes short elements as long as the usual separator and another digit follow, all within eight bytes.
+  @inline(__always) private mutating func readRun<Notation: NotationReader>(
+    _ notation: inout Notation
+  ) {
+    let (bytes, last) = (notation.scanner.bytes, notation.scanner.end &- 8)
+    let width = Notation.separator.utf8CodeUnitCount
+    let separator = ByteScanner.word(Notation.separator).byteSwapped &>> (64 &- 8 &* width)
+    var place = notation.scanner.position
+    while place <= last {
+      let eight = bytes.eight(at: place)
+      let digits = eight.count(from: "0", through: "9")
+      let rest = eight.bits &>> (8 &* digits)
+      guard digits > 0, digits &+ width < 8, rest & (1 &<< (8 &* width) &- 1) == separator,
+        UInt8(truncatingIfNeeded: rest &>> (8 &* width)) &- 0x30 < 10
+      else { break }
+      elements.append(ValueID(eight.number(ofDigits: digits)))
+      place &+= digits &+ width
+    }
+    notation.scanner.position = place
+  }
+
   /// Puts them into a history's pools; gives what belongs in a row's `value` and `extra`.
-  func store(in history: inout History, _ names: inout KeyNames) -> (value: Int64, extra: Int64) {
-    let start = history.store(elements).value
+  func store(in history: inout History, _ names: inout KeyNames) -> (value: ValueID, extra: Int64) {
+    let start = history.store(elements).value.code
     for (key, var step) in steps {
       step.key = names.key(key)
-      if step.shape == .list { step.value += start }
+      if step.shape == .list { step.value.code += start }
       history.steps.append(step)
     }
-    return (Int64(history.steps.count - steps.count), Int64(steps.count))
+    return (ValueID(history.steps.count - steps.count), Int64(steps.count))
   }
 }
 

@@ -8,11 +8,11 @@ struct JSONReader: NotationReader {
 
   init(_ scanner: ByteScanner) { self.scanner = scanner }
 
-  mutating func skipSpace() { scanner.skipBlanks(andLines: true) }
+  @inline(__always) mutating func skipSpace() { scanner.skipBlanks(andLines: true) }
 
   mutating func skipTags() {}
 
-  mutating func another(isFirst: Bool, close: UInt8, opened: Int) throws -> Bool {
+  @inline(__always) mutating func another(isFirst: Bool, close: UInt8, opened: Int) throws -> Bool {
     skipSpace()
     if scanner.accept(close) { return false }
     guard !scanner.isAtEnd else { throw scanner.fail(at: opened, "this is never closed") }
@@ -24,6 +24,16 @@ struct JSONReader: NotationReader {
   }
 
   mutating func name() throws -> Range<Int>? { try scanner.plainString() }
+
+  @inline(__always) mutating func plainInteger() -> Int64? {
+    guard scanner.byte &- 0x30 < 10 else { return nil }
+    let start = scanner.position
+    if let integer = scanner.acceptInteger(), !JSONReader.isNumeric(scanner.byte) { return integer }
+    scanner.position = start
+    return nil
+  }
+
+  static var separator: StaticString { ", " }
 
   mutating func skipToMapValue(opened: Int) throws {
     skipSpace()

@@ -57,15 +57,15 @@ extension ByteScanner {
 
   /// An object from keys to values, as key, value, key, value. Keys that are numbers in quotes, as
   /// JSON wants them, are these numbers.
-  mutating func map(_ history: inout History, _ names: inout KeyNames) throws -> [Int64] {
-    var list: [Int64] = []
+  mutating func map(_ history: inout History, _ names: inout KeyNames) throws -> [ValueID] {
+    var list: [ValueID] = []
     try expect(UInt8(ascii: "{"))
     skipBlanks(andLines: false)
     if accept(UInt8(ascii: "}")) { return list }
     repeat {
       skipBlanks(andLines: false)
       let name = try string()
-      list.append(Int64(Int64(name).map { names.key($0) } ?? names.key(name)))
+      list.append(ValueID(Int64(name).map { names.key($0) } ?? names.key(name)))
       skipBlanks(andLines: false)
       try expect(UInt8(ascii: ":"))
       skipBlanks(andLines: false)
@@ -119,7 +119,7 @@ extension ByteScanner {
     if function == .compareAndSet {
       let list = try elements(&history, &nested)
       guard list.count == 2 else { throw fail("cas needs [old, new]") }
-      (step.shape, step.extra, step.value) = (.scalar, list[0], list[1])
+      (step.shape, step.expected, step.value) = (.scalar, list[0], list[1])
       if !nested.isEmpty { seen.insert(.wholeValues) }
     } else if byte == UInt8(ascii: "["), function != .append, !use.isWhole(function) {
       step.shape = .list
@@ -167,15 +167,15 @@ extension ByteScanner {
   }
 
   /// The number of a value that stands here.
-  mutating func element(_ history: inout History) throws -> Value {
+  mutating func element(_ history: inout History) throws -> ValueID {
     if let integer = acceptWholeInteger() { return history.value(of: integer) }
     return history.value(of: try data())
   }
 
   /// The numbers of the values of a list.
   /// - Parameter use: tells if one of them is a collection.
-  mutating func elements(_ history: inout History, _ use: inout ValueUse) throws -> [Value] {
-    var list: [Value] = []
+  mutating func elements(_ history: inout History, _ use: inout ValueUse) throws -> [ValueID] {
+    var list: [ValueID] = []
     try expect(UInt8(ascii: "["))
     skipBlanks(andLines: false)
     if accept(UInt8(ascii: "]")) { return list }

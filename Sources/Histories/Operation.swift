@@ -4,16 +4,17 @@
 /// A data item's number. Histories read from files map their key names to these numbers.
 public typealias Key = Int32
 
-/// What a register, a counter or an element of a set holds.
+/// What a register, a counter or an element of a set holds, as replicas and their databases see it: an integer, which may
+/// stand for a `Datum` of another type (`ValueDictionary`). In a history it is a `ValueID`.
 public typealias Value = Int64
 
 /// What kind of object a key names; a read must say which, since a replica stores them differently.
-public enum DataType: UInt8, Sendable, Hashable, CaseIterable {
+public enum DataType: UInt8, Sendable, Hashable, Codable, CaseIterable {
   case register, counter, set, list
 }
 
 /// One thing that a client asks of a region, atomic if it answers at all.
-public enum Operation: Sendable, Hashable {
+public enum Operation: Sendable, Hashable, Codable {
   /// Reads the object of the given type.
   case read(Key, DataType)
   /// Sets a register.
@@ -67,7 +68,7 @@ public enum Operation: Sendable, Hashable {
 }
 
 /// What an operation that succeeded returns.
-public enum Answer: Sendable, Hashable {
+public enum Answer: Sendable, Hashable, Codable {
   /// Done; nothing to tell.
   case done
   /// The value of a register or counter; nil if it was never written.
@@ -80,7 +81,7 @@ public enum Answer: Sendable, Hashable {
 }
 
 /// Why an operation certainly did not take effect.
-public enum Refusal: String, Sendable, Hashable, CaseIterable {
+public enum Refusal: String, Sendable, Hashable, Codable, CaseIterable {
   /// The region is down: connection refused, nothing was sent.
   case unavailable
   /// The region cannot serve this now, for example because it is not the primary.
@@ -96,7 +97,7 @@ public enum Refusal: String, Sendable, Hashable, CaseIterable {
 }
 
 /// How an operation ended, as its client knows.
-public enum Outcome: Sendable, Hashable {
+public enum Outcome: Sendable, Hashable, Codable {
   /// It took effect. The version, where the strategy tells, orders writes of one key.
   case ok(Answer, Version?)
   /// It certainly did not, and never will, take effect.
@@ -107,7 +108,7 @@ public enum Outcome: Sendable, Hashable {
 
 /// A write's place in its key's true version order, as the strategy that owns the replicas knows it
 /// (the white box). Versions of one key order its writes; versions of two keys mean nothing together.
-public struct Version: Sendable, Hashable, Comparable {
+public struct Version: Sendable, Hashable, Codable, Comparable {
   /// Most significant part: a timestamp, an epoch, a counter.
   public var major: Int64
   /// Least significant part: an index, a region: whatever breaks ties.

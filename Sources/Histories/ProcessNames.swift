@@ -81,8 +81,10 @@ extension History {
   private mutating func nameOwners(_ processes: [Int32]) {
     for row in 0..<count where functions[row].isOfLock && lockOwner(of: row) == nil {
       guard shapes[row] == .none || shapes[row] == .scalar else { continue }
-      extras[row] = dictionary.number(
-        of: .string("process \(name(ofProcess: processes[row]))"))
+      extras[row] =
+        dictionary.number(
+          of: .string("process \(name(ofProcess: processes[row]))")
+        ).code
     }
   }
 }

@@ -55,7 +55,7 @@ extension ValueName {
 /// Numbers for values that are no plain integers, in the order in which they first appear.
 public struct ValueDictionary: Sendable {
   private(set) var all: [ValueName] = []
-  private var numbers: [ValueName: Value] = [:]
+  private var numbers: [ValueName: ValueID] = [:]
 
   /// An empty dictionary.
   public init() {}
@@ -64,7 +64,9 @@ public struct ValueDictionary: Sendable {
   package var isEmpty: Bool { all.isEmpty }
 
   /// What stands for a value: plain integers for themselves, equal data for equal ones.
-  public mutating func value(of datum: Datum) -> Value {
+  public mutating func value(of datum: Datum) -> Value { id(of: datum).code }
+
+  private mutating func id(of datum: Datum) -> ValueID {
     switch datum {
     case .null: return History.nothing
     case .integer(let integer): return value(of: integer)
@@ -78,15 +80,15 @@ public struct ValueDictionary: Sendable {
 
   /// The number of an integer.
   @inline(__always)
-  mutating func value(of integer: Int64) -> Value {
-    integer >= History.lowestPlainValue ? integer : number(of: .data(String(integer)))
+  mutating func value(of integer: Int64) -> ValueID {
+    integer >= History.lowestPlainValue ? ValueID(integer) : number(of: .data(String(integer)))
   }
 
   /// Everything that has a number of its own, with that, as a database's columns can hold it; collections as text.
   package var entries: [(value: Value, datum: Datum)] {
-    [(History.nothing, .null)]
+    [(History.nothing.code, .null)]
       + all.enumerated().map { place, name in
-        let number = History.nothing + 1 + Value(place)
+        let number = History.nothing.code + 1 + Value(place)
         switch name {
         case .string(let text): return (number, .text(text))
         case .data(let text):
@@ -102,49 +104,55 @@ public struct ValueDictionary: Sendable {
   func isKnown(_ name: ValueName) -> Bool { numbers[name] != nil }
 
   /// The number that stands for a name.
-  mutating func number(of name: ValueName) -> Value {
+  mutating func number(of name: ValueName) -> ValueID {
     if let number = numbers[name] { return number }
-    let number = History.nothing + 1 + Value(all.count)
+    let number = ValueID(History.nothing.code + 1 + Value(all.count))
     all.append(name)
     numbers[name] = number
     return number
   }
 
   /// The name that a number stands for; nil if it stands for itself.
-  subscript(number: Value) -> ValueName? {
+  subscript(number: ValueID) -> ValueName? {
     if number == History.nothing { return .data("nil") }
-    let place = number &- (History.nothing + 1)
-    return place >= 0 && place < Value(all.count) ? all[Int(place)] : nil
+    let place = number.code &- (History.nothing.code + 1)
+    return place >= 0 && place < all.count ? all[Int(place)] : nil
   }
 }
 
 extension History {
   /// The value that nothing is: what a register holds before the first write, and again once it was deleted.
-  package static let nothing = Value.min
+  @inlinable package static var nothing: ValueID { ValueID(Value.min) }
 
   /// Lower numbers stand for something else.
-  static let lowestPlainValue = Value.min + 1 << 32
+  @inlinable static var lowestPlainValue: Value { Value.min + 1 << 32 }
 
   /// A value as its user knows it.
-  package func name(ofValue value: Value) -> String { dictionary[value]?.text ?? String(value) }
+  public func name(ofValue value: ValueID) -> String {
+    dictionary[value]?.text ?? String(value.code)
+  }
 
   /// Values as their user knows them.
-  package func names(ofValues values: some Sequence<Value>) -> String {
+  package func names(ofValues values: some Sequence<ValueID>) -> String {
     values.lazy.map { name(ofValue: $0) }.joined(separator: ", ")
   }
 
   /// The integer that a value is, for whoever counts or adds up; nil if it is a name, a collection or nothing.
-  package func number(of value: Value) -> Int64? {
-    guard value < History.lowestPlainValue, let name = dictionary[value] else { return value }
+  @inlinable public func number(of value: ValueID) -> Int64? {
+    value.code >= History.lowestPlainValue ? value.code : number(named: value)
+  }
+
+  @usableFromInline func number(named value: ValueID) -> Int64? {
+    guard let name = dictionary[value] else { return value.code }
     return if case .data(let text) = name { Int64(text) } else { nil }
   }
 
   /// The number of an integer that a file has.
   @inline(__always)
-  mutating func value(of integer: Int64) -> Value { dictionary.value(of: integer) }
+  mutating func value(of integer: Int64) -> ValueID { dictionary.value(of: integer) }
 
   /// The value that a text means: in EDN, or a string without its quotes, as a shell leaves it. Nil if it is none.
-  package mutating func value(named text: String) -> Value? {
+  package mutating func value(named text: String) -> ValueID? {
     let data = Array(text.utf8).withView { view -> DataValue? in
       var reader = EDNReader(ByteScanner(view))
       guard let value = try? reader.value(), (try? reader.skipSpace()) != nil,
@@ -160,7 +168,7 @@ extension History {
   }
 
   /// The number of any value.
-  mutating func value(of data: DataValue) -> Value {
+  mutating func value(of data: DataValue) -> ValueID {
     switch data.kind {
     case .null: History.nothing
     case .integer(let integer): value(of: integer)
@@ -170,7 +178,7 @@ extension History {
 
   /// Whoever removes nothing deletes a register, which is to write nothing; from a set one removes an element.
   private mutating func takeDeletesAsWrites() {
-    func isDelete(_ function: Function, _ shape: Shape, _ value: Value) -> Bool {
+    func isDelete(_ function: Function, _ shape: Shape, _ value: ValueID) -> Bool {
       function == .remove && shape == .scalar && value == History.nothing
     }
     let rows = (0..<count).filter { isDelete(functions[$0], shapes[$0], values[$0]) }
@@ -200,7 +208,7 @@ extension History {
       if shapes[row] == .none { (shapes[row], values[row]) = (.scalar, History.nothing) }
     }
     for row in 0..<count where shapes[row] == .steps && completions[row] == .ok {
-      for place in Int(values[row])..<Int(values[row] + extras[row])
+      for place in places(of: row)
       where steps[place].function == .read && steps[place].shape == .none {
         (steps[place].shape, steps[place].value) = (.scalar, History.nothing)
       }
@@ -243,9 +251,9 @@ extension DataValue {
 
 extension [UInt8] {
   /// Appends a value as EDN or JSON writes it.
-  mutating func append(value: Value, of history: History, isJSON: Bool) {
-    guard value < History.lowestPlainValue, let name = history.dictionary[value] else {
-      return append(decimal: value)
+  mutating func append(value: ValueID, of history: History, isJSON: Bool) {
+    guard value.code < History.lowestPlainValue, let name = history.dictionary[value] else {
+      return append(decimal: value.code)
     }
     append(name: name, isJSON: isJSON)
   }

@@ -129,7 +129,7 @@ extension ExplorationSurvey {
 
   static func words(for operation: Operation, _ names: History) -> String {
     func key(_ key: Key) -> String { "key \(names.name(of: key))" }
-    func name(_ value: Value) -> String { names.name(ofValue: value) }
+    func name(_ value: Value) -> String { names.name(ofValue: ValueID(value)) }
     return switch operation {
     case .read(let place, _): "read \(key(place))"
     case .write(let place, let value): "write \(name(value)) to \(key(place))"

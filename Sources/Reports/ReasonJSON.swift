@@ -14,7 +14,7 @@ extension Anomaly {
     case let words as String: return .string(words)
     case let flag as Bool: return .bool(flag)
     case let number as any BinaryInteger: return .encoded(number.description)
-    case let values as [Value]: return names(values)
+    case let values as [ValueID]: return names(values)
     case let kind as Dependency.Kind: return .string(kind.rawValue)
     case let assumption as Reason.Assumption: return .string(hyphenated("\(assumption)"))
     case let reason as Reason:
@@ -38,7 +38,7 @@ extension Anomaly {
   /// Keys and values by their names; rows as in `rows`; times as in `operations`.
   private func json(of term: Term) -> JSON {
     func named(_ key: Key) -> (String, JSON) { ("key", .string(operations.name(of: key))) }
-    func named(_ value: Value, as label: String) -> (String, JSON) {
+    func named(_ value: ValueID, as label: String) -> (String, JSON) {
       (label, .string(operations.name(ofValue: value)))
     }
     let fields: [(String, JSON)] =
@@ -63,7 +63,7 @@ extension Anomaly {
     return .object(fields)
   }
 
-  private func names(_ values: [Value]) -> JSON {
+  private func names(_ values: [ValueID]) -> JSON {
     .array(values.map { .string(operations.name(ofValue: $0)) })
   }
 

@@ -29,6 +29,9 @@ public struct Node<Message: Payload> {
   @usableFromInline package var ignoresOrders = false
   /// What the replica wanted done that cannot be.
   @usableFromInline var slips: [String] = []
+  /// Whether somebody reads notes, and those of the present input.
+  @usableFromInline var takesNotes = false
+  @usableFromInline var notes: [String] = []
   /// Changes of primary that it has told of.
   @usableFromInline var succession = Succession()
   @usableFromInline var tallies = [Int](repeating: 0, count: Tally.allCases.count)
@@ -115,6 +118,12 @@ public struct Node<Message: Payload> {
   /// and seed, and proves nothing.
   @inlinable public mutating func assert(_ isSo: Bool, _ what: @autoclosure () -> String) {
     if !isSo { slips.append("breaks what must be so: \(what())") }
+  }
+
+  /// Says what the replica does, for whoever looks at the run: notes stand between its messages in traces (`--trace`) and
+  /// space-time diagrams. The text is not made in other runs, and must have no side effects.
+  @inlinable public mutating func note(_ text: @autoclosure () -> String) {
+    if takesNotes { notes.append(text()) }
   }
 
   /// Says that something has happened that must happen in some of many runs, or they have not tried what matters: an

@@ -17,6 +17,7 @@ extension Node {
   @inlinable public func lendTime<Inner>(to part: inout Node<Inner>) {
     part.trueNow = trueNow
     part.clock = clock
+    part.takesNotes = takesNotes
   }
 
   /// Takes over what a part wants done: after the part has taken an input.
@@ -34,6 +35,10 @@ extension Node {
     for timer in part.timers { timers.append((name(timer.timer), timer.after)) }
     replies += part.replies
     slips += part.slips
+    if takesNotes {
+      notes += part.notes
+      part.notes = []
+    }
     succession.append(part.succession)
     for place in tallies.indices { tallies[place] += part.tallies[place] }
     counted |= part.counted

@@ -2,8 +2,9 @@
 
 import Histories
 
-/// What replicas say to each other.
-public protocol Payload: Sendable {
+/// What replicas say to each other: plain values. `Codable` is their wire form, in which they can leave the process;
+/// conformance tests see to it that they come out of it as they went in. The compiler writes both conformances.
+public protocol Payload: Sendable, Hashable, Codable {
   /// A short name for traces.
   var label: String { get }
   /// Its size on the wire without the contents of records; what `network.bytes` adds up.
@@ -18,9 +19,9 @@ extension Payload {
 }
 
 /// A client's request as a replica gets it.
-public struct Request: Sendable, Hashable {
+public struct Request: Sendable, Hashable, Codable {
   /// Unique in its run; what an answer refers to.
-  public struct ID: Hashable, Sendable {
+  public struct ID: Hashable, Sendable, Codable {
     /// Unique in its run.
     public let number: Int64
     /// Who asks.

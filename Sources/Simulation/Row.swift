@@ -92,3 +92,9 @@ extension Row: ExpressibleByArrayLiteral, Hashable, CustomStringConvertible {
 
   public var description: String { Array(self).description }
 }
+
+extension Row: Codable {
+  public init(from decoder: any Decoder) throws { self.init(try [Int64](from: decoder)) }
+
+  public func encode(to encoder: any Encoder) throws { try Array(self).encode(to: encoder) }
+}

@@ -139,7 +139,7 @@ public protocol DurableStore: Store {
 
 extension DurableStore {
   /// Whether a call may go on; if not, why is remembered.
-  @inlinable @inline(__always) public func admits(_ objection: String?) -> Bool {
+  @inlinable @inline(__always) package func admits(_ objection: String?) -> Bool {
     guard let objection else { return true }
     misuse = misuse ?? objection
     return false

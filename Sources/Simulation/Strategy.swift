@@ -49,8 +49,8 @@ public protocol Strategy: Sendable {
   /// The engine's view of the replicas. The default is right for everyone: it is a requirement only
   /// so that it is compiled where the replica's type is known, three times faster than where not.
   func makeCluster() -> Cluster
-  /// Looks at all that clients with short programs can bring about. It comes by itself where the replicas and their
-  /// messages are `Hashable`; nil elsewhere.
+  /// Looks at all that clients with short programs can bring about. It comes by itself where the replicas are
+  /// `Hashable`; nil elsewhere.
   func explore(_ plan: ExplorationPlan) -> Exploration?
 }
 
@@ -113,7 +113,7 @@ extension Strategy {
   }
 }
 
-extension Strategy where Member: Hashable, Member.Message: Hashable {
+extension Strategy where Member: Hashable {
   @inlinable public func explore(_ plan: ExplorationPlan) -> Exploration? {
     StateSpace(self, plan).explore()
   }

@@ -19,14 +19,14 @@ public struct Takeover: Sendable, Hashable {
   public let shards: Int
 
   /// Whether it has a write of an earlier primary; true of its own and later ones.
-  public func has(_ version: Version) -> Bool { version <= last || version > epoch }
+  package func has(_ version: Version) -> Bool { version <= last || version > epoch }
 
   /// Whether it orders the writes of a key.
-  public func concerns(_ key: Key) -> Bool { shards == 1 || Int(key.magnitude) % shards == shard }
+  package func concerns(_ key: Key) -> Bool { shards == 1 || Int(key.magnitude) % shards == shard }
 }
 
 /// A write that a takeover had lost and that was done again since.
-package struct Restored: Sendable, Hashable {
+@usableFromInline package struct Restored: Sendable, Hashable {
   /// The version of the write.
   package let version: Version
   /// The shard that orders it.
@@ -61,14 +61,14 @@ public struct RoleChange: Sendable, Hashable {
   /// The regions that take themselves for the primary, a bit each.
   package internal(set) var primaries: UInt64 = 0
   /// Who took over, and from whom it had which writes.
-  package internal(set) var takeovers: [Takeover] = []
+  @usableFromInline package internal(set) var takeovers: [Takeover] = []
   /// Writes that a takeover had lost and somebody brought back.
-  package internal(set) var restored: [Restored] = []
+  @usableFromInline package internal(set) var restored: [Restored] = []
 
   /// Nothing yet.
   @usableFromInline init() {}
 
-  @usableFromInline var isEmpty: Bool { takeovers.isEmpty && restored.isEmpty }
+  @inlinable var isEmpty: Bool { takeovers.isEmpty && restored.isEmpty }
 
   @usableFromInline mutating func append(_ other: Succession) {
     takeovers += other.takeovers
@@ -80,7 +80,7 @@ extension World {
   @usableFromInline mutating func note(_ told: Succession) { succession.append(told) }
 
   /// Keeps what a region takes itself for, if that is news.
-  @usableFromInline mutating func note(isPrimary: Bool, at region: Int) {
+  @inline(__always) mutating func note(isPrimary: Bool, at region: Int) {
     if (succession.primaries &>> region & 1 == 1) != isPrimary {
       changeRole(isPrimary: isPrimary, at: region)
     }

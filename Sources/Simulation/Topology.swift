@@ -3,7 +3,7 @@
 /// A region of a run.
 public enum Region {
   /// A region's number: its place in `Topology.regions`.
-  public struct ID: Hashable, Comparable, Sendable {
+  public struct ID: Hashable, Comparable, Sendable, Codable {
     /// Its place among the regions, from 0.
     public let raw: UInt8
     /// The region at a place, from 0.

@@ -42,7 +42,7 @@ import Testing
     for row in 0..<100 {
       history.append(
         Entry(
-          process: 0, function: .write, key: 0, value: Value(row), call: Int64(2 * row),
+          process: 0, function: .write, key: 0, value: ValueID(row), call: Int64(2 * row),
           return: Int64(2 * row + 1)))
     }
     let anomaly = Anomaly("too-many", Array(0..<100), of: history, because: "they are too many")

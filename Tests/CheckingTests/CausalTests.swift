@@ -154,16 +154,16 @@ struct CausalTests {
   @Test("thousands of operations on five values", arguments: names)
   func fewValues(name: String) throws {
     var random = SmallGenerator(46)
-    var state: Value = 0
+    var state: ValueID = 0
     var history = History()
     for step in 0..<3_000 {
-      let (old, new) = (state, Value(random.below(5)))
+      let (old, new) = (state, ValueID(random.below(5)))
       let function = random.pick([Function.read, .write, .compareAndSet])
       if function != .read { state = new }
       history.append(
         Entry(
           process: Int32(step % 5), function: step == 0 ? .write : function, key: 0,
-          value: function == .read ? old : new, extra: function == .compareAndSet ? old : 0,
+          value: function == .read ? old : new, extra: function == .compareAndSet ? old.code : 0,
           call: Int64(4 * step), return: Int64(4 * step + 10)))
     }
     let verdict = try check(name, history)
@@ -190,7 +190,7 @@ struct CausalTests {
         entries.append(
           Entry(
             process: Int32(process), function: isRead ? .read : .write, key: 0,
-            value: Value(write + 1), call: Int64(step * 10), return: Int64(step * 10 + 5)))
+            value: ValueID(write + 1), call: Int64(step * 10), return: Int64(step * 10 + 5)))
       }
     }
     entries.sort { ($0.call, $0.process) < ($1.call, $1.process) }

@@ -156,7 +156,7 @@ struct DataCheckerTests {
     for row in 0..<100 {
       history.append(
         Entry(
-          process: 0, function: .insert, key: 0, value: Int64(row), call: Int64(2 * row),
+          process: 0, function: .insert, key: 0, value: ValueID(row), call: Int64(2 * row),
           return: Int64(2 * row + 1)))
     }
     let (value, extra) = history.store([])

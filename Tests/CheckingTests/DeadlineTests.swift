@@ -52,10 +52,10 @@ struct DeadlineTests {
     // All at once: a compare-and-set from each value to each other, one from the first too many.
     var entries = [Entry(process: 99, function: .write, key: 0, value: 0, call: 0, return: 10)]
     for step in 0..<40 {
-      let (old, new) = (Value(step * 5 % 8), Value((step * 3 + 1) % 8))
+      let (old, new) = (ValueID(step * 5 % 8), ValueID((step * 3 + 1) % 8))
       entries.append(
         Entry(
-          process: Int32(step), function: .compareAndSet, key: 0, value: new, extra: old,
+          process: Int32(step), function: .compareAndSet, key: 0, value: new, extra: old.code,
           call: 20 + Int64(step), return: 100 + Int64(step)))
     }
     let verdict = Linearizable().check(History(entries), Facts(), Budget(steps: 30))
@@ -64,7 +64,7 @@ struct DeadlineTests {
     var wide = History()
     for step in 0..<200 {
       let function: Function = step % 2 == 0 ? .write : .read
-      let value = Value(step % 4 / 2)
+      let value = ValueID(step % 4 / 2)
       wide.append(
         Entry(
           process: Int32(step), function: function, key: 0, value: value, call: Int64(step),

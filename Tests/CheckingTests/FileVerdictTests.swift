@@ -14,11 +14,11 @@ import Testing
     let operations: [String]
     let model: String
     let validity: Validity
-    var initial: Int64?
+    var initial: ValueID?
 
     init(
       _ description: String, _ operations: [String], _ model: String, _ validity: Validity,
-      initial: Int64? = nil
+      initial: ValueID? = nil
     ) {
       testDescription = description
       (self.operations, self.model, self.validity) = (operations, model, validity)
@@ -39,7 +39,8 @@ import Testing
     return try History(edn: Array(lines.joined(separator: "\n").utf8))
   }
 
-  private func judge(_ history: History, _ model: String, initial: Int64? = nil) throws -> Verdict {
+  private func judge(_ history: History, _ model: String, initial: ValueID? = nil) throws -> Verdict
+  {
     var facts = Facts()
     if let initial { facts.initial = initial }
     let workload = WorkloadGuess(history).workload

@@ -348,7 +348,7 @@ import Testing
       for process in Int32(step / 2 * 2)...Int32(step / 2 * 2 + 1) {
         history.append(
           Entry(
-            process: process, function: .write, key: Key(step % 2), value: Int64(process),
+            process: process, function: .write, key: Key(step % 2), value: ValueID(process),
             call: step * 5, return: step * 5 + 5))
       }
     }

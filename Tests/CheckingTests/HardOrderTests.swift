@@ -35,7 +35,7 @@ private struct RandomPolygraph {
   /// Each as a transaction, or as a session of two operations.
   func history(inTransactions: Bool) -> History {
     func step(_ function: Function, _ key: Int, _ writer: Int) -> Step {
-      Step(function: function, key: Key(key), shape: .scalar, value: Value(writer + 1))
+      Step(function: function, key: Key(key), shape: .scalar, value: ValueID(writer + 1))
     }
     let programs = seen.indices.flatMap { writer in
       [[step(.write, writer / 2, writer), step(.write, 100 + writer, writer)]]

@@ -11,8 +11,8 @@ import Testing
 /// A transaction of a test history.
 struct Deed {
   enum Part {
-    case append(Int, Int64)
-    case read(Int, [Int64])
+    case append(Int, ValueID)
+    case read(Int, [ValueID])
   }
   var parts: [Part] = []
   var call: Int64 = 0
@@ -54,16 +54,16 @@ enum IsolationSamples {
     let kind = dice.below(4)
     let count = 2 + dice.below(7)
     let keys = 1 + dice.below(3)
-    var lists = [[Int64]](repeating: [], count: keys)
+    var lists = [[ValueID]](repeating: [], count: keys)
     var snapshots = [lists]
-    var next: Int64 = 1
+    var next: ValueID = 1
     var deeds: [Deed] = []
     for place in 0..<count {
       var view = lists
       if kind == 1 { view = snapshots[dice.below(snapshots.count)] }
       if kind == 2, dice.below(3) == 0 { view = snapshots[dice.below(snapshots.count)] }
       var deed = Deed()
-      var own = [[Int64]](repeating: [], count: keys)
+      var own = [[ValueID]](repeating: [], count: keys)
       for _ in 0..<(1 + dice.below(3)) {
         let key = dice.below(keys)
         if dice.below(2) == 0 {
@@ -91,7 +91,7 @@ enum IsolationSamples {
   /// had returned before what was called.
   static func isSerializable(_ deeds: [Deed], realTime: Bool) -> Bool {
     let keys = 4
-    func search(_ lists: [[Int64]], _ rest: [Int]) -> Bool {
+    func search(_ lists: [[ValueID]], _ rest: [Int]) -> Bool {
       if rest.isEmpty { return true }
       for (place, choice) in rest.enumerated() {
         if realTime,
@@ -114,7 +114,7 @@ enum IsolationSamples {
       }
       return false
     }
-    return search([[Int64]](repeating: [], count: keys), Array(deeds.indices))
+    return search([[ValueID]](repeating: [], count: keys), Array(deeds.indices))
   }
 }
 

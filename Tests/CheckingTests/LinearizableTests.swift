@@ -142,7 +142,7 @@ struct LinearizableTests {
         let call = end + 2 * Int64(place)
         entries.append(
           Entry(
-            process: 99, function: place == 0 ? .write : .read, key: 0, value: Value(value),
+            process: 99, function: place == 0 ? .write : .read, key: 0, value: ValueID(value),
             call: call, return: call + 1))
       }
       let verdict = Linearizable().check(History(entries))
@@ -156,7 +156,7 @@ struct LinearizableTests {
   }
 
   /// Operations of key x, as (process, what, value, call, return).
-  private func touching(_ rows: (Int32, Function, Value, Int64, Int64)...) -> History {
+  private func touching(_ rows: (Int32, Function, ValueID, Int64, Int64)...) -> History {
     History(
       rows.map { process, function, value, call, end in
         Entry(
@@ -203,7 +203,7 @@ struct LinearizableTests {
       history.append(
         Entry(
           process: Int32(row % 7), function: row % 2 == 0 && !isStale ? .write : .read, key: 0,
-          value: isStale ? 10 : Value(row - row % 2), call: Int64(10 * row),
+          value: isStale ? 10 : ValueID(row - row % 2), call: Int64(10 * row),
           return: Int64(10 * row + 5)))
     }
     let verdict = Linearizable().check(history)
@@ -251,7 +251,7 @@ struct LinearizableTests {
       entries.append(
         random.entry(
           slot, random.generator.chance(50) ? .write : .read, key: 0,
-          value: Value(random.generator.below(3))))
+          value: ValueID(random.generator.below(3))))
     }
     let verdict = Linearizable().check(History(entries), Facts(initial: 0), Budget(steps: 3))
     #expect(verdict.validity == .unknown)

@@ -7,21 +7,21 @@ import Testing
 
 /// As a user would write one: a register that starts with 0.
 private struct OwnRegister: SequentialModel {
-  func initial(_ history: History, _ rows: [Int]) -> Value { 0 }
+  func initial(_ history: History, _ rows: [Int]) -> ValueID { 0 }
 
-  func step(_ state: Value, _ history: History, _ row: Int, _ next: (Value) -> Void) {
+  func step(_ state: ValueID, _ history: History, _ row: Int, _ next: (ValueID) -> Void) {
     if history.functions[row] == .write { return next(history.values[row]) }
     if history.completions[row] != .ok || history.values[row] == state { next(state) }
   }
 
-  func describe(_ state: Value) -> String { "the register holds \(state)" }
+  func describe(_ state: ValueID) -> String { "the register holds \(state)" }
 }
 
 /// Nondeterministic: each increment adds one or two.
 private struct OneOrTwo: SequentialModel {
-  func initial(_ history: History, _ rows: [Int]) -> Value { 0 }
+  func initial(_ history: History, _ rows: [Int]) -> ValueID { 0 }
 
-  func step(_ state: Value, _ history: History, _ row: Int, _ next: (Value) -> Void) {
+  func step(_ state: ValueID, _ history: History, _ row: Int, _ next: (ValueID) -> Void) {
     if history.functions[row] == .increment {
       next(state + 1)
       next(state + 2)
@@ -30,7 +30,7 @@ private struct OneOrTwo: SequentialModel {
     }
   }
 
-  func describe(_ state: Value) -> String { "the counter is \(state)" }
+  func describe(_ state: ValueID) -> String { "the counter is \(state)" }
 }
 
 @Suite("Models")
@@ -114,10 +114,10 @@ struct ModelTests {
     var holding = 0
     for _ in 0..<2_000 {
       var history = History()
-      var reachable: Set<Value> = [0]
+      var reachable: Set<ValueID> = [0]
       for place in 0..<(1 + random.below(6)) {
         let isRead = random.chance(40)
-        let seen = Value(random.below(6))
+        let seen = ValueID(random.below(6))
         history.append(
           Entry(
             process: 0, function: isRead ? .read : .increment, key: 0, value: isRead ? seen : 1,

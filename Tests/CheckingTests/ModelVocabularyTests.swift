@@ -193,7 +193,7 @@ struct ModelVocabularyTests {
 
   @Test("a bank's wrong first read is no truth, and options tell the rest")
   func bank() throws {
-    func history(_ totals: [Int64]) -> History {
+    func history(_ totals: [ValueID]) -> History {
       var history = History()
       for (place, total) in totals.enumerated() {
         let stored = history.store([0, total + 5, 1, -5])

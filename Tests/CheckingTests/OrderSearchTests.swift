@@ -50,9 +50,9 @@ struct OrderSearchTests {
     var random = SmallGenerator(seed)
     let (processes, each, keys) = (50, 20, 20)
     var programs = [[Entry]](repeating: [], count: processes)
-    var log = [[Value]](repeating: [], count: keys)
+    var log = [[ValueID]](repeating: [], count: keys)
     var waiting = Array(0..<processes)
-    var written: Value = 0
+    var written: ValueID = 0
     while !waiting.isEmpty {
       let place = random.below(waiting.count)
       let process = waiting[place]

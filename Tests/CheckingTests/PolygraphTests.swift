@@ -71,7 +71,7 @@ struct PolygraphTests {
   /// answered: strictly serializable.
   private func manyAtOnce(_ count: Int, keys: Int) -> History {
     var dice = SmallGenerator(12)
-    var state = [Value?](repeating: nil, count: keys)
+    var state = [ValueID?](repeating: nil, count: keys)
     var history = History()
     var entries: [Entry] = []
     for number in 0..<count {
@@ -84,8 +84,8 @@ struct PolygraphTests {
       }
       let other = dice.below(keys)
       steps.append(
-        Step(function: .write, key: Key(other), shape: .scalar, value: Value(number + 1)))
-      if !isFail { state[other] = Value(number + 1) }
+        Step(function: .write, key: Key(other), shape: .scalar, value: ValueID(number + 1)))
+      if !isFail { state[other] = ValueID(number + 1) }
       let (value, extra) = history.store(steps: steps)
       entries.append(
         Entry(

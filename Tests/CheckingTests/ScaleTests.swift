@@ -51,14 +51,16 @@ import Testing
 
   @Test(arguments: Twin.chosen)
   func zeroAndTheEndsOfRanges(twin: Twin) throws {
-    let values: [(Value) -> Value] =
+    let values: [(Int64) -> Int64] =
       twin.exceptions.contains(.values)
       ? [{ $0 << 40 }]
       : [{ $0 - 1 }, { 2 - $0 }, { $0 << 32 }, { ($0 % 2 == 0 ? -1 : 1) << 62 + $0 }]
     try twin.forEach(Twins.part(40), seed: 112) { sample, verdict, _ in
       guard verdict.validity != .unknown else { return }
       for (place, change) in values.enumerated() {
-        let value = { $0 < History.lowestPlainValue ? $0 : change($0) }
+        let value = { (id: ValueID) in
+          id.code < History.lowestPlainValue ? id : ValueID(change(id.code))
+        }
         let names = Renaming(
           key: { place % 2 == 0 ? Key.max - $0 : $0 << 16 }, value: value,
           process: { Int32.max - $0 },

@@ -104,7 +104,18 @@ struct SessionTests {
         """)
     let verdict = try check(name, history)
     #expect(verdict.validity == .unknown)
-    #expect(verdict.explanation.contains("monotonic-reads is broken"))
+    #expect(verdict.explanation.contains("or monotonic-reads is broken"), "\(verdict)")
+  }
+
+  @Test(
+    "who reads his older write has missed the newer, or they changed places",
+    arguments: [("read-your-writes", "monotonic-writes"), ("monotonic-writes", "read-your-writes")])
+  func ownOlderWrite(name: String, other: String) throws {
+    let history = try History(diagram: "C0: |-w x 1-| |-w x 2-| |-r x 1-|")
+    let verdict = try check(name, history)
+    #expect(verdict.validity == .unknown)
+    #expect(verdict.explanation.contains("\(name) or \(other) is broken"), "\(verdict)")
+    #expect(try check("session-guarantees", history).validity == .violated)
   }
 
   @Test(
@@ -115,16 +126,16 @@ struct SessionTests {
   func shortWitness(name: String) throws {
     var random = RandomHistories(seed: 14)
     var entries: [Entry] = []
-    var state: Value?
+    var state: ValueID?
     for row in 0..<2_000 {
       var entry = Entry(
-        process: Int32(random.generator.below(5)), function: .write, key: 0, value: Value(row),
+        process: Int32(random.generator.below(5)), function: .write, key: 0, value: ValueID(row),
         call: Int64(2 * row), return: Int64(2 * row + 1))
       if row > 0, random.generator.chance(50) || row == 1_950 {
         entry.function = .read
         random.answer(&entry, row == 1_950 ? 0 : state)
       } else {
-        state = Value(row)
+        state = ValueID(row)
       }
       entries.append(entry)
     }
@@ -171,8 +182,8 @@ struct SessionTests {
   func blackTwin(name: String) throws {
     var random = RandomHistories(seed: 12)
     var tally = Tally()
-    let needsWatcher = name == "monotonic-writes" || name == "writes-follow-reads"
     var unsure = 0
+    let rules = PairRule.all[name] ?? []
     for _ in 0..<Twins.count(name == "session-guarantees" ? 4_000 : 12_000) {
       let entries = random.registers(
         unique: true, wrong: 100, info: 4, fail: 4, processes: 2, reads: 60,
@@ -181,34 +192,17 @@ struct SessionTests {
       guard !entries.arePhantom || entries.count < 7 else { continue }
       let history = History(entries)
       let verdict = try check(name, history)
-      let rules = PairRule.all[name] ?? []
-      let holds = BruteSessions(entries: entries, rules: rules).someOrderHolds()
-      guard needsWatcher else {
-        if entries.arePhantom {
-          #expect(verdict.validity == (holds ? .unknown : .violated), "\(history.picture)")
-        } else if verdict.judged > 0 {
-          tally.add(verdict, holds: holds, history)
-        }
-        continue
-      }
-      let reads = PairRule.all["monotonic-reads"] ?? []
-      let watcherHolds = BruteSessions(entries: entries, rules: reads, skipsEmptyReads: true)
-        .someOrderHolds()
-      guard !entries.arePhantom else {
-        #expect((verdict.validity == .violated) == !holds, "\(verdict) \(history.picture)")
-        continue
-      }
-      let holdsWatched =
-        !watcherHolds
-        || BruteSessions(entries: entries, rules: rules + reads, skipsEmptyReads: true)
-          .someOrderHolds()
-      #expect((verdict.validity == .violated) == !holds, "\(verdict) \(history.picture)")
-      if holds, verdict.judged > 0 {
-        #expect((verdict.validity == .holds) == holdsWatched, "\(verdict) \(history.picture)")
-        if !holdsWatched { unsure += 1 }
+      let brute = BruteSessions(entries: entries, rules: rules)
+      let holds = brute.someOrderHolds()
+      if holds, entries.arePhantom || brute.mayBeToBlame() {
+        #expect(verdict.validity == .unknown, "\(verdict) \(history.picture)")
+        if !entries.arePhantom { unsure += 1 }
+      } else if verdict.judged > 0 || !holds {
+        tally.add(verdict, holds: holds, history)
       }
     }
-    if needsWatcher { #expect(unsure > 20) } else { tally.expectBothVerdicts() }
+    #expect(unsure > 20 || name == "session-guarantees")
+    if name != "monotonic-writes" { tally.expectBothVerdicts() }
   }
 
   @Test("what clients saw shows it by itself", arguments: names)
@@ -250,7 +244,7 @@ struct SessionTests {
     var history = History()
     for step in 0..<40_000 {
       let function: Function = step < 20_000 ? .write : .read
-      let (value, call) = (Value(step % 20_000), Int64(2 * step))
+      let (value, call) = (ValueID(step % 20_000), Int64(2 * step))
       history.append(
         Entry(process: 0, function: function, key: 0, value: value, call: call, return: call + 1))
     }

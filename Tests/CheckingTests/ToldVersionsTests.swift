@@ -40,7 +40,7 @@ import Testing
       for row in entries.indices where entries[row].shape == .scalar && random.generator.chance(95)
       {
         entries[row].version =
-          versions[Int(entries[row].value) + (isMixedUp && random.generator.chance(5) ? 1 : 0)]
+          versions[Int(entries[row].value.code) + (isMixedUp && random.generator.chance(5) ? 1 : 0)]
       }
       let found = ToldVersions.objection(History(entries), Facts(), Budget())?.name
       try #require(found == objection(entries), "\(History(entries).picture)")

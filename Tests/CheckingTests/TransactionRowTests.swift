@@ -175,7 +175,7 @@ struct TransactionRowTests {
       other.entry.key = 1
       if draft.entry.function == .read, draft.entry.completion == .ok, random.generator.chance(10) {
         if draft.entry.shape == .scalar {
-          other.entry.value = Int64(1 + random.generator.below(drafts.count))
+          other.entry.value = ValueID(1 + random.generator.below(drafts.count))
         } else if !draft.list.isEmpty {
           other.list.removeLast()
         }
@@ -287,7 +287,7 @@ struct TransactionRowTests {
         var look = (empty: Set<Key>(), inserted: Set([own]))
         var steps: [Step] = []
         for key in 0..<3 as Range<Key> where random.generator.chance(70) {
-          let seen: [Int64] = random.generator.chance(60) ? [] : [99]
+          let seen: [ValueID] = random.generator.chance(60) ? [] : [99]
           var step = Step(function: .read, key: key, shape: .none, value: 0)
           if slot.completion == .ok {
             step.shape = .list
@@ -297,7 +297,7 @@ struct TransactionRowTests {
           steps.append(step)
         }
         steps.append(
-          Step(function: .insert, key: own, shape: .scalar, value: Int64(history.count)))
+          Step(function: .insert, key: own, shape: .scalar, value: ValueID(history.count)))
         entry.shape = .steps
         (entry.value, entry.extra) = history.store(steps: steps)
         history.append(entry)

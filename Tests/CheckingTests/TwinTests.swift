@@ -49,7 +49,9 @@ struct MetamorphicTests {
   @Test("other names and other times", arguments: Twin.chosen)
   func names(twin: Twin) throws {
     let inProportion = twin.exceptions.contains(.values)
-    let value: (Value) -> Value = { inProportion ? 7 &* $0 : 1_000 &- 3 &* $0 }
+    let value: (ValueID) -> ValueID = {
+      ValueID(inProportion ? 7 &* $0.code : 1_000 &- 3 &* $0.code)
+    }
     let pace: Int64 = twin.exceptions.contains(.times) ? 1 : 3
     let names = Renaming(
       key: { 900 - 3 * $0 }, value: value, process: { 5_000 - $0 },

@@ -9,15 +9,15 @@ import Testing
   func isADictionary(step: Value) {
     var random = SmallGenerator(1)
     var places = ValueIndex()
-    var dictionary: [Value: Int] = [:]
-    #expect(places[0] == nil && !places.contains(step))
+    var dictionary: [ValueID: Int] = [:]
+    #expect(places[0] == nil && !places.contains(ValueID(step)))
     for number in 0..<3_000 {
-      let value = Value(random.below(1_000)) &* step
+      let value = ValueID(Value(random.below(1_000)) &* step)
       #expect(places[value] == dictionary[value])
       (places[value], dictionary[value]) = (number, number)
     }
     for factor in 0..<2_000 as Range<Value> {
-      #expect(places[factor &* step] == dictionary[factor &* step])
+      #expect(places[ValueID(factor &* step)] == dictionary[ValueID(factor &* step)])
     }
   }
 }

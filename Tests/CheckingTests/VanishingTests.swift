@@ -58,10 +58,10 @@ struct VanishingTests {
     case lastOnly
   }
 
-  private func elements(_ step: Step, _ history: History) -> [Int64] {
+  private func elements(_ step: Step, _ history: History) -> [ValueID] {
     switch step.shape {
     case .scalar: [step.value]
-    case .list: Array(history.pool[Int(step.value)..<Int(step.value + step.extra)])
+    case .list: Array(history.list(of: step))
     default: []
     }
   }
@@ -77,7 +77,8 @@ struct VanishingTests {
   }
 
   /// Whether a value of a register leads to another by transactions that read and then wrote.
-  private func isBefore(_ value: Int64, _ other: Int64, _ key: Key, _ history: History) -> Bool {
+  private func isBefore(_ value: ValueID, _ other: ValueID, _ key: Key, _ history: History) -> Bool
+  {
     var known = [value]
     var place = 0
     while place < known.count {

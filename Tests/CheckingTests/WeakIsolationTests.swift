@@ -178,7 +178,7 @@ extension History {
       var entry = self[row]
       let steps = steps(of: row).map { step in
         var step = step
-        if step.shape == .scalar { step.value *= factor }
+        if step.shape == .scalar { step.value.code *= factor }
         return step
       }
       (entry.value, entry.extra) = other.store(steps: steps)

@@ -164,7 +164,7 @@ struct FileFormTests {
     for (text, count) in [(stored, 1), (short, 1), (long, 40)] {
       let bytes = Array(try #require(Data(base64Encoded: text)))
       let history = try #require(try file("h.edn.gz", bytes, as: "h.edn.gz"))
-      #expect(history.count == count && history.values.last == Int64(count == 1 ? 1 : 512))
+      #expect(history.count == count && history.values.last == ValueID(count == 1 ? 1 : 512))
       var damaged = bytes
       damaged[bytes.count - 6] ^= 1
       #expect(throws: HistoryError.self) { try file("h", damaged, as: "h") }

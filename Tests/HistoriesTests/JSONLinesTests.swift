@@ -122,14 +122,14 @@ struct JSONLinesTests {
         let completion: Completion = [.ok, .fail, .info][Int(below(3))]
         var entry = Entry(
           process: Int32(row), function: function, key: Key(below(4)),
-          value: below(1 << 31) - below(1 << 31),
+          value: ValueID(below(1 << 31) - below(1 << 31)),
           extra: function == .compareAndSet ? below(9) : 0, completion: completion,
           call: Int64(row) * 10, return: completion == .info ? History.never : Int64(row) * 10 + 4,
           region: UInt8(below(3)), isFinal: below(4) == 0,
           version: below(2) == 0 ? Version(below(99), below(9)) : nil)
         if function == .read, below(2) == 0 {
           entry.shape = below(2) == 0 ? .list : .map
-          (entry.value, entry.extra) = history.store([below(9), below(9)])
+          (entry.value, entry.extra) = history.store([ValueID(below(9)), ValueID(below(9))])
         }
         history.append(entry)
       }

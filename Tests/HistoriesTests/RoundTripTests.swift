@@ -48,7 +48,7 @@ struct RoundTripTests {
     _ entry: inout Entry, _ functions: [Function], _ history: inout History, _ draws: inout Draws
   ) {
     let isTold = entry.completion == .ok
-    let value = Int64(draws.below(1 << 20)) - 1 << 19
+    let value = ValueID(draws.below(1 << 20) - 1 << 19)
     switch entry.function {
     case .acquire, .release: break
     case .transaction:
@@ -78,7 +78,7 @@ struct RoundTripTests {
       }
     default:
       (entry.shape, entry.value) = (.scalar, value)
-      if entry.function == .compareAndSet { entry.extra = 9 - value }
+      if entry.function == .compareAndSet { entry.extra = 9 - value.code }
       if entry.function == .transfer { entry.extra = Int64(draws.below(4)) }
     }
   }

@@ -10,7 +10,7 @@ private let data = ["registers", "members", "sets", "lists"]
 private func lab(
   _ settings: KeyValuePairs<String, String>, regions: Int = 3, seed: UInt64 = 1
 ) throws -> Lab<AsyncPrimary> {
-  let wires = Wires(latency: .constant(.milliseconds(40)))
+  let wires = Wires.even
   let lab = try Lab(AsyncPrimary.self, settings, regions: regions, seed: seed, wires: wires)
   _ = lab.settle()
   return lab

@@ -20,7 +20,7 @@ private func lab(
   @Test(
     arguments: ["local", "one", "all"], [1, 2, 3, 5])
   func everyOperation(acknowledge: String, regions: Int) throws {
-    let wires = Wires(latency: .constant(.milliseconds(40)))
+    let wires = Wires.even
     let lab = try lab(["acknowledge": acknowledge], regions: regions, wires: wires)
     #expect(lab.read(1) == .value(nil))
     #expect(lab.write(1, 10) == .ok(.done, Version(Int64(regions), 2)))
@@ -373,7 +373,7 @@ private func lab(
   @Test func anOldEntryThatManyHoldIsNotYetAcknowledged() throws {
     let lab = try Lab(
       AsyncPrimary.self, ["failover": "manual", "acknowledge": "one", "batch": "1"],
-      wires: Wires(latency: .constant(.milliseconds(40))))
+      wires: Wires.even)
     let told = Flag()
     func run(untilDelivered what: String) {
       told.isUp = false

@@ -330,6 +330,39 @@ extension Conformance: CustomTestStringConvertible {
     for seed in 100..<(102 as UInt64) { try configuration.compareStores(seed: seed) }
   }
 
+  @Test(arguments: Conformance.all)
+  func messagesAreTheSameInTwoRunsAndThroughTheirWireForm(_ configuration: Conformance) throws {
+    try configuration.compareMessages(try #require(configuration.workloads.first), seed: 102)
+  }
+
+  @Test(arguments: [
+    (
+      "loudness",
+      "is Boast(loudness: 11, luck: 0), and comes out of its wire form as Boast(loudness: 0, luck: 0)"
+    ),
+    ("luck", "in another run with the same seed"),
+  ])
+  func messagesThatDifferAreTold(_ boasts: String, _ words: String) throws {
+    let catalog = Catalog.standard.adding(strategies: [Boastful.self])
+    let failure = try #require(throws: ConformanceFailure.self) {
+      try Conformance("{kind: boastful, boasts: \(boasts)}", catalog: catalog).compareMessages(
+        "register", seed: 0)
+    }
+    #expect(
+      failure.what.contains("region r0") && failure.what.contains("on its start: sends boast"),
+      "\(failure)")
+    #expect(failure.what.contains(words), "\(failure)")
+  }
+
+  /// Clients that go to another region with a request's id, and come back with it long after.
+  @Test(arguments: ["raft", "certification"], 0..<4 as Range<UInt64>)
+  func aClientTableKnowsARetryAgain(_ strategy: String, seed: UInt64) throws {
+    let workload = "retry, same-request-id: true, retries: {attempts: 3, next-region: true}"
+    let run = try Conformance.hold("{kind: \(strategy)}", [workload]).run(
+      workload, regions: 3, seed: seed)
+    #expect(run.checks.first { $0.name == "exactly-once" }?.outcome == .holds)
+  }
+
   @Test func alsoWhereManyCommitsAreOnTheirWayToTheDisk() throws {
     try isTheSameOnDiskAndInMemory(
       .hold("{kind: quorum, linearizable: true, durability: before-sync}", ["set"]))
@@ -362,13 +395,16 @@ extension Conformance: CustomTestStringConvertible {
   }
 }
 
-/// Regions that never speak to each other, and promise that all is one.
+/// Regions that never listen to each other, and promise that all is one.
 private struct Boastful: Strategy {
   static let name = "boastful"
-  static let summary = "Promises all, sends nothing"
+  static let summary = "Promises all, replicates nothing"
+  enum Topic: String, CaseIterable { case nothing, loudness, luck }
   let answers: Bool
+  let topic: Topic
   init(_ options: inout Options) {
     answers = options.flag("answers", default: true, "whether it answers")
+    topic = options.choice("boasts", default: .nothing, "what it tells the others")
   }
   func schema(in topology: Topology) -> Schema {
     Schema(tables: Objects.tables, views: Objects.views)
@@ -381,21 +417,31 @@ private struct Boastful: Strategy {
     }
   }
   func makeReplica(for region: Region.ID, in topology: Topology) -> Member {
-    Member(answers: answers)
+    Member(answers: answers, topic: topic)
   }
 
-  struct Silence: Payload {
-    var label: String { "nothing" }
+  struct Boast: Payload {
+    var loudness = 0
+    var luck = 0
+    enum CodingKeys: CodingKey { case luck }
+    var label: String { "boast" }
     var bytes: Int { 0 }
   }
 
   struct Member: Replica {
     let answers: Bool
-    mutating func start(_ node: inout Node<Silence>) {}
+    let topic: Topic
+    mutating func start(_ node: inout Node<Boast>) {
+      switch topic {
+      case .nothing: break
+      case .loudness: node.broadcast(Boast(loudness: 11))
+      case .luck: node.broadcast(Boast(luck: .random(in: 0...Int.max)))
+      }
+    }
     mutating func receive(
-      _ message: Silence, from sender: Region.ID, _ node: inout Node<Silence>
+      _ message: Boast, from sender: Region.ID, _ node: inout Node<Boast>
     ) {}
-    mutating func handle(_ request: Request, _ node: inout Node<Silence>) {
+    mutating func handle(_ request: Request, _ node: inout Node<Boast>) {
       var attempt = Attempt(node.store)
       guard answers, let answer = attempt.perform(request.operation) else { return }
       for change in attempt.changes { Objects.apply(change, Version(1, 1), to: node.store) }
@@ -426,7 +472,7 @@ private struct Fragile: Strategy {
   func makeReplica(for region: Region.ID, in topology: Topology) -> Member { Member(loss: loss) }
 
   struct Member: Replica {
-    typealias Message = Boastful.Silence
+    typealias Message = Boastful.Boast
     var loss: Loss
     var unfinished: String? { loss == .rest ? "recovering" : nil }
 

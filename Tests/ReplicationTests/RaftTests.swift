@@ -22,7 +22,7 @@ private func lab(
 @Suite struct RaftHappyPaths {
   @Test(arguments: ["log", "index", "lease", "leader", "local"], [1, 2, 3, 5, 7])
   func everyOperation(reads: String, regions: Int) throws {
-    let wires = Wires(latency: .constant(.milliseconds(40)))
+    let wires = Wires.even
     let lab = try lab(["reads": reads], regions: regions, wires: wires)
     #expect(lab.primary != nil)
     #expect(lab.read(1) == .value(nil))
@@ -322,7 +322,7 @@ private func lab(
   }
 
   @Test func aLeaseServesWithoutARoundTrip() throws {
-    let wires = Wires(latency: .constant(.milliseconds(40)))
+    let wires = Wires.even
     for (reads, most) in [("lease", 20), ("index", 100)] {
       let lab = try lab(["reads": reads], wires: wires)
       let leader = try #require(lab.primary)

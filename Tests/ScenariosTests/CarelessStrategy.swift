@@ -98,6 +98,7 @@ struct Careless: Strategy {
         return
       }
       if node.region.index == 1, handled == 5 { slipUp(request, &node) }
+      node.note("passes <\(handled)> on")
       node.send(.ask(request), to: Region.ID(0))
     }
 

@@ -170,7 +170,7 @@ import Testing
     var inserted: Set<Element> = []
     var removed: Set<Element> = []
     for row in 0..<history.count where !history.finals[row] {
-      let element = Element(key: history.keys[row], value: history.values[row])
+      let element = Element(key: history.keys[row], value: history.values[row].code)
       if history.functions[row] == .insert, history.completions[row] == .ok {
         inserted.insert(element)
       } else if history.functions[row] == .remove {
@@ -181,7 +181,7 @@ import Testing
     return (0..<history.count).contains { row in
       guard history.finals[row], history.completions[row] == .ok else { return false }
       let seen = Set(history.list(of: row))
-      return kept[history.keys[row], default: []].contains { !seen.contains($0.value) }
+      return kept[history.keys[row], default: []].contains { !seen.contains(ValueID($0.value)) }
     }
   }
 }

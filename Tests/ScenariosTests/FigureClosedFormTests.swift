@@ -174,7 +174,7 @@ import Testing
     func add(_ function: Function, _ value: Int64, _ at: Int64, isFinal: Bool = false) {
       history.append(
         Entry(
-          process: 0, function: function, key: 0, value: value, call: at * 1_000_000_000,
+          process: 0, function: function, key: 0, value: ValueID(value), call: at * 1_000_000_000,
           return: at * 1_000_000_000 + 1, isFinal: isFinal))
     }
     add(.write, 1, 1)

@@ -114,7 +114,7 @@ import Testing
     for row in 0..<6 {
       doubtful.append(
         Entry(
-          process: Int32(row), function: .write, key: 0, value: Int64(row), completion: .info,
+          process: Int32(row), function: .write, key: 0, value: ValueID(row), completion: .info,
           call: Int64(row), return: History.never))
     }
     for type in Checkers.all {

@@ -126,6 +126,26 @@ import Testing
     }
   }
 
+  @Test func notesStandInTracesAndDiagrams() throws {
+    let text =
+      "{name: n, regions: [a, b], network: {latency: 10ms}, strategy: {kind: careless}, duration: 1s, "
+      + "workload: {kind: register, clients-per-region: 1, think: 50ms}}"
+    let catalog = Catalog.standard.adding(strategies: [Careless.self])
+    let scenario = try Scenario.load(text.utf8, file: "n.yaml", catalog: catalog)[0]
+    let run = try Runner.run(scenario, seed: 1).run
+    let messages = try #require(try RunMessages(of: scenario, run))
+    let asked = messages.all.filter { $0.label == "ask" }
+    #expect(asked.count > 5 && messages.notes.count == asked.count)
+    #expect(zip(messages.notes, asked).allSatisfy { $0.region.index == 1 && $0.at <= $1.sent })
+    var file = TraceFile()
+    file.add(run, messages)
+    #expect(file.text(replay: "").contains("passes <3> on"))
+    let rows = Array((0..<run.history.count).filter { run.history.regions[$0] == 1 }.prefix(4))
+    let around = try #require(try RunMessages(of: scenario, run, around: rows))
+    let svg = SpaceTimeDiagram(run, around, of: rows).svg
+    #expect(svg.contains("passes &lt;3&gt; on") && !svg.contains("passes &lt;9&gt; on"))
+  }
+
   /// A viewer can draw it: slices of a thread lie in each other or apart, and each arrow begins and ends in one.
   @Test(arguments: ["B17", "B28", "B33"]) func aTraceFileCanBeDrawn(_ bug: String) throws {
     let (run, scenario) = try found(bug)

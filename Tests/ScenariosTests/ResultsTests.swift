@@ -71,7 +71,7 @@ import Testing
       return part
     }
     // As a kill at once leaves it.
-    FileManager.default.createFile(atPath: "\(folder)/merged.db", contents: nil)
+    _ = FileManager.default.createFile(atPath: "\(folder)/merged.db", contents: nil)
     #expect(try ResultsFile.isEmpty("\(folder)/merged.db"))
     let merged = try ResultsFile(creating: "\(folder)/merged.db", plan(4...6))
     #expect(try merged.missing() == [4...6])

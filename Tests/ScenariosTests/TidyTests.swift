@@ -142,7 +142,7 @@ import Testing
     // Of the standard library's protocols.
     var inherited: Set<String> = [
       "description", "rawValue", "hash", "startIndex", "endIndex", "append", "replaceSubrange",
-      "withContiguousStorageIfAvailable",
+      "withContiguousStorageIfAvailable", "encode",
     ]
     var own: [(path: String, name: String, isDocumented: Bool)] = []
     let base = Self.root.appendingPathComponent("Sources")

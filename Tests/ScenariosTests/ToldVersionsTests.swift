@@ -47,7 +47,7 @@ import Testing
     func add(_ process: Int32, _ function: Function, _ value: Int64, _ call: Int64) {
       history.append(
         Entry(
-          process: process, function: function, key: 0, value: value, call: call,
+          process: process, function: function, key: 0, value: ValueID(value), call: call,
           return: call + 5, version: Version(1, 1)))
     }
     add(0, .write, 1, 0)
@@ -69,7 +69,7 @@ import Testing
     func add(_ process: Int32, _ function: Function, _ value: Int64, _ version: Int64) {
       history.append(
         Entry(
-          process: process, function: function, key: 0, value: value, call: call,
+          process: process, function: function, key: 0, value: ValueID(value), call: call,
           return: call + 5, version: Version(version, 0)))
       call += 10
     }
@@ -86,7 +86,7 @@ import Testing
     func objection(_ second: Int64) -> String? {
       var history = History()
       for (process, version) in [(0, Int64(4)), (1, second)] {
-        let step = Step(function: .write, key: 2, shape: .scalar, value: Int64(process))
+        let step = Step(function: .write, key: 2, shape: .scalar, value: ValueID(process))
         let (start, count) = history.store(steps: [step])
         history.append(
           Entry(

@@ -27,7 +27,7 @@ private struct Tally: Strategy {
     Member(isDurable: isDurable, isCareful: isCareful)
   }
 
-  enum Message: Payload, Hashable {
+  enum Message: Payload {
     case ask(Request)
     case answer(Request.ID, Outcome)
     var label: String { if case .ask = self { "ask" } else { "answer" } }

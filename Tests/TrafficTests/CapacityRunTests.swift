@@ -137,13 +137,13 @@ import Testing
     func sum(_ isMeant: (Completion) -> Bool) -> Int64 {
       (0..<history.count).filter {
         history.functions[$0] == .increment && isMeant(history.completions[$0])
-      }.reduce(0) { $0 + history.values[$1] }
+      }.reduce(0) { $0 + history.values[$1].code }
     }
     let acknowledged = sum { $0 == .ok }
     let possible = sum { $0 != .fail }
     let finals = (0..<history.count).filter {
       history.finals[$0] && history.completions[$0] == .ok
-    }.map { history.values[$0] }
+    }.map { history.values[$0].code }
     #expect(acknowledged < possible && !finals.isEmpty)
     #expect(finals.allSatisfy { $0 >= acknowledged && $0 <= possible })
     #expect(run.checks.first { $0.name == "counter" }?.verdict.validity == .holds)

@@ -48,7 +48,7 @@ struct MadeHistory {
     var made = MadeHistory(processes: processes)
     var keys = Array(Key(0)..<10)
     var newest: Key = 9
-    var lists = Array(repeating: [Int64](), count: keys.count)
+    var lists = Array(repeating: [ValueID](), count: keys.count)
     for place in 0..<transactions {
       let steps = (0...made.random.below(4)).map { _ in
         let list = made.random.below(keys.count)
@@ -63,8 +63,9 @@ struct MadeHistory {
           lists[list] = []
         }
         made.written += 1
-        lists[list].append(made.written)
-        return Step(function: .append, key: keys[list], shape: .scalar, value: made.written)
+        lists[list].append(ValueID(made.written))
+        return Step(
+          function: .append, key: keys[list], shape: .scalar, value: ValueID(made.written))
       }
       made.add(place, steps)
     }
@@ -76,7 +77,7 @@ struct MadeHistory {
     _ transactions: Int, of steps: Int, keys: Int, processes: Int
   ) -> [UInt8] {
     var made = MadeHistory(processes: processes)
-    var values = [Int64?](repeating: nil, count: keys)
+    var values = [ValueID?](repeating: nil, count: keys)
     for place in 0..<transactions {
       let steps = (0..<steps).map { _ in
         let key = made.random.below(keys)
@@ -86,8 +87,8 @@ struct MadeHistory {
             value: values[key] ?? 0)
         }
         made.written += 1
-        values[key] = made.written
-        return Step(function: .write, key: Key(key), shape: .scalar, value: made.written)
+        values[key] = ValueID(made.written)
+        return Step(function: .write, key: Key(key), shape: .scalar, value: ValueID(made.written))
       }
       made.add(place, steps)
     }
@@ -95,7 +96,7 @@ struct MadeHistory {
   }
 
   private mutating func add(_ place: Int, _ function: Function, _ value: Int64) {
-    add(place, function, shape: .scalar, value, 0)
+    add(place, function, shape: .scalar, ValueID(value), 0)
   }
 
   private mutating func add(_ place: Int, _ steps: [Step]) {
@@ -105,7 +106,7 @@ struct MadeHistory {
 
   /// Processes take turns, so that a call comes after the process's last return by itself.
   private mutating func add(
-    _ place: Int, _ function: Function, shape: Shape, _ value: Int64, _ extra: Int64
+    _ place: Int, _ function: Function, shape: Shape, _ value: ValueID, _ extra: Int64
   ) {
     let process = place % processes
     let point = Int64(place + processes) * Self.pace

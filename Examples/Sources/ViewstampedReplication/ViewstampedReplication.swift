@@ -83,13 +83,13 @@ public struct ViewstampedReplication: Strategy {
 }
 
 /// An operation in the log, and the region that waits for its answer.
-public struct LogEntry: Sendable, Hashable {
+public struct LogEntry: Sendable, Hashable, Codable {
   let request: Request
   let region: Region.ID
 }
 
 /// What regions say to each other.
-public enum Message: Payload, Hashable {
+public enum Message: Payload {
   case ask(Request)
   case answer(Request.ID, Outcome)
   case prepare(view: Int64, number: Int, LogEntry, committed: Int)
@@ -102,7 +102,7 @@ public enum Message: Payload, Hashable {
   case newState(view: Int64, after: Int, entries: [LogEntry], committed: Int)
 
   /// A region's log as it goes into a view change.
-  public struct Log: Sendable, Hashable {
+  public struct Log: Sendable, Hashable, Codable {
     let entries: [LogEntry]
     /// The last view in which the region worked as usual.
     let lastNormal: Int64

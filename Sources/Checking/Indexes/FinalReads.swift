@@ -68,7 +68,7 @@ struct ElementLife {
 
 /// All elements of one set, in the order in which they were first mentioned.
 struct SetElements {
-  private(set) var values: [Value] = []
+  private(set) var values: [ValueID] = []
   private(set) var lives: [ElementLife] = []
   private var places = ValueIndex()
 
@@ -87,14 +87,14 @@ struct SetElements {
     }
   }
 
-  subscript(value: Value) -> ElementLife? { places[value].map { lives[$0] } }
+  subscript(value: ValueID) -> ElementLife? { places[value].map { lives[$0] } }
 
   /// Whether an insert of a value may have happened by the time when a read was over.
-  func mayBeSeen(_ value: Value, by read: Int, _ history: History) -> Bool {
+  func mayBeSeen(_ value: ValueID, by read: Int, _ history: History) -> Bool {
     places[value].map { lives[$0].mayBeSeen(by: read, history) } ?? false
   }
 
-  private mutating func place(_ value: Value) -> Int {
+  private mutating func place(_ value: ValueID) -> Int {
     if let place = places[value] { return place }
     places[value] = values.count
     values.append(value)

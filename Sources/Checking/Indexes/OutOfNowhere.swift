@@ -13,6 +13,11 @@ extension History {
     let groups = KeyRows(history, facts)
     for group in 0..<groups.count {
       let rows = groups[group]
+      if groups.kinds[group] == .counter,
+        let reason = history.uncountable(rows, start: facts.counterStart)
+      {
+        return reason
+      }
       let found =
         groups.kinds[group] == .counter
         ? history.impossibleCount(rows, facts)
@@ -23,21 +28,21 @@ extension History {
   }
 
   /// A value that nobody wrote, in words.
-  func invention(of value: Value, seenBy row: Int) -> String {
+  func invention(of value: ValueID, seenBy row: Int) -> String {
     "nobody wrote \(name(ofValue: value)), which \(reference(to: row)) read"
   }
 
   /// The first read of a counter that no sum of its increments explains.
   private func impossibleCount(
     _ rows: ArraySlice<Int32>, _ facts: Facts
-  ) -> (row: Int, value: Value)? {
+  ) -> (row: Int, value: ValueID)? {
     let sums = PossibleSums(
-      of: rows.lazy.map(Int.init).filter { self.functions[$0] == .increment }.map {
-        self.values[$0]
-      })
+      of: rows.lazy.map(Int.init).filter { self.functions[$0] == .increment }.map(amount))
     for row in rows.lazy.map(Int.init)
     where functions[row] == .read && completions[row] == .ok && shapes[row] == .scalar {
-      if !sums.contains(values[row] &- facts.counterStart) { return (row, values[row]) }
+      guard let seen = number(of: values[row]), sums.contains(seen &- facts.counterStart) else {
+        return (row, values[row])
+      }
     }
     return nil
   }
@@ -45,7 +50,7 @@ extension History {
   /// The first value of another object that was read, or a lock's token that was used, and that nobody put there.
   private func unwrittenValue(
     _ rows: ArraySlice<Int32>, _ facts: Facts, _ startsAnywhere: Bool
-  ) -> (row: Int, value: Value)? {
+  ) -> (row: Int, value: ValueID)? {
     // How many put a value there: a compare-and-set does not read what it writes itself.
     var writers = ValueIndex()
     var isLock = false
@@ -70,26 +75,26 @@ extension History {
     if !isCollection { writers[facts.initial] = 2 }
     if startsAnywhere, let value = firstExpected(rows, writers) { writers[value] = 2 }
     if isLock || !isChanged {
-      for value in [facts.free, facts.counterStart] where !writers.contains(value) {
+      for value in [facts.free, ValueID(facts.counterStart)] where !writers.contains(value) {
         writers[value] = 1
       }
     }
     for row in rows.lazy.map(Int.init) where completions[row] == .ok {
-      let seen: ArraySlice<Value> =
+      let seen: ArraySlice<ValueID> =
         switch functions[row] {
         case .read, .dequeue: plainValues(of: row)
-        case .compareAndSet: [extras[row]]
+        case .compareAndSet: [expected(of: row)]
         case .write where isLock: plainValues(of: row)
         default: []
         }
-      let isOwn = functions[row] == .compareAndSet && extras[row] == values[row]
+      let isOwn = functions[row] == .compareAndSet && expected(of: row) == values[row]
       for value in seen where (writers[value] ?? 0) < (isOwn ? 2 : 1) { return (row, value) }
     }
     return nil
   }
 
   /// What a compare-and-set of a register expected before any change of it had ended, if nobody wrote that.
-  private func firstExpected(_ rows: ArraySlice<Int32>, _ writers: ValueIndex) -> Value? {
+  private func firstExpected(_ rows: ArraySlice<Int32>, _ writers: ValueIndex) -> ValueID? {
     let changes = rows.lazy.map(Int.init).filter {
       (self.functions[$0] == .write || self.functions[$0] == .compareAndSet)
         && self.completions[$0] == .ok
@@ -97,12 +102,12 @@ extension History {
     let ended = changes.map { self.returns[$0] }.min() ?? .max
     return changes.first {
       self.functions[$0] == .compareAndSet && self.calls[$0] <= ended
-        && !writers.contains(self.extras[$0])
-    }.map { extras[$0] }
+        && !writers.contains(self.expected(of: $0))
+    }.map { expected(of: $0) }
   }
 
   /// The values of a row that are neither balances nor strings.
-  private func plainValues(of row: Int) -> ArraySlice<Value> {
+  private func plainValues(of row: Int) -> ArraySlice<ValueID> {
     switch shapes[row] {
     case .scalar: [values[row]]
     case .list: list(of: row)

@@ -48,7 +48,7 @@ struct ReadSources {
   /// Reads that returned several values.
   private(set) var siblings: [Int] = []
   /// The first value that was read, of those that no operation wrote, not even one that failed.
-  private var invented: (row: Int, value: Value)?
+  private var invented: (row: Int, value: ValueID)?
   /// By group of rows: where its part of `open` and of `unwritten` ends.
   private var ends: [(open: Int, unwritten: Int)] = [(0, 0)]
 
@@ -110,7 +110,7 @@ struct ReadSources {
   /// What an operation that may have happened read; nil if it says nothing.
   private func seen(by row: Int, _ facts: Facts) -> Seen? {
     switch (history.functions[row], history.completions[row]) {
-    case (.compareAndSet, .ok), (.compareAndSet, .info): return .value(history.extras[row])
+    case (.compareAndSet, .ok), (.compareAndSet, .info): return .value(history.expected(of: row))
     case (.read, .ok):
       guard case .nothing = history.seen(by: row) else { return history.seen(by: row) }
       return facts.emptyReadsSayNothing ? nil : .value(facts.initial)
@@ -128,7 +128,7 @@ struct ReadSources {
 
   /// A read of a value that nobody wrote.
   func anomaly(_ row: Int, _ failed: Int?) -> Anomaly {
-    let value = history.functions[row] == .read ? history.values[row] : history.extras[row]
+    let value = history.functions[row] == .read ? history.values[row] : history.expected(of: row)
     return Anomaly(unwritten: .value(value), read: row, failed: failed, of: history)
   }
 }

@@ -26,10 +26,7 @@ extension History {
         entry.key = step.key
         entry.shape = step.shape
         (entry.value, entry.extra) = (step.value, step.extra)
-        if step.shape == .list {
-          let list = pool[Int(step.value)..<Int(step.value + step.extra)]
-          (entry.value, entry.extra) = parts.store(list)
-        }
+        if step.shape == .list { (entry.value, entry.extra) = parts.store(list(of: step)) }
         // A transaction's version orders its writes; what its reads saw it does not tell.
         entry.version = step.function == .read ? nil : version(of: row)
         parts.append(entry, for: row, of: self)

@@ -7,7 +7,7 @@ import Histories
 /// Numbers by value: what was put in stays, and is looked up, never iterated.
 struct ValueIndex {
   private struct Slot {
-    var value: Value = 0
+    var value: ValueID = 0
     /// Negative: the slot is free.
     var number: Int32 = -1
   }
@@ -17,7 +17,7 @@ struct ValueIndex {
   private var count = 0
 
   /// From 0 to the greatest `Int32`; nil where there is none, which cannot be set.
-  subscript(value: Value) -> Int? {
+  subscript(value: ValueID) -> Int? {
     get {
       guard !slots.isEmpty else { return nil }
       let number = slots[slot(of: value)].number
@@ -33,12 +33,12 @@ struct ValueIndex {
     }
   }
 
-  func contains(_ value: Value) -> Bool { self[value] != nil }
+  func contains(_ value: ValueID) -> Bool { self[value] != nil }
 
   /// Where a value is, or would be.
-  private func slot(of value: Value) -> Int {
+  private func slot(of value: ValueID) -> Int {
     // Multiplicative hashing (Knuth, The Art of Computer Programming 3, section 6.4): the upper half is the spread one.
-    let product = UInt64(bitPattern: value) &* 0x9E37_79B9_7F4A_7C15
+    let product = UInt64(bitPattern: value.code) &* 0x9E37_79B9_7F4A_7C15
     var slot = Int(product >> 32) & (slots.count - 1)
     while slots[slot].number >= 0, slots[slot].value != value {
       slot = (slot + 1) & (slots.count - 1)

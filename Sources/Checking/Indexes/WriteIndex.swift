@@ -6,7 +6,7 @@ import Histories
 /// What a read of a register returned.
 enum Seen: Equatable {
   case nothing
-  case value(Value)
+  case value(ValueID)
   /// Siblings of a multi-value register.
   case several
 }
@@ -24,12 +24,12 @@ extension History {
   }
 
   /// All values that a read of a register or a set returned.
-  func valuesSeen(by row: Int) -> ArraySlice<Value> {
+  func valuesSeen(by row: Int) -> ArraySlice<ValueID> {
     shapes[row] == .scalar ? [values[row]] : list(of: row)
   }
 
   /// The value that a write or a compare-and-set would leave.
-  func writtenValue(of row: Int) -> Value? {
+  func writtenValue(of row: Int) -> ValueID? {
     switch functions[row] {
     case .write, .compareAndSet: values[row]
     default: nil
@@ -43,29 +43,29 @@ extension History {
 /// The writes of one register by their values.
 struct WriteIndex {
   /// All writes of each value that several wrote.
-  private var repeated: [Value: [Int32]] = [:]
+  private var repeated: [ValueID: [Int32]] = [:]
   /// Whether no value was written twice.
   private(set) var isUnique = true
-  private var low: Value = 0
+  private var low: Int64 = 0
   private var dense: [Int32] = []
   private var sparse = ValueIndex()
   private static let absent: Int32 = -1
 
   /// Indexes the writes among some rows of one key: those that may have happened, or only the failed.
   init(_ history: History, _ rows: ArraySlice<Int32>, failed: Bool = false) {
-    var least = Value.max
-    var most = Value.min
+    var least = Int64.max
+    var most = Int64.min
     var count = 0
     for row in rows.lazy.map(Int.init) where (history.completions[row] == .fail) == failed {
       guard let value = history.writtenValue(of: row) else { continue }
-      least = min(least, value)
-      most = max(most, value)
+      least = min(least, value.code)
+      most = max(most, value.code)
       count += 1
     }
     guard count > 0 else { return }
     low = least
     let (width, overflow) = most.subtractingReportingOverflow(least)
-    if !overflow, width < Value(4 * count + 64) {
+    if !overflow, width < 4 * count + 64 {
       dense = Array(repeating: WriteIndex.absent, count: Int(width) + 1)
     }
     for row in rows where (history.completions[Int(row)] == .fail) == failed {
@@ -76,28 +76,28 @@ struct WriteIndex {
       } else if dense.isEmpty {
         sparse[value] = Int(row)
       } else {
-        dense[Int(value - low)] = row
+        dense[Int(value.code - low)] = row
       }
     }
   }
 
   /// All writes of a value, in the order of the history.
-  func rows(of value: Value) -> [Int32] {
+  func rows(of value: ValueID) -> [Int32] {
     if !isUnique, let rows = repeated[value] { return rows }
     return row(of: value).map { [Int32($0)] } ?? []
   }
 
   /// How many writes of a value there are.
-  func count(of value: Value) -> Int {
+  func count(of value: ValueID) -> Int {
     if !isUnique, let rows = repeated[value] { return rows.count }
     return row(of: value) == nil ? 0 : 1
   }
 
   /// The first write of a value. What it did is known only where nothing else wrote the value.
-  func row(of value: Value) -> Int? {
+  func row(of value: ValueID) -> Int? {
     if dense.isEmpty { return sparse[value] }
-    let (offset, overflow) = value.subtractingReportingOverflow(low)
-    guard !overflow, offset >= 0, offset < Value(dense.count) else { return nil }
+    let (offset, overflow) = value.code.subtractingReportingOverflow(low)
+    guard !overflow, offset >= 0, offset < dense.count else { return nil }
     let row = dense[Int(offset)]
     return row == WriteIndex.absent ? nil : Int(row)
   }

@@ -29,7 +29,7 @@ package struct NoAbandonedLocks: Checker {
       let finals = FinalReads(history, rows, areMarked: areMarked).rows
       judged += finals.count
       // Every region is asked in the end; those that agree speak of one lock.
-      var told: Set<Value> = []
+      var told: Set<ValueID> = []
       for read in finals where history.shapes[read] == .scalar {
         let holder = history.values[read]
         guard holder != facts.free, !told.contains(holder),
@@ -67,7 +67,7 @@ private struct Loss {
   private(set) var waited: Int64 = 0
 
   /// Nil if the holder lives.
-  init?(of holder: Value, _ history: History, _ rows: ArraySlice<Int32>) {
+  init?(of holder: ValueID, _ history: History, _ rows: ArraySlice<Int32>) {
     let acquires = rows.map(Int.init).filter {
       history.functions[$0] == .acquire && history.shapes[$0] == .scalar
         && history.values[$0] == holder

@@ -82,11 +82,11 @@ package struct BankChecker: Checker {
     /// Some leave out accounts that hold 0.
     let accounts: Int
     let total: Int128
-    let least: Value
+    let least: Int64
   }
 
   /// The balances that a read returned.
-  private func balances(_ history: History, _ read: Int) -> [Value] {
+  private func balances(_ history: History, _ read: Int) -> [ValueID] {
     let list = history.list(of: read)
     return stride(from: list.startIndex + 1, to: list.endIndex, by: 2).map { list[$0] }
   }

@@ -44,16 +44,18 @@ package struct Converged: Checker {
   /// elements were appended, their order is part of it.
   private func answer(
     _ history: History, _ row: Int, _ facts: Facts, _ kind: ObjectKind
-  ) -> [Value] {
+  ) -> [ValueID] {
     switch history.shapes[row] {
     case .scalar: return history.values[row] == facts.initial ? [] : [history.values[row]]
     case .list where kind == .other: return Array(history.list(of: row))
-    case .list: return history.list(of: row).sorted()
-    case .string: return history.strings[Int(history.values[row])].utf8.map(Value.init)
+    case .list: return history.list(of: row).sortedByID()
+    case .string: return history.string(of: row).utf8.map { ValueID($0) }
     case .map:
       let list = Array(history.list(of: row))
       let pairs = stride(from: 0, to: list.count - 1, by: 2).map { (list[$0], list[$0 + 1]) }
-      return pairs.sorted { $0 < $1 }.flatMap { [$0.0, $0.1] }
+      return pairs.sorted { ($0.0.code, $0.1.code) < ($1.0.code, $1.1.code) }.flatMap {
+        [$0.0, $0.1]
+      }
     default: return []
     }
   }

@@ -43,14 +43,22 @@ struct CounterReads {
   private(set) var judged = 0
   /// Whether anybody changed a counter: reads alone show nothing.
   private var isChanged = false
+  /// Why some counter was not judged.
+  private(set) var unknown: String?
   private var below = 0
   private var above = 0
+  /// Reads of what is no integer.
+  private var uncounted = 0
 
   /// Judges; only final reads by settled bounds, or all.
   init(_ history: History, _ facts: Facts, allSettled: Bool, onlyFinal: Bool = false) {
     let areMarked = FinalReads.areMarked(in: history)
     let groups = KeyRows(history, facts)
     for group in groups.groups(.counter) {
+      if let reason = history.uncountable(groups[group], start: facts.counterStart) {
+        unknown = unknown ?? reason
+        continue
+      }
       let sums = CounterSums(history, groups[group])
       isChanged = isChanged || !sums.increments.isEmpty
       let final = FinalReads(history, groups[group], areMarked: areMarked).rows
@@ -63,10 +71,16 @@ struct CounterReads {
         let isFinal = firstIndex(in: final, notBelow: row) < firstIndex(in: final, above: row)
         if onlyFinal, !isFinal { continue }
         let isSettled = isFinal || allSettled
+        judged += 1
+        guard let seen = history.count(seenBy: row, start: facts.counterStart) else {
+          uncounted += 1
+          complain(history, row, sums, .noSum(read: .row(row), increments: sums.increments.count))
+          continue
+        }
         let found = findings.count
-        judge(history, row, isSettled, sums, facts)
+        judge(history, row, seen, isSettled, sums, facts)
         guard findings.count == found else { continue }
-        let value = history.shapes[row] == .scalar ? history.values[row] &- facts.counterStart : 0
+        let value = seen &- facts.counterStart
         if isSettled {
           running.removeAll { history.end(of: $0) < history.calls[row] }
           judgeSettled(history, row, value, sums, running, groups[group].dropFirst(place + 1))
@@ -79,7 +93,7 @@ struct CounterReads {
 
   /// A read within its bounds, of all that was acknowledged and some of what ran beside it or may happen at any time.
   private mutating func judgeSettled(
-    _ history: History, _ row: Int, _ value: Value, _ sums: CounterSums, _ running: [Int],
+    _ history: History, _ row: Int, _ value: Int64, _ sums: CounterSums, _ running: [Int],
     _ later: ArraySlice<Int32>
   ) {
     let beside = later.lazy.map(Int.init).prefix { history.calls[$0] <= history.returns[row] }
@@ -87,7 +101,7 @@ struct CounterReads {
     let others =
       running.filter { !history.precedes($0, row) } + beside.filter { !history.precedes(row, $0) }
     let known = sums.acknowledged(before: row)
-    guard !PossibleSums(of: others.map { history.values[$0] }).contains(value &- known) else {
+    guard !PossibleSums(of: others.map(history.amount)).contains(value &- known) else {
       return
     }
     complain(
@@ -97,10 +111,9 @@ struct CounterReads {
   }
 
   private mutating func judge(
-    _ history: History, _ row: Int, _ isSettled: Bool, _ sums: CounterSums, _ facts: Facts
+    _ history: History, _ row: Int, _ value: Int64, _ isSettled: Bool, _ sums: CounterSums,
+    _ facts: Facts
   ) {
-    judged += 1
-    let value = history.shapes[row] == .scalar ? history.values[row] : facts.counterStart
     let bounds = isSettled ? sums.finalBounds(of: row) : sums.possibleBounds(of: row)
     let low = facts.counterStart &+ bounds.low
     let high = facts.counterStart &+ bounds.high
@@ -127,11 +140,11 @@ struct CounterReads {
 
   func verdict(_ checker: String) -> Verdict {
     findings.verdict(
-      checker, judged: isChanged || findings.count > 0 ? judged : 0,
+      checker, judged: isChanged || findings.count > 0 ? judged : 0, unknown: unknown,
       summary: judged == 0 || !isChanged
         ? "no counter was changed and read"
         : below + above == 0
-          ? "\(count(judged, "read")) within bounds"
+          ? "\(count(judged - uncounted, "read")) within bounds"
           : "\(below) below and \(above) above their bounds, of \(count(judged, "read"))",
       counts: [Count("reads", judged), Count("below", below), Count("above", above)])
   }
@@ -163,15 +176,16 @@ struct CounterSums {
     self.history = history
     self.rows = rows
     increments = rows.map(Int.init).filter(history.mayAdd)
-    possible = PossibleSums(of: increments.map { history.values[$0] })
+    possible = PossibleSums(of: increments.map(history.amount))
     func sums(
       _ rows: [Int], by times: KeyPath<History, [Int64]>
     ) -> (up: RunningSums, down: RunningSums) {
       func sums(_ rows: [Int]) -> RunningSums {
-        RunningSums(history, rows, by: times) { history.values[$0] }
+        RunningSums(history, rows, by: times) { history.amount(of: $0) }
       }
       return (
-        sums(rows.filter { history.values[$0] > 0 }), sums(rows.filter { history.values[$0] < 0 })
+        sums(rows.filter { history.amount(of: $0) > 0 }),
+        sums(rows.filter { history.amount(of: $0) < 0 })
       )
     }
     returned = sums(increments.filter { history.completions[$0] == .ok }, by: \.returns)
@@ -185,13 +199,13 @@ struct CounterSums {
       history.completions[$0] == .ok && history.precedes($0, read)
     }
     let largest = known.sorted {
-      (history.values[$1].magnitude, $0) < (history.values[$0].magnitude, $1)
+      (history.amount(of: $1).magnitude, $0) < (history.amount(of: $0).magnitude, $1)
     }
     var shown: [Int] = []
     var sum: Int64 = 0
-    for row in largest where isTooLow == (history.values[row] > 0) {
+    for row in largest where isTooLow == (history.amount(of: row) > 0) {
       if !shown.isEmpty, isTooLow ? sum > seen : sum < seen { break }
-      sum &+= history.values[row]
+      sum &+= history.amount(of: row)
       shown.append(row)
     }
     if shown.isEmpty { return history.change(among: rows) }

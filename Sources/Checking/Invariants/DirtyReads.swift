@@ -122,13 +122,13 @@ private struct Screening {
     }
   }
 
-  private mutating func noteUnwritten(_ failure: Int?, _ read: Int, _ value: Value) {
+  private mutating func noteUnwritten(_ failure: Int?, _ read: Int, _ value: ValueID) {
     if failure == nil { invented += 1 } else { failed += 1 }
     let history = history
     findings.add(Anomaly(unwritten: .value(value), read: read, failed: failure, of: history))
   }
 
-  private mutating func noteDirty(_ rows: [Int], _ value: Value) {
+  private mutating func noteDirty(_ rows: [Int], _ value: ValueID) {
     dirty += 1
     let history = history
     findings.add(

@@ -48,7 +48,7 @@ package struct ExactlyOnce: Checker {
     _ history: History, _ read: Int, _ ledger: Ledger, _ totals: inout Totals,
     _ findings: inout Findings
   ) {
-    let sorted = history.list(of: read).sorted()
+    let sorted = history.list(of: read).sortedByID()
     var start = 0
     for next in 1...max(1, sorted.count) where start < sorted.count {
       guard next == sorted.count || sorted[next] != sorted[start] else { continue }
@@ -112,7 +112,7 @@ private struct Totals {
 /// The operations on one list, by the value that each appends.
 private struct Ledger {
   struct Entry {
-    let value: Value
+    let value: ValueID
     /// Appends that may have happened, and those acknowledged.
     var attempts: [Int] = []
     var acknowledged: [Int] = []
@@ -140,5 +140,5 @@ private struct Ledger {
     }
   }
 
-  subscript(value: Value) -> Entry? { places[value].map { entries[$0] } }
+  subscript(value: ValueID) -> Entry? { places[value].map { entries[$0] } }
 }

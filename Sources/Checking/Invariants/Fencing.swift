@@ -79,7 +79,7 @@ package struct Fencing: Checker {
   private func judgeTokens(
     _ history: History, _ acquired: [Int], _ findings: inout Findings
   ) {
-    var first: [Value: Int] = [:]
+    var first: [ValueID: Int] = [:]
     for row in acquired {
       guard let other = first.updateValue(row, forKey: history.values[row]) else { continue }
       findings.add(
@@ -104,9 +104,10 @@ package struct Fencing: Checker {
     var next = 0
     var greatest: Int?
     var own: [Int32: Int] = [:]
+    func token(_ row: Int) -> Int64 { history.number(of: history.values[row]) ?? 0 }
     func greater(_ row: Int?, _ other: Int?) -> Int? {
       guard let row, let other else { return row ?? other }
-      return history.values[row] < history.values[other] ? other : row
+      return token(row) < token(other) ? other : row
     }
     return rows.compactMap { row in
       while next < byReturn.count, history.returns[byReturn[next]] < history.calls[row] {
@@ -116,7 +117,7 @@ package struct Fencing: Checker {
       let process = history.processes[row]
       let before = greater(greatest, own[process])
       own[process] = greater(own[process], row)
-      return before.flatMap { history.values[row] < history.values[$0] ? (row, $0) : nil }
+      return before.flatMap { token(row) < token($0) ? (row, $0) : nil }
     }
   }
 }

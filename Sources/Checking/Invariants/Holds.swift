@@ -29,12 +29,12 @@ extension Hold {
   /// All holds of one lock, in the order in which they began.
   static func all(_ history: History, _ rows: ArraySlice<Int32>) -> [Hold] {
     var holds: [Hold] = []
-    var byToken: [Value: [Int]] = [:]
-    var byOwner: [Value: Int] = [:]
-    var mayBeReleased: Set<Value> = []
+    var byToken: [ValueID: [Int]] = [:]
+    var byOwner: [ValueID: Int] = [:]
+    var mayBeReleased: Set<ValueID> = []
     var isReleased: [Bool] = []
     for row in rows.lazy.map(Int.init) {
-      let token: Value? = history.shapes[row] == .scalar ? history.values[row] : nil
+      let token: ValueID? = history.shapes[row] == .scalar ? history.values[row] : nil
       let isRefused = history.completions[row] == .fail
       switch history.functions[row] {
       case .acquire:

@@ -60,13 +60,13 @@ package struct IndexConsistency: Checker {
 
   /// With what last changed the row before the read was over.
   private func anomaly(
-    _ history: History, _ name: String, _ value: Value, _ rows: [Int], _ read: Int,
+    _ history: History, _ name: String, _ record: Int64, _ rows: [Int], _ read: Int,
     _ reason: Reason
   ) -> Anomaly {
     let changed = rows.last { row in
       [.insert, .remove].contains(history.functions[row]) && history.completions[row] != .fail
         && history.calls[row] <= history.returns[read]
-        && history.list(of: row).contains(value)
+        && history.list(of: row).contains { history.number(of: $0) == record }
     }
     return Anomaly(name, [read] + (changed.map { [$0] } ?? []), of: history, because: reason)
   }

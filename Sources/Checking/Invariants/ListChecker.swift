@@ -71,9 +71,9 @@ package struct ListChecker: Checker {
   }
 
   /// Each value of a list with how often it is there, in the order in which they come.
-  private func occurrences(_ list: some Sequence<Value>) -> [(value: Value, times: Int)] {
+  private func occurrences(_ list: some Sequence<ValueID>) -> [(value: ValueID, times: Int)] {
     var places = ValueIndex()
-    var found: [(value: Value, times: Int)] = []
+    var found: [(value: ValueID, times: Int)] = []
     for value in list {
       if let place = places[value] {
         found[place].times += 1
@@ -111,7 +111,7 @@ struct ListElements {
     var failed: Int?
     var mayBeRemoved = false
   }
-  private(set) var values: [Value] = []
+  private(set) var values: [ValueID] = []
   private(set) var lives: [Life] = []
   private var places = ValueIndex()
 
@@ -134,9 +134,9 @@ struct ListElements {
     }
   }
 
-  subscript(value: Value) -> Life? { places[value].map { lives[$0] } }
+  subscript(value: ValueID) -> Life? { places[value].map { lives[$0] } }
 
-  private mutating func place(_ value: Value) -> Int {
+  private mutating func place(_ value: ValueID) -> Int {
     if let place = places[value] { return place }
     places[value] = values.count
     values.append(value)
@@ -151,14 +151,14 @@ struct ListOrder {
   private let history: History
   private let elements: ListElements
   /// What each read saw, without elements that cannot be told from others.
-  private let reads: [(row: Int, values: [Value])]
+  private let reads: [(row: Int, values: [ValueID])]
 
   init(_ history: History, _ rows: [Int], _ elements: ListElements) {
     self.history = history
     self.elements = elements
     reads = rows.map { row in
-      var seen: Set<Value> = []
-      var doubled: Set<Value> = []
+      var seen: Set<ValueID> = []
+      var doubled: Set<ValueID> = []
       for value in history.list(of: row) where !seen.insert(value).inserted {
         doubled.insert(value)
       }
@@ -178,7 +178,7 @@ struct ListOrder {
     var places = ValueIndex()
     for (place, value) in longest.values.enumerated() { places[value] = place }
     for read in reads {
-      var last: (place: Int, value: Value)?
+      var last: (place: Int, value: ValueID)?
       for value in read.values {
         guard let place = places[value] else { continue }
         if let last, place < last.place {
@@ -193,8 +193,8 @@ struct ListOrder {
   /// A cycle of elements, each before the next in some read.
   private func cycle() -> Anomaly? {
     var graph = OrderGraph(nodeRows: [])
-    var nodes: [Value: Int] = [:]
-    var values: [Value] = []
+    var nodes: [ValueID: Int] = [:]
+    var values: [ValueID] = []
     // Most reads have the same neighbours: each pair once.
     var known: Set<Int> = []
     for read in reads {
@@ -217,7 +217,7 @@ struct ListOrder {
   }
 
   /// The reads that have each first element before the second.
-  private func anomaly(_ links: [(first: Value, second: Value, read: Int)]) -> Anomaly {
+  private func anomaly(_ links: [(first: ValueID, second: ValueID, read: Int)]) -> Anomaly {
     var rows: Set<Int> = []
     for link in links {
       rows.insert(link.read)

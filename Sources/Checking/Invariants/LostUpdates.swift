@@ -23,23 +23,23 @@ package struct NoLostUpdates: Checker {
     var ambiguous = 0
     let groups = KeyRows(history)
     for group in 0..<groups.count {
-      var writers: [Value: Int] = [facts.initial: 1]
+      var writers: [ValueID: Int] = [facts.initial: 1]
       var acknowledged: [Int] = []
       /// What each update started from.
-      var bases: [Value: Value] = [:]
+      var bases: [ValueID: ValueID] = [:]
       for row in groups[group].lazy.map(Int.init)
       where [.write, .compareAndSet].contains(history.functions[row])
         && history.completions[row] != .fail && history.shapes[row] == .scalar
       {
         writers[history.values[row], default: 0] += 1
         guard history.functions[row] == .compareAndSet else { continue }
-        bases[history.values[row]] = history.extras[row]
+        bases[history.values[row]] = history.expected(of: row)
         if history.completions[row] == .ok { acknowledged.append(row) }
       }
       let siblings = Siblings(history, groups[group], bases.filter { writers[$0.key] == 1 })
-      var replaced: [Value: [Int]] = [:]
+      var replaced: [ValueID: [Int]] = [:]
       for row in acknowledged {
-        let base = history.extras[row]
+        let base = history.expected(of: row)
         guard writers[base, default: 0] <= 1 else {
           ambiguous += 1
           continue
@@ -72,17 +72,19 @@ package struct NoLostUpdates: Checker {
 /// Updates of one value that somebody read together, or what each of them had led to.
 private struct Siblings {
   private struct Pair: Hashable {
-    let lower: Value
-    let higher: Value
-    init(_ one: Value, _ other: Value) { (lower, higher) = (min(one, other), max(one, other)) }
+    let lower: ValueID
+    let higher: ValueID
+    init(_ one: ValueID, _ other: ValueID) {
+      (lower, higher) = one.code < other.code ? (one, other) : (other, one)
+    }
   }
   private var pairs: Set<Pair> = []
 
   /// - Parameter bases: What each update started from, by what it wrote.
-  init(_ history: History, _ rows: ArraySlice<Int32>, _ bases: [Value: Value]) {
+  init(_ history: History, _ rows: ArraySlice<Int32>, _ bases: [ValueID: ValueID]) {
     var sources = bases.mapValues { [$0] }
     /// What each process was last given as siblings: what it writes next merges them.
-    var given: [Int32: [Value]] = [:]
+    var given: [Int32: [ValueID]] = [:]
     var read: Set<Pair> = []
     for row in rows.lazy.map(Int.init) where history.completions[row] != .fail {
       let process = history.processes[row]
@@ -101,7 +103,7 @@ private struct Siblings {
       let (one, other) = (
         Siblings.line(to: pair.lower, sources), Siblings.line(to: pair.higher, sources)
       )
-      var updates: [Value: [Value]] = [:]
+      var updates: [ValueID: [ValueID]] = [:]
       for value in one.subtracting(other) {
         if let base = bases[value] { updates[base, default: []].append(value) }
       }
@@ -112,7 +114,7 @@ private struct Siblings {
   }
 
   /// A value and all that it came from.
-  private static func line(to value: Value, _ sources: [Value: [Value]]) -> Set<Value> {
+  private static func line(to value: ValueID, _ sources: [ValueID: [ValueID]]) -> Set<ValueID> {
     var line: Set = [value]
     var next = [value]
     while let value = next.popLast() {
@@ -122,5 +124,5 @@ private struct Siblings {
   }
 
   var isEmpty: Bool { pairs.isEmpty }
-  func has(_ one: Value, _ other: Value) -> Bool { pairs.contains(Pair(one, other)) }
+  func has(_ one: ValueID, _ other: ValueID) -> Bool { pairs.contains(Pair(one, other)) }
 }

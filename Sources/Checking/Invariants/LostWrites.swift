@@ -160,7 +160,7 @@ package struct LostWrites: Sendable {
 
 /// For each value of a register, which of its writes was over last, and when.
 struct ValueEnds {
-  private var ends: [Value: (end: LatestEnd, write: Int)] = [:]
+  private var ends: [ValueID: (end: LatestEnd, write: Int)] = [:]
 
   init(_ history: History, _ rows: ArraySlice<Int32>) {
     for row in rows.lazy.map(Int.init) where history.completions[row] != .fail {
@@ -176,5 +176,5 @@ struct ValueEnds {
     }
   }
 
-  subscript(value: Value) -> (end: LatestEnd, write: Int)? { ends[value] }
+  subscript(value: ValueID) -> (end: LatestEnd, write: Int)? { ends[value] }
 }

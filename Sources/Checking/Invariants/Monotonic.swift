@@ -21,7 +21,7 @@ package struct Monotonic: Checker {
     for group in groups.groups(.counter) {
       let rows = groups[group].map(Int.init)
       if let decrease = rows.first(where: {
-        history.functions[$0] == .increment && history.values[$0] < 0
+        history.functions[$0] == .increment && history.amount(of: $0) < 0
       }) {
         return Verdict(
           checker: Self.name, judged: 0, anomalies: [],
@@ -31,7 +31,7 @@ package struct Monotonic: Checker {
       }
       let reads = rows.filter {
         history.functions[$0] == .read && history.completions[$0] == .ok
-          && (history.shapes[$0] != .scalar || history.number(of: history.values[$0]) != nil)
+          && history.count(seenBy: $0, start: facts.counterStart) != nil
       }
       compare(history, reads, history.change(among: groups[group]), facts, &findings, &judged)
     }
@@ -46,9 +46,7 @@ package struct Monotonic: Checker {
     _ history: History, _ reads: [Int], _ change: [Int], _ facts: Facts,
     _ findings: inout Findings, _ judged: inout Int
   ) {
-    func value(_ row: Int) -> Value {
-      history.shapes[row] == .scalar ? history.values[row] : facts.counterStart
-    }
+    func value(_ read: Int) -> Int64 { history.count(seenBy: read, start: facts.counterStart) ?? 0 }
     let ends = reads.sorted { (history.returns[$0], $0) < (history.returns[$1], $1) }
     var ended = 0
     var highest: Int?

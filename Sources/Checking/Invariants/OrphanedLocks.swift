@@ -43,7 +43,7 @@ package struct NoOrphanedLocks: Checker {
 
   /// Why nobody will give it back; nil: somebody may.
   private func orphan(
-    of holder: Value, in read: Int, _ history: History, _ rows: ArraySlice<Int32>
+    of holder: ValueID, in read: Int, _ history: History, _ rows: ArraySlice<Int32>
   ) -> Anomaly? {
     let own = rows.map(Int.init).filter {
       history.values[$0] == holder && history.shapes[$0] == .scalar

@@ -83,8 +83,8 @@ package struct ReferentialIntegrity: Checker {
 
 /// Which insert placed which order, looked up and never iterated.
 private struct Orders {
-  private(set) var inserts: [Value: Int] = [:]
-  private(set) var failed: [Value: Int] = [:]
+  private(set) var inserts: [ValueID: Int] = [:]
+  private(set) var failed: [ValueID: Int] = [:]
 
   var isEmpty: Bool { inserts.isEmpty && failed.isEmpty }
 
@@ -105,16 +105,16 @@ private struct Orders {
 private struct TransactionOrders {
   /// An order that a read saw.
   struct Sight {
-    var order: Value
+    var order: ValueID
     var insert: Int
     var isFailed: Bool
     /// Its items that are not where the reader looked for them.
-    var missing: [Value]
+    var missing: [ValueID]
   }
 
   private struct Element: Hashable {
     var key: Key
-    var value: Value
+    var value: ValueID
   }
 
   private let history: History
@@ -149,7 +149,7 @@ private struct TransactionOrders {
     for step in history.steps(of: read) where step.function == .read {
       asked.insert(step.key)
       guard step.shape == .list else { continue }
-      for value in history.pool[Int(step.value)..<Int(step.value + step.extra)] {
+      for value in history.list(of: step) {
         let element = Element(key: step.key, value: value)
         if seen.insert(element).inserted { inOrder.append(element) }
       }

@@ -77,8 +77,8 @@ package struct SetChecker: Checker {
           because: .missing(write: .row(insert), value: history.value(of: insert), read: .row(read))
         ))
     }
-    var sorted: [Value] = []
-    for value in list.sorted() {
+    var sorted: [ValueID] = []
+    for value in list.sortedByID() {
       if value == sorted.last {
         findings.add(
           Anomaly(

@@ -27,6 +27,8 @@ package struct Stock: Checker {
     let groups = KeyRows(history, facts)
     for group in groups.groups(.counter) {
       let rows = groups[group]
+      // `valueOutOfNowhere` tells why not.
+      guard history.uncountable(rows, start: facts.counterStart) == nil else { continue }
       let sales = Sales(history, rows, start: facts.counterStart)
       let change = history.change(among: rows)
       judged += sales.acknowledged.count
@@ -75,27 +77,27 @@ private struct Sales {
   /// The moment at which most was sold in excess, and the fewest sales that exceed what there was.
   private(set) var worst: (moment: Overdraft, sales: [Int])?
 
-  init(_ history: History, _ rows: ArraySlice<Int32>, start: Value) {
+  init(_ history: History, _ rows: ArraySlice<Int32>, start: Int64) {
     var additions: [Int] = []
     for row in rows.lazy.map(Int.init) where history.functions[row] == .increment {
-      let amount = history.values[row]
+      let amount = history.amount(of: row)
       if amount < 0 { asked &-= amount }
       if amount < 0, history.completions[row] == .fail { refused += 1 }
       if amount > 0, history.completions[row] != .fail { additions.append(row) }
       if amount < 0, history.completions[row] == .ok { acknowledged.append(row) }
     }
-    sold = acknowledged.reduce(0) { $0 &- history.values[$1] }
+    sold = acknowledged.reduce(0) { $0 &- history.amount(of: $1) }
     guard
       let found = Overdraft(
         history, takes: acknowledged, puts: additions, start: start,
-        amount: { Int64(clamping: history.values[$0].magnitude) })
+        amount: { Int64(clamping: history.amount(of: $0).magnitude) })
     else { return }
     // The largest first: so few suffice.
-    let largest = found.takes.sorted { (history.values[$0], $0) < (history.values[$1], $1) }
+    let largest = found.takes.sorted { (history.amount(of: $0), $0) < (history.amount(of: $1), $1) }
     var sum: Int64 = 0
     let enough = largest.prefix { row in
       guard sum <= found.supply else { return false }
-      sum &-= history.values[row]
+      sum &-= history.amount(of: row)
       return true
     }
     worst = (found, enough.sorted())

@@ -121,7 +121,7 @@ package struct TotalQueue: Checker {
 /// What went into and came out of one queue.
 struct QueueElements {
   struct Element {
-    let value: Value
+    let value: ValueID
     /// Enqueues that may have happened, and the acknowledged ones among them.
     var attempts: [Int] = []
     var acknowledged: [Int] = []
@@ -172,8 +172,8 @@ struct QueueElements {
     acknowledged += 1
   }
 
-  private mutating func readOut(_ row: Int, _ list: ArraySlice<Value>) {
-    let sorted = list.sorted()
+  private mutating func readOut(_ row: Int, _ list: ArraySlice<ValueID>) {
+    let sorted = list.sortedByID()
     var start = 0
     for next in sorted.indices.dropFirst() + [sorted.count] where start < sorted.count {
       guard next == sorted.count || sorted[next] != sorted[start] else { continue }
@@ -183,7 +183,7 @@ struct QueueElements {
     }
   }
 
-  private mutating func place(_ value: Value) -> Int {
+  private mutating func place(_ value: ValueID) -> Int {
     if let place = places[value] { return place }
     places[value] = elements.count
     elements.append(Element(value: value))

@@ -17,7 +17,7 @@ package struct UniqueIDs: Checker {
     var empty: Int?
     let groups = KeyRows(history)
     for group in 0..<groups.count {
-      var first: [Value: Int] = [:]
+      var first: [ValueID: Int] = [:]
       for row in groups[group].lazy.map(Int.init) where history.functions[row] == .generate {
         attempted += 1
         guard history.completions[row] == .ok else { continue }

@@ -56,7 +56,7 @@ package struct Uniqueness: Checker {
 private struct Claims {
   private let rows: ArraySlice<Int32>
   /// What the register held at first.
-  private let free: Value
+  private let free: ValueID
   private var claims: [Int] = []
   /// Whether nothing but claims changes the register.
   private var isAlone = true
@@ -64,14 +64,14 @@ private struct Claims {
   /// Nil if no operation is a claim.
   init?(_ history: History, _ rows: ArraySlice<Int32>) {
     self.rows = rows
-    var written: Set<Value> = []
-    var first: Value?
+    var written: Set<ValueID> = []
+    var first: ValueID?
     for row in rows.lazy.map(Int.init) where history.completions[row] != .fail {
       if let value = history.writtenValue(of: row) { written.insert(value) }
     }
     for row in rows.lazy.map(Int.init) where history.completions[row] != .fail {
       guard history.writtenValue(of: row) != nil else { continue }
-      let old = history.extras[row]
+      let old = history.expected(of: row)
       if history.functions[row] == .compareAndSet, !written.contains(old), first ?? old == old {
         first = old
         claims.append(row)
@@ -85,8 +85,8 @@ private struct Claims {
 
   /// Everybody who has won, each with what shows it: a claim that was acknowledged, or one of unknown
   /// outcome and a read.
-  func winners(_ history: History, _ facts: Facts) -> [(user: Value, rows: [Int])] {
-    var winners: [(user: Value, rows: [Int])] = []
+  func winners(_ history: History, _ facts: Facts) -> [(user: ValueID, rows: [Int])] {
+    var winners: [(user: ValueID, rows: [Int])] = []
     for row in claims where history.completions[row] == .ok {
       winners.append((history.values[row], [row]))
     }
@@ -105,9 +105,9 @@ private struct Claims {
   }
 
   /// Whom reads see as winner; nobody, if others than claims change the register.
-  private func usersSeen(_ history: History, _ facts: Facts) -> [(user: Value, row: Int)] {
+  private func usersSeen(_ history: History, _ facts: Facts) -> [(user: ValueID, row: Int)] {
     guard isAlone else { return [] }
-    return rows.map(Int.init).flatMap { row -> [(user: Value, row: Int)] in
+    return rows.map(Int.init).flatMap { row -> [(user: ValueID, row: Int)] in
       guard history.functions[row] == .read, history.completions[row] == .ok else { return [] }
       return history.valuesSeen(by: row).filter { $0 != free && $0 != facts.initial }.map {
         ($0, row)

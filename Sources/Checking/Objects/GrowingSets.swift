@@ -54,14 +54,14 @@ struct GrowingSet {
   }
 
   private mutating func judge() {
-    var reads: [(row: Int, list: [Value])] = []
+    var reads: [(row: Int, list: [ValueID])] = []
     for row in rows
     where history.functions[row] == .read && history.completions[row] == .ok {
-      reads.append((row, history.list(of: row).sorted()))
+      reads.append((row, history.list(of: row).sortedByID()))
     }
     reads.sort { ($0.list.count, $0.row) < ($1.list.count, $1.row) }
     // Blocks: 2n for the inserts before group n, 2n + 1 for the group; elements by the block of theirs.
-    var blocks: [Value: Int] = [:]
+    var blocks: [ValueID: Int] = [:]
     var placed: [Placed] = []
     var group = 0
     for (place, read) in reads.enumerated() {
@@ -106,9 +106,9 @@ struct GrowingSet {
 
   /// Puts inserts into blocks; false if an element has none.
   private mutating func place(
-    _ placed: inout [Placed], _ blocks: [Value: Int], end: Int
+    _ placed: inout [Placed], _ blocks: [ValueID: Int], end: Int
   ) -> Bool {
-    var isInserted: Set<Value> = []
+    var isInserted: Set<ValueID> = []
     for row in rows
     where history.functions[row] == .insert && history.completions[row] != .fail {
       let value = history.values[row]
@@ -156,10 +156,10 @@ struct GrowingSet {
   }
 
   /// An element of one ascending list that the other lacks.
-  private static func firstExtra(_ small: [Value], _ large: [Value]) -> Value? {
+  private static func firstExtra(_ small: [ValueID], _ large: [ValueID]) -> ValueID? {
     var place = 0
     for value in small {
-      while place < large.count, large[place] < value { place += 1 }
+      while place < large.count, large[place].code < value.code { place += 1 }
       guard place < large.count, large[place] == value else { return value }
     }
     return nil

@@ -6,9 +6,10 @@ import Histories
 package struct ListModel: SequentialModel {
   package init() {}
 
-  package func initial(_ history: History, _ rows: [Int]) -> [Value] { [] }
+  package func initial(_ history: History, _ rows: [Int]) -> [ValueID] { [] }
 
-  package func step(_ state: [Value], _ history: History, _ row: Int, _ next: ([Value]) -> Void) {
+  package func step(_ state: [ValueID], _ history: History, _ row: Int, _ next: ([ValueID]) -> Void)
+  {
     switch history.functions[row] {
     case .append: next(state + [history.values[row]])
     case .write: next(Array(history.list(of: row)))
@@ -26,9 +27,9 @@ package struct ListModel: SequentialModel {
     }
   }
 
-  package func describe(_ state: [Value]) -> String { describe(state, in: History()) }
+  package func describe(_ state: [ValueID]) -> String { describe(state, in: History()) }
 
-  package func describe(_ state: [Value], in history: History) -> String {
+  package func describe(_ state: [ValueID], in history: History) -> String {
     let few = history.names(ofValues: state.suffix(8))
     return "the list holds [\(state.count > 8 ? "..., " : "")\(few)]"
   }

@@ -5,26 +5,27 @@ import Histories
 
 /// Several registers; a transaction happens at once.
 package struct MultiRegisterModel: SequentialModel {
-  private let start: Value
+  private let start: ValueID
   private let emptyReadsSayNothing: Bool
 
   /// - Parameters:
   ///   - initial: What all registers hold at the start; nil: nothing.
   ///   - emptyReadsSayNothing: Whether a read that returned nothing fits any value.
-  package init(initial: Value? = nil, emptyReadsSayNothing: Bool = false) {
+  package init(initial: ValueID? = nil, emptyReadsSayNothing: Bool = false) {
     start = initial ?? History.nothing
     self.emptyReadsSayNothing = emptyReadsSayNothing
   }
 
   /// Key, value, key, value, ... of the registers that were written, keys ascending.
-  package func initial(_ history: History, _ rows: [Int]) -> [Value] { [] }
+  package func initial(_ history: History, _ rows: [Int]) -> [ValueID] { [] }
 
-  package func step(_ state: [Value], _ history: History, _ row: Int, _ next: ([Value]) -> Void) {
+  package func step(_ state: [ValueID], _ history: History, _ row: Int, _ next: ([ValueID]) -> Void)
+  {
     var now = state
     for step in history.transactionSteps(of: row) {
-      let key = Value(step.key)
+      let key = ValueID(step.key)
       var place = 0
-      while place < now.count, now[place] < key { place += 2 }
+      while place < now.count, now[place].account < step.key { place += 2 }
       let isThere = place < now.count && now[place] == key
       if step.function == .write {
         if isThere {
@@ -81,11 +82,11 @@ package struct MultiRegisterModel: SequentialModel {
     return parts.filter { !$0.isEmpty }
   }
 
-  package func describe(_ state: [Value]) -> String { describe(state, in: History()) }
+  package func describe(_ state: [ValueID]) -> String { describe(state, in: History()) }
 
-  package func describe(_ state: [Value], in history: History) -> String {
+  package func describe(_ state: [ValueID], in history: History) -> String {
     let pairs = stride(from: 0, to: state.count - 1, by: 2).prefix(8).map {
-      "\(history.name(of: Key(state[$0]))): \(history.name(ofValue: state[$0 + 1]))"
+      "\(history.name(of: state[$0].account)): \(history.name(ofValue: state[$0 + 1]))"
     }
     return pairs.isEmpty
       ? "nothing was written" : "the registers hold {\(pairs.joined(separator: ", "))}"

@@ -9,7 +9,7 @@ import Histories
 package struct MutexModel: SequentialModel {
   package struct State: Equatable, Sendable {
     /// Who holds it. Without owners 0 stands for anybody.
-    var owner: Value = -1
+    var owner: ValueID = -1
     /// How often it was acquired and not released.
     var depth = 0
   }
@@ -39,7 +39,7 @@ package struct MutexModel: SequentialModel {
   }
 
   package func hash(_ state: State) -> UInt64 {
-    mixed(UInt64(bitPattern: state.owner)) ^ UInt64(state.depth)
+    mixed(UInt64(bitPattern: state.owner.code)) ^ UInt64(state.depth)
   }
 
   package func describe(_ state: State) -> String { describe(state, in: History()) }
@@ -59,13 +59,14 @@ package struct PermitsModel: SequentialModel {
   package init(permits: Int = 2) { self.permits = permits }
 
   /// Who has a permit, once for each, ascending.
-  package func initial(_ history: History, _ rows: [Int]) -> [Value] { [] }
+  package func initial(_ history: History, _ rows: [Int]) -> [ValueID] { [] }
 
   package func partition(_ history: History) -> [[Int]] { history.locks }
 
-  package func step(_ state: [Value], _ history: History, _ row: Int, _ next: ([Value]) -> Void) {
+  package func step(_ state: [ValueID], _ history: History, _ row: Int, _ next: ([ValueID]) -> Void)
+  {
     let owner = history.owner(of: row)
-    let place = firstIndex(in: state, notBelow: owner)
+    let place = state.place(of: owner)
     var changed = state
     switch history.functions[row] {
     case .acquire where state.count < permits:
@@ -78,7 +79,7 @@ package struct PermitsModel: SequentialModel {
     }
   }
 
-  package func describe(_ state: [Value]) -> String {
+  package func describe(_ state: [ValueID]) -> String {
     "\(state.count) of \(count(permits, "permit")) are taken"
   }
 }
@@ -93,13 +94,13 @@ extension History {
   }
 
   /// Who acquires or releases: the client that it names, or else the process.
-  func owner(of row: Int) -> Value { lockOwner(of: row) ?? Value(processes[row]) }
+  func owner(of row: Int) -> ValueID { lockOwner(of: row) ?? ValueID(processes[row]) }
 
   /// Who that is, for people.
-  func nameOfOwner(_ owner: Value) -> String {
+  func nameOfOwner(_ owner: ValueID) -> String {
     let isProcess = !(0..<count).contains { lockOwner(of: $0) == owner }
     return isProcess
-      ? "process \(name(ofProcess: Int32(truncatingIfNeeded: owner)))" : name(ofValue: owner)
+      ? "process \(name(ofProcess: Int32(truncatingIfNeeded: owner.code)))" : name(ofValue: owner)
   }
 }
 

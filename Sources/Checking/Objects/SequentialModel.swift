@@ -60,15 +60,19 @@ extension SequentialModel where State: Equatable {
   public func equal(_ left: State, _ right: State) -> Bool { left == right }
 }
 
+extension SequentialModel where State == ValueID {
+  public func hash(_ state: State) -> UInt64 { mixed(UInt64(bitPattern: state.code)) }
+}
+
 extension SequentialModel where State: BinaryInteger {
   public func hash(_ state: State) -> UInt64 { mixed(UInt64(truncatingIfNeeded: state)) }
 }
 
-extension SequentialModel where State == [Value] {
+extension SequentialModel where State == [ValueID] {
   public func bytes(_ state: State) -> Int { 40 + 8 * state.count }
 
   public func hash(_ state: State) -> UInt64 {
-    state.reduce(UInt64(state.count)) { mixed($0 ^ UInt64(bitPattern: $1)) }
+    state.reduce(UInt64(state.count)) { mixed($0 ^ UInt64(bitPattern: $1.code)) }
   }
 }
 

@@ -9,14 +9,15 @@ package struct QueueModel: SequentialModel {
 
   package init(isOrdered: Bool = true) { self.isOrdered = isOrdered }
 
-  package func initial(_ history: History, _ rows: [Int]) -> [Value] { [] }
+  package func initial(_ history: History, _ rows: [Int]) -> [ValueID] { [] }
 
-  package func step(_ state: [Value], _ history: History, _ row: Int, _ next: ([Value]) -> Void) {
+  package func step(_ state: [ValueID], _ history: History, _ row: Int, _ next: ([ValueID]) -> Void)
+  {
     switch history.functions[row] {
     case .enqueue:
       var more = state
       let value = history.values[row]
-      let place = isOrdered ? more.count : firstIndex(in: more, above: value)
+      let place = isOrdered ? more.count : more.place(of: value)
       more.insert(value, at: place)
       next(more)
     case .dequeue:
@@ -29,7 +30,7 @@ package struct QueueModel: SequentialModel {
       }
     case .read:
       let seen = history.list(of: row)
-      if isOrdered ? seen.elementsEqual(state) : seen.sorted() == state { next(state) }
+      if isOrdered ? seen.elementsEqual(state) : seen.sortedByID() == state { next(state) }
     default: break
     }
   }
@@ -44,8 +45,8 @@ package struct QueueModel: SequentialModel {
     }
   }
 
-  private func take(_ value: Value, _ state: [Value], _ next: ([Value]) -> Void) {
-    let place = isOrdered ? 0 : firstIndex(in: state, notBelow: value)
+  private func take(_ value: ValueID, _ state: [ValueID], _ next: ([ValueID]) -> Void) {
+    let place = isOrdered ? 0 : state.place(of: value)
     guard place < state.count, state[place] == value else { return }
     var less = state
     less.remove(at: place)
@@ -53,7 +54,7 @@ package struct QueueModel: SequentialModel {
   }
 
   /// What a dequeue that nobody heard of may have taken.
-  private func takeAny(_ state: [Value], _ next: ([Value]) -> Void) {
+  private func takeAny(_ state: [ValueID], _ next: ([ValueID]) -> Void) {
     for place in state.indices where place == 0 || state[place] != state[place - 1] {
       if isOrdered, place > 0 { break }
       var less = state
@@ -62,9 +63,9 @@ package struct QueueModel: SequentialModel {
     }
   }
 
-  package func describe(_ state: [Value]) -> String { describe(state, in: History()) }
+  package func describe(_ state: [ValueID]) -> String { describe(state, in: History()) }
 
-  package func describe(_ state: [Value], in history: History) -> String {
+  package func describe(_ state: [ValueID], in history: History) -> String {
     "the queue holds \(history.shown(state))"
   }
 }
@@ -73,11 +74,12 @@ package struct QueueModel: SequentialModel {
 package struct SetModel: SequentialModel {
   package init() {}
 
-  package func initial(_ history: History, _ rows: [Int]) -> [Value] { [] }
+  package func initial(_ history: History, _ rows: [Int]) -> [ValueID] { [] }
 
-  package func step(_ state: [Value], _ history: History, _ row: Int, _ next: ([Value]) -> Void) {
+  package func step(_ state: [ValueID], _ history: History, _ row: Int, _ next: ([ValueID]) -> Void)
+  {
     let value = history.values[row]
-    let place = firstIndex(in: state, notBelow: value)
+    let place = state.place(of: value)
     let isThere = place < state.count && state[place] == value
     var changed = state
     switch history.functions[row] {
@@ -88,7 +90,7 @@ package struct SetModel: SequentialModel {
       if isThere { changed.remove(at: place) }
       next(changed)
     case .read where history.shapes[row] == .list:
-      if history.list(of: row).sorted() == state { next(state) }
+      if history.list(of: row).sortedByID() == state { next(state) }
     case .read where state.isEmpty: next(state)
     default: break
     }
@@ -103,27 +105,26 @@ package struct SetModel: SequentialModel {
     }
   }
 
-  package func describe(_ state: [Value]) -> String { describe(state, in: History()) }
+  package func describe(_ state: [ValueID]) -> String { describe(state, in: History()) }
 
-  package func describe(_ state: [Value], in history: History) -> String {
+  package func describe(_ state: [ValueID], in history: History) -> String {
     "the set holds \(history.shown(state))"
   }
 }
 
-/// A counter.
+/// A counter; wide enough not to come round whatever is added.
 package struct CounterModel: SequentialModel {
-  private let start: Value
+  private let start: Int64
 
-  package init(start: Value = 0) { self.start = start }
+  package init(start: Int64 = 0) { self.start = start }
 
-  package func initial(_ history: History, _ rows: [Int]) -> Value { start }
+  package func initial(_ history: History, _ rows: [Int]) -> Int128 { Int128(start) }
 
-  package func step(_ state: Value, _ history: History, _ row: Int, _ next: (Value) -> Void) {
+  package func step(_ state: Int128, _ history: History, _ row: Int, _ next: (Int128) -> Void) {
     switch history.functions[row] {
-    case .increment: next(state &+ history.values[row])
+    case .increment: next(state + Int128(history.amount(of: row)))
     case .read:
-      let seen = history.shapes[row] == .scalar ? history.values[row] : start
-      if seen == state { next(state) }
+      if let seen = history.count(seenBy: row, start: start), seen == state { next(state) }
     default: break
     }
   }
@@ -131,11 +132,11 @@ package struct CounterModel: SequentialModel {
   package func canRead(_ history: History, _ row: Int) -> Bool {
     let shape = history.shapes[row]
     switch history.functions[row] {
-    case .increment: return shape == .scalar
+    case .increment: return shape == .scalar && history.number(of: history.values[row]) != nil
     case .read: return shape == .scalar || shape == .none
     default: return false
     }
   }
 
-  package func describe(_ state: Value) -> String { "the counter is \(state)" }
+  package func describe(_ state: Int128) -> String { "the counter is \(state)" }
 }

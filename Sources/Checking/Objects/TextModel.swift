@@ -27,7 +27,7 @@ package struct TextModel: SequentialModel {
   package func initial(_ history: History, _ rows: [Int]) -> State { State() }
 
   package func step(_ state: State, _ history: History, _ row: Int, _ next: (State) -> Void) {
-    let text = history.shapes[row] == .string ? history.strings[Int(history.values[row])] : ""
+    let text = history.shapes[row] == .string ? history.string(of: row) : ""
     switch history.functions[row] {
     case .read:
       if text.utf8.count == state.bytes.count, text.utf8.elementsEqual(state.bytes) { next(state) }

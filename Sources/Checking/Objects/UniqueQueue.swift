@@ -26,7 +26,7 @@ struct UniqueQueue {
 
   /// A value that was put in: by item its enqueue and its dequeue, -1 if nobody said that he took it.
   private struct Element {
-    var value: Value
+    var value: ValueID
     var enqueue: Int32
     var dequeue: Int32 = -1
 
@@ -38,8 +38,8 @@ struct UniqueQueue {
   private let rows: [Int]
   private let isOrdered: Bool
   private var elements: [Element] = []
-  private var places: [Value: Int32] = [:]
-  private var failed: [Value: Int] = [:]
+  private var places: [ValueID: Int32] = [:]
+  private var failed: [ValueID: Int] = [:]
   /// Items of dequeues that found nothing, and of those of unknown outcome.
   private var empties: [Int] = []
   private var unknowns: [Int] = []

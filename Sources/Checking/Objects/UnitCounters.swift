@@ -13,19 +13,18 @@ import Histories
 
 /// Judges one counter; nil where it does not apply, or what processes did at one instant is not on one line.
 struct UnitCounter {
-  /// More operations nobody reads.
-
   private let history: History
   private(set) var anomaly: Anomaly?
 
   /// Nil if amounts differ.
-  init?(_ history: History, _ rows: [Int], start: Value) {
+  init?(_ history: History, _ rows: [Int], start: Int64) {
     self.history = history
-    var unit: Value = 0
+    var unit: Int64 = 0
     for row in rows where history.completions[row] != .fail {
       switch history.functions[row] {
       case .read: break
-      case .increment where unit == 0 || history.values[row] == unit: unit = history.values[row]
+      case .increment where unit == 0 || history.amount(of: row) == unit:
+        unit = history.amount(of: row)
       default: return nil
       }
       guard unit != 0 || history.functions[row] == .read else { return nil }
@@ -42,7 +41,7 @@ struct UnitCounter {
     if anomaly == nil { return nil }
   }
 
-  private mutating func judge(_ order: EventOrder, _ unit: Value, _ start: Value) {
+  private mutating func judge(_ order: EventOrder, _ unit: Int64, _ start: Int64) {
     // Increments that run, the one that returns first on top.
     var pending = RankedHeap()
     var happened = 0
@@ -54,8 +53,9 @@ struct UnitCounter {
       switch (history.functions[row], event.isReturn) {
       case (.read, false): countAtCall[row] = happened
       case (.read, true):
-        let seen = history.shapes[row] == .scalar ? history.values[row] : start
-        guard let needed = UnitCounter.steps(from: start, to: seen, unit) else {
+        guard let seen = history.count(seenBy: row, start: start),
+          let needed = UnitCounter.steps(from: start, to: seen, unit)
+        else {
           return complain(row, .noSum(read: .row(row), increments: nil))
         }
         let least = countAtCall[row] ?? 0
@@ -82,7 +82,7 @@ struct UnitCounter {
   }
 
   /// How many increments lead from one value to another; nil if none do.
-  private static func steps(from start: Value, to end: Value, _ unit: Value) -> Int? {
+  private static func steps(from start: Int64, to end: Int64, _ unit: Int64) -> Int? {
     let (distance, isTooFar) = end.subtractingReportingOverflow(start)
     if isTooFar { return nil }
     if unit == 0 { return distance == 0 ? 0 : nil }
@@ -92,7 +92,7 @@ struct UnitCounter {
 
   /// What had happened before a read that saw too few increments: one more of them, if so many had returned; else those
   /// that had, and the read that had seen the most.
-  private func evidence(_ read: Int, _ needed: Int, _ order: EventOrder, _ start: Value) -> [Int] {
+  private func evidence(_ read: Int, _ needed: Int, _ order: EventOrder, _ start: Int64) -> [Int] {
     var over: [Int] = []
     for event in order.events {
       let row = order.rows[Int(event.item)]
@@ -101,8 +101,11 @@ struct UnitCounter {
     }
     let increments = over.filter { history.functions[$0] == .increment }
     if increments.count > needed { return Array(increments.prefix(needed + 1)) }
+    func distance(_ read: Int) -> UInt64 {
+      ((history.count(seenBy: read, start: start) ?? start) &- start).magnitude
+    }
     let most = over.filter { history.functions[$0] == .read && history.shapes[$0] == .scalar }
-      .max { (history.values[$0] &- start).magnitude < (history.values[$1] &- start).magnitude }
+      .max { distance($0) < distance($1) }
     return increments + (most.map { [$0] } ?? [])
   }
 

@@ -40,7 +40,7 @@ package struct WorkloadGuess: Sendable {
     case .register where areLists, .casRegister where areLists: return [.causalReverse, .register]
     case .counter where areLists: return [.set, .monotonic, .counter]
     case .orders, .index:
-      var known: Set<Value> = []
+      var known: Set<ValueID> = []
       for row in 0..<history.count where history.functions[row] != .read {
         known.formUnion(history.list(of: row))
       }
@@ -81,15 +81,16 @@ package struct WorkloadGuess: Sendable {
     let inserts = (0..<history.count).filter { history.functions[$0] == .insert }
     return !inserts.isEmpty
       && inserts.allSatisfy { row in
-        let list = Array(history.list(of: row))
-        return list.count == 2 && list[0] > 0 && list[1] == -list[0]
+        let list = history.list(of: row).map(history.number)
+        guard list.count == 2, let record = list[0], record > 0 else { return false }
+        return list[1] == -record
       }
   }
 
   /// Whether inserts are of several elements each, the first of which, an order, no two have in common. Lists
   /// that begin alike are something else: pairs of a key and an element, perhaps.
   private static func areOrders(_ history: History) -> Bool {
-    var orders: Set<Value> = []
+    var orders: Set<ValueID> = []
     var refer = false
     for row in 0..<history.count where history.functions[row] == .insert {
       let list = history.list(of: row)

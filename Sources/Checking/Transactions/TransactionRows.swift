@@ -30,8 +30,8 @@ extension History {
   private func apart(_ step: Step, happened: Bool) -> [Step] {
     guard step.function == .compareAndSet else { return [step] }
     var (read, write) = (step, step)
-    (read.function, read.value, read.extra) = (.read, step.extra, 0)
-    if step.extra == History.nothing { (read.shape, read.value) = (.none, 0) }
+    (read.function, read.value, read.extra) = (.read, step.expected, 0)
+    if step.expected == History.nothing { (read.shape, read.value) = (.none, 0) }
     (write.function, write.extra) = (.write, 0)
     return happened ? [read, write] : [write]
   }

@@ -10,7 +10,7 @@ struct WriteTable {
   private var mask: Int
   /// Per write, in the order in which they were added: dense key, value, its transaction and its step.
   private(set) var keys: [Int32] = []
-  private(set) var values: [Int64] = []
+  private(set) var values: [ValueID] = []
   private(set) var writers: [Int32] = []
   private(set) var places: [Int32] = []
 
@@ -23,8 +23,8 @@ struct WriteTable {
     mask = size - 1
   }
 
-  private func slot(_ key: Int32, _ value: Int64) -> Int {
-    var bits = UInt64(bitPattern: value) &* 0x9E37_79B9_7F4A_7C15
+  private func slot(_ key: Int32, _ value: ValueID) -> Int {
+    var bits = UInt64(bitPattern: value.code) &* 0x9E37_79B9_7F4A_7C15
     bits ^= UInt64(UInt32(bitPattern: key)) &* 0xC2B2_AE3D_27D4_EB4F
     bits = (bits ^ bits >> 29) &* 0xBF58_476D_1CE4_E5B9
     var slot = Int(truncatingIfNeeded: bits >> 20) & mask
@@ -37,14 +37,14 @@ struct WriteTable {
   }
 
   /// The write of a value to a key; nil if nobody wrote it.
-  func find(_ key: Int32, _ value: Int64) -> Int? {
+  func find(_ key: Int32, _ value: ValueID) -> Int? {
     let write = slots[slot(key, value)]
     return write < 0 ? nil : Int(write)
   }
 
   /// Adds a write; gives its number, or the number of the one that was there.
   mutating func add(
-    _ key: Int32, _ value: Int64, writer: Int, place: Int
+    _ key: Int32, _ value: ValueID, writer: Int, place: Int
   ) -> (write: Int, isNew: Bool) {
     let slot = slot(key, value)
     if slots[slot] >= 0 { return (Int(slots[slot]), false) }
@@ -123,15 +123,14 @@ struct Transactions {
 
   /// Where the steps of a transaction are in `history.steps`.
   func steps(_ transaction: Int) -> Range<Int> {
-    let row = Int(rows[transaction])
-    return Int(history.values[row])..<Int(history.values[row] + history.extras[row])
+    history.places(of: Int(rows[transaction]))
   }
 
   /// The list that a step read; empty if it read nothing.
   func list(_ place: Int) -> Range<Int> {
     let step = history.steps[place]
     guard step.shape == .list else { return 0..<0 }
-    return Int(step.value)..<Int(step.value + step.extra)
+    return step.places
   }
 
   /// The name of a key given by its small number.

@@ -38,7 +38,7 @@ extension History {
     switch (step.function, step.shape) {
     case (.read, .none): return "read \(key) nothing"
     case (.read, .list):
-      let list = pool[Int(step.value)..<Int(step.value + step.extra)]
+      let list = list(of: step)
       let shown = list.suffix(8).map { name(ofValue: $0) }.joined(separator: " ")
       return "read \(key) [\(list.count > 8 ? "... " : "")\(shown)]"
     default: return "\(step.function.name) \(key) \(name(ofValue: step.value))"
@@ -62,7 +62,8 @@ extension History {
       switch functions[row] {
       case .read: "read \(answer(row)) from key \(name)"
       case .write: "wrote \(value) to key \(name)"
-      case .compareAndSet: "set key \(name) from \(self.name(ofValue: extras[row])) to \(value)"
+      case .compareAndSet:
+        "set key \(name) from \(self.name(ofValue: expected(of: row))) to \(value)"
       case .increment: "added \(value) to key \(name)"
       case .insert where shapes[row] == .list: "inserted \(answer(row)) into key \(name)"
       case .insert: "inserted \(value) into key \(name)"
@@ -121,19 +122,19 @@ extension History {
     case .map:
       let list = list(of: row)
       let pairs = stride(from: list.startIndex, to: list.endIndex, by: 2).prefix(8).map {
-        "\(name(of: Key(truncatingIfNeeded: list[$0]))): \(name(ofValue: list[$0 + 1]))"
+        "\(name(of: list[$0].account)): \(name(ofValue: list[$0 + 1]))"
       }
       let rest = list.count > 16 ? ", ... \(list.count / 2) in all" : ""
       return "{\(pairs.joined(separator: ", "))\(rest)}"
     case .string:
-      let text = strings[Int(values[row])]
+      let text = string(of: row)
       return "\"\(text.count > 60 ? "..." + text.suffix(60) : text)\""
     default: return "nothing"
     }
   }
 
   /// Some values, the first of many.
-  func shown(_ values: some Collection<Value>) -> String {
+  func shown(_ values: some Collection<ValueID>) -> String {
     let few = names(ofValues: values.prefix(8))
     return values.count > 8 ? "[\(few), ... \(values.count) in all]" : "[\(few)]"
   }

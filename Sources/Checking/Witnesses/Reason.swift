@@ -66,7 +66,7 @@ package indirect enum Reason: Sendable, Equatable {
   case derived(value: Term)
   /// - Parameter shownBy: The transaction that shows it, or the two.
   case versionOrder(earlier: Term, later: Term, by: Assumption, shownBy: [Term])
-  case listOrder(read: Term, key: Term, elements: [Value])
+  case listOrder(read: Term, key: Term, elements: [ValueID])
   case listedBefore(read: Term, first: Term, second: Term)
   /// The second transaction appended after the first.
   case appendedLater(read: Term, key: Term, first: Term, second: Term)
@@ -143,7 +143,7 @@ package indirect enum Reason: Sendable, Equatable {
   case takenAndLeft(read: Term, value: Term, taken: Int, left: Int, enqueued: Int)
   case overtaken(value: Term, by: Term)
   case leftBehind(value: Term, by: Term, unknownDequeues: Int)
-  case notEmpty(dequeue: Term, values: [Value])
+  case notEmpty(dequeue: Term, values: [ValueID])
 
   // MARK: Locks, names and references
 
@@ -156,7 +156,7 @@ package indirect enum Reason: Sendable, Equatable {
   case bothGot(one: Term, other: Term, value: Term)
   case unclaimed(read: Term)
   case twoWinners(key: Term, one: Term, other: Term)
-  case dangling(read: Term, value: Term, without: [Value])
+  case dangling(read: Term, value: Term, without: [ValueID])
   case unindexed(read: Term, record: Int64)
   case danglingEntry(read: Term, record: UInt64)
 

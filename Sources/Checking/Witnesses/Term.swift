@@ -13,8 +13,8 @@ package indirect enum Term: Sendable, Equatable {
   case key(Key)
 
   /// A value or an element, where it is plain of which key.
-  case value(Value)
-  case values([Value])
+  case value(ValueID)
+  case values([ValueID])
   /// A value that is a string, or a piece of one.
   case text(String)
   /// The value that a register starts with.
@@ -23,11 +23,11 @@ package indirect enum Term: Sendable, Equatable {
   case block(Term)
 
   /// A version of a register.
-  case version(Key, Value)
+  case version(Key, ValueID)
   /// A key before anything was written to it.
   case initialState(Key)
   /// An element of a list, or the append of it.
-  case element(Key, Value)
+  case element(Key, ValueID)
   /// The first elements of a list.
   case prefix(Key, length: Int)
 

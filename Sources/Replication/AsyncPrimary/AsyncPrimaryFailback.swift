@@ -8,7 +8,7 @@ import Simulation
 
 extension AsyncPrimary {
   /// An entry without a log.
-  package struct Orphan: Sendable, Hashable {
+  package struct Orphan: Sendable, Hashable, Codable {
     package var place: Place
     package var client: Int64
     package var request: Int64

@@ -8,7 +8,7 @@ extension AsyncPrimary {
   /// A place in the log. Equal places mean equal logs up to there: an epoch belongs to one region,
   /// which gives each position once (Ongaro, "Consensus: Bridging Theory and Practice", section
   /// 3.5, Log Matching).
-  package struct Place: Sendable, Hashable, Comparable {
+  package struct Place: Sendable, Hashable, Comparable, Codable {
     package var epoch: Int64
     package var position: Int64
 
@@ -22,7 +22,7 @@ extension AsyncPrimary {
   }
 
   /// What one request changed, all or nothing.
-  package struct Entry: Sendable, Hashable {
+  package struct Entry: Sendable, Hashable, Codable {
     package var place: Place
     /// Whose request it was; a request number of 0 is nobody's.
     package var client: Int64
@@ -33,10 +33,10 @@ extension AsyncPrimary {
   }
 
   /// The two rounds of an election. A poll binds nobody; a vote is durable.
-  package enum Ballot: Int64, Sendable { case poll, vote }
+  package enum Ballot: Int64, Sendable, Codable { case poll, vote }
 
   /// What travels: a message about the log of one home.
-  package struct Envelope: Payload, Hashable {
+  package struct Envelope: Payload {
     package let home: Int
     package let message: Message
 
@@ -45,7 +45,7 @@ extension AsyncPrimary {
   }
 
   /// What it says.
-  package enum Message: Payload, Hashable {
+  package enum Message: Payload {
     case append(Append)
     case appended(Appended)
     /// No hint: only the whole state can help.
@@ -65,7 +65,7 @@ extension AsyncPrimary {
     case reapplied(epoch: Int64, [Place], taken: Bool)
 
     /// Entries, or none: then it is a heartbeat.
-    package struct Append: Sendable, Hashable {
+    package struct Append: Sendable, Hashable, Codable {
       package var epoch: Int64
       /// Where the entries begin.
       package var previous: Place
@@ -81,7 +81,7 @@ extension AsyncPrimary {
     }
 
     /// A follower's answer.
-    package struct Appended: Sendable, Hashable {
+    package struct Appended: Sendable, Hashable, Codable {
       package var epoch: Int64
       package var position: Int64
       /// Up to where its reads show the log.
@@ -92,7 +92,7 @@ extension AsyncPrimary {
     }
 
     /// A piece of the state at a place.
-    package struct State: Sendable, Hashable {
+    package struct State: Sendable, Hashable, Codable {
       package var epoch: Int64
       package var last: Place
       package var reigns: [Place]
@@ -101,7 +101,7 @@ extension AsyncPrimary {
     }
 
     /// A candidate's question.
-    package struct Ask: Sendable, Hashable {
+    package struct Ask: Sendable, Hashable, Codable {
       package var epoch: Int64
       package var ballot: Ballot
       /// Where the candidate's log ends.

@@ -7,7 +7,7 @@ import Simulation
 
 extension CRDT {
   /// What an update does. The numbers are those in `operations.kind`.
-  package enum Kind: Int64, Sendable, Hashable, CaseIterable {
+  package enum Kind: Int64, Sendable, Hashable, Codable, CaseIterable {
     case write = 1
     case increment = 2
     case insert = 3
@@ -21,7 +21,7 @@ extension CRDT {
   }
 
   /// One operation that changes something, with its place in causal history.
-  package struct Entry: Sendable, Hashable {
+  package struct Entry: Sendable, Hashable, Codable {
     /// The region that made it.
     package let origin: Region.ID
     /// Its number among the origin's operations, from 1, without gaps.

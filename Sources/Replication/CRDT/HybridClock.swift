@@ -14,7 +14,7 @@ import Simulation
 package struct HybridClock: Sendable, Hashable {
   /// A moment on a hybrid clock. The order is total among those of one clock; a tie between two
   /// clocks is broken by whose they are.
-  package struct Timestamp: Sendable, Hashable, Comparable {
+  package struct Timestamp: Sendable, Hashable, Comparable, Codable {
     /// The largest wall-clock reading heard of, in nanoseconds.
     package let wall: Int64
     /// How many earlier moments have the same reading.

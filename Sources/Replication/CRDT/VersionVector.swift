@@ -19,7 +19,7 @@ package enum CausalRelation: Sendable, Hashable {
 }
 
 /// For each region, how many of its operations are included: always its first ones, without gaps.
-package struct VersionVector: Sendable, Hashable {
+package struct VersionVector: Sendable, Hashable, Codable {
   /// By region, without zeros at the end, so that equal vectors have equal arrays and hashes.
   private var counts: [Int64] = []
 

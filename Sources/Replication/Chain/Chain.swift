@@ -71,13 +71,13 @@ package struct Chain: Strategy {
 }
 
 /// An update on its way.
-package struct ChainUpdate: Sendable, Hashable {
+package struct ChainUpdate: Sendable, Hashable, Codable {
   var number: Int64
   var changes: [Change]
   /// Who asked, at which region, and what to tell; nil after a crash of the head.
   var client: Client?
 
-  struct Client: Sendable, Hashable {
+  struct Client: Sendable, Hashable, Codable {
     let request: Request.ID
     let region: Region.ID
     let outcome: Outcome
@@ -85,7 +85,7 @@ package struct ChainUpdate: Sendable, Hashable {
 }
 
 /// What regions say to each other.
-package enum ChainMessage: Payload, Hashable {
+package enum ChainMessage: Payload {
   case ask(Request)
   case update(ChainUpdate)
   case passed(number: Int64)

@@ -10,7 +10,7 @@ extension CommitWait {
     var stamp: Int64
     var content: Content
 
-    enum Content: Sendable {
+    enum Content: Sendable, Hashable, Codable {
       case raft(Int, Raft.Message)
       case begin(Begin)
       case vote(Vote)
@@ -26,7 +26,7 @@ extension CommitWait {
     }
 
     /// A shard's part of a transaction.
-    struct Begin: Sendable {
+    struct Begin: Sendable, Hashable, Codable {
       let id: Request.ID
       let age: Age
       let shard: Int
@@ -37,8 +37,8 @@ extension CommitWait {
     }
 
     /// A participant's vote.
-    struct Vote: Sendable {
-      enum Answer: Sendable {
+    struct Vote: Sendable, Hashable, Codable {
+      enum Answer: Sendable, Hashable, Codable {
         case promise(Int64)
         case no(Reason)
       }

@@ -9,7 +9,7 @@ import Simulation
 
 extension CommitWait {
   /// Who came first: the time at its region when a client asked, and what makes it unique.
-  struct Age: Hashable, Comparable {
+  struct Age: Hashable, Comparable, Codable {
     let asked: Int64
     let number: Int64
 

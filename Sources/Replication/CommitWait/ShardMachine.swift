@@ -25,7 +25,7 @@ extension CommitWait {
   }
 
   /// Why a transaction was aborted.
-  enum Reason: Int64 {
+  enum Reason: Int64, Codable {
     case aborted = 0
     case conditionFailed = 1
 
@@ -33,7 +33,7 @@ extension CommitWait {
   }
 
   /// What came of a transaction.
-  enum Verdict: Hashable {
+  enum Verdict: Hashable, Codable {
     case committed(at: Int64)
     case aborted(Reason)
   }

@@ -23,7 +23,7 @@ extension CommitWait {
   }
 
   /// A tablet with all that is in it.
-  struct HandOver: Sendable {
+  struct HandOver: Sendable, Hashable, Codable {
     let tablet: Int
     let at: Int64
     let from: Int

@@ -9,9 +9,9 @@ import Histories
 import Simulation
 
 /// One change of one object.
-public struct Change: Sendable, Hashable {
+public struct Change: Sendable, Hashable, Codable {
   /// What is done to an object.
-  public enum Kind: Int64, Sendable {
+  public enum Kind: Int64, Sendable, Codable {
     /// Changes nothing: the entry that opens an epoch or a term.
     case nothing = 0
     /// A register or counter gets a value.

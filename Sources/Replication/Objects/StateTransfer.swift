@@ -7,7 +7,7 @@ import Simulation
 
 enum StateTransfer {
   /// Some rows of a state.
-  struct Piece: Sendable, Hashable {
+  struct Piece: Sendable, Hashable, Codable {
     /// How many rows came before these.
     let offset: Int
     /// A table's number, then a row of it.

@@ -13,13 +13,13 @@ import Histories
 import Simulation
 
 /// What a cell is: the whole register of a key, or one element of its set.
-enum CellType: Int64, Sendable {
+enum CellType: Int64, Sendable, Codable {
   case register = 0
   case element = 1
 }
 
 /// Which cell.
-struct CellName: Hashable, Sendable {
+struct CellName: Hashable, Sendable, Codable {
   var type: CellType
   var key: Key
   /// 0 for a register.
@@ -36,7 +36,7 @@ struct CellName: Hashable, Sendable {
 }
 
 /// A write of a cell: a register's value; 1 or 0 for an element that is in or out.
-struct Cell: Hashable, Sendable {
+struct Cell: Hashable, Sendable, Codable {
   var name: CellName
   var value: Value
   var version: Version
@@ -82,7 +82,7 @@ enum Conflicts: String, CaseIterable, Sendable {
 }
 
 /// Cells in a message.
-package struct CellList: Sendable, CustomStringConvertible, Hashable {
+package struct CellList: Sendable, CustomStringConvertible, Hashable, Codable {
   let list: [Cell]
   init(_ list: [Cell]) { self.list = list }
 

@@ -49,7 +49,7 @@ struct MerkleTree: Sendable {
 }
 
 /// Hashes of one region, for another to compare with its own.
-struct MerkleComparison: Sendable, Hashable {
+struct MerkleComparison: Sendable, Hashable, Codable {
   let range: Int
   let level: Int
   let places: [Int]

@@ -8,7 +8,7 @@ import Histories
 import Simulation
 
 /// What an acceptor says to `prepare`.
-struct Promise: Sendable, Hashable {
+struct Promise: Sendable, Hashable, Codable {
   /// The ballot that was asked for.
   let ballot: Version
   let isGranted: Bool
@@ -21,7 +21,7 @@ struct Promise: Sendable, Hashable {
 }
 
 /// What an acceptor says to `accept`.
-struct Acceptance: Sendable, Hashable {
+struct Acceptance: Sendable, Hashable, Codable {
   let ballot: Version
   let isGranted: Bool
   let floor: Version

@@ -4,13 +4,13 @@ import Histories
 import Simulation
 
 /// A message between regions.
-package struct QuorumMessage: Payload, Hashable {
+package struct QuorumMessage: Payload {
   let content: Content
 
   init(_ content: Content) { self.content = content }
 
   /// `standingIn`: the home in whose stead a region is asked.
-  enum Content: Sendable, Hashable {
+  enum Content: Sendable, Hashable, Codable {
     case query(id: Int64, Question, standingIn: Region.ID?)
     case found(id: Int64, CellList)
     case store(id: Int64, CellList, standingIn: Region.ID?)
@@ -27,7 +27,7 @@ package struct QuorumMessage: Payload, Hashable {
   }
 
   /// What a coordinator asks for: one cell, or with `element` nil all cells of a set.
-  struct Question: Sendable, Hashable {
+  struct Question: Sendable, Hashable, Codable {
     let type: CellType
     let key: Key
     let element: Value?

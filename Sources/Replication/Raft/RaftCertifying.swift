@@ -16,7 +16,7 @@ extension Raft {
   }
 
   /// What a transaction that ran ahead saw and would change.
-  package struct WriteSet: Sendable, Hashable {
+  package struct WriteSet: Sendable, Hashable, Codable {
     package var id: Request.ID
     /// The last entry that was carried out where it ran.
     package var snapshot: Int64

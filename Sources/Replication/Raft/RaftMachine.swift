@@ -17,7 +17,7 @@ protocol RaftMachine: Sendable {
 extension Raft {
   /// What a machine is told: a word of its own, a transaction, two numbers, and perhaps what a client
   /// asked, or rows to take over.
-  package struct Record: Sendable, Hashable {
+  package struct Record: Sendable, Hashable, Codable {
     package var kind: Int64
     package var id: Request.ID
     package var timestamp: Int64

@@ -9,7 +9,7 @@ extension Raft {
   /// A place in the log. Two logs with the same entry at one place are equal up to it (section 3.5,
   /// the Log Matching Property); of two logs the one that ends at the greater place is more up to
   /// date (section 3.6.1).
-  package struct Place: Sendable, Hashable, Comparable {
+  package struct Place: Sendable, Hashable, Comparable, Codable {
     package var term: Int64
     package var index: Int64
 
@@ -19,8 +19,8 @@ extension Raft {
   }
 
   /// One entry of the log.
-  package struct Entry: Sendable, Hashable {
-    package enum Content: Sendable, Hashable {
+  package struct Entry: Sendable, Hashable, Codable {
+    package enum Content: Sendable, Hashable, Codable {
       /// Opens a term.
       case nothing
       /// Takes effect as soon as it is in a region's log (section 4.1).
@@ -37,7 +37,7 @@ extension Raft {
   }
 
   /// A set of regions: those that vote.
-  package struct Members: Sendable, Hashable {
+  package struct Members: Sendable, Hashable, Codable {
     /// A bit each.
     package var mask: UInt64
 
@@ -59,7 +59,7 @@ extension Raft {
 
   /// A change of the configuration by one region: majorities before and after it always share a
   /// member (section 4.1).
-  package struct MemberChange: Sendable, Hashable {
+  package struct MemberChange: Sendable, Hashable, Codable {
     package var region: Region.ID
     /// Joins; otherwise leaves.
     package var joins: Bool
@@ -71,7 +71,7 @@ extension Raft {
     }
   }
 
-  package enum Message: Payload, Hashable {
+  package enum Message: Payload {
     case append(Append)
     /// The sender's log equals the leader's up to `index`.
     case appended(term: Int64, index: Int64, commit: Int64, echo: Echo)
@@ -95,7 +95,7 @@ extension Raft {
     case change(MemberChange)
 
     /// AppendEntries; without entries it is a heartbeat.
-    package struct Append: Sendable, Hashable {
+    package struct Append: Sendable, Hashable, Codable {
       package var term: Int64
       /// What the entries follow on.
       package var previous: Place
@@ -109,7 +109,7 @@ extension Raft {
     }
 
     /// RequestVote.
-    package struct Ask: Sendable, Hashable {
+    package struct Ask: Sendable, Hashable, Codable {
       package var term: Int64
       /// Where the candidate's log ends.
       package var last: Place
@@ -119,7 +119,7 @@ extension Raft {
     }
 
     /// InstallSnapshot: some rows of the state after the entry at `last`.
-    package struct Install: Sendable, Hashable {
+    package struct Install: Sendable, Hashable, Codable {
       package var term: Int64
       package var last: Place
       package var members: Members

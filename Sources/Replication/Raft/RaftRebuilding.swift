@@ -16,7 +16,7 @@ import Simulation
 
 extension Raft {
   /// What a follower says of itself with every answer.
-  package struct Echo: Sendable, Hashable {
+  package struct Echo: Sendable, Hashable, Codable {
     /// When the leader sent what this answers, by its own monotonic clock.
     package var stamp: Instant
     /// The number of the disk that it rebuilds its state on; 0: it is a full member.
@@ -24,7 +24,7 @@ extension Raft {
   }
 
   /// An entry that was logged after a region had begun to rebuild.
-  package struct Proof: Sendable, Hashable {
+  package struct Proof: Sendable, Hashable, Codable {
     /// The region's disk, by number.
     package var disk: Int64
     package var index: Int64

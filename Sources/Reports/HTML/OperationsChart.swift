@@ -153,9 +153,9 @@ struct OperationsChart {
       withUnsafeBytes(of: number.littleEndian) { data.append(contentsOf: $0) }
     }
     var names: [String] = []
-    var places: [Value: Int32] = [:]
-    func short(_ value: Value) -> Int32 {
-      if let small = Int32(exactly: value), small > -1_000_000_000 { return small }
+    var places: [ValueID: Int32] = [:]
+    func short(_ value: ValueID) -> Int32 {
+      if let small = Int32(exactly: value.code), small > -1_000_000_000 { return small }
       if let known = places[value] { return known }
       names.append(history.name(ofValue: value))
       let place = Int32.min + Int32(names.count)

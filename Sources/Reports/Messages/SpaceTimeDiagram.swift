@@ -16,6 +16,9 @@ struct SpaceTimeDiagram {
   private static let top = 74.0
   private static let line = 14.0
 
+  /// More would hide the messages.
+  private static let mostNotes = 30
+
   /// A client, or a region.
   private struct Lane {
     let party: TracedMessage.Party
@@ -34,6 +37,9 @@ struct SpaceTimeDiagram {
   /// Where each message that is shown begins, by place: what one party says to several at once has one line.
   private let heights: [Int: Double]
 
+  /// What replicas have noted within the picture, and where that stands.
+  private let notes: [(note: TracedNote, y: Double)]
+
   /// - Parameter rows: The operations of the anomaly, as rows of the run's history.
   init(_ run: Run, _ messages: RunMessages, of rows: [Int]) {
     self.run = run
@@ -43,14 +49,14 @@ struct SpaceTimeDiagram {
     let shown = choice.shown.map { messages.all[$0] }
     /// What is written at the same instant, a line each.
     var texts: [Int64: [String]] = [:]
-    func line(_ message: TracedMessage) -> Int {
-      let (time, text) = (message.sent.nanoseconds, "\(message.from) \(message.label)")
+    func line(_ text: String, at time: Int64) -> Int {
       if let place = texts[time]?.firstIndex(of: text) { return place }
       texts[time, default: []].append(text)
       return (texts[time]?.count ?? 1) - 1
     }
-    let places = shown.map(line)
-    lanes = Self.lanes(run, messages, self.rows, shown)
+    let places = shown.map { line("\($0.from) \($0.label)", at: $0.sent.nanoseconds) }
+    let lanes = Self.lanes(run, messages, self.rows, shown)
+    self.lanes = lanes
     let history = run.history
     var times = rows.flatMap { [history.calls[$0], history.returns[$0]] }
       .filter { $0 != History.never }
@@ -60,11 +66,16 @@ struct SpaceTimeDiagram {
     faults = Self.changes(
       of: run.faults, from: run.start,
       within: Instant(nanoseconds: first)...Instant(nanoseconds: last))
+    let noted = messages.notes.filter { note in
+      (first...last).contains(note.at.nanoseconds)
+        && lanes.contains { $0.party == .region(note.region) }
+    }.suffix(Self.mostNotes).map { ($0, line("\($0.region) \($0.text)", at: $0.at.nanoseconds)) }
     let written = texts.flatMap { time, texts in texts.map { _ in time } }
     let scale = TimeScale(
       texts: written + roles + faults.map(\.at.nanoseconds), others: times, from: Self.top,
       line: Self.line)
     self.scale = scale
+    notes = noted.map { ($0, scale.y($0.at.nanoseconds) + Double($1) * Self.line) }
     heights = Dictionary(
       zip(choice.shown, zip(shown, places)).map { place, message in
         (place, scale.y(message.0.sent.nanoseconds) + Double(message.1) * Self.line)
@@ -104,15 +115,15 @@ struct SpaceTimeDiagram {
   /// The drawing as an SVG document.
   var svg: String {
     let width = (lanes.last?.x ?? Self.left) + 230
-    let notes = footnotes
-    let height = scale.end + 34 + Double(notes.count) * 18
+    let footnotes = footnotes
+    let height = scale.end + 34 + Double(footnotes.count) * 18
     var out = lanes.map { Lanes.lane($0.name, x: $0.x, until: scale.end) }.joined()
     out += faultLines + times + rows.map(operation).joined()
     // Words above all lines.
     let arrows = choice.shown.map(arrow)
     out += arrows.map(\.line).joined() + arrows.map(\.words).joined()
-    out += roles
-    for (place, note) in notes.enumerated() {
+    out += roles + noteLines
+    for (place, note) in footnotes.enumerated() {
       out += Lanes.text(16, scale.end + 26 + Double(place) * 18, note, "#333")
     }
     return Lanes.document(
@@ -188,6 +199,15 @@ struct SpaceTimeDiagram {
       let words = change.isPrimary ? "takes itself for the primary" : "is no longer primary"
       return "<circle cx=\"\(x)\" cy=\"\(fixed(scale.y(time), 1))\" r=\"5\" fill=\"#2f7d4f\"/>"
         + Lanes.text(x + 9, scale.y(time) + 4, words, "#1b6e3c")
+    }.joined()
+  }
+
+  /// What replicas have noted, beside their lines.
+  private var noteLines: String {
+    notes.map { note, y in
+      guard let x = x(.region(note.region)) else { return "" }
+      return
+        "<g><title>\(note.text.html)</title>\(Lanes.text(x + 9, y - 2, note.text.cut(to: 34), "#1a55a8"))</g>\n"
     }.joined()
   }
 

@@ -83,6 +83,11 @@ package struct TraceFile {
         (run.start + period.from).nanoseconds, (run.start + period.until).nanoseconds,
         from: run.start)
     }
+    for note in messages.notes {
+      draw(
+        note.text, in: Thread(process: regions[note.region.index], name: "notes"),
+        note.at.nanoseconds, note.at.nanoseconds, from: run.start)
+    }
     drawMessages(of: run, messages, operations, regions)
   }
 

@@ -87,7 +87,7 @@ struct SurvivingCopies {
     for row in 0..<history.count where history.completions[row] != .fail {
       let region = Region.ID(Int(history.regions[row]))
       guard regions.contains(region), let key = history.keyWritten(by: row) else { continue }
-      let update = Update(region: region, key: key, value: history.values[row])
+      let update = Update(region: region, key: key, value: history.values[row].code)
       authors[update, default: []].append(row)
     }
     return updates.reversed().compactMap { authors[$0]?.popLast() }
@@ -99,7 +99,7 @@ struct SurvivingCopies {
     var seen = history.part((0..<history.count).filter { history.calls[$0] < at.nanoseconds })
     if seen.hasTransactions { seen = seen.singleSteps }
     let sets = Set(zip(seen.functions, seen.keys).filter { $0.0 == .insert }.map(\.1))
-    func read(_ key: Key, _ shape: Shape, _ value: Int64 = 0, _ extra: Int64 = 0) {
+    func read(_ key: Key, _ shape: Shape, _ value: ValueID = 0, _ extra: Int64 = 0) {
       seen.append(
         Entry(
           process: -1, function: .read, key: key, shape: shape, value: value, extra: extra,
@@ -107,10 +107,10 @@ struct SurvivingCopies {
     }
     for key in Set(seen.keys).sorted() {
       if sets.contains(key) {
-        let (value, extra) = seen.store((elements[key] ?? []).sorted())
+        let (value, extra) = seen.store(values: (elements[key] ?? []).sorted())
         read(key, .list, value, extra)
       } else if let values = items[key] {
-        for value in values.sorted() { read(key, .scalar, value) }
+        for value in values.sorted() { read(key, .scalar, ValueID(value)) }
       } else {
         read(key, .none)
       }

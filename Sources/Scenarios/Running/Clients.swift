@@ -64,6 +64,8 @@ final class Clients {
     var request: Int64 = -1
     /// What its last request was.
     var asked: Operation?
+    /// The number of an attempt of it that nobody answered, if all further ones are to have that.
+    var firstAttempt: Int64?
     var failures = 0
   }
 
@@ -133,6 +135,7 @@ final class Clients {
     _ world: inout World
   ) {
     clients[client].intent = intent
+    clients[client].firstAttempt = nil
     clients[client].region = away ?? clients[client].home
     clients[client].operation += 1
     outstanding += 1
@@ -190,6 +193,7 @@ final class Clients {
   private func advance(_ client: Int, _ answer: Answer, _ version: Version?, _ world: inout World)
     -> Ending?
   {
+    clients[client].firstAttempt = nil
     // The version of the last of several requests says nothing about the others.
     let isWhole = clients[client].intent?.procedure.isOneRequest == true
     if !isWhole { record.place(clients[client].row, clients[client].asked, version) }
@@ -214,6 +218,9 @@ final class Clients {
     guard isLoadOn, let operation = clients[client].intent?.procedure.retry() else {
       if clients[client].asked?.isReadOnly == true, sendLater(client, &world) { return nil }
       return end(client, .info, at: world.now)
+    }
+    if clients[client].intent?.procedure.keepsRequestID == true, clients[client].request > 0 {
+      clients[client].firstAttempt = clients[client].request
     }
     if isLate { setTimeout(client, &world) }
     ask(operation, client, &world)
@@ -315,7 +322,8 @@ final class Clients {
     }
     clients[client].request =
       world.request(
-        operation, from: UInt32(client), living: clients[client].place, at: region
+        operation, from: UInt32(client), living: clients[client].place, at: region,
+        again: clients[client].firstAttempt
       ).number
   }
 }

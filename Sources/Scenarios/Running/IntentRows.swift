@@ -1,11 +1,11 @@
-// What a client meant and heard, as a history's columns hold it: one integer, or a range of the pool.
+// What a client meant and heard, as a history's columns hold it: one value, or a range of the pool.
 
 import Histories
 import Simulation
 
 extension History {
   /// What the history's value columns hold for an operation without an answer.
-  mutating func columns(asking intent: Intent) -> (Shape, Int64, Int64) {
+  mutating func columns(asking intent: Intent) -> (Shape, ValueID, Int64) {
     switch intent.function {
     case .read: return (.none, 0, 0)
     case .transaction:
@@ -13,14 +13,14 @@ extension History {
       return (.steps, value, extra)
     case .dequeue, .generate, .acquire: return (.none, 0, 0)
     default:
-      guard !intent.list.isEmpty else { return (.scalar, intent.value, intent.extra) }
-      let (value, extra) = store(intent.list)
+      guard !intent.list.isEmpty else { return (.scalar, ValueID(intent.value), intent.extra) }
+      let (value, extra) = store(values: intent.list)
       return (.list, value, extra)
     }
   }
 
   /// The same for an answer; nil if it tells nothing new.
-  mutating func columns(of answer: Answer, _ intent: Intent) -> (Shape, Int64, Int64)? {
+  mutating func columns(of answer: Answer, _ intent: Intent) -> (Shape, ValueID, Int64)? {
     if intent.function == .transaction, case .steps(let answers) = answer {
       let steps = zip(intent.steps, answers).map { step(asking: $0, answer: $1) }
       let (value, extra) = store(steps: steps)
@@ -32,12 +32,12 @@ extension History {
     }
     switch answer {
     case .done, .value(nil): return (.none, 0, 0)
-    case .value(let value?): return (.scalar, value, 0)
+    case .value(let value?): return (.scalar, ValueID(value), 0)
     case .values(let values):
-      let (value, extra) = store(values)
+      let (value, extra) = store(values: values)
       return (.list, value, extra)
     case .steps(let steps) where steps.contains(where: \.isList):
-      let (value, extra) = store(steps.flatMap(\.elements))
+      let (value, extra) = store(values: steps.flatMap(\.elements))
       return (.list, value, extra)
     case .steps(let steps):
       var balances: [Int64] = []
@@ -45,9 +45,14 @@ extension History {
         balances.append(Int64(account))
         if case .value(let balance) = step { balances.append(balance ?? 0) }
       }
-      let (value, extra) = store(balances)
+      let (value, extra) = store(values: balances)
       return (.map, value, extra)
     }
+  }
+
+  /// Puts values as replicas hold them into the pool.
+  mutating func store(values: [Value]) -> (value: ValueID, extra: Int64) {
+    store(values.lazy.map { ValueID($0) })
   }
 
   /// A step of a transaction with what it read.
@@ -55,10 +60,10 @@ extension History {
     var step = Step(asking: operation)
     guard step.function == .read else { return step }
     switch answer {
-    case .value(let value?): (step.shape, step.value) = (.scalar, value)
+    case .value(let value?): (step.shape, step.value) = (.scalar, ValueID(value))
     case .values(let values):
       step.shape = .list
-      (step.value, step.extra) = store(values)
+      (step.value, step.extra) = store(values: values)
     default: break
     }
     return step
@@ -71,17 +76,18 @@ extension Step {
     switch operation {
     case .read(let key, _): self.init(function: .read, key: key, shape: .none, value: 0)
     case .write(let key, let value):
-      self.init(function: .write, key: key, shape: .scalar, value: value)
+      self.init(function: .write, key: key, shape: .scalar, value: ValueID(value))
     case .append(let key, let value):
-      self.init(function: .append, key: key, shape: .scalar, value: value)
+      self.init(function: .append, key: key, shape: .scalar, value: ValueID(value))
     case .compareAndSet(let key, let expected, let new):
-      self.init(function: .compareAndSet, key: key, shape: .scalar, value: new, extra: expected)
+      self.init(
+        function: .compareAndSet, key: key, shape: .scalar, value: ValueID(new), extra: expected)
     case .increment(let key, let amount, _):
-      self.init(function: .increment, key: key, shape: .scalar, value: amount)
+      self.init(function: .increment, key: key, shape: .scalar, value: ValueID(amount))
     case .insert(let key, let value):
-      self.init(function: .insert, key: key, shape: .scalar, value: value)
+      self.init(function: .insert, key: key, shape: .scalar, value: ValueID(value))
     case .remove(let key, let value):
-      self.init(function: .remove, key: key, shape: .scalar, value: value)
+      self.init(function: .remove, key: key, shape: .scalar, value: ValueID(value))
     case .transaction: self.init(function: .transaction, key: 0, shape: .none, value: 0)
     }
   }

@@ -85,8 +85,10 @@ struct RegionViews {
   private func text(_ rows: [String]) -> String {
     if rows.isEmpty { return "nothing" }
     let rows = rows.map { row in
-      row.split(separator: " ").map { Int64($0).map(history.name(ofValue:)) ?? String($0) }
-        .joined(separator: " ")
+      row.split(separator: " ").map {
+        Int64($0).map { history.name(ofValue: ValueID($0)) } ?? String($0)
+      }
+      .joined(separator: " ")
     }
     return rows.count <= 8
       ? rows.joined(separator: ", ")

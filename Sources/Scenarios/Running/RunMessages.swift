@@ -8,6 +8,8 @@ import Simulation
 package struct RunMessages: Sendable {
   /// In the order in which they were sent.
   package let all: [TracedMessage]
+  /// What replicas have noted meanwhile.
+  package let notes: [TracedNote]
   /// Whether none was left out because there were too many.
   package let isWhole: Bool
   /// By operation, as rows of the history: its client, and its requests among the messages.
@@ -50,6 +52,7 @@ package struct RunMessages: Sendable {
     execution.play()
     guard let trace = execution.world.messageTrace else { return nil }
     all = trace.messages
+    notes = trace.notes
     isWhole = trace.isWhole
     since = span.lowerBound
     clients = execution.clients.record.askers

@@ -14,12 +14,12 @@ public struct RunOptions: Sendable {
   /// The folder in which each region's database is left at the end of a run, as a real SQLite file.
   public var keepDatabases: (@Sendable (_ scenario: Scenario, _ seed: UInt64) -> String)?
   /// The digest after every event goes here at the end.
-  public var keepsTrail = false
+  package var keepsTrail = false
   /// Describe the events with these numbers (counted from 0).
-  public var describe: Range<Int>?
+  package var describe: Range<Int>?
   /// Judge only what a decision rests on: what is promised, expected or required, without what follows from
   /// another promise.
-  public var judgesDemandsAlone = false
+  package var judgesDemandsAlone = false
   /// Have replicas say after every input whether what must always be so still is; done for one seed in eight in any
   /// case.
   public var checksInvariants = RunOptions.isDebug
@@ -31,6 +31,8 @@ public struct RunOptions: Sendable {
   var recordsCoverage = false
   /// How much work a checker may do.
   public var budget = Budget()
+  /// Asked of every message that a replica sends what is wrong with it; that is a slip of the strategy.
+  package var objectionToMessage: (@Sendable (any Payload) -> String?)?
   /// Told of every region's store before the run begins: to record its statements, say.
   package var observeStore: (@Sendable (_ region: String, any DurableStore) -> Void)?
 
@@ -50,7 +52,7 @@ public struct RunOptions: Sendable {
   static func isCrossExamined(_ seed: UInt64) -> Bool { seed % 8 == 1 }
 
   /// For a decision, which needs nothing more: the same runs with stores in memory, which take a quarter less time.
-  public static var forDecisions: RunOptions {
+  package static var forDecisions: RunOptions {
     var options = RunOptions()
     options.store = .memory
     options.judgesDemandsAlone = true
@@ -81,9 +83,9 @@ public struct RunResult: Sendable {
   /// What came out.
   public let run: Run
   /// The digest after every event.
-  public let trail: [UInt64]
+  package let trail: [UInt64]
   /// Lines for the events that were to be described.
-  public let described: [String]
+  package let described: [String]
   /// The load as a script, if that was asked for: a turn for each of the history's first rows.
   let turns: [ClientTurn]
   let coverage: Coverage?

@@ -106,6 +106,7 @@ struct RunExecution: ~Copyable {
       machine: scenario.machine, cluster: strategy.makeCluster(), driver: driver, admission: tiers,
       seed: seed)
     world.recordBytes = scenario.workload.load.recordBytes ?? 0
+    world.objectionToMessage = options.objectionToMessage
     world.checksInvariants =
       (options.checksInvariants || RunOptions.isCrossExamined(seed))
       && scenario.machine.durability == .afterSync
@@ -414,12 +415,13 @@ struct RunExecution: ~Copyable {
       let entry = history[row]
       digest.mix([
         Int64(entry.process), Int64(entry.function.rawValue), Int64(entry.key),
-        Int64(entry.shape.rawValue), entry.value, entry.extra, Int64(entry.completion.rawValue),
+        Int64(entry.shape.rawValue), entry.value.code, entry.extra,
+        Int64(entry.completion.rawValue),
         entry.call, entry.return, Int64(entry.region), entry.version?.major ?? 0,
         entry.version?.minor ?? 0,
       ])
     }
-    digest.mix(contentsOf: history.pool)
+    digest.mix(numbers: history.pool.lazy.map { $0.code })
     for store in databasesAlone {
       for table in schema.tables {
         for row in store.rows(table) { digest.mix(row) }

@@ -58,7 +58,7 @@ package struct HermitageWorkload: Workload {
       "autocommit", default: false, "whether each step is a request of its own")
   }
 
-  package var facts: Facts { Facts(initial: Self.before) }
+  package var facts: Facts { Facts(initial: ValueID(Self.before)) }
 
   /// What a row holds before anybody has written it.
   private static let before: Value = 0

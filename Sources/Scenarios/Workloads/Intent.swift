@@ -197,6 +197,11 @@ public struct Procedure: Sendable {
     return operation
   }
 
+  /// Whether what is sent again has the id of its first attempt.
+  var keepsRequestID: Bool {
+    if case .program(let program) = kind { program.keepsRequestID } else { false }
+  }
+
   /// What a condition that failed means, if it is known to mean that all is done.
   var meaningOfFailedCondition: Answer? {
     if case .program(let program) = kind { program.meaningOfFailedCondition() } else { nil }

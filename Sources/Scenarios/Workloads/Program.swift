@@ -13,12 +13,16 @@ public protocol Program: Sendable {
   var hasWrittenNothing: Bool { get }
   /// What to ask when nobody told how the current request ended; nil: give up.
   mutating func retry() -> Operation?
+  /// Whether what is sent again has the id of its first attempt, so that a strategy with a client table can tell it from a
+  /// new request (Liskov and Cowling, "Viewstamped Replication Revisited", 2012, section 4.1). By default not.
+  var keepsRequestID: Bool { get }
   /// What a condition that failed means, if the program knows better than its caller.
   func meaningOfFailedCondition() -> Answer?
 }
 
 extension Program {
   public mutating func retry() -> Operation? { nil }
+  public var keepsRequestID: Bool { false }
   public func meaningOfFailedCondition() -> Answer? { nil }
 }
 

@@ -4,6 +4,8 @@
 // With an idempotence key the store refuses what it has done already: the key is a counter that can be taken
 // from 0 to -1 once, in the same transaction as the effect. Where there are no transactions the effect
 // itself must be idempotent: an insert into a set.
+//
+// Or the client sends it again under the same request id, and relies on the strategy to know it again.
 
 import Checking
 import Histories
@@ -18,6 +20,7 @@ package struct RetryWorkload: Workload {
 
   private var keys: KeyChooser
   private let isIdempotent: Bool
+  private let keepsRequestID: Bool
   private let attempts: Int
   private let mix: Mix
   private var lastOperation: Value = 0
@@ -26,6 +29,9 @@ package struct RetryWorkload: Workload {
     keys = KeyChooser(&options, default: 3)
     isIdempotent = options.flag(
       "idempotence-key", default: false, "whether the store can tell a retry from a new operation")
+    keepsRequestID = options.flag(
+      "same-request-id", default: false,
+      "whether a retry has the id of its first attempt, for strategies with a client table")
     attempts = options.integer(
       "attempts", default: 4, in: 1...100, "how often a client sends an operation at most")
     mix = Mix(&options, [("apply", 80), ("read", 20)])
@@ -68,7 +74,9 @@ package struct RetryWorkload: Workload {
       function: effect == .increment ? .increment : .append, key: key,
       value: effect == .increment ? 1 : lastOperation,
       procedure: Procedure(
-        Persistent(operation, isGuarded: effect == .guarded, retriesLeft: attempts - 1)))
+        Persistent(
+          operation, isGuarded: effect == .guarded, keepsRequestID: keepsRequestID,
+          retriesLeft: attempts - 1)))
   }
 
   package func finalReads(_ supports: (Operation) -> Bool) -> [Intent] {
@@ -90,12 +98,14 @@ package struct RetryWorkload: Workload {
 private struct Persistent: Program {
   let operation: Operation
   let isGuarded: Bool
+  let keepsRequestID: Bool
   private var retriesLeft: Int
   private var hasRetried = false
 
-  init(_ operation: Operation, isGuarded: Bool, retriesLeft: Int) {
+  init(_ operation: Operation, isGuarded: Bool, keepsRequestID: Bool, retriesLeft: Int) {
     self.operation = operation
     self.isGuarded = isGuarded
+    self.keepsRequestID = keepsRequestID
     self.retriesLeft = retriesLeft
   }
 

@@ -30,7 +30,7 @@ package struct UniquenessWorkload: Workload {
     mix = Mix(&options, [("claim", 80), ("read", 20)])
   }
 
-  package var facts: Facts { Facts(initial: Self.free) }
+  package var facts: Facts { Facts(initial: ValueID(Self.free)) }
 
   package func setup(_ supports: (Operation) -> Bool) -> [Operation] {
     guard supports(.compareAndSet(0, expected: Self.free, new: 1)) else { return [] }

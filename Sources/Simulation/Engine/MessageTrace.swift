@@ -38,6 +38,13 @@ import Histories
   package let cause: Int?
 }
 
+/// What a replica has said of itself by `node.note`.
+package struct TracedNote: Sendable {
+  package let region: Region.ID
+  package let at: Instant
+  package let text: String
+}
+
 /// What was sent during a part of a run.
 package struct MessageTrace: Sendable {
   /// More than anybody can look at; what comes after is not kept.
@@ -45,8 +52,10 @@ package struct MessageTrace: Sendable {
 
   /// In the order in which they were sent.
   package private(set) var messages: [TracedMessage] = []
+  /// In the order in which they were made.
+  package private(set) var notes: [TracedNote] = []
   /// Whether all are here.
-  package var isWhole: Bool { messages.count < Self.most }
+  package var isWhole: Bool { messages.count + notes.count < Self.most }
 
   private let span: Range<Instant>
   /// Where those are that are on their way, by the event that will bring them.
@@ -139,6 +148,10 @@ package struct MessageTrace: Sendable {
 
   @inline(never) mutating func beginBatch(_ region: Int) { batches[region] = Batch() }
 
+  fileprivate mutating func add(_ note: TracedNote) {
+    if span.contains(note.at), isWhole { notes.append(note) }
+  }
+
   fileprivate mutating func finish(_ region: Int, _ effects: [Int]) {
     batches[region].inputs.append((cause, effects))
   }
@@ -166,10 +179,13 @@ extension World {
     messageTrace?.send(kind, from: from, to: to, text, isLost ? loss : nil, at: now)
   }
 
-  /// A replica has worked on an input; these are the messages, answers and timers of its batch so far.
+  /// A replica has worked on an input; these are the messages, answers and timers of its batch so far, and what it has noted.
   @usableFromInline mutating func traceInput(
-    _ region: Int, messages: Int, answers: Int, timers: Int
+    _ region: Int, messages: Int, answers: Int, timers: Int, notes: [String]
   ) {
+    for text in notes {
+      messageTrace?.add(TracedNote(region: Region.ID(region), at: now, text: text))
+    }
     messageTrace?.finish(region, [messages, answers, timers])
   }
 

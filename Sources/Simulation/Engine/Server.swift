@@ -194,13 +194,13 @@ extension World {
     isFlooded = true
   }
 
-  /// Gives the number of the batch's inputs.
-  @usableFromInline mutating func beginBatch(_ region: Int) -> Int {
+  /// Gives the number of the batch's inputs, and the first of them.
+  @usableFromInline mutating func beginBatch(_ region: Int) -> (inputs: Int, first: Input) {
     if isTraced { messageTrace?.beginBatch(region) }
-    return min(servers[region].inbox.count, machine.largestBatch)
+    return (min(servers[region].inbox.count, machine.largestBatch), nextInput(region))
   }
 
-  @usableFromInline mutating func nextInput(_ region: Int) -> Input {
+  @usableFromInline @inline(__always) mutating func nextInput(_ region: Int) -> Input {
     let input = servers[region].inbox.removeFirst()
     note(input, at: region)
     return input
@@ -211,7 +211,11 @@ extension World {
   }
 
   /// A batch has been computed and committed: true if its outputs may leave at once.
-  @usableFromInline mutating func endBatch(_ region: Int, inputs: Int, wrote: Bool) -> Bool {
+  @usableFromInline mutating func endBatch(_ region: Int, inputs: Int, wrote: Bool, isPrimary: Bool)
+    -> Bool
+  {
+    noteRest()
+    note(isPrimary: isPrimary, at: region)
     var takes = machine.cpu * inputs
     let hasDiskFault = !faults.disks.isEmpty && faults.disks[region]?.faults.isEmpty == false
     if wrote, machine.durability == .afterSync {

@@ -9,16 +9,17 @@ import Histories
 extension ReplicaHost {
   /// Takes so many of the inputs that wait, as one transaction; true if that wrote.
   @inlinable @inline(__always) mutating func work(
-    inputs: Int, _ messages: inout Slab<Member.Message>, _ world: inout World
+    inputs: Int, first: Input, _ messages: inout Slab<Member.Message>, _ world: inout World
   ) -> Bool {
     let region = node.region.index
     if branch != world.branch { follow(world.branch) }
     node.trueNow = world.now
     node.clock = world.clocks[region]
     store.begin()
-    var seen = node.replies.count
-    for _ in 0..<inputs {
-      let input = world.nextInput(region)
+    node.takesNotes = world.isTraced
+    var seen = (answers: node.replies.count, messages: node.outgoing.count)
+    for place in 0..<inputs {
+      let input = place == 0 ? first : world.nextInput(region)
       let payload = Int(truncatingIfNeeded: input.payload)
       switch input.kind {
       case .message:
@@ -43,7 +44,6 @@ extension ReplicaHost {
         inspect(&seen, &world) { _ in "the order \(command)" }
       }
     }
-    world.noteRest()
     let wrote = store.commit()
     if let failure = store.failure { world.note(failure: failure, ofDatabase: region) }
     return wrote
@@ -51,19 +51,25 @@ extension ReplicaHost {
 
   /// Looks at what the replica did with an input: what no replica can do is told and taken back.
   ///
-  /// - Parameter seen: How many answers were looked at before.
+  /// - Parameter seen: How many answers and messages were looked at before.
   @inlinable mutating func inspect(
-    _ seen: inout Int, _ world: inout World, input: (Topology) -> String
+    _ seen: inout (answers: Int, messages: Int), _ world: inout World, input: (Topology) -> String
   ) {
     let region = node.region.index
-    while seen < node.replies.count {
-      let request = node.replies[seen].request
+    while seen.answers < node.replies.count {
+      let request = node.replies[seen.answers].request
       if let objection = world.objection(toAnswering: request, from: region) {
         world.blame(region, on: input(node.topology), objection)
-        node.replies.remove(at: seen)
+        node.replies.remove(at: seen.answers)
       } else {
-        seen += 1
+        seen.answers += 1
       }
+    }
+    while world.inspectsMessages, seen.messages < node.outgoing.count {
+      if let objection = world.objection(toSending: node.outgoing[seen.messages].message) {
+        node.slips.append(objection)
+      }
+      seen.messages += 1
     }
     if !node.slips.isEmpty {
       for slip in node.slips { world.blame(region, on: input(node.topology), slip) }
@@ -72,7 +78,8 @@ extension ReplicaHost {
     if world.isTraced {
       world.traceInput(
         region, messages: node.outgoing.count, answers: node.replies.count,
-        timers: node.timers.count)
+        timers: node.timers.count, notes: node.notes)
+      node.notes = []
     }
     if world.checksInvariants, let state = replica?.ask({ $0.invariantState }) {
       if let before = invariantState, let broken = Member.brokenInvariant(from: before, to: state) {
@@ -91,27 +98,10 @@ extension ReplicaHost {
     node.random.branch(branch)
   }
 
-  @inlinable mutating func release(
+  @inlinable @inline(__always) mutating func release(
     _ region: Int, _ messages: inout Slab<Member.Message>, _ world: inout World
   ) {
-    node.outgoing.drain { outgoing in
-      if world.isTraced { world.traceEffect(.message, outgoing.message.label, of: region) }
-      if world.readsLabels { world.announce(outgoing.message.label) }
-      let receivers = outgoing.to.nonzeroBitCount
-      // One use for each receiver and one for us, so that a loss cannot free it under our hands.
-      let slot = messages.insert(outgoing.message, uses: receivers + 1)
-      var bytes = outgoing.message.bytes
-      if world.recordBytes > 0 { bytes += world.bytes(ofRecords: outgoing.message.records) }
-      var rest = outgoing.to
-      while rest != 0 {
-        let copies = world.transmit(
-          slot, from: region, to: rest.trailingZeroBitCount, bytes: bytes)
-        if copies == 0 { messages.discard(slot) }
-        if copies == 2 { messages.uses[slot] += 1 }
-        rest &= rest - 1
-      }
-      messages.discard(slot)
-    }
+    node.outgoing.drain { Self.send($0, from: region, &messages, &world) }
     node.replies.drain { reply in
       if world.isTraced { world.traceEffect(.answer, of: region) }
       world.answer(reply.request, reply.outcome, from: region)
@@ -123,6 +113,26 @@ extension ReplicaHost {
     node.timers.drain { timer in
       if world.isTraced { world.traceEffect(.timer, of: region) }
       world.setTimer(timer.timer, after: timer.after, at: region)
+    }
+  }
+
+  @inlinable @inline(__always) static func send(
+    _ outgoing: Node<Member.Message>.Outgoing, from region: Int,
+    _ messages: inout Slab<Member.Message>, _ world: inout World
+  ) {
+    if world.isTraced { world.traceEffect(.message, outgoing.message.label, of: region) }
+    if world.readsLabels { world.announce(outgoing.message.label) }
+    var bytes = outgoing.message.bytes
+    if world.recordBytes > 0 { bytes += world.bytes(ofRecords: outgoing.message.records) }
+    guard outgoing.to != 0 else { return }
+    let slot = messages.insert(outgoing.message, uses: outgoing.to.nonzeroBitCount)
+    var rest = outgoing.to
+    while rest != 0 {
+      let copies = world.transmit(
+        slot, from: region, to: rest.trailingZeroBitCount, bytes: bytes)
+      if copies == 0 { messages.discard(slot) }
+      if copies == 2 { messages.uses[slot] += 1 }
+      rest &= rest - 1
     }
   }
 }
@@ -175,9 +185,8 @@ extension ReplicaHost {
   }
 
   @inlinable mutating func work(_ region: Int, _ world: inout World) {
-    let inputs = world.beginBatch(region)
-    let wrote = hosts[region].work(inputs: inputs, &messages, &world)
-    world.note(isPrimary: isPrimary(region), at: region)
+    let (inputs, first) = world.beginBatch(region)
+    let wrote = hosts[region].work(inputs: inputs, first: first, &messages, &world)
     if world.checksInvariants {
       if running.count == hosts.count, let state = hosts[region].invariantState {
         running[region] = state
@@ -188,7 +197,7 @@ extension ReplicaHost {
         world.blame(region, on: "its last batch", "breaks an invariant: \(broken)")
       }
     }
-    if world.endBatch(region, inputs: inputs, wrote: wrote) {
+    if world.endBatch(region, inputs: inputs, wrote: wrote, isPrimary: isPrimary(region)) {
       hosts[region].release(region, &messages, &world)
     }
   }

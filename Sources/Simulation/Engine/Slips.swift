@@ -52,6 +52,7 @@ extension World {
 
   /// A request is given to a region's replica.
   mutating func entrust(_ request: Request.ID, to region: Int) {
+    guard entrusted[request.place].region == UInt8(truncatingIfNeeded: region) else { return }
     let life = servers[region].incarnation
     if entrusted[request.place].incarnation != life {
       entrusted[request.place].incarnation = life
@@ -69,6 +70,7 @@ extension World {
       return "answers a request that nobody sent"
     }
     guard entrusted[place].region == UInt8(truncatingIfNeeded: region) else {
+      if askedToo[request.number, default: 0] >> region & 1 == 1 { return nil }
       let other = topology.regions[Int(entrusted[place].region)]
       return "answers a request that went to \(other)"
     }
@@ -85,6 +87,11 @@ extension World {
   @usableFromInline mutating func blame(_ region: Int, on input: String, _ what: String) {
     guard slips.count < Self.mostSlips else { return }
     slips.append(Slip(region: topology.regions[region], at: now, input: input, what: what))
+  }
+
+  /// What is wrong with a message that a replica sends; nil if nothing is.
+  @usableFromInline func objection(toSending message: any Payload) -> String? {
+    objectionToMessage?(message).map { "sends \(message.label), \($0)" }
   }
 
   /// Takes note of an answer that says nothing about what was asked.
@@ -111,7 +118,7 @@ extension World {
   }
 
   /// No replica works any more.
-  @usableFromInline func noteRest() { mark.pointer.pointee.work = .none }
+  @inline(__always) func noteRest() { mark.pointer.pointee.work = .none }
 
   /// Where to read what the world is doing, for as long as it lives.
   package var workMark: UnsafePointer<WorkMark> { UnsafePointer(mark.pointer) }

@@ -1,7 +1,7 @@
 // Simulated time: whole nanoseconds, so that every machine computes the same instants.
 
 /// A point in simulated time: nanoseconds since the run began.
-public struct Instant: Hashable, Comparable, Sendable {
+public struct Instant: Hashable, Comparable, Sendable, Codable {
   /// Since the world began.
   public var nanoseconds: Int64
 
@@ -32,7 +32,7 @@ public struct Instant: Hashable, Comparable, Sendable {
 
 /// A length of simulated time. Shadows Swift's 128-bit `Duration` on purpose: an event loop that
 /// adds two of them for every message wants one register.
-public struct Duration: Hashable, Comparable, Sendable {
+public struct Duration: Hashable, Comparable, Sendable, Codable {
   /// Negative for the way back.
   public var nanoseconds: Int64
 

@@ -57,6 +57,10 @@ public struct World: ~Copyable {
   /// Told of each message that gets into a server, by its label.
   package var observeDelivery:
     ((_ label: String, _ from: Region.ID, _ to: Region.ID, borrowing World) -> Void)?
+  /// Asked of every message that is sent what is wrong with it.
+  package var objectionToMessage: ((any Payload) -> String?)? {
+    didSet { inspectsMessages = objectionToMessage != nil }
+  }
   /// Set to keep `digest.short` after every event.
   package var trail: [UInt64]?
 
@@ -70,6 +74,8 @@ public struct World: ~Copyable {
   @usableFromInline var isTraced = false
   /// Whether a fault waits for a message by its label, which takes longer to make than the message to send.
   @usableFromInline var readsLabels = false
+  /// Whether there is an `objectionToMessage`, as a word that replicas' modules read.
+  @usableFromInline var inspectsMessages = false
   /// Whether the strategy knows of no orders: they do nothing then.
   @usableFromInline var ignoresOrders = false
   /// Whether a region took over because an operator forced it to, whatever it lacked.
@@ -96,6 +102,8 @@ public struct World: ~Copyable {
   let seed: UInt64
   /// Every request so far, in the order of their numbers.
   var entrusted = UniqueArray<Entrusted>()
+  /// By their numbers, the regions that requests were sent again to besides their first, a bit each.
+  var askedToo: [Int64: UInt64] = [:]
   /// What strategies' code did that no replica can, in the order in which it did.
   package internal(set) var slips: [Slip] = []
   /// The changes of primary that strategies have told of, in order.
@@ -164,13 +172,20 @@ public struct World: ~Copyable {
 
   /// Sends a request from a client to a region; gives the number its answer will carry.
   ///
-  /// - Parameter place: Where the client lives, for good; nil if right beside the region.
+  /// - Parameters:
+  ///   - place: Where the client lives, for good; nil if right beside the region.
+  ///   - again: The number of a request of this client that it is another attempt of; nil: it is a new one.
   @discardableResult
   package mutating func request(
-    _ operation: Operation, from client: UInt32, living place: Int? = nil, at region: Region.ID
+    _ operation: Operation, from client: UInt32, living place: Int? = nil, at region: Region.ID,
+    again: Int64? = nil
   ) -> Request.ID {
-    entrusted.append(Entrusted(client: client, region: region.raw))
-    let id = Request.ID(number: Int64(entrusted.count), client: client)
+    if let again {
+      askedToo[again, default: 0] |= 1 << region.index
+    } else {
+      entrusted.append(Entrusted(client: client, region: region.raw))
+    }
+    let id = Request.ID(number: again ?? Int64(entrusted.count), client: client)
     let origin = UInt8((place ?? -1) + 1)
     if origin > 0 { note(client, livesAt: origin) }
     let arrivals = network.send(

@@ -5,7 +5,7 @@
 import Histories
 
 /// The first state of those that look alike, and how it came about.
-@usableFromInline struct ArchiveCell<Member: Replica & Hashable> where Member.Message: Hashable {
+@usableFromInline struct ArchiveCell<Member: Replica & Hashable> {
   @usableFromInline let state: SystemState<Member>
   @usableFromInline let moves: [Move<Member.Message>]
   /// How many walks began here.

@@ -4,7 +4,7 @@
 import Histories
 
 /// A step that can be taken in other states, too, where something like it is possible.
-@usableFromInline struct Move<Message: Payload & Hashable> {
+@usableFromInline struct Move<Message: Payload> {
   @usableFromInline let choice: Choice
   /// The message that arrives.
   @usableFromInline let flight: Flight<Message>?

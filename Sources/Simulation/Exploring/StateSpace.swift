@@ -8,7 +8,7 @@
 import Histories
 
 @usableFromInline final class StateSpace<Kind: Strategy>
-where Kind.Member: Hashable, Kind.Member.Message: Hashable {
+where Kind.Member: Hashable {
   @usableFromInline typealias Member = Kind.Member
   @usableFromInline typealias State = SystemState<Member>
 

@@ -59,7 +59,7 @@ import Histories
 }
 
 /// A message on its way. One that is lost is one that never arrives.
-@usableFromInline struct Flight<Message: Payload & Hashable> {
+@usableFromInline struct Flight<Message: Payload> {
   @usableFromInline final class Content {
     @usableFromInline let message: Message
     @usableFromInline let from: Region.ID
@@ -98,7 +98,7 @@ import Histories
   }
 }
 
-@usableFromInline struct SystemState<Member: Replica & Hashable> where Member.Message: Hashable {
+@usableFromInline struct SystemState<Member: Replica & Hashable> {
   /// By region.
   @usableFromInline var machines: [MachineState<Member>]
   /// What their clocks show.

@@ -5,8 +5,7 @@
 import Histories
 
 /// A machine after an input, and its effects.
-@usableFromInline final class Transition<Member: Replica & Hashable>
-where Member.Message: Hashable {
+@usableFromInline final class Transition<Member: Replica & Hashable> {
   @usableFromInline let machine: MachineState<Member>
   @usableFromInline let sent: [Flight<Member.Message>]
   @usableFromInline let replies: [(request: Request.ID, outcome: Outcome)]

@@ -146,7 +146,7 @@ extension RandomHistories {
   /// Inserts of distinct values and reads of some of them.
   fileprivate mutating func inserts() -> History {
     var history = History()
-    var value: Int64 = 0
+    var value: ValueID = 0
     for slot in slots(3 + generator.below(6)) {
       if generator.chance(60) {
         value += 1
@@ -156,7 +156,9 @@ extension RandomHistories {
       var read = entry(slot, .read, key: 0)
       read.shape = .none
       if slot.completion == .ok {
-        let seen = (1..<max(value + 2, 2)).filter { _ in generator.chance(75) }
+        let seen = (1..<max(value.code + 2, 2)).map { ValueID($0) }.filter { _ in
+          generator.chance(75)
+        }
         (read.shape, (read.value, read.extra)) = (.list, history.store(seen))
       }
       history.append(read)
@@ -176,7 +178,7 @@ extension RandomHistories {
     }
     for (place, slot) in slots(3 + generator.below(6)).enumerated() {
       var entry = entry(slot, .read, key: 0)
-      let value = Int64(place / 2) - (generator.chance(40) ? 2 : 0)
+      let value = ValueID(place / 2) - (generator.chance(40) ? 2 : 0)
       (entry.shape, entry.value) = slot.completion == .ok ? (.scalar, max(0, value)) : (.none, 0)
       history.append(entry)
     }
@@ -189,7 +191,7 @@ extension RandomHistories {
     let fail = generator.pick([35, 60, 80])
     for slot in slots(2 + generator.below(7), info: 15, fail: fail) {
       let key = Key(generator.below(2))
-      history.append(entry(slot, .insert, key: key, value: Int64(history.count)))
+      history.append(entry(slot, .insert, key: key, value: ValueID(history.count)))
     }
     return history
   }

@@ -71,9 +71,9 @@ private struct BruteOrder {
     return true
   }
 
-  private func seen(_ place: Int) -> Value? {
+  private func seen(_ place: Int) -> ValueID? {
     let operation = operations[place]
-    if operation.function == .compareAndSet { return operation.extra }
+    if operation.function == .compareAndSet { return operation.expected }
     return operation.shape == .none ? nil : operation.value
   }
 

@@ -30,7 +30,7 @@ struct BruteData: BruteJudge {
   }
 
   /// The values of the writes that are lost.
-  func lostWrites() -> [Value] {
+  func lostWrites() -> [ValueID] {
     let seen = finals.map(\.entry).filter { $0.shape == .scalar }
     let writes = all(.write)
     return writes.filter { write in
@@ -65,11 +65,11 @@ struct BruteData: BruteJudge {
     }
     return finals.allSatisfy { read in
       Set(read.list).count == read.list.count
-        && (1...4).allSatisfy { read.list.contains($0) ? mayBe($0, read) : mayMiss($0, read) }
+        && [1, 2, 3, 4].allSatisfy { read.list.contains($0) ? mayBe($0, read) : mayMiss($0, read) }
     }
   }
 
-  private func mayBe(_ element: Int64, _ read: Draft) -> Bool {
+  private func mayBe(_ element: ValueID, _ read: Draft) -> Bool {
     let inserts = all(.insert).filter { $0.value == element }
     return !all(.remove).contains { remove in
       remove.value == element && precedes(remove, read.entry)
@@ -77,7 +77,7 @@ struct BruteData: BruteJudge {
     }
   }
 
-  private func mayMiss(_ element: Int64, _ read: Draft) -> Bool {
+  private func mayMiss(_ element: ValueID, _ read: Draft) -> Bool {
     let removes = all(.remove).filter { $0.value == element }
     return !all(.insert).contains { insert in
       insert.value == element && precedes(insert, read.entry)
@@ -88,8 +88,8 @@ struct BruteData: BruteJudge {
   // MARK: Counters
 
   /// Whether some of all increments make a count.
-  private func canMake(_ count: Int64) -> Bool {
-    all(.increment).reduce(into: Set<Int64>([0])) { sums, increment in
+  private func canMake(_ count: ValueID) -> Bool {
+    all(.increment).reduce(into: Set<ValueID>([0])) { sums, increment in
       sums.formUnion(sums.map { $0 + increment.value })
     }.contains(count)
   }
@@ -98,8 +98,8 @@ struct BruteData: BruteJudge {
   func counterHolds(allSettled: Bool = false) -> Bool {
     for read in drafts.map(\.entry) where read.function == .read && read.completion == .ok {
       let isFinal = read.isFinal || allSettled
-      var sure: Int64 = 0
-      var maybe: [Int64] = []
+      var sure: ValueID = 0
+      var maybe: [ValueID] = []
       for increment in all(.increment) {
         if isFinal, precedes(increment, read) {
           sure += increment.value

@@ -53,7 +53,7 @@ struct BruteIsolation {
     all = rows.map { Transaction(row: $0) }
     for place in all.indices {
       let steps = Array(history.steps(of: all[place].row))
-      var seen: [Key: [Int64]] = [:]
+      var seen: [Key: [ValueID]] = [:]
       for step in steps {
         if step.function != .read {
           all[place].writes.insert(step.key)
@@ -69,7 +69,7 @@ struct BruteIsolation {
 
   /// Of any two lists of a key one begins with the other.
   private mutating func compareLists() {
-    var lists: [(key: Key, values: [Int64])] = []
+    var lists: [(key: Key, values: [ValueID])] = []
     for transaction in all where history.completions[transaction.row] == .ok {
       for step in history.steps(of: transaction.row) where step.function == .read {
         lists.append((step.key, elements(step)))
@@ -84,7 +84,7 @@ struct BruteIsolation {
 
   /// Notes a read, which must agree with what its own transaction saw and wrote before.
   private mutating func read(
-    _ place: Int, _ step: Step, _ steps: [Step], _ seen: inout [Key: [Int64]]
+    _ place: Int, _ step: Step, _ steps: [Step], _ seen: inout [Key: [ValueID]]
   ) {
     let values = elements(step)
     let known = seen[step.key]
@@ -92,7 +92,7 @@ struct BruteIsolation {
     guard isConsistent, known == nil || isList else { return }
     var outside = values
     // Own appends before this read are at the end of the list.
-    var own: [Int64] = []
+    var own: [ValueID] = []
     if isList {
       for other in steps {
         if other == step { break }
@@ -128,16 +128,16 @@ struct BruteIsolation {
     all[place].chains.append(Read(key: step.key, writers: writers))
   }
 
-  private func elements(_ step: Step) -> [Int64] {
+  private func elements(_ step: Step) -> [ValueID] {
     switch step.shape {
     case .scalar: [step.value]
-    case .list: Array(history.pool[Int(step.value)..<Int(step.value + step.extra)])
+    case .list: Array(history.list(of: step))
     default: []
     }
   }
 
   /// What a transaction leaves of its own in a key: all its appends, or its last write.
-  private func final(_ row: Int, _ key: Key) -> [Int64] {
+  private func final(_ row: Int, _ key: Key) -> [ValueID] {
     let own = history.steps(of: row).filter { $0.function != .read && $0.key == key }.map(\.value)
     return isList ? own : Array(own.suffix(1))
   }

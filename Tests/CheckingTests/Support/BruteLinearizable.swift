@@ -54,7 +54,7 @@ struct BruteLinearizable {
     }
   }
 
-  private func place(_ own: [Entry], _ placed: [Bool], _ state: Value?) -> Bool {
+  private func place(_ own: [Entry], _ placed: [Bool], _ state: ValueID?) -> Bool {
     var isDone = true
     for next in own.indices where !placed[next] && isRequired(own[next]) { isDone = false }
     if isDone { return true }
@@ -79,15 +79,15 @@ struct BruteLinearizable {
   }
 
   /// The state after an operation; nil if it could not have answered so.
-  private func step(_ entry: Entry, _ state: Value?) -> (state: Value?, Void)? {
+  private func step(_ entry: Entry, _ state: ValueID?) -> (state: ValueID?, Void)? {
     switch entry.function {
     case .read:
       let seen = entry.shape == .none ? facts.initial : entry.value
       return seen == state ? (state, ()) : nil
     case .write: return (entry.value, ())
     default:
-      if entry.completion == .fail { return state != entry.extra ? (state, ()) : nil }
-      return state == entry.extra ? (entry.value, ()) : nil
+      if entry.completion == .fail { return state != entry.expected ? (state, ()) : nil }
+      return state == entry.expected ? (entry.value, ()) : nil
     }
   }
 }

@@ -160,8 +160,8 @@ struct BruteModel {
       var now = state
       while now.count < 3 { now.append(0) }
       for step in operation.steps {
-        if step.function == .write { now[Int(step.key)] = step.value }
-        if step.function == .read, isKnown, now[Int(step.key)] != step.value { return [] }
+        if step.function == .write { now[Int(step.key)] = step.value.code }
+        if step.function == .read, isKnown, now[Int(step.key)] != step.value.code { return [] }
       }
       return [now]
     }
@@ -249,7 +249,8 @@ struct RandomModels {
       let function: Function = generator.chance(50) ? .read : .write
       let key = Key(generator.below(2))
       let value = Int64(1 + generator.below(2))
-      operation.steps.append(Step(function: function, key: key, shape: .scalar, value: value))
+      operation.steps.append(
+        Step(function: function, key: key, shape: .scalar, value: ValueID(value)))
     }
     return operation
   }
@@ -275,8 +276,8 @@ struct RandomModels {
         var now = state
         while now.count < 3 { now.append(0) }
         for (at, step) in operation.steps.enumerated() {
-          if step.function == .write { now[Int(step.key)] = step.value }
-          model.operations[place].steps[at].value = now[Int(step.key)]
+          if step.function == .write { now[Int(step.key)] = step.value.code }
+          model.operations[place].steps[at].value = ValueID(now[Int(step.key)])
         }
       default: break
       }
@@ -299,7 +300,7 @@ struct RandomModels {
     } else if kind == .counter, operation.function == .read {
       operation.value += 1
     } else if kind == .registers, let last = operation.steps.last, last.function == .read {
-      operation.steps[operation.steps.count - 1].value = Int64(generator.below(3))
+      operation.steps[operation.steps.count - 1].value = ValueID(generator.below(3))
     }
   }
 }
@@ -391,7 +392,7 @@ extension BruteModel {
   private func steps(_ operation: ModelOperation, hidesReads: Bool) -> String {
     let all = operation.steps.map { step in
       let hides = hidesReads && step.function == .read
-      return "[:\(step.function.name) \(step.key) \(hides ? "nil" : String(step.value))]"
+      return "[:\(step.function.name) \(step.key) \(hides ? "nil" : String(step.value.code))]"
     }
     return "[\(all.joined(separator: " "))]"
   }

@@ -148,7 +148,7 @@ struct BruteObjects: BruteJudge {
       let added = changes.filter { change in
         change.value > 0 && chosen.contains { mayBeSeen(change, by: $0) }
       }
-      let supply: Int64 = added.reduce(5) { $0 + $1.value }
+      let supply: ValueID = added.reduce(5) { $0 + $1.value }
       return chosen.reduce(supply) { $0 + $1.value } >= 0
     }
   }
@@ -288,7 +288,7 @@ struct BruteObjects: BruteJudge {
 
   /// No pair of updates started from the same value, unless somebody read together what both led to.
   func updatesHold() -> Bool {
-    var changes = all(.compareAndSet).map { (from: $0.entry.extra, to: $0.entry.value) }
+    var changes = all(.compareAndSet).map { (from: $0.entry.expected, to: $0.entry.value) }
     // Who was given siblings and writes next has merged them.
     for (place, write) in drafts.enumerated()
     where write.entry.function == .write && write.entry.completion != .fail {
@@ -301,7 +301,7 @@ struct BruteObjects: BruteJudge {
       changes += last.list.map { (from: $0, to: write.entry.value) }
     }
     /// All that came of a value.
-    func line(of value: Value) -> Set<Value> {
+    func line(of value: ValueID) -> Set<ValueID> {
       var line: Set = [value]
       while let more = changes.first(where: { line.contains($0.from) && !line.contains($0.to) }) {
         line.insert(more.to)
@@ -378,7 +378,7 @@ struct BruteObjects: BruteJudge {
   }
 
   /// Whether some order of values agrees with all lists, by trying them all.
-  private func hasOrder(of left: [Int64], _ chosen: [Int64], _ lists: [[Int64]]) -> Bool {
+  private func hasOrder(of left: [ValueID], _ chosen: [ValueID], _ lists: [[ValueID]]) -> Bool {
     if left.isEmpty {
       return lists.allSatisfy { list in
         let places = list.compactMap { chosen.firstIndex(of: $0) }

@@ -42,7 +42,7 @@ struct BruteSessions {
 
   /// Whether all pairs are in order when writes have these places; reads have that of their value's
   /// write, the initial value is below all. Reads of what has no place are left out.
-  func holds(_ places: [Value: Int]) -> Bool {
+  func holds(_ places: [ValueID: Int]) -> Bool {
     for (rule, earlier, later) in pairs() {
       guard let left = place(earlier, places), let right = place(later, places) else { continue }
       if right < left { return false }
@@ -64,6 +64,24 @@ struct BruteSessions {
       if !orders(Set(values).sorted()).contains(where: { own.holds($0) }) { return false }
     }
     return true
+  }
+
+  /// Whether on some key other rules can be kept, but not together with these. Reads of the initial value order no writes.
+  func mayBeToBlame() -> Bool {
+    let others = (PairRule.all["session-guarantees"] ?? []).filter { !rules.contains($0) }
+    return Set(entries.map(\.key)).contains { key in
+      func canBeKept(_ rules: [PairRule]) -> Bool {
+        BruteSessions(
+          entries: entries.filter { $0.key == key }, rules: rules, skipsEmptyReads: true
+        )
+        .someOrderHolds()
+      }
+      return !canBeKept(rules + others)
+        && (1..<1 << others.count).contains { choice in
+          let some = others.indices.filter { choice >> $0 & 1 == 1 }.map { others[$0] }
+          return canBeKept(some) && !canBeKept(some + rules)
+        }
+    }
   }
 
   /// Whether an operation happened for certain: nobody else can have written what was read.
@@ -94,14 +112,14 @@ struct BruteSessions {
     return pairs
   }
 
-  private func place(_ entry: Entry, _ places: [Value: Int]) -> Int? {
+  private func place(_ entry: Entry, _ places: [ValueID: Int]) -> Int? {
     if entry.function == .read, entry.shape == .none { return skipsEmptyReads ? nil : -1 }
     return places[entry.value]
   }
 
-  private func orders(_ values: [Value]) -> [[Value: Int]] {
+  private func orders(_ values: [ValueID]) -> [[ValueID: Int]] {
     guard let last = values.last else { return [[:]] }
-    var result: [[Value: Int]] = []
+    var result: [[ValueID: Int]] = []
     for order in orders(Array(values.dropLast())) {
       for gap in 0..<values.count {
         var longer = order.mapValues { $0 >= gap ? $0 + 1 : $0 }

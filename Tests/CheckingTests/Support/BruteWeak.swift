@@ -152,7 +152,7 @@ struct RandomTransactions {
     let count = 1 + generator.below(8)
     let keys = 1 + generator.below(3)
     let processes = 1 + generator.below(4)
-    var value: Int64 = 0
+    var value: ValueID = 0
     var shells: [[Step]] = []
     for _ in 0..<count {
       let length = 1 + generator.below(4)
@@ -193,8 +193,8 @@ struct RandomTransactions {
       for at in shells[place].indices where shells[place][at].function == .read {
         let key = shells[place][at].key
         let own = shells[place][..<at].last { $0.function == .write && $0.key == key }
-        var finals: [Int64] = []
-        var all: [Int64] = []
+        var finals: [ValueID] = []
+        var all: [ValueID] = []
         for other in shells.indices where !isSequential || other < place {
           let writes = shells[other].filter { $0.function == .write && $0.key == key }
           all += writes.map(\.value)
@@ -202,7 +202,7 @@ struct RandomTransactions {
             finals.append(last.value)
           }
         }
-        var seen: Int64?
+        var seen: ValueID?
         if let own, generator.chance(95) {
           seen = own.value
         } else if generator.chance(4), !all.isEmpty {

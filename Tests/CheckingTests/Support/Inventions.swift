@@ -17,8 +17,8 @@ extension History {
   }
 
   /// What a row wrote, or read; a compare-and-set does both.
-  private func contents(of row: Int, asRead: Bool = false) -> [Value] {
-    if asRead, functions[row] == .compareAndSet { return [extras[row]] }
+  private func contents(of row: Int, asRead: Bool = false) -> [ValueID] {
+    if asRead, functions[row] == .compareAndSet { return [expected(of: row)] }
     return switch shapes[row] {
     case .scalar: [values[row]]
     case .list: Array(list(of: row))
@@ -26,17 +26,17 @@ extension History {
     }
   }
 
-  private func isExplained(_ value: Value, by read: Int, _ facts: Facts) -> Bool {
+  private func isExplained(_ value: ValueID, by read: Int, _ facts: Facts) -> Bool {
     let changes = (0..<count).filter {
       keys[$0] == keys[read] && $0 != read && functions[$0] != .read && functions[$0] != .dequeue
     }
     guard changes.contains(where: { functions[$0] == .increment }) else {
       return changes.contains { contents(of: $0).contains(value) }
-        || changes.isEmpty && value == facts.counterStart
+        || changes.isEmpty && value == ValueID(facts.counterStart)
     }
     return (0..<(1 << changes.count)).contains { choice in
       let chosen = changes.indices.filter { choice >> $0 & 1 == 1 }
-      return chosen.reduce(facts.counterStart) { $0 + values[changes[$1]] } == value
+      return chosen.reduce(ValueID(facts.counterStart)) { $0 + values[changes[$1]] } == value
     }
   }
 }

@@ -6,7 +6,7 @@ import Histories
 /// Rows before their lists are in a pool.
 struct Draft {
   var entry: Entry
-  var list: [Int64] = []
+  var list: [ValueID] = []
 }
 
 extension [Draft] {
@@ -29,7 +29,7 @@ extension History {
 
 extension RandomHistories {
   private func finalRead(
-    _ region: Int, _ key: Key, after time: Int64, shape: Shape, value: Int64 = 0
+    _ region: Int, _ key: Key, after time: Int64, shape: Shape, value: ValueID = 0
   ) -> Entry {
     Entry(
       process: Int32(900 + region), function: .read, key: key, shape: shape, value: value,
@@ -50,7 +50,7 @@ extension RandomHistories {
     let isRepeating = !versions && generator.chance(40)
     var drafts = slots.enumerated().map { place, slot in
       let value = isRepeating ? 1 + generator.below(2) : place + 1
-      return Draft(entry: entry(slot, .write, key: 0, value: Value(value)))
+      return Draft(entry: entry(slot, .write, key: 0, value: ValueID(value)))
     }
     if versions {
       let order =
@@ -62,7 +62,7 @@ extension RandomHistories {
     for region in 0..<2 {
       let value = generator.chance(85) ? common : generator.below(drafts.count + 2)
       var read = finalRead(region, 0, after: end, shape: value == 0 ? .none : .scalar)
-      read.value = Int64(value)
+      read.value = ValueID(value)
       if value >= 1, value <= drafts.count { read.version = drafts[value - 1].entry.version }
       drafts.append(Draft(entry: read))
     }
@@ -83,13 +83,13 @@ extension RandomHistories {
     var drafts: [Draft] = []
     for slot in slots {
       let draw = generator.below(100)
-      let element = Int64(1 + generator.below(3))
+      let element = ValueID(1 + generator.below(3))
       let function: Function = draw < 45 ? .insert : draw < 70 ? .remove : .read
       var draft = Draft(entry: entry(slot, function, key: 0, value: element))
       if function == .read { draft.entry.shape = slot.completion == .ok ? .list : .none }
       drafts.append(draft)
     }
-    var state: [Int64] = []
+    var state: [ValueID] = []
     for place in serviceOrder(slots) {
       switch drafts[place].entry.function {
       case .insert:
@@ -104,7 +104,7 @@ extension RandomHistories {
     }
     if generator.chance(wrong) {
       for place in drafts.indices where drafts[place].entry.shape == .list && generator.chance(50) {
-        let element = Int64(1 + generator.below(4))
+        let element = ValueID(1 + generator.below(4))
         if drafts[place].list.contains(element), generator.chance(90) {
           drafts[place].list.removeAll { $0 == element }
         } else {
@@ -120,10 +120,10 @@ extension RandomHistories {
     let slots = slots(2 + generator.below(6))
     var drafts = slots.enumerated().map { place, slot in
       let isRead = place > 0 && generator.chance(30)
-      let amount = isRead ? 0 : Int64(generator.pick([1, 1, 2, 3, -1, -2]))
+      let amount = isRead ? 0 : ValueID(generator.pick([1, 1, 2, 3, -1, -2]))
       return Draft(entry: entry(slot, isRead ? .read : .increment, key: 0, value: amount))
     }
-    var state: Int64 = 0
+    var state: ValueID = 0
     for place in serviceOrder(slots) {
       if drafts[place].entry.function == .read {
         drafts[place].entry.value = state
@@ -138,7 +138,7 @@ extension RandomHistories {
     if generator.chance(wrong) {
       for place in drafts.indices
       where drafts[place].entry.function == .read && generator.chance(60) {
-        drafts[place].entry.value += Int64(generator.below(7) - 3)
+        drafts[place].entry.value += ValueID(generator.below(7) - 3)
       }
     }
     return drafts
@@ -149,9 +149,9 @@ extension RandomHistories {
     slots(1 + generator.below(3), info: 5, fail: 5).map { slot in
       var draft = Draft(entry: entry(slot, .read, key: 0))
       draft.entry.shape = slot.completion == .ok ? .map : .none
-      let first = Int64(generator.below(generator.chance(20) ? 35 : 20))
-      let third = Int64(5)
-      let sum: Int64 = generator.chance(20) ? 29 : 30
+      let first = ValueID(generator.below(generator.chance(20) ? 35 : 20))
+      let third = ValueID(5)
+      let sum: ValueID = generator.chance(20) ? 29 : 30
       draft.list = [0, first, 1, sum - third - first, 2, third]
       if generator.chance(10) { draft.list.removeLast(2) }
       return draft

@@ -57,61 +57,61 @@ struct RandomHistories {
     return moments.sorted { ($0.0, $0.1) < ($1.0, $1.1) }.map(\.2)
   }
 
-  func entry(_ slot: Slot, _ function: Function, key: Key, value: Int64 = 0, extra: Int64 = 0)
+  func entry(_ slot: Slot, _ function: Function, key: Key, value: ValueID = 0, extra: ValueID = 0)
     -> Entry
   {
     Entry(
-      process: slot.process, function: function, key: key, value: value, extra: extra,
+      process: slot.process, function: function, key: key, value: value, extra: extra.code,
       completion: slot.completion, call: slot.call, return: slot.end)
   }
 
   /// Registers. With unique values writes write 1, 2, ...; else values come from a few, with cas.
   mutating func registers(
-    unique: Bool, keys: Int = 1, most: Int = 8, wrong: Int = 55, initial: Value? = nil,
+    unique: Bool, keys: Int = 1, most: Int = 8, wrong: Int = 55, initial: ValueID? = nil,
     cas: Int? = nil, info: Int = 12, fail: Int = 8, processes: Int = 3, reads: Int = 50,
     changed: Int = 40
   ) -> [Entry] {
     let slots = slots(
       2 + generator.below(most - 1), processes: processes, info: info, fail: fail)
     var entries: [Entry] = []
-    var next: Value = 1
+    var next: ValueID = 1
     for slot in slots {
       let key = Key(generator.below(keys))
       let draw = generator.below(100)
       if draw < reads {
         entries.append(entry(slot, .read, key: key))
       } else if draw < 100 - (cas ?? (unique ? 0 : 28)) {
-        let value = unique ? next : Value(1 + generator.below(3))
+        let value = unique ? next : ValueID(1 + generator.below(3))
         next += 1
         entries.append(entry(slot, .write, key: key, value: value))
       } else {
-        let new = unique ? next : Value(1 + generator.below(3))
-        let old = Value(1 + generator.below(unique ? max(1, Int(next)) : 3))
+        let new = unique ? next : ValueID(1 + generator.below(3))
+        let old = ValueID(1 + generator.below(unique ? max(1, Int(next.code)) : 3))
         next += 1
         entries.append(entry(slot, .compareAndSet, key: key, value: new, extra: old))
       }
     }
-    var state: [Key: Value] = [:]
+    var state: [Key: ValueID] = [:]
     for place in serviceOrder(slots) {
       let key = entries[place].key
       switch entries[place].function {
       case .read: answer(&entries[place], state[key] ?? initial)
       case .write: state[key] = entries[place].value
       default:
-        if let current = state[key] ?? initial { entries[place].extra = current }
-        if entries[place].extra == state[key] ?? initial { state[key] = entries[place].value }
+        if let current = state[key] ?? initial { entries[place].expected = current }
+        if entries[place].expected == state[key] ?? initial { state[key] = entries[place].value }
       }
     }
     if generator.chance(wrong) {
       for place in entries.indices
       where entries[place].function == .read && generator.chance(changed) {
-        let value = Value(generator.below(unique ? Int(next) + 1 : 5))
+        let value = ValueID(generator.below(unique ? Int(next.code) + 1 : 5))
         answer(&entries[place], value == 0 ? nil : value)
       }
       for place in entries.indices
       where entries[place].function == .compareAndSet && generator.chance(15) {
-        let old = Value(1 + generator.below(unique ? max(1, Int(next) - 1) : 3))
-        if old != entries[place].value || !unique { entries[place].extra = old }
+        let old = ValueID(1 + generator.below(unique ? max(1, Int(next.code) - 1) : 3))
+        if old != entries[place].value || !unique { entries[place].expected = old }
       }
     }
     return entries
@@ -138,11 +138,11 @@ struct RandomHistories {
   /// Gives writes a random true order, and reads what their value's write has.
   mutating func versioned(
     _ entries: [Entry]
-  ) -> (entries: [Entry], places: [Value: Int]) {
+  ) -> (entries: [Entry], places: [ValueID: Int]) {
     let values = entries.filter { $0.function == .write }.map(\.value)
     let inOrder = generator.chance(50)
     let order = inOrder ? values : generator.shuffled(values)
-    var places: [Value: Int] = [:]
+    var places: [ValueID: Int] = [:]
     for (place, value) in order.enumerated() { places[value] = place }
     let versioned = entries.map { entry in
       var entry = entry
@@ -158,7 +158,7 @@ struct RandomHistories {
     return (versioned, places)
   }
 
-  func answer(_ entry: inout Entry, _ value: Value?) {
+  func answer(_ entry: inout Entry, _ value: ValueID?) {
     guard entry.completion == .ok, let value else {
       (entry.shape, entry.value) = (.none, 0)
       return

@@ -17,10 +17,10 @@ struct RandomIsolation {
     let count = 2 + dice.below(mostTransactions - 1)
     let keys = 1 + dice.below(3)
     let processes = 1 + dice.below(3)
-    var states: [[[Int64]]] = [[[Int64]](repeating: [], count: keys)]
+    var states: [[[ValueID]]] = [[[ValueID]](repeating: [], count: keys)]
     var history = History()
     var ends = [Int64](repeating: 0, count: processes)
-    var value: Int64 = 0
+    var value: ValueID = 0
     var clock: Int64 = 0
     var entries: [Entry] = []
     // Who reads amiss, if anybody does.
@@ -31,7 +31,7 @@ struct RandomIsolation {
       var view = latest
       if kind == 1 || kind == 2, dice.below(2) == 0 { view = states[dice.below(states.count)] }
       if kind == 3 { view = (0..<keys).map { states[dice.below(states.count)][$0] } }
-      var own = [[Int64]](repeating: [], count: keys)
+      var own = [[ValueID]](repeating: [], count: keys)
       var steps: [Step] = []
       let outcome = dice.below(20)
       let completion: Completion = outcome == 0 ? .fail : outcome < 3 ? .info : .ok
@@ -73,7 +73,7 @@ struct RandomIsolation {
   }
 
   private mutating func read(
-    _ key: Key, _ list: [Int64], _ completion: Completion, _ history: inout History
+    _ key: Key, _ list: [ValueID], _ completion: Completion, _ history: inout History
   ) -> Step {
     guard completion == .ok else {
       return Step(function: .read, key: key, shape: .none, value: 0)

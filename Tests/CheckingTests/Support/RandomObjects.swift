@@ -5,7 +5,7 @@ import Checking
 import Histories
 
 extension RandomHistories {
-  private func finalRead(after drafts: [Draft], list: [Int64]) -> Draft {
+  private func finalRead(after drafts: [Draft], list: [ValueID]) -> Draft {
     let end = drafts.map(\.entry).reduce(0) {
       max($0, $1.call, $1.return == History.never ? 0 : $1.return)
     }
@@ -19,11 +19,11 @@ extension RandomHistories {
   mutating func queues() -> [Draft] {
     let slots = slots(2 + generator.below(6))
     var drafts = slots.enumerated().map { place, slot in
-      let element = Int64(generator.chance(70) ? place + 1 : 1 + generator.below(3))
+      let element = ValueID(generator.chance(70) ? place + 1 : 1 + generator.below(3))
       let function: Function = generator.chance(55) ? .enqueue : .dequeue
       return Draft(entry: entry(slot, function, key: 0, value: element))
     }
-    var state: [Int64] = []
+    var state: [ValueID] = []
     for place in serviceOrder(slots) {
       if drafts[place].entry.function == .enqueue {
         state.append(drafts[place].entry.value)
@@ -36,13 +36,13 @@ extension RandomHistories {
     for place in drafts.indices where drafts[place].entry.function == .dequeue {
       if drafts[place].entry.completion != .ok { drafts[place].entry.shape = .none }
       guard drafts[place].entry.shape == .scalar, generator.chance(12) else { continue }
-      drafts[place].entry.value = Int64(1 + generator.below(6))
+      drafts[place].entry.value = ValueID(1 + generator.below(6))
     }
     if generator.chance(70) {
       if !state.isEmpty, generator.chance(25) {
         state.remove(at: generator.below(state.count))
       }
-      if generator.chance(8) { state.append(Int64(1 + generator.below(3))) }
+      if generator.chance(8) { state.append(ValueID(1 + generator.below(3))) }
       drafts.append(finalRead(after: drafts, list: state))
     }
     return drafts
@@ -52,7 +52,7 @@ extension RandomHistories {
   mutating func identifiers() -> [Draft] {
     slots(2 + generator.below(7)).enumerated().map { place, slot in
       let value = generator.chance(85) ? place : generator.below(5)
-      return Draft(entry: entry(slot, .generate, key: 0, value: Int64(value)))
+      return Draft(entry: entry(slot, .generate, key: 0, value: ValueID(value)))
     }
   }
 
@@ -61,10 +61,10 @@ extension RandomHistories {
     let slots = slots(2 + generator.below(7), info: 20, fail: 15)
     var drafts = slots.enumerated().map { place, slot in
       generator.chance(60)
-        ? Draft(entry: entry(slot, .compareAndSet, key: 0, value: Int64(place + 1)))
+        ? Draft(entry: entry(slot, .compareAndSet, key: 0, value: ValueID(place + 1)))
         : Draft(entry: entry(slot, .read, key: 0))
     }
-    var state: Int64 = 0
+    var state: ValueID = 0
     for place in serviceOrder(slots) {
       if drafts[place].entry.function == .read {
         drafts[place].entry.value = state
@@ -77,7 +77,7 @@ extension RandomHistories {
     for place in drafts.indices where drafts[place].entry.function == .read {
       guard drafts[place].entry.completion == .ok else { continue }
       let failed = drafts.filter { $0.entry.completion == .fail && $0.entry.value > 0 }
-      if generator.chance(12) { drafts[place].entry.value = Int64(generator.below(7)) }
+      if generator.chance(12) { drafts[place].entry.value = ValueID(generator.below(7)) }
       if !failed.isEmpty, generator.chance(12) {
         drafts[place].entry.value = generator.pick(failed).entry.value
       }
@@ -91,11 +91,11 @@ extension RandomHistories {
     let slots = slots(2 + generator.below(6))
     var drafts = slots.map { slot in
       let draw = slot.call == slots[0].call ? 0 : generator.below(100)
-      let amount = Int64(draw < 60 ? -1 - generator.below(4) : 1 + generator.below(2))
+      let amount = ValueID(draw < 60 ? -1 - generator.below(4) : 1 + generator.below(2))
       return Draft(
         entry: entry(slot, draw < 85 ? .increment : .read, key: 0, value: draw < 85 ? amount : 0))
     }
-    var state: Int64 = 5
+    var state: ValueID = 5
     for place in serviceOrder(slots) {
       if drafts[place].entry.function == .read {
         drafts[place].entry.value = state
@@ -116,14 +116,14 @@ extension RandomHistories {
   mutating func orders() -> [Draft] {
     let slots = slots(2 + generator.below(7))
     var drafts = slots.enumerated().map { place, slot in
-      let order = Int64(place + 1)
+      let order = ValueID(place + 1)
       var draft = Draft(entry: entry(slot, generator.chance(55) ? .insert : .read, key: 0))
       draft.entry.shape = .list
       guard draft.entry.function == .insert else { return draft }
-      draft.list = [order] + (1...1 + Int64(generator.below(2))).map { 10 * order + $0 }
+      draft.list = [order] + (1...1 + generator.below(2)).map { ValueID(10 * (place + 1) + $0) }
       return draft
     }
-    var state: [Int64] = []
+    var state: [ValueID] = []
     for place in serviceOrder(slots) {
       if drafts[place].entry.function == .read {
         drafts[place].list = state
@@ -141,7 +141,7 @@ extension RandomHistories {
       if generator.chance(50) {
         drafts[place].list.remove(at: generator.below(drafts[place].list.count))
       } else {
-        drafts[place].list.append(Int64(1 + generator.below(5)))
+        drafts[place].list.append(ValueID(1 + generator.below(5)))
       }
     }
     return drafts
@@ -153,16 +153,16 @@ extension RandomHistories {
     var drafts = slots.enumerated().map { place, slot in
       var draft = Draft(entry: entry(slot, generator.chance(50) ? .insert : .read, key: 0))
       draft.entry.shape = .list
-      if draft.entry.function == .insert { draft.list = [Int64(place + 1), -Int64(place + 1)] }
+      if draft.entry.function == .insert { draft.list = [ValueID(place + 1), -ValueID(place + 1)] }
       return draft
     }
-    var state: [Int64] = []
+    var state: [ValueID] = []
     for place in serviceOrder(slots) {
       switch drafts[place].entry.function {
       case .read: drafts[place].list = state.sorted()
       default: state += drafts[place].list
       }
-      if let row = state.first, generator.chance(15) { state.removeAll { abs($0) == row } }
+      if let row = state.first, generator.chance(15) { state.removeAll { $0 == row || $0 == -row } }
     }
     for place in drafts.indices where drafts[place].entry.function == .read {
       if drafts[place].entry.completion != .ok { drafts[place].entry.shape = .none }
@@ -175,7 +175,7 @@ extension RandomHistories {
   /// Updates of one value, most of which start from what is there.
   mutating func updates() -> [Draft] {
     let slots = slots(2 + generator.below(7), info: 15, fail: 15)
-    var state: Int64 = 0
+    var state: ValueID = 0
     var known = [state]
     return slots.enumerated().map { place, slot in
       // Readers are given siblings, true or not.
@@ -185,8 +185,8 @@ extension RandomHistories {
         draft.list = Set([generator.pick(known), generator.pick(known), state]).sorted()
         return draft
       }
-      var draft = Draft(entry: entry(slot, .compareAndSet, key: 0, value: Int64(place + 1)))
-      draft.entry.extra = generator.chance(85) ? state : generator.pick(known)
+      var draft = Draft(entry: entry(slot, .compareAndSet, key: 0, value: ValueID(place + 1)))
+      draft.entry.expected = generator.chance(85) ? state : generator.pick(known)
       if slot.completion != .fail { state = draft.entry.value }
       if slot.completion != .fail { known.append(state) }
       return draft
@@ -196,9 +196,9 @@ extension RandomHistories {
   /// One lock: acquires with or without tokens, guarded writes, releases. Locks lapse, and those that held
   /// them go on without knowing.
   mutating func locks(tokens: Bool) -> [Draft] {
-    var token: Int64 = 0
+    var token: ValueID = 0
     var holder: Int32?
-    var held: [Int32: Int64] = [:]
+    var held: [Int32: ValueID] = [:]
     return slots(3 + generator.below(6), processes: 2, info: 5).map { slot in
       var draft = Draft(entry: entry(slot, .acquire, key: 0))
       if let own = held[slot.process] {
@@ -210,7 +210,7 @@ extension RandomHistories {
         }
         if draft.entry.function == .release, holder == slot.process { holder = nil }
       } else if holder == nil || generator.chance(35) {
-        token += Int64(generator.chance(90) ? 1 : 0)
+        token += ValueID(generator.chance(90) ? 1 : 0)
         draft.entry.value = generator.chance(95) ? token : max(1, token - 1)
         holder = slot.process
         held[slot.process] = draft.entry.value
@@ -253,11 +253,11 @@ extension RandomHistories {
     let next = slots.map { _ in generator.below(100) }
     var drafts = zip(slots, next).map { slot, draw in
       let function: Function = draw < 45 ? .insert : draw < 50 ? .remove : .read
-      var draft = Draft(entry: entry(slot, function, key: 0, value: Int64(1 + draw % 3)))
+      var draft = Draft(entry: entry(slot, function, key: 0, value: ValueID(1 + draw % 3)))
       if function == .read { draft.entry.shape = slot.completion == .ok ? .list : .none }
       return draft
     }
-    var state: [Int64] = []
+    var state: [ValueID] = []
     for place in serviceOrder(slots) {
       switch drafts[place].entry.function {
       case .insert:
@@ -272,7 +272,7 @@ extension RandomHistories {
       if !drafts[place].list.isEmpty, generator.chance(50) {
         drafts[place].list.remove(at: generator.below(drafts[place].list.count))
       } else if generator.chance(15) {
-        drafts[place].list.append(Int64(1 + generator.below(3)))
+        drafts[place].list.append(ValueID(1 + generator.below(3)))
       }
     }
     return drafts
@@ -285,11 +285,11 @@ extension RandomHistories {
       var draft = Draft(
         entry: entry(
           slot, place > 0 && generator.chance(30) ? .read : .append, key: 0,
-          value: Int64(generator.chance(90) ? place + 1 : 1)))
+          value: ValueID(generator.chance(90) ? place + 1 : 1)))
       if draft.entry.function == .read { draft.entry.shape = .list }
       return draft
     }
-    var state: [Int64] = []
+    var state: [ValueID] = []
     for place in serviceOrder(slots) {
       if drafts[place].entry.function == .read {
         drafts[place].list = state
@@ -301,7 +301,7 @@ extension RandomHistories {
     for place in drafts.indices where drafts[place].entry.function == .read {
       if drafts[place].entry.completion != .ok { drafts[place].entry.shape = .none }
     }
-    if generator.chance(8) { state.append(Int64(1 + generator.below(6))) }
+    if generator.chance(8) { state.append(ValueID(1 + generator.below(6))) }
     drafts.append(finalRead(after: drafts, list: state))
     return drafts
   }

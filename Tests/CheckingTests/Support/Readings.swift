@@ -7,7 +7,7 @@ extension Array where Element == Entry {
   /// The same operations with a value of its own for each write, in all ways that fit what was read. What a
   /// compare-and-set expected is left out.
   var readings: [[Entry]] {
-    func own(_ write: Int) -> Value { Value(1_000 + write) }
+    func own(_ write: Int) -> ValueID { ValueID(1_000 + write) }
     var found: [[Entry]] = [self]
     for place in indices where self[place].function != .read {
       found[0][place].function = .write

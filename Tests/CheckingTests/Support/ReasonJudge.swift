@@ -108,11 +108,12 @@ struct ReasonJudge {
         && steps.map(\.after) == (steps.dropFirst() + steps.prefix(1)).map(\.before)
 
     case .outOfBounds(let read, let least, let most):
-      least <= most && !(least...most).contains(seen(read, nil).first ?? facts.counterStart)
-    case .negativeBalance(let read, let balance): balance < 0 && balances(read).contains(balance)
+      least <= most && !(least...most).contains(seen(read, nil).first?.code ?? facts.counterStart)
+    case .negativeBalance(let read, let balance):
+      balance < 0 && balances(read).contains(ValueID(balance))
     case .wrongTotal(let read, let sum, let total, let usual):
-      sum != total && sum == balances(read).reduce(0) { $0 + Int128($1) }
-        && usual.map { balances($0).reduce(0) { $0 + Int128($1) } == total } ?? true
+      sum != total && sum == balances(read).reduce(0) { $0 + Int128($1.code) }
+        && usual.map { balances($0).reduce(0) { $0 + Int128($1.code) } == total } ?? true
     case .missingAccounts(let read, let found, let all, _, _):
       balances(read).count == found && found < all
     case .oversold(let sold, _, let supply): sold > supply
@@ -130,13 +131,15 @@ struct ReasonJudge {
       entry(dequeue)?.shape == Shape.none
         && values.allSatisfy { value in operations.contains { wrote($0, .value(value)) } }
     case .tokenOutOfOrder(let older, let newer):
-      isOver(newer, before: older) && entry(older)?.value ?? .max < entry(newer)?.value ?? .min
+      isOver(newer, before: older)
+        && entry(older)?.value.code ?? .max < entry(newer)?.value.code ?? .min
     case .bothGot(let one, let other, let value):
       one != other && [one, other].allSatisfy { entry($0)?.value == value.value }
     case .twoWinners(_, let one, let other): one != other
     case .dangling(let read, let value, let missing):
       saw(read, value) && !missing.isEmpty
-    case .unindexed(let read, let record): saw(read, .value(record)) && !saw(read, .value(-record))
+    case .unindexed(let read, let record):
+      saw(read, .value(ValueID(record))) && !saw(read, .value(ValueID(-record)))
 
     case .stated: false
     default: true
@@ -192,28 +195,28 @@ struct ReasonJudge {
     anomaly.place(of: operation).map(shown.readsAndWrites) ?? []
   }
 
-  private func values(_ step: Step) -> [Value] { shown.values(of: step, initial: facts.initial) }
+  private func values(_ step: Step) -> [ValueID] { shown.values(of: step, initial: facts.initial) }
 
-  private func lists(_ operation: Term, _ key: Key?) -> [[Value]] {
+  private func lists(_ operation: Term, _ key: Key?) -> [[ValueID]] {
     steps(operation).filter { $0.function == .read && $0.key == key ?? $0.key }.map { step in
       step.shape == .none && key != nil ? [] : values(step)
     }
   }
 
   /// The longest answer that it had.
-  private func seen(_ operation: Term, _ key: Key?) -> [Value] {
+  private func seen(_ operation: Term, _ key: Key?) -> [ValueID] {
     guard entry(operation)?.shape != Shape.none else { return [] }
     return lists(operation, key).max { $0.count < $1.count } ?? []
   }
 
-  private func balances(_ read: Term) -> [Value] {
+  private func balances(_ read: Term) -> [ValueID] {
     seen(read, nil).enumerated().filter { $0.offset % 2 == 1 }.map(\.element)
   }
 
   private func saw(_ operation: Term, _ version: Term) -> Bool {
     if case .text(let piece) = version {
       return entry(operation).map {
-        $0.function == .read && shown.strings[Int($0.value)].contains(piece)
+        $0.function == .read && shown.strings[Int($0.value.code)].contains(piece)
       } ?? false
     }
     return steps(operation).contains { step in
@@ -261,15 +264,15 @@ extension History {
     return (entry.shape == .steps ? Array(steps(of: row)) : [own]).flatMap { step in
       step.function == .compareAndSet
         ? [
-          Step(function: .read, key: step.key, shape: .scalar, value: step.extra),
+          Step(function: .read, key: step.key, shape: .scalar, value: step.expected),
           Step(function: .write, key: step.key, shape: .scalar, value: step.value),
         ] : [step]
     }
   }
 
-  fileprivate func values(of step: Step, initial: Value) -> [Value] {
+  fileprivate func values(of step: Step, initial: ValueID) -> [ValueID] {
     switch step.shape {
-    case .list, .map: Array(pool[Int(step.value)..<Int(step.value + step.extra)])
+    case .list, .map: Array(list(of: step))
     case .none: [initial]
     default: [step.value]
     }
@@ -286,7 +289,7 @@ extension Term {
     }
   }
 
-  fileprivate var value: Value? {
+  fileprivate var value: ValueID? {
     switch self {
     case .value(let value), .version(_, let value), .element(_, let value): value
     default: nil

@@ -8,7 +8,7 @@ import Checking
 /// Other names for what occurs in a history.
 struct Renaming {
   var key: (Key) -> Key = { $0 }
-  var value: (Value) -> Value = { $0 }
+  var value: (ValueID) -> ValueID = { $0 }
   var process: (Int32) -> Int32 = { $0 }
   var time: (Int64) -> Int64 = { $0 }
 }
@@ -20,11 +20,11 @@ extension History {
     switch entry.shape {
     case .none: break
     case .scalar: entry.value = names.value(entry.value)
-    case .string: entry.value = place(ofString: other.strings[Int(entry.value)])
+    case .string: entry.value = place(ofString: other.string(of: row))
     case .list: (entry.value, entry.extra) = store(other.list(of: row).map(names.value))
     case .map:
       let pairs = other.list(of: row).enumerated().map { place, number in
-        place % 2 == 0 ? Int64(names.key(Key(number))) : names.value(number)
+        place % 2 == 0 ? ValueID(names.key(number.account)) : names.value(number)
       }
       (entry.value, entry.extra) = store(pairs)
     case .steps:
@@ -33,7 +33,7 @@ extension History {
         step.key = names.key(step.key)
         if step.shape == .scalar { step.value = names.value(step.value) }
         if step.shape == .list {
-          let list = other.pool[Int(step.value)..<Int(step.value + step.extra)]
+          let list = other.list(of: step)
           (step.value, step.extra) = store(list.map(names.value))
         }
         return step
@@ -42,7 +42,7 @@ extension History {
     }
     // The expected value of a compare-and-set, or the client that a lock is for.
     let hasName = entry.function == .compareAndSet || other.lockOwner(of: row) != nil
-    if hasName { entry.extra = names.value(entry.extra) }
+    if hasName { entry.expected = names.value(entry.expected) }
     entry.key = names.key(entry.key)
     entry.process = names.process(entry.process)
     entry.call = names.time(entry.call)
@@ -91,7 +91,7 @@ extension History {
       (silenced.shapes[row], silenced.values[row], silenced.extras[row]) = (.none, 0, 0)
       return silenced
     }
-    for place in Int(values[row])..<Int(values[row] + extras[row]) {
+    for place in places(of: row) {
       silenced.steps[place].shape = .none
       (silenced.steps[place].value, silenced.steps[place].extra) = (0, 0)
     }

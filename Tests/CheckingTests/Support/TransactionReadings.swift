@@ -10,11 +10,11 @@ extension History {
   /// nil if there are too many. What nobody wrote stays as it is.
   func readings(atMost most: Int) -> [History]? {
     let owners = (0..<count).flatMap { row in
-      (Int(values[row])..<Int(values[row] + extras[row])).map { (place: $0, row: row) }
+      places(of: row).map { (place: $0, row: row) }
     }
     let writes = owners.filter { steps[$0.place].function == .write }
     var plain = self
-    for write in writes { plain.steps[write.place].value = 1_000 + Int64(write.place) }
+    for write in writes { plain.steps[write.place].value = 1_000 + ValueID(write.place) }
     var found = [plain]
     for read in owners where steps[read.place].function == .read && completions[read.row] == .ok {
       let seen = steps[read.place]
@@ -31,7 +31,7 @@ extension History {
         sources.map { source in
           var history = history
           history.steps[read.place].shape = source == nil ? .none : .scalar
-          history.steps[read.place].value = source.map { 1_000 + Int64($0) } ?? 0
+          history.steps[read.place].value = source.map { 1_000 + ValueID($0) } ?? 0
           return history
         }
       }

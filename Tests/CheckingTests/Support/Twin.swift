@@ -70,11 +70,11 @@ struct Twin: Sendable, CustomTestStringConvertible {
   }
 
   /// The same facts of a history with other values.
-  func renamed(_ facts: Facts, _ value: (Value) -> Value) -> Facts {
+  func renamed(_ facts: Facts, _ value: (ValueID) -> ValueID) -> Facts {
     var facts = facts
     facts.initial = value(facts.initial)
-    facts.total = facts.total.map(value)
-    if exceptions.contains(.values) { facts.counterStart = value(facts.counterStart) }
+    facts.total = facts.total.map { value(ValueID($0)).code }
+    if exceptions.contains(.values) { facts.counterStart = value(ValueID(facts.counterStart)).code }
     return facts
   }
 

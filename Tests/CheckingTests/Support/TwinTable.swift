@@ -18,12 +18,12 @@ extension Twin {
 
   private static let registers = [
     Twin("linearizable", "unique values") { random in
-      let initial: Value? = random.generator.chance(30) ? 0 : nil
+      let initial: ValueID? = random.generator.chance(30) ? 0 : nil
       let facts = Facts(initial: initial, emptyReadsSayNothing: random.generator.chance(10))
       return linearizable(random.registers(unique: true, wrong: 70, initial: initial), facts)
     },
     Twin("linearizable", "unique values and compare-and-set") { random in
-      let initial: Value? = random.generator.chance(40) ? 0 : nil
+      let initial: ValueID? = random.generator.chance(40) ? 0 : nil
       let entries = random.registers(
         unique: true, initial: initial, cas: random.generator.pick([15, 30]),
         info: random.generator.pick([0, 12, 30]))
@@ -86,7 +86,7 @@ extension Twin {
     }
   }
 
-  /// Without versions, and with values that repeat. The other two are unknown where nobody watches.
+  /// Without versions, and with values that repeat. Left out where clients cannot tell which guarantee is broken.
   private static let ambiguousSessions = [
     "read-your-writes", "monotonic-reads", "session-guarantees",
   ].map { name in
@@ -95,9 +95,10 @@ extension Twin {
       let entries = random.fewValues(wrong: 100)
       let pairs = BruteSessions(entries: entries, rules: rules).pairs()
       guard !entries.arePhantom, !pairs.isEmpty else { return nil }
-      return Sample(history: History(entries)) {
-        entries.readings.contains { BruteSessions(entries: $0, rules: rules).someOrderHolds() }
-      }
+      let kept = entries.readings.map { BruteSessions(entries: $0, rules: rules) }
+        .filter { $0.someOrderHolds() }
+      guard kept.isEmpty || kept.contains(where: { !$0.mayBeToBlame() }) else { return nil }
+      return Sample(history: History(entries)) { !kept.isEmpty }
     }
   }
 

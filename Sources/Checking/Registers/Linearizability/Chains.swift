@@ -54,7 +54,7 @@ extension RegisterHistory {
       let rows = [Int(clusters[cluster].write)]
       // Screening has looked at those that were acknowledged.
       if parent == Int(Zone.orphan), history.completions[rows[0]] == .info {
-        let expected = history.extras[rows[0]]
+        let expected = history.expected(of: rows[0])
         findings.add(
           anomaly(
             "phantom-read", rows + evidence(cluster, clusters, proofs),
@@ -152,7 +152,8 @@ extension RegisterHistory {
     return anomaly(
       "lost-update", Set(writes + proof).sorted(),
       .sameBase(
-        one: .row(writes[0]), other: .row(writes[1]), base: term(of: history.extras[writes[0]])))
+        one: .row(writes[0]), other: .row(writes[1]),
+        base: term(of: history.expected(of: writes[0]))))
   }
 
   private func cycle(

@@ -174,7 +174,7 @@ struct RegisterHistory {
     let before = findings.count
     let earliest = needsSearch ? earliestCalls() : [:]
     for row in rows.lazy.map(Int.init) where history.completions[row] == .ok {
-      let value: Value
+      let value: ValueID
       switch (history.functions[row], history.seen(by: row)) {
       case (.read, .several):
         let own = history.list(of: row).lazy.compactMap(index.row(of:)).first
@@ -184,7 +184,7 @@ struct RegisterHistory {
             .siblings(read: .row(row), count: history.list(of: row).count)))
         continue
       case (.read, .value(let seen)): value = seen
-      case (.compareAndSet, _): value = history.extras[row]
+      case (.compareAndSet, _): value = history.expected(of: row)
       default: continue
       }
       guard value != facts.initial else { continue }
@@ -208,8 +208,8 @@ struct RegisterHistory {
   }
 
   /// For values written several times: when the first of these writes was called.
-  private func earliestCalls() -> [Value: Int64] {
-    var earliest: [Value: Int64] = [:]
+  private func earliestCalls() -> [ValueID: Int64] {
+    var earliest: [ValueID: Int64] = [:]
     for row in rows.lazy.map(Int.init) where history.completions[row] != .fail {
       guard let value = history.writtenValue(of: row) else { continue }
       earliest[value] = min(earliest[value] ?? .max, history.calls[row])
@@ -219,7 +219,7 @@ struct RegisterHistory {
 
   /// With the hint that a value may be what registers start at: told of reads that were called before any write of
   /// their register had returned.
-  private func hinted(_ reason: Reason, _ value: Value, readBy row: Int) -> Reason {
+  private func hinted(_ reason: Reason, _ value: ValueID, readBy row: Int) -> Reason {
     guard facts.initial == History.nothing, text == nil else { return reason }
     let isAfterWrites = rows.contains { other in
       history.functions[Int(other)] != .read && history.completions[Int(other)] == .ok
@@ -228,7 +228,7 @@ struct RegisterHistory {
     return isAfterWrites ? reason : .unlessInitial(reason: reason, value: .value(value))
   }
 
-  private func unwritten(_ value: Value, _ row: Int) -> Anomaly {
+  private func unwritten(_ value: ValueID, _ row: Int) -> Anomaly {
     let (read, seen) = (reader(of: row), term(of: value))
     if let write = failed.row(of: value), !history.precedes(row, write) {
       return anomaly(
@@ -251,7 +251,7 @@ struct RegisterHistory {
   func reader(of row: Int) -> Term { .row(text?.reader(of: row) ?? row) }
 
   /// A value, as its user knows it.
-  func term(of value: Value) -> Term {
-    text?.term(of: value) ?? .value(value)
+  func term(of value: ValueID) -> Term {
+    text?.term(of: value.code) ?? .value(value)
   }
 }

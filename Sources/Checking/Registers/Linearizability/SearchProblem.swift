@@ -159,27 +159,28 @@ struct SearchProblem {
 
 /// The values of a register as small numbers: 0 is what it holds at the start.
 private struct States {
-  private var values: [Value] = []
-  private let initial: Value?
+  private var values: [ValueID] = []
+  private let initial: ValueID?
 
   init(_ register: RegisterHistory) {
     initial = register.facts.initial
-    var all: [Value] = []
+    var all: [ValueID] = []
     for row in register.rows.lazy.map(Int.init) {
       switch register.history.functions[row] {
-      case .compareAndSet: all += [register.history.values[row], register.history.extras[row]]
+      case .compareAndSet:
+        all += [register.history.values[row], register.history.expected(of: row)]
       default:
         if register.history.shapes[row] == .scalar { all.append(register.history.values[row]) }
       }
     }
-    all.sort()
+    all = all.sortedByID()
     for value in all where value != values.last && value != initial { values.append(value) }
   }
 
   var count: Int { values.count + 2 }
 
-  private func state(_ value: Value) -> Int32 {
-    value == initial ? 0 : Int32(firstIndex(in: values, notBelow: value) + 1)
+  private func state(_ value: ValueID) -> Int32 {
+    value == initial ? 0 : Int32(values.place(of: value) + 1)
   }
 
   /// What a row does; nil if it says nothing.
@@ -200,9 +201,9 @@ private struct States {
     case (.compareAndSet, .fail):
       guard register.facts.failedCompareAndSetObserves else { return nil }
       return SearchProblem.Action(
-        kind: .failedCompareAndSet, needs: state(history.extras[row]), gives: 0)
+        kind: .failedCompareAndSet, needs: state(history.expected(of: row)), gives: 0)
     case (.compareAndSet, let completion):
-      let (old, new) = (state(history.extras[row]), state(history.values[row]))
+      let (old, new) = (state(history.expected(of: row)), state(history.values[row]))
       if old == new {
         return completion == .ok ? SearchProblem.Action(kind: .read, needs: old, gives: 0) : nil
       }

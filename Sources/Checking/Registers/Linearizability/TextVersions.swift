@@ -26,7 +26,7 @@ struct TextVersions {
   let history: History
   private let code: PieceCode
   /// By row: the value before an append that was seen, or the one that a get saw; -1 if none.
-  private var seen: [Value]
+  private var seen: [Int64]
   /// By row of an append: the get that told.
   private var teller: [Int32]
   /// By string number: the first row that wrote it to the key that is looked at, and to which key that is;
@@ -69,7 +69,7 @@ struct TextVersions {
     for isFailed in [false, true] {
       for row in rows.reversed() where history.functions[Int(row)] != .read {
         guard (history.completions[Int(row)] == .fail) == isFailed else { continue }
-        let piece = Int(history.values[Int(row)])
+        let piece = history.stringNumber(of: Int(row))
         if group[piece] != key { (group[piece], first[piece]) = (key, -1) }
         if isFailed, first[piece] >= 0 { continue }
         next[Int(row)] = first[piece]
@@ -82,10 +82,10 @@ struct TextVersions {
   private mutating func trace(_ read: Int, _ key: Int32) {
     guard history.shapes[read] == .string else { return seen[read] = 0 }
     // What is no sequence of pieces was written by nobody.
-    guard let pieces = code.pieces(Int(history.values[read])) else {
-      return seen[read] = -2 - history.values[read]
+    guard let pieces = code.pieces(history.stringNumber(of: read)) else {
+      return seen[read] = -2 - Int64(history.stringNumber(of: read))
     }
-    var last: Value = 0
+    var last: Int64 = 0
     guard let writers = writers(of: pieces, read, key) else {
       (isLeftOut[read], isPlain) = (true, false)
       return
@@ -93,9 +93,9 @@ struct TextVersions {
     for (place, row) in writers.enumerated() {
       guard row >= 0 else {
         if place < pieces.count - 1 {
-          complain([read], .misplaced(read: .row(read), piece: term(of: -2 - Value(pieces[place]))))
+          complain([read], .misplaced(read: .row(read), piece: term(of: -2 - Int64(pieces[place]))))
         }
-        last = -2 - Value(pieces[place])
+        last = -2 - Int64(pieces[place])
         continue
       }
       if history.functions[row] == .write {
@@ -107,7 +107,7 @@ struct TextVersions {
           [row, Int(teller[row]), read],
           .twoPredecessors(write: .row(row), one: term(of: seen[row]), other: term(of: last)))
       }
-      last = Value(row) + 1
+      last = Int64(row) + 1
     }
     seen[read] = last
   }
@@ -154,10 +154,10 @@ struct TextVersions {
   func reader(of row: Int) -> Int { teller[row] < 0 ? row : Int(teller[row]) }
 
   /// The string that a value of the registers stands for.
-  func term(of value: Value) -> Term {
+  func term(of value: Int64) -> Term {
     guard value != 0 else { return .text("") }
-    let string = value < 0 ? -2 - value : history.values[Int(value) - 1]
-    return .text(history.strings[Int(string)])
+    let string = value < 0 ? -2 - Int(value) : history.stringNumber(of: Int(value) - 1)
+    return .text(history.strings[string])
   }
 
   /// Some rows, and the gets that told what appends among them came after.
@@ -170,10 +170,10 @@ struct TextVersions {
     var entry = history[row]
     entry.version = nil
     entry.shape = .scalar
-    entry.value = Value(row) + 1
+    entry.value = ValueID(row + 1)
     switch entry.function {
     case .read:
-      entry.value = seen[row]
+      entry.value = ValueID(seen[row])
       if isLeftOut[row] { entry.completion = .info }
       if entry.completion != .ok { entry.shape = .none }
     case .append where seen[row] != -1: (entry.function, entry.extra) = (.compareAndSet, seen[row])
@@ -199,9 +199,9 @@ private struct PieceCode {
     var isRead = isPiece
     for row in 0..<history.count where history.shapes[row] == .string {
       if history.functions[row] == .read {
-        isRead[Int(history.values[row])] = true
+        isRead[history.stringNumber(of: row)] = true
       } else {
-        isPiece[Int(history.values[row])] = true
+        isPiece[history.stringNumber(of: row)] = true
       }
     }
     for row in 0..<history.count where history.functions[row] != .read {

@@ -105,7 +105,7 @@ extension RegisterHistory {
     for zone in zones.indices.dropFirst() {
       let row = Int(zones[zone].write)
       guard history.functions[row] == .compareAndSet else { continue }
-      let write = self.write(of: history.extras[row])
+      let write = self.write(of: history.expected(of: row))
       zones[zone].parent = write.map { $0 < 0 ? 0 : place[$0 - base] } ?? Zone.orphan
     }
     return (zones, place)
@@ -124,7 +124,9 @@ extension RegisterHistory {
   }
 
   /// The row of the write of a value, -1 for the initial value, nil for none.
-  private func write(of value: Value) -> Int? { value == facts.initial ? -1 : index.row(of: value) }
+  private func write(of value: ValueID) -> Int? {
+    value == facts.initial ? -1 : index.row(of: value)
+  }
 
   private func extend(_ zone: inout Zone, _ row: Int) {
     if history.returns[row] < zone.firstReturn {

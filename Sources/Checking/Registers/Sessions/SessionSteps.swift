@@ -82,7 +82,7 @@ struct SessionSteps {
   /// By the rows that read them: what stands for the writes of values that no write of known effect wrote.
   private mutating func unwritten(_ read: ReadSources, _ group: Int) -> [Int: Int] {
     var writes: [Int: Int] = [:]
-    var firstReads: [Value: Int] = [:]
+    var firstReads: [ValueID: Int] = [:]
     for (row, failed) in read.unwritten(in: group) where read.history.functions[row] == .read {
       let value = read.history.values[row]
       writes[row] = failed ?? firstReads[value] ?? row

@@ -8,10 +8,10 @@
 // the initial value comes after a write, then the guarantee was broken whatever the true order is:
 // black box violated implies white box violated. The reverse is not true.
 //
-// Monotonic writes and writes-follow-reads order writes of single sessions, which never contradict each
-// other without somebody who watches. A session that reads b and then a shows that either its own
-// monotonic reads or the order of the writes is broken, but not which. So these two alone are unknown in
-// that case, and `session-guarantees`, which is all four together, is violated for certain.
+// Clients often see that one of several guarantees is broken, and not which. A session that writes a, writes b and
+// reads a has missed its own write, or its writes took effect in the other order. So a guarantee holds by itself only if
+// it can be kept beside any others that can be kept; else it is unknown, and `session-guarantees`, which is all four
+// together, is violated for certain. Others that are broken on a register anyway cast no doubt there.
 //
 // Where values were written several times, a guarantee holds if it does for some way to choose whose write each read
 // saw.
@@ -28,6 +28,21 @@ struct Guarantees: OptionSet {
   static let all: Guarantees = [
     .readYourWrites, .monotonicReads, .monotonicWrites, .writesFollowReads,
   ]
+
+  /// All choices of some of the others, the smaller first.
+  var others: [Guarantees] {
+    (1...Guarantees.all.rawValue).filter { $0 & rawValue == 0 }
+      .sorted { ($0.nonzeroBitCount, $0) < ($1.nonzeroBitCount, $1) }.map(Guarantees.init)
+  }
+
+  /// The names of their checkers.
+  var names: [String] {
+    let each: [(Guarantees, String)] = [
+      (.readYourWrites, ReadYourWrites.name), (.monotonicReads, MonotonicReads.name),
+      (.monotonicWrites, MonotonicWrites.name), (.writesFollowReads, WritesFollowReads.name),
+    ]
+    return each.filter { contains($0.0) }.map(\.1)
+  }
 }
 
 /// A session never misses a write that it made.
@@ -210,24 +225,26 @@ struct SessionJudge {
       let shown = anomaly(cycle, orders, steps, guarantees)
       findings.add(shown)
     }
-    guard unknown == nil, let (cycle, orders) = doubt(steps) else { return }
+    guard unknown == nil, findings.count == 0, let (others, cycle, orders) = doubt(steps) else {
+      return
+    }
     let shown = anomaly(cycle, orders, steps, guarantees)
     unknown =
-      "\(name) or monotonic-reads is broken, clients can not tell which: "
+      ([name] + others.names).joined(separator: " or ") + " is broken, clients can not tell which: "
       + shown.explanation.joined(separator: "; ")
   }
 
-  /// Only a watcher can show that two sessions' writes are out of order; see the top of the file.
-  private func doubt(_ steps: SessionSteps) -> (cycle: [OrderGraph.Link], orders: SessionOrders)? {
-    guard guarantees.isSubset(of: [.monotonicWrites, .writesFollowReads]), !steps.hasVersions
-    else { return nil }
-    let watchers = SessionOrders(steps, .monotonicReads)
-    let orders = SessionOrders(steps, guarantees.union(.monotonicReads))
-    // Where monotonic reads are broken for certain, watchers say nothing about writes.
-    guard watchers.graph.cycles().isEmpty, let cycle = orders.graph.cycles().first else {
-      return nil
+  /// The fewest other guarantees that can be kept, but not together with this one; see the top of the file.
+  private func doubt(
+    _ steps: SessionSteps
+  ) -> (others: Guarantees, cycle: [OrderGraph.Link], orders: SessionOrders)? {
+    func canBeKept(_ some: Guarantees) -> Bool { SessionOrders(steps, some).graph.cycles().isEmpty }
+    guard guarantees != .all, !steps.hasVersions, !canBeKept(.all) else { return nil }
+    for others in guarantees.others where canBeKept(others) {
+      let orders = SessionOrders(steps, guarantees.union(others))
+      if let cycle = orders.graph.cycles().first { return (others, cycle, orders) }
     }
-    return (cycle, orders)
+    return nil
   }
 
   /// Judges a register whose open reads, while they say nothing, break no guarantee.

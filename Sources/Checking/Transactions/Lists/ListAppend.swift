@@ -55,7 +55,7 @@ struct ListAppend {
           step.extra > Int64(lengths[key])
         {
           lengths[key] = Int32(step.extra)
-          longest[key] = Int32(step.value)
+          longest[key] = Int32(step.places.lowerBound)
         }
       }
     }

@@ -57,7 +57,7 @@ extension ListAppend {
   private func repeated(in key: Int) -> Int32? {
     let start = Int(longest[key])
     let pool = transactions.history.pool
-    let places = (start..<start + length(key)).sorted { (pool[$0], $0) < (pool[$1], $1) }
+    let places = (start..<start + length(key)).sorted { (pool[$0].code, $0) < (pool[$1].code, $1) }
     return zip(places, places.dropFirst()).filter { pool[$0] == pool[$1] }.map { Int32($1 - start) }
       .min()
   }
@@ -65,7 +65,7 @@ extension ListAppend {
   /// An append, as reasons speak of it.
   func term(_ write: Int) -> Term { element(Int(writes.keys[write]), writes.values[write]) }
 
-  private func element(_ key: Int, _ value: Value) -> Term {
+  private func element(_ key: Int, _ value: ValueID) -> Term {
     .element(transactions.keys[key], value)
   }
 
@@ -113,7 +113,7 @@ extension ListAppend {
     let failed = list.lazy.compactMap { writes.find(Int32(key), pool[$0]) }
       .first { !mayHaveHappened($0) }
     if let failed { addAborted(node, failed, &findings) }
-    let sorted = pool[list].sorted()
+    let sorted = pool[list].sortedByID()
     if let twice = zip(sorted, sorted.dropFirst()).first(where: { $0 == $1 })?.0,
       let place = list.first(where: { pool[$0] == twice })
     {

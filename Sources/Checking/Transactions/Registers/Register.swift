@@ -35,13 +35,13 @@ struct Register {
   private(set) var several: (transaction: Int, step: Int)?
 
   /// What registers hold before the first write, if a read may return it.
-  private let initial: Value?
+  private let initial: ValueID?
 
   var keyCount: Int { transactions.keys.count }
 
   var versionCount: Int { keyCount + values.count }
 
-  init(_ transactions: Transactions, initial: Value? = nil) {
+  init(_ transactions: Transactions, initial: ValueID? = nil) {
     self.transactions = transactions
     self.initial = initial
     let history = transactions.history

@@ -22,7 +22,7 @@ struct ListTransactions {
 
   private struct Element: Hashable {
     var key: Key
-    var value: Value
+    var value: ValueID
   }
 
   init(_ history: History) {
@@ -47,7 +47,7 @@ struct ListTransactions {
   }
 
   /// The register of one element of a list.
-  private mutating func register(_ key: Key, _ value: Value) -> Key {
+  private mutating func register(_ key: Key, _ value: ValueID) -> Key {
     let element = Element(key: key, value: value)
     if let known = elements[element] { return known }
     repeat { last &+= 1 } while taken.contains(last)
@@ -59,7 +59,7 @@ struct ListTransactions {
   func list(of register: Key) -> Key { lists[register] ?? register }
 
   private mutating func translate(_ history: History, _ row: Int, _ steps: inout [Step]) {
-    var own: [Key: [Value]] = [:]
+    var own: [Key: [ValueID]] = [:]
     for step in history.steps(of: row) {
       if step.function == .append {
         own[step.key, default: []].append(step.value)
@@ -74,7 +74,7 @@ struct ListTransactions {
         steps.append(step)
         continue
       }
-      let list = (step.shape == .list ? history.pool[step.range] : []).filter {
+      let list = (step.shape == .list ? history.list(of: step) : []).filter {
         appended.contains(Element(key: step.key, value: $0))
       }
       let mine = own[step.key] ?? []
@@ -129,9 +129,4 @@ struct ListTransactions {
     }
     return rows
   }
-}
-
-extension Step {
-  /// Where the list that it read lies in the pool.
-  fileprivate var range: Range<Int> { Int(value)..<Int(value + extra) }
 }

@@ -56,7 +56,7 @@ struct TransactionTable {
   /// The key that a user knows for one of the registers that are judged.
   func key(of register: Key) -> Term { .key(lists?.list(of: register) ?? register) }
 
-  private func version(_ register: Key, _ value: Value) -> Term {
+  private func version(_ register: Key, _ value: ValueID) -> Term {
     lists.map { .element($0.list(of: register), value) } ?? .version(register, value)
   }
 
@@ -180,7 +180,7 @@ struct TransactionTable {
   ) {
     // The value that the transaction at hand wrote last to a key.
     var stamp = [Int32](repeating: -1, count: keys.count)
-    var own = [Value](repeating: 0, count: keys.count)
+    var own = [ValueID](repeating: 0, count: keys.count)
     for transaction in rows.indices {
       let row = Int(rows[transaction])
       defer { readStarts.append(Int32(readKeys.count)) }
@@ -213,7 +213,7 @@ struct TransactionTable {
 
   /// The transaction that a read of another's value read from; nil if there is no right one.
   private mutating func writer(
-    _ facts: Facts, _ transaction: Int, _ step: Step, _ value: Value?,
+    _ facts: Facts, _ transaction: Int, _ step: Step, _ value: ValueID?,
     _ key: Int32, _ table: ValueTable
   ) -> Int32? {
     guard let value else { return TransactionTable.initially }
@@ -245,7 +245,7 @@ struct TransactionTable {
     return nil
   }
 
-  private mutating func notOwn(_ row: Int, _ step: Step, _ own: Value) {
+  private mutating func notOwn(_ row: Int, _ step: Step, _ own: ValueID) {
     let seen: Term =
       step.shape == .scalar ? .version(step.key, step.value) : .initialState(step.key)
     add(

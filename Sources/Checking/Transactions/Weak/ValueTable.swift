@@ -11,7 +11,7 @@ import Histories
 /// One written value.
 struct WriteRecord {
   var key: Int32
-  var value: Value
+  var value: ValueID
   /// The transaction; -1 for one that failed.
   var transaction: Int32
   /// The row in the history.
@@ -30,11 +30,11 @@ struct ValueTable {
   private let mask: Int
   /// For each value from `low` on, the index of the first record that has it, or -1.
   private var direct: [Int32] = []
-  private var low: Value = 0
+  private var low: Int64 = 0
 
   /// A table for at most so many writes.
-  /// - Parameter values: all values that may be added, if known.
-  init(capacity: Int, values: ClosedRange<Value>? = nil) {
+  /// - Parameter values: the ids of all values that may be added, if known.
+  init(capacity: Int, values: ClosedRange<Int64>? = nil) {
     if let values {
       let (width, isWide) = values.upperBound.subtractingReportingOverflow(values.lowerBound)
       if !isWide, width < 2 * Int64(capacity) + 1_024 {
@@ -49,8 +49,8 @@ struct ValueTable {
     records.reserveCapacity(capacity)
   }
 
-  private func slot(_ key: Int32, _ value: Value) -> Int {
-    var mixed = UInt64(bitPattern: value) &* 0x9E37_79B9_7F4A_7C15
+  private func slot(_ key: Int32, _ value: ValueID) -> Int {
+    var mixed = UInt64(bitPattern: value.code) &* 0x9E37_79B9_7F4A_7C15
     mixed = (mixed ^ mixed >> 29 ^ UInt64(UInt32(bitPattern: key))) &* 0xBF58_476D_1CE4_E5B9
     var probe = Int(truncatingIfNeeded: (mixed ^ mixed >> 32) >> 1) & mask
     while slots[probe] >= 0 {
@@ -62,7 +62,7 @@ struct ValueTable {
   }
 
   /// The index of the record of a written value; -1 for none.
-  func find(_ key: Int32, _ value: Value) -> Int {
+  func find(_ key: Int32, _ value: ValueID) -> Int {
     if !direct.isEmpty {
       let first = first(value)
       if first < 0 || records[first].key == key { return first }
@@ -71,8 +71,8 @@ struct ValueTable {
   }
 
   /// The index of the first record of a value; -1 for none.
-  private func first(_ value: Value) -> Int {
-    let (place, isFar) = value.subtractingReportingOverflow(low)
+  private func first(_ value: ValueID) -> Int {
+    let (place, isFar) = value.code.subtractingReportingOverflow(low)
     return !isFar && place >= 0 && place < direct.count ? Int(direct[Int(place)]) : -1
   }
 
@@ -82,7 +82,7 @@ struct ValueTable {
     let known = find(record.key, record.value)
     guard known >= 0 else {
       if !direct.isEmpty, first(record.value) < 0 {
-        direct[Int(record.value - low)] = Int32(records.count)
+        direct[Int(record.value.code - low)] = Int32(records.count)
       } else {
         slots[slot(record.key, record.value)] = Int32(records.count)
       }
@@ -113,16 +113,16 @@ struct ValueTable {
     return true
   }
 
-  /// All values that transactions and plain writes wrote lie in this range; nil if there are none.
-  static func written(by history: History) -> ClosedRange<Value>? {
-    var (low, high) = (Value.max, Value.min)
+  /// The ids of all values that transactions and plain writes wrote lie in this range; nil if there are none.
+  static func written(by history: History) -> ClosedRange<Int64>? {
+    var (low, high) = (Int64.max, Int64.min)
     for step in history.steps where step.function == .write || step.function == .compareAndSet {
-      low = min(low, step.value)
-      high = max(high, step.value)
+      low = min(low, step.value.code)
+      high = max(high, step.value.code)
     }
     for row in 0..<history.count where history.functions[row] == .write {
-      low = min(low, history.values[row])
-      high = max(high, history.values[row])
+      low = min(low, history.values[row].code)
+      high = max(high, history.values[row].code)
     }
     return low <= high ? low...high : nil
   }

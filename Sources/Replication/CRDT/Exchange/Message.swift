@@ -5,9 +5,9 @@ import Simulation
 
 extension CRDT {
   /// A state or a part of one, with what it includes.
-  package struct Snapshot: Sendable, Hashable {
+  package struct Snapshot: Sendable, Hashable, Codable {
     /// A row of a replicated table.
-    struct Item: Sendable, Hashable {
+    struct Item: Sendable, Hashable, Codable {
       let table: Int
       let row: Row
     }
@@ -23,9 +23,9 @@ extension CRDT {
   }
 
   /// A message between two regions.
-  package struct Message: Payload, Hashable {
+  package struct Message: Payload {
     /// What it says.
-    package enum Content: Sendable, Hashable {
+    package enum Content: Sendable, Hashable, Codable {
       /// A new operation of the sender.
       case update(Entry)
       /// What the sender has; answer with what it lacks. `round` is repeated by the answer.

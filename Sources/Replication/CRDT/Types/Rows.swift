@@ -9,7 +9,7 @@
 import Simulation
 
 /// An update's name: who made it, and which of its updates it is, from 1.
-package struct Dot: Sendable, Hashable, Comparable {
+package struct Dot: Sendable, Hashable, Comparable, Codable {
   package let origin: Region.ID
   package let sequence: Int64
 
