@@ -52,7 +52,8 @@ extension History {
 
   /// Puts values as replicas hold them into the pool.
   mutating func store(values: [Value]) -> (value: ValueID, extra: Int64) {
-    store(values.lazy.map { ValueID($0) })
+    // Not lazily: `store` is generic in another module, and fast for arrays alone.
+    store(values.map { ValueID($0) })
   }
 
   /// A step of a transaction with what it read.

@@ -421,7 +421,8 @@ struct RunExecution: ~Copyable {
         entry.version?.minor ?? 0,
       ])
     }
-    digest.mix(numbers: history.pool.lazy.map { $0.code })
+    digest.mix(Int64(history.pool.count))
+    for value in history.pool { digest.mix(value.code) }
     for store in databasesAlone {
       for table in schema.tables {
         for row in store.rows(table) { digest.mix(row) }
