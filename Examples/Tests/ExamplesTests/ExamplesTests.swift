@@ -23,7 +23,7 @@ private let catalog = Catalog.standard.adding(
   func aBoardThatShrinksIsARollback(_ length: Int, _ wanted: Validity) {
     var history = History()
     for (call, posts) in [(0, 3), (20, length)] {
-      let list = history.store((0..<posts).map { Int64($0) })
+      let list = history.store((0..<posts).map { ValueID($0) })
       history.append(
         Entry(
           process: 0, function: .read, key: 0, shape: .list, value: list.value, extra: list.extra,
