@@ -75,7 +75,11 @@ struct SpaceTimeDiagram {
       texts: written + roles + faults.map(\.at.nanoseconds), others: times, from: Self.top,
       line: Self.line)
     self.scale = scale
-    notes = noted.map { ($0, scale.y($0.at.nanoseconds) + Double($1) * Self.line) }
+    notes = noted.map { note, place in
+      // Below the changes of role of its instant.
+      let time = note.at.nanoseconds
+      return (note, scale.y(time) + Double(place + roles.count { $0 == time }) * Self.line)
+    }
     heights = Dictionary(
       zip(choice.shown, zip(shown, places)).map { place, message in
         (place, scale.y(message.0.sent.nanoseconds) + Double(message.1) * Self.line)
@@ -207,7 +211,7 @@ struct SpaceTimeDiagram {
     notes.map { note, y in
       guard let x = x(.region(note.region)) else { return "" }
       return
-        "<g><title>\(note.text.html)</title>\(Lanes.text(x + 9, y - 2, note.text.cut(to: 34), "#1a55a8"))</g>\n"
+        "<g><title>\(note.text.html)</title>\(Lanes.text(x + 9, y + 4, note.text.cut(to: 34), "#1a55a8"))</g>\n"
     }.joined()
   }
 
