@@ -8,8 +8,11 @@ import Splitbrain
 enum Determinism {
   static func write(_ trail: [UInt64], _ messages: WireRecord, to path: String) throws {
     try WholeFile.write(trail.withUnsafeBytes { Array($0) }, to: path)
-    try WholeFile.write(Array(messages.lines), to: path + ".messages")
+    try WholeFile.write(Array(messages.lines), to: messagesPath(path))
   }
+
+  /// Where the messages are, beside a trail.
+  private static func messagesPath(_ trail: String) -> String { trail + ".messages" }
 
   /// What a file holds, which is gone then: whoever cannot write what comes next ends the process.
   private static func take(_ path: String) -> Data {
@@ -31,11 +34,11 @@ enum Determinism {
       if options.blackBox { arguments += ["--black-box"] }
       if options.store == .memory { arguments += ["--store", "memory"] }
       let path = NSTemporaryDirectory() + "splitbrain-trail-\(getpid())-\(seed)"
-      defer { for file in [path, path + ".messages"] { _ = take(file) } }
+      defer { for file in [path, messagesPath(path)] { _ = take(file) } }
 
       let output = try child(arguments + ["--trail", path, "--messages", "\(messages)"])
       let there = take(path).withUnsafeBytes { [UInt64]($0.bindMemory(to: UInt64.self)) }
-      let record = WireRecord(lines: take(path + ".messages"))
+      let record = WireRecord(lines: take(messagesPath(path)))
       var comparing = options
       comparing.objectionToMessage = { record.objection(to: $0) }
       let here = try Runner.run(scenario, seed: seed, comparing, wallClock: Sweep.wallClock)

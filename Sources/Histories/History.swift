@@ -253,9 +253,11 @@ public struct History: Sendable {
     return pool[places(of: row)]
   }
 
-  /// The list of a step of shape list.
+  /// The list of a step of shape list or map; empty for any other, as of a row.
   @inlinable
-  public func list(of step: Step) -> ArraySlice<ValueID> { pool[step.places] }
+  public func list(of step: Step) -> ArraySlice<ValueID> {
+    step.shape == .list || step.shape == .map ? pool[step.places] : []
+  }
 
   /// Where a row's list is in `pool`, or its transaction in `steps`.
   @inlinable

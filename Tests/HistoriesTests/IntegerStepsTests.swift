@@ -32,6 +32,12 @@ import Testing
     } catch { return "\(error)" }
   }
 
+  @Test func aStepWithoutAListHasAnEmptyOne() throws {
+    let text = "{:process 0 :type :ok :f :txn :value [[:append 1 700] [:r 1 [700]]]}"
+    let history = try History(edn: Array(text.utf8))
+    #expect(history.steps(of: 0).map { Array(history.list(of: $0)) } == [[], [700]])
+  }
+
   /// The first thousand events are looked at in the general way before: so also after them.
   @Test(arguments: values)
   func asTheGeneralWay(_ value: String) {

@@ -21,8 +21,7 @@ package struct Digest: Sendable, Hashable {
   /// Mixes a row of numbers in, with its length.
   package mutating func mix(_ row: Row) { row.withColumns { mix(numbers: $0) } }
 
-  /// The same of any numbers.
-  package mutating func mix(numbers row: some Collection<Int64>) {
+  private mutating func mix(numbers row: some Collection<Int64>) {
     mix(Int64(row.count))
     for value in row { mix(value) }
   }

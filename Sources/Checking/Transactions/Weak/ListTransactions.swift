@@ -74,7 +74,7 @@ struct ListTransactions {
         steps.append(step)
         continue
       }
-      let list = (step.shape == .list ? history.list(of: step) : []).filter {
+      let list = history.list(of: step).filter {
         appended.contains(Element(key: step.key, value: $0))
       }
       let mine = own[step.key] ?? []
