@@ -13,17 +13,31 @@ struct ByteScanner {
     self.bytes = bytes
     self.position = position
     self.end = end ?? bytes.count
+    precondition(self.end >= 0 && self.end <= bytes.count)
   }
+
+  var hasMuchToRelease: Bool { position - released >= 1 << 24 }
 
   /// Gives back what has been read, now and then.
   mutating func release() {
-    guard position - released >= 1 << 24 else { return }
+    guard hasMuchToRelease else { return }
     bytes.release(released..<position)
     released = position
   }
 
   /// The byte at the cursor; 0 at the end.
-  var byte: UInt8 { position < end ? bytes[position] : 0 }
+  @inline(__always) var byte: UInt8 { isWithin ? bytes[unchecked: position] : 0 }
+
+  /// One comparison for both ends.
+  @inline(__always) private var isWithin: Bool {
+    UInt(bitPattern: position) < UInt(bitPattern: end)
+  }
+
+  /// The eight bytes from the cursor on, or from so many behind it; nil if fewer are left.
+  @inline(__always) func eight(after skipped: Int = 0) -> EightBytes? {
+    position >= 0 && position <= end &- 8 &- skipped
+      ? bytes.eight(unchecked: position &+ skipped) : nil
+  }
 
   var isAtEnd: Bool { position >= end }
 
@@ -60,8 +74,8 @@ struct ByteScanner {
 
   /// Steps over a byte if it comes next.
   @inline(__always) mutating func accept(_ byte: UInt8) -> Bool {
-    guard position < end, bytes[position] == byte else { return false }
-    position += 1
+    guard isWithin, bytes[unchecked: position] == byte else { return false }
+    position &+= 1
     return true
   }
 
@@ -86,8 +100,7 @@ struct ByteScanner {
 
   /// Steps over an integer if one stands here that fits in 64 bits.
   @inline(__always) mutating func acceptInteger() -> Int64? {
-    if position <= end &- 8 {
-      let eight = bytes.eight(at: position)
+    if let eight = eight() {
       let digits = eight.count(from: "0", through: "9")
       if digits > 0, digits < 8 {
         position &+= digits

@@ -10,7 +10,7 @@
   import Darwin
 #endif
 
-/// Bytes that somebody else owns. Every access is checked, in optimized builds too.
+/// Bytes that somebody else owns. Every access is checked, in optimized builds too, unless it says otherwise.
 struct ByteView {
   private let base: UnsafeBufferPointer<UInt8>
   private let isMapped: Bool
@@ -29,11 +29,19 @@ struct ByteView {
     return base[place]
   }
 
+  /// For a cursor that has just compared the place with its own end.
+  @inline(__always) subscript(unchecked place: Int) -> UInt8 { base[place] }
+
   /// The eight bytes from a place on.
   @inline(__always)
   func eight(at place: Int) -> EightBytes {
     precondition(place >= 0 && place <= base.count &- 8)
-    let bits = UnsafeRawBufferPointer(base).loadUnaligned(fromByteOffset: place, as: UInt64.self)
+    return eight(unchecked: place)
+  }
+
+  @inline(__always) func eight(unchecked place: Int) -> EightBytes {
+    let start = UnsafeRawPointer(base.baseAddress.unsafelyUnwrapped)
+    let bits = start.loadUnaligned(fromByteOffset: place, as: UInt64.self)
     return EightBytes(bits: UInt64(littleEndian: bits))
   }
 

@@ -122,6 +122,9 @@ protocol NotationReader {
 
   init(_ scanner: ByteScanner)
 
+  /// Puts the cursor somewhere. Generic code that changes `scanner` in place calls a coroutine for it, which is not inlined.
+  mutating func move(to position: Int)
+
   /// Steps over blanks, line ends, and what else means nothing.
   mutating func skipSpace() throws
 
@@ -141,6 +144,9 @@ protocol NotationReader {
   /// Steps over an integer with no sign and nothing behind it, as most values are. May leave it to `scalar`.
   mutating func plainInteger() -> Int64?
 
+  /// Steps over nil, as the notation writes it. May leave it to `scalar`.
+  mutating func plainNull() -> Bool
+
   /// What mostly stands between two elements of a vector: one byte or two.
   static var separator: StaticString { get }
 
@@ -157,10 +163,18 @@ extension NotationReader {
     -> DataValue.Kind
   { .map(pairs) }
 
+  /// Steps over a character if it comes next.
+  @inline(__always) mutating func accept(_ character: Unicode.Scalar) -> Bool {
+    guard scanner.byte == UInt8(ascii: character) else { return false }
+    move(to: scanner.position &+ 1)
+    return true
+  }
+
   /// The value that stands here.
   @inline(__always) mutating func value() throws -> DataValue {
     let start = scanner.position
     if let integer = plainInteger() { return DataValue(kind: .integer(integer), offset: start) }
+    if plainNull() { return DataValue(kind: .null, offset: start) }
     return try otherValue()
   }
 

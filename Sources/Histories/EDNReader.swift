@@ -9,17 +9,19 @@ struct EDNReader: NotationReader {
 
   init(_ scanner: ByteScanner) { self.scanner = scanner }
 
+  @inline(__always) mutating func move(to position: Int) { scanner.position = position }
+
   private var peek: UInt8 {
     scanner.position + 1 < scanner.end ? scanner.bytes[scanner.position + 1] : 0
   }
 
   @inline(__always) mutating func skipSpace() throws {
-    // Mostly there is one blank or none; all that means nothing begins with a byte below the digits, or with `;`.
-    _ = scanner.accept(0x20)
+    // Mostly there is one blank or line end, or none; all that means nothing begins with a byte below the digits, or with `;`.
+    _ = scanner.accept(0x20) || scanner.accept(0x0A)
     if scanner.byte < UInt8(ascii: "0") || scanner.byte == UInt8(ascii: ";") { try skipMuch() }
   }
 
-  private mutating func skipMuch() throws {
+  @inline(never) private mutating func skipMuch() throws {
     skipBlanks()
     while scanner.byte == UInt8(ascii: "#"), peek == UInt8(ascii: "_") {
       try discard()
@@ -57,7 +59,11 @@ struct EDNReader: NotationReader {
     }
   }
 
-  mutating func skipTags() throws {
+  @inline(__always) mutating func skipTags() throws {
+    if scanner.byte == UInt8(ascii: "#") { try skipAllTags() }
+  }
+
+  @inline(never) private mutating func skipAllTags() throws {
     while scanner.byte == UInt8(ascii: "#") {
       switch peek {
       case UInt8(ascii: "{"), UInt8(ascii: "#"): return
@@ -112,16 +118,12 @@ struct EDNReader: NotationReader {
     guard !word.isEmpty else { throw scanner.fail("expected a value") }
     if let number = try scanner.number(word, suffixes: ".eEMN/") { return number }
     switch scanner.word(word) {
-    case EDNReader.null: return .null
-    case EDNReader.yes: return .boolean(true)
-    case EDNReader.no: return .boolean(false)
+    case ByteScanner.word("nil"): return .null
+    case ByteScanner.word("true"): return .boolean(true)
+    case ByteScanner.word("false"): return .boolean(false)
     default: return .symbol(scanner.bytes.text(word))
     }
   }
-
-  private static let null = ByteScanner.word("nil")
-  private static let yes = ByteScanner.word("true")
-  private static let no = ByteScanner.word("false")
 
   @inline(__always) mutating func plainInteger() -> Int64? {
     guard scanner.byte &- 0x30 < 10 else { return nil }
@@ -133,13 +135,21 @@ struct EDNReader: NotationReader {
     return nil
   }
 
+  @inline(__always) mutating func plainNull() -> Bool {
+    guard scanner.byte == UInt8(ascii: "n") else { return false }
+    let start = scanner.position
+    if scanner.word(token()) == ByteScanner.word("nil") { return true }
+    scanner.position = start
+    return false
+  }
+
   static var separator: StaticString { " " }
 
   /// Steps over what is written without a blank or bracket.
   @inline(__always) private mutating func token() -> Range<Int> {
     let (start, end, bytes) = (scanner.position, scanner.end, scanner.bytes)
     var place = start
-    if place <= end &- 8 { place &+= bytes.eight(at: place).count(from: "a", through: "z") }
+    if let eight = scanner.eight() { place &+= eight.count(from: "a", through: "z") }
     while place < end, !isBreak(bytes[place]) { place &+= 1 }
     scanner.position = place
     return start..<place
@@ -147,13 +157,11 @@ struct EDNReader: NotationReader {
 
   @inline(__always)
   private func isBreak(_ byte: UInt8) -> Bool {
-    if byte == 0x20 { return true }
-    return switch byte {
-    case 0x20, 0x09, 0x0A, 0x0D, UInt8(ascii: ","), UInt8(ascii: "["), UInt8(ascii: "]"),
-      UInt8(ascii: "("), UInt8(ascii: ")"), UInt8(ascii: "{"), UInt8(ascii: "}"),
-      UInt8(ascii: "\""), UInt8(ascii: ";"):
-      true
-    default: false
-    }
+    // One bit for each of the 128 characters of ASCII.
+    func bit(_ character: Unicode.Scalar) -> UInt64 { 1 &<< UInt64(character.value) }
+    let blanks = bit(" ") | bit("\t") | bit("\n") | bit("\r") | bit(",")
+    let low = blanks | bit("(") | bit(")") | bit("\"") | bit(";")
+    let high = bit("[") | bit("]") | bit("{") | bit("}")
+    return byte < 128 && (byte < 64 ? low : high) &>> UInt64(byte) & 1 == 1
   }
 }

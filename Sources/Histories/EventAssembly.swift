@@ -46,7 +46,8 @@ struct EventAssembly {
     var hasRoom = !isGuess
     /// Events that stand in the file in another order than they happened.
     var waiting: [(event: HistoryEvent, line: Int)] = []
-    while let event = try source.next() {
+    var event = HistoryEvent()
+    while try source.next(&event) {
       if isGuess { whole.add(event) }
       if assembly.built.processNames.all.count != source.processes.all.count {
         assembly.built.processNames = source.processes

@@ -56,7 +56,8 @@ struct EventSurvey {
   /// - Parameter most: How many events are looked at; nil: all.
   init(_ source: some EventSource, most: Int? = nil) throws {
     var source = source
-    while events != most, let event = try source.next() { add(event) }
+    var event = HistoryEvent()
+    while events != most, try source.next(&event) { add(event) }
   }
 
   /// Whether events mean the same by another survey.

@@ -30,8 +30,15 @@ enum FunctionNames {
     return table.first { $0.name == name }?.function
   }
 
-  private static func function(word: UInt64) -> Function? {
-    word == 0 ? nil : words.first { $0.0 == word }?.1
+  @inline(__always) static func function(word: UInt64) -> Function? {
+    switch word {
+    // What nearly all operations and steps are.
+    case ByteScanner.word("read"), ByteScanner.word("r"): .read
+    case ByteScanner.word("write"), ByteScanner.word("w"): .write
+    case ByteScanner.word("txn"): .transaction
+    case ByteScanner.word("append"): .append
+    default: word == 0 ? nil : words.first { $0.0 == word }?.1
+    }
   }
 
   /// The name in the table that a wrong name is most like.

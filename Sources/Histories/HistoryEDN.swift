@@ -72,7 +72,7 @@ private struct LogEvents: EventSource {
     (scanner, self.leftOut, self.isBare) = (ByteScanner(bytes), leftOut, isBare)
   }
 
-  mutating func next() throws -> HistoryEvent? {
+  mutating func next(_ event: inout HistoryEvent) throws -> Bool {
     while !scanner.isAtEnd {
       scanner.release()
       let start = scanner.position
@@ -88,9 +88,12 @@ private struct LogEvents: EventSource {
       _ = scanner.accept(0x0A)
       guard let words else { continue }
       var line = EDNReader(ByteScanner(scanner.bytes, from: words, to: end))
-      if let event = try event(&line, start) { return event }
+      if let found = try self.event(&line, start) {
+        event = found
+        return true
+      }
     }
-    return nil
+    return false
   }
 
   /// The event in the rest of a line; nil if it is not a client's.
@@ -109,7 +112,8 @@ private struct LogEvents: EventSource {
       return nil
     }
     let process = try line.scanner.process(name, &processes)
-    var event = HistoryEvent(process: process, value: try line.value(), offset: start)
+    var event = HistoryEvent(at: start)
+    (event.process, event.value) = (process, try line.value())
     event.completion = try line.scanner.completion(type)
     try line.scanner.setFunction(function, &event)
     return event

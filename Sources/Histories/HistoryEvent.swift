@@ -26,6 +26,11 @@ struct HistoryEvent {
   var version: Version?
   /// Where it begins.
   var offset: Int
+
+  /// One of which nothing is known but where it begins.
+  init(at offset: Int = 0) {
+    (value, self.offset) = (DataValue(kind: .null, offset: offset), offset)
+  }
 }
 
 /// Gives the events of a file in their order. A copy begins where the original stood.
@@ -34,7 +39,8 @@ protocol EventSource {
   /// The processes that had events up to here.
   var processes: ProcessNames { get }
   var leftOut: LeftOut { get }
-  mutating func next() throws -> HistoryEvent?
+  /// Reads the next event in place of the last, as events are too large to be moved in passing. False at the end.
+  mutating func next(_ event: inout HistoryEvent) throws -> Bool
   /// Allows it to give `HistoryEvent.steps`. Its errors may then be at the wrong place.
   mutating func allowIntegerSteps()
 }
@@ -53,6 +59,9 @@ struct MapEvents<Notation: NotationReader>: EventSource {
   /// The collection that is open, if any: where it begins, what ends it, whether it is still empty.
   private var collection: (opened: Int, close: UInt8, isFirst: Bool)?
   private var steps: IntegerSteps?
+  private var order = FieldOrder()
+  /// Of the map that is being read. As a local variable it is moved from register to register at each field.
+  private var rest = Rest()
 
   init(_ bytes: ByteView, _ leftOut: LeftOut) {
     (notation, self.leftOut) = (Notation(ByteScanner(bytes)), leftOut)
@@ -62,13 +71,13 @@ struct MapEvents<Notation: NotationReader>: EventSource {
 
   mutating func allowIntegerSteps() { steps = IntegerSteps() }
 
-  mutating func next() throws -> HistoryEvent? {
+  mutating func next(_ event: inout HistoryEvent) throws -> Bool {
     while try findElement() {
-      notation.scanner.release()
-      if let event = try readEvent() { return event }
+      if scanner.hasMuchToRelease { notation.scanner.release() }
+      if try readEvent(&event) { return true }
     }
     if let unnamed { throw lacksProcess(unnamed.offset) }
-    return nil
+    return false
   }
 
   /// Steps to the next map; false at the end of the file.
@@ -124,34 +133,52 @@ struct MapEvents<Notation: NotationReader>: EventSource {
   private static var version: UInt64 { ByteScanner.word("version") }
   private static var error: UInt64 { ByteScanner.word("error") }
 
-  /// The event in the map that stands here; nil if it is left out.
-  @inline(__always) private mutating func readEvent() throws -> HistoryEvent? {
+  /// Reads the map that stands here; false if it is left out.
+  @inline(never) private mutating func readEvent(_ event: inout HistoryEvent) throws -> Bool {
     let opened = notation.scanner.position
-    guard notation.scanner.accept(UInt8(ascii: "{")) else {
+    guard notation.accept("{") else {
       throw notation.scanner.fail("expected an operation: a map")
     }
-    var event = HistoryEvent(value: DataValue(kind: .null, offset: opened), offset: opened)
-    var rest = Rest()
-    var isFirst = true
-    while try notation.another(isFirst: isFirst, close: UInt8(ascii: "}"), opened: opened) {
-      isFirst = false
-      let name = try notation.name()
-      if name == nil { _ = try notation.value() }
-      try notation.skipToMapValue(opened: opened)
-      try readField(name, &event, &rest)
+    event = HistoryEvent(at: opened)
+    rest = Rest()
+    var place = 0
+    while let (name, word) = try nextField(at: place, opened: opened) {
+      try readField(name, word, &event)
+      place &+= 1
     }
-    if let process = rest.process, leftOut.takes(process: process) { return nil }
-    if let function = rest.function, leftOut.takes(function: function, in: notation.scanner.bytes) {
-      return nil
-    }
-    try finish(&event, rest)
-    return event
+    return try finish(&event)
   }
 
-  private mutating func readField(
-    _ field: Range<Int>?, _ event: inout HistoryEvent, _ rest: inout Rest
+  /// Steps to the value of a map's field, whose key may be no name; nil at the end of the map.
+  @inline(__always) private mutating func nextField(at place: Int, opened: Int) throws
+    -> (name: Range<Int>?, word: UInt64)?
+  {
+    if let (name, word, value) = order.field(at: place, notation.scanner) {
+      notation.move(to: value)
+      return (name, word)
+    }
+    if notation.accept("}") { return nil }
+    return try parseField(at: place, opened: opened)
+  }
+
+  @inline(never) private mutating func parseField(at place: Int, opened: Int) throws
+    -> (name: Range<Int>?, word: UInt64)?
+  {
+    let start = scanner.position
+    guard try notation.another(isFirst: place == 0, close: UInt8(ascii: "}"), opened: opened) else {
+      return nil
+    }
+    let name = try notation.name()
+    if name == nil { try skipValue() }
+    try notation.skipToMapValue(opened: opened)
+    guard let name else { return (nil, 0) }
+    order.learn(at: place, from: start, name: name, scanner)
+    return (name, scanner.word(name))
+  }
+
+  @inline(__always) private mutating func readField(
+    _ field: Range<Int>?, _ name: UInt64, _ event: inout HistoryEvent
   ) throws {
-    let name = notation.scanner.word(field ?? 0..<0)
     switch name {
     case Self.type: rest.type = try word()
     case Self.function:
@@ -159,27 +186,38 @@ struct MapEvents<Notation: NotationReader>: EventSource {
       rest.function = try word()
     default:
       if takeInteger(as: name, &event) { return }
-      if name == Self.value, try readSteps(&event, &rest) { return }
-      let value = try notation.value()
-      guard !Self.take(value, as: name, &event, &rest), let field else { return }
-      let meant = leftOut.takes(field: field, in: notation.scanner)
-      rest.strangers.add(field, at: value.offset, meaning: meant)
+      if name == Self.value, steps != nil, try readSteps(&event) { return }
+      try readAnyField(field, name, &event)
     }
+  }
+
+  @inline(never) private mutating func readAnyField(
+    _ field: Range<Int>?, _ name: UInt64, _ event: inout HistoryEvent
+  ) throws {
+    let value = try notation.value()
+    guard !Self.take(value, as: name, &event, &rest), let field else { return }
+    let meant = leftOut.takes(field: field, in: notation.scanner)
+    rest.strangers.add(field, at: value.offset, meaning: meant)
   }
 
   /// Takes an integer that stands here in a field that mostly has one, without making a `DataValue` that is not kept.
   @inline(__always) private mutating func takeInteger(
     as name: UInt64, _ event: inout HistoryEvent
   ) -> Bool {
-    guard name == Self.time || name == Self.index, let integer = notation.plainInteger() else {
-      return false
+    let start = scanner.position
+    guard name == Self.time || name == Self.index || name == Self.process,
+      let integer = notation.plainInteger()
+    else { return false }
+    switch name {
+    case Self.time: event.time = integer
+    case Self.index: event.index = integer
+    default: rest.process = DataValue(kind: .integer(integer), offset: start)
     }
-    if name == Self.time { event.time = integer } else { event.index = integer }
     return true
   }
 
   /// Takes the value that stands here if it is of a transaction of integers.
-  private mutating func readSteps(_ event: inout HistoryEvent, _ rest: inout Rest) throws -> Bool {
+  @inline(never) private mutating func readSteps(_ event: inout HistoryEvent) throws -> Bool {
     guard let function = rest.function, scanner.word(function) == ByteScanner.word("txn") else {
       return false
     }
@@ -226,12 +264,18 @@ struct MapEvents<Notation: NotationReader>: EventSource {
   /// A name as a value; nil if something else stands here.
   @inline(__always) private mutating func word() throws -> Range<Int>? {
     if let word = try notation.name() { return word }
-    _ = try notation.value()
+    try skipValue()
     return nil
   }
 
-  /// Checks the map as a whole.
-  @inline(__always) private mutating func finish(_ event: inout HistoryEvent, _ rest: Rest) throws {
+  @inline(never) private mutating func skipValue() throws { _ = try notation.value() }
+
+  /// Checks the map as a whole; false if it is left out.
+  @inline(never) private mutating func finish(_ event: inout HistoryEvent) throws -> Bool {
+    if let process = rest.process, leftOut.takes(process: process) { return false }
+    if let function = rest.function, leftOut.takes(function: function, in: notation.scanner.bytes) {
+      return false
+    }
     guard let type = rest.type else {
       throw notation.scanner.fail(at: event.offset, "this operation has no :type")
     }
@@ -256,7 +300,7 @@ struct MapEvents<Notation: NotationReader>: EventSource {
     } else {
       try setUnnamed(&event)
     }
-    try Self.setFunction(&event, rest, notation.scanner)
+    try setFunction(&event)
     if let stranger = rest.strangers.last, !rest.hasValue, event.function == .read,
       event.completion == .ok
     {
@@ -265,6 +309,7 @@ struct MapEvents<Notation: NotationReader>: EventSource {
         at: stranger.place,
         "what this read returned belongs in :value; :\(name) means nothing here")
     }
+    return true
   }
 
   /// Who names no process has one of his own. What ends his operation must come before another like it begins.
@@ -283,9 +328,7 @@ struct MapEvents<Notation: NotationReader>: EventSource {
     scanner.fail(at: offset, "this operation has no :process")
   }
 
-  private static func setFunction(_ event: inout HistoryEvent, _ rest: Rest, _ scanner: ByteScanner)
-    throws
-  {
+  private func setFunction(_ event: inout HistoryEvent) throws {
     if let function = rest.function {
       try scanner.setFunction(function, &event)
     } else if event.value.elements != nil {
@@ -338,7 +381,7 @@ extension ByteScanner {
       throw unknownFunction(name, at: event.offset, sign: ":")
     }
     event.function = function
-    event.isAdd = word(name) == ByteScanner.word("add")
-    event.isDrain = word(name) == ByteScanner.word("drain")
+    let word = word(name)
+    (event.isAdd, event.isDrain) = (word == Self.word("add"), word == Self.word("drain"))
   }
 }

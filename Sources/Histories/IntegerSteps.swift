@@ -5,7 +5,9 @@
 struct IntegerSteps {
   /// With the keys of the file; lists begin at their `value` in `elements`.
   private var steps: [(key: Int64, step: Step)] = []
-  private var elements: [ValueID] = []
+  /// Only the first `count` are of these steps: appending one by one would check the array each time.
+  private var elements = [ValueID](repeating: 0, count: 64)
+  private var count = 0
 
   /// What they tell of how the file uses values.
   var use: ValueUse {
@@ -14,12 +16,13 @@ struct IntegerSteps {
 
   /// Reads the value that stands here in place of the last; false if it is anything else, and then the cursor is anywhere.
   mutating func read(_ notation: inout some NotationReader) throws -> Bool {
-    steps.removeAll(keepingCapacity: true)
-    elements.removeAll(keepingCapacity: true)
-    guard notation.scanner.accept(UInt8(ascii: "[")) else { return false }
+    while !steps.isEmpty { steps.removeLast() }
+    count = 0
+    guard notation.accept("[") else { return false }
     while try notation.anotherOfVector(isFirst: steps.isEmpty) {
-      guard notation.scanner.accept(UInt8(ascii: "[")), let name = try notation.name(),
-        let function = Self.function(notation.scanner.word(name)),
+      guard notation.accept("["), let name = try notation.name(),
+        let function = FunctionNames.function(word: notation.scanner.word(name)),
+        function == .read || function == .write || function == .append,
         try notation.anotherOfVector(), let key = notation.plainInteger(),
         try notation.anotherOfVector(), let step = try readValue(of: function, &notation),
         try !notation.anotherOfVector()
@@ -29,62 +32,58 @@ struct IntegerSteps {
     return true
   }
 
-  /// By their usual names; others take the general way.
-  @inline(__always) private static func function(_ word: UInt64) -> Function? {
-    switch word {
-    case ByteScanner.word("r"), ByteScanner.word("read"): .read
-    case ByteScanner.word("w"), ByteScanner.word("write"): .write
-    case ByteScanner.word("append"): .append
-    default: nil
-    }
-  }
-
-  private mutating func readValue(of function: Function, _ notation: inout some NotationReader)
+  @inline(never) private mutating func readValue(
+    of function: Function, _ notation: inout some NotationReader
+  )
     throws -> Step?
   {
     if let value = notation.plainInteger() {
       return Step(function: function, key: 0, shape: .scalar, value: ValueID(value))
     }
     guard function == .read else { return nil }
-    guard notation.scanner.accept(UInt8(ascii: "[")) else {
-      return try notation.value().isNull
-        ? Step(function: .read, key: 0, shape: .none, value: 0) : nil
+    guard notation.accept("[") else {
+      return notation.plainNull() ? Step(function: .read, key: 0, shape: .none, value: 0) : nil
     }
-    let start = elements.count
-    while try notation.anotherOfVector(isFirst: elements.count == start) {
+    let start = count
+    while try notation.anotherOfVector(isFirst: count == start) {
+      if count == elements.count { elements += elements }
       readRun(&notation)
       guard let element = notation.plainInteger() else { return nil }
-      elements.append(ValueID(element))
+      elements[count] = ValueID(element)
+      count += 1
     }
     return Step(
-      function: .read, key: 0, shape: .list, value: ValueID(start),
-      extra: Int64(elements.count - start))
+      function: .read, key: 0, shape: .list, value: ValueID(start), extra: Int64(count - start))
   }
 
-  /// Takes short elements as long as the usual separator and another digit follow, all within eight bytes.
+  /// Takes short elements as long as the usual separator and another digit follow, all within eight bytes. Leaves room for one more.
   @inline(__always) private mutating func readRun<Notation: NotationReader>(
     _ notation: inout Notation
   ) {
     let (bytes, last) = (notation.scanner.bytes, notation.scanner.end &- 8)
     let width = Notation.separator.utf8CodeUnitCount
     let separator = ByteScanner.word(Notation.separator).byteSwapped &>> (64 &- 8 &* width)
-    var place = notation.scanner.position
-    while place <= last {
-      let eight = bytes.eight(at: place)
-      let digits = eight.count(from: "0", through: "9")
-      let rest = eight.bits &>> (8 &* digits)
-      guard digits > 0, digits &+ width < 8, rest & (1 &<< (8 &* width) &- 1) == separator,
-        UInt8(truncatingIfNeeded: rest &>> (8 &* width)) &- 0x30 < 10
-      else { break }
-      elements.append(ValueID(eight.number(ofDigits: digits)))
-      place &+= digits &+ width
+    var (place, count) = (notation.scanner.position, count)
+    elements.withUnsafeMutableBufferPointer { elements in
+      while place <= last, count &+ 1 < elements.count {
+        let eight = bytes.eight(at: place)
+        let digits = eight.count(from: "0", through: "9")
+        let rest = eight.bits &>> (8 &* digits)
+        guard digits > 0, digits &+ width < 8, rest & (1 &<< (8 &* width) &- 1) == separator,
+          UInt8(truncatingIfNeeded: rest &>> (8 &* width)) &- 0x30 < 10
+        else { break }
+        elements[count] = ValueID(eight.number(ofDigits: digits))
+        (place, count) = (place &+ digits &+ width, count &+ 1)
+      }
     }
-    notation.scanner.position = place
+    notation.move(to: place)
+    self.count = count
   }
 
   /// Puts them into a history's pools; gives what belongs in a row's `value` and `extra`.
   func store(in history: inout History, _ names: inout KeyNames) -> (value: ValueID, extra: Int64) {
-    let start = history.store(elements).value.code
+    let start = Int64(history.pool.count)
+    if count > 0 { history.pool += elements[..<count] }
     for (key, var step) in steps {
       step.key = names.key(key)
       if step.shape == .list { step.value.code += start }
@@ -97,6 +96,7 @@ struct IntegerSteps {
 extension NotationReader {
   @inline(__always) fileprivate mutating func anotherOfVector(isFirst: Bool = false) throws -> Bool
   {
-    try another(isFirst: isFirst, close: UInt8(ascii: "]"), opened: scanner.position)
+    if accept("]") { return false }
+    return try another(isFirst: isFirst, close: UInt8(ascii: "]"), opened: scanner.position)
   }
 }

@@ -8,6 +8,8 @@ struct JSONReader: NotationReader {
 
   init(_ scanner: ByteScanner) { self.scanner = scanner }
 
+  @inline(__always) mutating func move(to position: Int) { scanner.position = position }
+
   @inline(__always) mutating func skipSpace() { scanner.skipBlanks(andLines: true) }
 
   mutating func skipTags() {}
@@ -33,6 +35,8 @@ struct JSONReader: NotationReader {
     return nil
   }
 
+  mutating func plainNull() -> Bool { scanner.acceptWord("null") }
+
   static var separator: StaticString { ", " }
 
   mutating func skipToMapValue(opened: Int) throws {
@@ -43,7 +47,7 @@ struct JSONReader: NotationReader {
 
   mutating func scalar() throws -> DataValue.Kind {
     if scanner.byte == UInt8(ascii: "\"") { return .string(try scanner.string()) }
-    if scanner.acceptWord("null") { return .null }
+    if plainNull() { return .null }
     if scanner.acceptWord("true") { return .boolean(true) }
     if scanner.acceptWord("false") { return .boolean(false) }
     let start = scanner.position
