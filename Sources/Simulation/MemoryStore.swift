@@ -37,7 +37,7 @@
   @usableFromInline package func put(_ table: Table, _ key: Row, _ columns: Row) {
     guard admits(shapes.objection(table, key: key.count, columns: columns.count)) else { return }
     guard admits(inBatch ? nil : TableShapes.writesOutside) else { return }
-    let old = tables[table.ordinal].put(key, columns)
+    let old = tables[table.ordinal].exchange(key, columns)
     undoLog.append((table.ordinal, key, old))
   }
 
@@ -56,10 +56,9 @@
       prefix: prefix, from: from, limit: limit, backwards: backwards)
   }
 
-  @usableFromInline package func scan(_ table: Table, prefix: Row, _ body: (Row) -> Void) {
-    guard admits(shapes.objection(table, prefix: prefix.count)) else { return }
-    let snapshot = tables[table.ordinal]
-    snapshot.scan(prefix: prefix, body)
+  @usableFromInline package func columns(of table: Table, prefix: Row) -> [Int64] {
+    guard admits(shapes.objection(table, prefix: prefix.count)) else { return [] }
+    return tables[table.ordinal].columns(prefix: prefix)
   }
 
   @usableFromInline package func begin() { inBatch = true }

@@ -25,18 +25,22 @@ public struct Row: Sendable {
     }
   }
 
-  @usableFromInline mutating func append(columns: UnsafeBufferPointer<Int64>) {
-    let (old, new) = (width, width + columns.count)
-    if new <= Self.inlineCapacity {
-      withUnsafeMutableBytes(of: &inline) {
-        UnsafeMutableRawBufferPointer(rebasing: $0[(8 * old)...])
-          .copyMemory(from: UnsafeRawBufferPointer(columns))
-      }
-    } else {
-      if spilled == nil { spilled = withColumns(Array.init) }
-      spilled?.append(contentsOf: columns)
+  /// Inlined, so that a literal or a single column is a few stores.
+  @inlinable @inline(__always) mutating func append(columns: UnsafeBufferPointer<Int64>) {
+    guard width &+ columns.count <= Self.inlineCapacity else { return spill(columns) }
+    guard let first = columns.baseAddress else { return }
+    let old = width
+    withUnsafeMutablePointer(to: &inline) {
+      (UnsafeMutableRawPointer($0) + 8 &* old).copyMemory(
+        from: first, byteCount: 8 &* columns.count)
     }
-    width = new
+    width &+= columns.count
+  }
+
+  @usableFromInline @inline(never) mutating func spill(_ columns: UnsafeBufferPointer<Int64>) {
+    if spilled == nil { spilled = withColumns(Array.init) }
+    spilled?.append(contentsOf: columns)
+    width += columns.count
   }
 }
 

@@ -39,22 +39,30 @@
     return place.isMatch ? columns(at: place) : nil
   }
 
-  /// Inserts a row, or replaces the columns of the one with its key, which it returns.
-  @discardableResult package mutating func put(_ key: Row, _ columns: Row) -> Row? {
-    precondition(key.count == keyWidth && key.count + columns.count == width)
+  /// Inserts a row, or replaces the columns of the one with its key.
+  package mutating func put(_ key: Row, _ columns: Row) { put(key, columns, at: find(key)) }
+
+  /// The same; returns the columns that it replaced.
+  package mutating func exchange(_ key: Row, _ columns: Row) -> Row? {
     let place = find(key)
+    defer { put(key, columns, at: place) }
+    return place.isMatch ? self.columns(at: place) : nil
+  }
+
+  private mutating func put(_ key: Row, _ columns: Row, at place: Place) {
+    precondition(key.count == keyWidth && key.count + columns.count == width)
     if place.isMatch {
-      let old = self.columns(at: place)
-      columns.withColumns {
-        blocks[place.block].replaceSubrange(
-          place.offset + keyWidth..<place.offset + width, with: $0)
+      let start = place.offset + keyWidth
+      blocks[place.block].withUnsafeMutableBufferPointer { block in
+        columns.withColumns { for column in $0.indices { block[start &+ column] = $0[column] } }
       }
-      return old
+      return
     }
-    (key + columns).withColumns { blocks[place.block].insert(contentsOf: $0, at: place.offset) }
+    var row = key
+    columns.withColumns { row.append(columns: $0) }
+    row.withColumns { blocks[place.block].insert(contentsOf: $0, at: place.offset) }
     count += 1
     if blocks[place.block].count > Self.limit * width { split(place.block) }
-    return nil
   }
 
   /// Removes the row with this key and returns its other columns.
@@ -78,43 +86,49 @@
   /// first if `backwards`.
   package func rows(prefix: Row, from: Int64, limit: Int, backwards: Bool) -> [Row] {
     var result: [Row] = []
-    scan(prefix: prefix, from: from, limit: limit, backwards: backwards) { result.append($0) }
-    return result
-  }
-
-  /// The same rows, one after another.
-  package func scan(
-    prefix: Row, from: Int64 = .min, limit: Int = .max, backwards: Bool = false,
-    _ body: (Row) -> Void
-  ) {
     var lowest = prefix
     if prefix.count < keyWidth { lowest.append(from) }
     let (start, end) = (find(lowest), find(prefix, isBehind: true))
     var left = limit
     for step in 0...end.block - start.block {
-      guard left > 0 else { return }
+      guard left > 0 else { break }
       let block = backwards ? end.block - step : start.block + step
       blocks[block].withUnsafeBufferPointer { columns in
         let low = block == start.block ? start.offset : 0
         let high = block == end.block ? end.offset : columns.count
-        for row in 0..<min(left, (high - low) / width) {
-          let offset = backwards ? high - (row + 1) * width : low + row * width
-          body(Self.row(columns, offset..<offset + width))
-          left -= 1
+        let count = min(left, (high - low) / width)
+        for row in 0..<count {
+          let offset = backwards ? high &- (row &+ 1) &* width : low &+ row &* width
+          result.append(Self.row(columns, from: offset, count: width))
         }
+        left -= count
       }
     }
+    return result
+  }
+
+  /// The columns of all rows whose first ones equal `prefix`.
+  package func columns(prefix: Row) -> [Int64] {
+    let (start, end) = (find(prefix), find(prefix, isBehind: true))
+    func part(_ block: Int) -> Range<Int> {
+      (block == start.block ? start.offset : 0)..<(block == end.block
+        ? end.offset : blocks[block].count)
+    }
+    var result: [Int64] = []
+    result.reserveCapacity((start.block...end.block).reduce(0) { $0 + part($1).count })
+    for block in start.block...end.block { result += blocks[block][part(block)] }
+    return result
   }
 
   private func columns(at place: Place) -> Row {
     blocks[place.block].withUnsafeBufferPointer {
-      Self.row($0, place.offset + keyWidth..<place.offset + width)
+      Self.row($0, from: place.offset + keyWidth, count: width - keyWidth)
     }
   }
 
-  @inline(__always) private static func row(_ block: Columns, _ range: Range<Int>) -> Row {
+  @inline(__always) private static func row(_ block: Columns, from start: Int, count: Int) -> Row {
     var row = Row()
-    row.append(columns: Columns(rebasing: block[range]))
+    row.append(columns: Columns(start: block.baseAddress.map { $0 + start }, count: count))
     return row
   }
 
@@ -148,11 +162,12 @@
   @inline(__always) private static func bisect(
     _ rows: Columns, _ width: Int, _ prefix: Columns, _ isBehind: Bool
   ) -> Int {
-    var (low, high) = (0, rows.count / width)
+    // Offsets are within the rows, and far from overflowing. A division of 32 bits takes a third of the time.
+    var (low, high) = (0, Int(UInt32(rows.count) / UInt32(width)))
     while low < high {
-      let middle = (low + high) >> 1
-      let isBefore = order(rows, middle * width, prefix) < (isBehind ? 1 : 0)
-      if isBefore { low = middle + 1 } else { high = middle }
+      let middle = (low &+ high) &>> 1
+      let isBefore = order(rows, middle &* width, prefix) < (isBehind ? 1 : 0)
+      if isBefore { low = middle &+ 1 } else { high = middle }
     }
     return low
   }
@@ -161,8 +176,8 @@
   @inline(__always) private static func order(_ rows: Columns, _ offset: Int, _ prefix: Columns)
     -> Int
   {
-    for column in prefix.indices where rows[offset + column] != prefix[column] {
-      return rows[offset + column] < prefix[column] ? -1 : 1
+    for column in prefix.indices where rows[offset &+ column] != prefix[column] {
+      return rows[offset &+ column] < prefix[column] ? -1 : 1
     }
     return 0
   }

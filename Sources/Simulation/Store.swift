@@ -26,6 +26,8 @@ public struct Table: Sendable, Hashable {
     self.columns = columns
   }
 
+  /// How many columns a whole row has.
+  package var width: Int { key.count + columns.count }
   /// The key of a whole row.
   package func key(of row: Row) -> Row { Row(row.prefix(key.count)) }
   /// What follows the key in a whole row.
@@ -70,14 +72,14 @@ public protocol Store: AnyObject {
   /// Whole rows in key order whose first key columns equal `prefix` and whose next key column is at
   /// least `from`; the last of them first if `backwards`.
   func rows(_ table: Table, prefix: Row, from: Int64, limit: Int, backwards: Bool) -> [Row]
-  /// Shows the whole rows whose first key columns equal `prefix`, in key order, without collecting them. What `body`
-  /// writes is not among them.
-  func scan(_ table: Table, prefix: Row, _ body: (Row) -> Void)
+  /// The whole rows whose first key columns equal `prefix`, in key order, as the columns of one after those of another:
+  /// for many rows, as this is one copy.
+  func columns(of table: Table, prefix: Row) -> [Int64]
 }
 
 extension Store {
-  public func scan(_ table: Table, prefix: Row, _ body: (Row) -> Void) {
-    rows(table, prefix: prefix).forEach(body)
+  public func columns(of table: Table, prefix: Row) -> [Int64] {
+    rows(table, prefix: prefix).flatMap(\.self)
   }
 
   /// All rows of a table in key order.

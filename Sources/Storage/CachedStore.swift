@@ -49,11 +49,10 @@ package final class CachedStore: DurableStore {
       prefix: prefix, from: from, limit: limit, backwards: backwards)
   }
 
-  package func scan(_ table: Table, prefix: Row, _ body: (Row) -> Void) {
-    if isBypassed { return database.scan(table, prefix: prefix, body) }
-    guard admits(shapes.objection(table, prefix: prefix.count)), failure == nil else { return }
-    let snapshot = tables[table.ordinal]
-    snapshot.scan(prefix: prefix, body)
+  package func columns(of table: Table, prefix: Row) -> [Int64] {
+    if isBypassed { return database.columns(of: table, prefix: prefix) }
+    guard admits(shapes.objection(table, prefix: prefix.count)), failure == nil else { return [] }
+    return tables[table.ordinal].columns(prefix: prefix)
   }
 
   package func put(_ table: Table, _ key: Row, _ columns: Row) {

@@ -24,6 +24,8 @@ package struct SQLiteError: Error, Sendable, CustomStringConvertible {
 package final class Connection {
   let handle: OpaquePointer
   private var cache: [String: Statement] = [:]
+  /// A query without an end is told, after some ten seconds, not waited for.
+  package static let mostSteps = 1_000_000_000
 
   /// Opens or creates a database; with `vfs` in that file system instead of the machine's.
   package init(path: String, vfs: String? = nil) throws {
@@ -97,7 +99,9 @@ package final class Connection {
 
   /// Lets the body read what one SELECT (or WITH, or VALUES) of anybody's gives. Throws SQLite's message, and for anything
   /// that could write or change the connection.
-  package func ask<Answer>(_ sql: String, _ body: (Statement) throws -> Answer) throws -> Answer {
+  package func ask<Answer>(
+    _ sql: String, steps: Int = Connection.mostSteps, _ body: (Statement) throws -> Answer
+  ) throws -> Answer {
     let word = sql.drop { $0.isWhitespace }.prefix { $0.isLetter }.uppercased()
     let statement = try prepare(sql)
     // SQLite also calls ATTACH and most PRAGMAs read-only.
@@ -105,8 +109,7 @@ package final class Connection {
     else {
       throw SQLiteError(code: SQLITE_READONLY, message: "only a SELECT may be run here", sql: sql)
     }
-    // A query without an end is told, after some ten seconds, not waited for.
-    var left = 100_000
+    var left = steps / 10_000
     return try withUnsafeMutablePointer(to: &left) { left in
       sqlite3_progress_handler(
         handle, 10_000,
@@ -120,7 +123,7 @@ package final class Connection {
         where error.code & 0xff == SQLITE_INTERRUPT
       {
         throw SQLiteError(
-          code: error.code, message: "it takes more than 1,000,000,000 steps", sql: sql)
+          code: error.code, message: "it takes more than \(grouped(steps)) steps", sql: sql)
       }
     }
   }
@@ -243,6 +246,17 @@ package final class Statement {
       return true
     }
     return rows
+  }
+
+  /// The columns of one row after another.
+  func data(_ connection: Connection) throws -> [Datum] {
+    var data: [Datum] = []
+    let columns = sqlite3_column_count(handle)
+    try eachRow(connection) {
+      for column in 0..<columns { data.append(datum(column)) }
+      return true
+    }
+    return data
   }
 
   /// Hands over row after row with their types, until the body wants no more.

@@ -84,7 +84,8 @@ package final class SQLiteStore: DurableStore {
 
   /// What makes an empty database this one.
   private var setup: [String] {
-    ["PRAGMA page_size = \(options.pageSize)", "PRAGMA journal_mode = WAL"] + texts.setup
+    ["PRAGMA page_size = \(options.pageSize)", "PRAGMA journal_mode = WAL", "BEGIN"] + texts.setup
+      + ["COMMIT"]
   }
 
   /// What every connection needs. `secure_delete` would only write more zeros; the cache is in
@@ -149,6 +150,17 @@ package final class SQLiteStore: DurableStore {
   package func rows(
     _ table: Table, prefix: Row, from: Int64, limit: Int, backwards: Bool
   ) -> [Row] {
+    let (all, width) = (select(table, prefix, from, limit, backwards), table.width)
+    return stride(from: 0, to: all.count, by: max(width, 1)).map { Row(all[$0..<$0 + width]) }
+  }
+
+  package func columns(of table: Table, prefix: Row) -> [Int64] {
+    select(table, prefix, .min, .max, false)
+  }
+
+  private func select(_ table: Table, _ prefix: Row, _ from: Int64, _ limit: Int, _ backwards: Bool)
+    -> [Int64]
+  {
     guard admits(shapes.objection(table, prefix: prefix.count)) else { return [] }
     let number = texts.scan(table, prefix: prefix.count, backwards: backwards)
     guard limit > 0, let statement = statement(number) else { return [] }
@@ -161,11 +173,11 @@ package final class SQLiteStore: DurableStore {
     statement.bind(Int64(limit), at: place)
     recorder?.executed(
       number, prefix + (prefix.count < table.key.count ? [from] : []) + [Int64(limit)])
-    let width = table.key.count + table.columns.count
-    var result: [Row] = []
+    let width = Int32(table.width)
+    var result: [Int64] = []
     var code = statement.step()
     while code == SQLITE_ROW {
-      result.append(statement.integers(width))
+      for column in 0..<width { result.append(statement.integer(column)) }
       code = statement.step()
     }
     statement.reset()

@@ -307,7 +307,7 @@ final class DiskFile {
   var exists = false
 
   init() {
-    capacity = 1 << 12
+    capacity = 5 << 10
     bytes = .allocate(byteCount: capacity, alignment: 16)
     memset(bytes, 0, capacity)
   }
@@ -331,7 +331,8 @@ final class DiskFile {
   }
 
   private func grow(to count: Int) {
-    var wider = capacity * 2
+    // In few steps to where a write-ahead log is checkpointed.
+    var wider = capacity < 1 << 18 ? capacity * 8 : capacity * 2
     while wider < count { wider *= 2 }
     let copy = UnsafeMutableRawPointer.allocate(byteCount: wider, alignment: 16)
     memcpy(copy, bytes, capacity)

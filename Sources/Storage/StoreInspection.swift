@@ -68,11 +68,26 @@ extension SQLiteStore {
 
   /// Runs one SELECT (or WITH, or VALUES) and gives at most `limit` rows as text. Throws SQLite's
   /// message, and for anything that could write or change the connection.
-  package func query(_ sql: String, limit: Int = .max) throws -> [[String]] {
+  package func query(_ sql: String, limit: Int = .max, steps: Int = Connection.mostSteps) throws
+    -> [[String]]
+  {
+    try ask(sql, steps) { try $0.texts(limit: limit, $1) }
+  }
+
+  /// The same as the columns of one row after another, with their types.
+  package func columns(of sql: String) throws -> [Datum] {
+    try ask(sql, Connection.mostSteps) { try $0.data($1) }
+  }
+
+  private func ask<Answer>(
+    _ sql: String, _ steps: Int, _ body: (Statement, Connection) throws -> Answer
+  ) throws
+    -> Answer
+  {
     guard failure == nil, let connection else {
       throw SQLiteError(code: SQLITE_MISUSE, message: failure ?? "the database is closed", sql: sql)
     }
-    return try connection.ask(sql) { try $0.texts(limit: limit, connection) }
+    return try connection.ask(sql, steps: steps) { try body($0, connection) }
   }
 
   /// What SQLite's integrity check complains about; empty if nothing.

@@ -28,18 +28,6 @@ import Testing
     }
   }
 
-  @Test func aScanDoesNotSeeItsOwnWrites() {
-    let table = Table(0, "t", key: ["a"], columns: [])
-    let store = MemoryStore(Schema(tables: [table], views: []))
-    store.begin()
-    for key in Int64(0)..<200 { store.put(table, [key], []) }
-    store.scan(table, prefix: []) { row in
-      store.delete(table, row)
-      store.put(table, [row[0] + 200], [])
-    }
-    #expect(store.rows(table).map { $0[0] } == Array(200..<400))
-  }
-
   @Test func aUniqueArrayReleasesWhatItHeld() {
     final class Held {}
     var held = Held()

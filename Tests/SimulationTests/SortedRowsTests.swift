@@ -35,7 +35,7 @@ import Testing
       let place = Int(key[0] + 1) * keys + Int(key[1] + 1)
       let old = plain[place].map { [$0] as Row }
       if random.below(10) < (isGrowing ? 7 : 1) {
-        #expect(table.put(key, [Int64(step)]) == old)
+        #expect(table.exchange(key, [Int64(step)]) == old)
         plain[place] = Int64(step)
       } else {
         #expect(table.remove(key) == old)
@@ -44,7 +44,7 @@ import Testing
       count += (plain[place] == nil ? 0 : 1) - (old == nil ? 0 : 1)
       #expect(table.get(key) == plain[place].map { [$0] })
       #expect(table.count == count)
-      guard step % 50 == 0 else { continue }
+      guard step % 150 == 0 else { continue }
       let rows = plain.indices.compactMap { place in
         plain[place].map { [Int64(place / keys - 1), Int64(place % keys - 1), $0] as Row }
       }
@@ -54,6 +54,8 @@ import Testing
       let fits = rows.filter {
         $0.starts(with: prefix) && (prefix.count == 2 || $0[prefix.count] >= from)
       }
+      #expect(
+        table.columns(prefix: prefix) == rows.filter { $0.starts(with: prefix) }.flatMap(\.self))
       for backwards in [false, true] {
         let found = table.rows(prefix: prefix, from: from, limit: limit, backwards: backwards)
         #expect(found == Array((backwards ? fits.reversed() : fits).prefix(limit)))

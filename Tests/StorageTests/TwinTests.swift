@@ -91,7 +91,8 @@ import Testing
       #expect(store.last(table) == [.max, .min, .max])
       #expect(store.get(schema.tables[3], [1]) == nil)
       return contents(store) + [
-        store.rows(table, from: 0, limit: 2), store.rows(table, prefix: [0]),
+        [Row(store.columns(of: table, prefix: [0]))], store.rows(table, from: 0, limit: 2),
+        store.rows(table, prefix: [0]),
       ]
     }
     let expected = body(MemoryStore(schema))

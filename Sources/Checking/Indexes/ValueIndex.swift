@@ -18,9 +18,9 @@ struct ValueIndex {
 
   /// From 0 to the greatest `Int32`; nil where there is none, which cannot be set.
   subscript(value: ValueID) -> Int? {
-    get {
+    @inline(__always) get {
       guard !slots.isEmpty else { return nil }
-      let number = slots[slot(of: value)].number
+      let number = slots.withUnsafeBufferPointer { $0[Self.slot(of: value, in: $0)].number }
       return number < 0 ? nil : Int(number)
     }
     set {
@@ -37,12 +37,17 @@ struct ValueIndex {
 
   /// Where a value is, or would be.
   private func slot(of value: ValueID) -> Int {
+    slots.withUnsafeBufferPointer { Self.slot(of: value, in: $0) }
+  }
+
+  @inline(__always) private static func slot(of value: ValueID, in slots: UnsafeBufferPointer<Slot>)
+    -> Int
+  {
     // Multiplicative hashing (Knuth, The Art of Computer Programming 3, section 6.4): the upper half is the spread one.
     let product = UInt64(bitPattern: value.code) &* 0x9E37_79B9_7F4A_7C15
-    var slot = Int(product >> 32) & (slots.count - 1)
-    while slots[slot].number >= 0, slots[slot].value != value {
-      slot = (slot + 1) & (slots.count - 1)
-    }
+    let mask = slots.count &- 1
+    var slot = Int(truncatingIfNeeded: product >> 32) & mask
+    while slots[slot].value != value, slots[slot].number >= 0 { slot = (slot &+ 1) & mask }
     return slot
   }
 

@@ -78,8 +78,8 @@ extension CommitWait {
 
     func get(_ table: Table, _ key: Row) -> Row? { store.get(outer(table), key) }
     func put(_ table: Table, _ key: Row, _ columns: Row) { store.put(outer(table), key, columns) }
-    func scan(_ table: Table, prefix: Row, _ body: (Row) -> Void) {
-      store.scan(outer(table), prefix: prefix, body)
+    func columns(of table: Table, prefix: Row) -> [Int64] {
+      store.columns(of: outer(table), prefix: prefix)
     }
     func delete(_ table: Table, _ key: Row) { store.delete(outer(table), key) }
     func rows(

@@ -63,10 +63,15 @@ public struct Attempt {
     return row[0]
   }
 
+  /// One column of all rows of a key.
+  private func column(_ column: Int, of table: Table, _ key: Int64) -> [Value] {
+    let (all, width) = (store.columns(of: table, prefix: [key]), table.width)
+    return (0..<all.count / width).map { all[$0 * width + column] }
+  }
+
   private mutating func elements(of key: Int64) -> [Value] {
     if let row = store.get(Objects.sets, [key]) { see(row[0], row[1]) }
-    var elements: [Value] = []
-    store.scan(Objects.members, prefix: [key]) { elements.append($0[1]) }
+    var elements = column(1, of: Objects.members, key)
     for own in changes where own.key == key {
       if own.kind == .remove {
         elements.removeAll { $0 == own.value }
@@ -78,14 +83,8 @@ public struct Attempt {
   }
 
   private mutating func list(of key: Int64) -> [Value] {
-    var elements: [Value] = []
-    var last: Version?
-    store.scan(Objects.lists, prefix: [key]) { row in
-      elements.append(row[2])
-      last = Version(row[3], row[4])
-    }
-    if let last { see(last.major, last.minor) }
-    return elements
+    if let last = store.last(Objects.lists, prefix: [key]) { see(last[3], last[4]) }
+    return column(2, of: Objects.lists, key)
       + changes.filter { $0.kind == .append && $0.key == key }.map(\.value)
   }
 

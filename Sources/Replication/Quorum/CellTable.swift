@@ -38,68 +38,102 @@ final class CellTable: Sendable {
   func cells(
     _ type: CellType, _ key: Key, _ element: Value?, prefix: Row = [], in store: any Store
   ) -> [Cell] {
-    var name = prefix + [type.rawValue, Int64(key)]
+    var name = prefix
+    name.append(type.rawValue)
+    name.append(Int64(key))
     if let element {
-      name.append(element)
       if conflicts == .lastWriterWins {
-        return store.get(table, name).map { [cell(name + $0)] } ?? []
+        let name = CellName(type: type, key: key, element: element)
+        return winner(name, prefix: prefix, in: store).map { [$0] } ?? []
       }
+      name.append(element)
     }
-    var cells: [Cell] = []
-    store.scan(table, prefix: name) { cells.append(cell($0)) }
-    return cells
+    let width = table.width
+    return store.columns(of: table, prefix: name).withUnsafeBufferPointer { all in
+      (0..<all.count / width).map { cell(UnsafeBufferPointer(rebasing: all[($0 * width)...])) }
+    }
+  }
+
+  /// The one write of a cell where the last writer wins.
+  private func winner(_ name: CellName, prefix: Row, in store: any Store) -> Cell? {
+    store.get(table, key(name, prefix))?.withColumns { own in
+      precondition(own.count == 3 + regions + extras)
+      return Cell(
+        name: name, value: own[0], version: Version(own[1], own[2]), seen: seen(own, from: 3))
+    }
   }
 
   /// Every write in the table.
-  func all(in store: any Store) -> [Cell] { store.rows(table).map(cell) }
+  func all(in store: any Store) -> [Cell] { store.rows(table).map { cell($0) } }
 
   /// Keeps a write unless one is there that replaces it; takes away those that it replaces.
   ///
-  /// - Returns: What was taken away, or nil if the write was not kept.
-  @discardableResult
+  /// - Parameter changed: Told of each write that comes or goes.
   func keep(
-    _ cell: Cell, prefix: Row = [], extra: Row = [], in store: any Store
-  ) -> [Cell]? {
+    _ cell: Cell, prefix: Row = [], extra: Row = [], in store: any Store,
+    changed: (Cell) -> Void = { _ in }
+  ) {
     let name = cell.name
-    let old = cells(name.type, name.key, name.element, prefix: prefix, in: store)
-    if old.contains(where: { $0.version == cell.version || $0.replaces(cell, conflicts) }) {
-      return nil
+    switch conflicts {
+    case .lastWriterWins:
+      if let old = winner(name, prefix: prefix, in: store) {
+        guard cell.replaces(old, conflicts) else { return }
+        changed(old)
+      }
+    case .siblings:
+      let old = cells(name.type, name.key, name.element, prefix: prefix, in: store)
+      if old.contains(where: { $0.version == cell.version || $0.replaces(cell, conflicts) }) {
+        return
+      }
+      for old in old where cell.replaces(old, conflicts) {
+        store.delete(table, key(old, prefix))
+        changed(old)
+      }
     }
-    let replaced = conflicts == .lastWriterWins ? old : old.filter { cell.replaces($0, conflicts) }
-    if conflicts == .siblings {
-      for old in replaced { store.delete(table, key(old, prefix)) }
-    }
-    store.put(table, key(cell, prefix), columns(cell) + extra)
-    return replaced
+    store.put(table, key(cell, prefix), columns(cell, extra))
+    changed(cell)
   }
 
   /// A row's key.
   func key(_ cell: Cell, _ prefix: Row = []) -> Row {
-    let name = prefix + [cell.name.type.rawValue, Int64(cell.name.key), cell.name.element]
-    return conflicts == .siblings ? name + [cell.version.major, cell.version.minor] : name
+    var key = key(cell.name, prefix)
+    if conflicts == .siblings { key += [cell.version.major, cell.version.minor] as Row }
+    return key
   }
 
-  private func columns(_ cell: Cell) -> Row {
-    let own: Row =
+  private func key(_ name: CellName, _ prefix: Row) -> Row {
+    let own: Row = [name.type.rawValue, Int64(name.key), name.element]
+    return prefixes == 0 ? own : prefix + own
+  }
+
+  private func columns(_ cell: Cell, _ extra: Row) -> Row {
+    var own: Row =
       conflicts == .siblings ? [cell.value] : [cell.value, cell.version.major, cell.version.minor]
-    return regions > 0 ? own + cell.seen.components(regions) : own
+    for region in 0..<regions { own.append(cell.seen[Region.ID(region)]) }
+    return extras == 0 ? own : own + extra
   }
 
   /// The cell of a whole row.
   func cell(_ row: Row) -> Cell {
-    precondition(row.count == prefixes + 6 + regions + extras)
-    return row.withColumns { row in
-      let own = UnsafeBufferPointer(rebasing: row[prefixes...])
-      let name = CellName(
-        type: CellType(rawValue: own[0]) ?? .register, key: Key(truncatingIfNeeded: own[1]),
-        element: own[2])
-      let (value, version) =
-        conflicts == .siblings
-        ? (own[5], Version(own[3], own[4])) : (own[3], Version(own[4], own[5]))
-      return Cell(
-        name: name, value: value, version: version,
-        seen: regions > 0 ? VersionVector(own[6..<6 + regions]) : VersionVector())
-    }
+    precondition(row.count == table.width)
+    return row.withColumns { cell($0) }
+  }
+
+  /// The cell of the whole row that some columns begin with.
+  @inline(__always) private func cell(_ row: UnsafeBufferPointer<Int64>) -> Cell {
+    let own = UnsafeBufferPointer(rebasing: row[prefixes...])
+    let name = CellName(
+      type: CellType(rawValue: own[0]) ?? .register, key: Key(truncatingIfNeeded: own[1]),
+      element: own[2])
+    let (value, version) =
+      conflicts == .siblings ? (own[5], Version(own[3], own[4])) : (own[3], Version(own[4], own[5]))
+    return Cell(name: name, value: value, version: version, seen: seen(own, from: 6))
+  }
+
+  @inline(__always) private func seen(_ row: UnsafeBufferPointer<Int64>, from start: Int)
+    -> VersionVector
+  {
+    regions > 0 ? VersionVector(row[start..<start + regions]) : VersionVector()
   }
 }
 

@@ -61,16 +61,14 @@ extension QuorumReplica {
 
   mutating func startAntiEntropy(_ node: inout Node<QuorumMessage>) {
     guard comparesTrees else { return }
-    for cell in tables.cells.all(in: node.store) { noteForAntiEntropy(cell, []) }
+    for cell in tables.cells.all(in: node.store) { noteForAntiEntropy(cell) }
     node.wake(TimerID(Timer.antiEntropy), after: strategy.antiEntropyEvery)
   }
 
-  /// The table has changed.
-  mutating func noteForAntiEntropy(_ cell: Cell, _ replaced: [Cell]) {
+  /// A write came into the table, or went.
+  mutating func noteForAntiEntropy(_ cell: Cell) {
     guard comparesTrees else { return }
-    let range = strategy.placement.range(of: cell.name.key)
-    antiEntropy.trees[range]?.toggle(cell)
-    for old in replaced { antiEntropy.trees[range]?.toggle(old) }
+    antiEntropy.trees[strategy.placement.range(of: cell.name.key)]?.toggle(cell)
   }
 
   /// Begins with the next peer that is not known to be alike; if all are, with the next.

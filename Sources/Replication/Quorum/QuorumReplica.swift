@@ -161,10 +161,10 @@ package struct QuorumReplica: Replica, Hashable {
       keepHint(cells, for: home, &node)
       return
     }
+    let table = tables.cells
     for cell in cells {
       notice(cell.version)
-      guard let replaced = tables.cells.keep(cell, in: node.store) else { continue }
-      noteForAntiEntropy(cell, replaced)
+      table.keep(cell, in: node.store) { noteForAntiEntropy($0) }
     }
   }
 

@@ -179,7 +179,9 @@ struct ScenarioReader {
   private func examine(_ invariant: Invariant, _ plan: StrategyPlan, _ topology: Topology) {
     guard !invariant.sql.isEmpty else { return }
     do {
-      _ = try SQLiteStore(plan.strategy.schema(in: topology)).query(invariant.sql, limit: 1)
+      // On empty tables: what takes long there has no end.
+      _ = try SQLiteStore(plan.strategy.schema(in: topology)).query(
+        invariant.sql, limit: 1, steps: 50_000_000)
     } catch let error as SQLiteError {
       problems.report(invariant.mark, "sql: \(error.message)")
     } catch {

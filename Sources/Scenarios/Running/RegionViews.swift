@@ -13,7 +13,7 @@ struct RegionViews {
   private let strategy: any Strategy
   private let topology: Topology
   private let history: History
-  /// By view, then by region: the rows under each key.
+  /// By view, then by region: the rows under each key. No regions where all hold the same.
   private let contents: [(view: String, regions: [[String: [String]]])]
 
   /// Reads all regions' views; nil if there are none to be read.
@@ -30,23 +30,31 @@ struct RegionViews {
     let name = type(of: strategy).name
     for view in strategy.schema(in: topology).views.map(\.name)
     where RegionViews.names.contains(view) {
-      var regions: [[String: [String]]] = []
-      for database in databases {
-        guard database.failure == nil else { return nil }
-        regions.append(try RegionViews.rows(of: view, in: database, of: name))
-      }
+      guard databases.allSatisfy({ $0.failure == nil }) else { return nil }
+      let regions =
+        Self.areEqual(view, in: databases)
+        ? [] : try databases.map { try Self.rows(of: view, in: $0, of: name) }
       contents.append((view, regions))
     }
     guard !contents.isEmpty else { return nil }
     self.contents = contents
   }
 
+  /// True if all give the same rows , as they mostly do: then none need be put into words.
+  private static func areEqual(_ view: String, in databases: [SQLiteStore]) -> Bool {
+
+    let all = databases.map { try? $0.columns(of: select(view)) }
+    return all.allSatisfy { $0 != nil && $0 == all[0] }
+  }
+
+  private static func select(_ view: String) -> String { "SELECT * FROM \(view) ORDER BY 1, 2" }
+
   /// The rows of a view by their first column, a key.
   static func rows(
     of view: String, in database: SQLiteStore, of strategy: String
   ) throws -> [String: [String]] {
     do {
-      let rows = try database.query("SELECT * FROM \(view) ORDER BY 1, 2")
+      let rows = try database.query(select(view))
       return Dictionary(grouping: rows.filter { !$0.isEmpty }, by: { $0[0] })
         .mapValues { $0.map { $0.dropFirst().joined(separator: " ") } }
     } catch let error as SQLiteError {
