@@ -15,7 +15,8 @@ strategy: {kind: quorum, linearizable: true, compare-and-set: paxos, resubmit: b
 workload:
   {kind: counter, keys: 1, clients-per-region: 1, think: 20ms, timeout: 5s, mix: {read: 10, add: 90}}
 duration: 80s
-expect: {counter: violated}
+# The regions agree, but on a sum that no increments make: `converged` asks for a value that somebody wrote.
+expect: {counter: violated, converged: unknown}
 twin:
   strategy: {kind: quorum, linearizable: true, compare-and-set: paxos}
   expect: {counter: holds}
