@@ -58,12 +58,17 @@ public struct Conformance: Sendable {
 
   // MARK: Judging
 
-  /// Runs all of it.
+  /// Runs all of it. In a test of Swift Testing, that test is started once more in a second process, up to this call, and the
+  /// runs of both processes are compared.
   ///
   /// - Parameter seeds: Those that each workload is run with; each draws faults of its own.
   /// - Throws: `ConformanceFailure` for the first promise that was not kept, if it does not serve without faults or after them, or nothing was judged;
   ///   `ScenarioError` if the options are wrong.
   public func check(seeds: Range<UInt64> = 0..<4) throws {
+    if let second = SecondProcess.current {
+      let seed = seeds.lowerBound
+      return try second.answer(repeatedScenarios(seed: seed)) { try transcript(of: $0, seed: seed) }
+    }
     for workload in workloads {
       try checkLiveness(workload, seeds: seeds)
       let count = regions ?? 3
@@ -89,26 +94,12 @@ public struct Conformance: Sendable {
       _ = try run(workload, regions: count, seed: seeds.lowerBound)
     }
     try compareStores(seed: seeds.lowerBound)
-    for workload in workloads { try compareMessages(workload, seed: seeds.lowerBound) }
-  }
-
-  /// One run with faults, twice: every message is the same in both, also after it has been through its wire form.
-  package func compareMessages(_ workload: String, seed: UInt64) throws {
-    let (record, text) = (WireRecord(), text(workload, regions: regions ?? 3, seed: seed))
-    let looks: [@Sendable (any Payload) -> String?] = [
-      { record.keep($0) }, { record.objection(to: $0) },
-    ]
-    for look in looks {
-      var options = RunOptions.forDecisions
-      options.objectionToMessage = look
-      let run = try Runner.run(load(text), seed: seed, options, wallClock: { 0 }).run
-      guard let complaint = run.complaints.first else { continue }
-      throw ConformanceFailure(what: complaint, witness: [], seed: seed, scenario: text)
-    }
+    try compareProcesses(seed: seeds.lowerBound)
   }
 
   private static func judgesAnything(_ run: Run) -> Bool {
-    let promised = run.checks.filter { $0.basis == .promised }
+    // That faults took effect is promised, too, and says nothing of the strategy.
+    let promised = run.checks.filter { $0.basis == .promised && $0.subject == .guarantee }
     return promised.isEmpty || promised.contains { $0.outcome == .holds }
   }
 
@@ -161,7 +152,7 @@ public struct Conformance: Sendable {
     try load(text(workload, regions: count, seed: seed))
   }
 
-  private func load(_ text: String) throws -> Scenario {
+  func load(_ text: String) throws -> Scenario {
     try Scenario.load(Array(text.utf8), file: "conformance.yaml", catalog: catalog)[0]
   }
 

@@ -354,6 +354,38 @@ extension Conformance: CustomTestStringConvertible {
     #expect(failure.what.contains(words), "\(failure)")
   }
 
+  @Test(arguments: [
+    ("hash", "in another run with the same seed"),
+    ("sleep", "differ, though not in what a message holds"),
+  ])
+  func whatOnlyASecondProcessShowsIsTold(_ boasts: String, _ words: String) throws {
+    let catalog = Catalog.standard.adding(strategies: [Boastful.self])
+    let conformance = Conformance(
+      "{kind: boastful, boasts: \(boasts), promises: nothing}", ["register"], regions: 2,
+      catalog: catalog)
+    try conformance.compareMessages("register", seed: 0)
+    let failure = #expect(throws: ConformanceFailure.self) { try conformance.check(seeds: 0..<1) }
+    #expect(failure?.what.contains(words) == true, "\(failure?.description ?? "")")
+  }
+
+  @Test func aPromiseThatNobodyCanJudgeIsNotKept() throws {
+    let catalog = Catalog.standard.adding(strategies: [Boastful.self], checkers: [Shrug.self])
+    let failure = #expect(throws: ConformanceFailure.self) {
+      try Conformance(
+        "{kind: boastful, promises: shrug}", ["register"], regions: 2, catalog: catalog
+      ).check()
+    }
+    #expect(failure?.what.contains("no promise could be judged") == true)
+  }
+
+  @Test func aSecondProcessThatChecksSomethingElseIsNoPass() throws {
+    let options = "{kind: raft, retain: \(Int.random(in: 1_000..<1_000_000))}"
+    let failure = #expect(throws: ConformanceFailure.self) {
+      try Conformance(options, ["register"], regions: 1).check(seeds: 0..<1)
+    }
+    #expect(failure?.what.contains("did not finish the same check") == true)
+  }
+
   /// Clients that go to another region with a request's id, and come back with it long after.
   @Test(arguments: ["raft", "certification"], 0..<4 as Range<UInt64>)
   func aClientTableKnowsARetryAgain(_ strategy: String, seed: UInt64) throws {
@@ -399,17 +431,21 @@ extension Conformance: CustomTestStringConvertible {
 private struct Boastful: Strategy {
   static let name = "boastful"
   static let summary = "Promises all, replicates nothing"
-  enum Topic: String, CaseIterable { case nothing, loudness, luck }
+  enum Topic: String, CaseIterable { case nothing, loudness, luck, hash, sleep }
   let answers: Bool
   let topic: Topic
+  let promise: String
   init(_ options: inout Options) {
     answers = options.flag("answers", default: true, "whether it answers")
+    promise = options.text("promises", default: nil, "a guarantee, or nothing") ?? "linearizable"
     topic = options.choice("boasts", default: .nothing, "what it tells the others")
   }
   func schema(in topology: Topology) -> Schema {
     Schema(tables: Objects.tables, views: Objects.views)
   }
-  func promises(in topology: Topology) -> Set<Guarantee> { [.linearizable] }
+  func promises(in topology: Topology) -> Set<Guarantee> {
+    promise == "nothing" ? [] : [Guarantee(rawValue: promise)]
+  }
   func supports(_ operation: Histories.Operation) -> Bool {
     switch operation {
     case .read(_, .register), .write: true
@@ -435,6 +471,10 @@ private struct Boastful: Strategy {
       switch topic {
       case .nothing: break
       case .loudness: node.broadcast(Boast(loudness: 11))
+      case .hash: node.broadcast(Boast(luck: "the same in one process".hashValue))
+      case .sleep:
+        node.wake(
+          TimerID(1), after: Duration(nanoseconds: Int64("so is this".hashValue & 0xFFFF_FFF)))
       case .luck: node.broadcast(Boast(luck: .random(in: 0...Int.max)))
       }
     }
@@ -491,5 +531,13 @@ private struct Fragile: Strategy {
         node.reply(to: request.id, .ok(request.operation.isReadOnly ? .value(nil) : .done, nil))
       }
     }
+  }
+}
+
+private struct Shrug: Checker {
+  static let name = "shrug"
+  static let summary = "nobody can tell"
+  func check(_ history: History, _ facts: Facts, _ budget: Budget) -> Verdict {
+    Verdict(checker: Self.name, judged: 1, anomalies: [], unknown: "who knows", summary: "")
   }
 }
