@@ -41,11 +41,19 @@ scenario() { # FILE
   # Presets are configurations of strategies whose determinism the other files show.
   case "$1" in scenarios/presets/* | scenarios/benchmarks/*) return ;; esac
   expect "$1: two processes" 0 "$tool" run "$1" --verify-determinism --messages 1000
-  plain=$(digests "$tool" "$1" 2 --store memory --jobs 1)
+  runs=$("$tool" run "$1" --seeds 2 --store memory --jobs 1 --format json || true)
+  plain=$(echo "$runs" | grep -o '"digest":"[0-9a-f]*"' || true)
   same "$1: in memory on 1 thread, on disks on 2" "$plain" "$(digests "$tool" "$1" 2 --jobs 2)"
-  # A debug build takes ten times as long: the first of the two seeds.
-  first=$(echo "$plain" | head -n $(($(echo "$plain" | wc -l) / 2)))
-  same "$1: debug and release" "$first" "$(digests "$debug" "$1" 1 --store memory)"
+  # A debug build takes ten times as long: the first of the two seeds, and of long files the first variant.
+  events=$(echo "$runs" | grep -o '"events":[0-9]*' | awk -F: '{ sum += $2 } END { print sum + 0 }')
+  variant=$(echo "$runs" | head -n 1 | sed -n 's/.*"scenario":"[^"]*","variant":"\([^"]*\)".*/\1/p')
+  if [ "$events" -gt 500000 ] && [ -n "$variant" ]; then
+    same "$1: debug and release, $variant" "$(echo "$plain" | head -n 1)" \
+      "$(digests "$debug" "$1" 1 --store memory --variant "$variant")"
+  else
+    first=$(echo "$plain" | head -n $(($(echo "$plain" | wc -l) / 2)))
+    same "$1: debug and release" "$first" "$(digests "$debug" "$1" 1 --store memory)"
+  fi
 }
 
 # Every known bug is found, and its safe twin is quiet.
@@ -65,6 +73,14 @@ defect() {
   expect "the examples' catalogue" 0 "$debug" catalogue --directory Examples/scenarios/catalogue --seeds 1 --store memory
 }
 
+# A report and a format of histories from there.
+formats() {
+  told=$("$debug" run Examples/scenarios/boards.yaml --seeds 2 --set duration=25s --store memory --format tap || true)
+  expect "the examples' report" 0 test "$(echo "$told" | grep -c '^ok . - boards, seed')" = 2
+  expect "the examples' history" 1 "$debug" check Examples/scenarios/rollback.log --input board-log --model no-rollback
+  expect "no history of theirs" 65 "$debug" check Examples/scenarios/boards.yaml --input board-log
+}
+
 # CI must be able to go red: a scenario that expects what does not happen.
 canary() {
   canary=$(mktemp)
@@ -74,7 +90,7 @@ canary() {
 }
 
 tasks() {
-  printf '%s\n' catalogue defect canary
+  printf '%s\n' catalogue defect formats canary
   # A pattern that finds nothing stays, and fails as a file.
   printf 'example %s\n' Examples/scenarios/*.yaml
   printf 'scenario %s\n' scenarios/*.yaml

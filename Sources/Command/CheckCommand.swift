@@ -49,7 +49,7 @@ struct CheckCommand: ParsableCommand {
     help: "Write what is violated, at the lines that show it, to this file (SARIF).",
     completion: .file(extensions: ["sarif"]))
   var sarif: String?
-  @Option(help: "jsonl, edn, json, txt, etcd-log, awdit, plume or dbcop.") var input: String?
+  @Option(help: "The format: \(Self.formats.joined(separator: ", ")).") var input: String?
   @Option(help: "Functions whose operations are left out, with commas between: drain,start-node.")
   var ignore: String?
   @Option(
@@ -82,7 +82,18 @@ struct CheckCommand: ParsableCommand {
   @Flag(help: "Do not believe what the history tells of the order of versions.")
   var blackBox = false
 
+  private static var formats: [String] {
+    (HistoryFormat.allCases.map(\.rawValue) + ScenarioInput.catalog.readers.map { $0.name })
+      .distinct
+  }
+
   func validate() throws {
+    if let input, !Self.formats.contains(input) {
+      throw ValidationError(unknownName(input, "format", among: Self.formats))
+    }
+    if reader != nil, ignore != nil {
+      throw ValidationError("--ignore is of the library's formats")
+    }
     if model?.split(separator: ",").isEmpty == true { throw ValidationError("--model names none") }
   }
 
@@ -90,7 +101,7 @@ struct CheckCommand: ParsableCommand {
     var outputs = OutputPaths(reading: [self.history])
     try outputs.tryFiles(["--html": html, "--sarif": sarif])
     let limit = timeLimit.map { TimeLimit(seconds: $0) }
-    let given = try choose(input, HistoryFormat.self, "format")
+
     let named = try choose(workload, HistoryWorkload.self, "workload")
     let file = self.history
     let asked = model ?? named?.models[0] ?? "auto"
@@ -101,20 +112,7 @@ struct CheckCommand: ParsableCommand {
           file: file, models: [asked], operations: 0, result: late, seconds: timeLimit ?? 0,
           isGuessed: named == nil), of: History())
     }
-    var read: History
-    do {
-      guard
-        let found = try History.read(
-          self.history, format: given, ignoring: ignored, named?.dialect ?? .automatic)
-      else {
-        throw Terminal.unreadable(self.history)
-      }
-      read = found.history
-    } catch let error as HistoryError {
-      let way = error.unknownFunction.map { " --ignore \($0) leaves such operations out" } ?? ""
-      Terminal.error("\(self.history):\(error.line):\(error.column): \(error.message)\(way)")
-      throw Status.badInput
-    }
+    var read = try read(named?.dialect ?? .automatic)
     if blackBox { read = read.blackBox }
     if emptyReadsSayNothing { read = read.withoutEmptyReads }
     if let transactionOrder { read = read.toldOrder(try rows(transactionOrder, of: read)) }
@@ -188,6 +186,27 @@ struct CheckCommand: ParsableCommand {
     try writePages(told, of: history)
     Terminal.annotate(told.annotations)
     if result.validity != .holds { throw Status.of(result.validity) }
+  }
+
+  /// Who reads the file, if it is not the library.
+  private var reader: (any HistoryReader.Type)? {
+    ScenarioInput.catalog.readers.first { $0.name == input }
+  }
+
+  private func read(_ dialect: EDNDialect) throws -> History {
+    do {
+      let format = input.flatMap(HistoryFormat.init(rawValue:))
+      let found =
+        if let reader { try reader.read(history) } else {
+          try History.read(history, format: format, ignoring: ignored, dialect)?.history
+        }
+      guard let found else { throw Terminal.unreadable(history) }
+      return found
+    } catch let error as HistoryError {
+      let way = error.unknownFunction.map { " --ignore \($0) leaves such operations out" } ?? ""
+      Terminal.error("\(history):\(error.line):\(error.column): \(error.message)\(way)")
+      throw Status.badInput
+    }
   }
 
   enum Explanation: String, ExpressibleByArgument, CaseIterable { case text, svg }

@@ -47,8 +47,8 @@ struct CurveCommand: ParsableCommand {
 
   private func measures() throws -> [Measure] {
     try (figures ?? "").split(separator: ",").map { name in
-      guard let measure = Measure(rawValue: String(name)) else {
-        let names = Measure.allCases.map(\.rawValue)
+      guard let measure = ScenarioInput.catalog.figure(named: String(name)) else {
+        let names = ScenarioInput.catalog.figures.map(\.name)
         throw ValidationError("--figures: " + unknownName(String(name), "figure", among: names))
       }
       return measure

@@ -49,10 +49,7 @@ enum Determinism {
       if let complaint { Terminal.out("\(name): NOT deterministic: \(complaint)\n") }
       if let place = firstDifference(here.trail, there) {
         Terminal.out("\(name): NOT deterministic: event \(place) differs between two processes\n")
-        var describing = options
-        describing.describe = max(0, place - 3)..<(place + 1)
-        let again = try Runner.run(scenario, seed: seed, describing, wallClock: Sweep.wallClock)
-        for line in again.described { Terminal.out("  \(line)\n") }
+        try tell(event: place, of: scenario, seed: seed, options, arguments)
         throw Status.ourBug
       }
       if complaint != nil { throw Status.ourBug }
@@ -67,6 +64,28 @@ enum Determinism {
           + "digest \(here.run.digest)\n")
     }
   }
+
+  /// What happens at an event and before it, here and in another process. Those that were compared kept digests alone, so
+  /// both runs are made again; as a third process may agree with this one by chance, some are tried.
+  private static func tell(
+    event: Int, of scenario: Scenario, seed: UInt64, _ options: RunOptions, _ arguments: [String]
+  ) throws {
+    var describing = options
+    describing.describe = described(upTo: event)
+    let here = try Runner.run(scenario, seed: seed, describing, wallClock: Sweep.wallClock)
+      .described
+    Terminal.out("  in this process:\n" + here.map { "    \($0)\n" }.joined())
+    for _ in 0..<5 {
+      let output = try child(arguments + ["--describe-event", "\(event)"])
+      let there = output.split(separator: "\n").filter { !$0.hasPrefix("{") }.map(String.init)
+      if there == here { continue }
+      return Terminal.out("  in another:\n" + there.map { "    \($0)\n" }.joined())
+    }
+    Terminal.out("  five more processes told the same of these events\n")
+  }
+
+  /// The events that are told of one that differs.
+  static func described(upTo event: Int) -> Range<Int> { max(0, event - 3)..<(event + 1) }
 
   private static func firstDifference(_ left: [UInt64], _ right: [UInt64]) -> Int? {
     if let place = zip(left, right).enumerated().first(where: { $1.0 != $1.1 })?.offset {

@@ -94,7 +94,7 @@ struct RunCommand: ParsableCommand {
     var options = worlds.run
     options.blackBox = blackBox
     options.keepsTrail = trail != nil || verifyDeterminism
-    options.describe = describeEvent.map { max(0, $0 - 10)..<($0 + 1) }
+    options.describe = describeEvent.map(Determinism.described)
     return options
   }
 
@@ -143,6 +143,7 @@ struct RunCommand: ParsableCommand {
     Terminal.catchInterrupt()
     var report = SweepReport(keepsSamples: files.needsSamples || format.needsSamples)
     var pages = ReportWriter(files, source)
+    var own = format.ownReport
     var trails: [UInt64] = []
     var options = options
     let sent = WireRecord(most: messages ?? .max)
@@ -163,8 +164,9 @@ struct RunCommand: ParsableCommand {
       case .success(let result):
         report.add(result.run)
         pages.add(result.run)
+        own?.add(result.run)
         trails += result.trail
-        for line in result.described { Terminal.error(line) }
+        for line in result.described { Terminal.out(line + "\n") }
         try show(result.run, folders, manySeeds: manySeeds)
         if !manySeeds {
           let isTold = (format.isText && !details) || files.html != nil
@@ -182,6 +184,8 @@ struct RunCommand: ParsableCommand {
     case .json: Terminal.out(report.json(planned: jobList.count).line + "\n")
     case .whole(let format):
       if !Terminal.isInterrupted { Terminal.out(format.text(report, source)) }
+    case .own:
+      if let own, !Terminal.isInterrupted { Terminal.out(own.text) }
     }
     Terminal.annotate(report.annotations(source))
     if let trail { try Determinism.write(trails, sent, to: trail) }
@@ -215,7 +219,7 @@ struct RunCommand: ParsableCommand {
   private func show(_ run: Run, _ folders: RunFolders, manySeeds: Bool) throws {
     let text = TextReport(replay: replay, colours: color.isWanted)
     switch format {
-    case .whole: break
+    case .whole, .own: break
     case .json: Terminal.out(JSONReport.object(run).line + "\n")
     case .text:
       let isTold = details && !manySeeds && !(quiet && run.verdict == .holds)

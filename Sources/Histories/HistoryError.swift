@@ -13,7 +13,7 @@ public struct HistoryError: Error, Sendable, Equatable, CustomStringConvertible 
   /// The function that nobody knows, if that is what is wrong: a history can be read without it.
   public internal(set) var unknownFunction: String?
 
-  package init(line: Int, column: Int, message: String) {
+  public init(line: Int, column: Int, message: String) {
     self.line = line
     self.column = column
     self.message = message

@@ -83,10 +83,14 @@ package struct ComparisonTable {
       rows += figure("$ a month", .cost)
       rows += figure("$ a million", .costPerMillion)
     }
-    let asked = Measure.allCases.filter { measure in
-      !shown.contains(measure) && candidates.contains { $0.scenario.limits(measure) }
+    let asked = comparison.measures.filter { measure in
+      let isOwn = !Measure.standard.contains(measure)
+      return !shown.contains(measure)
+        && candidates.contains {
+          $0.scenario.limits(measure) || isOwn && $0.spread(measure).median != nil
+        }
     }
-    return asked.isEmpty ? rows : rows + [[""]] + asked.flatMap { figure($0.rawValue, $0) }
+    return asked.isEmpty ? rows : rows + [[""]] + asked.flatMap { figure($0.name, $0) }
   }
 
   private func share(_ score: Score) -> String {
@@ -185,7 +189,7 @@ package struct ComparisonTable {
     for candidate in candidates {
       var bySeed: [(seed: UInt64, names: [String])] = []
       let violations = comparison.guarantees.map { ($0, candidate.score($0).firstViolation) }
-      let misses = Measure.allCases.map { ($0.rawValue, candidate.firstMiss(of: $0)) }
+      let misses = comparison.measures.map { ($0.name, candidate.firstMiss(of: $0)) }
       for case (let name, let seed?) in violations + misses {
         if let place = bySeed.firstIndex(where: { $0.seed == seed }) {
           bySeed[place].names.append(name)
@@ -265,7 +269,7 @@ package struct ComparisonTable {
   }
 
   private var figures: [Figure] {
-    Measure.allCases.map { Figure($0) }
+    comparison.measures.map { Figure($0) }
       + comparison.places.flatMap { place in
         [.availability, .errorTime, .p50, .p99].map { Figure($0, at: place) }
       }
@@ -293,7 +297,7 @@ package struct ComparisonTable {
       .figure(value)
     }
     return .object([
-      ("name", .string(figure.measure.rawValue)),
+      ("name", .string(figure.measure.name)),
       ("place", figure.place.map { .string($0) } ?? .null),
       ("unit", .string(figure.measure.unit.name)), ("n", .integer(Int64(spread.values.count))),
       ("missing", .integer(Int64(spread.missing))), ("p50", number(spread.median)),

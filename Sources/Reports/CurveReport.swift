@@ -8,7 +8,7 @@ package struct CurveReport {
   package let curve: Curve
   /// The scenario's file, for replay lines.
   let file: String
-  /// The figures that were asked for; none: those of `usual` that are not the same everywhere.
+  /// The figures that were asked for; none: those of `usual`, and of one's own, that are not the same everywhere.
   private let wanted: [Measure]
   /// How many characters a line has room for; nil: as many as it needs.
   package var width: Int?
@@ -29,7 +29,10 @@ package struct CurveReport {
 
   /// What is told.
   var figures: [Measure] {
-    wanted.isEmpty ? Self.usual.filter { Set(medians($0)).count > 1 } : wanted
+    wanted.isEmpty
+      ? (Self.usual + curve.comparison.measures.dropFirst(Measure.standard.count)).filter {
+        Set(medians($0)).count > 1
+      } : wanted
   }
 
   private func medians(_ measure: Measure) -> [Double?] {
@@ -71,7 +74,7 @@ package struct CurveReport {
     let names = lines.map { ComparisonTable.broken($0.name, width: 16) }
     let height = names.map(\.count).max() ?? 0
     let head = (0..<height).map { line in
-      [line == 0 ? measure.rawValue : ""] + names.map { line < $0.count ? $0[line] : "" }
+      [line == 0 ? measure.name : ""] + names.map { line < $0.count ? $0[line] : "" }
     }
     return head + rows(measure)
   }
@@ -91,7 +94,7 @@ package struct CurveReport {
       guard let value = medians(measure).first, let value, !figures.contains(measure) else {
         return nil
       }
-      return "\(measure.rawValue) \(measure.text(value))"
+      return "\(measure.name) \(measure.text(value))"
     }
     return same.isEmpty ? [] : ["  The same everywhere: " + same.joined(separator: ", ")]
   }
@@ -140,11 +143,11 @@ package struct CurveReport {
     }
     for line in lines {
       for (value, point) in zip(curve.axis.values, line.points) {
-        for measure in wanted.isEmpty ? Measure.allCases : wanted {
+        for measure in wanted.isEmpty ? curve.comparison.measures : wanted {
           let spread = point.spread(measure)
           guard let median = spread.median else { continue }
           out += CSV.line([
-            line.name, curve.axis.path, value, measure.rawValue, measure.unit.name,
+            line.name, curve.axis.path, value, measure.name, measure.unit.name,
             String(spread.values.count), number(median), number(spread.interval?.low),
             number(spread.interval?.high),
           ])
@@ -156,7 +159,7 @@ package struct CurveReport {
 
   /// The same as an object.
   package var json: JSON {
-    let shown = wanted.isEmpty ? Measure.allCases : wanted
+    let shown = wanted.isEmpty ? curve.comparison.measures : wanted
     let designs = lines.map { line in
       JSON.object([
         ("name", .string(line.name)),

@@ -114,7 +114,7 @@ package struct DecisionReport {
           let median = entry.candidate.spread(measure).median.map(measure.text)
           return measure == .cost
             ? median.map { "\($0) a month\(entry.candidate.isBillWhole ? "" : ", not all priced")" }
-              ?? "no cost" : "\(measure.rawValue) \(median ?? "-")"
+              ?? "no cost" : "\(measure.name) \(median ?? "-")"
         }
     }
     let hasPrices = decision.ranking.contains {
@@ -212,7 +212,7 @@ package struct DecisionReport {
         ("outcome", .string(outcome)),
         ("seeds", .array(comparison.seeds.map { .seed($0) })),
         ("winner", decision.winner.map { .string($0.name) } ?? .null),
-        ("order", .array(Decision.order.map { .string($0.rawValue) })),
+        ("order", .array(Decision.order.map { .string($0.name) })),
         ("ranking", .array(decision.ranking.map { .string($0.candidate.name) })),
         ("candidates", .array(decision.entries.map(object))),
         ("flips", .array(flips.map(object))),

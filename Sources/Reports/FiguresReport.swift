@@ -21,6 +21,10 @@ enum FiguresReport {
     lines.append(
       "  network       \(grouped(measures.messages)) messages, \(grouped(measures.dropped)) "
         + "dropped, \(grouped(measures.bytesBetweenRegions / 1_000)) kB between regions")
+    for (measure, amount) in measures.added {
+      lines.append(
+        "  \(padded(measure.name, 13)) \(amount.map(measure.text) ?? "nothing to measure")")
+    }
     return lines + (run.bill.map { BillReport.lines($0) } ?? []) + [""] + TrafficReport.lines(run)
       + RunbookReport.lines(run) + CapacityReport.lines(run)
   }

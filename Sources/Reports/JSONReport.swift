@@ -80,7 +80,7 @@ public enum JSONReport {
 
   /// All figures as `compare` and spreadsheets have them. What never came is no null, which scripts take for less than any limit.
   private static func figures(_ sample: Sample) -> JSON {
-    .object(Measure.allCases.map { ($0.rawValue, .figure(sample[$0])) })
+    .object(sample.measures.map { ($0.name, .figure(sample[$0])) })
   }
 
   /// A figure in what people count in; null if there was nothing to measure, or if it never came.

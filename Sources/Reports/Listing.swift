@@ -85,14 +85,14 @@ package struct Listing {
   }
 
   private var figureEntries: [Entry] {
-    Measure.allCases.map { measure in
+    catalog.figures.map { measure in
       let relation = measure.isBetterHigher ? "higher" : "lower"
       let about =
         wrapped(measure.definition)
         + ["counted in \(measure.unit.name); \(relation) is better; for expect: and requirements:"]
       return Entry(
-        name: measure.rawValue,
-        text: entry(measure.rawValue, about.joined(separator: "\n    "), []))
+        name: measure.name,
+        text: entry(measure.name, about.joined(separator: "\n    "), []))
     }
   }
 

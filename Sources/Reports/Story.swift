@@ -7,16 +7,16 @@ import Scenarios
 import Simulation
 
 /// The runs of a scenario's variants with one seed, told.
-public struct Story {
+package struct Story {
   /// How to run it again; the last line.
-  public let replay: String
+  package let replay: String
   /// Whether escape codes for bold and colours are wanted.
-  public let colours: Bool
+  package let colours: Bool
   /// How many characters a line has room for.
-  public let width: Int
+  package let width: Int
 
   /// A line has at least 40 and at most 100 characters.
-  public init(replay: String, colours: Bool = false, width: Int = 100) {
+  package init(replay: String, colours: Bool = false, width: Int = 100) {
     self.replay = replay
     self.colours = colours
     self.width = max(40, min(width, 100))
@@ -160,9 +160,10 @@ public struct Story {
   }
 
   private func figures(_ run: Run) -> String {
-    let shown: [Measure] = [.availability, .rto, .readP99, .writeP99]
+    let shown: [Measure] =
+      [.availability, .rto, .readP99, .writeP99] + run.measures.added.map(\.measure)
     let texts = shown.compactMap { measure in
-      run.measures.amount(of: measure).map { "\(measure.rawValue) \(measure.text($0))" }
+      run.measures.amount(of: measure).map { "\(measure.name) \(measure.text($0))" }
     }
     return "  figures: " + texts.joined(separator: ", ")
   }
@@ -209,7 +210,7 @@ public struct Story {
       guard let before = run.measures.amount(of: measure),
         let after = remedy.run.measures.amount(of: measure)
       else { return nil }
-      return "\(measure.rawValue) \(measure.text(before)) -> \(measure.text(after))"
+      return "\(measure.name) \(measure.text(before)) -> \(measure.text(after))"
     }
     return "kept with \(changes): nothing lost; " + figures.joined(separator: ", ")
   }

@@ -45,19 +45,30 @@ import Testing
     let keys = (0..<Self.trials).map { Key($0 * 5) }
     let writes = keys.map { lab.ask(.write($0, 1), at: 3) }
     var due: [(Instant, Key)] = []
-    var isNoted = [Bool](repeating: false, count: writes.count)
+    var open = Array(writes.indices)
+
     var reads: [Int] = []
     while reads.count < keys.count {
       lab.run(for: .microseconds(500))
-      for (place, write) in writes.enumerated() where !isNoted[place] {
-        guard lab.clients.conversations[write].outcome != nil else { continue }
-        isNoted[place] = true
-        due.append((lab.clients.conversations[write].answeredAt + wait, keys[place]))
+      // Tests are not optimized: a plain loop, over those alone that have no answer yet.
+      var (next, kept) = (0, 0)
+      while next < open.count {
+        let place = open[next]
+        next += 1
+        if lab.clients.conversations[writes[place]].outcome != nil {
+          due.append((lab.clients.conversations[writes[place]].answeredAt + wait, keys[place]))
+        } else {
+          open[kept] = place
+          kept += 1
+        }
       }
-      for (_, key) in due.filter({ $0.0 <= lab.world.now }) {
+      open.removeLast(next - kept)
+      // Later answers are due later, but for those of one round.
+      let soon = due.prefix { $0.0 <= lab.world.now + .milliseconds(1) }
+      for (at, key) in soon where at <= lab.world.now {
         reads.append(lab.ask(.read(key, .register), at: 4))
       }
-      due.removeAll { $0.0 <= lab.world.now }
+      due.replaceSubrange(soon.indices, with: soon.filter { $0.0 > lab.world.now })
     }
     lab.run(for: .seconds(1))
     let stale = reads.count { place in

@@ -40,7 +40,7 @@ import Testing
     for (left, right) in zip(whole.candidates, quick.candidates) {
       for (one, other) in zip(left.samples, right.samples) {
         #expect(one.outcome == other.outcome && one.broken == other.broken)
-        #expect(Measure.allCases.allSatisfy { one[$0] == other[$0] })
+        #expect(Measure.standard.allSatisfy { one[$0] == other[$0] })
         #expect(other.verdicts.allSatisfy { one.verdict(on: $0.name) == $0.validity })
       }
     }
@@ -112,7 +112,7 @@ import Testing
     let line = try #require(run.output.split(separator: "\n").first)
     let object = try JSONSerialization.jsonObject(with: Data(line.utf8)) as? [String: Any]
     let figures = try #require(object?["figures"] as? [String: Any])
-    #expect(Set(figures.keys) == Set(Measure.allCases.map(\.rawValue)))
+    #expect(Set(figures.keys) == Set(Measure.standard.map(\.name)))
     #expect(figures["availability"] as? Double == object?["availability"] as? Double)
     #expect(figures["p95"] is Double && figures["shed"] is NSNull)
     #expect(figures["rto"] as? String == "never")
@@ -128,8 +128,8 @@ import Testing
     let candidates = try #require(table["candidates"] as? [[String: Any]])
     #expect(candidates.map { $0["name"] as? String } == ["consensus", "one primary"])
     let figures = try #require(candidates[0]["figures"] as? [[String: Any]])
-    for quantity in Measure.allCases {
-      #expect(figures.contains { $0["name"] as? String == quantity.rawValue })
+    for quantity in Measure.standard {
+      #expect(figures.contains { $0["name"] as? String == quantity.name })
     }
     let rto = try #require(figures.first { $0["name"] as? String == "rto" })
     #expect(rto["n"] as? Int == 2 && rto["interval"] is NSNull)

@@ -241,8 +241,8 @@ import Testing
   }
 
   @Test func everyFigureIsExplained() {
-    for measure in Measure.allCases {
-      #expect(measure.definition.hasSuffix("."), "\(measure.rawValue)")
+    for measure in Measure.standard {
+      #expect(measure.definition.hasSuffix("."), "\(measure.name)")
     }
   }
 }

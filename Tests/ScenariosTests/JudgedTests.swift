@@ -96,7 +96,7 @@ import Testing
   }
 
   private func value(of name: String) -> String {
-    switch Measure(rawValue: name)?.unit {
+    switch Catalog.standard.figure(named: name)?.unit {
     case nil: "holds"
     case .time: "\"< 1s\""
     case .share, .load: "\"< 1%\""

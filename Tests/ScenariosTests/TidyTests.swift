@@ -3,6 +3,7 @@
 
 import Foundation
 import Histories
+import Scenarios
 import Testing
 
 @Suite struct TidyTests {
@@ -123,6 +124,11 @@ import Testing
       }
     }
     #expect(found > 0)
+  }
+
+  @Test func everyFigureIsAmongTheStandardOnes() {
+    let code = Self.sources("Sources/Scenarios/Figures").map(\.code).joined()
+    #expect(code.components(separatedBy: " = Measure(").count - 1 == Set(Measure.standard).count)
   }
 
   @Test func everyNamedGuaranteeIsAmongAll() throws {

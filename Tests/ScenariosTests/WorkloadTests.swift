@@ -209,8 +209,9 @@ private struct Turns {
         Issue.record("a read of \(sets(answer)) sets")
         continue
       }
+      let seen = Dictionary(grouping: sets[1].elements) { $0 / 10 }
       for order in sets[0].elements {
-        let found = sets[1].elements.count { $0 / 10 == order / 10 }
+        let found = seen[order / 10]?.count ?? 0
         if let expected = items[order], found != expected { torn += 1 }
         if found == 0 { torn += 1 }
       }

@@ -10,6 +10,7 @@ import ViewstampedReplication
     SplitbrainCommand.main(
       catalog: Catalog.standard.adding(
         strategies: [ViewstampedReplication.self], workloads: [BoardWorkload.self],
-        faults: [Stall.self], checkers: [NoRollback.self]))
+        faults: [Stall.self], checkers: [NoRollback.self], figures: [.longestBoard],
+        readers: [BoardLog.self], reports: [TAPReport.self]))
   }
 }

@@ -16,7 +16,7 @@ extension CurveReport {
     let charts = figures.map { measure in
       """
       <section>
-      <h2>\(measure.rawValue.html)</h2>
+      <h2>\(measure.name.html)</h2>
       <p>\(measure.definition.html)</p>
       <div class="wide" tabindex="0" role="region" aria-label="chart">\(CurveChart(self, measure).svg)</div>
       <details><summary>As a table</summary>\(HTMLPage.table(head, rows: rows(measure).map { $0.map(\.html) }))</details>
@@ -71,7 +71,7 @@ private struct CurveChart {
   var svg: String {
     """
     <svg class="curve" viewBox="0 0 \(fixed(Self.width, 0)) \(fixed(Self.height, 0))" role="img" \
-    aria-label="\(measure.rawValue.html) over \(report.curve.axis.path.html)">\(grid)\
+    aria-label="\(measure.name.html) over \(report.curve.axis.path.html)">\(grid)\
     \(report.lines.enumerated().map { line($1, number: $0) }.joined())\(names)</svg>
     """
   }

@@ -63,7 +63,7 @@ extension DecisionReport {
   private var ranked: String {
     guard !decision.ranking.isEmpty else { return "" }
     return HTMLPage.table(
-      ["design"] + Decision.order.map(\.rawValue),
+      ["design"] + Decision.order.map(\.name),
       titles: [""] + Decision.order.map(\.definition),
       rows: decision.ranking.map { entry in
         [entry.candidate.name.html]

@@ -110,7 +110,7 @@ extension SweepReport {
       }
     let objective = row.expectation.isEmpty ? row.name : "\(row.name) \(row.expectation)"
     // What is violated as expected must not look like what holds.
-    let isBroken = row.outcome == .holds && row.violated > 0 && Measure(rawValue: row.name) == nil
+    let isBroken = row.outcome == .holds && row.violated > 0 && row.subject != .figure
     return [group.title.html, objective.html, row.basis == .promised ? "promise" : "expectation"]
       + figures + [
         "\(grouped(group.runs - row.bad)) of \(grouped(group.runs))",

@@ -7,12 +7,12 @@ import Scenarios
 import Simulation
 
 /// The runs of a scenario's variants with one seed, as HTML.
-public struct HTMLReport {
+package struct HTMLReport {
   /// How to run it again, without the seed.
-  public let replay: String
+  package let replay: String
 
   /// - Parameter replay: The command that runs it again, without `--seed`.
-  public init(replay: String) { self.replay = replay }
+  package init(replay: String) { self.replay = replay }
 
   /// The whole page.
   ///
@@ -39,13 +39,14 @@ public struct HTMLReport {
 
   /// The designs beside each other.
   private func comparison(_ runs: [Run]) -> String {
-    let measures: [Measure] = [
-      .lostAcknowledgedWrites, .availability, .rto, .readP99, .writeP99, .staleReads,
-    ]
+    let measures: [Measure] =
+      [
+        .lostAcknowledgedWrites, .availability, .rto, .readP99, .writeP99, .staleReads,
+      ] + (runs.first?.measures.added.map(\.measure) ?? [])
     let shown = measures.filter { measure in
       runs.contains { $0.measures.amount(of: measure) != nil }
     }
-    let head = ["design", "outcome"] + shown.map(\.rawValue)
+    let head = ["design", "outcome"] + shown.map(\.name)
     let titles = ["", ""] + shown.map(\.definition)
     let rows = runs.enumerated().map { number, run -> [String] in
       [

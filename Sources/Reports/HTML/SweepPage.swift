@@ -79,7 +79,7 @@ extension SweepReport {
         value.map { $0.isFinite ? measure.text($0).html : "never" } ?? "-"
       }
       return [
-        measure.rawValue, text(least), text(spread.median), text(most), text(worst),
+        measure.name, text(least), text(spread.median), text(most), text(worst),
         Self.histogram(spread.values.filter(\.isFinite)),
       ]
     }

@@ -14,11 +14,11 @@ extension SweepReport {
         "scenario", "variant", "strategy", "workload", "seed", "outcome", "broken", "unclear",
         "digest",
       ]
-      + Measure.allCases.map { "\($0.rawValue) (\($0.unit.name))" } + checks
+      + measures.map { "\($0.name) (\($0.unit.name))" } + checks
     var out = CSV.line(head)
     for group in groups {
       for sample in group.samples {
-        let figures = Measure.allCases.map { measure in
+        let figures = measures.map { measure in
           sample[measure].map { $0.isFinite ? JSON.number($0).line : "inf" } ?? ""
         }
         out += CSV.line(

@@ -18,7 +18,7 @@ extension SweepReport {
     let shown = Self.summarized.indices.filter { place in
       spreads.contains { !$0[place].1.values.isEmpty }
     }
-    let head = ["design", "outcome"] + shown.map { Self.summarized[$0].rawValue }
+    let head = ["design", "outcome"] + shown.map { Self.summarized[$0].name }
     let rows = zip(groups, spreads).map { group, figures in
       let outcome = group.outcome.outcomeText
       return [Self.escaped(group.title), group.outcome == .holds ? outcome : "**\(outcome)**"]

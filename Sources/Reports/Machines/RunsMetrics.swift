@@ -10,7 +10,7 @@ extension SweepReport {
   /// Every figure over the seeds, and how the checks came out; of a report that keeps its samples.
   package var metrics: String {
     var out = ""
-    for measure in Measure.allCases {
+    for measure in measures {
       let spreads = groups.map { ($0, $0.samples.spread(measure)) }
         .filter { !$0.1.values.isEmpty }
       guard !spreads.isEmpty else { continue }
@@ -58,7 +58,7 @@ extension SweepReport {
 
   /// A metric's name ends with its unit.
   private static func name(of measure: Measure) -> String {
-    (["splitbrain", measure.rawValue.replacing("-", with: "_")]
+    (["splitbrain", measure.name.replacing("-", with: "_")]
       + [measure.unit.metricUnit].compactMap { $0 }).joined(separator: "_")
   }
 }

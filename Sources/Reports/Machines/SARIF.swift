@@ -30,7 +30,8 @@ package enum SARIF {
   }
 
   private static func rule(_ name: String) -> JSON {
-    let meaning = ModelGuide.named(name)?.meaning ?? Measure(rawValue: name)?.definition ?? name
+    let meaning =
+      ModelGuide.named(name)?.meaning ?? Catalog.standard.figure(named: name)?.definition ?? name
     return .object([
       ("id", .string(name)), ("shortDescription", message(meaning)),
     ])

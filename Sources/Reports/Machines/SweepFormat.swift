@@ -1,5 +1,7 @@
 // What `run --format` prints of all runs together, besides text and JSON. To add one: write its file, add one line to `all`.
 
+import Scenarios
+
 /// A way to write down many runs.
 package struct SweepFormat: Sendable {
   /// What is typed after `--format`.
@@ -12,4 +14,9 @@ package struct SweepFormat: Sendable {
     SweepFormat(name: "csv") { report, _ in report.csv },
     SweepFormat(name: "metrics") { report, _ in report.metrics },
   ]
+}
+
+extension SweepReport {
+  /// The figures of its runs' catalog, of a report that keeps its samples.
+  var measures: [Measure] { (groups.first?.samples ?? []).measures }
 }

@@ -29,7 +29,7 @@ package struct Candidate: Sendable {
 
   /// The first seed with which a figure was not as expected.
   package func firstMiss(of measure: Measure) -> UInt64? {
-    samples.first { $0.broken.contains(measure.rawValue) }?.seed
+    samples.first { $0.broken.contains(measure.name) }?.seed
   }
 
   /// In how many runs a guarantee held and in how many it was judged; the first seed that broke it.
@@ -69,6 +69,8 @@ package struct Comparison: Sendable {
   package let name: String
   package private(set) var candidates: [Candidate]
   package let seeds: [UInt64]
+  /// The figures of the candidates' catalog.
+  package var measures: [Measure] { candidates.first?.scenario.catalog.figures ?? [] }
   /// Bugs of ours, and slips of strategies, that showed up: the table must not be believed.
   package private(set) var complaints: [String] = []
   /// How many runs are done.

@@ -31,11 +31,11 @@ package struct Requirement: Sendable, Hashable {
   /// Reads `requirements: {rto: 5m, consistency: [no-lost-writes], ...}`.
   static func list(_ options: inout Options, _ catalog: Catalog) -> [Requirement] {
     var list: [Requirement] = []
-    for measure in Measure.allCases {
+    for measure in catalog.figures {
       if let (limit, text) = limit(of: measure, &options) {
         let relation = measure.isBetterHigher ? ">=" : "<="
         list.append(
-          .init(.figure(measure, limit: limit), "\(measure.rawValue) \(relation) \(text)"))
+          .init(.figure(measure, limit: limit), "\(measure.name) \(relation) \(text)"))
       }
     }
     list += guarantees(&options, catalog).map { .init(.guarantee($0), $0.rawValue) }
@@ -50,7 +50,7 @@ package struct Requirement: Sendable, Hashable {
   private static func limit(
     of measure: Measure, _ options: inout Options
   ) -> (limit: Double, text: String)? {
-    let name = measure.rawValue
+    let name = measure.name
     let about = (measure.isBetterHigher ? "at least: " : "at most: ") + measure.definition
     switch measure.unit {
     case .time:

@@ -38,6 +38,8 @@ package struct Sample: Sendable {
   package let bill: Bill?
   /// Why the run proves nothing, as where a fault had no effect; nil if it is evidence.
   package let gap: String?
+  /// The figures of its catalog.
+  package let measures: [Measure]
   private let figures: [Figure: Double]
 
   /// A figure as `Measure.value` has it; nil if there was nothing to measure, infinite if it never came.
@@ -55,7 +57,7 @@ package struct Sample: Sendable {
     verdicts: [(name: String, validity: Validity)] = [],
     places: [String] = [], outages: [RegionLoss] = [], hasFaults: Bool = false,
     unasked: Double = 0, bill: Bill? = nil, gap: String? = nil,
-    figures: [Figure: Double] = [:]
+    measures: [Measure] = Measure.standard, figures: [Figure: Double] = [:]
   ) {
     self.seed = seed
     self.digest = digest
@@ -69,6 +71,7 @@ package struct Sample: Sendable {
     self.unasked = unasked
     self.bill = bill
     self.gap = gap
+    self.measures = measures
     self.figures = figures
   }
 
@@ -76,7 +79,7 @@ package struct Sample: Sendable {
   package init(_ run: Run) {
     let measures = run.measures
     var figures: [Figure: Double] = [:]
-    for measure in Measure.allCases {
+    for measure in measures.all {
       figures[Figure(measure)] = measures.amount(of: measure).map(measure.value)
     }
     if !run.tellsLostWrites {
@@ -94,22 +97,27 @@ package struct Sample: Sendable {
       seed: run.seed, digest: run.digest, outcome: run.verdict,
       broken: run.checks.filter { $0.outcome == .violated }.map(\.name),
       unclear: run.checks.filter { $0.outcome == .unknown }.map(\.name),
-      verdicts: run.checks.filter { Sample.isProperty($0) }.map { ($0.name, $0.verdict.validity) },
+      verdicts: run.checks.filter { Sample.isProperty($0, measures) }.map {
+        ($0.name, $0.verdict.validity)
+      },
       places: measures.places.map(\.name), outages: measures.outages,
       hasFaults: !run.faults.isEmpty, unasked: measures.unasked,
       bill: run.bill,
       gap: run.checks.first { $0.name == "evidence" && $0.outcome == .unknown }?.verdict
         .explanation,
-      figures: figures)
+      measures: measures.all, figures: figures)
   }
 
   /// Whether a check is of what a design keeps, not of a figure or of the run itself.
-  private static func isProperty(_ check: Check) -> Bool {
-    check.subject != .evidence && Measure(rawValue: check.name) == nil
+  private static func isProperty(_ check: Check, _ measures: Measures) -> Bool {
+    check.subject != .evidence && !measures.all.contains { $0.name == check.name }
   }
 }
 
 extension [Sample] {
+  /// The figures that they have, or may.
+  package var measures: [Measure] { first?.measures ?? Measure.standard }
+
   /// A figure over the seeds.
   package func spread(_ figure: Figure) -> Spread { Spread(map { $0[figure] }) }
   package func spread(_ measure: Measure) -> Spread { spread(Figure(measure)) }

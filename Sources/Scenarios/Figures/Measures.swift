@@ -83,6 +83,8 @@ public struct Measures: Sendable {
 
   /// Reads that were refused because what they found did not fit together.
   public let refusedReads: Int
+  /// The figures that a catalog has besides the library's.
+  package internal(set) var added: [(measure: Measure, amount: Int64?)] = []
   /// How many acknowledged writes are gone.
   public var lostAcknowledgedWrites: Int { losses.count }
   /// Conflicts that the strategy counted; nil if it counts none.

@@ -33,7 +33,7 @@ struct Demands {
     }
     // What no run can tell would rule out every design.
     for measure in [Measure.rpo, .lostAcknowledgedWrites] {
-      guard let limit = requirements?[measure.rawValue], hasFaults else { continue }
+      guard let limit = requirements?[measure.name], hasFaults else { continue }
       if let obstacle = obstacle(to: measure) { problems.report(limit.mark, obstacle) }
     }
   }
@@ -66,7 +66,7 @@ struct Demands {
 
   /// Why a figure does not exist in this scenario; nil if it does.
   private func obstacle(to measure: Measure) -> String? {
-    let name = measure.rawValue
+    let name = measure.name
     switch measure {
     case _ where measure.isOfFaults && !hasFaults:
       return "\(name) is measured from a fault; the scenario has none"

@@ -61,7 +61,7 @@ package struct Expectation: Sendable, Hashable {
 
   /// All names that `expect` knows.
   static func names(in catalog: Catalog) -> [String] {
-    catalog.guarantees.map(\.rawValue) + Measure.allCases.map(\.rawValue)
+    catalog.guarantees.map(\.rawValue) + catalog.figures.map(\.name)
   }
 
   /// Reads `expect`.
@@ -93,7 +93,7 @@ package struct Expectation: Sendable, Hashable {
         return nil
       }
       subject = .guarantee(guarantee, wanted)
-    } else if let measure = Measure(rawValue: entry.name) {
+    } else if let measure = catalog.figure(named: entry.name) {
       guard let (comparison, limit) = Self.limit(measure, text, entry.value.mark, problems) else {
         return nil
       }
@@ -109,7 +109,7 @@ package struct Expectation: Sendable, Hashable {
   private static func limit(
     _ measure: Measure, _ text: String, _ mark: Mark, _ problems: Problems
   ) -> (Comparison, Int64)? {
-    let name = measure.rawValue
+    let name = measure.name
     guard let comparison = Comparison.allCases.first(where: { text.hasPrefix($0.rawValue) }) else {
       let example =
         switch measure.unit {

@@ -153,7 +153,7 @@ package struct ScenarioSchema {
     let verdicts = SchemaText.words(Expectation.Wanted.allCases.map(\.rawValue))
     let comparison = SchemaText.pattern("^(<=|>=|==|!=|<|>) *\\$?[0-9]")
     let guarantees = catalog.guarantees.map { ($0.rawValue, verdicts) }
-    let measures = Measure.allCases.map { ($0.rawValue, comparison) }
+    let measures = catalog.figures.map { ($0.name, comparison) }
     return .object([
       ("type", .text("object")), ("properties", .object(guarantees + measures)),
       ("additionalProperties", .flag(false)),

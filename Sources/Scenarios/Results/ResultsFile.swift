@@ -113,6 +113,9 @@ package final class ResultsFile {
         throw Contradiction(run.variant, "\(run.seed)", [known[0][0], run.digest])
       }
       try insert("runs", [variant, seed] + run.columns)
+      for (name, value) in run.ownFigures {
+        try insert("figures", [variant, seed, .text(name), .real(value)])
+      }
       if let coverage = run.coverage {
         try insert("coverage", [variant, seed, .text(coverage.text)])
       }
@@ -140,10 +143,15 @@ package final class ResultsFile {
     plan = plan.joined(with: other.plan)
     try writing {
       try write(plan)
-      for table in ResultsSchema.ofRuns {
+      // Older files have no table of figures, and nothing to put into one.
+      for table in ResultsSchema.ofRuns where table != "figures" || other.hasOwnFigures {
         try connection.execute("INSERT OR IGNORE INTO main.\(table) SELECT * FROM other.\(table)")
       }
     }
+  }
+
+  private var hasOwnFigures: Bool {
+    (try? connection.rows("SELECT 1 FROM figures LIMIT 1"))?.isEmpty == false
   }
 
   // MARK: Writing

@@ -30,8 +30,13 @@ package enum ResultsSchema {
       drawn TEXT NOT NULL,          -- what --swarm changed for this seed, as --set has it, a line each
       unjudged TEXT NOT NULL,       -- promises on which the workload says nothing
       overloaded INTEGER NOT NULL,  -- 1: so much was not asked, or not answered, that figures are of the rest
-    \(Measure.allCases.map { "  \(column($0)) REAL" }.joined(separator: ",\n")),
+    \(Measure.standard.map { "  \(column($0)) REAL" }.joined(separator: ",\n")),
       PRIMARY KEY (variant, seed)) WITHOUT ROWID;
+
+    -- The figures that a tool of one's own has added to its catalog, where there was something to measure.
+    CREATE TABLE figures (
+      variant TEXT NOT NULL, seed INTEGER NOT NULL, name TEXT NOT NULL, value REAL NOT NULL,
+      PRIMARY KEY (variant, seed, name)) WITHOUT ROWID;
 
     -- How each check of a run came out.
     CREATE TABLE checks (
@@ -65,10 +70,10 @@ package enum ResultsSchema {
     """
 
   /// The tables with a row for each run or several, which a merge copies.
-  static let ofRuns = ["runs", "checks", "coverage", "events"]
+  static let ofRuns = ["runs", "figures", "checks", "coverage", "events"]
 
   /// A figure's column.
   static func column(_ measure: Measure) -> String {
-    measure.rawValue.replacing("-", with: "_")
+    measure.name.replacing("-", with: "_")
   }
 }

@@ -21,8 +21,10 @@ package struct RunRecord: Sendable {
   /// Promises on which the workload says nothing, in words.
   let unjudged: String
   let isOverloaded: Bool
-  /// In the order of `Measure.allCases`; nil where there was nothing to measure.
+  /// In the order of `Measure.standard`; nil where there was nothing to measure.
   let figures: [Double?]
+  /// Those that its catalog has besides, as far as they were measured.
+  let ownFigures: [(name: String, value: Double)]
   let checks: [Check]
   let events: [Event]
   /// Bugs of ours and slips of the strategy.
@@ -64,7 +66,10 @@ package struct RunRecord: Sendable {
     operations = run.measures.ok + run.measures.fail + run.measures.info
     unjudged = run.unjudged.map(\.rawValue).joined(separator: ", ")
     isOverloaded = Measures.isOverloaded(run.measures.unasked)
-    figures = Measure.allCases.map { sample[$0] }
+    figures = Measure.standard.map { sample[$0] }
+    ownFigures = run.measures.added.compactMap { measure, _ in
+      sample[measure].map { (measure.name, $0) }
+    }
     let isDrawn = !drawn.isEmpty
     let isWaived = run.brokeAssumptions
     let outcomes = run.checks.map { isDrawn ? $0.drawnOutcome(isWaived: isWaived) : $0.outcome }

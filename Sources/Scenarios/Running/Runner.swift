@@ -320,7 +320,8 @@ struct RunExecution: ~Copyable {
       : ToldVersions.objection(
         clients.record.history, scenario.workload.workload.facts, options.budget)
     if noOrder != nil { clients.record.forgetVersions() }
-    let measures = self.measures
+    var measures = self.measures
+    measures.add(scenario.catalog.figures, of: clients.record.history)
     let judge = Judge(
       scenario: scenario, options: options, history: clients.record.history, measures: measures,
       faults: faultReports, unfinished: unfinished, databases: try databases(),
@@ -425,7 +426,7 @@ struct RunExecution: ~Copyable {
     for value in history.pool { digest.mix(value.code) }
     for store in databasesAlone {
       for table in schema.tables {
-        for row in store.rows(table) { digest.mix(row) }
+        digest.mix(rows: store.columns(of: table, prefix: []), width: table.width)
       }
     }
     return digest

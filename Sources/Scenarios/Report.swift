@@ -1,0 +1,12 @@
+// A way to write down runs that the library does not know: a program of one's own adds it to its catalog.
+
+/// What `run --format NAME` prints.
+public protocol Report: SendableMetatype {
+  /// What is typed after `--format`.
+  static var name: String { get }
+  init()
+  /// Told of each run when it has ended: seed by seed, the variants in their file's order.
+  mutating func add(_ run: Run)
+  /// What is printed when all have ended; nothing is after Ctrl-C.
+  var text: String { get }
+}
