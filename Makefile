@@ -11,7 +11,7 @@
 # make static  .build-static/splitbrain, which needs no Swift where it runs, but SQLite's library
 # make test-slurm  a sharded sweep on a real Slurm, on this machine alone; as root, installs it
 # make install the tool and its manual into PREFIX (/usr/local)
-# make examples a strategy, workload, fault and checker from outside, with their own tool and tests
+# make examples a strategy, a workload, a fault, a checker and more from outside, with their own tool and tests
 # make check   every scenario with its expected verdict, and determinism
 
 SWIFT ?= swift
@@ -27,7 +27,7 @@ SWIFT_FILES = Sources Tests Package.swift Benchmarks/Sources Benchmarks/Package.
   Fuzzing/Package.swift Mutation/Sources Mutation/Runtime Mutation/Package.swift \
   Examples/Sources Examples/Tests Examples/Package.swift
 
-.PHONY: test-slurm reference examples pages static install demo test tests twins swarm mutants fuzz bench lint format check build sqlite clean
+.PHONY: test-slurm reference examples build-examples pages static install demo test tests twins swarm mutants fuzz bench lint format check build sqlite clean
 
 # Without optimization, and without what debuggers and editors read: a third of the time to wait, and the run takes a
 # second either way.
@@ -91,9 +91,11 @@ format:
 check: build examples
 	sh Tests/scenarios.sh $(TOOL) Examples/.build/debug/viewstamped
 
-examples: sqlite
-	$(SWIFT) build --package-path Examples --build-tests
+examples: build-examples
 	$(SWIFT) test --package-path Examples --skip-build
+
+build-examples: sqlite
+	$(SWIFT) build --package-path Examples --build-tests
 
 # Where Chromium or its driver cannot be had, this says so and tests nothing.
 PAGES = .build/pages
