@@ -79,7 +79,7 @@ public protocol Store: AnyObject {
 
 extension Store {
   public func columns(of table: Table, prefix: Row) -> [Int64] {
-    rows(table, prefix: prefix).flatMap(\.self)
+    rows(table, prefix: prefix).reduce(into: []) { $0 += $1 }
   }
 
   /// All rows of a table in key order.

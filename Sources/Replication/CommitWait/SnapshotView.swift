@@ -40,15 +40,22 @@ extension CommitWait {
     func rows(
       _ table: Table, prefix: Row, from: Int64, limit: Int, backwards: Bool
     ) -> [Row] {
-      let shardStore = shardStore(prefix[0])
-      let now = shardStore.rows(
-        table, prefix: prefix, from: from, limit: limit, backwards: backwards)
+      // The limit is of the rows that there were then.
+      let then = rows(table, of: prefix[0]).filter {
+        $0.starts(with: prefix) && (prefix.count == table.key.count || $0[prefix.count] >= from)
+      }
+      return Array((backwards ? then.reversed() : then).prefix(limit))
+    }
+
+    private func rows(_ table: Table, of key: Int64) -> [Row] {
+      let shardStore = shardStore(key)
+      let now = shardStore.rows(table, prefix: [key])
       guard table.ordinal == Objects.members.ordinal else {
         // Lists only grow.
         return now.filter { $0[3] <= timestamp }
       }
-      if let changed = shardStore.get(Objects.sets, prefix), changed[0] <= timestamp { return now }
-      return elements(of: prefix[0], in: shardStore)
+      if let changed = shardStore.get(Objects.sets, [key]), changed[0] <= timestamp { return now }
+      return elements(of: key, in: shardStore)
     }
 
     /// The elements that a set had, from all its versions.

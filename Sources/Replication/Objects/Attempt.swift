@@ -63,15 +63,15 @@ public struct Attempt {
     return row[0]
   }
 
-  /// One column of all rows of a key.
-  private func column(_ column: Int, of table: Table, _ key: Int64) -> [Value] {
-    let (all, width) = (store.columns(of: table, prefix: [key]), table.width)
-    return (0..<all.count / width).map { all[$0 * width + column] }
+  /// One column of rows that stand one after another.
+  private func column(_ column: Int, of rows: [Int64], _ table: Table) -> [Value] {
+    let width = table.width
+    return (0..<rows.count / width).map { rows[$0 * width + column] }
   }
 
   private mutating func elements(of key: Int64) -> [Value] {
     if let row = store.get(Objects.sets, [key]) { see(row[0], row[1]) }
-    var elements = column(1, of: Objects.members, key)
+    var elements = column(1, of: store.columns(of: Objects.members, prefix: [key]), Objects.members)
     for own in changes where own.key == key {
       if own.kind == .remove {
         elements.removeAll { $0 == own.value }
@@ -83,8 +83,10 @@ public struct Attempt {
   }
 
   private mutating func list(of key: Int64) -> [Value] {
-    if let last = store.last(Objects.lists, prefix: [key]) { see(last[3], last[4]) }
-    return column(2, of: Objects.lists, key)
+    let rows = store.columns(of: Objects.lists, prefix: [key])
+    // A row ends with its version.
+    if !rows.isEmpty { see(rows[rows.count - 2], rows[rows.count - 1]) }
+    return column(2, of: rows, Objects.lists)
       + changes.filter { $0.kind == .append && $0.key == key }.map(\.value)
   }
 
