@@ -88,6 +88,17 @@ extension History {
         == parts[2])
   }
 
+  /// Values that are only read take room, too: this did not end.
+  @Test(arguments: [10, 69, 1_000]) func aRegisterThatIsReadAsALongList(_ length: Int) throws {
+    let list = (1...length).map(String.init).joined(separator: " ")
+    let text = """
+      {:type :invoke, :f :txn, :value [[:w 1 1] [:r 2 nil]], :process 0}
+      {:type :ok, :f :txn, :value [[:w 1 1] [:r 2 [\(list)]]], :process 0}
+      """
+    let checker = try #require(Checkers.named("serializable"))
+    #expect(checker.init().check(try History(edn: Array(text.utf8))).validity != .holds)
+  }
+
   @Test func aProcessKeepsItsOrderWithinOneInstant() {
     for (process, validity) in [(0, Validity.violated), (1, .holds)] {
       let history = History([

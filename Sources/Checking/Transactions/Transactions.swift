@@ -16,6 +16,7 @@ struct WriteTable {
 
   var count: Int { keys.count }
 
+  /// - Parameter capacity: How many writes are expected; it grows if there are more.
   init(capacity: Int) {
     var size = 16
     while size < 2 * capacity { size *= 2 }
@@ -53,7 +54,15 @@ struct WriteTable {
     values.append(value)
     writers.append(Int32(writer))
     places.append(Int32(place))
+    if 2 * count > slots.count { grow() }
     return (keys.count - 1, true)
+  }
+
+  /// In a full table a search would never end.
+  @inline(never) private mutating func grow() {
+    slots = [Int32](repeating: -1, count: 2 * slots.count)
+    mask = slots.count - 1
+    for write in keys.indices { slots[slot(keys[write], values[write])] = Int32(write) }
   }
 }
 
