@@ -67,28 +67,35 @@ public struct Conformance: Sendable {
   public func check(seeds: Range<UInt64> = 0..<4) throws {
     if let second = SecondProcess.current {
       let seed = seeds.lowerBound
-      return try second.answer(repeatedScenarios(seed: seed)) { try transcript(of: $0, seed: seed) }
+      return try second.answer(repeatedScenarios(seed: seed), of: catalogText) {
+        try transcript(of: $0, seed: seed)
+      }
     }
+    var (isAnyKept, unjudged) = (false, [Guarantee]())
     for workload in workloads {
       try checkLiveness(workload, seeds: seeds)
-      let count = regions ?? 3
-      let shown = try seeds.count {
-        Self.judgesAnything(try run(workload, regions: count, seed: $0))
+      let promised = try seeds.map { seed in
+        let run = try run(workload, regions: regions ?? 3, seed: seed)
+        unjudged += run.unjudged
+        // That faults took effect is promised, too, and says nothing of the strategy.
+        return run.checks.filter { $0.basis == .promised && $0.subject == .guarantee }.map(
+          \.outcome)
       }
-      guard shown > 0 else {
-        throw ConformanceFailure(
-          what:
-            "no run of \(workload) proves anything: no promise could be judged",
-          witness: [], seed: seeds.lowerBound,
-          scenario: text(workload, regions: count, seed: seeds.lowerBound))
+      guard promised.contains(where: { $0.isEmpty || $0.contains(.holds) }) else {
+        throw noProof(
+          "no run of \(workload) proves anything: no promise could be judged", workload, seeds)
       }
+      if promised.joined().contains(.holds) { isAnyKept = true }
+    }
+    if !isAnyKept, let promise = unjudged.first {
+      throw noProof(
+        "none of the workloads can judge a promise, such as \(promise.rawValue)", workloads[0],
+        seeds)
     }
     guard let workload = workloads.first else {
       // Wrong options leave no workload either: loading tells what is wrong.
       _ = try scenario("register", regions: regions ?? 3, seed: seeds.lowerBound)
-      throw ConformanceFailure(
-        what: "there is no workload to try it with", witness: [], seed: seeds.lowerBound,
-        scenario: text("register", regions: regions ?? 3, seed: seeds.lowerBound))
+      throw noProof("there is no workload to try it with", "register", seeds)
     }
     for count in regions == nil ? [1, 2, 5, 7] : [] {
       _ = try run(workload, regions: count, seed: seeds.lowerBound)
@@ -97,10 +104,12 @@ public struct Conformance: Sendable {
     try compareProcesses(seed: seeds.lowerBound)
   }
 
-  private static func judgesAnything(_ run: Run) -> Bool {
-    // That faults took effect is promised, too, and says nothing of the strategy.
-    let promised = run.checks.filter { $0.basis == .promised && $0.subject == .guarantee }
-    return promised.isEmpty || promised.contains { $0.outcome == .holds }
+  private func noProof(_ what: String, _ workload: String, _ seeds: Range<UInt64>)
+    -> ConformanceFailure
+  {
+    ConformanceFailure(
+      what: what, witness: [], seed: seeds.lowerBound,
+      scenario: text(workload, regions: regions ?? 3, seed: seeds.lowerBound))
   }
 
   /// Runs one workload with one seed.
@@ -145,6 +154,13 @@ public struct Conformance: Sendable {
   }
 
   // MARK: Scenarios
+
+  /// The types in its catalog, by names that are the same in every process.
+  var catalogText: String {
+    let types: [Any.Type] =
+      catalog.strategies.map { $0 } + catalog.workloads.map { $0 } + catalog.faults.map { $0 }
+    return types.map { "\($0)\n" }.joined()
+  }
 
   static let faultsEnd = Duration.seconds(8)
 

@@ -15,8 +15,10 @@ extension Conformance {
     let scenarios = repeatedScenarios(seed: seed)
     let others: [SecondProcess.Transcript]?
     do {
-      others = try SecondProcess.transcripts(of: scenarios)
+      others = try SecondProcess.transcripts(scenarios, of: catalogText)
     } catch let silence as SecondProcess.Silence {
+      // What stopped it there may show here.
+      for workload in workloads { try compareMessages(workload, seed: seed) }
       throw ConformanceFailure(
         what: "started again in a second process, this test did not finish the same check",
         witness: silence.output.split(separator: "\n").suffix(10).map(String.init), seed: seed,

@@ -22,11 +22,17 @@ struct SecondProcess {
   }
 
   /// Ends this process with the runs of some scenarios, if these are what it was started for.
-  func answer(_ scenarios: [String], _ run: (String) throws -> Transcript) throws {
-    guard try String(contentsOf: question, encoding: .utf8) == scenarios.joined() else { return }
+  ///
+  /// - Parameter subject: What tells this check from others of the test with the same scenarios.
+  func answer(_ scenarios: [String], of subject: String, _ run: (String) throws -> Transcript)
+    throws
+  {
+    guard try String(contentsOf: question, encoding: .utf8) == subject + scenarios.joined() else {
+      return
+    }
     for (number, scenario) in scenarios.enumerated() {
       let (messages, digest) = try run(scenario)
-      try messages.lines.write(to: file(number, "messages"))
+      try messages.lines.write(to: file(number, "messages"), options: .atomic)
       try digest.write(to: file(number, "digest"), atomically: true, encoding: .utf8)
     }
     // Other cases of the test are under way on other threads: nothing must be torn down under them.
@@ -36,13 +42,13 @@ struct SecondProcess {
   /// It did not come to the same check.
   struct Silence: Error { let output: String }
 
-  /// The runs of some scenarios in a second process; nil outside a test of Swift Testing, which alone can be started again.
-  static func transcripts(of scenarios: [String]) throws -> [Transcript]? {
+  /// The runs of some scenarios in a second process; nil outside the task of a test of Swift Testing, which alone can be started again.
+  static func transcripts(_ scenarios: [String], of subject: String) throws -> [Transcript]? {
     guard let test = Test.current else { return nil }
     let second = SecondProcess(folder: .temporaryDirectory.appending(path: "splitbrain-\(UUID())"))
     try FileManager.default.createDirectory(at: second.folder, withIntermediateDirectories: false)
     defer { try? FileManager.default.removeItem(at: second.folder) }
-    try scenarios.joined().write(to: second.question, atomically: true, encoding: .utf8)
+    try (subject + scenarios.joined()).write(to: second.question, atomically: true, encoding: .utf8)
     let output = try second.run(test)
     return try scenarios.indices.map { number in
       guard let messages = try? Data(contentsOf: second.file(number, "messages")),
@@ -60,8 +66,11 @@ struct SecondProcess {
     let bundle = CommandLine.arguments.drop { $0 != "--test-bundle-path" }.prefix(2)
     let filter = "^" + NSRegularExpression.escapedPattern(for: "\(test.id)")
     process.arguments = bundle + ["--testing-library", "swift-testing", "--filter", filter]
-    process.environment = ProcessInfo.processInfo.environment.merging([Self.variable: folder.path])
-    { $1 }
+    var environment = ProcessInfo.processInfo.environment
+    environment[Self.variable] = folder.path
+    // With it both would have the same seeds.
+    environment["SWIFT_DETERMINISTIC_HASHING"] = nil
+    process.environment = environment
     let pipe = Pipe()
     (process.standardOutput, process.standardError) = (pipe, pipe)
     try process.run()

@@ -84,7 +84,7 @@ package struct ComparisonTable {
       rows += figure("$ a million", .costPerMillion)
     }
     let asked = comparison.measures.filter { measure in
-      let isOwn = !Measure.standard.contains(measure)
+      let isOwn = comparison.measures.added.contains(measure)
       return !shown.contains(measure)
         && candidates.contains {
           $0.scenario.limits(measure) || isOwn && $0.spread(measure).median != nil

@@ -30,7 +30,7 @@ package struct CurveReport {
   /// What is told.
   var figures: [Measure] {
     wanted.isEmpty
-      ? (Self.usual + curve.comparison.measures.dropFirst(Measure.standard.count)).filter {
+      ? (Self.usual + curve.comparison.measures.added).filter {
         Set(medians($0)).count > 1
       } : wanted
   }

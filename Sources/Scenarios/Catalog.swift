@@ -78,7 +78,8 @@ public struct Catalog: Sendable {
 
   /// `expect:` has figures beside guarantees, and their names are those of columns and metrics.
   func objection(toFigures added: [Measure]) -> String? {
-    var names = Set(guarantees.map(\.rawValue) + RunCheck.allCases.map(\.rawValue))
+    var names = Set(
+      guarantees.map(\.rawValue) + RunCheck.allCases.map(\.rawValue) + ["runs", "checks"])
     for name in (figures + added).map(\.name) {
       guard name.wholeMatch(of: /[a-z][a-z0-9-]*/) != nil else {
         return "the name of figure '\(name)' is not of small letters, digits and hyphens"

@@ -368,14 +368,15 @@ extension Conformance: CustomTestStringConvertible {
     #expect(failure?.what.contains(words) == true, "\(failure?.description ?? "")")
   }
 
-  @Test func aPromiseThatNobodyCanJudgeIsNotKept() throws {
+  @Test(arguments: [("shrug", "no promise could be judged"), ("bank", "none of the workloads")])
+  func aPromiseThatNobodyCanJudgeIsNotKept(_ promise: String, _ words: String) throws {
     let catalog = Catalog.standard.adding(strategies: [Boastful.self], checkers: [Shrug.self])
     let failure = #expect(throws: ConformanceFailure.self) {
       try Conformance(
-        "{kind: boastful, promises: shrug}", ["register"], regions: 2, catalog: catalog
+        "{kind: boastful, promises: \(promise)}", ["register"], regions: 2, catalog: catalog
       ).check()
     }
-    #expect(failure?.what.contains("no promise could be judged") == true)
+    #expect(failure?.what.contains(words) == true, "\(failure?.what ?? "")")
   }
 
   @Test func aSecondProcessThatChecksSomethingElseIsNoPass() throws {

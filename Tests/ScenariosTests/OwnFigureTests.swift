@@ -79,7 +79,16 @@ import Testing
     #expect(TextReport(replay: "").text(run).contains("  wait "))
   }
 
-  @Test(arguments: ["rto", "linearizable", "evidence", "My figure", ""])
+  @Test(
+    arguments: [Measure.Unit.time, .share, .load, .count, .rate, .money],
+    [Double.infinity, 1e17, -1e17])
+  func hasATextInEveryUnit(_ unit: Measure.Unit, _ value: Double) throws {
+    let figure = Measure("odd", unit: unit, isBetterHigher: false, definition: "") { _, _ in value }
+    let run = try Runner.run(scenarios("", figure)[0], seed: 1).run
+    #expect(TextReport(replay: "").text(run).contains("  odd "))
+  }
+
+  @Test(arguments: ["runs", "rto", "linearizable", "evidence", "My figure", ""])
   func needsANameOfItsOwn(_ name: String) {
     let figure = Measure(name, unit: .count, isBetterHigher: false, definition: "") { _, _ in 0 }
     #expect(Catalog.standard.objection(toFigures: [figure])?.contains("'\(name)'") == true)

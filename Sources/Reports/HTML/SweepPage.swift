@@ -70,7 +70,7 @@ extension SweepReport {
   }
 
   private func figures(_ samples: [Sample]) -> String {
-    let rows = Self.measures.compactMap { measure -> [String]? in
+    let rows = (Self.measures + self.measures.added).compactMap { measure -> [String]? in
       let spread = samples.spread(measure)
       guard let least = spread.values.first, let most = spread.values.last else { return nil }
       // The side of which one would rather not be.

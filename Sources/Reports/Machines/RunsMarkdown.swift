@@ -12,13 +12,14 @@ extension SweepReport {
   /// What came out, a line a design, and of what did not come out as it should a seed to see it; of a report that keeps
   /// its samples.
   package func markdown(_ source: Provenance) -> String {
+    let summarized = Self.summarized + measures.added
     let spreads = groups.map { group in
-      Self.summarized.map { measure in (measure, group.samples.spread(measure)) }
+      summarized.map { measure in (measure, group.samples.spread(measure)) }
     }
-    let shown = Self.summarized.indices.filter { place in
+    let shown = summarized.indices.filter { place in
       spreads.contains { !$0[place].1.values.isEmpty }
     }
-    let head = ["design", "outcome"] + shown.map { Self.summarized[$0].name }
+    let head = ["design", "outcome"] + shown.map { summarized[$0].name }
     let rows = zip(groups, spreads).map { group, figures in
       let outcome = group.outcome.outcomeText
       return [Self.escaped(group.title), group.outcome == .holds ? outcome : "**\(outcome)**"]

@@ -19,4 +19,5 @@ package struct SweepFormat: Sendable {
 extension SweepReport {
   /// The figures of its runs' catalog, of a report that keeps its samples.
   var measures: [Measure] { (groups.first?.samples ?? []).measures }
+
 }

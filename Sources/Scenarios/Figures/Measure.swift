@@ -30,7 +30,8 @@ public struct Measure: Sendable, Hashable {
   ///   - isBetterHigher: Whether more of it is better.
   ///   - definition: What it means, for `explain`.
   ///   - value: Takes it from a run, in its unit; nil if there was
-  ///     nothing to measure, infinite for what never came.
+  ///     nothing to measure, infinite for what never came. It is rounded: a count to a whole number, a rate to
+  ///     thousandths, dollars to millionths, the others to billionths.
   public init(
     _ name: String, unit: Unit, isBetterHigher: Bool, definition: String,
     value: @escaping @Sendable (History, Measures) -> Double?
@@ -106,10 +107,11 @@ public struct Measure: Sendable, Hashable {
 
   /// A value as `value(_:)` gives it, for people: times in the unit that suits them.
   package func text(_ value: Double) -> String {
-    switch unit {
+    guard value.isFinite else { return "never" }
+    return switch unit {
     case .time: timeText(value)
     case .share, .load: percentText(value)
-    case .count: value.isFinite ? grouped(Int(value.rounded())) : "never"
+    case .count: grouped(Int(value.rounded()))
     case .rate: (value < 1_000 ? fixed(value, 1) : grouped(Int(value.rounded()))) + " /s"
     case .money: value < 10 ? "$\(fixed(value, 3))" : "$\(grouped(Int(value.rounded())))"
     }
@@ -144,4 +146,9 @@ extension Measures {
       added.append((measure, amount))
     }
   }
+}
+
+extension [Measure] {
+  /// Those that are not the library's.
+  package var added: [Measure] { filter { if case .value = $0.source { true } else { false } } }
 }
