@@ -95,8 +95,10 @@ extension History {
       {:type :invoke, :f :txn, :value [[:w 1 1] [:r 2 nil]], :process 0}
       {:type :ok, :f :txn, :value [[:w 1 1] [:r 2 [\(list)]]], :process 0}
       """
-    let checker = try #require(Checkers.named("serializable"))
-    #expect(checker.init().check(try History(edn: Array(text.utf8))).validity != .holds)
+    let history = try History(edn: Array(text.utf8))
+    let verdict = HistoryVerdict(
+      history, .readWriteRegister, models: ["serializable"], Facts(), Budget())
+    #expect(verdict.validity == .violated)
   }
 
   @Test func aProcessKeepsItsOrderWithinOneInstant() {
