@@ -77,7 +77,7 @@ public struct Conformance: Sendable {
       let promised = try seeds.map { seed in
         let run = try run(workload, regions: regions ?? 3, seed: seed)
         unjudged += run.unjudged
-        // That faults took effect is promised, too, and says nothing of the strategy.
+        // Not the check of evidence: it counts as promised, too, and says nothing of the strategy.
         return run.checks.filter { $0.basis == .promised && $0.subject == .guarantee }.map(
           \.outcome)
       }

@@ -25,7 +25,6 @@ struct FieldOrder {
     guard gaps.indices.contains(place), let gap = gaps[place], let bytes = scanner.sixteen,
       bytes & gap.mask == gap.bytes, Self.beginsValue(scanner.bytes[start &+ gap.length])
     else { return nil }
-
     let name = (start &+ gap.name.lowerBound, start &+ gap.name.upperBound)
     return (Range(uncheckedBounds: name), gap.word, start &+ gap.length)
   }

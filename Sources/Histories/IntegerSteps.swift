@@ -16,6 +16,7 @@ struct IntegerSteps {
 
   /// Reads the value that stands here in place of the last; false if it is anything else, and then the cursor is anywhere.
   mutating func read(_ notation: inout some NotationReader) throws -> Bool {
+    // They are few, and `removeAll` is a call that is not inlined.
     while !steps.isEmpty { steps.removeLast() }
     count = 0
     guard notation.accept("[") else { return false }

@@ -22,7 +22,7 @@
 
   package init(_ table: Table) {
     keyWidth = table.key.count
-    width = keyWidth + table.columns.count
+    width = table.width
   }
 
   /// Where a row begins, or would. Its `offset` can be the end of a block.
@@ -162,7 +162,7 @@
   @inline(__always) private static func bisect(
     _ rows: Columns, _ width: Int, _ prefix: Columns, _ isBehind: Bool
   ) -> Int {
-    // Offsets are within the rows, and far from overflowing. A division of 32 bits takes a third of the time.
+    // Offsets are within the rows, and far from overflowing. A division of 32 bits is the faster one.
     var (low, high) = (0, Int(UInt32(rows.count) / UInt32(width)))
     while low < high {
       let middle = (low &+ high) &>> 1
