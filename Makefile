@@ -135,17 +135,18 @@ SWARM ?= 2000
 swarm: tests
 	SPLITBRAIN_SWARM=$(SWARM) $(SWIFT) test $(RELEASE) --skip-build --filter keepsItsPromisesUnderFaults
 
-# Faults in the checkers' own code, one at a time: which do the tests not find? There are some 9,000: take a sample, or files.
+# Faults in the checkers' own code, one at a time: which do the tests not find? All 9,400 take an hour (docs/mutants.md).
 # MODULE=Replication: the same in the strategies, which the conformance suite must find.
 # MUTANTS=200: a sample, by SEED. FILES='Sources/Checking/Invariants/*.swift': only these. AGAIN=1: only those that were not
 # found the last time, also with TESTS=A,B alone. RESUME=1: go on after an interruption. EACH=10: at most so many seconds of
-# tests for one mutant. JOBS: how many at once.
+# tests for one mutant. EXPLAINED=1: those of Mutation/Explained instead, to refute it. JOBS: how many at once.
 SEED ?= 1
 MODULE ?= Checking
 mutants:
 	$(SWIFT) run --package-path Mutation mutate . --module $(MODULE) --seed $(SEED) $(if $(MUTANTS),--count $(MUTANTS)) \
 	  $(if $(FILES),--files "$(wildcard $(FILES))") $(if $(JOBS),--jobs $(JOBS)) $(if $(AGAIN),--again) \
-	  $(if $(RESUME),--resume) $(if $(TESTS),--tests "$(TESTS)") $(if $(EACH),--seconds $(EACH))
+	  $(if $(RESUME),--resume) $(if $(TESTS),--tests "$(TESTS)") $(if $(EACH),--seconds $(EACH)) \
+	  $(if $(EXPLAINED),--explained)
 
 # What it finds is kept in Fuzzing/.build/FORMAT; inputs that were interesting too, for the next time.
 FUZZ_SECONDS ?= 600

@@ -70,11 +70,11 @@ import Testing
     for seed in UInt64(1)...3 {
       let drowned = try FailoverRunTests.run(scenario(rate: 28), seed: seed).measures
       let tier = try #require(drowned.capacity?.regions[1])
-      #expect(try #require(drowned.finalAvailability) < 0.2)
+      #expect(drowned.finalAvailability < 0.2)
       #expect(try #require(tier.late).utilisation > 0.99, "all are busy, in vain")
       #expect(tier.wasted > tier.served / 3)
       let held = try FailoverRunTests.run(scenario(rate: 18), seed: seed).measures
-      #expect(try #require(held.finalAvailability) > 0.97)
+      #expect(held.finalAvailability > 0.97)
       #expect(try #require(held.capacity?.regions[1].late).utilisation < 0.99)
     }
   }
@@ -207,7 +207,7 @@ import Testing
     let more = try #require(survivor.replicas.dropFirst().first).at
     #expect(more > .seconds(60 + 195) && more < .seconds(60 + 330), "\(more)")
     #expect(try #require(survivor.late).load < 1)
-    #expect(try #require(run.measures.finalAvailability) > 0.97)
+    #expect(run.measures.finalAvailability > 0.97)
     #expect(run.measures.availability < 0.95)
   }
 

@@ -7,16 +7,20 @@ final class KillRecord: Sendable {
   private let lock = NSLock()
   nonisolated(unsafe) private var counts: [[String]: (tries: Double, kills: Double)] = [:]
 
-  /// How likely a batch of tests is to kill a mutant; one in three before it has tried any of that file.
+  /// How likely a batch of tests is to kill a mutant. Before it has tried any of that file, as likely as it was in others.
   func chance(of batch: String, against mutant: Mutant) -> Double {
-    let (tries, kills) = lock.withLock { counts[[batch, mutant.file]] ?? (0, 0) }
-    return (kills + 0.1) / (tries + 0.3)
+    let (here, anywhere) = lock.withLock {
+      (counts[[batch, mutant.file]] ?? (0, 0), counts[[batch]] ?? (0, 0))
+    }
+    return (here.kills + (anywhere.kills + 1) / (anywhere.tries + 3)) / (here.tries + 1)
   }
 
   func add(_ batch: String, against mutant: Mutant, hasKilled: Bool) {
     lock.withLock {
-      let (tries, kills) = counts[[batch, mutant.file]] ?? (0, 0)
-      counts[[batch, mutant.file]] = (tries + 1, kills + (hasKilled ? 1 : 0))
+      for key in [[batch, mutant.file], [batch]] {
+        let (tries, kills) = counts[key] ?? (0, 0)
+        counts[key] = (tries + 1, kills + (hasKilled ? 1 : 0))
+      }
     }
   }
 }

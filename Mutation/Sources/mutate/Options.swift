@@ -15,6 +15,8 @@ struct Options {
   var seconds = Double.infinity
   var isAgain = false
   var resumes = false
+  /// Whether those that are explained are run, to refute that; else the others are.
+  var doubts = false
   var subject = Subject.checking
 
   init(_ arguments: [String]) throws {
@@ -37,6 +39,7 @@ struct Options {
       case "--jobs": jobs = try number(argument)
       case "--seconds": seconds = try number(argument)
       case "--resume": resumes = true
+      case "--explained": doubts = true
       case "--again": isAgain = true
       case "--module":
         let name = rest.popFirst() ?? ""

@@ -65,10 +65,26 @@ final class Schemata: SyntaxVisitor {
       guard let fault else { continue }
       mutants.append(
         Mutant(
-          number: next + step, file: file, line: from.line, column: from.column, fault: fault))
+          number: next + step, file: file, line: from.line, declaration: declaration(around: node),
+          fault: fault))
     }
     defer { next += faults.count }
     return next
+  }
+
+  /// The name of the member of a type, or of the file, that something is in.
+  private func declaration(around node: some SyntaxProtocol) -> String {
+    var name = ""
+    for ancestor in sequence(first: Syntax(node), next: \.parent) {
+      if let function = ancestor.as(FunctionDeclSyntax.self) { name = function.name.text }
+      if let binding = ancestor.as(PatternBindingSyntax.self) {
+        name = binding.pattern.trimmedDescription
+      }
+      if ancestor.is(InitializerDeclSyntax.self) { name = "init" }
+      if ancestor.is(SubscriptDeclSyntax.self) { name = "subscript" }
+      if ancestor.is(MemberBlockItemSyntax.self) { break }
+    }
+    return name
   }
 
   private func start(_ node: some SyntaxProtocol) -> Int {

@@ -27,7 +27,7 @@ struct Subject: Sendable {
     leftAlone: [
       "Sources/Checking/Witnesses/Prose.swift", "Sources/Checking/Witnesses/ReasonProse.swift",
     ], notJudging: ["mutants("],
-    isRepeated: { $0.hasSuffix("(twin:)") },
+    isRepeated: { $0.hasSuffix("(twin:)") || $0.hasSuffix("(checker:)") },
     variable: "SPLITBRAIN_CHECKERS", listing: ("TwinTests/agree", "SPLITBRAIN_TWINS", "100"),
     mark: "twin ")
 

@@ -32,12 +32,15 @@ struct Workshop {
     let manifest = try Data(contentsOf: package.appendingPathComponent("Package.swift"))
     try write([UInt8](manifest) + Array(subject.manifest.utf8), to: "Package.swift")
     try build()
-    // `a + b + c` has two places that begin at `a`, and long expressions are cut short.
+    // A function may say the same twice, and long expressions are cut short.
     var seen: [String: Int] = [:]
     for (place, mutant) in mutants.enumerated() {
       seen[mutant.name, default: 0] += 1
       if let nth = seen[mutant.name], nth > 1 { mutants[place].fault += " (\(nth))" }
     }
+    // `MUTANT=NUMBER` wakes one of them in the tests' program.
+    let index = mutants.map { "\($0.number)\t\($0.place)\t\($0.name)\n" }
+    try write(Array(index.joined().utf8), to: "mutants.txt")
   }
 
   // MARK: Files
@@ -107,9 +110,11 @@ struct Workshop {
         number = schemata.next
       }
       say("\(mutants.count) mutants; \(rejected.count) places do not compile with one")
+      // At once: the build is long, and a test may not compile.
+      try remember(rejected)
       var errors = try compile(["--target", subject.module])
       if errors.isEmpty { errors = try compile(["--build-tests"]) }
-      guard !errors.isEmpty else { return try remember(rejected) }
+      guard !errors.isEmpty else { return }
       let before = rejected.count
       for (file, errors) in Dictionary(grouping: errors, by: \.file) {
         let own = points.filter { $0.point.file == file }
@@ -127,7 +132,9 @@ struct Workshop {
         }
         rejected.formUnion(guilty.map(\.point))
       }
-      guard rejected.count > before else { throw Failure("no mutant is to blame for the errors") }
+      guard rejected.count > before else {
+        throw Failure("no mutant is to blame for the errors in \(folder.path)/compiler.txt")
+      }
     }
   }
 
