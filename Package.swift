@@ -64,7 +64,8 @@ let package = Package(
     .executableTarget(
       name: "SplitbrainTool", dependencies: ["SplitbrainCommand"], path: "Sources/splitbrain"),
     .testTarget(name: "HistoriesTests", dependencies: ["Histories"]),
-    .testTarget(name: "CheckingTests", dependencies: ["Checking", "Histories"]),
+    .testTarget(
+      name: "CheckingTests", dependencies: ["Checking", "Histories"], exclude: ["Cases"]),
     .testTarget(name: "ImportingTests", dependencies: ["Importing"], exclude: ["Plans"]),
     .testTarget(name: "SimulationTests", dependencies: ["Simulation", "Histories"]),
     .testTarget(
@@ -77,7 +78,7 @@ let package = Package(
         "Checking", "Histories", "Replication", "Scenarios", "Simulation", "SplitbrainTesting",
         "Storage",
       ],
-      exclude: ["Golden"]),
+      exclude: ["Golden", "Interactions"]),
     .testTarget(
       name: "ScenariosTests",
       dependencies: [

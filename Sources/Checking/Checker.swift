@@ -46,7 +46,7 @@ public struct Budget: Sendable {
         return found != .unknown
       }
       if steps <= 0 || isLate || allowance >= steps { break }
-      allowance *= 10
+      allowance = allowance > steps / 10 ? steps : 10 * allowance
     }
   }
 }

@@ -39,6 +39,13 @@ extension History {
     return part
   }
 
+  /// No rows, but all that tells what they are called: for others that stand for them, one by one.
+  package var withoutRows: History {
+    var copy = part([])
+    (copy.origins, copy.lines) = (origins, lines)
+    return copy
+  }
+
   /// Some operations as a history of their own, which shares nothing with this one but names: for what outlives it.
   package func excerpt(_ rows: [Int]) -> History {
     var excerpt = History(namesOf: self)

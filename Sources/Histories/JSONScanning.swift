@@ -113,7 +113,9 @@ extension ByteScanner {
     try comma()
     var step = Step(function: function, key: key, shape: .none, value: 0)
     let isCollection = isAtCollection
-    seen.formUnion(ValueUse.told(byStep: function, holdsCollection: isCollection))
+    // The pair of a compare-and-set is no value.
+    seen.formUnion(
+      ValueUse.told(byStep: function, holdsCollection: isCollection && function != .compareAndSet))
     if isCollection, function == .write, let reason = use.contradiction { throw fail(reason) }
     var nested: ValueUse = []
     if function == .compareAndSet {

@@ -201,7 +201,8 @@ extension History {
         && (functions[$0] == .write || functions[$0] == .compareAndSet)
     }
     let isWrittenInSteps = steps.contains {
-      $0.value == History.nothing && $0.shape == .scalar && $0.function == .write
+      $0.value == History.nothing && $0.shape == .scalar
+        && ($0.function == .write || $0.function == .compareAndSet)
     }
     guard isWritten || isWrittenInSteps else { return }
     for row in 0..<count where functions[row] == .read && completions[row] == .ok {

@@ -63,7 +63,7 @@ import Testing
         }
         let names = Renaming(
           key: { place % 2 == 0 ? Key.max - $0 : $0 << 16 }, value: value,
-          process: { Int32.max - $0 },
+          process: { [Int32.max, -1, 1, Int32.max][place] - $0 },
           time: { $0 + (place % 2 == 0 ? 1 << 62 : -10) })
         let history = sample.history.renamed(names)
         let other = twin.judge(history, twin.renamed(sample.facts, value))

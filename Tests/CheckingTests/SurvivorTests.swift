@@ -1,8 +1,9 @@
 // The smallest history for each mutant that all other tests let live, or found only after many seconds.
 
-import Checking
 import Histories
 import Testing
+
+@testable import Checking
 
 @Suite struct SurvivorTests {
   private func check(_ checker: String, _ history: History) throws -> Verdict {
@@ -52,6 +53,37 @@ import Testing
       Entry(process: 0, function: .read, key: 0, shape: .none, value: 0, call: 5, return: 9),
     ])
     #expect(try check(checker, history).validity == .violated)
+  }
+
+  /// Long forks are no cycles of those that write; but one of those comes after more readers than are tried.
+  @Test(arguments: [(1_000, Validity.violated), (2_000, .unknown)])
+  func readersThatAreNotTried(_ readers: Int, _ validity: Validity) throws {
+    let steps =
+      ["[:append 0 1]", "[:append 1 1]", "[:r 1 [1]] [:r 0 []]"]
+      + Array(repeating: "[:r 0 [1]] [:r 1 []]", count: readers)
+      + ["[:r 2 []] [:append 3 1]", "[:append 2 1]", "[:r 2 [1]] [:r 3 []]"]
+    let history = try History(serial: steps.map { "txn [\($0)]" }.joined(separator: "; "))
+    #expect(try verdict("update-serializable", history).validity == validity)
+  }
+
+  @Test func whatOnlyScenariosAndTheCommandAsk() throws {
+    #expect(Budget(operations: 1).steps == Budget().steps + 200 && Facts.ofCounters().areCounters)
+    #expect(
+      [.counter, .set, .register].map(\HistoryWorkload.dialect) == [.counter, .set, .automatic])
+    #expect(ModelGuide.named("read-my-writes")?.name == "read-your-writes")
+    #expect(IsolationModel.all.allSatisfy { ModelGuide.named($0.name) != nil })
+    let history = try History(serial: "write 1; read 1; write 2; read 1")
+    let spans = [0..<history.calls[3], history.calls[3]..<Int64.max]
+    #expect(spans.map { Staleness(history, within: $0).rows } == [[1], [3]])
+  }
+
+  @Test func aBudgetWithoutLimitEnds() {
+    var (budget, rounds) = (Budget(steps: .max), 0)
+    budget.inRounds(2) { _, _ in
+      rounds += 1
+      return .unknown
+    }
+    #expect(rounds < 40)
   }
 
   @Test func anIntermediateReadOfALaterTransaction() throws {

@@ -9,7 +9,8 @@ extension History {
 
   /// What a read of a counter saw; nil if that is no integer.
   func count(seenBy read: Int, start: Int64) -> Int64? {
-    shapes[read] == .scalar ? number(of: values[read]) : start
+    if shapes[read] == .scalar { return number(of: values[read]) }
+    return list(of: read).isEmpty ? start : nil
   }
 
   /// Why the operations of one counter cannot be added up; nil if every sum of its start and of increments that may have happened is an `Int64`.

@@ -34,8 +34,11 @@ struct KeyRows: Sendable {
     }
     self.rows = rows
     self.starts = starts
+    // The rows of a key that transactions change do not tell all of it.
+    let shared = history.keysChangedInTransactions
     kinds = keys.indices.map {
-      KeyRows.kind(history, rows[starts[$0]..<starts[$0 + 1]], facts.areCounters)
+      shared.contains(indexes.keys[$0])
+        ? .other : KeyRows.kind(history, rows[starts[$0]..<starts[$0 + 1]], facts.areCounters)
     }
   }
 
@@ -83,8 +86,9 @@ struct KeyRows: Sendable {
         if history.shapes[row] == .list { lists = true }
       case .write, .compareAndSet: writes = true
       case .increment: increments = true
-      case .insert where history.shapes[row] == .list: return .other
-      case .insert, .remove: elements = true
+      case .insert, .remove:
+        if history.shapes[row] == .list || history.shapes[row] == .map { return .other }
+        elements = true
       default: return .other
       }
     }
@@ -99,6 +103,16 @@ struct KeyRows: Sendable {
 }
 
 extension History {
+  /// The keys that transactions change which may have happened.
+  var keysChangedInTransactions: Set<Key> {
+    guard !steps.isEmpty else { return [] }
+    var keys: Set<Key> = []
+    for row in 0..<count where completions[row] != .fail {
+      for step in steps(of: row) where step.function != .read { keys.insert(step.key) }
+    }
+    return keys
+  }
+
   /// An operation on an object that is no read, to go with reads, which alone do not tell what kind of object it
   /// is; none if all are.
   func change(among rows: some Sequence<Int32>) -> [Int] {

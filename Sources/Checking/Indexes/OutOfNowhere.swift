@@ -7,7 +7,8 @@ import Histories
 extension History {
   /// Why nothing can be said to hold: the first read, object by object, of a value that no operation put there, not even
   /// one that was told it had failed; nil if there is none.
-  /// - Parameter startsAnywhere: Whether a register may hold at first what the first compare-and-set expected of it.
+  /// - Parameter startsAnywhere: Whether a register may hold at first what the first compare-and-set expected of it, unless
+  ///   the facts tell what it held.
   func valueOutOfNowhere(_ facts: Facts, startsAnywhere: Bool = false) -> String? {
     let history = hasTransactions ? singleSteps : self
     let groups = KeyRows(history, facts)
@@ -15,6 +16,7 @@ extension History {
       let rows = groups[group]
       if groups.kinds[group] == .counter,
         let reason = history.uncountable(rows, start: facts.counterStart)
+          ?? history.collection(readAmong: rows)
       {
         return reason
       }
@@ -32,12 +34,18 @@ extension History {
     "nobody wrote \(name(ofValue: value)), which \(reference(to: row)) read"
   }
 
+  /// The first read of a counter that returned several values, in words.
+  private func collection(readAmong rows: ArraySlice<Int32>) -> String? {
+    rows.lazy.map(Int.init).first { self.completions[$0] == .ok && !self.list(of: $0).isEmpty }
+      .map { "\(reference(to: $0)) read a collection from a counter" }
+  }
+
   /// The first read of a counter that no sum of its increments explains.
   private func impossibleCount(
     _ rows: ArraySlice<Int32>, _ facts: Facts
   ) -> (row: Int, value: ValueID)? {
     let sums = PossibleSums(
-      of: rows.lazy.map(Int.init).filter { self.functions[$0] == .increment }.map(amount))
+      of: rows.map(Int.init).filter { functions[$0] == .increment }.map(amount))
     for row in rows.lazy.map(Int.init)
     where functions[row] == .read && completions[row] == .ok && shapes[row] == .scalar {
       guard let seen = number(of: values[row]), sums.contains(seen &- facts.counterStart) else {
@@ -73,7 +81,9 @@ extension History {
     }
     // What was there at first counts as much as any number of writes; a collection was empty.
     if !isCollection { writers[facts.initial] = 2 }
-    if startsAnywhere, let value = firstExpected(rows, writers) { writers[value] = 2 }
+    if startsAnywhere, facts.initial == History.nothing, let value = firstExpected(rows, writers) {
+      writers[value] = 2
+    }
     if isLock || !isChanged {
       for value in [facts.free, ValueID(facts.counterStart)] where !writers.contains(value) {
         writers[value] = 1

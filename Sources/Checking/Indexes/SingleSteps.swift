@@ -6,7 +6,7 @@ import Histories
 
 extension History {
   /// Whether there is something to take apart.
-  package var hasTransactions: Bool { !steps.isEmpty }
+  package var hasTransactions: Bool { functions.contains(.transaction) }
 
   /// This history with the steps of its transactions as single operations; appends to lists as inserts,
   /// since their elements are what may be lost.
@@ -14,7 +14,7 @@ extension History {
     var parts = History(namesOf: self)
     for row in 0..<count {
       var entry = self[row]
-      guard shapes[row] == .steps else {
+      guard functions[row] == .transaction else {
         if shapes[row] == .list || shapes[row] == .map {
           (entry.value, entry.extra) = parts.store(list(of: row))
         }

@@ -21,6 +21,7 @@ package struct NoAbandonedLocks: Checker {
     var judged = 0
     var refused = 0
     var waited: Int64 = 0
+    var unknown: String?
     let groups = KeyRows(history)
     let areMarked = FinalReads.areMarked(in: history)
     for group in 0..<groups.count {
@@ -32,9 +33,13 @@ package struct NoAbandonedLocks: Checker {
       var told: Set<ValueID> = []
       for read in finals where history.shapes[read] == .scalar {
         let holder = history.values[read]
-        guard holder != facts.free, !told.contains(holder),
-          let loss = Loss(of: holder, history, rows)
-        else { continue }
+        guard holder != facts.free, !told.contains(holder) else { continue }
+        if let row = rows.first(where: { history.hidesHolder(Int($0)) }) {
+          unknown =
+            "\(history.reference(to: Int(row))) does not say the number of the lock's holder"
+          continue
+        }
+        guard let loss = Loss(of: holder, history, rows) else { continue }
         told.insert(holder)
         refused += loss.refused
         waited = max(waited, loss.waited)
@@ -42,7 +47,7 @@ package struct NoAbandonedLocks: Checker {
       }
     }
     return findings.verdict(
-      Self.name, judged: judged,
+      Self.name, judged: judged, unknown: unknown,
       summary: judged == 0
         ? "no lock was looked at in the end"
         : findings.count == 0
@@ -53,6 +58,14 @@ package struct NoAbandonedLocks: Checker {
         Count("final-reads", judged), Count("abandoned", findings.count),
         Count("refused", refused), Count("waited", waited),
       ])
+  }
+}
+
+extension History {
+  /// Whether a lock was taken or given back, and nobody knows by which holder.
+  fileprivate func hidesHolder(_ row: Int) -> Bool {
+    [.acquire, .release].contains(functions[row]) && completions[row] == .ok
+      && shapes[row] != .scalar
   }
 }
 

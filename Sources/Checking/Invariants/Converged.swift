@@ -16,26 +16,32 @@ package struct Converged: Checker {
     let history = whole.hasTransactions ? whole.singleSteps : whole
     var findings = Findings()
     var judged = 0
+    var invention: String?
     let groups = KeyRows(history, facts)
+    // Taken apart, the appends of transactions look like inserts.
+    let lists = Set(whole.steps.lazy.filter { $0.function == .append }.map(\.key))
     for group in 0..<groups.count {
       let final = groups[group].map(Int.init).filter {
         history.finals[$0] && history.functions[$0] == .read && history.completions[$0] == .ok
       }
       guard let first = final.first else { continue }
-      let kind = groups.kinds[group]
-      let value = answer(history, first, facts, kind)
+      let isOrdered = groups.kinds[group] == .other || lists.contains(groups.keys[group])
+      let value = answer(history, first, facts, isOrdered)
       for read in final.dropFirst() {
         judged += 1
-        guard answer(history, read, facts, kind) != value else { continue }
+        guard answer(history, read, facts, isOrdered) != value else { continue }
         findings.add(
           Anomaly(
             "diverged", [first, read], of: history,
             because: .diverged(one: .row(first), other: .row(read), key: .key(groups.keys[group]))))
       }
       screen(history, facts, groups, group, final, &findings)
+      if history.shapes[first] == .string, !isMadeOfWrites(history, first, groups[group]) {
+        invention = "nobody wrote the string that \(history.reference(to: first)) read"
+      }
     }
     return findings.verdict(
-      Self.name, judged: judged, unknown: history.valueOutOfNowhere(facts),
+      Self.name, judged: judged, unknown: invention ?? history.valueOutOfNowhere(facts),
       summary: judged == 0
         ? "no key was read twice at the end" : "\(count(judged, "pair")) of final reads agree")
   }
@@ -43,11 +49,11 @@ package struct Converged: Checker {
   /// What a read returned, in one form: ascending values, or key and value in turn for maps. Where
   /// elements were appended, their order is part of it.
   private func answer(
-    _ history: History, _ row: Int, _ facts: Facts, _ kind: ObjectKind
+    _ history: History, _ row: Int, _ facts: Facts, _ isOrdered: Bool
   ) -> [ValueID] {
     switch history.shapes[row] {
     case .scalar: return history.values[row] == facts.initial ? [] : [history.values[row]]
-    case .list where kind == .other: return Array(history.list(of: row))
+    case .list where isOrdered: return Array(history.list(of: row))
     case .list: return history.list(of: row).sortedByID()
     case .string: return history.string(of: row).utf8.map { ValueID($0) }
     case .map:
@@ -58,6 +64,22 @@ package struct Converged: Checker {
       }
     default: return []
     }
+  }
+
+  /// Whether the string of a read is a sequence of strings that were put or appended.
+  private func isMadeOfWrites(_ history: History, _ read: Int, _ rows: ArraySlice<Int32>) -> Bool {
+    let writes = rows.map(Int.init).filter {
+      history.functions[$0] != .read && history.shapes[$0] == .string
+        && history.completions[$0] != .fail
+    }
+    let pieces = Set(writes.map { ArraySlice(history.string(of: $0).utf8) })
+    let (text, lengths) = (Array(history.string(of: read).utf8), Set(pieces.map(\.count)))
+    var ends: Set = [0]
+    for start in text.indices where ends.contains(start) {
+      let written = lengths.map { text[start...].prefix($0) }.filter(pieces.contains)
+      ends.formUnion(written.map(\.endIndex))
+    }
+    return ends.contains(text.count)
   }
 
   /// Finds final values that nobody wrote.

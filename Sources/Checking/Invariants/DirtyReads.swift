@@ -25,7 +25,7 @@ package struct NoDirtyReads: Checker {
     let history = whole.hasTransactions ? whole.singleSteps : whole
     var screening = Screening(history, facts)
     let groups = KeyRows(history, facts)
-    let areMarked = FinalReads.areMarked(in: history)
+    let areMarked = FinalReads.areMarked(in: whole)
     for group in 0..<groups.count {
       let rows = groups[group]
       let final = FinalReads(history, rows, areMarked: areMarked).rows

@@ -41,7 +41,7 @@ package struct ListChecker: Checker {
       if let anomaly = ListOrder(history, reads, elements).anomaly() { findings.add(anomaly) }
     }
     return findings.verdict(
-      Self.name, judged: judged,
+      Self.name, judged: judged, unknown: history.valueOutOfNowhere(facts),
       summary: judged == 0
         ? "no list was read" : "\(count(judged, "element")) compared, in one order")
   }

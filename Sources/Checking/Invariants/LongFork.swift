@@ -75,7 +75,8 @@ private struct Sight {
   init?(_ row: Int, _ steps: ArraySlice<Step>, _ facts: Facts) {
     guard steps.count > 1, steps.allSatisfy({ $0.function == .read }) else { return nil }
     self.row = row
-    keys = steps.map(\.key).sorted()
-    seen = steps.filter { $0.shape == .scalar && $0.value != facts.initial }.map(\.key).sorted()
+    keys = steps.map(\.key).distinct.sorted()
+    seen = steps.filter { $0.shape == .scalar && $0.value != facts.initial }.map(\.key).distinct
+      .sorted()
   }
 }

@@ -99,6 +99,7 @@ private struct Siblings {
       default: break
       }
     }
+    pairs = read
     for pair in read {
       let (one, other) = (
         Siblings.line(to: pair.lower, sources), Siblings.line(to: pair.higher, sources)

@@ -61,7 +61,7 @@ package struct LostWrites: Sendable {
     let history = whole.hasTransactions ? whole.singleSteps : whole
     self.history = history
     self.facts = facts
-    let areMarked = FinalReads.areMarked(in: history)
+    let areMarked = FinalReads.areMarked(in: whole)
     let groups = KeyRows(history, facts)
     for group in 0..<groups.count {
       let final = FinalReads(history, groups[group], areMarked: areMarked).rows
@@ -115,14 +115,14 @@ package struct LostWrites: Sendable {
     }
   }
 
-  /// The version that a final read saw: its own, or that of the write of its value.
+  /// The version that a final read saw: its own, or the newest that its value was written with.
   private func versionSeen(by read: Int, _ ends: ValueEnds) -> Version? {
     if let version = history.version(of: read) { return version }
     switch history.seen(by: read) {
     case .nothing: return .initial
     case .value(let value):
-      return value == facts.initial
-        ? .initial : ends[value].flatMap { history.version(of: $0.write) }
+      guard let written = ends[value] else { return value == facts.initial ? .initial : nil }
+      return written.newest
     case .several: return nil
     }
   }
@@ -160,21 +160,27 @@ package struct LostWrites: Sendable {
 
 /// For each value of a register, which of its writes was over last, and when.
 struct ValueEnds {
-  private var ends: [ValueID: (end: LatestEnd, write: Int)] = [:]
+  /// `newest` is the highest of their versions; nil if one is not told.
+  typealias Writes = (end: LatestEnd, write: Int, newest: Version?)
+
+  private var ends: [ValueID: Writes] = [:]
 
   init(_ history: History, _ rows: ArraySlice<Int32>) {
     for row in rows.lazy.map(Int.init) where history.completions[row] != .fail {
       guard let value = history.writtenValue(of: row) else { continue }
       let end = LatestEnd(of: row, in: history)
       guard var known = ends[value] else {
-        ends[value] = (end, row)
+        ends[value] = (end, row, history.version(of: row))
         continue
       }
       if end.time > known.end.time { known.write = row }
       known.end.add(end, in: history)
+      known.newest = known.newest.flatMap { newest in
+        history.version(of: row).map { max($0, newest) }
+      }
       ends[value] = known
     }
   }
 
-  subscript(value: ValueID) -> (end: LatestEnd, write: Int)? { ends[value] }
+  subscript(value: ValueID) -> Writes? { ends[value] }
 }

@@ -28,7 +28,8 @@ package struct NoOrphanedLocks: Checker {
       for read in finals where history.shapes[read] == .scalar {
         let holder = history.values[read]
         guard holder != facts.free else { continue }
-        if let witness = orphan(of: holder, in: read, history, rows) {
+        let before = rows.filter { !history.precedes(read, Int($0)) }
+        if let witness = orphan(of: holder, in: read, history, before[...]) {
           findings.add(witness)
         }
       }

@@ -2,10 +2,13 @@
 
 /// All that some of several amounts make together, which is less than all between the least and the most: two
 /// increments by 5 never make 7. Sums are found one amount after another, as bits (Bellman, "Notes on the Theory of
-/// Dynamic Programming IV", 1957); where they spread too far for that, what divides all amounts must divide a sum.
+/// Dynamic Programming IV", 1957); where they spread too far for that, in a set; and where they are too many for
+/// that too, it is only asked that what divides all amounts divides a sum.
 struct PossibleSums {
   /// How far sums may spread to be listed.
   private static let widest: Int64 = 1 << 20
+  /// How many may be listed that spread further.
+  private static let most = 1 << 12
 
   /// The least of them.
   private var least: Int64 = 0
@@ -13,8 +16,10 @@ struct PossibleSums {
   private var divisor: Int64 = 0
   /// By distance from the least, in steps of the divisor; empty if they are too many.
   private var bits: [UInt64] = []
+  /// All of them where there are no bits; nil if they are too many.
+  private var listed: Set<Int64>?
 
-  init(of amounts: some Sequence<Int64>) {
+  init(of amounts: [Int64]) {
     var counts: [Int64: Int] = [:]
     var spread: Int64 = 0
     for amount in amounts where amount != 0 {
@@ -25,7 +30,11 @@ struct PossibleSums {
       let (sum, isTooFar) = spread.addingReportingOverflow(Int64(clamping: amount.magnitude))
       spread = isTooFar ? .max : sum
     }
-    guard divisor > 0, spread / divisor < PossibleSums.widest else { return }
+    guard divisor > 0 else { return }
+    guard spread < .max, spread / divisor < PossibleSums.widest else {
+      listed = PossibleSums.list(amounts)
+      return
+    }
     bits = Array(repeating: 0, count: Int(spread / divisor) / 64 + 1)
     bits[0] = 1
     for (amount, count) in counts.sorted(by: { $0.key < $1.key }) {
@@ -43,13 +52,22 @@ struct PossibleSums {
 
   /// Whether some of the amounts, or none, make a sum.
   func contains(_ sum: Int64) -> Bool {
-    let distance = sum &- least
-    guard divisor > 0 else { return distance == 0 }
-    guard distance % divisor == 0 else { return false }
+    if let listed { return listed.contains(sum) }
+    guard divisor > 0 else { return sum == 0 }
+    guard sum % divisor == 0 else { return false }
     guard !bits.isEmpty else { return true }
-    let place = distance / divisor
+    let place = (sum &- least) / divisor
     guard place >= 0, place < 64 * bits.count else { return false }
     return bits[Int(place / 64)] >> UInt64(place % 64) & 1 == 1
+  }
+
+  private static func list(_ amounts: [Int64]) -> Set<Int64>? {
+    var sums: Set<Int64> = [0]
+    for amount in amounts {
+      sums.formUnion(sums.map { $0 &+ amount })
+      guard sums.count <= most else { return nil }
+    }
+    return sums
   }
 
   /// Each sum with another amount, and without.

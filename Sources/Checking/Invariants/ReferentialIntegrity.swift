@@ -34,7 +34,7 @@ package struct ReferentialIntegrity: Checker {
         let all = Set(seen)
         let judgedBefore = judged
         for value in seen {
-          guard let insert = orders.inserts[value] else {
+          guard let inserts = orders.inserts[value].map({ history.sources($0, of: read) }) else {
             guard let failed = orders.failed[value] else { continue }
             judged += 1
             findings.add(
@@ -42,13 +42,15 @@ package struct ReferentialIntegrity: Checker {
             continue
           }
           judged += 1
-          let missing = history.list(of: insert).dropFirst().filter { !all.contains($0) }
-          guard !missing.isEmpty else { continue }
+          let missing = inserts.map {
+            history.list(of: $0).dropFirst().filter { !all.contains($0) }
+          }
+          guard !missing.contains(where: \.isEmpty) else { continue }
           dangling += 1
           findings.add(
             Anomaly(
-              "dangling-reference", [insert, read], of: history,
-              because: .dangling(read: .row(read), value: .value(value), without: Array(missing))))
+              "dangling-reference", inserts + [read], of: history,
+              because: .dangling(read: .row(read), value: .value(value), without: missing[0])))
         }
         reads += judged > judgedBefore ? 1 : 0
       }
@@ -81,9 +83,17 @@ package struct ReferentialIntegrity: Checker {
   }
 }
 
-/// Which insert placed which order, looked up and never iterated.
+extension History {
+  /// Those of an order's inserts that a read may have seen; all, if it was over before any was called.
+  fileprivate func sources(_ inserts: [Int], of read: Int) -> [Int] {
+    let begun = inserts.filter { !precedes(read, $0) }
+    return begun.isEmpty ? inserts : begun
+  }
+}
+
+/// Which inserts placed which order, looked up and never iterated. Who sees an order may have seen any of them.
 private struct Orders {
-  private(set) var inserts: [ValueID: Int] = [:]
+  private(set) var inserts: [ValueID: [Int]] = [:]
   private(set) var failed: [ValueID: Int] = [:]
 
   var isEmpty: Bool { inserts.isEmpty && failed.isEmpty }
@@ -94,8 +104,8 @@ private struct Orders {
       guard let order = history.list(of: row).first else { continue }
       if history.completions[row] == .fail {
         failed[order] = row
-      } else if inserts[order] == nil {
-        inserts[order] = row
+      } else {
+        inserts[order, default: []].append(row)
       }
     }
   }
@@ -118,7 +128,7 @@ private struct TransactionOrders {
   }
 
   private let history: History
-  private var inserts: [Element: Int] = [:]
+  private var inserts: [Element: [Int]] = [:]
   private var failed: [Element: Int] = [:]
 
   var isEmpty: Bool { inserts.isEmpty && failed.isEmpty }
@@ -130,8 +140,8 @@ private struct TransactionOrders {
       guard all.count > 1 else { continue }
       if history.completions[row] == .fail {
         failed[all[0]] = row
-      } else if inserts[all[0]] == nil {
-        inserts[all[0]] = row
+      } else {
+        inserts[all[0], default: []].append(row)
       }
     }
   }
@@ -155,16 +165,19 @@ private struct TransactionOrders {
       }
     }
     return inOrder.compactMap { order in
-      guard let insert = inserts[order] else {
+      guard let rows = inserts[order].map({ history.sources($0, of: read) }) else {
         return failed[order].map {
           Sight(order: order.value, insert: $0, isFailed: true, missing: [])
         }
       }
-      let items = elements(insertedBy: insert).dropFirst().filter { asked.contains($0.key) }
-      guard insert != read, !items.isEmpty else { return nil }
+      let items = rows.map {
+        elements(insertedBy: $0).dropFirst().filter { asked.contains($0.key) }
+      }
+      guard !rows.contains(read), !items.contains(where: \.isEmpty) else { return nil }
+      let missing = items.map { $0.filter { !seen.contains($0) }.map(\.value) }
       return Sight(
-        order: order.value, insert: insert, isFailed: false,
-        missing: items.filter { !seen.contains($0) }.map(\.value))
+        order: order.value, insert: rows[0], isFailed: false,
+        missing: missing.contains(where: \.isEmpty) ? [] : missing[0])
     }
   }
 }

@@ -57,30 +57,31 @@ private struct Claims {
   private let rows: ArraySlice<Int32>
   /// What the register held at first.
   private let free: ValueID
-  private var claims: [Int] = []
+  private let claims: [Int]
   /// Whether nothing but claims changes the register.
-  private var isAlone = true
+  private let isAlone: Bool
 
   /// Nil if no operation is a claim.
   init?(_ history: History, _ rows: ArraySlice<Int32>) {
     self.rows = rows
     var written: Set<ValueID> = []
-    var first: ValueID?
     for row in rows.lazy.map(Int.init) where history.completions[row] != .fail {
       if let value = history.writtenValue(of: row) { written.insert(value) }
     }
-    for row in rows.lazy.map(Int.init) where history.completions[row] != .fail {
-      guard history.writtenValue(of: row) != nil else { continue }
-      let old = history.expected(of: row)
-      if history.functions[row] == .compareAndSet, !written.contains(old), first ?? old == old {
-        first = old
-        claims.append(row)
-      } else {
-        isAlone = false
-      }
+    let changes = rows.map(Int.init).filter {
+      history.completions[$0] != .fail && history.writtenValue(of: $0) != nil
     }
-    guard let first else { return nil }
-    free = first
+    let swaps = changes.filter {
+      history.functions[$0] == .compareAndSet && !written.contains(history.expected(of: $0))
+    }
+    // One that nobody answered may have expected anything.
+    guard let first = swaps.first(where: { history.completions[$0] == .ok }) ?? swaps.first else {
+      return nil
+    }
+    let free = history.expected(of: first)
+    self.free = free
+    claims = swaps.filter { history.expected(of: $0) == free }
+    isAlone = claims.count == changes.count
   }
 
   /// Everybody who has won, each with what shows it: a claim that was acknowledged, or one of unknown

@@ -44,6 +44,11 @@ struct UnitCounter {
   private mutating func judge(_ order: EventOrder, _ unit: Int64, _ start: Int64) {
     // Increments that run, the one that returns first on top.
     var pending = RankedHeap()
+    // Not by their times: of those that return at one instant, one whose process goes on is first.
+    var ends = [Int64](repeating: .max, count: order.rows.count)
+    for (moment, event) in order.events.enumerated() where event.isReturn {
+      ends[Int(event.item)] = Int64(moment)
+    }
     var happened = 0
     var isDone: Set<Int> = []
     // What the count was when each read was called.
@@ -72,7 +77,7 @@ struct UnitCounter {
           isDone.insert(next)
           happened += 1
         }
-      case (_, false): pending.push(history.end(of: row), row)
+      case (_, false): pending.push(ends[Int(event.item)], row)
       case (_, true):
         guard isDone.remove(row) == nil else { continue }
         // It returns first of all that are pending.
@@ -83,11 +88,10 @@ struct UnitCounter {
 
   /// How many increments lead from one value to another; nil if none do.
   private static func steps(from start: Int64, to end: Int64, _ unit: Int64) -> Int? {
-    let (distance, isTooFar) = end.subtractingReportingOverflow(start)
-    if isTooFar { return nil }
+    let distance = Int128(end) - Int128(start)
     if unit == 0 { return distance == 0 ? 0 : nil }
-    let (steps, isTooMany) = distance.dividedReportingOverflow(by: unit)
-    return !isTooMany && steps >= 0 && steps &* unit == distance ? Int(steps) : nil
+    let (steps, rest) = distance.quotientAndRemainder(dividingBy: Int128(unit))
+    return steps >= 0 && rest == 0 ? Int(exactly: steps) : nil
   }
 
   /// What had happened before a read that saw too few increments: one more of them, if so many had returned; else those

@@ -34,13 +34,15 @@ extension Linearizable {
       return ModelChecker(TextModel()).check(history, Self.name, budget)
     }
     if has(.transaction), only(.transaction, .read, .write) {
+      let doubt = history.unjudgedExpectation
       let history = history.asTransactions
       guard history.steps.allSatisfy({ $0.function == .read || $0.function == .write }) else {
         return nil
       }
       let model = MultiRegisterModel(
         initial: facts.initial, emptyReadsSayNothing: facts.emptyReadsSayNothing)
-      return ModelChecker(model).check(history, Self.name, budget)
+      let verdict = ModelChecker(model).check(history, Self.name, budget)
+      return doubt.map(verdict.doubted) ?? verdict
     }
     return nil
   }

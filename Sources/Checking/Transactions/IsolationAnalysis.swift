@@ -44,6 +44,7 @@ package struct IsolationAnalysis: Sendable {
     var several: (transaction: Int, step: Int)?
     let areCycles: Bool?
     var instance: OrderInstance?
+    var doubts = IsolationAnalysis.missing(history)
     if transactions.areLists {
       let lists = ListAppend(transactions)
       repeated = lists.repeated
@@ -51,7 +52,7 @@ package struct IsolationAnalysis: Sendable {
       lists.addLostUpdates(to: &findings)
       if !budget.isLate { lists.addEdges(to: &builder) }
       areCycles = IsolationAnalysis.addCycles(
-        &builder, &findings, budget, evidence: lists.evidence(for:)
+        &builder, &findings, &doubts, budget, evidence: lists.evidence(for:)
       ) { lists.versions(of: $0) }
       if !budget.isLate { lists.addVanished(to: &findings) }
       if areCycles == true { lists.addOverwritten(to: &findings) }
@@ -65,7 +66,7 @@ package struct IsolationAnalysis: Sendable {
       register.addLostUpdates(to: &findings)
       if !budget.isLate { register.addEdges(order, to: &builder) }
       areCycles = IsolationAnalysis.addCycles(
-        &builder, &findings, budget, evidence: { register.evidence(for: $0, order) }
+        &builder, &findings, &doubts, budget, evidence: { register.evidence(for: $0, order) }
       ) { register.terms(of: $0, order) }
       if !budget.isLate { register.addVanished(order, to: &findings) }
       if areCycles == true { register.addOverwritten(order, to: &findings) }
@@ -86,8 +87,6 @@ package struct IsolationAnalysis: Sendable {
         + "a cycle, and cycles were not all looked for"
     let foreign = transactions.foreign
     unknown = foreign ?? IsolationAnalysis.complaint(transactions, repeated) ?? collection ?? late
-    // A value written twice makes every conclusion from reads doubtful.
-    var doubts = IsolationAnalysis.missing(history)
     if findings.names.contains("phantom-read") {
       doubts.append(("G0", "a value was read that nobody wrote: not all writes are known"))
     }
@@ -102,9 +101,18 @@ package struct IsolationAnalysis: Sendable {
         findings.add(question.anomaly, witness.anomaly(), compared: witness.compared)
         most = max(most, witness.compared)
       }
-      if decision.violated.contains(where: { $0.model == "serializable" }) {
+      // Where orders of writes are open, only one that fits all shows that one fits those that write.
+      let mayNotFit =
+        IsolationModel.named("serializable")?.isExcluded(by: findings.names) == true
+        || decision.open.contains { $0.question.model == "serializable" }
+      if decision.violated.contains(where: { $0.model == "serializable" })
+        || mayNotFit && instance.hasOpenOrders
+      {
         doubts.append(
-          ("G-update", "no order fits all; whether one fits those that write was not asked"))
+          (
+            "G-update",
+            "no order was found that fits all; whether one fits those that write was not asked"
+          ))
       }
       // With the order of processes or of real time, far fewer transactions may tell.
       if most > 0, let easier = decision.ordered, !findings.names.contains(easier.anomaly) {
@@ -121,7 +129,9 @@ package struct IsolationAnalysis: Sendable {
       IsolationAnalysis.addUnordered(history, facts, budget, holding, &findings, &doubts)
       IsolationAnalysis.addWeak(history, facts, budget, &findings, &doubts)
     }
+    if let reason = given.unjudgedExpectation { doubts.append(("G0", reason)) }
     self.doubts = doubts
+    // A value written twice makes every conclusion from reads doubtful.
     isAmbiguous = repeated != nil
     let groups = repeated == nil && foreign == nil ? findings.groups : []
     let sorted = IsolationAnalysis.severity.flatMap { base in
@@ -219,7 +229,8 @@ package struct IsolationAnalysis: Sendable {
 
   /// Finds cycles, and whether there are any; nil if it was too late to.
   private static func addCycles(
-    _ builder: inout DependencyBuilder, _ findings: inout IsolationFindings, _ budget: Budget,
+    _ builder: inout DependencyBuilder, _ findings: inout IsolationFindings,
+    _ doubts: inout [(anomaly: String, reason: String)], _ budget: Budget,
     evidence: (DependencyCycle) -> [IsolationFindings.Evidence],
     _ reason: (CycleLink) -> VersionPair?
   ) -> Bool? {
@@ -231,8 +242,10 @@ package struct IsolationAnalysis: Sendable {
     for cycle in cycles { findings.add(cycle, evidence: evidence, reason) }
     // Only who reads alone has no place in a cycle with one rw but one.
     let isKnown = AnomalyNames.implied(by: cycles.map(\.name)).contains("G-update")
-    if !cycles.isEmpty, !isKnown, let cycle = UpdateCycles(builder).cycle {
-      findings.add(cycle, evidence: evidence, reason)
+    if !cycles.isEmpty, !isKnown {
+      let updates = UpdateCycles(builder)
+      if let cycle = updates.cycle { findings.add(cycle, evidence: evidence, reason) }
+      if let doubt = updates.doubt { doubts.append(("G-update", doubt)) }
     }
     return !cycles.isEmpty
   }

@@ -11,7 +11,7 @@ extension History {
       functions.contains(where: plain.contains)
         || steps.contains(where: { $0.function == .compareAndSet })
     else { return self }
-    var other = blankCopy
+    var other = withoutRows
     for row in 0..<count {
       var entry = self[row]
       if plain.contains(functions[row]) || functions[row] == .transaction {
@@ -31,15 +31,31 @@ extension History {
     guard step.function == .compareAndSet else { return [step] }
     var (read, write) = (step, step)
     (read.function, read.value, read.extra) = (.read, step.expected, 0)
-    if step.expected == History.nothing { (read.shape, read.value) = (.none, 0) }
     (write.function, write.extra) = (.write, 0)
     return happened ? [read, write] : [write]
   }
 
-  /// No rows, but the names, pool and evidence of this history.
-  private var blankCopy: History {
-    var copy = part([])
-    copy.origins = origins
-    return copy
+  /// Why nothing can be said to hold of `asTransactions`: a transaction of unknown outcome happened, since somebody read
+  /// what it wrote, so what it expected in a compare-and-set was so. Nil if there is none.
+  var unjudgedExpectation: String? {
+    let blind = (0..<count).filter { row in
+      completions[row] == .info && steps(of: row).contains { $0.function == .compareAndSet }
+    }
+    guard !blind.isEmpty else { return nil }
+    let plain = asTransactions
+    let reads = (0..<count).lazy.filter { completions[$0] == .ok }.flatMap(plain.steps)
+    var seen: Set<[Int64]> = []
+    for step in reads where step.function == .read {
+      for value in step.shape == .scalar ? [step.value] : plain.list(of: step) {
+        seen.insert([Int64(step.key), value.code])
+      }
+    }
+    return blind.first { row in
+      steps(of: row).contains {
+        $0.function != .read && seen.contains([Int64($0.key), $0.value.code])
+      }
+    }.map {
+      "what \(reference(to: $0)) expected in a compare-and-set is not judged: its outcome is unknown"
+    }
   }
 }

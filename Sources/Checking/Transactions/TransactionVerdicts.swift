@@ -23,9 +23,10 @@ struct TransactionVerdicts {
       (boundary, isComplete) = (IsolationBoundary(known, among: asked), true)
     } else {
       let analysis = IsolationAnalysis(history, facts, budget)
-      let searched =
+      var searched =
         analysis.isAmbiguous
         ? TransactionVerdicts.searched(history.asTransactions, facts, budget) : []
+      if history.unjudgedExpectation != nil { searched.removeAll { $0.validity == .holds } }
       known = asked.map { analysis.verdict($0, on: history, facts, budget) }
       for place in known.indices {
         TransactionVerdicts.settle(&known[place], asked[place], by: searched)

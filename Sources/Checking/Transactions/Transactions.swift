@@ -69,7 +69,8 @@ struct WriteTable {
 extension Step {
   /// Whether it read something that is no list.
   fileprivate var isNoList: Bool {
-    function == .read && (shape == .scalar && value != History.nothing || shape == .string)
+    function == .read
+      && (shape == .scalar && value != History.nothing || shape == .string || shape == .map)
   }
 }
 
@@ -109,8 +110,11 @@ struct Transactions {
     for node in 0..<count where completion(node) != .fail {
       for place in steps(node) {
         let step = history.steps[place]
-        guard !known.contains(step.function) || areLists && step.isNoList else { continue }
         let row = Int(rows[node])
+        if step.function == .append, step.shape == .list {
+          return "\(history.reference(to: row)) appends several values at once"
+        }
+        guard !known.contains(step.function) || areLists && step.isNoList else { continue }
         return step.isNoList
           ? "\(history.reference(to: row)) read \(history.name(ofValue: step.value)) from key "
             + "\(history.name(of: step.key)), which is no list"
@@ -120,7 +124,7 @@ struct Transactions {
     let own = Set(keys)
     let beside = (0..<history.count).first { row in
       history.shapes[row] != .steps && history.completions[row] != .fail
-        && !known.contains(history.functions[row]) && own.contains(history.keys[row])
+        && own.contains(history.keys[row])
     }
     return beside.map { row in
       "\(history.reference(to: row)) is no transaction, and changes key "
@@ -142,7 +146,6 @@ struct Transactions {
     return step.places
   }
 
-  /// The name of a key given by its small number.
   /// A transaction, as reasons speak of it.
   func term(_ transaction: Int) -> Term { .row(Int(rows[transaction])) }
 

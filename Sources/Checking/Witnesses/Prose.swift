@@ -57,7 +57,8 @@ extension History {
   /// The same without who did it.
   private func act(_ row: Int) -> String {
     let name = name(of: keys[row])
-    let value = shapes[row] == .string ? answer(row) : self.name(ofValue: values[row])
+    let value =
+      [.string, .list, .map].contains(shapes[row]) ? answer(row) : self.name(ofValue: values[row])
     let verb =
       switch functions[row] {
       case .read: "read \(answer(row)) from key \(name)"
@@ -65,7 +66,6 @@ extension History {
       case .compareAndSet:
         "set key \(name) from \(self.name(ofValue: expected(of: row))) to \(value)"
       case .increment: "added \(value) to key \(name)"
-      case .insert where shapes[row] == .list: "inserted \(answer(row)) into key \(name)"
       case .insert: "inserted \(value) into key \(name)"
       case .remove: "removed \(value) from key \(name)"
       case .acquire: "acquired lock \(name)" + (hasToken(row) ? " with token \(value)" : "")

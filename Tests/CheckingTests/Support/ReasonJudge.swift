@@ -254,6 +254,36 @@ struct ReasonJudge {
   }
 }
 
+extension Anomaly {
+  /// The first thing that it says and that is not so, in words; nil if all is.
+  func falsehood(in history: History, _ facts: Facts) -> String? {
+    let judge = ReasonJudge(anomaly: self, whole: history, facts: facts)
+    if reasons.isEmpty { return "a reason is missing" }
+    if let term = ReasonJudge.terms(in: reasons).first(where: { !judge.isKnown($0) }) {
+      return "\(term) is not shown"
+    }
+    if let reason = reasons.first(where: { !judge.isSo($0) }) { return "\(reason) is not so" }
+    // Adya, "Weak Consistency", 1999, chapters 3 and 4; the endings are Elle's.
+    guard case .cycle(let steps) = reasons.last, steps.allSatisfy({ place(of: $0.before) != nil })
+    else { return nil }
+    guard links.map(\.reason) == steps.map(\.kind.rawValue),
+      links.map(\.before) == steps.compactMap({ place(of: $0.before).map(operations.origin) })
+    else { return "its links are not those of its cycle" }
+    let kinds = steps.map(\.kind)
+    let overwrites = kinds.count { $0 == .rw }
+    let fits = [
+      "G0": overwrites == 0 && !kinds.contains(.wr), "G1c": overwrites == 0 && kinds.contains(.wr),
+      "G-single": overwrites == 1, "G-nonadjacent": overwrites > 1, "G2": overwrites > 1,
+    ]
+    guard let fit = fits.first(where: { name.hasPrefix($0.key) }) else { return nil }
+    guard Set(links.map(\.before)).count == links.count else { return "no simple cycle" }
+    let order = [Dependency.Kind.realtime, .process]
+    return fit.value
+      && order.first(where: kinds.contains) == order.first { name.hasSuffix($0.rawValue) }
+      ? nil : "another name fits"
+  }
+}
+
 extension History {
   /// Any operation as steps: a dequeue reads, and a compare-and-set reads and writes.
   fileprivate func readsAndWrites(_ row: Int) -> [Step] {

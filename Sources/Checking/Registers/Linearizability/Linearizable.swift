@@ -44,9 +44,11 @@ package struct Linearizable: Checker {
     var judged = 0
     var open: [RegisterHistory] = []
     var notRegisters = 0
+    let shared = history.keysChangedInTransactions
     for group in 0..<groups.count {
       guard groups.kinds[group] == .register else {
         notRegisters += 1
+        guard !shared.contains(groups.keys[group]) else { continue }
         if let read = Linearizable.invention(history, groups[group]) { findings.add(read) }
         continue
       }
@@ -60,7 +62,10 @@ package struct Linearizable: Checker {
         open.append(register)
       }
     }
-    let unknown = search(open, budget, &findings)
+    var unknown = search(open, budget, &findings)
+    if history.hasTransactions, judged > 0 {
+      unknown = unknown ?? "transactions beside such operations are not judged"
+    }
     var summary =
       judged == 0
       ? "no register answered anything"

@@ -112,7 +112,7 @@ struct TextVersions {
     seen[read] = last
   }
 
-  /// Which row wrote each piece of a get, -1 where nobody can have; nil if that is not plain.
+  /// Which row wrote each piece of a get, -1 where nobody did; nil if that is not plain.
   private func writers(of pieces: [Int32], _ read: Int, _ key: Int32) -> [Int]? {
     var rows = pieces.map { group[Int($0)] == key ? Int(first[Int($0)]) : -1 }
     guard rows.contains(where: { $0 >= 0 && next[$0] >= 0 }) else { return rows }
@@ -137,8 +137,8 @@ struct TextVersions {
           }
           row = Int(next[row])
         }
+        guard found >= 0 else { return nil }
         rows[place] = found
-        guard found >= 0 else { continue }
       }
       call = max(call, history.calls[rows[place]])
     }

@@ -52,7 +52,7 @@ extension Polygraph {
       if table.isWrite[node] { groups[table.keys[node], default: []].append(Int32(node)) }
     }
     self.init(
-      edges: edges, ranks: table.rows.map { table.history.end(of: Int($0)) },
+      edges: edges, ranks: table.rows.map { Polygraph.rank(at: table.history.end(of: Int($0))) },
       writers: (0..<Int32(table.count)).map { $0 },
       groups: groups.sorted { $0.key < $1.key }.map(\.value).filter { $0.count > 1 },
       reads: reads)

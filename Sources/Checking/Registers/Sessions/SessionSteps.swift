@@ -8,6 +8,11 @@ extension History {
   func hasVersions(of rows: some Sequence<Int32>) -> Bool {
     hasVersions && rows.contains { version(of: Int($0)) != nil }
   }
+
+  /// The version that a read saw. That of a compare-and-set is what it wrote.
+  fileprivate func versionRead(by row: Int) -> Version? {
+    functions[row] == .read ? version(of: row) : nil
+  }
 }
 
 /// One step of a session on one register that happened: it was acknowledged, or somebody read what it wrote.
@@ -50,7 +55,7 @@ struct SessionSteps {
     for row in rows.lazy.map(Int.init) where history.completions[row] == .ok {
       let write = Int(read.sources[row])
       guard write >= 0, history.completions[write] == .info else { continue }
-      if seen[write].flatMap(history.version) == nil { seen[write] = row }
+      if seen[write].flatMap(history.versionRead) == nil { seen[write] = row }
     }
     for row in rows.lazy.map(Int.init) where history.completions[row] == .ok || seen[row] != nil {
       let place = places[history.processes[row]] ?? sessions.count
@@ -61,7 +66,7 @@ struct SessionSteps {
       let isWrite = history.functions[row] != .read
       var step = SessionStep(
         row: row, isWrite: isWrite,
-        version: history.version(of: row) ?? seen[row].flatMap(history.version))
+        version: history.version(of: row) ?? seen[row].flatMap(history.versionRead))
       if isWrite {
         step.write = row
         step.reader = seen[row]

@@ -119,10 +119,14 @@ struct SessionJudge {
   func verdict(_ budget: Budget) -> Verdict {
     var copy = self
     let read = ReadSources(history, facts)
+    lazy var latest = read.seeingTheLatest()
     for group in read.groups.groups(.register) {
       let steps = SessionSteps(read, group)
       let before = copy.findings.count
       if steps.hasVersions { copy.compare(steps, read.groups[group]) }
+      if steps.hasVersions, copy.findings.count == before {
+        copy.doubtOpenReads(read, group) { latest }
+      }
       // Where a version is missing, what clients saw may still tell.
       let isOpen = !read.open(in: group).isEmpty && !steps.hasVersions
       if steps.lacksVersions || isOpen, copy.findings.count == before {
@@ -178,13 +182,37 @@ struct SessionJudge {
     }
   }
 
+  /// A read of a repeated value that tells no version was not compared. It is right if it saw the latest write.
+  private mutating func doubtOpenReads(
+    _ read: ReadSources, _ group: Int, _ latest: () -> ReadSources
+  ) {
+    let open = read.open(in: group).map { Int($0.row) }
+    guard
+      let row = open.first(where: {
+        history.functions[$0] == .read && history.version(of: $0) == nil
+      })
+    else { return }
+    var trial = self
+    let steps = SessionSteps(latest(), group)
+    trial.compare(steps, read.groups[group])
+    if steps.lacksVersions { trial.infer(steps) }
+    guard trial.findings.count > findings.count || trial.unknown != unknown else { return }
+    unknown =
+      unknown
+      ?? "\(history.reference(to: row)) tells no version of a value that was written several times"
+  }
+
   private mutating func judge(
     _ step: SessionStep, _ version: Version, _ earlier: SessionStep?, _ guarantee: Guarantees,
     _ versions: [Version]
   ) {
     guard guarantees.contains(guarantee), let earlier, let floor = earlier.version else { return }
     judged += 1
-    let readItsFuture = step.isWrite && earlier.write == step.row && guarantee == .writesFollowReads
+    // Of a value that was written several times, the version tells which write was read.
+    let sawIt =
+      earlier.write.map { $0 == step.row }
+      ?? (version == floor && history.values[earlier.row] == history.values[step.row])
+    let readItsFuture = sawIt && guarantee == .writesFollowReads
     guard version < floor || readItsFuture else { return }
     let back = firstIndex(in: versions, above: floor) - firstIndex(in: versions, above: version)
     worst.versions = max(worst.versions, back)
@@ -239,10 +267,14 @@ struct SessionJudge {
     _ steps: SessionSteps
   ) -> (others: Guarantees, cycle: [OrderGraph.Link], orders: SessionOrders)? {
     func canBeKept(_ some: Guarantees) -> Bool { SessionOrders(steps, some).graph.cycles().isEmpty }
-    guard guarantees != .all, !steps.hasVersions, !canBeKept(.all) else { return nil }
+    guard guarantees != .all, !canBeKept(.all) else { return nil }
     for others in guarantees.others where canBeKept(others) {
       let orders = SessionOrders(steps, guarantees.union(others))
-      if let cycle = orders.graph.cycles().first { return (others, cycle, orders) }
+      // Among writes with versions those have told which guarantee it is.
+      let cycle = orders.graph.cycles().first { cycle in
+        cycle.compactMap { orders.write(of: $0.source) }.contains { history.version(of: $0) == nil }
+      }
+      if let cycle { return (others, cycle, orders) }
     }
     return nil
   }
@@ -259,7 +291,10 @@ struct SessionJudge {
     guard pairs > 0, !Linearizable.fits(history, rows, key, facts, budget) else { return }
     switch decide(read, group, budget) {
     case .holds: break
-    case .unknown: unknown = unknown ?? ReadSources.gaveUp
+    case .unknown:
+      unknown =
+        unknown
+        ?? "values were written several times, and no way to read them was found that leaves no doubt"
     case .violated:
       let shown = noChoice(read, group, budget)
       findings.add(shown)

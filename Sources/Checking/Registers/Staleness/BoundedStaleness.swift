@@ -72,7 +72,7 @@ package struct BoundedStaleness: Checker {
         + "beyond the bound, \(staleness.stale) (\(percent(staleness.stale, of: judged))) stale; at "
         + "worst \(history.duration(staleness.age.worst)) and \(count(Int(staleness.lag.worst), "version"))"
     return findings.verdict(
-      Self.name, judged: judged, unknown: seen.doubt, summary: figures,
+      Self.name, judged: judged, unknown: seen.doubt ?? unplacedWrite(seen), summary: figures,
       counts: judged == 0
         ? []
         : [
@@ -80,6 +80,20 @@ package struct BoundedStaleness: Checker {
           Count("stale", staleness.stale), Count("worst-versions", staleness.lag.worst),
           Count("worst-age", staleness.age.worst),
         ])
+  }
+
+  /// Where versions tell which writes are newer, one without is never taken to be: the first such, in words.
+  private func unplacedWrite(_ sources: ReadSources) -> String? {
+    let (history, groups) = (sources.history, sources.groups)
+    for group in groups.groups(.register) where history.hasVersions(of: groups[group]) {
+      for row in groups[group].lazy.map(Int.init)
+      where history.completions[row] == .ok && history.writtenValue(of: row) != nil
+        && history.version(of: row) == nil
+      {
+        return "\(history.reference(to: row)) tells no version, and others of its key do"
+      }
+    }
+    return nil
   }
 
   private func anomaly(

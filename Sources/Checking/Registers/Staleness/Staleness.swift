@@ -82,7 +82,8 @@ public struct Staleness: Sendable, Equatable {
 }
 
 extension ReadSources {
-  /// Each open read is taken to have seen the write that was over last, of those called before it returned.
+  /// Each open read is taken to have seen the latest write of those called before it returned: by versions, or else the
+  /// one that was over last.
   func seeingTheLatest() -> ReadSources {
     guard !open.isEmpty else { return self }
     var chosen = self
@@ -98,7 +99,9 @@ extension ReadSources {
         let write = Int(read.writes[known.next])
         guard history.calls[write] <= history.returns[Int(read.row)] else { break }
         let end = history.end(of: write)
-        if end > known.end { (known.source, known.end) = (Int32(write), end) }
+        let best = known.source >= 0 ? history.version(of: Int(known.source)) : nil
+        let isLater = best.flatMap { best in history.version(of: write).map { $0 > best } }
+        if isLater ?? (end > known.end) { (known.source, known.end) = (Int32(write), end) }
         known.next += 1
       }
       latest[first] = known

@@ -66,11 +66,11 @@ struct DependencyBuilder {
     let history = transactions.history
     guard history.evidence.contains(.sessions) else { return }
     let isTimed = history.evidence.contains(.realTime)
-    guard let high = history.processes.max(), high >= 0 else { return }
-    // Process numbers may be sparse: sort rows by them where they are.
+    guard let low = history.processes.min(), let high = history.processes.max() else { return }
+    // Process numbers may be sparse or negative: sort rows by them where they are.
     var last: [Int32]
     var slots: [Int32] = []
-    if Int(high) < 8 * history.count + 1_024 {
+    if low >= 0, Int(high) < 8 * history.count + 1_024 {
       last = [Int32](repeating: -1, count: Int(high) + 1)
     } else {
       for process in history.processes.sorted() where process != slots.last {

@@ -8,6 +8,8 @@ struct UpdateCycles {
 
   /// A cycle of transactions that write and at most one that does not.
   private(set) var cycle: DependencyCycle?
+  /// Why there may be one although none was found; nil if all readers were tried.
+  private(set) var doubt: String?
 
   init(_ builder: DependencyBuilder) {
     let transactions = builder.transactions
@@ -39,6 +41,9 @@ struct UpdateCycles {
             kind: $0.kind)
         })
       return
+    }
+    if readers.count > UpdateCycles.mostReaders {
+      doubt = "of \(readers.count) readers on cycles only \(UpdateCycles.mostReaders) were tried"
     }
   }
 

@@ -127,7 +127,6 @@ struct ListAppend {
   func seen(_ key: Int, _ list: Range<Int>) -> (count: Int, last: Int?)? {
     guard !list.isEmpty else { return (0, nil) }
     if isPrefix(key, list) {
-      if let last = write(key, at: list.count - 1) { return (Int(places[last]) + 1, last) }
       return (list.count, (0..<list.count).reversed().lazy.compactMap { write(key, at: $0) }.first)
     }
     let value = transactions.history.pool[list.upperBound - 1]

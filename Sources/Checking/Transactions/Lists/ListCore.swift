@@ -41,7 +41,9 @@ struct ListCore {
     let returns = lists.transactions.history.returns
     polygraph = Polygraph(
       edges: edges,
-      ranks: core.origins.map { Int($0) < rows.count ? returns[Int(rows[Int($0)])] : .min },
+      ranks: core.origins.map {
+        Int($0) < rows.count ? Polygraph.rank(at: returns[Int(rows[Int($0)])]) : .min
+      },
       writers: writers.map { numbers[Int($0)] },
       groups: groups.map { $0.filter { numbers[Int(writers[Int($0)])] >= 0 } }
         .filter { $0.count > 1 })

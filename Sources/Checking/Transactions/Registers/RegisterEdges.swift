@@ -204,7 +204,8 @@ extension ListAppend {
       let seen = transactions.list(read).count
       guard seen < Int(places[write]), let next = self.write(Int(key), at: seen) else { continue }
       let other = Int(writes.writers[next])
-      guard other != node, let step = first(other, key), history.steps[step].function == .append
+      guard mayHaveHappened(next), let step = first(other, key),
+        history.steps[step].function == .append
       else { continue }
       findings.add(
         "lost-update", [other, node],

@@ -123,6 +123,9 @@ struct OrderInstance {
   /// Whether what was read tells the order of all versions that matter.
   var isTold: Bool { if case .lists = objects { true } else { polygraph.groups.isEmpty } }
 
+  /// Whether some versions that are on cycles may have come in either order.
+  var hasOpenOrders: Bool { gap != nil || !polygraph.groups.isEmpty }
+
   /// Whether a question is not answered by looking for cycles in what the data tell.
   func decides(_ question: OrderQuery) -> Bool {
     guard case .lists = objects else { return true }

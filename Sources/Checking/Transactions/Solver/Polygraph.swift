@@ -20,6 +20,8 @@ struct Polygraph {
   /// Where nodes stand if nothing else decides: in the order in which they returned. The least number there is
   /// for nodes that stand for instants or for many edges, and for transactions that did not happen.
   private(set) var ranks: [Int64]
+  /// The rank of what was over at some time: the least is kept for nodes that stand for no transaction.
+  static func rank(at time: Int64) -> Int64 { max(.min + 1, time) }
   /// The node that wrote each version; -1: nobody, or nobody cares.
   private(set) var writers: [Int32]
   private var readerStarts: [Int32]
@@ -63,7 +65,7 @@ struct Polygraph {
     let history = register.transactions.history
     nodeCount = builder.weights.count
     edges = builder.edges
-    ranks = register.transactions.rows.map { history.returns[Int($0)] }
+    ranks = register.transactions.rows.map { Polygraph.rank(at: history.returns[Int($0)]) }
     ranks += [Int64](repeating: .min, count: nodeCount - ranks.count)
     writers = register.writers
     let reads = register.accesses.lazy.filter { $0.read >= 0 }

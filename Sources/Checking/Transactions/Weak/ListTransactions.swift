@@ -11,6 +11,9 @@ struct ListTransactions {
   /// Appends to one list that came one after the other, and the row that shows it.
   private(set) var told: [(before: Int, after: Int, witness: Int, key: Key)] = []
 
+  /// Why lists are more than registers can stand for, in words; nil if they are not.
+  private(set) var doubt: String?
+
   private var elements: [Element: Key] = [:]
   /// The list of each register that stands for an element.
   private var lists: [Key: Key] = [:]
@@ -19,6 +22,8 @@ struct ListTransactions {
   /// The keys of the lists, and the last one that was given to an element: those after them, round the end of the range.
   private let taken: Set<Key>
   private var last: Key
+  /// The keys that are registers after all.
+  private let written: Set<Key>
 
   private struct Element: Hashable {
     var key: Key
@@ -28,6 +33,7 @@ struct ListTransactions {
   init(_ history: History) {
     taken = Set(history.steps.lazy.map(\.key))
     last = taken.max() ?? 0
+    written = Set(history.steps.lazy.filter { $0.function == .write }.map(\.key))
     for step in history.steps where step.function == .append {
       appended.insert(Element(key: step.key, value: step.value))
     }
@@ -61,7 +67,7 @@ struct ListTransactions {
   private mutating func translate(_ history: History, _ row: Int, _ steps: inout [Step]) {
     var own: [Key: [ValueID]] = [:]
     for step in history.steps(of: row) {
-      if step.function == .append {
+      if step.function == .append, step.shape == .scalar {
         own[step.key, default: []].append(step.value)
         steps.append(Step(function: .write, key: step.key, shape: .scalar, value: step.value))
         steps.append(
@@ -70,7 +76,8 @@ struct ListTransactions {
             value: step.value))
         continue
       }
-      guard step.function == .read, step.shape != .scalar else {
+      let isList = step.shape == .list && (step.extra == 0 || !written.contains(step.key))
+      guard step.function == .read, isList else {
         steps.append(step)
         continue
       }
@@ -92,6 +99,13 @@ struct ListTransactions {
   private mutating func tellOrders(_ history: History) {
     let transactions = Transactions(history)
     let lists = ListAppend(transactions)
+    // Only the longest read of a list tells its order: others must agree with it.
+    var findings = IsolationFindings(transactions)
+    lists.addAnomalies(to: &findings)
+    let odd = findings.names.first(where: ["duplicate-elements", "incompatible-order"].contains)
+    doubt = (lists.repeated == nil ? odd : "duplicate-appends").map {
+      "\($0): the lists do not tell one order of their appends"
+    }
     let (starts, unseen) = lists.unseen()
     let witnesses = longestReads(transactions, lists)
     for key in transactions.keys.indices {

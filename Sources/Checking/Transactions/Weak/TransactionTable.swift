@@ -35,6 +35,8 @@ struct TransactionTable {
   private(set) var ambiguousReads = 0
   /// Something that is neither a read nor a write.
   private(set) var foreign: Function?
+  /// The keys that such things change: nobody can tell where their values come from.
+  private var foreignKeys: Set<Key> = []
   /// A row that read or wrote what no register holds.
   private(set) var unreadable: Int?
   private(set) var findings = Findings()
@@ -126,6 +128,7 @@ struct TransactionTable {
     case .transaction, .read, .write: return true
     case let other:
       foreign = foreign ?? other
+      foreignKeys.insert(history.keys[row])
       return false
     }
   }
@@ -159,7 +162,14 @@ struct TransactionTable {
   ) {
     for step in history.transactionSteps(of: row) {
       guard step.function == .write else {
-        if step.function != .read { foreign = foreign ?? step.function }
+        guard step.function != .read else { continue }
+        foreignKeys.insert(step.key)
+        // Appends of one element each have become writes.
+        if step.function == .append {
+          unreadable = unreadable ?? row
+        } else {
+          foreign = foreign ?? step.function
+        }
         continue
       }
       if step.shape != .scalar { unreadable = unreadable ?? row }
@@ -190,7 +200,7 @@ struct TransactionTable {
         if step.function == .write {
           stamp[Int(key)] = Int32(transaction)
           own[Int(key)] = step.value
-        } else if step.function == .read {
+        } else if step.function == .read, !foreignKeys.contains(step.key) {
           guard step.shape == .scalar || step.shape == .none else {
             unreadable = unreadable ?? row
             continue

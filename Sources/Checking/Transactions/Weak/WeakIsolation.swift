@@ -55,6 +55,7 @@ struct WeakJudge {
   private let facts: Facts
   private let budget: Budget
   private let countsSessions: Bool
+  private let doubt: String?
 
   /// - Parameter countsSessions: Whether a transaction knows of those that its session did before it.
   init(
@@ -62,6 +63,7 @@ struct WeakJudge {
     countsSessions: Bool = true
   ) {
     self.countsSessions = countsSessions
+    doubt = history.unjudgedExpectation
     let history = history.asTransactions
     self.history = history
     let isOfLists = history.steps.contains { $0.function == .append || $0.shape == .list }
@@ -98,7 +100,7 @@ struct WeakJudge {
         ? "time limit reached: \(count(table.answers, "read")) saw what was committed, whether they fit "
           + "one order was not decided"
         : ambiguous == 0
-          ? (lists == nil ? nil : history.valueOutOfNowhere(facts))
+          ? doubt ?? lists.flatMap { history.valueOutOfNowhere(facts) ?? $0.doubt }
           : "\(count(ambiguous, "read")) returned what several transactions wrote: written values must "
             + "be unique",
       summary: table.answers == 0
