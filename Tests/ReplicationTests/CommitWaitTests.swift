@@ -1,12 +1,25 @@
 // Commit-wait where messages are slow, come twice, or find no leader. Tablets that move are in TabletMoveTests.swift.
 
 import Histories
+import Scenarios
 import Simulation
 import Testing
 
 @testable import Replication
 
 @Suite struct CommitWaitTests {
+  /// A timer that was set before its clock slowed down comes early. No heartbeat must have to make up for it.
+  @Test func commitsWaitNoLongerAfterAClockHasDrifted() throws {
+    let text = """
+      {name: d, regions: [a], strategy: {kind: commit-wait, shards: 1}, duration: 6s,
+       workload: {kind: register, keys: 4, clients-per-region: 2, think: 20ms},
+       faults: [{at: 1s, for: 1s, clock-drift: a, rate: -5%}]}
+      """
+    let scenario = try Scenario.load(text.utf8, file: "d.yaml", catalog: .standard)[0]
+    let seconds = try Runner.run(scenario, seed: 1).run.measures["write-p99"]
+    #expect(try #require(seconds) < 0.04)
+  }
+
   private struct Late: PacketRule {
     var isCut: Bool { false }
     func judge(_ packet: Packet, _ random: inout Random) -> Fate { .delay(.milliseconds(500)) }

@@ -89,7 +89,8 @@
 // FAILBACK. A region that undoes entries drops them (`failback: discard`), puts them aside for an
 // operator (set-aside; MongoDB's rollback files), or has the primary write them again
 // (reapply): each entry once, if every register that it changed still has the value that it replaced.
-// What has not is in conflict, and put aside.
+// What has not is in conflict, and put aside. Entries that its log has dropped already (`retain`) are lost, whatever
+// `failback` says.
 //
 // Reading: PostgreSQL documentation, "High Availability, Load Balancing, and Replication"
 // (synchronous_commit, timelines); MySQL Reference Manual, "Semisynchronous Replication"; Amazon Aurora

@@ -56,8 +56,9 @@ extension AsyncPrimary.Group {
   mutating func requestVotes(_ now: Instant, _ node: inout Host) {
     if candidacy.ballot == .poll {
       // A switch-over does not stand in the way of an election, should the primary be gone.
-      let isPlanned = candidacy.isPlanned && !(plan.failover == .automatic && now >= standsAt)
-      poll(&node, planned: isPlanned)
+      let isDue = plan.failover == .automatic && now >= standsAt
+      if isDue, !plan.fencing { return promote(&node) }
+      poll(&node, planned: candidacy.isPlanned && !isDue)
     } else if now - candidacy.since > plan.lease {
       node.reach(AsyncPrimary.Mark.splitsVote)
       abandonCandidacy(&node)
@@ -194,6 +195,7 @@ extension AsyncPrimary.Group {
     record(client: 0, request: 0, [Change(.nothing)], at: node.now, &node)
     for peer in node.peers { probe(peer, &node) }
     leaderState.holdsLease = holdsLease(node.now)
+    serveReaders(&node)
   }
 
   /// Without fencing: still believes, after a restart, in its own epoch.

@@ -187,6 +187,9 @@ extension AsyncPrimary {
       while newest > max(position, base) {
         for logged in rows(at: newest, store).reversed() where hidden(logged) {
           revert(logged, overlay)
+          if logged.origin != .start {
+            overlay.delete(Tables.reapplied, [home, logged.origin.epoch, logged.origin.position])
+          }
         }
         newest -= 1
       }

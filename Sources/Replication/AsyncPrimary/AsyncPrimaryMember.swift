@@ -40,10 +40,8 @@ extension AsyncPrimary {
     }
 
     package mutating func wake(_ timer: TimerID, _ node: inout Node<Envelope>) {
-      if timer == Group.shipping {
-        for home in groups.indices { groups[home].ship(&node) }
-        return
-      }
+      // `Group.shipping`.
+      if timer.number < 0 { return groups[Int(-1 - timer.number)].ship(&node) }
       let (home, kind) = Int(timer.number).quotientAndRemainder(dividingBy: Group.Timer.kinds)
       groups[home].wake(kind, &node)
     }

@@ -214,6 +214,7 @@ extension AsyncPrimary.Group {
     leaderState.acknowledged = max(leaderState.acknowledged, position)
     if leaderState.acknowledged == log.last { leaderState.waitsSince = nil }
     rememberAcknowledged(leaderState.acknowledged, node)
+    serveReaders(&node)
     let ready = leaderState.pending.prefix { $0.position <= leaderState.acknowledged }
     guard !ready.isEmpty else { return }
     leaderState.pending.removeFirst(ready.count)

@@ -98,8 +98,8 @@ extension AsyncPrimary.Group {
   mutating func relay(
     _ outcome: Outcome, to request: Request.ID, _ wrote: Place?, _ node: inout Host
   ) {
-    readers.removeAll { $0.request.id == request }
     guard forwarded.remove(request) != nil else { return }
+    readers.removeAll { $0.request.id == request }
     if let wrote, plan.reads == .session { noteSession(request.client, wrote, node) }
     node.reply(to: request, outcome)
   }

@@ -4,8 +4,8 @@ import Histories
 import Simulation
 
 extension AsyncPrimary.Group {
-  /// Fires when entries of some home may leave.
-  static var shipping: TimerID { TimerID(-1) }
+  /// Fires when entries of this home may leave.
+  var shipping: TimerID { TimerID(Int64(-1 - home)) }
 
   /// Up to where the log may leave this region.
   var shippable: Int64 { leaderState.held.first.map { $0.element - 1 } ?? log.last }
@@ -39,6 +39,6 @@ extension AsyncPrimary.Group {
 
   private func awaitShipping(_ now: Instant, _ node: inout Host) {
     guard let next = leaderState.held.first else { return }
-    node.wake(Self.shipping, after: max(.nanoseconds(1), next.until - now))
+    node.wake(shipping, after: max(.nanoseconds(1), next.until - now))
   }
 }

@@ -82,7 +82,11 @@ extension AsyncPrimary.Group {
   private mutating func install(
     _ state: Message.State, _ rows: [Row], _ node: inout Host
   ) {
-    undo(after: log.common(with: state.reigns, until: state.last.position), &node)
+    let common = log.common(with: state.reigns, until: state.last.position)
+    // What the log has dropped cannot be undone or kept, and is lost all the same. Entries that open an epoch are no writes.
+    let openings = log.reigns.count { $0.position > common && $0.position <= log.base }
+    if log.base > common { node.tally(.discarded, Int(log.base - common) - openings) }
+    undo(after: common, &node)
     StateRows.replace(AsyncPrimary.Tables.state, with: rows, in: node.store, where: isOurs)
     log.restart(after: state.last, state.reigns, node.store)
     node.reach(AsyncPrimary.Mark.installsState)

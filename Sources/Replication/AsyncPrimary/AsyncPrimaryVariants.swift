@@ -49,7 +49,9 @@ private struct CompletionOrder: AsyncPrimaryRules {
   ) -> Answer? {
     attempt.store = visible(sight)
     guard let answer = attempt.perform(operation) else { return nil }
-    let busy = incomplete(sight).flatMap { sight.log.rows(at: $0, sight.store) }.map(\.change.key)
+    let busy = incomplete(sight).flatMap { sight.log.rows(at: $0, sight.store) }.filter {
+      $0.change.kind != .nothing
+    }.map(\.change.key)
     return attempt.changes.contains { busy.contains($0.key) } ? nil : answer
   }
 

@@ -63,7 +63,10 @@ extension CRDT {
       peers.begin(with: included)
       guard topology.count > 1 else { return }
       disk = Int64(node.disksReplaced)
-      if disk != context.disk(in: node.store) { beginRebuilding(node) }
+      if disk != context.disk(in: node.store) {
+        // Rows that it took before a crash it keeps: peers may know that it has them.
+        rebuilding = Rebuilding(hasRows: last.latest != nil, unheard: node.peers)
+      }
       // Not all at once, and not always the same pair.
       for _ in 0..<node.random.below(topology.count) { _ = peers.next(among: node.peers) }
       node.wake(Self.tick, after: node.random.within(.zero...options.antiEntropy))
@@ -108,6 +111,7 @@ extension CRDT {
         changes.forget(sender)
         buffer.forget(sender)
       }
+      guard message.receiversDisk ?? self.disk == self.disk else { return }
       defer { finishRebuilding(&node) }
       switch message.content {
       case .rebuild(let wantsRows): return giveRows(wantsRows, to: sender, &node)
@@ -153,6 +157,13 @@ extension CRDT {
 
     func message(_ content: Message.Content) -> Message {
       Message(content, in: topology, disk: disk)
+    }
+
+    /// A message that counts on what a peer is known to have.
+    func message(_ content: Message.Content, for peer: Region.ID) -> Message {
+      var message = message(content)
+      if peers.known(peer) != nil { message.receiversDisk = peers.disk(of: peer) }
+      return message
     }
 
     /// The peer whose turn it is; if nothing has been included since the last time, also all that are not

@@ -64,6 +64,7 @@ package struct Certification: Strategy {
   package func schema(in topology: Topology) -> Schema { order.schema(in: topology) }
 
   package func promises(in topology: Topology) -> Set<Guarantee> {
+    guard order.variant == .sound else { return [] }
     guard order.deduplicate else { return [.converged] }
     var promised = Guarantee.ofOneCopy
     if reads == .local {

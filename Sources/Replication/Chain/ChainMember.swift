@@ -141,12 +141,13 @@ package struct ChainMember: Replica, Hashable {
     case .ask(let request):
       carryOut(request, for: sender, &node)
     case .update(let update):
+      let wasSettled = update.number <= settled
       if update.number > applied { early[update.number] = update }
       while let next = early.removeValue(forKey: applied + 1) { take(next, &node) }
       if !early.isEmpty { node.reach(Chain.Mark.waits) }
       // Also what comes a second time: the first confirmation may be lost.
       node.send(.passed(number: applied), to: sender)
-      if update.number <= settled { node.send(.settled(number: settled), to: sender) }
+      if wasSettled { node.send(.settled(number: settled), to: sender) }
     case .passed(let number):
       passed = max(passed, number)
       window = ChainMember.widest

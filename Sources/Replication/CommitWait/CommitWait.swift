@@ -60,7 +60,8 @@
 // majority stops, and with it what it coordinates: its participants keep their locks (two-phase commit
 // blocks). What it costs: each write waits at least twice the bound; a transaction on several shards two
 // rounds more. All versions and outcomes are kept (Spanner deletes them after an hour, which is longer
-// than runs are).
+// than runs are). Outcomes stay where they are when a tablet moves: a request that comes again then is dropped, unless
+// its region knows of the new shard and not yet of the outcome, where it can act twice.
 
 import Histories
 import Simulation

@@ -1,5 +1,5 @@
 // A region: a member of every shard's group, the leader of some, and what its clients talk to. Here is
-// how the parts fit together; ShardOffice.swift has what leaders have in mind, TwoPhaseCommit.swift what they
+// how the parts fit together; ShardLeadership.swift has what leaders have in mind, TwoPhaseCommit.swift what they
 // do with transactions, TabletMoves.swift with tablets, Gateway.swift what a region does for its clients.
 
 import Histories
@@ -96,6 +96,8 @@ extension CommitWait {
     private var hybrid: Int64 = 0
     /// The wall clock when it was last looked at.
     private var wall = Instant.zero
+    /// When each `Timer.due` that is set should come, the next one last. It comes sooner if the clock slows down meanwhile.
+    private var dueAt: [Instant] = []
 
     init(_ plan: CommitWait, _ me: Region.ID, _ topology: Topology) {
       self.plan = plan
@@ -143,7 +145,9 @@ extension CommitWait {
         wall = node.wallClock
         for shard in shards.indices { review(shard, &node) }
         retry(&node)
-      case Timer.due: for shard in shards.indices { concludeThosePast(shard, &node) }
+      case Timer.due:
+        _ = dueAt.popLast()
+        for shard in shards.indices { concludeThosePast(shard, &node) }
       default:
         run(Int(timer.number & 0xff), &node) { $0.wake(TimerID(timer.number >> 8), &$1) }
       }
@@ -203,6 +207,7 @@ extension CommitWait {
       var applied: Int64 = 0
       for shard in shards.indices { applied += shards[shard].catchUp() }
       serve(applied, &node)
+      if !inbox.isEmpty { attend(&node) }
     }
 
     /// Sends to a region, or leaves it to be read next.
@@ -290,8 +295,16 @@ extension CommitWait {
       wall = node.wallClock
       let missing = timestamp + plan.uncertainty.nanoseconds - wall.nanoseconds
       if missing < 0 { return true }
-      node.wake(Timer.due, after: .nanoseconds(missing + 1))
+      lookAgain(after: .nanoseconds(missing + 1), &node)
       return false
+    }
+
+    /// Has `Timer.due` come by then. All that waits asks again when it does, so a timer for each would double them.
+    mutating func lookAgain(after delay: Duration, _ node: inout Node<Message>) {
+      let wanted = node.now + delay
+      guard wanted < dueAt.last ?? .never else { return }
+      dueAt.append(wanted)
+      node.wake(Timer.due, after: delay)
     }
 
     // MARK: What others see

@@ -55,6 +55,11 @@ extension CommitWait.Member {
     } else {
       for key in operation.keys { homes[key] = newestHome(of: key) }
       involved = Set(operation.keys.map { homes[$0, default: 0] })
+      // A second copy, whose keys have moved since the first: their new shard would not know it again.
+      let isCopy = shards.indices.contains {
+        !involved.contains($0) && CommitWait.Machine.hasLocked(request.id, shards[$0].shardStore)
+      }
+      guard !isCopy else { return }
     }
     asked[request.id] = CommitWait.Asked(
       request: request, age: CommitWait.Age(asked: now, number: request.id.number),
@@ -89,9 +94,8 @@ extension CommitWait.Member {
 
   /// Whether a shard's leader has to log something before a read can go ahead.
   private func mustAsk(_ shard: Int, _ open: CommitWait.Asked, _ timestamp: Int64) -> Bool {
-    plan.needsItsOwnEntry
-      ? !open.passed.contains(shard)
-      : CommitWait.Machine.newest(shards[shard].shardStore) < timestamp
+    plan.needsItsOwnEntry && !open.passed.contains(shard)
+      || CommitWait.Machine.newest(shards[shard].shardStore) < timestamp
   }
 
   /// There is another leader.
@@ -173,6 +177,8 @@ extension CommitWait.Member {
         let settled = settled(keys, found.homes, timestamp, limit)
       else { return }
       asked[open.request.id]?.stage = .reading(at: settled, limit: limit)
+      // The logs of its other shards must come as far.
+      if settled > timestamp { send(open.request.id, &node) }
       answer(open, at: settled, &node)
     } else {
       answer(open, at: timestamp, &node)

@@ -119,7 +119,7 @@ extension CommitWait.Member {
     else { return }
     let now = latest(&node)
     guard now >= leadership.wanted else {
-      node.wake(Timer.due, after: .nanoseconds(leadership.wanted - now))
+      lookAgain(after: .nanoseconds(leadership.wanted - now), &node)
       return
     }
     shards[shard].leadership?.isTicking = true

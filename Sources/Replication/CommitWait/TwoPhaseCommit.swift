@@ -197,7 +197,8 @@ extension CommitWait.Member {
       shards[shard].leadership?.works[id.number]?.phase = .waiting(timestamp)
       guard isPast(timestamp, &node) else { return node.reach(CommitWait.Mark.waits) }
     }
-    for participant in work.participants {
+    // Votes may have come before the `begin` that names the participants.
+    for participant in Set(work.participants).union(work.votes.keys).sorted() {
       sendToLeader(of: participant, .resolve(id, verdict, participant: participant), &node)
     }
     if let region = work.region { send(.outcome(id, verdict), to: region, &node) }

@@ -34,11 +34,11 @@ enum StateTransfer {
       return Piece(offset: received, rows: Array(piece), isLast: piece.endIndex == rows.endIndex)
     }
 
-    /// The other says how many rows it has. True if that is news: more, or none, as after a crash.
+    /// The other says how many rows it has. True if that is news: more, or none, as after a crash. Fewer may be a late
+    /// answer, or the truth after a crash: what is sent again goes by it.
     mutating func advance(to count: Int) -> Bool {
-      guard count > received || count == 0 else { return false }
-      received = count
-      return true
+      defer { received = count }
+      return count > received || count == 0
     }
   }
 

@@ -154,10 +154,6 @@ extension Raft.Member {
 
   /// Asks the leader for its place; the order is forgotten when it is met, or too old.
   mutating func askToLead(_ node: inout Node<Message>) {
-    guard role != .leader else {
-      wantsToLeadUntil = .zero
-      return
-    }
     if let leader { node.send(.askLeadership, to: leader) }
   }
 

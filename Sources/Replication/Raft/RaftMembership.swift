@@ -19,7 +19,8 @@ extension Raft.Member {
 
   /// Puts a change in line.
   mutating func propose(_ change: Raft.MemberChange, _ node: inout Node<Message>) {
-    guard role == .leader, !leaderState.changes.contains(change) else { return }
+    let last = leaderState.changes.last { $0.region == change.region }
+    guard role == .leader, change != last else { return }
     leaderState.changes.append(change)
     reviewChanges(&node)
   }

@@ -77,6 +77,7 @@ extension Raft.Member {
     node.tally(.promotions)
     role = .leader
     leader = me
+    wantsToLeadUntil = .zero
     leaderState = Raft.LeaderState(opening: log.last + 1, regions: topology.count, at: node.now)
     record(.nothing, node)
     advance(&node)
@@ -202,6 +203,9 @@ extension Raft.Member {
     _ node: inout Node<Message>
   ) {
     hear(peer, echo, &node)
+    // A region that has rebuilt counts again from now on.
+    advance(&node)
+    guard role == .leader else { return }
     var progress = leaderState.progress[peer.index]
     guard progress.mode != .snapshot else { return }
     // Only an answer to the probe counts while probing: the rest is from before.
@@ -277,6 +281,8 @@ extension Raft.Member {
     _ append: Message.Append, from sender: Region.ID, _ node: inout Node<Message>
   ) {
     guard hearLeader(append.term, sender, &node) else { return }
+    // Not even where its log begins: no entry could mend that.
+    if append.previous.index == log.base.index, !log.holds(append.previous) { startOver(&node) }
     guard log.holds(append.previous) else {
       let isInStream = append.previous.index > log.last && log.end.term == append.term
       if isInStream, early.keep(append, after: append.previous.index, sentAt: append.stamp) {

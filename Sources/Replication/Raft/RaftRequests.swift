@@ -141,7 +141,7 @@ extension Raft.Member {
     guard leaderState.successor == nil else { return leaderState.heldBack.append(content) }
     record(content, node)
     advance(&node)
-    for peer in node.peers { push(to: peer, &node) }
+    for peer in node.peers where role == .leader { push(to: peer, &node) }
   }
 
   mutating func refuse(

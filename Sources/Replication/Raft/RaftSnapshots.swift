@@ -45,6 +45,8 @@ extension Raft.Member {
   ) {
     let now = node.now
     hear(peer, echo, &node)
+    advance(&node)
+    guard role == .leader else { return }
     serveReads(now, &node)
     guard leaderState.progress[peer.index].snapshot?.state.last.index == index else { return }
     if isWhole {

@@ -77,7 +77,7 @@ extension CRDT.Member {
       if rows == nil { node.reach(CRDT.Mark.sendsAll) }
       let content: CRDT.Snapshot =
         rows.map { snapshot(of: $0, in: node.store) } ?? snapshot(in: node.store)
-      node.send(message(.delta(content, upTo: changes.number)), to: peer)
+      node.send(message(.delta(content, upTo: changes.number), for: peer), to: peer)
     }
   }
 
@@ -86,7 +86,7 @@ extension CRDT.Member {
     _ node: inout Node<CRDT.Message>
   ) {
     merge(delta, from: peer, &node)
-    node.send(message(.acknowledge(included, upTo: number)), to: peer)
+    node.send(message(.acknowledge(included, upTo: number), for: peer), to: peer)
   }
 
   mutating func acceptAcknowledgement(

@@ -50,6 +50,8 @@ extension CRDT {
     package let content: Content
     /// How often the sender's disk was replaced.
     let disk: Int64
+    /// The same of the receiver, where it counts on what that had.
+    var receiversDisk: Int64?
     package let bytes: Int
 
     init(_ content: Content, in topology: Topology, disk: Int64 = 0) {

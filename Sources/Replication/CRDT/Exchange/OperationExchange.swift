@@ -28,7 +28,7 @@ extension CRDT {
 
 extension CRDT.Member {
   mutating func askPeers(_ isQuiet: Bool, _ node: inout Node<CRDT.Message>) {
-    guard options.resync else { return }
+    guard options.resync || rebuilding != nil else { return }
     for peer in peersToTell(isQuiet, &node) { ask(peer, &node) }
   }
 

@@ -12,6 +12,7 @@
 //
 // Every message says how often its sender's disk was replaced. Peers drop what was sent before that, and what waits for an update that
 // is lost, whose number is used again. And they forget what the region had: else they would cut their logs as if it still had it.
+// A state, a delta and an acknowledgement leave out what their receiver is known to have: they say of which disk that is known.
 
 import Simulation
 
@@ -28,11 +29,6 @@ extension CRDT {
 }
 
 extension CRDT.Member {
-  mutating func beginRebuilding(_ node: Node<CRDT.Message>) {
-    rebuilding = CRDT.Rebuilding(unheard: node.peers)
-    included = VersionVector()
-  }
-
   mutating func askForRows(_ node: inout Node<CRDT.Message>) {
     guard let rebuilding else { return }
     let asked = rebuilding.hasRows ? rebuilding.unheard : [peers.next(among: node.peers)]
@@ -87,11 +83,10 @@ extension CRDT.Member {
     store.rows(table).map { CRDT.Snapshot.Item(table: table.ordinal, row: $0) }
   }
 
-  /// Has what a peer has, and nothing else.
+  /// Has what a peer has; it had no rows before.
   private mutating func adopt(_ snapshot: CRDT.Snapshot, _ store: any Store) {
     for table in tables {
       let width = table.key.count
-      for row in store.rows(table) { store.delete(table, Row(row.prefix(width))) }
       for item in snapshot.items where item.table == table.ordinal {
         store.put(table, Row(item.row.prefix(width)), Row(item.row.dropFirst(width)))
       }

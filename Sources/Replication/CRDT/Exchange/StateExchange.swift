@@ -39,7 +39,7 @@ extension CRDT.Member {
       let content =
         hasAll
         ? CRDT.Snapshot(items: [], includes: included, clock: clock.latest) : whole
-      node.send(message(.state(content)), to: peer)
+      node.send(message(.state(content), for: peer), to: peer)
     }
   }
 

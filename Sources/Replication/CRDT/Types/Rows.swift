@@ -9,18 +9,13 @@
 import Simulation
 
 /// An update's name: who made it, and which of its updates it is, from 1.
-package struct Dot: Sendable, Hashable, Comparable, Codable {
+package struct Dot: Sendable, Hashable, Codable {
   package let origin: Region.ID
   package let sequence: Int64
 
   package init(_ origin: Region.ID, _ sequence: Int64) {
     self.origin = origin
     self.sequence = sequence
-  }
-
-  package static func < (left: Dot, right: Dot) -> Bool {
-    left.sequence != right.sequence
-      ? left.sequence < right.sequence : left.origin < right.origin
   }
 }
 

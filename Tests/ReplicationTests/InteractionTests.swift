@@ -1,0 +1,46 @@
+// The scripts in Interactions/, a file for each strategy: its specification by examples. Interaction.swift says how they are written.
+
+import Foundation
+import Scenarios
+import Testing
+
+@Suite struct InteractionTests {
+  private func problem(of text: String) throws -> String? {
+    let interaction = try Interaction(text)
+    return interaction.problem(with: try interaction.events())
+  }
+
+  private func run(_ strategy: String) throws {
+    let file = URL(filePath: #filePath).deletingLastPathComponent().appending(
+      path: "Interactions/\(strategy).txt")
+    let texts = Interaction.texts(in: try String(contentsOf: file, encoding: .utf8))
+    #expect(!texts.isEmpty)
+    for text in texts {
+      let problem = try problem(of: text)
+      #expect(problem == nil, "\(strategy).txt:\n\(text)")
+    }
+  }
+
+  // A test each, so that a mutant is tried against those that meet it.
+  @Test func asyncPrimary() throws { try run("async-primary") }
+  @Test func certification() throws { try run("certification") }
+  @Test func chain() throws { try run("chain") }
+  @Test func commitWait() throws { try run("commit-wait") }
+  @Test func crdt() throws { try run("crdt") }
+  @Test func quorum() throws { try run("quorum") }
+  @Test func raft() throws { try run("raft") }
+
+  @Test func aScriptCanFail() throws {
+    let script = "{kind: crdt}\nask r0 write 0 17\nask r0 read 0\n  "
+    for right in ["answers 2: ok 17", "1x r0 * 17", "no r1 answers", "no ok 1"] {
+      #expect(try problem(of: script + right) == nil, "\(right)")
+    }
+    for wrong in ["answers 1", "ok 1", "ok 7", "2x answers", "no answers", "17 * r0"] {
+      #expect(try problem(of: script + wrong) != nil, "\(wrong)")
+    }
+    #expect(try problem(of: "{kind: crdt, lagg: 1s}") != nil)
+    for step in ["walk 1s", "run 1", "crash r3", "ask r0 write 0", "heal r0"] {
+      #expect(throws: Interaction.Malformed.self) { try problem(of: "{kind: crdt}\n\(step)") }
+    }
+  }
+}
