@@ -31,7 +31,7 @@ struct Subject: Sendable {
     variable: "SPLITBRAIN_CHECKERS", listing: ("TwinTests/agree", "SPLITBRAIN_TWINS", "100"),
     mark: "twin ")
 
-  /// Judged by the conformance suite: golden traces would find every mutant that sends another message, right or wrong.
+  /// Judged by all its tests but golden traces, which would find every mutant that sends another message, right or wrong.
   static let replication = Subject(
     module: "Replication",
     notJudging: ["GoldenTests"],
