@@ -71,7 +71,7 @@ let package = Package(
     .testTarget(
       name: "TrafficTests",
       dependencies: ["Histories", "Reports", "Scenarios", "Simulation", "Traffic"]),
-    .testTarget(name: "StorageTests", dependencies: ["Storage", "Simulation", "CSQLite"]),
+    .testTarget(name: "StorageTests", dependencies: ["Histories", "Storage", "Simulation", "CSQLite"]),
     .testTarget(
       name: "ReplicationTests",
       dependencies: [

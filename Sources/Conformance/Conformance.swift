@@ -24,7 +24,7 @@ public struct Conformance: Sendable {
 
   /// - Parameters:
   ///   - options: The `strategy` of a scenario: `{kind: raft, reads: log}`.
-  ///   - workloads: By default registers, counters, sets, lists, a bank and transactions, as far as the strategy has what
+  ///   - workloads: By default registers, counters, sets, lists, a bank, transactions, and values of all types, as far as the strategy has what
   ///     they need.
   ///   - regions: How many regions it is for; nil: any number.
   ///   - faults: More kinds than those that every strategy must stand, each drawn in two runs of five. They must be over
@@ -44,7 +44,10 @@ public struct Conformance: Sendable {
   private static func workloads(
     offeredBy options: String, _ regions: Int, _ catalog: Catalog
   ) -> [String] {
-    let all = ["register", "counter", "set", "list", "bank", "list-append"]
+    let all = [
+      "register", "counter", "set", "list", "bank", "list-append", "register, values: mixed",
+      "set, values: mixed",
+    ]
     return all.filter { workload in
       let conformance = Conformance(options, [workload], regions: regions, catalog: catalog)
       return (try? conformance.scenario(workload, regions: regions, seed: 0)) != nil

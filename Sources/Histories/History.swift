@@ -182,7 +182,7 @@ public struct History: Sendable {
   /// What its file tells beside it.
   package internal(set) var leftOut = LeftOut()
   /// What values stand for that are no plain integers.
-  package var dictionary = ValueDictionary()
+  var dictionary = ValueDictionary()
   private var stringPlaces: [ValueName: ValueID] = [:]
   /// Names of regions, for people; empty if unknown.
   public var regionNames: [String] = []

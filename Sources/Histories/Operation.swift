@@ -4,10 +4,6 @@
 /// A data item's number. Histories read from files map their key names to these numbers.
 public typealias Key = Int32
 
-/// What a register, a counter or an element of a set holds, as replicas and their databases see it: an integer, which may
-/// stand for a `Datum` of another type (`ValueDictionary`). In a history it is a `ValueID`.
-public typealias Value = Int64
-
 /// What kind of object a key names; a read must say which, since a replica stores them differently.
 public enum DataType: UInt8, Sendable, Hashable, Codable, CaseIterable {
   case register, counter, set, list
@@ -18,17 +14,17 @@ public enum Operation: Sendable, Hashable, Codable {
   /// Reads the object of the given type.
   case read(Key, DataType)
   /// Sets a register.
-  case write(Key, Value)
+  case write(Key, Datum)
   /// Sets a register if it holds `expected`.
-  case compareAndSet(Key, expected: Value, new: Value)
-  /// Adds to a counter; with a floor, fails instead of going below it.
-  case increment(Key, by: Value, floor: Value?)
-  /// Adds an element to a set.
-  case insert(Key, Value)
+  case compareAndSet(Key, expected: Datum, new: Datum)
+  /// Adds to a counter, which holds an integer; with a floor, fails instead of going below it.
+  case increment(Key, by: Int64, floor: Int64?)
+  /// Adds an element to a set: anything but null, as it is part of a key.
+  case insert(Key, Datum)
   /// Removes an element from a set; from a list as well where lists can shrink (crdt).
-  case remove(Key, Value)
+  case remove(Key, Datum)
   /// Adds an element at the end of a list.
-  case append(Key, Value)
+  case append(Key, Datum)
   /// Several steps that happen together or not at all.
   case transaction([Operation])
 
@@ -72,10 +68,10 @@ public enum Answer: Sendable, Hashable, Codable {
   /// Done; nothing to tell.
   case done
   /// The value of a register or counter; nil if it was never written.
-  case value(Value?)
+  case value(Datum?)
   /// The elements of a set in ascending order, those of a list in their order, or the siblings of a
   /// multi-value register.
-  case values([Value])
+  case values([Datum])
   /// One answer for each step of a transaction.
   case steps([Answer])
 }

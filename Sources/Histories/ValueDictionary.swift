@@ -1,16 +1,7 @@
-// Values are integers in columns, by dictionary encoding as column stores have it: what is no integer - nothing, a
+// In a history values are integers in columns, by dictionary encoding as column stores have it: what is no integer - nothing, a
 // text, a number with a fraction, a collection - has a number of its own from a range that no plain integer is in, one
-// for each that differs. So comparing numbers is comparing values, and whoever replicates values need not know what they
+// for each that differs. So comparing numbers is comparing values, and a checker need not know what they
 // are. Integers from that range have such numbers, too, so that none is ever mistaken for what is not itself.
-
-/// A value as a column of a database holds it.
-public enum Datum: Sendable, Hashable {
-  case null
-  case integer(Int64)
-  /// A number with a fraction; 7.0 is the integer 7.
-  case real(Double)
-  case text(String)
-}
 
 /// What the number of a value stands for.
 package enum ValueName: Sendable, Hashable {
@@ -53,28 +44,19 @@ extension ValueName {
 }
 
 /// Numbers for values that are no plain integers, in the order in which they first appear.
-public struct ValueDictionary: Sendable {
+struct ValueDictionary: Sendable {
   private(set) var all: [ValueName] = []
   private var numbers: [ValueName: ValueID] = [:]
 
-  /// An empty dictionary.
-  public init() {}
-
-  /// Whether every value stands for itself.
-  package var isEmpty: Bool { all.isEmpty }
-
   /// What stands for a value: plain integers for themselves, equal data for equal ones.
-  public mutating func value(of datum: Datum) -> Value { id(of: datum).code }
-
-  private mutating func id(of datum: Datum) -> ValueID {
-    switch datum {
+  mutating func id(of datum: Datum) -> ValueID {
+    switch datum.canonical {
     case .null: return History.nothing
     case .integer(let integer): return value(of: integer)
     case .text(let text): return number(of: .string(text))
+    case .blob: return number(of: .data(datum.description))
     case .real(let real):
-      let kind = DataValue.Kind(decimal: "\(real)")
-      if case .integer(let integer) = kind { return value(of: integer) }
-      return number(of: DataValue(kind: kind, offset: 0).name)
+      return number(of: DataValue(kind: DataValue.Kind(decimal: "\(real)"), offset: 0).name)
     }
   }
 
@@ -84,29 +66,13 @@ public struct ValueDictionary: Sendable {
     integer >= History.lowestPlainValue ? ValueID(integer) : number(of: .data(String(integer)))
   }
 
-  /// Everything that has a number of its own, with that, as a database's columns can hold it; collections as text.
-  package var entries: [(value: Value, datum: Datum)] {
-    [(History.nothing.code, .null)]
-      + all.enumerated().map { place, name in
-        let number = History.nothing.code + 1 + Value(place)
-        switch name {
-        case .string(let text): return (number, .text(text))
-        case .data(let text):
-          return (
-            number,
-            Int64(text).map(Datum.integer) ?? Double(text).map(Datum.real) ?? .text(text)
-          )
-        }
-      }
-  }
-
   /// Whether something has that name.
   func isKnown(_ name: ValueName) -> Bool { numbers[name] != nil }
 
   /// The number that stands for a name.
   mutating func number(of name: ValueName) -> ValueID {
     if let number = numbers[name] { return number }
-    let number = ValueID(History.nothing.code + 1 + Value(all.count))
+    let number = ValueID(History.nothing.code + 1 + Int64(all.count))
     all.append(name)
     numbers[name] = number
     return number
@@ -122,10 +88,23 @@ public struct ValueDictionary: Sendable {
 
 extension History {
   /// The value that nothing is: what a register holds before the first write, and again once it was deleted.
-  @inlinable package static var nothing: ValueID { ValueID(Value.min) }
+  @inlinable package static var nothing: ValueID { ValueID(Int64.min) }
 
   /// Lower numbers stand for something else.
-  @inlinable static var lowestPlainValue: Value { Value.min + 1 << 32 }
+  @inlinable static var lowestPlainValue: Int64 { Int64.min + 1 << 32 }
+
+  /// The id of a value; equal ones have the same.
+  @inlinable package mutating func id(of datum: Datum) -> ValueID {
+    if case .integer(let integer) = datum, integer >= History.lowestPlainValue {
+      return ValueID(integer)
+    }
+    return id(ofOther: datum)
+  }
+
+  @usableFromInline mutating func id(ofOther datum: Datum) -> ValueID { dictionary.id(of: datum) }
+
+  /// What is named by an id of its own, in the order of the ids.
+  package var namedValues: [String] { dictionary.all.map(\.text) }
 
   /// A value as its user knows it.
   public func name(ofValue value: ValueID) -> String {

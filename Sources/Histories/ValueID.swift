@@ -7,7 +7,7 @@ public struct ValueID: Sendable, Hashable, BitwiseCopyable {
   /// Plain integers are themselves, all else is numbered by the history's `ValueDictionary`.
   @usableFromInline package var code: Int64
 
-  /// The id of what replicas hold as that integer.
+  /// The id of an integer that is not among the lowest 2^32, which stand for other values.
   @inlinable public init(_ value: some BinaryInteger) { code = Int64(value) }
 
   /// The key that it is, where it stands at an even place of a map.

@@ -129,16 +129,15 @@ extension ExplorationSurvey {
 
   static func words(for operation: Operation, _ names: History) -> String {
     func key(_ key: Key) -> String { "key \(names.name(of: key))" }
-    func name(_ value: Value) -> String { names.name(ofValue: ValueID(value)) }
     return switch operation {
     case .read(let place, _): "read \(key(place))"
-    case .write(let place, let value): "write \(name(value)) to \(key(place))"
+    case .write(let place, let value): "write \(value) to \(key(place))"
     case .compareAndSet(let place, let expected, let new):
-      "set \(key(place)) from \(name(expected)) to \(name(new))"
+      "set \(key(place)) from \(expected) to \(new)"
     case .increment(let place, let amount, _): "add \(amount) to \(key(place))"
-    case .insert(let place, let value): "insert \(name(value)) into \(key(place))"
-    case .remove(let place, let value): "remove \(name(value)) from \(key(place))"
-    case .append(let place, let value): "append \(name(value)) to \(key(place))"
+    case .insert(let place, let value): "insert \(value) into \(key(place))"
+    case .remove(let place, let value): "remove \(value) from \(key(place))"
+    case .append(let place, let value): "append \(value) to \(key(place))"
     case .transaction(let steps):
       "[\(steps.map { words(for: $0, names) }.joined(separator: "; "))]"
     }

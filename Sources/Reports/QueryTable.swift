@@ -49,6 +49,7 @@ package struct QueryTable {
     case .integer(let integer): "\(integer)"
     case .real(let real): "\(real)"
     case .text(let text): text
+    case .blob: datum.description
     }
   }
 
@@ -58,6 +59,7 @@ package struct QueryTable {
     case .integer(let integer): .integer(integer)
     case .real(let real): .number(real)
     case .text(let text): .string(text)
+    case .blob: .string(datum.description)
     }
   }
 }

@@ -4,6 +4,8 @@
 // Nothing calls back while it works, so its properties are not checked for overlapping access at run time: that
 // would take about an eighth of its time.
 
+import Histories
+
 /// Sorted tables, with an undo log for every commit that is not yet synced.
 @usableFromInline package final class MemoryStore: DurableStore {
   /// The whole content, by table; set between transactions.
@@ -30,34 +32,34 @@
   @usableFromInline package var unsynced: Int { commits.count }
 
   @usableFromInline package func get(_ table: Table, _ key: Row) -> Row? {
-    guard admits(shapes.objection(table, key: key.count)) else { return nil }
+    guard admits(shapes.objection(table, key: key)) else { return nil }
     return tables[table.ordinal].get(key)
   }
 
   @usableFromInline package func put(_ table: Table, _ key: Row, _ columns: Row) {
-    guard admits(shapes.objection(table, key: key.count, columns: columns.count)) else { return }
+    guard admits(shapes.objection(table, key: key, columns: columns)) else { return }
     guard admits(inBatch ? nil : TableShapes.writesOutside) else { return }
     let old = tables[table.ordinal].exchange(key, columns)
     undoLog.append((table.ordinal, key, old))
   }
 
   @usableFromInline package func delete(_ table: Table, _ key: Row) {
-    guard admits(shapes.objection(table, key: key.count)) else { return }
+    guard admits(shapes.objection(table, key: key)) else { return }
     guard admits(inBatch ? nil : TableShapes.writesOutside) else { return }
     guard let old = tables[table.ordinal].remove(key) else { return }
     undoLog.append((table.ordinal, key, old))
   }
 
   @usableFromInline package func rows(
-    _ table: Table, prefix: Row, from: Int64, limit: Int, backwards: Bool
+    _ table: Table, prefix: Row, from: Datum, limit: Int, backwards: Bool
   ) -> [Row] {
-    guard admits(shapes.objection(table, prefix: prefix.count)) else { return [] }
+    guard admits(shapes.objection(table, prefix: prefix, from: from)) else { return [] }
     return tables[table.ordinal].rows(
       prefix: prefix, from: from, limit: limit, backwards: backwards)
   }
 
-  @usableFromInline package func columns(of table: Table, prefix: Row) -> [Int64] {
-    guard admits(shapes.objection(table, prefix: prefix.count)) else { return [] }
+  @usableFromInline package func columns(of table: Table, prefix: Row) -> Row {
+    guard admits(shapes.objection(table, prefix: prefix)) else { return [] }
     return tables[table.ordinal].columns(prefix: prefix)
   }
 

@@ -1,104 +1,230 @@
-// Replicas make, read and write millions of short rows. As arrays each was an allocation.
+// Replicas make, read and write millions of short rows, nearly all of integers. As arrays each was an allocation.
 
-/// Columns of a table: a whole row, its key, or what follows the key. Written and used like an array of integers:
-/// `store.put(table, [key], [value, version])`. Up to 14 columns stand in the value itself; only more are allocated.
+import Histories
+
+/// Columns of a table: a whole row, its key, or what follows the key. A literal is of integers, `Row(datum)` is one column of
+/// any type, and `+` joins: `store.put(table, [key], Row(value) + [version])`. Columns are read as the type that is expected,
+/// as in SQLite: `row[1]` is an integer, `row[datum: 0]` anything.
+///
+/// Up to 14 integers stand in the value itself; only more, or other types, are allocated.
 public struct Row: Sendable {
   @usableFromInline typealias Pair = SIMD2<Int64>
   @inlinable static var inlineCapacity: Int { 14 }
 
+  /// All columns of a row that `inline` cannot hold.
+  @usableFromInline enum Spilled: Sendable {
+    case integers([Int64])
+    /// Canonical, and not all integers.
+    case data([Datum])
+  }
+
   @usableFromInline var inline = (Pair(), Pair(), Pair(), Pair(), Pair(), Pair(), Pair())
-  /// All columns, if and only if they are more than `inline` holds.
-  @usableFromInline var spilled: [Int64]?
+  @usableFromInline var spilled: Spilled?
   @usableFromInline var width = 0
 
-  @inlinable public init() {}
+  @inlinable package init() {}
 
-  /// Lends the columns.
-  @inlinable @inline(__always) package func withColumns<Result>(
-    _ body: (UnsafeBufferPointer<Int64>) throws -> Result
-  ) rethrows -> Result {
-    if width > Self.inlineCapacity, let spilled { return try spilled.withUnsafeBufferPointer(body) }
-    return try withUnsafePointer(to: inline) {
-      try body(
+  /// One column.
+  @inlinable @inline(__always) public init(_ datum: Datum) { append(datum) }
+
+  /// Columns of integers.
+  @inlinable public init(_ integers: some Sequence<Int64>) {
+    if integers.withContiguousStorageIfAvailable({ append(integers: $0) }) != nil { return }
+    for integer in integers { append(integer) }
+  }
+
+  /// The same without a copy, for very many.
+  package init(taking integers: [Int64]) {
+    if integers.count > Self.inlineCapacity {
+      (spilled, width) = (.integers(integers), integers.count)
+    } else {
+      integers.withUnsafeBufferPointer { append(integers: $0) }
+    }
+  }
+
+  package init(data: some Sequence<Datum>) { for datum in data { append(datum) } }
+
+  // MARK: Reading
+
+  /// How many columns it has.
+  @inlinable public var count: Int { width }
+
+  /// An integer column, counted from 0. It is a fault to ask so for another type.
+  @inlinable public subscript(column: Int) -> Int64 {
+    @inline(__always) get {
+      precondition(column >= 0 && column < width, "the row has no such column")
+      return isIntegral ? withIntegers { $0[column] } : integer(amongData: column)
+    }
+  }
+
+  /// A column of any type, counted from 0.
+  @inlinable public subscript(datum column: Int) -> Datum {
+    @inline(__always) get {
+      precondition(column >= 0 && column < width, "the row has no such column")
+      if case .data(let data) = spilled { return data[column] }
+      return .integer(withIntegers { $0[column] })
+    }
+  }
+
+  /// Some columns, which count from 0 again.
+  @inlinable public subscript(columns: some RangeExpression<Int>) -> Row {
+    @inline(__always) get {
+      let range = columns.relative(to: 0..<width)
+      precondition(range.lowerBound >= 0 && range.upperBound <= width, "the row has no such column")
+      guard spilled == nil else { return spilledColumns(range) }
+      var part = Row()
+      withInline { part.append(integers: UnsafeBufferPointer(rebasing: $0[range])) }
+      return part
+    }
+  }
+
+  /// All columns.
+  package var data: [Datum] {
+    if case .data(let data) = spilled { return data }
+    return withIntegers { $0.map(Datum.integer) }
+  }
+
+  /// Whether all columns are integers.
+  @inlinable @inline(__always) package var isIntegral: Bool {
+    if case .data = spilled { false } else { true }
+  }
+
+  /// Lends the columns of a row that `isIntegral`.
+  @inlinable @inline(__always) package func withIntegers<Result>(
+    _ body: (UnsafeBufferPointer<Int64>) -> Result
+  ) -> Result {
+    spilled == nil ? withInline(body) : spilledIntegers.withUnsafeBufferPointer(body)
+  }
+
+  /// Whether its first columns are these.
+  package func starts(with prefix: Row) -> Bool {
+    count >= prefix.count && self[..<prefix.count] == prefix
+  }
+
+  @inlinable @inline(__always) func withInline<Result>(
+    _ body: (UnsafeBufferPointer<Int64>) -> Result
+  ) -> Result {
+    withUnsafePointer(to: inline) {
+      body(
         UnsafeBufferPointer(
           start: UnsafeRawPointer($0).assumingMemoryBound(to: Int64.self), count: width))
     }
   }
 
+  @inlinable @inline(__always) var spilledIntegers: [Int64] {
+    guard case .integers(let integers) = spilled else {
+      preconditionFailure("the row is not all integers")
+    }
+    return integers
+  }
+
+  @usableFromInline func integer(amongData column: Int) -> Int64 {
+    guard let integer = self[datum: column].integer else {
+      fatalError("column \(column) of \(self) is no integer: ask for it as [datum: \(column)]")
+    }
+    return integer
+  }
+
+  @usableFromInline func spilledColumns(_ range: Range<Int>) -> Row {
+    if case .data(let data) = spilled {
+      Row(data: data[range])
+    } else {
+      Row(spilledIntegers[range])
+    }
+  }
+
+  // MARK: Joining
+
+  /// The columns of one, then those of the other.
+  @inlinable @inline(__always) public static func + (left: Row, right: Row) -> Row {
+    var row = left
+    row += right
+    return row
+  }
+
+  @inlinable @inline(__always) package static func += (left: inout Row, right: Row) {
+    guard right.spilled == nil else { return left.append(spilled: right) }
+    right.withInline { left.append(integers: $0) }
+  }
+
+  @inlinable @inline(__always) package mutating func append(_ integer: Int64) {
+    withUnsafePointer(to: integer) { append(integers: UnsafeBufferPointer(start: $0, count: 1)) }
+  }
+
+  @inlinable @inline(__always) package mutating func append(_ datum: Datum) {
+    if case .integer(let integer) = datum { append(integer) } else { append(other: datum) }
+  }
+
   /// Inlined, so that a literal or a single column is a few stores.
-  @inlinable @inline(__always) mutating func append(columns: UnsafeBufferPointer<Int64>) {
-    guard width &+ columns.count <= Self.inlineCapacity else { return spill(columns) }
-    guard let first = columns.baseAddress else { return }
+  @inlinable @inline(__always) mutating func append(integers: UnsafeBufferPointer<Int64>) {
+    guard spilled == nil, width &+ integers.count <= Self.inlineCapacity else {
+      return spill(integers)
+    }
+    guard let first = integers.baseAddress else { return }
     let old = width
     withUnsafeMutablePointer(to: &inline) {
       (UnsafeMutableRawPointer($0) + 8 &* old).copyMemory(
-        from: first, byteCount: 8 &* columns.count)
+        from: first, byteCount: 8 &* integers.count)
     }
-    width &+= columns.count
+    width &+= integers.count
   }
 
-  @usableFromInline @inline(never) mutating func spill(_ columns: UnsafeBufferPointer<Int64>) {
-    if spilled == nil { spilled = withColumns(Array.init) }
-    spilled?.append(contentsOf: columns)
-    width += columns.count
+  @usableFromInline mutating func append(spilled row: Row) {
+    if row.isIntegral { row.withIntegers { spill($0) } } else { spill(data: row.data) }
+  }
+
+  @usableFromInline mutating func append(other datum: Datum) {
+    if let integer = datum.integer { append(integer) } else { spill(data: [datum.canonical]) }
+  }
+
+  // Both let go of the array before they add to it, or it would be copied each time.
+
+  @usableFromInline @inline(never) mutating func spill(_ integers: UnsafeBufferPointer<Int64>) {
+    guard isIntegral else { return spill(data: integers.map(Datum.integer)) }
+    var all = spilled == nil ? withInline(Array.init) : spilledIntegers
+    spilled = nil
+    all += integers
+    (spilled, width) = (.integers(all), all.count)
+  }
+
+  private mutating func spill(data more: [Datum]) {
+    var all = data
+    spilled = nil
+    all += more
+    (spilled, width) = (.data(all), all.count)
   }
 }
 
-extension Row: RandomAccessCollection, MutableCollection, RangeReplaceableCollection {
-  @inlinable public var startIndex: Int { 0 }
-  @inlinable public var endIndex: Int { width }
-
-  @inlinable public subscript(column: Int) -> Int64 {
-    @inline(__always) get {
-      precondition(column >= 0 && column < width, "the row has no such column")
-      return withColumns { $0[column] }
-    }
-    set { replaceSubrange(column..<column + 1, with: CollectionOfOne(newValue)) }
-  }
-
-  @inlinable public mutating func append(_ column: Int64) {
-    withUnsafePointer(to: column) { append(columns: UnsafeBufferPointer(start: $0, count: 1)) }
-  }
-
-  @inlinable public mutating func append(contentsOf columns: some Sequence<Int64>) {
-    if columns.withContiguousStorageIfAvailable({ append(columns: $0) }) != nil { return }
-    for column in columns { append(column) }
-  }
-
-  @inlinable public mutating func replaceSubrange(
-    _ range: Range<Int>, with columns: some Collection<Int64>
-  ) {
-    var changed = Row(self[..<range.lowerBound])
-    changed += columns
-    changed += self[range.upperBound...]
-    self = changed
-  }
-
-  @inlinable public func withContiguousStorageIfAvailable<Result>(
-    _ body: (UnsafeBufferPointer<Int64>) throws -> Result
-  ) rethrows -> Result? { try withColumns(body) }
-}
-
-extension Row: ExpressibleByArrayLiteral, Hashable, CustomStringConvertible {
+extension Row: ExpressibleByArrayLiteral, Hashable, Comparable, CustomStringConvertible {
   /// Inlined, so that the compiler can do without the literal's array.
-  @inlinable @inline(__always) public init(arrayLiteral columns: Int64...) {
-    columns.withUnsafeBufferPointer { append(columns: $0) }
+  @inlinable @inline(__always) public init(arrayLiteral integers: Int64...) {
+    integers.withUnsafeBufferPointer { append(integers: $0) }
   }
 
   public static func == (left: Row, right: Row) -> Bool {
-    left.withColumns { left in right.withColumns { $0.elementsEqual(left) } }
+    guard left.isIntegral, right.isIntegral else { return left.data == right.data }
+    return left.withIntegers { left in right.withIntegers { $0.elementsEqual(left) } }
+  }
+
+  /// By the first column that differs: the order of keys.
+  public static func < (left: Row, right: Row) -> Bool {
+    guard left.isIntegral, right.isIntegral else {
+      return left.data.lexicographicallyPrecedes(right.data)
+    }
+    return left.withIntegers { left in right.withIntegers { left.lexicographicallyPrecedes($0) } }
   }
 
   public func hash(into hasher: inout Hasher) {
+    guard isIntegral else { return hasher.combine(data) }
     hasher.combine(width)
-    withColumns { hasher.combine(bytes: UnsafeRawBufferPointer($0)) }
+    withIntegers { hasher.combine(bytes: UnsafeRawBufferPointer($0)) }
   }
 
-  public var description: String { Array(self).description }
+  public var description: String { data.description }
 }
 
 extension Row: Codable {
-  public init(from decoder: any Decoder) throws { self.init(try [Int64](from: decoder)) }
+  public init(from decoder: any Decoder) throws { self.init(data: try [Datum](from: decoder)) }
 
-  public func encode(to encoder: any Encoder) throws { try Array(self).encode(to: encoder) }
+  public func encode(to encoder: any Encoder) throws { try data.encode(to: encoder) }
 }

@@ -1,184 +1,72 @@
 // The rows of one table in plain memory, sorted by their key: what `MemoryStore` is made of, and what answers the reads
-// of a database that is elsewhere.
-//
-// The rows stand in blocks, as in a B-tree of two levels: an insertion moves the rest of one block, not all rows that follow,
-// which counts in tables of a million. A block is the columns of its rows one after another, so that a search follows no pointers.
+// of a database that is elsewhere. A table is kept as bare integers until a row has something else, which most never do.
+
+import Histories
 
 /// A sorted table. Each row is its key's columns, then the others.
 @usableFromInline package struct SortedRows: Sendable, Hashable {
-  private typealias Columns = UnsafeBufferPointer<Int64>
-
-  /// The most rows of a block.
-  private static let limit = 64
-
-  /// None is empty, but for the one of an empty table.
-  private var blocks: [[Int64]] = [[]]
-  /// A key between each block and the next: not before any row of the one, before all of the other.
-  private var separators: [Int64] = []
-  private let keyWidth: Int
-  private let width: Int
-  /// How many rows there are.
-  @usableFromInline private(set) var count = 0
+  private var integers: RowBlocks<Int64>
+  /// All rows instead, from the first on that is not all integers.
+  private var data: RowBlocks<Datum>?
 
   package init(_ table: Table) {
-    keyWidth = table.key.count
-    width = table.width
+    integers = RowBlocks(keyWidth: table.key.count, width: table.width)
   }
 
-  /// Where a row begins, or would. Its `offset` can be the end of a block.
-  private struct Place {
-    var block: Int
-    var offset: Int
-    /// Whether the row there begins with what was sought.
-    var isMatch: Bool
-  }
+  /// How many rows there are.
+  @usableFromInline var count: Int { data?.count ?? integers.count }
 
   /// The columns that follow this key.
   package func get(_ key: Row) -> Row? {
-    let place = find(key)
-    return place.isMatch ? columns(at: place) : nil
+    if let data { return data.get(key) }
+    return key.isIntegral ? integers.get(key) : nil
   }
 
   /// Inserts a row, or replaces the columns of the one with its key.
-  package mutating func put(_ key: Row, _ columns: Row) { put(key, columns, at: find(key)) }
+  package mutating func put(_ key: Row, _ columns: Row) {
+    if staysIntegral(key, columns) { integers.put(key, columns) } else { data?.put(key, columns) }
+  }
 
   /// The same; returns the columns that it replaced.
   package mutating func exchange(_ key: Row, _ columns: Row) -> Row? {
-    let place = find(key)
-    defer { put(key, columns, at: place) }
-    return place.isMatch ? self.columns(at: place) : nil
-  }
-
-  private mutating func put(_ key: Row, _ columns: Row, at place: Place) {
-    precondition(key.count == keyWidth && key.count + columns.count == width)
-    if place.isMatch {
-      let start = place.offset + keyWidth
-      blocks[place.block].withUnsafeMutableBufferPointer { block in
-        columns.withColumns { for column in $0.indices { block[start &+ column] = $0[column] } }
-      }
-      return
-    }
-    var row = key
-    columns.withColumns { row.append(columns: $0) }
-    row.withColumns { blocks[place.block].insert(contentsOf: $0, at: place.offset) }
-    count += 1
-    if blocks[place.block].count > Self.limit * width { split(place.block) }
+    staysIntegral(key, columns) ? integers.exchange(key, columns) : data?.exchange(key, columns)
   }
 
   /// Removes the row with this key and returns its other columns.
   @discardableResult package mutating func remove(_ key: Row) -> Row? {
-    let place = find(key)
-    guard place.isMatch else { return nil }
-    let old = columns(at: place)
-    blocks[place.block].removeSubrange(place.offset..<place.offset + width)
-    count -= 1
-    if blocks[place.block].isEmpty, blocks.count > 1 {
-      blocks.remove(at: place.block)
-      let separator = min(place.block, blocks.count - 1) * keyWidth
-      separators.removeSubrange(separator..<separator + keyWidth)
-    }
-    return old
+    if data != nil { return data?.remove(key) }
+    return key.isIntegral ? integers.remove(key) : nil
   }
 
-  package mutating func removeAll() { (blocks, separators, count) = ([[]], [], 0) }
+  package mutating func removeAll() {
+    integers.removeAll()
+    data = nil
+  }
 
   /// Rows in key order whose first columns equal `prefix` and whose next key column is at least `from`; the last of them
   /// first if `backwards`.
-  package func rows(prefix: Row, from: Int64, limit: Int, backwards: Bool) -> [Row] {
-    var result: [Row] = []
+  package func rows(prefix: Row, from: Datum, limit: Int, backwards: Bool) -> [Row] {
     var lowest = prefix
-    if prefix.count < keyWidth { lowest.append(from) }
-    let (start, end) = (find(lowest), find(prefix, isBehind: true))
-    var left = limit
-    for step in 0...end.block - start.block {
-      guard left > 0 else { break }
-      let block = backwards ? end.block - step : start.block + step
-      blocks[block].withUnsafeBufferPointer { columns in
-        let low = block == start.block ? start.offset : 0
-        let high = block == end.block ? end.offset : columns.count
-        let count = min(left, (high - low) / width)
-        for row in 0..<count {
-          let offset = backwards ? high &- (row &+ 1) &* width : low &+ row &* width
-          result.append(Self.row(columns, from: offset, count: width))
-        }
-        left -= count
-      }
+    if prefix.count < integers.keyWidth, !from.isNull { lowest.append(from) }
+    if data == nil, lowest.isIntegral {
+      return integers.rows(prefix: prefix, from: lowest, limit: limit, backwards: backwards)
     }
-    return result
+    return (data ?? RowBlocks(integers))
+      .rows(prefix: prefix, from: lowest, limit: limit, backwards: backwards)
   }
 
   /// The columns of all rows whose first ones equal `prefix`.
-  package func columns(prefix: Row) -> [Int64] {
-    let (start, end) = (find(prefix), find(prefix, isBehind: true))
-    func part(_ block: Int) -> Range<Int> {
-      (block == start.block ? start.offset : 0)..<(block == end.block
-        ? end.offset : blocks[block].count)
-    }
-    var result: [Int64] = []
-    result.reserveCapacity((start.block...end.block).reduce(0) { $0 + part($1).count })
-    for block in start.block...end.block { result += blocks[block][part(block)] }
-    return result
+  package func columns(prefix: Row) -> Row {
+    if let data { return Row(data: data.columns(prefix: prefix)) }
+    return prefix.isIntegral ? Row(taking: integers.columns(prefix: prefix)) : []
   }
 
-  private func columns(at place: Place) -> Row {
-    blocks[place.block].withUnsafeBufferPointer {
-      Self.row($0, from: place.offset + keyWidth, count: width - keyWidth)
-    }
-  }
-
-  @inline(__always) private static func row(_ block: Columns, from start: Int, count: Int) -> Row {
-    var row = Row()
-    row.append(columns: Columns(start: block.baseAddress.map { $0 + start }, count: count))
-    return row
-  }
-
-  private mutating func split(_ block: Int) {
-    let half = Self.limit / 2 * width
-    let lastKey = Array(blocks[block][half - width..<half - width + keyWidth])
-    separators.insert(contentsOf: lastKey, at: block * keyWidth)
-    blocks.insert(Array(blocks[block][half...]), at: block + 1)
-    blocks[block].removeSubrange(half...)
-  }
-
-  // MARK: Search
-
-  /// The place before all rows that begin with these columns, or behind them.
-  private func find(_ prefix: Row, isBehind: Bool = false) -> Place {
-    precondition(prefix.count <= keyWidth)
-    return prefix.withColumns { prefix in
-      let block = separators.withUnsafeBufferPointer {
-        Self.bisect($0, keyWidth, prefix, isBehind)
-      }
-      return blocks[block].withUnsafeBufferPointer { rows in
-        let offset = Self.bisect(rows, width, prefix, isBehind) * width
-        return Place(
-          block: block, offset: offset,
-          isMatch: offset < rows.count && Self.order(rows, offset, prefix) == 0)
-      }
-    }
-  }
-
-  /// How many of these rows come before that place.
-  @inline(__always) private static func bisect(
-    _ rows: Columns, _ width: Int, _ prefix: Columns, _ isBehind: Bool
-  ) -> Int {
-    // Offsets are within the rows, and far from overflowing. A division of 32 bits is the faster one.
-    var (low, high) = (0, Int(UInt32(rows.count) / UInt32(width)))
-    while low < high {
-      let middle = (low &+ high) &>> 1
-      let isBefore = order(rows, middle &* width, prefix) < (isBehind ? 1 : 0)
-      if isBefore { low = middle &+ 1 } else { high = middle }
-    }
-    return low
-  }
-
-  /// How the row at an offset stands to a prefix: -1, 0 or 1.
-  @inline(__always) private static func order(_ rows: Columns, _ offset: Int, _ prefix: Columns)
-    -> Int
-  {
-    for column in prefix.indices where rows[offset &+ column] != prefix[column] {
-      return rows[offset &+ column] < prefix[column] ? -1 : 1
-    }
-    return 0
+  /// Whether the table is one of integers with this row; if it is so no more, its rows move.
+  @inline(__always) private mutating func staysIntegral(_ key: Row, _ columns: Row) -> Bool {
+    guard data == nil else { return false }
+    if key.isIntegral, columns.isIntegral { return true }
+    data = RowBlocks(integers)
+    integers.removeAll()
+    return false
   }
 }

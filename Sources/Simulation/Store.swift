@@ -1,25 +1,26 @@
-// A region's database as a replica sees it: tables of whole numbers. Real SQLite implements it in
+// A region's database as a replica sees it: tables with typed columns. Real SQLite implements it in
 // Storage; `MemoryStore` implements it here, and both must give the same run to the byte.
 //
-// Everything a replica stores is an integer (keys, values, timestamps, regions), so a row reads the
-// same in `sqlite3` as in the strategy's source, and no encoding stands between them.
+// A row reads the same in `sqlite3` as in the strategy's source: no encoding stands between them.
 //
 // Calls do not throw: a store that fails remembers its first failure, answers reads with nothing,
 // and its node stops instead of releasing what it computed. That is what a careful server does when
 // a disk fails (Rebello et al., "Can Applications Recover from fsync Failures?", section 6).
 
-/// A table: its primary key's columns, then the others. All hold integers.
+import Histories
+
+/// A table: its primary key's columns, then the others.
 public struct Table: Sendable, Hashable {
   /// Its place in `Schema.tables`.
   public let ordinal: Int
   /// Its name in SQL.
   public let name: String
-  /// The names of the primary key's columns, in its order.
-  public let key: [String]
-  /// The names of the other columns.
-  public let columns: [String]
+  /// The primary key's columns, in its order.
+  public let key: [Column]
+  /// The other columns.
+  public let columns: [Column]
 
-  public init(_ ordinal: Int, _ name: String, key: [String], columns: [String]) {
+  public init(_ ordinal: Int, _ name: String, key: [Column], columns: [Column]) {
     self.ordinal = ordinal
     self.name = name
     self.key = key
@@ -29,9 +30,9 @@ public struct Table: Sendable, Hashable {
   /// How many columns a whole row has.
   package var width: Int { key.count + columns.count }
   /// The key of a whole row.
-  package func key(of row: Row) -> Row { Row(row.prefix(key.count)) }
+  package func key(of row: Row) -> Row { row[..<key.count] }
   /// What follows the key in a whole row.
-  package func columns(of row: Row) -> Row { Row(row.dropFirst(key.count)) }
+  package func columns(of row: Row) -> Row { row[key.count...] }
 }
 
 /// What a strategy stores.
@@ -70,36 +71,36 @@ public protocol Store: AnyObject {
   /// Deletes one row if it is there.
   func delete(_ table: Table, _ key: Row)
   /// Whole rows in key order whose first key columns equal `prefix` and whose next key column is at
-  /// least `from`; the last of them first if `backwards`.
-  func rows(_ table: Table, prefix: Row, from: Int64, limit: Int, backwards: Bool) -> [Row]
+  /// least `from`, which is anything if that is null; the last of them first if `backwards`.
+  func rows(_ table: Table, prefix: Row, from: Datum, limit: Int, backwards: Bool) -> [Row]
   /// The whole rows whose first key columns equal `prefix`, in key order, as the columns of one after those of another:
   /// for many rows, as this is one copy.
-  func columns(of table: Table, prefix: Row) -> [Int64]
+  func columns(of table: Table, prefix: Row) -> Row
 }
 
 extension Store {
-  public func columns(of table: Table, prefix: Row) -> [Int64] {
-    rows(table, prefix: prefix).reduce(into: []) { $0 += $1 }
+  public func columns(of table: Table, prefix: Row) -> Row {
+    rows(table, prefix: prefix).reduce(into: [], +=)
   }
 
   /// All rows of a table in key order.
   public func rows(_ table: Table) -> [Row] {
-    rows(table, prefix: [], from: .min, limit: .max, backwards: false)
+    rows(table, prefix: [], from: .null, limit: .max, backwards: false)
   }
 
   /// All rows whose first key columns equal `prefix`, in key order.
   public func rows(_ table: Table, prefix: Row) -> [Row] {
-    rows(table, prefix: prefix, from: .min, limit: .max, backwards: false)
+    rows(table, prefix: prefix, from: .null, limit: .max, backwards: false)
   }
 
-  /// At most `limit` rows with the prefix, beginning where the next key column is `from`.
+  /// At most `limit` rows with the prefix, beginning where the next key column is the integer `from`.
   public func rows(_ table: Table, prefix: Row = [], from: Int64, limit: Int = .max) -> [Row] {
-    rows(table, prefix: prefix, from: from, limit: limit, backwards: false)
+    rows(table, prefix: prefix, from: .integer(from), limit: limit, backwards: false)
   }
 
   /// The last row with the prefix.
   public func last(_ table: Table, prefix: Row = []) -> Row? {
-    rows(table, prefix: prefix, from: .min, limit: 1, backwards: true).first
+    rows(table, prefix: prefix, from: .null, limit: 1, backwards: true).first
   }
 }
 

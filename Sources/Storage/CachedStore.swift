@@ -4,6 +4,7 @@
 // After a crash the rows are what SQLite recovers, and whoever looks at a region from outside (digests, views, a
 // scenario's own SQL) asks SQLite: nothing that a run claims of a database rests on the cache.
 
+import Histories
 import Simulation
 
 /// A `SQLiteStore` whose rows are read from memory.
@@ -34,24 +35,26 @@ package final class CachedStore: DurableStore {
 
   package func get(_ table: Table, _ key: Row) -> Row? {
     if isBypassed { return database.get(table, key) }
-    guard admits(shapes.objection(table, key: key.count)), failure == nil else { return nil }
+    guard admits(shapes.objection(table, key: key)), failure == nil else { return nil }
     return tables[table.ordinal].get(key)
   }
 
   package func rows(
-    _ table: Table, prefix: Row, from: Int64, limit: Int, backwards: Bool
+    _ table: Table, prefix: Row, from: Datum, limit: Int, backwards: Bool
   ) -> [Row] {
     if isBypassed {
       return database.rows(table, prefix: prefix, from: from, limit: limit, backwards: backwards)
     }
-    guard admits(shapes.objection(table, prefix: prefix.count)), failure == nil else { return [] }
+    guard admits(shapes.objection(table, prefix: prefix, from: from)), failure == nil else {
+      return []
+    }
     return tables[table.ordinal].rows(
       prefix: prefix, from: from, limit: limit, backwards: backwards)
   }
 
-  package func columns(of table: Table, prefix: Row) -> [Int64] {
+  package func columns(of table: Table, prefix: Row) -> Row {
     if isBypassed { return database.columns(of: table, prefix: prefix) }
-    guard admits(shapes.objection(table, prefix: prefix.count)), failure == nil else { return [] }
+    guard admits(shapes.objection(table, prefix: prefix)), failure == nil else { return [] }
     return tables[table.ordinal].columns(prefix: prefix)
   }
 
@@ -86,7 +89,7 @@ package final class CachedStore: DurableStore {
   /// A database with the rows that the region had when it was last up, whatever has become of its disk since.
   package func lastRows() throws -> SQLiteStore {
     try SQLiteStore(schema) { table in
-      tables[table.ordinal].rows(prefix: [], from: .min, limit: .max, backwards: false)
+      tables[table.ordinal].rows(prefix: [], from: .null, limit: .max, backwards: false)
     }
   }
 

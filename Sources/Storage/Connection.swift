@@ -1,7 +1,7 @@
 // SQLite's C interface behind two small types: a connection and a prepared statement.
 //
 // Nothing more: no queue, no records, no observation. A statement is prepared once and stepped many
-// times, and everything a run does goes through integers. Used by one thread at a time.
+// times. Used by one thread at a time.
 
 import CSQLite
 import Histories
@@ -156,8 +156,13 @@ package final class Statement {
 
   /// Binds a text.
   package func bind(_ value: String, at place: Int32) {
-    // SQLite's SQLITE_TRANSIENT: it copies the text before the call returns.
-    sqlite3_bind_text(handle, place, value, -1, unsafeBitCast(-1, to: sqlite3_destructor_type.self))
+    sqlite3_bind_text64(
+      handle, place, value, UInt64(value.utf8.count), Self.transient, UInt8(SQLITE_UTF8))
+  }
+
+  /// SQLite's SQLITE_TRANSIENT: it copies the bytes before the call returns.
+  private static var transient: sqlite3_destructor_type {
+    unsafeBitCast(-1, to: sqlite3_destructor_type.self)
   }
 
   /// Binds a value with its own type.
@@ -167,6 +172,10 @@ package final class Statement {
     case .integer(let integer): bind(integer, at: place)
     case .real(let real): sqlite3_bind_double(handle, place, real)
     case .text(let text): bind(text, at: place)
+    // Without an address it would be null.
+    case .blob([]): sqlite3_bind_zeroblob(handle, place, 0)
+    case .blob(let bytes):
+      sqlite3_bind_blob64(handle, place, bytes, UInt64(bytes.count), Self.transient)
     }
   }
 
@@ -175,9 +184,13 @@ package final class Statement {
     for (place, datum) in data.enumerated() { bind(datum, at: Int32(place) + 1) }
   }
 
-  /// Binds whole numbers to the places from `start`.
+  /// Binds columns to the places from `start`.
   @inline(__always) package func bind(_ values: Row, from start: Int32 = 1) {
-    values.withColumns { values in
+    guard values.isIntegral else {
+      for place in 0..<values.count { bind(values[datum: place], at: start + Int32(place)) }
+      return
+    }
+    values.withIntegers { values in
       for place in values.indices { bind(values[place], at: start + Int32(place)) }
     }
   }
@@ -209,13 +222,14 @@ package final class Statement {
   /// A column as text; NULL reads "NULL".
   package func text(_ column: Int32) -> String {
     guard let text = sqlite3_column_text(handle, column) else { return "NULL" }
-    return String(cString: text)
+    let count = Int(sqlite3_column_bytes(handle, column))
+    return String(decoding: UnsafeBufferPointer(start: text, count: count), as: UTF8.self)
   }
 
-  /// The first `count` columns of the present row, all whole numbers.
-  @inline(__always) func integers(_ count: Int) -> Row {
+  /// The first `count` columns of the present row.
+  @inline(__always) func row(_ count: Int) -> Row {
     var row = Row()
-    for column in 0..<Int32(count) { row.append(integer(column)) }
+    for column in 0..<Int32(count) { row.append(datum(column)) }
     return row
   }
 
@@ -226,13 +240,19 @@ package final class Statement {
     }
   }
 
-  /// A column with its own type; what is none of ours as text.
-  private func datum(_ column: Int32) -> Datum {
-    switch sqlite3_column_type(handle, column) {
-    case SQLITE_NULL: .null
-    case SQLITE_INTEGER: .integer(integer(column))
-    case SQLITE_FLOAT: .real(sqlite3_column_double(handle, column))
-    default: .text(text(column))
+  /// A column with its own type.
+  @inline(__always) private func datum(_ column: Int32) -> Datum {
+    // Cheaper than to ask the statement twice; a connection is one thread's.
+    let value = sqlite3_column_value(handle, column)
+    switch sqlite3_value_type(value) {
+    case SQLITE_INTEGER: return .integer(sqlite3_value_int64(value))
+    case SQLITE_FLOAT: return .real(sqlite3_value_double(value))
+    case SQLITE_TEXT: return .text(text(column))
+    case SQLITE_BLOB:
+      let start = sqlite3_value_blob(value)
+      return .blob(
+        Array(UnsafeRawBufferPointer(start: start, count: Int(sqlite3_value_bytes(value)))))
+    default: return .null
     }
   }
 
@@ -242,21 +262,24 @@ package final class Statement {
     let columns = sqlite3_column_count(handle)
     try eachRow(connection) {
       guard rows.count < limit else { return false }
-      rows.append((0..<columns).map(text))
+      rows.append(
+        (0..<columns).map {
+          sqlite3_column_type(handle, $0) == SQLITE_BLOB ? datum($0).description : text($0)
+        })
       return true
     }
     return rows
   }
 
-  /// The columns of one row after another.
-  func data(_ connection: Connection) throws -> [Datum] {
-    var data: [Datum] = []
-    let columns = sqlite3_column_count(handle)
+  /// All rows.
+  func rows(_ connection: Connection) throws -> [Row] {
+    var rows: [Row] = []
+    let columns = Int(sqlite3_column_count(handle))
     try eachRow(connection) {
-      for column in 0..<columns { data.append(datum(column)) }
+      rows.append(row(columns))
       return true
     }
-    return data
+    return rows
   }
 
   /// Hands over row after row with their types, until the body wants no more.

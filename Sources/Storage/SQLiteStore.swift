@@ -13,6 +13,7 @@
 // overlapping access that classes get by default: they cost a tenth of a read.
 
 import CSQLite
+import Histories
 import Simulation
 
 /// A `DurableStore` in SQLite on a simulated disk. Used by one thread at a time.
@@ -98,12 +99,12 @@ package final class SQLiteStore: DurableStore {
   // MARK: Rows
 
   package func get(_ table: Table, _ key: Row) -> Row? {
-    guard admits(shapes.objection(table, key: key.count)) else { return nil }
+    guard admits(shapes.objection(table, key: key)) else { return nil }
     guard let statement = statement(texts.get(table)) else { return nil }
     recorder?.executed(texts.get(table), key)
     statement.bind(key)
     let code = statement.step()
-    let row = code == SQLITE_ROW ? statement.integers(table.columns.count) : nil
+    let row = code == SQLITE_ROW ? statement.row(table.columns.count) : nil
     statement.reset()
     if code != SQLITE_ROW, code != SQLITE_DONE { fail() }
     return row
@@ -115,7 +116,7 @@ package final class SQLiteStore: DurableStore {
 
   /// Inserts or replaces one row; false if it did not.
   func replace(_ table: Table, _ key: Row, _ columns: Row) -> Bool {
-    guard admits(shapes.objection(table, key: key.count, columns: columns.count)) else {
+    guard admits(shapes.objection(table, key: key, columns: columns)) else {
       return false
     }
     let number = texts.upsert(table)
@@ -133,7 +134,7 @@ package final class SQLiteStore: DurableStore {
 
   /// Deletes one row; false if it did not, or there was none.
   func remove(_ table: Table, _ key: Row) -> Bool {
-    guard admits(shapes.objection(table, key: key.count)) else { return false }
+    guard admits(shapes.objection(table, key: key)) else { return false }
     let number = texts.delete(table)
     guard openTransaction(), let statement = statement(number), let connection else { return false }
     recorder?.executed(number, key)
@@ -148,36 +149,22 @@ package final class SQLiteStore: DurableStore {
   }
 
   package func rows(
-    _ table: Table, prefix: Row, from: Int64, limit: Int, backwards: Bool
+    _ table: Table, prefix: Row, from: Datum, limit: Int, backwards: Bool
   ) -> [Row] {
-    let (all, width) = (select(table, prefix, from, limit, backwards), table.width)
-    return stride(from: 0, to: all.count, by: max(width, 1)).map { Row(all[$0..<$0 + width]) }
-  }
-
-  package func columns(of table: Table, prefix: Row) -> [Int64] {
-    select(table, prefix, .min, .max, false)
-  }
-
-  private func select(_ table: Table, _ prefix: Row, _ from: Int64, _ limit: Int, _ backwards: Bool)
-    -> [Int64]
-  {
-    guard admits(shapes.objection(table, prefix: prefix.count)) else { return [] }
+    guard admits(shapes.objection(table, prefix: prefix, from: from)) else { return [] }
     let number = texts.scan(table, prefix: prefix.count, backwards: backwards)
     guard limit > 0, let statement = statement(number) else { return [] }
-    statement.bind(prefix)
-    var place = Int32(prefix.count) + 1
+    var bindings = prefix
     if prefix.count < table.key.count {
-      statement.bind(from, at: place)
-      place += 1
+      bindings += Row(from.isNull ? table.key[prefix.count].kind.least : from)
     }
-    statement.bind(Int64(limit), at: place)
-    recorder?.executed(
-      number, prefix + (prefix.count < table.key.count ? [from] : []) + [Int64(limit)])
-    let width = Int32(table.width)
-    var result: [Int64] = []
+    bindings.append(Int64(limit))
+    statement.bind(bindings)
+    recorder?.executed(number, bindings)
+    var result: [Row] = []
     var code = statement.step()
     while code == SQLITE_ROW {
-      for column in 0..<width { result.append(statement.integer(column)) }
+      result.append(statement.row(table.width))
       code = statement.step()
     }
     statement.reset()
@@ -334,5 +321,17 @@ package final class SQLiteStore: DurableStore {
     guard let connection, failure == nil else { return }
     failure = connection.error().description
     if connection.inTransaction { try? connection.execute("ROLLBACK") }
+  }
+}
+
+extension Column.Kind {
+  /// What no key's column comes before. In SQL nothing is greater than null.
+  fileprivate var least: Datum {
+    switch self {
+    case .integer: .integer(.min)
+    case .real, .any: .real(-.infinity)
+    case .text: .text("")
+    case .blob: .blob([])
+    }
   }
 }

@@ -2,7 +2,7 @@
 // plain C interface on the same kind of disk, and the difference is what the testbed adds.
 
 import CSQLite
-import Simulation
+import Histories
 import Simulation
 
 /// Hears every statement that a store runs.
@@ -27,7 +27,7 @@ package final class StatementRecording: StatementRecorder {
   /// What happened, in order: a statement's number, or one of the marks above.
   private(set) var steps: [Int32] = []
   /// The values of all statements, one after the other.
-  private(set) var bindings: [Int64] = []
+  private(set) var bindings: [Datum] = []
 
   package init() {}
 
@@ -41,7 +41,7 @@ package final class StatementRecording: StatementRecorder {
 
   package func executed(_ statement: Int, _ bindings: Row) {
     steps.append(Int32(statement))
-    self.bindings.append(contentsOf: bindings)
+    self.bindings.append(contentsOf: bindings.data)
   }
 
   package func checkpointed() { steps.append(Self.checkpoint) }
@@ -132,7 +132,11 @@ package final class StatementReplay {
           default:
             let handle = handles[Int(step)].handle
             for place in 0..<widths[Int(step)] {
-              sqlite3_bind_int64(handle, place + 1, bindings[next])
+              if case .integer(let integer) = bindings[next] {
+                sqlite3_bind_int64(handle, place + 1, integer)
+              } else {
+                handles[Int(step)].bind(bindings[next], at: place + 1)
+              }
               next += 1
             }
             let code = Self.drain(handle)

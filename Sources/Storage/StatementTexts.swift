@@ -22,14 +22,14 @@ struct StatementTexts {
     for table in schema.tables {
       bases.append(texts.count)
       let name = Self.quoted(table.name)
-      let matches = table.key.map { "\(Self.quoted($0)) = ?" }.joined(separator: " AND ")
+      let matches = table.key.map { "\(Self.quoted($0.name)) = ?" }.joined(separator: " AND ")
       let columns = table.columns.isEmpty ? "1" : Self.list(table.columns)
       let places = Array(repeating: "?", count: table.key.count + table.columns.count)
       texts.append("SELECT \(columns) FROM \(name) WHERE \(matches)")
       texts.append("INSERT OR REPLACE INTO \(name) VALUES (\(places.joined(separator: ", ")))")
       texts.append("DELETE FROM \(name) WHERE \(matches)")
       let select = "SELECT \(Self.list(table.key + table.columns)) FROM \(name)"
-      texts += Self.scans(select, key: table.key.map(Self.quoted))
+      texts += Self.scans(select, key: table.key.map { Self.quoted($0.name) })
     }
   }
 
@@ -40,15 +40,21 @@ struct StatementTexts {
     bases[table.ordinal] + 3 + 2 * prefix + (backwards ? 1 : 0)
   }
 
-  /// A table with one key column is SQLite's own row tree; others are trees over their key.
+  /// A table whose key is one integer is SQLite's own row tree; others are trees over their key.
   private static func create(_ table: Table) -> String {
     let name = quoted(table.name)
-    if table.key.count == 1 {
-      let others = table.columns.map { ", \(quoted($0)) INTEGER NOT NULL" }.joined()
-      return "CREATE TABLE \(name) (\(quoted(table.key[0])) INTEGER NOT NULL PRIMARY KEY\(others))"
+    if table.key.map(\.kind) == [.integer] {
+      let others = table.columns.map { ", \(definition($0))" }.joined()
+      return "CREATE TABLE \(name) (\(definition(table.key[0])) PRIMARY KEY\(others))"
     }
-    let columns = (table.key + table.columns).map { "\(quoted($0)) INTEGER NOT NULL, " }.joined()
+    let columns = (table.key + table.columns).map { "\(definition($0)), " }.joined()
     return "CREATE TABLE \(name) (\(columns)PRIMARY KEY (\(list(table.key)))) WITHOUT ROWID"
+  }
+
+  /// A column without a type converts nothing ("Datatypes In SQLite", section 3.1); one of type ANY would make 7 of "7".
+  private static func definition(_ column: Column) -> String {
+    quoted(column.name)
+      + (column.kind == .any ? "" : " \(column.kind.rawValue.uppercased()) NOT NULL")
   }
 
   /// Whole rows whose first key columns are given, from a value of the next one: for each number of those, both ways.
@@ -62,8 +68,8 @@ struct StatementTexts {
     }
   }
 
-  private static func list(_ names: [String]) -> String {
-    names.map(quoted).joined(separator: ", ")
+  private static func list(_ columns: [Column]) -> String {
+    columns.map { quoted($0.name) }.joined(separator: ", ")
   }
 
   private static func quoted(_ name: String) -> String { "\"\(name)\"" }

@@ -25,38 +25,23 @@ extension SQLiteStore {
     if commit() { synced() }
   }
 
-  /// The same whose views show texts and fractions, not the numbers that stand for them in the tables.
+  /// The same whose views show the names of keys, not their numbers.
   ///
-  /// - Parameters:
-  ///   - entries: Every value that stands for another, with that.
-  ///   - keys: The names of keys, in their order; without one a key is its number.
-  package convenience init(
-    copying store: any DurableStore, _ schema: Schema, _ entries: [(value: Value, datum: Datum)],
-    keys: [String]
-  ) throws {
+  /// - Parameter keys: The names, in their order; without one a key is its number.
+  package convenience init(copying store: any DurableStore, _ schema: Schema, keys: [String]) throws
+  {
     try self.init(copying: store, schema)
     guard let connection else { return }
-    try connection.execute(
-      """
-      CREATE TABLE value_dictionary (number INTEGER PRIMARY KEY, meaning);
-      CREATE TABLE key_dictionary (number INTEGER PRIMARY KEY, meaning)
-      """)
-    func insert(_ number: Int64, _ datum: Datum, into table: String) throws {
-      try connection.run("INSERT INTO \(table) VALUES (?, ?)", [.integer(number), datum])
-    }
-    for entry in entries { try insert(entry.value, entry.datum, into: "value_dictionary") }
+    try connection.execute("CREATE TABLE key_names (number INTEGER PRIMARY KEY, name)")
     for (number, name) in keys.enumerated() {
-      try insert(Int64(number), .text(name), into: "key_dictionary")
+      try connection.run(
+        "INSERT INTO key_names VALUES (?, ?)", [.integer(Int64(number)), .text(name)])
     }
     for view in schema.views {
       let columns = try connection.rows("PRAGMA table_info(\"\(view.name)\")").map { $0[1] }
-      let shown = columns.map { column in
-        let isKey = column == "key"
-        let known = "SELECT number FROM \(isKey ? "key" : "value")_dictionary"
-        let meaning =
-          "SELECT meaning FROM \(isKey ? "key" : "value")_dictionary WHERE number = \"\(column)\""
-        return
-          "CASE WHEN \"\(column)\" IN (\(known)) THEN (\(meaning)) ELSE \"\(column)\" END AS \"\(column)\""
+      let shown = columns.map {
+        $0 == "key"
+          ? "coalesce((SELECT name FROM key_names WHERE number = key), key) AS key" : "\"\($0)\""
       }
       try connection.execute(
         """
@@ -74,9 +59,9 @@ extension SQLiteStore {
     try ask(sql, steps) { try $0.texts(limit: limit, $1) }
   }
 
-  /// The same as the columns of one row after another, with their types.
-  package func columns(of sql: String) throws -> [Datum] {
-    try ask(sql, Connection.mostSteps) { try $0.data($1) }
+  /// The same with their types.
+  package func rows(of sql: String) throws -> [Row] {
+    try ask(sql, Connection.mostSteps) { try $0.rows($1) }
   }
 
   private func ask<Answer>(

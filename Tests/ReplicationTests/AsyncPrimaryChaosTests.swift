@@ -58,7 +58,7 @@ struct Setup: Sendable, CustomTestStringConvertible {
 struct Chaos {
   let lab: Lab<AsyncPrimary>
   var random: Random
-  var nextValue: Value = 0
+  var nextValue: Int64 = 0
 
   init(_ setup: Setup, seed: UInt64) throws {
     var wires = Wires()
@@ -100,15 +100,16 @@ struct Chaos {
     let key = Key(random.below(3))
     switch random.below(8) {
     case 0, 1: return .read(key, .register)
-    case 2: return .write(key, nextValue)
+    case 2: return .write(key, .integer(nextValue))
     case 3: return .increment(10, by: 1, floor: nil)
-    case 4: return .insert(20, Value(random.below(10)))
-    case 5: return .remove(20, Value(random.below(10)))
+    case 4: return .insert(20, .integer(Int64(random.below(10))))
+    case 5: return .remove(20, .integer(Int64(random.below(10))))
     case 6: return .read(20, .set)
     default:
       return .transaction([
-        .read(key, .register), .write(key, nextValue), .insert(20, Value(random.below(10))),
-        .write(key, -nextValue), .increment(11, by: -1, floor: -20),
+        .read(key, .register), .write(key, .integer(nextValue)),
+        .insert(20, .integer(Int64(random.below(10)))),
+        .write(key, .integer(-nextValue)), .increment(11, by: -1, floor: -20),
       ])
     }
   }
@@ -160,7 +161,7 @@ private func staleness(
 ) -> [String] {
   var wrong: [String] = []
   let written = Dictionary(
-    lab.rows("log", at: 0).filter { $0[4] == 1 }.map { (Row([$0[1], $0[5]]), $0[6]) },
+    lab.rows("log", at: 0).filter { $0[4] == 1 }.map { (Row([$0[1], $0[5]]), $0[datum: 6]) },
     uniquingKeysWith: { $1 })
   for key in 0..<Key(3) {
     var seen: [(asked: Instant, answered: Instant, position: Int64)] = []
@@ -208,8 +209,8 @@ private struct LogReplay {
       default: break
       }
     }
-    registers = values.values.sorted { $0.lexicographicallyPrecedes($1) }
-    members = elements.values.sorted { $0.lexicographicallyPrecedes($1) }
+    registers = values.values.sorted()
+    members = elements.values.sorted()
   }
 
   func differences(from lab: Lab<AsyncPrimary>) -> [String] {

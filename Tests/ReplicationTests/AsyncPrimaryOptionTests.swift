@@ -134,7 +134,7 @@ private func lab(
   @Test func writesStopWhenARegionIsTooManyBehind() throws {
     let lab = try lab(["reads": "bounded", "max-lag": "3"])
     lab.node(2).isolate()
-    let outcomes = (1...5).map { lab.write(1, Value($0)) }
+    let outcomes = (1...5).map { lab.write(1, Int64($0)) }
     #expect(outcomes.map { $0?.isOK } == [true, true, true, false, false])
     lab.heal()
     lab.run(for: .seconds(2))
@@ -165,12 +165,12 @@ private func lab(
     for seed in 0..<5 as Range<UInt64> {
       let lab = try lab(["failover": failover, "fencing": fencing], seed: seed)
       lab.cut([0], [2])
-      for value in 0..<5 { lab.ask(.insert(1, Value(value))) }
+      for value in 0..<5 { lab.ask(.insert(1, .integer(Int64(value)))) }
       lab.run(for: .milliseconds(300))
       lab.heal()
       lab.node(2).order(.switchOver)
       for value in 5..<300 {
-        lab.ask(.insert(1, Value(value)), at: value % 3)
+        lab.ask(.insert(1, .integer(Int64(value))), at: value % 3)
         lab.run(for: .milliseconds(10))
       }
       lab.expectConverged(data + ["log", "reigns"])
@@ -290,7 +290,7 @@ private func lab(
     #expect(lab.read(2, at: 2) == .value(11), "one after the other")
     #expect(lab.read(3, at: 2) == .value(5))
     #expect(lab.rows("tail", at: 0).isEmpty)
-    #expect(lab.rows("aside", at: 0).map { Row($0[5...6]) } == [[1, 10]])
+    #expect(lab.rows("aside", at: 0).map { $0[5...6] } == [[1, 10]])
   }
 
   /// Two regions have the same tail.
@@ -311,7 +311,7 @@ private func lab(
 @Suite struct AsyncPrimaryCompaction {
   @Test func logsDoNotGrow() throws {
     let lab = try lab(["retain": "10"])
-    for value in 0..<300 { lab.ask(.write(Key(value % 7), Value(value)), at: value % 3) }
+    for value in 0..<300 { lab.ask(.write(Key(value % 7), .integer(Int64(value))), at: value % 3) }
     lab.run(for: .seconds(5))
     lab.expectConverged(data)
     for region in 0..<3 { #expect(lab.rows("log", at: region).count <= 20) }
@@ -323,9 +323,9 @@ private func lab(
     let lab = try lab(["retain": "5", "batch": "3"], seed: seed)
     lab.node(2).crash()
     for value in 0..<100 {
-      lab.perform(.write(Key(value % 7), Value(value)))
-      lab.perform(.append(50, Value(value)))
-      lab.perform(.insert(51, Value(value % 13)))
+      lab.perform(.write(Key(value % 7), .integer(Int64(value))))
+      lab.perform(.append(50, .integer(Int64(value))))
+      lab.perform(.insert(51, .integer(Int64(value % 13))))
     }
     // For a while it may come back.
     lab.run(for: .seconds(30))
@@ -334,7 +334,7 @@ private func lab(
     // It goes on while the state is under way, and pieces are lost.
     lab.install(Lose(.percent(20)), on: .around(.region(Region.ID(2))))
     for value in 100..<140 {
-      lab.ask(.write(Key(value % 7), Value(value)))
+      lab.ask(.write(Key(value % 7), .integer(Int64(value))))
       lab.run(for: .milliseconds(50))
     }
     lab.run(for: .seconds(20))
@@ -353,8 +353,8 @@ private func lab(
     lab.node(1).order(.failOver)
     lab.run(for: .seconds(1))
     for value in 0..<40 {
-      lab.perform(.insert(1, Value(value)), at: 0)
-      lab.perform(.insert(1, Value(100 + value)), at: 1)
+      lab.perform(.insert(1, .integer(Int64(value))), at: 0)
+      lab.perform(.insert(1, .integer(Int64(100 + value))), at: 1)
       // The others stay away for so long that nobody waits for them.
       if value == 38 { lab.run(for: .seconds(30)) }
     }

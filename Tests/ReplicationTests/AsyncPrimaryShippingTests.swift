@@ -16,8 +16,8 @@ import Testing
       [("failover", "manual"), ("fencing", "false")] + (lag.map { [("lag", $0)] } ?? []),
       regions: 2, seed: seed, wires: Wires(latency: .constant(wire)))
     _ = lab.settle()
-    for value in 0..<700 as Range<Value> {
-      lab.ask(ofSets ? .insert(1, value) : .write(1, value))
+    for value in 0..<700 as Range<Int64> {
+      lab.ask(ofSets ? .insert(1, .integer(value)) : .write(1, .integer(value)))
       lab.run(for: .milliseconds(5))
     }
     // At any moment between two writes.
@@ -30,7 +30,8 @@ import Testing
     #expect(lab.primary == 1)
     let held =
       ofSets
-      ? lab.rows("members", at: 1).map { $0[1] }.max() : lab.rows("registers", at: 1).first?[1]
+      ? lab.rows("members", at: 1).map { $0[datum: 1] }.max()
+      : lab.rows("registers", at: 1).first?[datum: 1]
     let newest = try #require(held)
     let write = try #require(
       lab.clients.conversations.first {
@@ -62,8 +63,8 @@ import Testing
   @Test func aPlannedSwitchOverShipsWhatIsHeldBack() throws {
     let lab = try Lab(AsyncPrimary.self, [("failover", "manual"), ("lag", "800ms")], regions: 3)
     _ = lab.settle()
-    for value in 0..<50 as Range<Value> {
-      lab.ask(.insert(1, value))
+    for value in 0..<50 as Range<Int64> {
+      lab.ask(.insert(1, .integer(value)))
       lab.run(for: .milliseconds(10))
     }
     lab.node(1).order(.switchOver)
@@ -76,8 +77,8 @@ import Testing
     let lab = try Lab(
       AsyncPrimary.self, [("lag", "2s"), ("retain", "10")], regions: 2)
     _ = lab.settle()
-    for value in 0..<90 as Range<Value> {
-      lab.ask(.insert(1, value))
+    for value in 0..<90 as Range<Int64> {
+      lab.ask(.insert(1, .integer(value)))
       lab.run(for: .milliseconds(10))
     }
     #expect(lab.rows("members", at: 1).isEmpty)

@@ -23,7 +23,7 @@ import Testing
   {
     var host = try Host(started: AsyncPrimary.self, settings)
     host.receive(appended(1), from: 1)
-    for number in 0..<writes { host.ask(Request(.write(0, number), number: number + 1)) }
+    for number in 0..<writes { host.ask(Request(.write(0, .integer(number)), number: number + 1)) }
     return host
   }
 

@@ -52,7 +52,7 @@ private func lab(
     #expect(lab.perform(.transaction([.transaction([])])) == .fail(.unsupported))
     #expect(lab.perform(.transaction([])) == .ok(.steps([]), nil))
     lab.expectConverged(data)
-    #expect(lab.rows("members", at: regions - 1).map { Row($0.prefix(2)) } == [[3, 1]])
+    #expect(lab.rows("members", at: regions - 1).map { $0[..<2] } == [[3, 1]])
     #expect(lab.tally(.retransmissions) == 0)
     #expect(lab.tally(.promotions) == 0)
   }
@@ -111,8 +111,8 @@ private func lab(
   @Test func followerFarBehindCatchesUp() throws {
     let lab = try lab(["batch": "7"], regions: 2)
     lab.node(1).crash()
-    for value in 0..<500 { lab.ask(.write(Key(value % 10), Value(value))) }
-    lab.ask(.transaction((0..<30).map { .insert(3, Value($0)) }))
+    for value in 0..<500 { lab.ask(.write(Key(value % 10), .integer(Int64(value)))) }
+    lab.ask(.transaction((0..<30).map { .insert(3, .integer(Int64($0))) }))
     lab.run(for: .seconds(10))
     lab.node(1).restart()
     lab.expectConverged(data, within: .seconds(6))
@@ -242,7 +242,7 @@ private func lab(
       _ = lab.settle()
       // Behind by a few entries at the moment of the order.
       lab.cut([0], [2])
-      for value in 0..<5 { lab.write(1, Value(value)) }
+      for value in 0..<5 { lab.write(1, Int64(value)) }
       lab.heal()
       lab.node(2).promote()
       lab.expectConverged(data)
@@ -305,9 +305,9 @@ private func lab(
       lab.node(1).promote()
       var written: [Int] = []
       var read: [Int] = []
-      for value in 2..<300 as Range<Value> {
+      for value in 2..<300 as Range<Int64> {
         read.append(lab.ask(.read(1, .register), at: 0))
-        written.append(lab.ask(.write(1, value), at: 1))
+        written.append(lab.ask(.write(1, .integer(value)), at: 1))
         lab.run(for: .milliseconds(20))
       }
       lab.run(for: .seconds(1))
@@ -468,11 +468,11 @@ private func lab(
       let lab = try lab(
         ["failover": failover, "fencing": fencing, "acknowledge": "one"], seed: seed)
       var random = Random(seed: seed)
-      var value: Value = 0
+      var value: Int64 = 0
       for _ in 0..<20 {
         for _ in 0..<random.below(6) {
           value += 1
-          lab.ask(.write(1, value), at: random.below(3))
+          lab.ask(.write(1, .integer(value)), at: random.below(3))
         }
         lab.run(for: random.within(.zero...Duration.milliseconds(300)))
         let node = lab.node(random.below(3))

@@ -21,13 +21,13 @@ import Testing
     harness.run(.seconds(10))
     let later = harness.unfinished
     #expect(later.isEmpty)
-    #expect(harness.ask(.read(1, .counter), at: 0) == .ok(.value(Value(regions)), nil))
+    #expect(harness.ask(.read(1, .counter), at: 0) == .ok(.value(.integer(Int64(regions))), nil))
   }
 
   @Test func aSingleRegionIsAlwaysFinished() {
     let harness = CRDTHarness(regions: 1)
-    for value in 0..<5 as Range<Value> {
-      _ = harness.ask(.write(1, value), at: 0)
+    for value in 0..<5 as Range<Int64> {
+      _ = harness.ask(.write(1, .integer(value)), at: 0)
       let unfinished = harness.unfinished
       #expect(unfinished.isEmpty)
     }
@@ -39,7 +39,7 @@ import Testing
     var made: Int64 = 0
     harness.clients.next = { _, _ in
       made += 1
-      return .write(1, made)
+      return .write(1, .integer(made))
     }
     harness.startClients()
     harness.run(.seconds(10))
@@ -51,10 +51,10 @@ import Testing
   @Test func aLongCutHealsInSmallBatches() throws {
     let harness = CRDTHarness(seed: 9, regions: 3, [("batch", "3")])
     harness.act(.install(Cut(), on: .around(.region(Region.ID(2))), tag: 1))
-    for number in 0..<100 as Range<Value> {
+    for number in 0..<100 as Range<Int64> {
       // Causes alternate between regions 0 and 1, so that no order but a causal one helps.
-      _ = harness.ask(.insert(1, number), at: Int(number % 2))
-      _ = harness.ask(.insert(1, 1_000 + number), at: 2)
+      _ = harness.ask(.insert(1, .integer(number)), at: Int(number % 2))
+      _ = harness.ask(.insert(1, .integer(1_000 + number)), at: 2)
       if number % 10 == 0 { harness.run(.milliseconds(60)) }
     }
     harness.act(.remove(tag: 1))
@@ -96,7 +96,7 @@ import Testing
       var made: Int64 = 0
       harness.clients.next = { random, _ in
         made += 1
-        return .insert(Key(random.below(3)), made)
+        return .insert(Key(random.below(3)), .integer(made))
       }
       harness.planFaults(over: .seconds(1))
       harness.startClients()

@@ -48,10 +48,10 @@ import Testing
       made += 1
       let key = Key(random.below(3))
       switch random.below(5) {
-      case 0: return .write(key, made)
+      case 0: return .write(key, .integer(made))
       case 1: return .increment(key, by: random.chance(.percent(50)) ? made : -made, floor: nil)
-      case 2: return .insert(key, Value(random.below(3)))
-      case 3: return .remove(key, Value(random.below(3)))
+      case 2: return .insert(key, .integer(Int64(random.below(3))))
+      case 3: return .remove(key, .integer(Int64(random.below(3))))
       default: return .read(key, .register)
       }
     }
@@ -129,7 +129,7 @@ import Testing
         #expect(read.0 == (values.count > 1 ? .values(values) : .value(values.first)))
       }
       let increments = mine.filter { $0.kind == .increment }
-      let sum = increments.isEmpty ? nil : increments.reduce(0) { $0 + $1.value }
+      let sum = increments.isEmpty ? nil : Datum.integer(increments.map(\.amount).reduce(0, +))
       #expect(types.read(key, .counter, in: store).0 == .value(sum))
       let removes = mine.filter { $0.kind == .remove }
       let inserts = mine.filter { insert in
@@ -156,7 +156,7 @@ import Testing
     struct Update: Hashable {
       let kind: CRDT.Kind
       let key: Key
-      let value: Value
+      let value: Datum
       let region: Region.ID
     }
     var least: [Update: Int] = [:]
@@ -167,7 +167,7 @@ import Testing
       case .write(let key, let value):
         update = Update(kind: .write, key: key, value: value, region: record.region)
       case .increment(let key, by: let value, floor: _):
-        update = Update(kind: .increment, key: key, value: value, region: record.region)
+        update = Update(kind: .increment, key: key, value: .integer(value), region: record.region)
       case .insert(let key, let value):
         update = Update(kind: .insert, key: key, value: value, region: record.region)
       case .remove(let key, let value):
@@ -191,10 +191,11 @@ import Testing
   /// Without looking at causes: an acknowledged insert that every remove had ended before is there;
   /// what is there was inserted.
   private func expectSetsAsSeen(_ records: [CRDTRecord], _ log: [CRDT.Entry], _ run: String) {
-    let inserted = Set(log.filter { $0.kind == .insert }.map { [Int64($0.key), $0.value] })
+    let inserted = Set(
+      log.filter { $0.kind == .insert }.map { Row([Int64($0.key)]) + Row($0.value) })
     for record in records where record.isAcknowledged {
       guard case .insert(let key, let element) = record.operation else { continue }
-      #expect(inserted.contains([Int64(key), element]), "\(run): lost insert")
+      #expect(inserted.contains([Int64(key)] + Row(element)), "\(run): lost insert")
       let canFollow = records.contains { other in
         guard other.operation == .remove(key, element), !other.failed else { return false }
         guard let returned = other.returned else { return true }

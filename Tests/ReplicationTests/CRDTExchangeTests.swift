@@ -30,11 +30,11 @@ import Testing
         made += 1
         let key = Key(random.below(2))
         switch random.below(6) {
-        case 0: return .write(key, made)
-        case 1: return .increment(key, by: Value(random.below(5)) - 2, floor: 0)
-        case 2: return .insert(key, Value(random.below(4)))
-        case 3: return .remove(key, Value(random.below(4)))
-        case 4: return .append(key, Value(random.below(4)))
+        case 0: return .write(key, .integer(made))
+        case 1: return .increment(key, by: Int64(random.below(5)) - 2, floor: 0)
+        case 2: return .insert(key, .integer(Int64(random.below(4))))
+        case 3: return .remove(key, .integer(Int64(random.below(4))))
+        case 4: return .append(key, .integer(Int64(random.below(4))))
         default: return .read(key, .counter)
         }
       }
@@ -55,7 +55,9 @@ import Testing
           case .value(let sum) = harness.types.read(key, .counter, in: harness.world.stores[0]).0
         else { continue }
         #expect((sum ?? 0) >= 0, "\(exchange) seed \(seed)")
-        expectCounted(harness.clients.records, key, sum ?? 0, "\(exchange) seed \(seed)")
+        expectCounted(
+          harness.clients.records, key, try #require((sum ?? 0).integer), "\(exchange) seed \(seed)"
+        )
       }
       refused += harness.clients.records.count { $0.failed }
       let isSound = harness.world.defects.isEmpty
@@ -65,9 +67,9 @@ import Testing
   }
 
   private func expectCounted(
-    _ records: [CRDTRecord], _ key: Key, _ sum: Value, _ title: String
+    _ records: [CRDTRecord], _ key: Key, _ sum: Int64, _ title: String
   ) {
-    var (low, high): (Value, Value) = (0, 0)
+    var (low, high): (Int64, Int64) = (0, 0)
     for record in records where !record.failed {
       guard case .increment(key, let amount, _) = record.operation else { continue }
       low += record.isAcknowledged ? amount : min(0, amount)
@@ -103,9 +105,9 @@ import Testing
     _ = harness.ask(.append(1, 0), at: 0)
     #expect(harness.quiesce(within: .seconds(10)) != nil)
     harness.act(.install(Cut(), on: .around(.region(Region.ID(0))), tag: 1))
-    for step in 1...3 as ClosedRange<Value> {
-      _ = harness.ask(.append(1, step), at: 0)
-      _ = harness.ask(.append(1, 10 * step), at: 1)
+    for step in 1...3 as ClosedRange<Int64> {
+      _ = harness.ask(.append(1, .integer(step)), at: 0)
+      _ = harness.ask(.append(1, .integer(10 * step)), at: 1)
     }
     harness.act(.remove(tag: 1))
     #expect(harness.quiesce(within: .seconds(10)) != nil)
@@ -125,10 +127,10 @@ import Testing
         ("set", exchange == "operation" ? "remove-wins" : "add-wins"),
       ])
     harness.act(.install(Cut(), on: .around(.region(Region.ID(2))), tag: 1))
-    for element in 0..<5 as Range<Value> {
-      _ = harness.ask(.insert(1, element), at: 0)
-      _ = harness.ask(.append(1, element), at: 0)
-      _ = harness.ask(.remove(1, element), at: 0)
+    for element in 0..<5 as Range<Int64> {
+      _ = harness.ask(.insert(1, .integer(element)), at: 0)
+      _ = harness.ask(.append(1, .integer(element)), at: 0)
+      _ = harness.ask(.remove(1, .integer(element)), at: 0)
     }
     harness.run(.seconds(5))
     let store = harness.world.stores[0]

@@ -9,7 +9,7 @@ import Testing
 @Suite struct CRDTFlawTests {
   /// What the first and the last region read after the last was cut off for three seconds.
   private func split(
-    _ settings: KeyValuePairs<String, String>, writing writes: [(region: Int, value: Value)]
+    _ settings: KeyValuePairs<String, String>, writing writes: [(region: Int, value: Int64)]
   ) throws -> [Answer?] {
     let lab = try Lab(CRDT.self, settings, wires: .even)
     lab.write(0, 1)
@@ -22,15 +22,15 @@ import Testing
     return [lab.read(0, at: 0), lab.read(0, at: 2)]
   }
 
-  @Test(arguments: [("none", 3), ("bigger-side-wins", 2 as Value)])
-  func theSmallerSideGivesUpItsLaterWrite(flaw: String, value: Value) throws {
+  @Test(arguments: [("none", 3), ("bigger-side-wins", 2 as Datum)])
+  func theSmallerSideGivesUpItsLaterWrite(flaw: String, value: Datum) throws {
     let read = try split(
       ["exchange": "state", "anti-entropy": "300ms", "flaw": flaw], writing: [(0, 2), (2, 3)])
     #expect(read == [.value(value), .value(value)])
   }
 
-  @Test(arguments: [("none", 3), ("birth-stamps", 2 as Value)])
-  func aRowThatIsAsOldAsItsBirthLosesToAnEarlierWrite(flaw: String, value: Value) throws {
+  @Test(arguments: [("none", 3), ("birth-stamps", 2 as Datum)])
+  func aRowThatIsAsOldAsItsBirthLosesToAnEarlierWrite(flaw: String, value: Datum) throws {
     let read = try split(
       ["clock": "wall", "tombstones": "1s", "flaw": flaw], writing: [(2, 2), (0, 3)])
     #expect(read[0] == .value(value))

@@ -190,8 +190,8 @@ final class CRDTHarness {
       let hasRemovals = table.columns.suffix(3) == CRDT.Removal.columns[...]
       let rows = store.rows(table).filter { !hasRemovals || !CRDT.Removal.isIn($0) }
       guard table.name == "dots" else { return rows }
-      let shut = Set(rows.filter { $0[4] == 1 }.map { Array($0.prefix(2)) })
-      return rows.filter { !shut.contains(Array($0.prefix(2))) }
+      let shut = Set(rows.filter { $0[4] == 1 }.map { $0[..<2] })
+      return rows.filter { !shut.contains($0[..<2]) }
     }
   }
 
@@ -200,7 +200,7 @@ final class CRDTHarness {
     types.tables.map { table in
       let hasRemovals = table.columns.suffix(3) == CRDT.Removal.columns[...]
       return store.rows(table).map { row in
-        hasRemovals ? row.dropLast(3) + [CRDT.Removal.isIn(row) ? 1 : 0] : row
+        hasRemovals ? row[..<(row.count - 3)] + [CRDT.Removal.isIn(row) ? 1 : 0] : row
       }
     }
   }

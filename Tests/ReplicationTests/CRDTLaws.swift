@@ -37,8 +37,7 @@ final class LawState {
     let copy = LawState(types)
     for table in types.tables {
       for row in store.rows(table) {
-        let width = table.key.count
-        copy.store.put(table, Row(row.prefix(width)), Row(row.dropFirst(width)))
+        copy.store.put(table, table.key(of: row), table.columns(of: row))
       }
     }
     copy.included = included
@@ -116,9 +115,9 @@ struct LawHistory {
     let state = regions[region]
     let key = Key(random.below(3))
     let kind = random.pick(CRDT.Kind.allCases)
-    var value: Value = random.chance(.percent(50)) ? Value(random.below(3)) : Value(entries.count)
-    if kind == .boundedIncrement { value = Value(random.below(9)) - 4 }
-    var detail: [Int64] = []
+    var value = Int64(random.chance(.percent(50)) ? random.below(3) : entries.count)
+    if kind == .boundedIncrement { value = Int64(random.below(9)) - 4 }
+    var detail: Row = []
     if kind == .transfer {
       let id = Region.ID(region)
       guard let gift = types.escrow?.gift(2, from: id, key, in: state.store), gift > 0
@@ -128,7 +127,7 @@ struct LawHistory {
     }
     var entry = CRDT.Entry(
       origin: Region.ID(region), sequence: state.included[Region.ID(region)] + 1, kind: kind,
-      key: key, value: value,
+      key: key, value: .integer(value),
       timestamp: clocks[region].tick(Instant(nanoseconds: random.within(0...10))),
       seen: state.included, detail: detail)
     guard types.prepare(&entry, on: CRDT.Rows(state.store)) == nil else { return }

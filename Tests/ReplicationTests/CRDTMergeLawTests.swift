@@ -121,7 +121,7 @@ import Testing
       for key in 0..<3 as Range<Key> {
         let rights = topology.ids.map { escrow.rights(of: $0, key, in: state.store) }
         guard case (.value(let sum), _) = escrow.read(key, in: state.store) else { continue }
-        #expect(rights.reduce(0, +) == sum ?? 0)
+        #expect(Datum.integer(rights.reduce(0, +)) == sum ?? 0)
         if rights.contains(0) { refused += 1 }
       }
     }

@@ -84,7 +84,7 @@ import Testing
 
   @Test func anAnswerLeadsToWhatThePeerLacksOnce() throws {
     let bench = Bench([("batch", "2")])
-    for value in 0..<3 as Range<Value> { _ = bench.ask(.insert(1, value)) }
+    for value in 0..<3 as Range<Int64> { _ = bench.ask(.insert(1, .integer(value))) }
     let round = try #require(bench.settle())
     let nothing = CRDT.Message.Content.answer([], VersionVector(), more: false, round: round)
     let sent = bench.receive(nothing)
@@ -126,7 +126,7 @@ import Testing
     for _ in 0..<10 { _ = bench.ask(.insert(1, 5)) }
     let dots = bench.member.types.set.tables[0]
     func alive() -> [Row] {
-      bench.node.store.rows(dots).filter { !CRDT.Removal.isIn($0) }.map { Row($0.prefix(4)) }
+      bench.node.store.rows(dots).filter { !CRDT.Removal.isIn($0) }.map { $0[..<4] }
     }
     #expect(alive() == [[1, 5, 0, 10]])
     #expect(bench.ask(.read(1, .set)) == .ok(.values([5]), nil))

@@ -47,7 +47,7 @@ import Testing
       guard made < 120 else { return nil }
       made += 1
       let key = Key(random.below(2))
-      return random.chance(.percent(50)) ? .write(key, made) : .read(key, .register)
+      return random.chance(.percent(50)) ? .write(key, .integer(made)) : .read(key, .register)
     }
     harness.planFaults(over: .seconds(1))
     harness.startClients()

@@ -116,7 +116,7 @@ import Testing
     let region = Target.region(Region.ID(0))
     var last = Version.initial
     for step in 0..<20 as Range<Int64> {
-      let written = try #require(version(harness.ask(.write(1, step), at: 0)))
+      let written = try #require(version(harness.ask(.write(1, .integer(step)), at: 0)))
       #expect(last < written)
       last = written
       #expect(version(harness.ask(.read(1, .register), at: 0)) == written)
@@ -143,7 +143,7 @@ import Testing
       }
       harness.run(.seconds(1))
       #expect(sum == 1_023)
-      #expect(value(harness.ask(.read(1, .counter), at: 0)) == .value(sum))
+      #expect(value(harness.ask(.read(1, .counter), at: 0)) == .value(.integer(sum)))
     }
   }
 
@@ -155,7 +155,9 @@ import Testing
     for seed in 0..<40 as Range<UInt64> {
       let harness = CRDTHarness(
         seed: seed, regions: 2, [("compact-log", "false")], durability: .beforeSync)
-      for value in 1...5 as ClosedRange<Value> { _ = harness.ask(.write(1, value), at: 0) }
+      for value in 1...5 as ClosedRange<Int64> {
+        _ = harness.ask(.write(1, .integer(value)), at: 0)
+      }
       harness.run(.milliseconds(100))
       harness.act(.crash(.region(Region.ID(0))))
       harness.act(.restart(.region(Region.ID(0))))
@@ -167,7 +169,9 @@ import Testing
         #expect(harness.data(0) == harness.data(1))
         if isLess { cameBack += 1 }
       } else {
-        for value in 6...9 as ClosedRange<Value> { _ = harness.ask(.write(1, value), at: 0) }
+        for value in 6...9 as ClosedRange<Int64> {
+          _ = harness.ask(.write(1, .integer(value)), at: 0)
+        }
         harness.run(.seconds(10))
         if harness.data(0) != harness.data(1) { differed += 1 }
       }

@@ -249,6 +249,12 @@ extension Conformance: CustomTestStringConvertible {
     return first..<(first + (runs + pairs - 1) / pairs)
   }
 
+  /// A workload with texts, reals and blobs among its values, if it can have them.
+  private static func withAllTypes(_ workload: String) -> String {
+    let kinds: [Substring] = ["register", "set", "list", "list-append", "rw-register"]
+    return workload + (kinds.contains(workload.prefix { $0 != "," }) ? ", values: mixed" : "")
+  }
+
   /// Says too how much of what was promised was judged: a run that ends unknown proves nothing.
   @Test(arguments: Conformance.all)
   func keepsItsPromisesUnderFaults(_ configuration: Conformance) throws {
@@ -256,7 +262,8 @@ extension Conformance: CustomTestStringConvertible {
       var outcomes: [Validity: Int] = [:]
       for seed in Self.seeds(of: configuration) {
         let run = try configuration.run(
-          workload, regions: configuration.regions ?? 3, seed: seed)
+          seed % 2 == 0 ? workload : Self.withAllTypes(workload),
+          regions: configuration.regions ?? 3, seed: seed)
         for check in run.checks where check.basis == .promised {
           outcomes[check.outcome, default: 0] += 1
         }
@@ -332,7 +339,8 @@ extension Conformance: CustomTestStringConvertible {
 
   @Test(arguments: Conformance.all)
   func messagesAreTheSameInTwoRunsAndThroughTheirWireForm(_ configuration: Conformance) throws {
-    try configuration.compareMessages(try #require(configuration.workloads.first), seed: 102)
+    let workload = try #require(configuration.workloads.first)
+    try configuration.compareMessages(Self.withAllTypes(workload), seed: 102)
   }
 
   @Test(arguments: [
@@ -417,7 +425,7 @@ extension Conformance: CustomTestStringConvertible {
   @Test func tellsWhatWasBroken() throws {
     let catalog = Catalog.standard.adding(strategies: [Boastful.self])
     let boastful = Conformance("{kind: boastful}", catalog: catalog)
-    #expect(boastful.workloads == ["register", "counter", "bank"])
+    #expect(boastful.workloads == ["register", "counter", "bank", "register, values: mixed"])
     let failure = try #require(throws: ConformanceFailure.self) { try boastful.check() }
     #expect(failure.what.hasPrefix("linearizable is promised, and violated"))
     #expect(!failure.witness.isEmpty)

@@ -61,7 +61,7 @@ import Testing
       let lab = try Lab(Chain.self, regions: 1, seed: seed)
       let fault = DiskFault("skips syncs") { $0 % 2 == 0 ? .claimed : .done }
       lab.act(.spoilDisk(.region(Region.ID(0)), fault))
-      for value: Value in 1...3 { lab.write(0, value) }
+      for value: Int64 in 1...3 { lab.write(0, value) }
       lab.node(0).crash()
       lab.node(0).restart()
       return lab.read(0)

@@ -37,7 +37,7 @@ import Testing
 
   @Test func aNewLeaderSendsNothingThatAllHave() throws {
     let lab = try settled(Raft.self, ["retain": "2"])
-    for value: Value in 0..<10 { lab.write(0, value) }
+    for value: Int64 in 0..<10 { lab.write(0, value) }
     let next = try (#require(lab.primary) + 1) % 3
     #expect(lab.settle() == [])
     let seen = lab.deliveries {

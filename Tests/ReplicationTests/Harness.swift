@@ -199,8 +199,8 @@ final class Lab<Kind: Strategy> {
   }
 
   @discardableResult
-  func write(_ key: Key, _ value: Value, at region: Int = 0) -> Outcome? {
-    perform(.write(key, value), at: region)
+  func write(_ key: Key, _ value: Int64, at region: Int = 0) -> Outcome? {
+    perform(.write(key, .integer(value)), at: region)
   }
 
   func read(_ key: Key, at region: Int = 0) -> Answer? {

@@ -75,10 +75,12 @@ struct Interaction {
   }
 
   /// What happens in each step.
-  func events() throws -> [[String]] {
+  ///
+  /// - Parameter fraction: What is added to the values that clients write.
+  func events(fraction: Double = 0) throws -> [[String]] {
     func play(_ strategy: some Strategy) throws -> [[String]] {
       let stage = Stage(strategy, topology, seed: seed)
-      return try steps.map { try stage.perform($0.text) }
+      return try steps.map { try stage.perform($0.text, fraction: fraction) }
     }
     return refusals.isEmpty ? try play(strategy) : [refusals] + steps.dropFirst().map { _ in [] }
   }

@@ -16,9 +16,28 @@ import Testing
     let texts = Interaction.texts(in: try String(contentsOf: file, encoding: .utf8))
     #expect(!texts.isEmpty)
     for text in texts {
-      let problem = try problem(of: text)
+      let interaction = try Interaction(text)
+      let events = try interaction.events()
+      let problem = try interaction.problem(with: events) ?? problemWithReals(interaction, events)
       #expect(problem == nil, "\(strategy).txt:\n\(text)")
     }
+  }
+
+  /// A replica does the same whatever the type of the values is, unless it adds them up, hashes them, or the script names one in a message.
+  private func problemWithReals(_ interaction: Interaction, _ events: [[String]]) throws -> String?
+  {
+    let (steps, all) = (interaction.steps.map(\.text), events.joined())
+    if steps.contains(where: {
+      $0.contains(" add ") || $0.hasPrefix("send") || $0 == "contents" || $0.contains("=")
+    })
+      || all.contains(where: { $0.has("hashes") })
+    {
+      return nil
+    }
+    let others = try interaction.events(fraction: 0.0078125).joined()
+    guard others.count == all.count else { return "with reals, other events" }
+    return zip(all, others).first { $0 != $1 && $0 != $1.replacing(".0078125", with: "") }
+      .map { "with reals: \($1)" }
   }
 
   // A test each, so that a mutant is tried against those that meet it.

@@ -86,7 +86,8 @@ import Testing
             $0.formUnion($1.past.union([$1.cell.version]))
           }
         let cell = Cell(
-          name: .register(0), value: Value(step), version: Version(known + 1, Int64(region)),
+          name: .register(0), value: .integer(Int64(step)),
+          version: Version(known + 1, Int64(region)),
           seen: seen)
         copies[region].note([cell], from: Region.ID(region))
         exact[region] =

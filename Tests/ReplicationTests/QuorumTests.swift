@@ -64,7 +64,7 @@ import Testing
       ], wires: Wires(loss: .percent(10), duplication: .percent(10), areForClientsToo: false))
     lab.cut([0], [1, 2])
     for key in 0..<60 as Range<Key> {
-      lab.ask(.write(key, Value(key)), at: Int(key) % 3)
+      lab.ask(.write(key, .integer(Int64(key))), at: Int(key) % 3)
       lab.ask(.insert(key, 5), at: Int(key) % 2)
     }
     lab.run(for: .seconds(3))
@@ -174,12 +174,12 @@ import Testing
       wires: wires)
     let conversations = (0..<30).map { number in
       if number % 10 == 9 { lab.run(for: .milliseconds(40)) }
-      return lab.ask(.increment(0, by: 1 << Value(number), floor: nil), at: number % 3)
+      return lab.ask(.increment(0, by: 1 << Int64(number), floor: nil), at: number % 3)
     }
     #expect(lab.settle(within: .seconds(90)).isEmpty)
     let counted = conversations.filter { isOK(lab.clients.conversations[$0].outcome) }
     #expect(counted.count == 30)
-    #expect(lab.answer(.read(0, .counter), at: 1) == .value((1 << 30) - 1))
+    #expect(lab.answer(.read(0, .counter), at: 1) == .value(.integer((1 << 30) - 1)))
     #expect(lab.tally(.conflicts) > 0)
   }
 

@@ -39,7 +39,7 @@ private struct RaftChaos {
   let lab: Lab<Raft>
   let rots: Bool
   var random: Random
-  var nextValue: Value = 0
+  var nextValue: Int64 = 0
 
   init(_ setup: RaftSetup, seed: UInt64) throws {
     var wires = Wires()
@@ -89,13 +89,13 @@ private struct RaftChaos {
     let key = Key(random.below(3))
     switch random.below(7) {
     case 0, 1: return .read(key, .register)
-    case 2: return .write(key, nextValue)
-    case 3: return .append(20, nextValue)
+    case 2: return .write(key, .integer(nextValue))
+    case 3: return .append(20, .integer(nextValue))
     case 4: return .read(20, .list)
     case 5: return .increment(10, by: 1, floor: nil)
     default:
       return .transaction([
-        .read(key, .register), .write(key, nextValue), .append(20, nextValue),
+        .read(key, .register), .write(key, .integer(nextValue)), .append(20, .integer(nextValue)),
         .increment(11, by: -1, floor: -20),
       ])
     }

@@ -59,8 +59,8 @@ private func lab(
     #expect(lab.perform(.transaction([])) == .ok(.steps([]), nil))
     // From every region; a client reads its own write there.
     for region in 0..<regions {
-      #expect(lab.answer(.write(5, Value(region)), at: region) == .done)
-      #expect(lab.read(5, at: region) == .value(Value(region)))
+      #expect(lab.answer(.write(5, .integer(Int64(region))), at: region) == .done)
+      #expect(lab.read(5, at: region) == .value(.integer(Int64(region))))
     }
     lab.expectConverged(state)
     #expect(lab.tally(.promotions) == 1)
@@ -70,7 +70,7 @@ private func lab(
     let operations: [Operation] = [
       .read(1, .register), .read(2, .counter), .read(3, .set), .read(4, .list), .write(5, -6),
       .compareAndSet(7, expected: 8, new: 9), .increment(1, by: -2, floor: nil),
-      .increment(1, by: -2, floor: 3), .insert(1, 2), .remove(1, 2), .append(1, .min),
+      .increment(1, by: -2, floor: 3), .insert(1, 2), .remove(1, 2), .append(1, .integer(.min)),
       .transaction([]), .transaction([.write(1, 2)]),
       .transaction([.read(1, .list), .increment(3, by: 4, floor: 0), .append(5, 6)]),
     ]
@@ -210,8 +210,8 @@ private func lab(
     let late = (leader + 1) % 3
     lab.node(late).crash()
     for value in 0..<60 {
-      lab.ask(.write(Key(value % 10), Value(value)), at: leader, as: UInt32(100 + value))
-      lab.ask(.append(50, Value(value)), at: leader, as: UInt32(200 + value))
+      lab.ask(.write(Key(value % 10), .integer(Int64(value))), at: leader, as: UInt32(100 + value))
+      lab.ask(.append(50, .integer(Int64(value))), at: leader, as: UInt32(200 + value))
       lab.run(for: .milliseconds(10))
     }
     #expect(lab.settle(within: .seconds(3)) != [])
@@ -234,7 +234,7 @@ private func lab(
     let old = try #require(lab.primary)
     let new = (old + 1) % 3
     for value in 0..<50 {
-      lab.ask(.write(1, Value(value)), at: old, as: UInt32(100 + value))
+      lab.ask(.write(1, .integer(Int64(value))), at: old, as: UInt32(100 + value))
     }
     lab.node(new).promote()
     lab.run(for: .milliseconds(600))
@@ -307,7 +307,7 @@ private func lab(
   @Test func readsAreAsGoodAsTheirName() throws {
     for (reads, sees) in [
       ("log", nil), ("index", nil), ("lease", nil), ("leader", 10), ("local", 10),
-    ] as [(String, Value?)] {
+    ] as [(String, Datum?)] {
       let lab = try lab(["reads": reads, "check-quorum": reads == "lease" ? "true" : "false"])
       let old = try #require(lab.primary)
       lab.write(1, 10, at: old)
@@ -342,7 +342,7 @@ private func lab(
         Duplicate(.always, within: .seconds(2)), on: .clients(of: .region(Region.ID(region))))
     }
     for number in 0..<60 {
-      lab.ask(.append(1, Value(number)), at: number % 3, as: UInt32(100 + number))
+      lab.ask(.append(1, .integer(Int64(number))), at: number % 3, as: UInt32(100 + number))
       lab.run(for: .milliseconds(50))
       if number % 20 == 10, let leader = lab.primary {
         lab.node(leader).crash()
@@ -430,7 +430,7 @@ extension Lab {
   /// A state comes from where the log does not go back that far.
   @Test func isFilledBySnapshot() throws {
     let lab = try lab(["retain": "2", "snapshot-rows": "3"])
-    for value in 1...20 as ClosedRange<Value> { #expect(lab.write(Key(value), value) != nil) }
+    for value in 1...20 as ClosedRange<Int64> { #expect(lab.write(Key(value), value) != nil) }
     lab.node(1).crash()
     lab.act(.damage(.region(Region.ID(1)), .flippedBit))
     lab.node(1).restart()

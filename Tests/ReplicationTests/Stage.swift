@@ -44,9 +44,9 @@ final class Stage<Kind: Strategy> {
   }
 
   /// Takes one step, and gives its events. Only `run` takes time.
-  func perform(_ step: Substring) throws -> [String] {
+  func perform(_ step: Substring, fraction: Double) throws -> [String] {
     events = []
-    var words = StepWords(step, regions: hosts.count)
+    var words = StepWords(step, regions: hosts.count, fraction: fraction)
     let verb = try words.next()
     switch verb {
     case "start": for region in hosts.indices { give(region) { $0.start(&$1) } }

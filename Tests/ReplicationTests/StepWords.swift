@@ -14,11 +14,13 @@ struct StepWords {
   let malformed: Interaction.Malformed
   private var words: ArraySlice<Substring>
   private let regions: Int
+  /// What is added to the values that clients write.
+  private let fraction: Double
 
-  init(_ step: Substring, regions: Int) {
+  init(_ step: Substring, regions: Int, fraction: Double = 0) {
     malformed = Interaction.Malformed(line: step)
     words = step.split(separator: " ")[...]
-    self.regions = regions
+    (self.regions, self.fraction) = (regions, fraction)
   }
 
   mutating func next() throws -> Substring { try need(words.popFirst()) }
@@ -34,6 +36,10 @@ struct StepWords {
   mutating func number() throws -> Int64 {
     let word = try next()
     return try need(Int64(word))
+  }
+
+  private mutating func value() throws -> Datum {
+    fraction == 0 ? .integer(try number()) : .real(Double(try number()) + fraction)
   }
 
   mutating func region() throws -> Int {
@@ -72,12 +78,12 @@ struct StepWords {
     return switch verb {
     case "read":
       .read(key, take("counter") ? .counter : take("set") ? .set : take("list") ? .list : .register)
-    case "write": .write(key, try number())
-    case "cas": .compareAndSet(key, expected: try number(), new: try number())
+    case "write": .write(key, try value())
+    case "cas": .compareAndSet(key, expected: try value(), new: try value())
     case "add": .increment(key, by: try number(), floor: take("floor") ? try number() : nil)
-    case "insert": .insert(key, try number())
-    case "remove": .remove(key, try number())
-    case "append": .append(key, try number())
+    case "insert": .insert(key, try value())
+    case "remove": .remove(key, try value())
+    case "append": .append(key, try value())
     default: throw malformed
     }
   }
@@ -103,7 +109,7 @@ extension Answer {
   fileprivate var words: String {
     switch self {
     case .done: "done"
-    case .value(let value): value.map(String.init) ?? "nothing"
+    case .value(let value): value?.description ?? "nothing"
     case .values(let values): "\(values)"
     case .steps(let answers): answers.map(\.words).joined(separator: " and ")
     }

@@ -64,9 +64,9 @@ import Testing
       for store in [step < 20 ? base : overlay, written] as [any Store] {
         if deletes { store.delete(table, key) } else { store.put(table, key, [step]) }
       }
-      let prefix = Row(key.prefix(random.below(2)))
+      let prefix = key[..<random.below(2)]
       let (from, limit, backwards) = (
-        Int64(random.below(5)), 1 + random.below(6), random.below(2) == 0
+        Datum.integer(Int64(random.below(5))), 1 + random.below(6), random.below(2) == 0
       )
       #expect(overlay.get(table, key) == written.get(table, key))
       #expect(

@@ -80,7 +80,7 @@ import Testing
       lab.ask(
         .transaction([
           .increment(one, by: 1, floor: nil), .increment(other, by: -1, floor: nil),
-          .append(one, round),
+          .append(one, .integer(round)),
         ]), at: random.below(3), as: UInt32(100 + round))
       if random.chance(.percent(25)) { move(random.below(8), lab, at: random.below(3)) }
       switch random.below(40) {
@@ -102,18 +102,20 @@ import Testing
         wrong.append("r\(region) does not answer")
         continue
       }
-      let total = counters.reduce(Value(0)) { total, answer in
-        if case .value(let value?) = answer { total + value } else { total }
+      let total = try counters.reduce(Int64(0)) { total, answer in
+        if case .value(let value?) = answer { try total + #require(value.integer) } else { total }
       }
       if total != 0 { wrong.append("r\(region): a transaction was torn, the sum is \(total)") }
-      let all = elements.flatMap { answer -> [Value] in
+      let all = elements.flatMap { answer -> [Datum] in
         if case .values(let values) = answer { values } else { [] }
       }
       if Set(all).count != all.count { wrong.append("r\(region): appended twice") }
       for (round, asked) in lab.clients.conversations.prefix(120).enumerated() {
         switch asked.outcome {
-        case .ok? where !all.contains(Int64(round)): wrong.append("r\(region): \(round) is lost")
-        case .fail? where all.contains(Int64(round)): wrong.append("\(round) failed, but is")
+        case .ok? where !all.contains(.integer(Int64(round))):
+          wrong.append("r\(region): \(round) is lost")
+        case .fail? where all.contains(.integer(Int64(round))):
+          wrong.append("\(round) failed, but is")
         default: break
         }
       }
@@ -144,7 +146,7 @@ import Testing
     ]
     let tables = CommitWait.Tables.ofKeys
     for count in 0...rows.count {
-      let numbers = rows.prefix(count).flatMap { $0 }
+      let numbers = rows.prefix(count).reduce(Row(), +)
       let record = Raft.Record(
         kind: 6, id: Request.ID(number: 5, client: 0), timestamp: 9, extra: 1, rowsTaken: numbers)
       let again = Raft.Record(record.id, rows: record.rows)

@@ -45,12 +45,16 @@ import Testing
     #expect(lab.settle().isEmpty)
     #expect(lab.primary == 0)
     lab.cut([0], [1])
-    for value in 0..<10 as Range<Value> { #expect(lab.answer(.insert(1, value)) == .done) }
+    for value in 0..<10 as Range<Int64> {
+      #expect(lab.answer(.insert(1, .integer(value))) == .done)
+    }
     lab.node(0).crash()
     lab.run(for: .seconds(12))
     #expect(lab.primary == 1)
-    #expect(lab.answer(.read(1, .set), at: 1) == .values(Array(0..<10)))
-    for value in 10..<80 as Range<Value> { #expect(lab.answer(.insert(1, value), at: 1) == .done) }
+    #expect(lab.answer(.read(1, .set), at: 1) == .values((0..<10).map(Datum.integer)))
+    for value in 10..<80 as Range<Int64> {
+      #expect(lab.answer(.insert(1, .integer(value)), at: 1) == .done)
+    }
     lab.heal()
     #expect(lab.settle(within: .seconds(30)).isEmpty)
     #expect(lab.rows("members", at: 0) == lab.rows("members", at: 1))

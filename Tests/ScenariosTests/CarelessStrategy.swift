@@ -34,7 +34,7 @@ struct Careless: Strategy {
     slip = options.choice("slip", default: Slips.none, "what goes wrong")
   }
 
-  static let items = Table(0, "data", key: ["key"], columns: ["value", "stamp"])
+  static let items = Table(0, "data", key: ["key"], columns: [Column("value", .any), "stamp"])
 
   func schema(in topology: Topology) -> Schema {
     let table = slip == .noKey ? Table(0, "data", key: [], columns: ["value"]) : Careless.items
@@ -113,7 +113,7 @@ struct Careless: Strategy {
         node.reply(to: request, outcome)
         if slip == .twice, node.region.index == 1 { node.reply(to: request, outcome) }
       case .copy(let row):
-        node.store.put(Careless.items, [row[0]], Row(row[1...]))
+        node.store.put(Careless.items, [row[0]], row[1...])
       }
     }
 
@@ -121,8 +121,8 @@ struct Careless: Strategy {
       switch operation {
       case .write(let key, let value):
         stamp += 1
-        let row: Row = [Int64(key), value, stamp]
-        node.store.put(Careless.items, [row[0]], Row(row[1...]))
+        let row = [Int64(key)] + Row(value) + [stamp]
+        node.store.put(Careless.items, [row[0]], row[1...])
         if slip != .primaryOnly { node.broadcast(.copy(row)) }
         return .ok(.done, version(stamp, key))
       case .read(let key, _):
@@ -130,7 +130,7 @@ struct Careless: Strategy {
         guard let row = node.store.get(Careless.items, [Int64(key)]) else {
           return .ok(.value(nil), nil)
         }
-        return .ok(.value(row[0]), version(row[1], key))
+        return .ok(.value(row[datum: 0]), version(row[1], key))
       default: return .fail(.unsupported)
       }
     }

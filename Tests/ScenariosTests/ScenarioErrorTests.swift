@@ -142,7 +142,7 @@ func with(_ more: String) -> String { "regions: [us, eu, asia]\nstrategy: {kind:
     Case(with("workload: {rate: 5}"), "3:18: rate: expected a rate such as 200/s, found '5'"),
     Case(
       with("workload: {balance: 5}"),
-      "3:12: 'balance' is an option of bank, not here; known: keys, distribution, mix, "
+      "3:12: 'balance' is an option of bank, not here; known: keys, distribution, mix, values, "
         + "clients-per-region, think, timeout, roam, operations, seed, record, retries, rate, kind"),
     Case(
       with("invariants: [{sql: SELECT x FROM nowhere}, {sql: DELETE FROM items}]"),

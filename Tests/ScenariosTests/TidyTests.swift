@@ -44,7 +44,8 @@ import Testing
   @Test func noFloatingPointInTheEngine() {
     let folders = ["Simulation", "Replication", "Traffic"]
     for (path, code) in folders.flatMap({ Self.sources("Sources/\($0)") }) {
-      let allowed = path.hasSuffix("Time.swift")  // `seconds`, for reports.
+      // `seconds`, for reports; what a column of reals can hold.
+      let allowed = path.hasSuffix("Time.swift") || path.hasSuffix("/Column.swift")
       #expect(allowed || !code.contains("Double"), "\(path) computes with floating point")
     }
   }

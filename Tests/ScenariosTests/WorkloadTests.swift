@@ -128,9 +128,14 @@ private struct Turns {
   }
 
   /// The values that operations of a kind came to.
-  func values(_ function: Function) -> [Value] {
+  func values(_ function: Function) -> [Datum] {
     done.filter { $0.intent.function == function }.compactMap { $0.answer.value }
   }
+}
+
+/// Values that must be integers, to reckon with.
+private func integers(_ values: [Datum]) throws -> [Int64] {
+  try values.map { try #require($0.integer) }
 }
 
 @Suite struct WorkloadTests {
@@ -174,8 +179,9 @@ private struct Turns {
       var turns = try Turns(
         StockWorkload.self, [("keys", "1"), ("stock", "50")], lacks: lacks, seed: seed)
       turns.take(400)
-      let sold = turns.done.filter { $0.intent.function == .increment }.map(\.intent.value)
-      let left = turns.finalAnswers().compactMap { $0.answer.value }.reduce(0, +)
+      let sold = try integers(
+        turns.done.filter { $0.intent.function == .increment }.map(\.intent.value))
+      let left = try integers(turns.finalAnswers().compactMap { $0.answer.value }).reduce(0, +)
       #expect(sold.count > 10)
       // Written back, sales are lost as well.
       if !lacks.contains(.counters) { #expect(50 + sold.reduce(0, +) == left) }
@@ -199,7 +205,7 @@ private struct Turns {
   private func ordersRefer(_ lacks: [Lack], first: String, kept: Bool) throws {
     var turns = try Turns(OrdersWorkload.self, [("first", first), ("keys", "2")], lacks: lacks)
     turns.take(3_000)
-    var items: [Value: Int] = [:]
+    var items: [Datum: Int] = [:]
     for (_, intent, _) in turns.done where intent.function == .insert {
       items[intent.list[0]] = intent.list.count - 1
     }
@@ -209,10 +215,10 @@ private struct Turns {
         Issue.record("a read of \(sets(answer)) sets")
         continue
       }
-      let seen = Dictionary(grouping: sets[1].elements) { $0 / 10 }
-      for order in sets[0].elements {
+      let seen = Dictionary(grouping: try integers(sets[1].elements)) { $0 / 10 }
+      for order in try integers(sets[0].elements) {
         let found = seen[order / 10]?.count ?? 0
-        if let expected = items[order], found != expected { torn += 1 }
+        if let expected = items[.integer(order)], found != expected { torn += 1 }
         if found == 0 { torn += 1 }
       }
     }
@@ -235,7 +241,8 @@ private struct Turns {
         continue
       }
       seen += sets[0].elements.count
-      if sets[0].elements.sorted() != sets[1].elements.map({ -$0 }).sorted() { torn += 1 }
+      let indexed = try integers(sets[1].elements).map { Datum.integer(-$0) }
+      if sets[0].elements.sorted() != indexed.sorted() { torn += 1 }
     }
     #expect(seen > 100 && (torn == 0) == kept)
     #expect(turns.done.contains { $0.intent.function == .remove })
@@ -271,7 +278,7 @@ private struct Turns {
     var turns = try Turns(
       LockWorkload.self, [("locks", "1"), ("patience", "1000")], lacks: lacks)
     turns.take(4_000)
-    let tokens = turns.values(.acquire)
+    let tokens = try integers(turns.values(.acquire))
     #expect(tokens.count > 50)
     #expect(tokens.allSatisfy { $0 % 2 == 1 })
     #expect((Set(tokens).count == tokens.count) == exclusive)
@@ -283,7 +290,7 @@ private struct Turns {
     var turns = try Turns(
       LockWorkload.self, [("locks", "1"), ("patience", "2"), ("fencing", "true")])
     turns.take(4_000)
-    let tokens = turns.values(.acquire)
+    let tokens = try integers(turns.values(.acquire))
     let writes = turns.done.filter { $0.intent.function == .write }.map(\.intent.value)
     let steals = zip(tokens, tokens.dropFirst()).count { $1 == $0 + 2 }
     #expect(steals > 0)
@@ -304,7 +311,7 @@ private struct Turns {
     let final = try #require(turns.finalAnswers().first).answer
     #expect(applied.count > 200)
     guard !lacks.contains(.lists) else {
-      #expect((final.value ?? 0) > Value(applied.count))
+      #expect((final.value ?? 0) > .integer(Int64(applied.count)))
       return
     }
     #expect((Set(final.elements).count == final.elements.count) == once)
@@ -338,7 +345,7 @@ private struct Turns {
     let added = turns.done.filter { $0.intent.function == .increment }.map(\.intent.value)
     #expect(added.count > 200 && added.allSatisfy { $0 == 1 })
     let final = try #require(turns.finalAnswers().first?.answer.value)
-    #expect((final == Value(added.count)) == right)
+    #expect((final == .integer(Int64(added.count))) == right)
     let reads = turns.values(.read)
     #expect(!right || reads == reads.sorted())
   }
@@ -366,16 +373,16 @@ private struct Turns {
   @Test func everybodySharesTheElements() throws {
     var turns = try Turns(SharedSetWorkload.self, [("keys", "1"), ("elements", "5")])
     turns.take(2_000)
-    func clients(_ function: Function, _ element: Value) -> Set<Int> {
+    func clients(_ function: Function, _ element: Datum) -> Set<Int> {
       Set(
         turns.done.filter { $0.intent.function == function && $0.intent.value == element }
           .map(\.client))
     }
-    for element in 0..<5 as Range<Value> {
+    for element in (0..<5).map(Datum.integer) {
       #expect(clients(.insert, element) == [0, 1, 2])
       #expect(clients(.remove, element) == [0, 1, 2])
     }
     let last = try #require(turns.finalAnswers().first).answer.elements
-    #expect(Set(last).isSubset(of: 0..<5))
+    #expect(Set(last).isSubset(of: [0, 1, 2, 3, 4]))
   }
 }

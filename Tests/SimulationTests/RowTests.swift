@@ -1,30 +1,36 @@
 // Rows and the event loop's arrays against Swift's own arrays.
 
+import Histories
 import Testing
 
 @testable import Simulation
 
 @Suite struct RowTests {
-  /// On both sides of the width at which a row is allocated, and across it.
-  @Test func sameAsAnArray() {
+  /// On both sides of the width at which a row is allocated, and across it; of integers, and with other types now and then.
+  @Test(arguments: [false, true]) func sameAsAnArray(isMixed: Bool) {
     var random = Random(seed: 1, stream: "row")
-    var (row, plain) = (Row(), [Int64]())
+    var (row, plain) = (Row(), [Datum]())
+    let others: [Datum] = [.null, 0.5, 1.0, "1", .blob([1])]
     for _ in 0..<5_000 {
       let (before, plainBefore) = (row, plain)
-      let new = (0..<random.below(10)).map { _ in Int64(random.below(4)) - 1 }
-      let start = random.below(plain.count + 1)
-      if random.below(3) == 0 {
-        row += Row(new)
-        plain += new
-      } else {
-        let range = start..<start + random.below(plain.count - start + 1)
-        row.replaceSubrange(range, with: new)
-        plain.replaceSubrange(range, with: new)
+      let new = (0..<random.below(10)).map { _ in
+        isMixed && random.below(20) == 0
+          ? random.pick(others) : .integer(Int64(random.below(4)) - 1)
       }
-      if start < plain.count { (row[start], plain[start]) = (.min, .min) }
-      #expect(Array(row) == plain && Array(before) == plainBefore)
-      #expect(Set([row, Row(plain)]).count == 1)
-      #expect((row == before) == (plain == plainBefore))
+      let start = random.below(plain.count + 1)
+      let end = start + random.below(plain.count - start + 1)
+      row = row[..<start] + Row(data: new) + row[end...]
+      plain.replaceSubrange(start..<end, with: new)
+      let facts = [
+        row.data == plain, before.data == plainBefore, Set([row, Row(data: plain)]).count == 1,
+        (row == before) == (plain == plainBefore),
+        (row < before) == plain.lexicographicallyPrecedes(plainBefore),
+        row.starts(with: before) == plain.starts(with: plainBefore),
+        row.isIntegral == plain.allSatisfy { $0.integer != nil },
+        plain.indices.allSatisfy { row[datum: $0] == plain[$0] },
+        plain.indices.allSatisfy { plain[$0].integer == nil || row[$0] == plain[$0].integer },
+      ]
+      #expect(!facts.contains(false), "\(plain)")
     }
   }
 

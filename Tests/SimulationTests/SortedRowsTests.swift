@@ -1,5 +1,6 @@
 // Sorted tables against a plain array with a place for every key, large enough for many blocks.
 
+import Histories
 import Testing
 
 @testable import Simulation
@@ -9,7 +10,7 @@ import Testing
   @Test(arguments: [0..<300, 100..<400, 200..<500, 0..<500] as [Range<Int64>])
   func blocksThatWereEmptiedFillAgain(_ gone: Range<Int64>) {
     var table = SortedRows(Table(0, "t", key: ["a"], columns: []))
-    func keys(from: Int64 = .min) -> [Int64] {
+    func keys(from: Datum = .null) -> [Int64] {
       table.rows(prefix: [], from: from, limit: .max, backwards: false).map { $0[0] }
     }
     let all = Array(Int64(0)..<500)
@@ -17,7 +18,10 @@ import Testing
     for key in gone { table.remove([key]) }
     #expect(keys(from: 250) == all[250...].filter { !gone.contains($0) })
     for key in gone.reversed() { table.put([key], []) }
-    #expect(keys() == all)
+    #expect(keys() == all && keys(from: 498.5) == [499] && keys(from: "a") == [])
+    // The first row that is not of integers moves all.
+    #expect(table.get(Row("a")) == nil && table.exchange(Row("a"), []) == nil)
+    #expect(table.count == 501 && table.remove(Row("a")) == [] && keys() == all)
     #expect(all.allSatisfy { table.get([$0]) == [] })
   }
 
@@ -48,14 +52,15 @@ import Testing
       let rows = plain.indices.compactMap { place in
         plain[place].map { [Int64(place / keys - 1), Int64(place % keys - 1), $0] as Row }
       }
-      let prefix = Row(key.prefix(random.below(3)))
-      let from = random.below(3) == 0 ? Int64.min : draw()
+      let prefix = key[..<random.below(3)]
+      let from = random.below(3) == 0 ? Datum.null : .integer(draw())
       let limit = random.below(3) == 0 ? Int.max : random.below(400)
       let fits = rows.filter {
-        $0.starts(with: prefix) && (prefix.count == 2 || $0[prefix.count] >= from)
+        $0.starts(with: prefix) && (prefix.count == 2 || $0[datum: prefix.count] >= from)
       }
       #expect(
-        table.columns(prefix: prefix) == rows.filter { $0.starts(with: prefix) }.flatMap(\.self))
+        table.columns(prefix: prefix)
+          == rows.filter { $0.starts(with: prefix) }.reduce(into: [], +=))
       for backwards in [false, true] {
         let found = table.rows(prefix: prefix, from: from, limit: limit, backwards: backwards)
         #expect(found == Array((backwards ? fits.reversed() : fits).prefix(limit)))

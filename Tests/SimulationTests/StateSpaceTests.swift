@@ -63,7 +63,7 @@ private struct Tally: Strategy {
 
     private mutating func outcome(_ request: Request, _ node: Node<Message>) -> Outcome {
       guard case .increment(_, let amount, _) = request.operation else {
-        return .ok(.value(sum), nil)
+        return .ok(.value(.integer(sum)), nil)
       }
       if !isCareful || known.insert(request.id).inserted { sum += amount }
       if isDurable { node.store.put(Tally.table, [0], [sum]) }
@@ -91,8 +91,8 @@ private struct Tally: Strategy {
   }
 
   /// The values that reads returned, in the order in which they did.
-  private static func reads(_ conversation: Conversation) -> [Int64?] {
-    conversation.events.compactMap { event -> Int64?? in
+  private static func reads(_ conversation: Conversation) -> [Datum?] {
+    conversation.events.compactMap { event -> Datum?? in
       guard case .answer(_, .ok(.value(let value), _)) = event else { return nil }
       return .some(value)
     }

@@ -10,7 +10,7 @@ import Testing
 private struct Scribe: Strategy {
   static let name = "scribe"
   static let summary = "for tests"
-  static let table = Table(0, "items", key: ["key"], columns: ["value"])
+  static let table = Table(0, "items", key: ["key"], columns: [Column("value", .any)])
 
   init(_ options: inout Options) {}
   init() {}
@@ -32,14 +32,14 @@ private struct Scribe: Strategy {
     mutating func handle(_ request: Request, _ node: inout Node<Message>) {
       switch request.operation {
       case .write(let key, let value):
-        node.store.put(Scribe.table, [Int64(key)], [value])
+        node.store.put(Scribe.table, [Int64(key)], Row(value))
         node.broadcast(Message())
         node.reply(to: request.id, .ok(.done, nil))
       case .increment:
         waiting = request.id
         node.wake(TimerID(1), after: .seconds(1))
       default:
-        let value = node.store.get(Scribe.table, [0])?[0]
+        let value = node.store.get(Scribe.table, [0])?[datum: 0]
         node.reply(to: request.id, .ok(.value(value), nil))
       }
     }
@@ -196,7 +196,7 @@ private final class Notebook: Driver {
       let notebook = Notebook()
       var world = world(notebook, durability: .beforeSync)
       for value in 1...20 {
-        world.request(.write(0, Int64(value)), from: 0, at: Region.ID(0))
+        world.request(.write(0, .integer(Int64(value))), from: 0, at: Region.ID(0))
         world.run(until: world.now + .milliseconds(10))
       }
       #expect(notebook.heard.count == 20)

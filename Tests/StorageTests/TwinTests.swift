@@ -1,6 +1,7 @@
 // The same batches in memory, in SQLite, and in SQLite whose rows are read from memory: the same answers and the same rows
 // after each step.
 
+import Histories
 import Simulation
 import Storage
 import Testing
@@ -76,6 +77,52 @@ import Testing
     #expect(sqlite.integrityCheck() == [])
   }
 
+  @Test func columnsHaveTheirTypesInSQL() throws {
+    let store = try SQLiteStore(schema)
+    store.begin()
+    let data: [Datum] = [.null, 7, 7.5, "7", .blob([0x37])]
+    for (key, datum) in zip(Int64(0)..., data) {
+      store.put(schema.tables[4], [key, 0], Row(datum))
+    }
+    store.put(schema.tables[5], Row("Ada"), [7] + Row(.blob([])))
+    #expect(store.commit())
+    let types = try store.query("SELECT typeof(value) FROM anything").joined()
+    #expect(Array(types) == ["null", "integer", "real", "text", "blob"])
+    #expect(try store.query("SELECT * FROM people") == [["Ada", "7.0", "x''"]])
+  }
+
+  @Test func whatDoesNotFitItsColumnIsToldAndNotConverted() throws {
+    let (register, anything, people) = (schema.tables[0], schema.tables[4], schema.tables[5])
+    let photo = Row(.blob([]))
+    let calls: [(String, (any Store) -> Void)] = [
+      (
+        #""7" for column value of table register, which is of type integer"#,
+        { $0.put(register, [1], Row("7") + [0]) }
+      ),
+      ("0.5 for column key", { _ = $0.get(register, Row(0.5)) }),
+      (
+        "nil for column element of table anything, which is part of its key",
+        { $0.put(anything, [1] + Row(.null), [0]) }
+      ),
+      ("7 for column name", { $0.delete(people, [7]) }),
+      ("7 for column name", { _ = $0.rows(people, from: 7) }),
+      ("nil for column balance", { $0.put(people, Row("Ada"), Row(.null) + photo) }),
+      (
+        "9007199254740993 for column balance", { $0.put(people, Row("Ada"), [1 << 53 + 1] + photo) }
+      ),
+    ]
+    for store: any DurableStore in try [
+      MemoryStore(schema), SQLiteStore(schema), CachedStore(schema),
+    ] {
+      for (words, call) in calls {
+        store.misuse = nil
+        store.begin()
+        call(store)
+        #expect(store.misuse?.hasPrefix("has \(words)") == true && !store.commit(), "\(words)")
+      }
+    }
+  }
+
   @Test func extremes() throws {
     func body(_ store: some DurableStore) -> [[Row]] {
       let table = schema.tables[0]
@@ -91,7 +138,7 @@ import Testing
       #expect(store.last(table) == [.max, .min, .max])
       #expect(store.get(schema.tables[3], [1]) == nil)
       return contents(store) + [
-        [Row(store.columns(of: table, prefix: [0]))], store.rows(table, from: 0, limit: 2),
+        [store.columns(of: table, prefix: [0])], store.rows(table, from: 0, limit: 2),
         store.rows(table, prefix: [0]),
       ]
     }

@@ -13,7 +13,7 @@ import Testing
 private struct Gossip: Strategy {
   static let name = "gossip"
   static let summary = "for tests"
-  static let table = Table(0, "items", key: ["key", "element"], columns: ["count"])
+  static let table = Table(0, "items", key: ["key", Column("element", .any)], columns: ["count"])
 
   init(_ options: inout Options) {}
   func schema(in topology: Topology) -> Schema { Schema(tables: [Self.table], views: []) }
@@ -22,7 +22,7 @@ private struct Gossip: Strategy {
   func makeReplica(for region: Region.ID, in topology: Topology) -> Member { Member() }
 
   enum Message: Payload {
-    case element(Int64, Int64, Request.ID)
+    case element(Int64, Datum, Request.ID)
     case thanks(Request.ID)
     var label: String { if case .element = self { "element" } else { "thanks" } }
     var bytes: Int { 40 }
@@ -37,12 +37,12 @@ private struct Gossip: Strategy {
     mutating func handle(_ request: Request, _ node: inout Node<Message>) {
       switch request.operation {
       case .insert(let key, let element), .remove(let key, let element):
-        node.store.put(Gossip.table, [Int64(key), element], [1])
+        node.store.put(Gossip.table, [Int64(key)] + Row(element), [1])
         waiting[request.id.number] = request.id
         node.broadcast(.element(Int64(key), element, request.id))
       default:
         let rows = node.store.rows(Gossip.table)
-        node.reply(to: request.id, .ok(.values(rows.map { $0[1] }.sorted()), nil))
+        node.reply(to: request.id, .ok(.values(rows.map { $0[datum: 1] }.sorted()), nil))
       }
     }
     mutating func receive(
@@ -50,7 +50,7 @@ private struct Gossip: Strategy {
     ) {
       switch message {
       case .element(let key, let element, let request):
-        node.store.put(Gossip.table, [key, element], [1])
+        node.store.put(Gossip.table, [key] + Row(element), [1])
         node.send(.thanks(request), to: sender)
       case .thanks(let request):
         guard let asked = waiting.removeValue(forKey: request.number) else { return }

@@ -9,7 +9,7 @@ public struct BoardWorkload: Workload {
   public static let guarantees: [Guarantee] = [.list, .noRollback, .converged]
 
   private var boards: KeyChooser
-  private var lastPost: Value = 0
+  private var lastPost: Int64 = 0
   /// The board to which each client has posted, until he has read it.
   private var posted: [Int: Key] = [:]
 
@@ -27,8 +27,8 @@ public struct BoardWorkload: Workload {
     posted[client] = board
     lastPost += 1
     return Intent(
-      function: .append, key: board, value: lastPost,
-      procedure: Procedure(.single(.append(board, lastPost))))
+      function: .append, key: board, value: .integer(lastPost),
+      procedure: Procedure(.single(.append(board, .integer(lastPost)))))
   }
 
   public func finalReads(_ supports: (Operation) -> Bool) -> [Intent] {

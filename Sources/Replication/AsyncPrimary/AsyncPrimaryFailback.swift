@@ -14,7 +14,7 @@ extension AsyncPrimary {
     package var request: Int64
     package var changes: [Change]
     /// What each register held before, by change; nil: it was not there, or it is none.
-    package var replaced: [Int64?]
+    package var replaced: [Datum?]
   }
 }
 
@@ -30,9 +30,8 @@ extension AsyncPrimary.Group {
     store.put(
       plan.failback == .reapply ? Tables.tail : Tables.aside,
       [log.home, place.epoch, place.position, logged.step],
-      [
-        logged.change.kind.rawValue, logged.change.key, logged.change.value,
-        logged.existed ? 1 : 0, logged.previous, logged.client, logged.request,
+      logged.change.row + [logged.existed ? 1 : 0] + Row(logged.previous) + [
+        logged.client, logged.request,
       ])
   }
 
@@ -63,8 +62,8 @@ extension AsyncPrimary.Group {
           AsyncPrimary.Orphan(
             place: place, client: row[9], request: row[10], changes: [], replaced: []))
       }
-      orphans[orphans.count - 1].changes.append(Change(kind, key: row[5], value: row[6]))
-      orphans[orphans.count - 1].replaced.append(kind == .put && row[7] == 1 ? row[8] : nil)
+      orphans[orphans.count - 1].changes.append(Change(kind, key: row[5], value: row[datum: 6]))
+      orphans[orphans.count - 1].replaced.append(kind == .put && row[7] == 1 ? row[datum: 8] : nil)
     }
     return orphans
   }
@@ -75,9 +74,9 @@ extension AsyncPrimary.Group {
       let prefix: Row = [log.home, place.epoch, place.position]
       for row in node.store.rows(Tables.tail, prefix: prefix) {
         if !taken {
-          node.store.put(Tables.aside, Row(row.prefix(4)), Row(row.dropFirst(4)))
+          node.store.put(Tables.aside, row[..<4], row[4...])
         }
-        node.store.delete(Tables.tail, Row(row.prefix(4)))
+        node.store.delete(Tables.tail, row[..<4])
       }
     }
     orphans = countOrphans(node)
@@ -131,9 +130,9 @@ extension AsyncPrimary.Group {
 
   /// Whether every register that it changed holds what it replaced.
   private func fits(_ orphan: AsyncPrimary.Orphan, _ node: Host) -> Bool {
-    var own: [Int64: Int64] = [:]
+    var own: [Int64: Datum] = [:]
     for (change, replaced) in zip(orphan.changes, orphan.replaced) where change.kind == .put {
-      let held = own[change.key] ?? node.store.get(Objects.registers, [change.key])?[0]
+      let held = own[change.key] ?? node.store.get(Objects.registers, [change.key])?[datum: 0]
       if held != replaced { return false }
       own[change.key] = change.value
     }

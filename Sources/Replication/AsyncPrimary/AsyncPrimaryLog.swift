@@ -87,13 +87,15 @@ extension AsyncPrimary {
       let version = Version(place.epoch, place.position)
       for (number, change) in entry.changes.enumerated() {
         let before = Objects.apply(change, version, to: store)
-        store.put(
-          Tables.log, [home, place.position, Int64(number)],
-          [
-            place.epoch, change.kind.rawValue, change.key, change.value, before.existed ? 1 : 0,
-            change.kind == .put ? before.value : before.changed.minor, before.version.minor,
-            entry.client, entry.request, entry.origin.epoch, entry.origin.position,
-          ])
+        var columns: Row = [place.epoch]
+        columns += change.row
+        columns += [before.existed ? 1 : 0]
+        columns += change.kind == .put ? Row(before.value) : [before.changed.minor]
+        columns += [
+          before.version.minor, entry.client, entry.request, entry.origin.epoch,
+          entry.origin.position,
+        ]
+        store.put(Tables.log, [home, place.position, Int64(number)], columns)
       }
       guard entry.origin != .start else { return }
       store.put(
@@ -207,8 +209,8 @@ extension AsyncPrimary {
       before.version = Version(epoch(at: logged.before), logged.before)
       if logged.change.kind == .put {
         before.value = logged.previous
-      } else {
-        before.changed = Version(epoch(at: logged.previous), logged.previous)
+      } else if let changed = logged.previous.integer {
+        before.changed = Version(epoch(at: changed), changed)
       }
       Objects.revert(logged.change, before, in: store)
     }
@@ -220,7 +222,7 @@ extension AsyncPrimary {
     let step: Int64
     let change: Change
     let existed: Bool
-    let previous: Int64
+    let previous: Datum
     let before: Int64
     let client: Int64
     let request: Int64
@@ -230,9 +232,9 @@ extension AsyncPrimary {
       guard let kind = Change.Kind(rawValue: row[4]) else { return nil }
       place = Place(epoch: row[3], position: row[1])
       step = row[2]
-      change = Change(kind, key: row[5], value: row[6])
+      change = Change(kind, key: row[5], value: row[datum: 6])
       existed = row[7] == 1
-      previous = row[8]
+      previous = row[datum: 8]
       before = row[9]
       client = row[10]
       request = row[11]

@@ -113,8 +113,8 @@ extension AsyncPrimary.Group {
 
   private func note(_ request: Request, _ node: Host) {
     guard !request.operation.isReadOnly else { return }
-    var row = client(request.id.client, node)
-    row[0] = max(row[0], request.id.number)
+    let old = client(request.id.client, node)
+    let row = [max(old[0], request.id.number)] + old[1...]
     node.store.put(AsyncPrimary.Tables.clients, [log.home, Int64(request.id.client)], row)
   }
 

@@ -11,7 +11,8 @@ extension AsyncPrimary {
     static let log = Table(
       4, "log", key: ["home", "position", "step"],
       columns: [
-        "epoch", "kind", "key", "value", "hadPrevious", "previous", "before", "client", "request",
+        "epoch", "kind", "key", Column("value", .any), "hadPrevious", Column("previous", .any),
+        "before", "client", "request",
         "originEpoch", "originPosition",
       ])
     /// Where each epoch began: what a PostgreSQL timeline history file says.
@@ -31,8 +32,9 @@ extension AsyncPrimary {
     static let reapplied = Table(
       10, "reapplied", key: ["home", "epoch", "position"], columns: ["into"])
 
-    private static let tailColumns = [
-      "kind", "key", "value", "hadPrevious", "previous", "client", "request",
+    private static let tailColumns: [Column] = [
+      "kind", "key", Column("value", .any), "hadPrevious", Column("previous", .any), "client",
+      "request",
     ]
 
     /// What a snapshot of a home's state consists of.

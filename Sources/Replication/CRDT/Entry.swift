@@ -28,12 +28,15 @@ extension CRDT {
     package let sequence: Int64
     package let kind: Kind
     package let key: Key
-    package let value: Value
+    package let value: Datum
     package let timestamp: HybridClock.Timestamp
     /// All that the origin had delivered when it made this; of its own, all before this.
     package let seen: VersionVector
-    /// What the author alone knew; its data type says what the numbers mean.
-    package var detail: [Int64] = []
+    /// What the author alone knew; its data type says what the columns mean.
+    package var detail: Row = []
+
+    /// The value of an increment or a transfer.
+    var amount: Int64 { value.integer ?? 0 }
 
     var dot: Dot { Dot(origin, sequence) }
 

@@ -192,7 +192,7 @@ extension CRDT {
     /// Makes an update of the region's own, and sends it where operations are exchanged.
     @discardableResult
     mutating func originate(
-      _ kind: Kind, _ key: Key, _ value: Value, detail: [Int64] = [], _ node: inout Node<Message>
+      _ kind: Kind, _ key: Key, _ value: Datum, detail: Row = [], _ node: inout Node<Message>
     ) -> Outcome {
       let sequence = included[region] + 1
       let tick = options.clockResolution.nanoseconds
@@ -202,10 +202,10 @@ extension CRDT {
         origin: region, sequence: sequence, kind: kind, key: key, value: value,
         timestamp: clock.stamp(reading, sequence: sequence), seen: included, detail: detail)
       if let refusal = types.prepare(&entry, on: Rows(node.store)) {
-        if refusal == .notServing { borrow(key, 0 - value, &node) }
+        if refusal == .notServing { borrow(key, 0 - entry.amount, &node) }
         return .fail(refusal)
       }
-      if kind == .boundedIncrement, value < 0 { lenders[key] = nil }
+      if kind == .boundedIncrement, entry.amount < 0 { lenders[key] = nil }
       _ = apply(entry, &node)
       if options.exchange == .operation {
         publish(entry, &node)
@@ -246,7 +246,7 @@ extension CRDT {
 
     /// Asks the richest region for rights to decrements; where that brought nothing, the next: who is cut off looks rich,
     /// since nobody hears what it takes.
-    private mutating func borrow(_ key: Key, _ lacking: Value, _ node: inout Node<Message>) {
+    private mutating func borrow(_ key: Key, _ lacking: Int64, _ node: inout Node<Message>) {
       guard let escrow = types.escrow else { return }
       let asked = lenders[key] ?? []
       let others = node.peers.filter { !asked.contains($0) }
@@ -260,11 +260,11 @@ extension CRDT {
 
     /// Gives a peer some of the region's own rights.
     private mutating func lend(
-      _ amount: Value, of key: Key, to peer: Region.ID, _ node: inout Node<Message>
+      _ amount: Int64, of key: Key, to peer: Region.ID, _ node: inout Node<Message>
     ) {
       guard let gift = types.escrow?.gift(amount, from: region, key, in: node.store), gift > 0
       else { return }
-      originate(.transfer, key, gift, detail: [Int64(peer.raw)], &node)
+      originate(.transfer, key, .integer(gift), detail: [Int64(peer.raw)], &node)
     }
 
     // MARK: Forgetting
@@ -289,11 +289,11 @@ extension CRDT {
   }
 
   /// What an update of a client does.
-  static func kind(of update: Operation) -> (Kind, Key, Value)? {
+  static func kind(of update: Operation) -> (Kind, Key, Datum)? {
     switch update {
     case .write(let key, let value), .compareAndSet(let key, _, let value): (.write, key, value)
-    case .increment(let key, by: let amount, floor: nil): (.increment, key, amount)
-    case .increment(let key, by: let amount, floor: _): (.boundedIncrement, key, amount)
+    case .increment(let key, by: let amount, floor: nil): (.increment, key, .integer(amount))
+    case .increment(let key, by: let amount, floor: _): (.boundedIncrement, key, .integer(amount))
     case .insert(let key, let element): (.insert, key, element)
     case .remove(let key, let element): (.remove, key, element)
     case .append(let key, let element): (.append, key, element)

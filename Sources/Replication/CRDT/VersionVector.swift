@@ -32,6 +32,12 @@ package struct VersionVector: Sendable, Hashable, Codable {
     trim()
   }
 
+  /// From its `components`.
+  init(_ row: Row) {
+    counts = row.withIntegers(Array.init)
+    trim()
+  }
+
   /// How many operations of a region are included.
   package subscript(region: Region.ID) -> Int64 {
     get { region.index < counts.count ? counts[region.index] : 0 }
@@ -77,8 +83,8 @@ package struct VersionVector: Sendable, Hashable, Codable {
   }
 
   /// One number for each of so many regions.
-  package func components(_ regions: Int) -> [Int64] {
-    (0..<regions).map { $0 < counts.count ? counts[$0] : 0 }
+  package func components(_ regions: Int) -> Row {
+    Row((0..<regions).lazy.map { $0 < counts.count ? counts[$0] : 0 })
   }
 
   private mutating func trim() {

@@ -63,7 +63,7 @@ package struct Chain: Strategy {
 
   /// Updates that are not settled yet, as far as this region knows.
   static let updates = Table(
-    4, "updates", key: ["number", "step"], columns: ["kind", "key", "value"])
+    4, "updates", key: ["number", "step"], columns: ["kind", "key", Column("value", .any)])
   /// At the head: the requests that were given numbers.
   static let requests = Table(5, "requests", key: ["client", "number"], columns: ["update"])
   /// Name 0: the last update applied here; 1: the last that is known to be settled.

@@ -167,7 +167,7 @@ package struct ChainMember: Replica, Hashable {
     for (step, change) in update.changes.enumerated() {
       Objects.apply(change, Version(1, applied), to: node.store)
       node.store.put(
-        Chain.updates, [applied, Int64(step)], [change.kind.rawValue, change.key, change.value])
+        Chain.updates, [applied, Int64(step)], change.row)
     }
     guard isTail else {
       clients[applied] = update
@@ -223,7 +223,7 @@ package struct ChainMember: Replica, Hashable {
 
   private func stored(_ number: Int64, _ node: Node<ChainMessage>) -> ChainUpdate {
     let changes = node.store.rows(Chain.updates, prefix: [number]).compactMap { row in
-      Change.Kind(rawValue: row[2]).map { Change($0, key: row[3], value: row[4]) }
+      Change.Kind(rawValue: row[2]).map { Change($0, key: row[3], value: row[datum: 4]) }
     }
     return ChainUpdate(number: number, changes: changes, client: nil)
   }

@@ -131,7 +131,7 @@ extension CommitWait.Member {
 
   mutating func log(
     _ kind: CommitWait.Kind, _ id: Request.ID, _ timestamp: Int64, extra: Int64 = 0,
-    _ operation: Operation?, rowsTaken: [Int64] = [], _ shard: Int, _ node: inout Node<Message>
+    _ operation: Operation?, rowsTaken: Row = [], _ shard: Int, _ node: inout Node<Message>
   ) {
     let record = Raft.Record(
       kind: kind.rawValue, id: id, timestamp: timestamp, extra: extra, operation: operation,

@@ -99,7 +99,7 @@ extension CommitWait {
         Objects.apply(change, version, to: store)
         store.put(
           Tables.versions, [change.key, -record.timestamp, -Int64(step)],
-          [change.kind.rawValue, change.value])
+          [change.kind.rawValue] + Row(change.value))
       }
     }
 
@@ -124,7 +124,7 @@ extension CommitWait {
     static func prepared(_ number: Int64, _ store: any Store) -> Prepared? {
       let rows = store.rows(Tables.prepared, prefix: [number])
       guard let first = rows.first,
-        case .transaction(let steps) = Operation(rows: rows.map { Row($0[5...]) })
+        case .transaction(let steps) = Operation(rows: rows.map { $0[5...] })
       else { return nil }
       return Prepared(
         id: Request.ID(number: number, client: UInt32(truncatingIfNeeded: first[2])),

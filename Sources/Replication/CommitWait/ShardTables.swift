@@ -10,11 +10,11 @@ extension CommitWait {
   enum Tables {
     /// What changed a key when: newest first, as both numbers count down from 0.
     static let versions = Table(
-      7, "versions", key: ["key", "age", "back"], columns: ["kind", "value"])
+      7, "versions", key: ["key", "age", "back"], columns: ["kind", Column("value", .any)])
     /// The steps of transactions that are prepared and not decided, as far as anybody knows here.
     static let prepared = Table(
       8, "prepared", key: ["number", "step"],
-      columns: ["client", "timestamp", "coordinator", "code", "key", "value", "extra"])
+      columns: ["client", "timestamp", "coordinator", "code"] + Operation.columns)
     /// What came of transactions: the timestamp, or 0 and why not.
     static let outcomes = Table(9, "outcomes", key: ["number"], columns: ["timestamp", "reason"])
     /// How far timestamps have come: 0, the newest in the log; 1, the newest that changed anything.
@@ -78,12 +78,12 @@ extension CommitWait {
 
     func get(_ table: Table, _ key: Row) -> Row? { store.get(outer(table), key) }
     func put(_ table: Table, _ key: Row, _ columns: Row) { store.put(outer(table), key, columns) }
-    func columns(of table: Table, prefix: Row) -> [Int64] {
+    func columns(of table: Table, prefix: Row) -> Row {
       store.columns(of: outer(table), prefix: prefix)
     }
     func delete(_ table: Table, _ key: Row) { store.delete(outer(table), key) }
     func rows(
-      _ table: Table, prefix: Row, from: Int64, limit: Int, backwards: Bool
+      _ table: Table, prefix: Row, from: Datum, limit: Int, backwards: Bool
     ) -> [Row] {
       store.rows(outer(table), prefix: prefix, from: from, limit: limit, backwards: backwards)
     }

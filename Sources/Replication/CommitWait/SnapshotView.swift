@@ -34,15 +34,16 @@ extension CommitWait {
       guard let past = newest(key[0], in: shardStore, where: { ($0 == .put) == isRegister }) else {
         return nil
       }
-      return isRegister ? [past[4], -past[1], 0] : [-past[1], 0]
+      return isRegister ? past[4...4] + [-past[1], 0] : [-past[1], 0]
     }
 
     func rows(
-      _ table: Table, prefix: Row, from: Int64, limit: Int, backwards: Bool
+      _ table: Table, prefix: Row, from: Datum, limit: Int, backwards: Bool
     ) -> [Row] {
       // The limit is of the rows that there were then.
       let then = rows(table, of: prefix[0]).filter {
-        $0.starts(with: prefix) && (prefix.count == table.key.count || $0[prefix.count] >= from)
+        $0.starts(with: prefix)
+          && (prefix.count == table.key.count || $0[datum: prefix.count] >= from)
       }
       return Array((backwards ? then.reversed() : then).prefix(limit))
     }
@@ -60,15 +61,15 @@ extension CommitWait {
 
     /// The elements that a set had, from all its versions.
     private func elements(of key: Int64, in shardStore: ShardStore) -> [Row] {
-      var elements: [Int64: Int64] = [:]
+      var elements: [Datum: Int64] = [:]
       for row in shardStore.rows(Tables.versions, prefix: [key], from: -timestamp).reversed() {
         switch Change.Kind(rawValue: row[3]) {
-        case .insert: elements[row[4]] = -row[1]
-        case .remove: elements[row[4]] = nil
+        case .insert: elements[row[datum: 4]] = -row[1]
+        case .remove: elements[row[datum: 4]] = nil
         case .put, .append, .nothing, nil: break
         }
       }
-      return elements.map { [key, $0.key, $0.value, 0] }.sorted { $0[1] < $1[1] }
+      return elements.map { [key] + Row($0.key) + [$0.value, 0] }.sorted()
     }
 
     /// The newest version of a key then, of those kinds.

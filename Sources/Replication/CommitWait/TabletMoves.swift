@@ -172,7 +172,7 @@ extension CommitWait.Member {
     shards[shard].leadership?.given = max(given, tablet.at)
     log(
       .arrive, name(tablet.tablet), tablet.at, extra: Int64(tablet.from), nil,
-      rowsTaken: tablet.rows.flatMap { $0 }, shard, &node)
+      rowsTaken: tablet.rows.reduce(into: [], +=), shard, &node)
   }
 
   private func name(_ tablet: Int) -> Request.ID { Request.ID(number: Int64(tablet), client: 0) }

@@ -16,7 +16,7 @@ public struct Attempt {
   /// An attempt on the data of a region.
   public init(_ store: any Store) { self.store = store }
 
-  /// The answer; nil if a condition failed.
+  /// The answer; nil if a condition failed, or what is added to is no integer.
   public mutating func perform(_ operation: Operation) -> Answer? {
     switch operation {
     case .read(let key, .set):
@@ -31,10 +31,11 @@ public struct Attempt {
       guard value(of: Int64(key)) == expected else { return nil }
       stage(.put, key, new)
     case .increment(let key, let amount, let floor):
-      let (sum, overflow) = (value(of: Int64(key)) ?? 0).addingReportingOverflow(amount)
+      guard let count = (value(of: Int64(key)) ?? 0).integer else { return nil }
+      let (sum, overflow) = count.addingReportingOverflow(amount)
       if overflow { return nil }
       if let floor, sum < floor { return nil }
-      stage(.put, key, sum)
+      stage(.put, key, .integer(sum))
     case .insert(let key, let element):
       stage(.insert, key, element)
     case .remove(let key, let element):
@@ -52,24 +53,24 @@ public struct Attempt {
     return .done
   }
 
-  private mutating func stage(_ kind: Change.Kind, _ key: Key, _ value: Int64) {
+  private mutating func stage(_ kind: Change.Kind, _ key: Key, _ value: Datum) {
     changes.append(Change(kind, key: Int64(key), value: value))
   }
 
-  private mutating func value(of key: Int64) -> Value? {
+  private mutating func value(of key: Int64) -> Datum? {
     if let own = changes.last(where: { $0.kind == .put && $0.key == key }) { return own.value }
     guard let row = store.get(Objects.registers, [key]) else { return nil }
     see(row[1], row[2])
-    return row[0]
+    return row[datum: 0]
   }
 
   /// One column of rows that stand one after another.
-  private func column(_ column: Int, of rows: [Int64], _ table: Table) -> [Value] {
+  private func column(_ column: Int, of rows: Row, _ table: Table) -> [Datum] {
     let width = table.width
-    return (0..<rows.count / width).map { rows[$0 * width + column] }
+    return (0..<rows.count / width).map { rows[datum: $0 * width + column] }
   }
 
-  private mutating func elements(of key: Int64) -> [Value] {
+  private mutating func elements(of key: Int64) -> [Datum] {
     if let row = store.get(Objects.sets, [key]) { see(row[0], row[1]) }
     var elements = column(1, of: store.columns(of: Objects.members, prefix: [key]), Objects.members)
     for own in changes where own.key == key {
@@ -82,10 +83,10 @@ public struct Attempt {
     return elements
   }
 
-  private mutating func list(of key: Int64) -> [Value] {
+  private mutating func list(of key: Int64) -> [Datum] {
     let rows = store.columns(of: Objects.lists, prefix: [key])
     // A row ends with its version.
-    if !rows.isEmpty { see(rows[rows.count - 2], rows[rows.count - 1]) }
+    if rows.count > 0 { see(rows[rows.count - 2], rows[rows.count - 1]) }
     return column(2, of: rows, Objects.lists)
       + changes.filter { $0.kind == .append && $0.key == key }.map(\.value)
   }

@@ -27,27 +27,30 @@ public struct Change: Sendable, Hashable, Codable {
   /// To which object.
   public var key: Int64
   /// With what: the new value, the element.
-  public var value: Int64
+  public var value: Datum
 
-  public init(_ kind: Kind, key: Int64 = 0, value: Int64 = 0) {
+  public init(_ kind: Kind, key: Int64 = 0, value: Datum = 0) {
     self.kind = kind
     self.key = key
     self.value = value
   }
+
+  /// Kind, key and value, as logs keep them.
+  var row: Row { [kind.rawValue, key] + Row(value) }
 }
 
 /// The tables of all objects, and what changes do to them.
 public enum Objects {
   /// Registers and counters.
   package static let registers = Table(
-    0, "registers", key: ["key"], columns: ["value", "major", "minor"])
+    0, "registers", key: ["key"], columns: [Column("value", .any), "major", "minor"])
   /// The elements that a set holds.
   package static let members = Table(
-    1, "members", key: ["key", "element"], columns: ["major", "minor"])
+    1, "members", key: ["key", Column("element", .any)], columns: ["major", "minor"])
   /// When a set was last changed, be it by a removal.
   package static let sets = Table(2, "sets", key: ["key"], columns: ["major", "minor"])
   package static let lists = Table(
-    3, "lists", key: ["key", "place"], columns: ["element", "major", "minor"])
+    3, "lists", key: ["key", "place"], columns: [Column("element", .any), "major", "minor"])
 
   /// A strategy's schema begins with these; its own tables follow, from ordinal `tables.count` on.
   public static let tables = [registers, members, sets, lists]
@@ -63,7 +66,7 @@ public enum Objects {
     /// Whether the row was there.
     public var existed = false
     /// The register's value before.
-    public var value: Int64 = 0
+    public var value: Datum = 0
     /// The version that wrote the row before.
     public var version = Version(0, 0)
     /// The version that last changed the set before; (0, 0): none.
@@ -85,12 +88,13 @@ public enum Objects {
     case .put:
       if let row = store.get(registers, [change.key]) {
         displaced.existed = true
-        displaced.value = row[0]
+        displaced.value = row[datum: 0]
         displaced.version = Version(row[1], row[2])
       }
-      store.put(registers, [change.key], [change.value] + stamp)
+      store.put(registers, [change.key], Row(change.value) + stamp)
     case .insert, .remove:
-      if let row = store.get(members, [change.key, change.value]) {
+      let member = [change.key] + Row(change.value)
+      if let row = store.get(members, member) {
         displaced.existed = true
         displaced.version = Version(row[0], row[1])
       }
@@ -98,28 +102,26 @@ public enum Objects {
         displaced.changed = Version(row[0], row[1])
       }
       if change.kind == .insert {
-        store.put(members, [change.key, change.value], stamp)
+        store.put(members, member, stamp)
       } else {
-        store.delete(members, [change.key, change.value])
+        store.delete(members, member)
       }
       store.put(sets, [change.key], stamp)
     case .append:
       let place = (store.last(lists, prefix: [change.key])?[1] ?? 0) + 1
-      store.put(lists, [change.key, place], [change.value] + stamp)
+      store.put(lists, [change.key, place], Row(change.value) + stamp)
     }
     return displaced
   }
 
   /// The newest version that changed any object of a key; (0, 0) if none did.
   package static func lastChange(of key: Int64, in store: any Store) -> Version {
-    let stamps = [
-      store.get(registers, [key])?.suffix(2), store.get(sets, [key])?.suffix(2),
-      store.last(lists, prefix: [key])?.suffix(2),
-    ]
-    return stamps.compactMap { stamp in
-      stamp.flatMap { row in row.first.map { Version($0, row.last ?? 0) } }
-    }.max() ?? Version(0, 0)
+    [store.get(registers, [key]), store.get(sets, [key]), store.last(lists, prefix: [key])]
+      .compactMap { $0.map(version) }.max() ?? Version(0, 0)
   }
+
+  /// The version that a row of any of these tables ends with.
+  static func version(of row: Row) -> Version { Version(row[row.count - 2], row[row.count - 1]) }
 
   /// Takes back the last change that was applied and not yet taken back.
   public static func revert(_ change: Change, _ displaced: Displaced, in store: any Store) {
@@ -128,15 +130,16 @@ public enum Objects {
     case .nothing: break
     case .put:
       if displaced.existed {
-        store.put(registers, [change.key], [displaced.value] + before)
+        store.put(registers, [change.key], Row(displaced.value) + before)
       } else {
         store.delete(registers, [change.key])
       }
     case .insert, .remove:
+      let member = [change.key] + Row(change.value)
       if displaced.existed {
-        store.put(members, [change.key, change.value], before)
+        store.put(members, member, before)
       } else {
-        store.delete(members, [change.key, change.value])
+        store.delete(members, member)
       }
       if displaced.changed == Version(0, 0) {
         store.delete(sets, [change.key])

@@ -1,6 +1,7 @@
 // Changes to a store that the store does not get: another state of the same database to read from, made
 // of the difference alone. A past state is the present one with the newest changes taken back.
 
+import Histories
 import Simulation
 
 /// A store seen through changes of its own.
@@ -30,12 +31,12 @@ final class Overlay: Store {
   }
 
   func rows(
-    _ table: Table, prefix: Row, from: Int64, limit: Int, backwards: Bool
+    _ table: Table, prefix: Row, from: Datum, limit: Int, backwards: Bool
   ) -> [Row] {
     // Keys are unique, so the order in which the dictionary gives them is sorted away.
     let own = rows.filter { place, _ in
       place.table == table.ordinal && place.key.starts(with: prefix)
-        && (place.key.count == prefix.count || place.key[prefix.count] >= from)
+        && (place.key.count == prefix.count || place.key[datum: prefix.count] >= from)
     }
     if own.isEmpty {
       return base.rows(table, prefix: prefix, from: from, limit: limit, backwards: backwards)
@@ -46,7 +47,7 @@ final class Overlay: Store {
     for (place, columns) in own {
       if let columns { found.append(place.key + columns) }
     }
-    found.sort { $0.lexicographicallyPrecedes($1) }
+    found.sort()
     return Array((backwards ? found.reversed() : found).prefix(limit))
   }
 }

@@ -1,4 +1,4 @@
-// How many records each strategy's messages carry the contents of. A testbed's values are eight bytes; the
+// How many records each strategy's messages carry the contents of. A value counts as eight bytes, whatever its type; the
 // workload's `record` says how large the real ones are, and each that travels adds that to the wire.
 
 import Histories
@@ -11,7 +11,7 @@ extension Change {
 
 extension StateTransfer.Piece {
   /// Rows of objects; the others are bookkeeping.
-  var records: Int { rows.count { ($0.first ?? .max) < Int64(Objects.tables.count) } }
+  var records: Int { rows.count { $0[0] < Int64(Objects.tables.count) } }
 }
 
 extension AsyncPrimary.Envelope {

@@ -31,21 +31,20 @@ enum StateRows {
   static func put(_ rows: [Row], of tables: [Table], in store: any Store) {
     for row in rows {
       guard let table = tables.first(where: { Int64($0.ordinal) == row[0] }) else { continue }
-      let key = Row(row.dropFirst().prefix(table.key.count))
-      store.put(table, key, Row(row.dropFirst(1 + table.key.count)))
+      store.put(table, table.key(of: row[1...]), table.columns(of: row[1...]))
     }
   }
 
   /// Copied rows that were written one after the other; a number that is no table's ends them.
-  static func split(_ numbers: [Int64], of tables: [Table]) -> [Row] {
+  static func split(_ columns: Row, of tables: [Table]) -> [Row] {
     var rows: [Row] = []
     var start = 0
-    while start < numbers.count,
-      let table = tables.first(where: { Int64($0.ordinal) == numbers[start] })
+    while start < columns.count,
+      let table = tables.first(where: { Int64($0.ordinal) == columns[start] })
     {
       let end = start + 1 + table.key.count + table.columns.count
-      guard end <= numbers.count else { break }
-      rows.append(Row(numbers[start..<end]))
+      guard end <= columns.count else { break }
+      rows.append(columns[start..<end])
       start = end
     }
     return rows

@@ -23,14 +23,17 @@ struct CellName: Hashable, Sendable, Codable {
   var type: CellType
   var key: Key
   /// 0 for a register.
-  var element: Value
+  var element: Datum
 
   static func register(_ key: Key) -> CellName { CellName(type: .register, key: key, element: 0) }
+
+  /// As the key of a row.
+  var row: Row { [type.rawValue, Int64(key)] + Row(element) }
 
   /// Cells spread over ranges of hashed names: which place among all 2^64.
   var hash: UInt64 {
     var digest = Digest()
-    digest.mix([type.rawValue, Int64(key), element])
+    digest.mix(row)
     return digest.short
   }
 }
@@ -38,7 +41,7 @@ struct CellName: Hashable, Sendable, Codable {
 /// A write of a cell: a register's value; 1 or 0 for an element that is in or out.
 struct Cell: Hashable, Sendable, Codable {
   var name: CellName
-  var value: Value
+  var value: Datum
   var version: Version
   /// Siblings: the dots that its author had seen. Consensus: by region, the last operation that the
   /// value includes. Otherwise nothing.
@@ -68,9 +71,7 @@ struct Cell: Hashable, Sendable, Codable {
   /// For Merkle trees: equal for equal writes, and else hardly ever.
   var hash: UInt64 {
     var digest = Digest()
-    digest.mix([
-      name.type.rawValue, Int64(name.key), name.element, value, version.major, version.minor,
-    ])
+    digest.mix(name.row + Row(value) + [version.major, version.minor])
     return digest.short
   }
 }

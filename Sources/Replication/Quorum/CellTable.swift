@@ -18,25 +18,26 @@ final class CellTable: Sendable {
 
   /// - Parameter tracksPasts: Whether rows have `seen` columns.
   init(
-    _ ordinal: Int, _ name: String, prefix: [String] = [], extra: [String] = [],
+    _ ordinal: Int, _ name: String, prefix: [Column] = [], extra: [Column] = [],
     _ conflicts: Conflicts, tracksPasts: Bool, in topology: Topology
   ) {
     self.conflicts = conflicts
     regions = tracksPasts ? topology.count : 0
     prefixes = prefix.count
     extras = extra.count
-    let seen = (0..<regions).map { "seen_\($0)" }
-    let key = prefix + ["type", "key", "element"]
-    let version = ["major", "minor"]
+    let seen = (0..<regions).map { Column("seen_\($0)", .integer) }
+    let key = prefix + ["type", "key", Column("element", .any)]
+    let version: [Column] = ["major", "minor"]
+    let value = Column("value", .any)
     table =
       conflicts == .siblings
-      ? Table(ordinal, name, key: key + version, columns: ["value"] + seen + extra)
-      : Table(ordinal, name, key: key, columns: ["value"] + version + seen + extra)
+      ? Table(ordinal, name, key: key + version, columns: [value] + seen + extra)
+      : Table(ordinal, name, key: key, columns: [value] + version + seen + extra)
   }
 
   /// The writes of one cell, or with `element` nil of all cells of the key's set.
   func cells(
-    _ type: CellType, _ key: Key, _ element: Value?, prefix: Row = [], in store: any Store
+    _ type: CellType, _ key: Key, _ element: Datum?, prefix: Row = [], in store: any Store
   ) -> [Cell] {
     var name = prefix
     name.append(type.rawValue)
@@ -46,20 +47,27 @@ final class CellTable: Sendable {
         let name = CellName(type: type, key: key, element: element)
         return winner(name, prefix: prefix, in: store).map { [$0] } ?? []
       }
-      name.append(element)
+      name += Row(element)
     }
-    let width = table.width
-    return store.columns(of: table, prefix: name).withUnsafeBufferPointer { all in
-      (0..<all.count / width).map { cell(UnsafeBufferPointer(rebasing: all[($0 * width)...])) }
+    let (all, width) = (store.columns(of: table, prefix: name), table.width)
+    guard all.isIntegral else {
+      return (0..<all.count / width).map { cell(all[$0 * width..<($0 + 1) * width]) }
+    }
+    // Whole sets are read for each operation on them.
+    return all.withIntegers { all in
+      (0..<all.count / width).map { row in
+        cell(integer: { all[row * width + $0] }, datum: { .integer(all[row * width + $0]) })
+      }
     }
   }
 
   /// The one write of a cell where the last writer wins.
   private func winner(_ name: CellName, prefix: Row, in store: any Store) -> Cell? {
-    store.get(table, key(name, prefix))?.withColumns { own in
-      precondition(own.count == 3 + regions + extras)
-      return Cell(
-        name: name, value: own[0], version: Version(own[1], own[2]), seen: seen(own, from: 3))
+    store.get(table, key(name, prefix)).map { own in
+      Cell(
+        name: name, value: own[datum: 0], version: Version(own[1], own[2]),
+        seen: seen { own[3 + $0] }
+      )
     }
   }
 
@@ -97,43 +105,38 @@ final class CellTable: Sendable {
   /// A row's key.
   func key(_ cell: Cell, _ prefix: Row = []) -> Row {
     var key = key(cell.name, prefix)
-    if conflicts == .siblings { key += [cell.version.major, cell.version.minor] as Row }
+    if conflicts == .siblings { key += [cell.version.major, cell.version.minor] }
     return key
   }
 
   private func key(_ name: CellName, _ prefix: Row) -> Row {
-    let own: Row = [name.type.rawValue, Int64(name.key), name.element]
-    return prefixes == 0 ? own : prefix + own
+    prefixes == 0 ? name.row : prefix + name.row
   }
 
   private func columns(_ cell: Cell, _ extra: Row) -> Row {
-    var own: Row =
-      conflicts == .siblings ? [cell.value] : [cell.value, cell.version.major, cell.version.minor]
+    var own = Row(cell.value)
+    if conflicts != .siblings { own += [cell.version.major, cell.version.minor] }
     for region in 0..<regions { own.append(cell.seen[Region.ID(region)]) }
     return extras == 0 ? own : own + extra
   }
 
   /// The cell of a whole row.
-  func cell(_ row: Row) -> Cell {
-    precondition(row.count == table.width)
-    return row.withColumns { cell($0) }
-  }
+  func cell(_ row: Row) -> Cell { cell(integer: { row[$0] }, datum: { row[datum: $0] }) }
 
-  /// The cell of the whole row that some columns begin with.
-  @inline(__always) private func cell(_ row: UnsafeBufferPointer<Int64>) -> Cell {
-    let own = UnsafeBufferPointer(rebasing: row[prefixes...])
+  /// The same, by what gives its columns.
+  @inline(__always) private func cell(integer: (Int) -> Int64, datum: (Int) -> Datum) -> Cell {
+    let own = prefixes
     let name = CellName(
-      type: CellType(rawValue: own[0]) ?? .register, key: Key(truncatingIfNeeded: own[1]),
-      element: own[2])
-    let (value, version) =
-      conflicts == .siblings ? (own[5], Version(own[3], own[4])) : (own[3], Version(own[4], own[5]))
-    return Cell(name: name, value: value, version: version, seen: seen(own, from: 6))
+      type: CellType(rawValue: integer(own)) ?? .register,
+      key: Key(truncatingIfNeeded: integer(own + 1)), element: datum(own + 2))
+    let (value, version) = conflicts == .siblings ? (own + 5, own + 3) : (own + 3, own + 4)
+    return Cell(
+      name: name, value: datum(value), version: Version(integer(version), integer(version + 1)),
+      seen: seen { integer(own + 6 + $0) })
   }
 
-  @inline(__always) private func seen(_ row: UnsafeBufferPointer<Int64>, from start: Int)
-    -> VersionVector
-  {
-    regions > 0 ? VersionVector(row[start..<start + regions]) : VersionVector()
+  @inline(__always) private func seen(_ count: (Int) -> Int64) -> VersionVector {
+    regions > 0 ? VersionVector((0..<regions).map(count)) : VersionVector()
   }
 }
 
@@ -158,8 +161,11 @@ struct QuorumTables: Sendable {
       tracksPasts: tracksPasts, in: topology)
     ballots = Table(
       4, "ballots", key: ["key"],
-      columns: ["promised_major", "promised_minor", "accepted_major", "accepted_minor", "value"]
-        + topology.ids.map { "seen_\($0.raw)" })
+      columns: [
+        "promised_major", "promised_minor", "accepted_major", "accepted_minor",
+        Column("value", .any),
+      ]
+        + topology.ids.map { Column("seen_\($0.raw)", .integer) })
   }
 
   func schema(hasConsensus: Bool) -> Schema {

@@ -44,7 +44,7 @@ extension QuorumReplica {
     guard let row = store.get(tables.ballots, [Int64(key)]) else { return memory }
     memory.promised = Version(row[0], row[1])
     let accepted = Cell(
-      name: .register(key), value: row[4], version: Version(row[2], row[3]),
+      name: .register(key), value: row[datum: 4], version: Version(row[2], row[3]),
       seen: VersionVector(row[5...]))
     if accepted.version > memory.chosen?.version ?? .initial { memory.accepted = accepted }
     return memory
@@ -55,10 +55,9 @@ extension QuorumReplica {
     let version = accepted?.version ?? .initial
     store.put(
       tables.ballots, [Int64(key)],
-      [
-        memory.promised.major, memory.promised.minor, version.major, version.minor,
-        accepted?.value ?? 0,
-      ] + (accepted?.seen ?? VersionVector()).components(topology.count))
+      [memory.promised.major, memory.promised.minor, version.major, version.minor]
+        + Row(accepted?.value ?? 0) + (accepted?.seen ?? VersionVector()).components(topology.count)
+    )
   }
 
   /// Promises to accept nothing below a ballot, unless a higher one has that promise already.

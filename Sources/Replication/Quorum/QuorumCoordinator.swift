@@ -22,7 +22,7 @@ struct Pending: Sendable, Hashable {
   let giveUpAt: Instant
   var phase = Phase.reading
   /// The value to write once the reading is over; nil for a read.
-  var value: Value?
+  var value: Datum?
   /// What the client hears once enough regions have stored the cells.
   var outcome = Outcome.ok(.done, nil)
   /// Whether what is written is new; else it is what a read found, written back.
@@ -74,7 +74,7 @@ struct Pending: Sendable, Hashable {
 extension QuorumReplica {
   /// A client asks for something that needs no consensus.
   mutating func coordinate(_ request: Request, _ node: inout Node<QuorumMessage>) {
-    let (type, key, element, value): (CellType, Key, Value?, Value?)
+    let (type, key, element, value): (CellType, Key, Datum?, Datum?)
     switch request.operation {
     case .read(let name, .set): (type, key, element, value) = (.element, name, nil, nil)
     case .read(let name, _): (type, key, element, value) = (.register, name, 0, nil)
@@ -105,7 +105,7 @@ extension QuorumReplica {
 
   /// Gives a write its version.
   private mutating func startWriting(
-    _ value: Value, _ operation: inout Pending, _ node: inout Node<QuorumMessage>
+    _ value: Datum, _ operation: inout Pending, _ node: inout Node<QuorumMessage>
   ) {
     let question = operation.question
     let name = CellName(type: question.type, key: question.key, element: question.element ?? 0)
@@ -236,7 +236,7 @@ extension QuorumReplica {
       return .ok(.value(cells.first?.value), version)
     case .element:
       // Sorted by element; of siblings, one that says it is in is enough.
-      var elements: [Value] = []
+      var elements: [Datum] = []
       for cell in cells where cell.value == 1 && elements.last != cell.name.element {
         elements.append(cell.name.element)
       }

@@ -30,7 +30,7 @@ package struct QuorumMessage: Payload {
   struct Question: Sendable, Hashable, Codable {
     let type: CellType
     let key: Key
-    let element: Value?
+    let element: Datum?
   }
 
   package var label: String {

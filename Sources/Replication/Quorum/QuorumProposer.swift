@@ -70,15 +70,16 @@ struct Proposal: Sendable, Hashable {
   var isLooking: Bool { ballot == .initial }
 
   /// The new value, nil if the operation changes nothing; and what the client hears.
-  func apply(to value: Value?) -> (value: Value?, outcome: Outcome) {
+  func apply(to value: Datum?) -> (value: Datum?, outcome: Outcome) {
     switch request.operation {
     case .write(_, let new): return (new, .ok(.done, nil))
     case .compareAndSet(_, let expected, let new):
       return value == expected ? (new, .ok(.done, nil)) : (nil, .fail(.conditionFailed))
     case .increment(_, let amount, let floor):
-      let (sum, overflow) = (value ?? 0).addingReportingOverflow(amount)
+      guard let count = (value ?? 0).integer else { return (nil, .fail(.conditionFailed)) }
+      let (sum, overflow) = count.addingReportingOverflow(amount)
       let isBelow = floor.map { sum < $0 } ?? false
-      return overflow || isBelow ? (nil, .fail(.conditionFailed)) : (sum, .ok(.done, nil))
+      return overflow || isBelow ? (nil, .fail(.conditionFailed)) : (.integer(sum), .ok(.done, nil))
     default: return (nil, .ok(.value(value), nil))
     }
   }

@@ -17,7 +17,7 @@ import Simulation
 
 extension QuorumReplica {
   /// A write with its dot.
-  func dotted(_ name: CellName, _ value: Value, _ own: [Cell], _ client: UInt32) -> Cell {
+  func dotted(_ name: CellName, _ value: Datum, _ own: [Cell], _ client: UInt32) -> Cell {
     let known = own.reduce(0) { max($0, $1.past[region]) }
     var seen = VersionVector()
     if name.type == .register, strategy.context == .client {

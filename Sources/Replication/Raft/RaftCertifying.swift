@@ -31,7 +31,7 @@ extension Raft {
     var rows: [Row] {
       let head: Row = [Code.writeSet.rawValue, 0, snapshot, Int64(observed.count + changes.count)]
       return [head] + observed.map { [Code.observed.rawValue, $0, 0, 0] }
-        + changes.map { [Code.change.rawValue, $0.key, $0.value, $0.kind.rawValue] }
+        + changes.map { [Code.change.rawValue, $0.key] + Row($0.value) + [$0.kind.rawValue] }
     }
 
     init(id: Request.ID, snapshot: Int64, observed: [Int64], changes: [Change]) {
@@ -49,7 +49,7 @@ extension Raft {
         if row[0] == Code.observed.rawValue {
           observed.append(row[1])
         } else if let kind = Change.Kind(rawValue: row[3]) {
-          changes.append(Change(kind, key: row[1], value: row[2]))
+          changes.append(Change(kind, key: row[1], value: row[datum: 2]))
         } else {
           return nil
         }

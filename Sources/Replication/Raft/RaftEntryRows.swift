@@ -1,4 +1,4 @@
-// Entries as rows of whole numbers. What is logged is what the client asked, not what it came to:
+// Entries as rows. What is logged is what the client asked, not what it came to:
 // every region carries it out itself when it is committed, and they all decide alike (Ongaro,
 // "Consensus: Bridging Theory and Practice", section 2.1, replicated state machines).
 
@@ -67,7 +67,7 @@ extension Raft.Entry {
         content = .request(Request(id: id, operation: operation))
         return
       }
-      let own = rows.map { Row($0[3...6]) }
+      let own = rows.map { $0[3...6] }
       if code == .writeSet {
         guard let writeSet = Raft.WriteSet(id, rows: own) else { return nil }
         content = .writeSet(writeSet)
@@ -83,6 +83,9 @@ extension Raft.Entry {
 }
 
 extension Operation {
+  /// What follows the code in its rows. A record's rows lie in them three columns at a time, so a key's may be of any type.
+  static let columns = ["key", "value", "extra"].map { Column($0, .any) }
+
   /// How many `rows` it makes.
   var rowCount: Int {
     guard case .transaction(let steps) = self else { return 1 }
@@ -98,40 +101,39 @@ extension Operation {
     case .read(let key, .list): [row(.readList, key)]
     case .write(let key, let value): [row(.write, key, value)]
     case .compareAndSet(let key, let expected, let new): [row(.compareAndSet, key, new, expected)]
-    case .increment(let key, let amount, nil): [row(.increment, key, amount)]
+    case .increment(let key, let amount, nil): [row(.increment, key, .integer(amount))]
     case .increment(let key, let amount, let floor?):
-      [row(.incrementAboveFloor, key, amount, floor)]
+      [row(.incrementAboveFloor, key, .integer(amount), .integer(floor))]
     case .insert(let key, let element): [row(.insert, key, element)]
     case .remove(let key, let element): [row(.remove, key, element)]
     case .append(let key, let element): [row(.append, key, element)]
     case .transaction(let steps):
-      [row(.transaction, 0, Int64(steps.count))] + steps.flatMap(\.rows)
+      [row(.transaction, 0, .integer(Int64(steps.count)))] + steps.flatMap(\.rows)
     }
   }
 
   private func row(
-    _ code: Raft.Code, _ key: Key, _ value: Int64 = 0, _ extra: Int64 = 0
+    _ code: Raft.Code, _ key: Key, _ value: Datum = 0, _ extra: Datum = 0
   ) -> Row {
-    [code.rawValue, Int64(key), value, extra]
+    [code.rawValue, Int64(key)] + Row(value) + Row(extra)
   }
 
   init?(rows: [Row]) {
     guard let first = rows.first else { return nil }
     guard first[0] == Raft.Code.transaction.rawValue else {
-      self.init(row: first[...])
+      self.init(row: first)
       return
     }
-    let steps = rows.dropFirst().compactMap { Operation(row: $0[...]) }
+    let steps = rows.dropFirst().compactMap { Operation(row: $0) }
     guard steps.count == first[2] else { return nil }
     self = .transaction(steps)
   }
 
   /// One that is a single row.
-  init?(row: Slice<Row>) {
-    let start = row.startIndex
-    guard let code = Raft.Code(rawValue: row[start]) else { return nil }
-    let key = Key(truncatingIfNeeded: row[start + 1])
-    let (value, extra) = (row[start + 2], row[start + 3])
+  init?(row: Row) {
+    guard let code = Raft.Code(rawValue: row[0]) else { return nil }
+    let key = Key(truncatingIfNeeded: row[1])
+    let (value, extra) = (row[datum: 2], row[datum: 3])
     switch code {
     case .nothing, .configuration, .transaction, .writeSet, .observed, .change, .record, .rows:
       return nil
@@ -141,8 +143,8 @@ extension Operation {
     case .readList: self = .read(key, .list)
     case .write: self = .write(key, value)
     case .compareAndSet: self = .compareAndSet(key, expected: extra, new: value)
-    case .increment: self = .increment(key, by: value, floor: nil)
-    case .incrementAboveFloor: self = .increment(key, by: value, floor: extra)
+    case .increment: self = .increment(key, by: row[2], floor: nil)
+    case .incrementAboveFloor: self = .increment(key, by: row[2], floor: row[3])
     case .insert: self = .insert(key, value)
     case .remove: self = .remove(key, value)
     case .append: self = .append(key, value)

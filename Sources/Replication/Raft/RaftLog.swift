@@ -12,7 +12,7 @@ extension Raft {
   enum Tables {
     static let log = Table(
       4, "log", key: ["position", "step"],
-      columns: ["term", "code", "key", "value", "extra", "client", "number"])
+      columns: ["term", "code"] + Operation.columns + ["client", "number"])
     /// The newest request of each client that was carried out, and by which entry (section 6.3).
     static let sessions = Table(5, "sessions", key: ["client"], columns: ["number", "position"])
     static let meta = Table(6, "meta", key: ["name"], columns: ["value"])

@@ -24,11 +24,11 @@ extension Raft {
     package var extra: Int64
     package var operation: Operation?
     /// Rows with their tables' numbers (`StateRows`), one after the other.
-    package var rowsTaken: [Int64]
+    package var rowsTaken: Row
 
     init(
       kind: Int64, id: Request.ID, timestamp: Int64, extra: Int64 = 0,
-      operation: Operation? = nil, rowsTaken: [Int64] = []
+      operation: Operation? = nil, rowsTaken: Row = []
     ) {
       self.kind = kind
       self.id = id
@@ -46,7 +46,7 @@ extension Raft {
       [[Code.record.rawValue, kind, timestamp, extra]] + (operation?.rows ?? [])
         + stride(from: 0, to: rowsTaken.count, by: 3).map { start in
           let three = rowsTaken[start..<min(start + 3, rowsTaken.count)]
-          return [Code.rows.rawValue] + three + Row(repeating: -1, count: 3 - three.count)
+          return [Code.rows.rawValue] + three + Row(repeatElement(-1, count: 3 - three.count))
         }
     }
 
@@ -55,8 +55,8 @@ extension Raft {
       guard let head = rows.first else { return nil }
       self.init(kind: head[1], id: id, timestamp: head[2], extra: head[3])
       guard rows.count > 1 else { return }
-      if rows[1].first == Code.rows.rawValue {
-        rowsTaken = rows.dropFirst().flatMap { $0.dropFirst() }
+      if rows[1][0] == Code.rows.rawValue {
+        rowsTaken = rows.dropFirst().reduce(into: []) { $0 += $1[1...] }
         return
       }
       guard let operation = Operation(rows: Array(rows.dropFirst())) else { return nil }

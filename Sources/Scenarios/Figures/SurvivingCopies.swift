@@ -16,13 +16,13 @@ struct SurvivingCopies {
   private struct Update: Hashable {
     let region: Region.ID
     let key: Key
-    let value: Value
+    let value: Datum
   }
 
   private let at: Instant
   /// By key: a register's values, and the elements of a set or a list.
-  private var items: [Key: Set<Value>] = [:]
-  private var elements: [Key: Set<Value>] = [:]
+  private var items: [Key: Set<Datum>] = [:]
+  private var elements: [Key: Set<Datum>] = [:]
   /// In the order of their numbers; nil if regions do not number them.
   private var lost: [Update]?
 
@@ -36,31 +36,28 @@ struct SurvivingCopies {
   ) throws {
     at = now
     let views = strategy.schema(in: topology).views.map(\.name)
-    func rows(of view: String, in database: SQLiteStore) throws -> [String: [String]] {
-      guard views.contains(view) else { return [:] }
+    func rows(of view: String, in database: SQLiteStore) throws -> [Row] {
+      guard views.contains(view) else { return [] }
       return try RegionViews.rows(of: view, in: database, of: type(of: strategy).name)
     }
     if Self.tellUpdates(of: strategy, in: topology) {
       lost = try gone.flatMap { region, database -> [Update] in
-        let origin = "\(region.raw)"
-        let seen = try left.compactMap {
-          try rows(of: "updates_seen", in: $0)[origin]?.first.flatMap(Int64.init)
-        }.max()
-        return try rows(of: "updates", in: database)[origin, default: []].compactMap {
-          let columns = $0.split(separator: " ").compactMap { Int64($0) }
-          guard columns.count == 3, columns[0] > seen ?? 0, let key = Key(exactly: columns[1])
+        let origin = Datum.integer(Int64(region.raw))
+        let seen = try left.flatMap { try rows(of: "updates_seen", in: $0) }
+          .filter { $0.count == 2 && $0[datum: 0] == origin }.map { $0[datum: 1] }.max()
+        return try rows(of: "updates", in: database).compactMap {
+          guard $0.count == 4, $0[datum: 0] == origin, $0[datum: 1] > seen ?? 0,
+            let key = Self.key($0[datum: 2])
           else { return nil }
-          return Update(region: region, key: key, value: columns[2])
+          return Update(region: region, key: key, value: $0[datum: 3])
         }
       }
       return
     }
     for database in left {
-      func add(_ view: String, to values: inout [Key: Set<Value>]) throws {
-        for (key, rows) in try rows(of: view, in: database) {
-          guard let key = Key(key) else { continue }
-          // A list's elements have their places behind them.
-          values[key, default: []].formUnion(rows.compactMap { Value($0.prefix { $0 != " " }) })
+      func add(_ view: String, to values: inout [Key: Set<Datum>]) throws {
+        for row in try rows(of: view, in: database) where row.count > 1 {
+          if let key = Self.key(row[datum: 0]) { values[key, default: []].insert(row[datum: 1]) }
         }
       }
       try add("items", to: &items)
@@ -68,6 +65,8 @@ struct SurvivingCopies {
       try add("list_elements", to: &elements)
     }
   }
+
+  private static func key(_ datum: Datum) -> Key? { datum.integer.flatMap { Key(exactly: $0) } }
 
   /// Whether it tells of every update that is lost, written over or not.
   static func tellUpdates(of strategy: any Strategy, in topology: Topology) -> Bool {
@@ -83,15 +82,23 @@ struct SurvivingCopies {
   /// The acknowledged ones among the operations that made these updates: of equal ones the last.
   private func rows(of updates: [Update], in history: History) -> [Int] {
     let regions = Set(updates.map(\.region))
-    var authors: [Update: [Int]] = [:]
+    struct Write: Hashable {
+      let region: Region.ID
+      let key: Key
+      let value: ValueID
+    }
+    var authors: [Write: [Int]] = [:]
     for row in 0..<history.count where history.completions[row] != .fail {
       let region = Region.ID(Int(history.regions[row]))
       guard regions.contains(region), let key = history.keyWritten(by: row) else { continue }
-      let update = Update(region: region, key: key, value: history.values[row].code)
-      authors[update, default: []].append(row)
+      authors[Write(region: region, key: key, value: history.values[row]), default: []].append(row)
     }
-    return updates.reversed().compactMap { authors[$0]?.popLast() }
-      .filter { history.completions[$0] == .ok }.sorted()
+    var ids = history
+    return updates.reversed().map {
+      Write(region: $0.region, key: $0.key, value: ids.id(of: $0.value))
+    }
+    .compactMap { authors[$0]?.popLast() }
+    .filter { history.completions[$0] == .ok }.sorted()
   }
 
   /// What the checker of lost writes misses in what is left.
@@ -110,7 +117,7 @@ struct SurvivingCopies {
         let (value, extra) = seen.store(values: (elements[key] ?? []).sorted())
         read(key, .list, value, extra)
       } else if let values = items[key] {
-        for value in values.sorted() { read(key, .scalar, ValueID(value)) }
+        for value in values.sorted() { read(key, .scalar, seen.id(of: value)) }
       } else {
         read(key, .none)
       }

@@ -68,10 +68,8 @@ struct ClientRecord {
     history.ticksPerSecond = 1_000_000_000
   }
 
-  /// What its values and keys stand for.
-  mutating func name(_ values: ValueDictionary, _ keys: [String]) {
-    (history.dictionary, history.keyNames) = (values, keys)
-  }
+  /// What its keys are called.
+  mutating func name(keys: [String]) { history.keyNames = keys }
 
   /// From now on people count time from here.
   mutating func countTime(from start: Instant) { history.startsAt = start.nanoseconds }

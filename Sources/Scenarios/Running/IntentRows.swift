@@ -9,11 +9,13 @@ extension History {
     switch intent.function {
     case .read: return (.none, 0, 0)
     case .transaction:
-      let (value, extra) = store(steps: intent.steps.map { Step(asking: $0) })
+      let (value, extra) = store(steps: intent.steps.map { step(asking: $0) })
       return (.steps, value, extra)
     case .dequeue, .generate, .acquire: return (.none, 0, 0)
     default:
-      guard !intent.list.isEmpty else { return (.scalar, ValueID(intent.value), intent.extra) }
+      guard !intent.list.isEmpty else {
+        return (.scalar, id(of: intent.value), id(of: intent.extra).code)
+      }
       let (value, extra) = store(values: intent.list)
       return (.list, value, extra)
     }
@@ -32,7 +34,7 @@ extension History {
     }
     switch answer {
     case .done, .value(nil): return (.none, 0, 0)
-    case .value(let value?): return (.scalar, ValueID(value), 0)
+    case .value(let value?): return (.scalar, id(of: value), 0)
     case .values(let values):
       let (value, extra) = store(values: values)
       return (.list, value, extra)
@@ -40,9 +42,9 @@ extension History {
       let (value, extra) = store(values: steps.flatMap(\.elements))
       return (.list, value, extra)
     case .steps(let steps):
-      var balances: [Int64] = []
+      var balances: [Datum] = []
       for (account, step) in steps.enumerated() {
-        balances.append(Int64(account))
+        balances.append(.integer(Int64(account)))
         if case .value(let balance) = step { balances.append(balance ?? 0) }
       }
       let (value, extra) = store(values: balances)
@@ -50,18 +52,18 @@ extension History {
     }
   }
 
-  /// Puts values as replicas hold them into the pool.
-  mutating func store(values: [Value]) -> (value: ValueID, extra: Int64) {
+  /// Puts values into the pool.
+  mutating func store(values: [Datum]) -> (value: ValueID, extra: Int64) {
     // Not lazily: `store` is generic in another module, and fast for arrays alone.
-    store(values.map { ValueID($0) })
+    store(values.map { id(of: $0) })
   }
 
   /// A step of a transaction with what it read.
   private mutating func step(asking operation: Operation, answer: Answer) -> Step {
-    var step = Step(asking: operation)
+    var step = step(asking: operation)
     guard step.function == .read else { return step }
     switch answer {
-    case .value(let value?): (step.shape, step.value) = (.scalar, ValueID(value))
+    case .value(let value?): (step.shape, step.value) = (.scalar, id(of: value))
     case .values(let values):
       step.shape = .list
       (step.value, step.extra) = store(values: values)
@@ -69,27 +71,23 @@ extension History {
     }
     return step
   }
-}
 
-extension Step {
   /// A step as it is asked, before anything was read.
-  fileprivate init(asking operation: Operation) {
-    switch operation {
-    case .read(let key, _): self.init(function: .read, key: key, shape: .none, value: 0)
-    case .write(let key, let value):
-      self.init(function: .write, key: key, shape: .scalar, value: ValueID(value))
-    case .append(let key, let value):
-      self.init(function: .append, key: key, shape: .scalar, value: ValueID(value))
-    case .compareAndSet(let key, let expected, let new):
-      self.init(
-        function: .compareAndSet, key: key, shape: .scalar, value: ValueID(new), extra: expected)
-    case .increment(let key, let amount, _):
-      self.init(function: .increment, key: key, shape: .scalar, value: ValueID(amount))
-    case .insert(let key, let value):
-      self.init(function: .insert, key: key, shape: .scalar, value: ValueID(value))
-    case .remove(let key, let value):
-      self.init(function: .remove, key: key, shape: .scalar, value: ValueID(value))
-    case .transaction: self.init(function: .transaction, key: 0, shape: .none, value: 0)
+  private mutating func step(asking operation: Operation) -> Step {
+    func step(_ function: Function, _ key: Key, _ value: Datum, _ extra: Datum = 0) -> Step {
+      Step(
+        function: function, key: key, shape: .scalar, value: id(of: value),
+        extra: id(of: extra).code)
+    }
+    return switch operation {
+    case .read(let key, _): Step(function: .read, key: key, shape: .none, value: 0)
+    case .write(let key, let value): step(.write, key, value)
+    case .append(let key, let value): step(.append, key, value)
+    case .compareAndSet(let key, let expected, let new): step(.compareAndSet, key, new, expected)
+    case .increment(let key, let amount, _): step(.increment, key, .integer(amount))
+    case .insert(let key, let value): step(.insert, key, value)
+    case .remove(let key, let value): step(.remove, key, value)
+    case .transaction: Step(function: .transaction, key: 0, shape: .none, value: 0)
     }
   }
 }

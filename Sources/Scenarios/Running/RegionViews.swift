@@ -14,7 +14,7 @@ struct RegionViews {
   private let topology: Topology
   private let history: History
   /// By view, then by region: the rows under each key. No regions where all hold the same.
-  private let contents: [(view: String, regions: [[String: [String]]])]
+  private let contents: [(view: String, regions: [[Datum: [Row]]])]
 
   /// Reads all regions' views; nil if there are none to be read.
   ///
@@ -26,52 +26,43 @@ struct RegionViews {
     self.strategy = strategy
     self.topology = topology
     self.history = history
-    var contents: [(view: String, regions: [[String: [String]]])] = []
+    var contents: [(view: String, regions: [[Datum: [Row]]])] = []
     let name = type(of: strategy).name
     for view in strategy.schema(in: topology).views.map(\.name)
     where RegionViews.names.contains(view) {
       guard databases.allSatisfy({ $0.failure == nil }) else { return nil }
-      let regions =
-        Self.areEqual(view, in: databases)
-        ? [] : try databases.map { try Self.rows(of: view, in: $0, of: name) }
-      contents.append((view, regions))
+      let regions = try databases.map { try Self.rows(of: view, in: $0, of: name) }
+      contents.append(
+        (view, regions.allSatisfy { $0 == regions[0] } ? [] : regions.map(Self.byKey)))
     }
     guard !contents.isEmpty else { return nil }
     self.contents = contents
   }
 
-  /// True if all give the same rows , as they mostly do: then none need be put into words.
-  private static func areEqual(_ view: String, in databases: [SQLiteStore]) -> Bool {
-
-    let all = databases.map { try? $0.columns(of: select(view)) }
-    return all.allSatisfy { $0 != nil && $0 == all[0] }
-  }
-
-  private static func select(_ view: String) -> String { "SELECT * FROM \(view) ORDER BY 1, 2" }
-
-  /// The rows of a view by their first column, a key.
-  static func rows(
-    of view: String, in database: SQLiteStore, of strategy: String
-  ) throws -> [String: [String]] {
-    do {
-      let rows = try database.query(select(view))
-      return Dictionary(grouping: rows.filter { !$0.isEmpty }, by: { $0[0] })
-        .mapValues { $0.map { $0.dropFirst().joined(separator: " ") } }
-    } catch let error as SQLiteError {
+  /// The rows of a view, in their order.
+  static func rows(of view: String, in database: SQLiteStore, of strategy: String) throws -> [Row] {
+    do { return try database.rows(of: "SELECT * FROM \(view)").sorted() } catch let error
+      as SQLiteError
+    {
       throw StrategyError(strategy: strategy, what: "its view \(view): \(error)")
     }
+  }
+
+  /// Rows by their first column, a key, and without it.
+  private static func byKey(_ rows: [Row]) -> [Datum: [Row]] {
+    rows.reduce(into: [:]) { $0[$1[datum: 0], default: []].append($1[1...]) }
   }
 
   /// Keys under which regions hold different rows: for each view the first.
   func divergences() -> [Anomaly] {
     contents.compactMap { view, regions in
-      let keys = Set(regions.flatMap(\.keys)).sorted { (Int64($0) ?? 0, $0) < (Int64($1) ?? 0, $1) }
+      let keys = Set(regions.flatMap(\.keys)).sorted()
       let differing = keys.filter { key in
         let homes = homes(of: key)
         return homes.contains { regions[$0.index][key] != regions[homes[0].index][key] }
       }
       guard let key = differing.first else { return nil }
-      let name = number(key).map { history.name(of: $0) } ?? key
+      let name = number(key).map { history.name(of: $0) } ?? "\(key)"
       let lines = homes(of: key).map { region in
         let rows = text(regions[region.index][key] ?? [])
         return "the database of \(topology.name(of: region)) holds \(rows) for \(name)"
@@ -83,21 +74,16 @@ struct RegionViews {
     }
   }
 
-  private func number(_ key: String) -> Key? { Int64(key).flatMap { Key(exactly: $0) } }
+  private func number(_ key: Datum) -> Key? { key.integer.flatMap { Key(exactly: $0) } }
 
   /// The regions that should hold a key.
-  private func homes(of key: String) -> [Region.ID] {
+  private func homes(of key: Datum) -> [Region.ID] {
     number(key).map { strategy.homes(of: $0, in: topology) } ?? topology.ids
   }
 
-  private func text(_ rows: [String]) -> String {
+  private func text(_ rows: [Row]) -> String {
     if rows.isEmpty { return "nothing" }
-    let rows = rows.map { row in
-      row.split(separator: " ").map {
-        Int64($0).map { history.name(ofValue: ValueID($0)) } ?? String($0)
-      }
-      .joined(separator: " ")
-    }
+    let rows = rows.map { $0.data.map(\.description).joined(separator: " ") }
     return rows.count <= 8
       ? rows.joined(separator: ", ")
       : rows.prefix(6).joined(separator: ", ") + ", ... \(rows.count) in all"

@@ -18,7 +18,7 @@ struct RunbookDriver {
   /// By region: the operator's client there, and since when its probe has been under way.
   private let probers: [Int]
   private var probed: [Instant?]
-  private var probes: Value = 0
+  private var probes: Int64 = 0
   /// By region: whether it is cut off from clients, or taken out of the records.
   private var isFenced: [Bool]
   private var isAway: [Bool]
@@ -70,7 +70,7 @@ struct RunbookDriver {
     probes += 1
     let key = Self.key + Key(region.raw)
     let intent = Intent(
-      function: .write, key: key, procedure: Procedure(.single(.write(key, probes))))
+      function: .write, key: key, procedure: Procedure(.single(.write(key, .integer(probes)))))
     clients.begin(intent, for: probers[region.index], &world)
   }
 

@@ -311,7 +311,7 @@ struct RunExecution: ~Copyable {
   }
 
   mutating func judge() throws -> ([Check], unjudged: [Guarantee], Measures) {
-    clients.record.name(driver.load.workload.dictionary, driver.load.workload.keyNames)
+    clients.record.name(keys: driver.load.workload.keyNames)
     // Before anything looks at versions: figures rest on them, too.
     if !world.succession.restored.isEmpty { clients.record.setVersionsAside() }
     let noOrder =
@@ -392,12 +392,12 @@ struct RunExecution: ~Copyable {
     try databasesAlone.map { try $0 as? SQLiteStore ?? SQLiteStore(copying: $0, schema) }
   }
 
-  /// The databases as people ask them: with the texts for which numbers stand.
+  /// The databases as people ask them: with the names of keys.
   private func readableDatabases() throws -> [SQLiteStore] {
     let history = clients.record.history
-    guard !history.keyNames.isEmpty || !history.dictionary.isEmpty else { return try databases() }
+    guard !history.keyNames.isEmpty else { return try databases() }
     return try databasesAlone.map {
-      try SQLiteStore(copying: $0, schema, history.dictionary.entries, keys: history.keyNames)
+      try SQLiteStore(copying: $0, schema, keys: history.keyNames)
     }
   }
 
@@ -424,9 +424,10 @@ struct RunExecution: ~Copyable {
     }
     digest.mix(Int64(history.pool.count))
     for value in history.pool { digest.mix(value.code) }
+    for name in history.namedValues { digest.mix(Row(.text(name))) }
     for store in databasesAlone {
       for table in schema.tables {
-        digest.mix(rows: store.columns(of: table, prefix: []), width: table.width)
+        for row in store.rows(table) { digest.mix(row) }
       }
     }
     return digest

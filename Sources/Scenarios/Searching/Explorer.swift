@@ -258,7 +258,7 @@ package struct Explorer: Sendable {
   package func history(of conversation: Conversation, _ program: Program) -> History {
     var record = ClientRecord()
     let workload = scenario.workload.workload
-    record.name(workload.dictionary, workload.keyNames)
+    record.name(keys: workload.keyNames)
     var asked = [Int](repeating: 0, count: Conversation.mostClients)
     var rows = asked
     for (time, event) in conversation.events.enumerated() {

@@ -31,10 +31,10 @@ package struct BankWorkload: Workload {
 
   package var facts: Facts {
     Facts(
-      accounts: accounts, total: Value(accounts * balance), allowsNegative: allowsNegative)
+      accounts: accounts, total: Int64(accounts * balance), allowsNegative: allowsNegative)
   }
 
-  private var floor: Value? { allowsNegative ? nil : 0 }
+  private var floor: Int64? { allowsNegative ? nil : 0 }
   private var all: [Key] { (0..<accounts).map { Key($0) } }
 
   private func hasCounters(_ supports: (Operation) -> Bool) -> Bool {
@@ -44,7 +44,8 @@ package struct BankWorkload: Workload {
   package func setup(_ supports: (Operation) -> Bool) -> [Operation] {
     all.map { account in
       hasCounters(supports)
-        ? .increment(account, by: Value(balance), floor: nil) : .write(account, Value(balance))
+        ? .increment(account, by: Int64(balance), floor: nil)
+        : .write(account, .integer(Int64(balance)))
     }
   }
 
@@ -54,7 +55,7 @@ package struct BankWorkload: Workload {
     guard mix.draw(&random) == "transfer" else { return read(supports) }
     let from = Key(random.below(accounts))
     let to = (from + 1 + Key(random.below(accounts - 1))) % Key(accounts)
-    let amount = Value(1 + random.below(most))
+    let amount = Int64(1 + random.below(most))
     let steps: [Operation] = [
       .increment(from, by: -amount, floor: floor), .increment(to, by: amount, floor: nil),
     ]
@@ -69,7 +70,8 @@ package struct BankWorkload: Workload {
           ? .addAndAdd(from: from, to: to, amount: amount, floor: floor)
           : .readAndMove(from: from, to: to, amount: amount, floor: floor)
     return Intent(
-      function: .transfer, key: from, value: amount, extra: Int64(to), procedure: Procedure(kind))
+      function: .transfer, key: from, value: .integer(amount), extra: .integer(Int64(to)),
+      procedure: Procedure(kind))
   }
 
   package func finalReads(_ supports: (Operation) -> Bool) -> [Intent] { [read(supports)] }

@@ -15,7 +15,7 @@ package struct CausalReverseWorkload: Workload {
 
   private let sets: Int
   private let mix: Mix
-  private var lastValue: Value = 0
+  private var lastValue: Int64 = 0
 
   package init(_ options: inout Options) {
     sets = options.integer("sets", default: 6, in: 2...1_000, "over how many sets values go")
@@ -32,8 +32,8 @@ package struct CausalReverseWorkload: Workload {
     let key = Key(random.below(sets))
     // The history takes all sets for one: what clients see is their union.
     return Intent(
-      function: .insert, key: 0, value: lastValue,
-      procedure: Procedure(.single(.insert(key, lastValue))))
+      function: .insert, key: 0, value: .integer(lastValue),
+      procedure: Procedure(.single(.insert(key, .integer(lastValue)))))
   }
 
   package func finalReads(_ supports: (Operation) -> Bool) -> [Intent] { [read(supports)] }

@@ -27,7 +27,7 @@ package struct CounterWorkload: Workload {
     let choice = mix.draw(&random)
     guard choice != "read" else { return .readOfCounter(keys.draw(&random), supports) }
     let key = keys.drawToChange(&random)
-    let amount = Value(1 + random.below(5)) * (choice == "add" ? 1 : -1)
+    let amount = Int64(1 + random.below(5)) * (choice == "add" ? 1 : -1)
     return .increment(key, by: amount, supports)
   }
 

@@ -50,7 +50,7 @@ package struct HermitageWorkload: Workload {
   private let isAutocommit: Bool
   /// How many transactions have been drawn: each round of the probe is on two rows of its own.
   private var drawn = 0
-  private var lastValue: Value = 0
+  private var lastValue: Int64 = 0
 
   package init(_ options: inout Options) {
     probe = options.choice("probe", default: Probe.writeSkew, "which anomaly is looked for")
@@ -61,7 +61,7 @@ package struct HermitageWorkload: Workload {
   package var facts: Facts { Facts(initial: ValueID(Self.before)) }
 
   /// What a row holds before anybody has written it.
-  private static let before: Value = 0
+  private static let before: Int64 = 0
 
   /// What a strategy promises to transactions it does not promise to who sends them in parts.
   package var forgoes: Set<Guarantee> {
@@ -99,7 +99,8 @@ package struct HermitageWorkload: Workload {
     guard case .write(let row) = statement else { return read(statement.row, in: round) }
     lastValue += 1
     return probe.isOfLists
-      ? .append(row.key(in: round), lastValue) : .write(row.key(in: round), lastValue)
+      ? .append(row.key(in: round), .integer(lastValue))
+      : .write(row.key(in: round), .integer(lastValue))
   }
 
   private func read(_ row: Row, in round: Int) -> Operation {
@@ -183,11 +184,11 @@ private struct WriteBack: Program {
   private let steps: [Operation]
   private var done = 0
 
-  init(_ steps: [Operation], before: Value) {
+  init(_ steps: [Operation], before: Int64) {
     self.steps =
       steps
       + steps.compactMap { step in
-        if case .write(let key, _) = step { .write(key, before) } else { nil }
+        if case .write(let key, _) = step { .write(key, .integer(before)) } else { nil }
       }
   }
 

@@ -24,9 +24,9 @@ package struct IndexWorkload: Workload {
   private var keys: KeyChooser
   private let upkeep: Upkeep
   private let mix: Mix
-  private var lastRow: Value = 0
+  private var lastRow: Int64 = 0
   /// Rows that a client was told are there, for it to remove again.
-  private var own: [Int: [(table: Key, row: Value)]] = [:]
+  private var own: [Int: [(table: Key, row: Int64)]] = [:]
 
   package init(_ options: inout Options) {
     keys = KeyChooser(&options, default: 4)
@@ -63,19 +63,19 @@ package struct IndexWorkload: Workload {
   }
 
   private func change(
-    _ function: Function, _ table: Key, _ row: Value, _ supports: (Operation) -> Bool,
-    _ step: (Key, Value) -> Operation
+    _ function: Function, _ table: Key, _ row: Int64, _ supports: (Operation) -> Bool,
+    _ step: (Key, Datum) -> Operation
   ) -> Intent {
-    let steps = [step(rows(of: table), row), step(index(of: table), -row)]
+    let steps = [step(rows(of: table), .integer(row)), step(index(of: table), .integer(-row))]
     let whole = Operation.transaction(steps)
     return Intent(
-      function: function, key: table, list: [row, -row],
+      function: function, key: table, list: [.integer(row), .integer(-row)],
       procedure: Procedure(
         upkeep == .together && supports(whole) ? .single(whole) : .eachStep(steps)))
   }
 
   package mutating func heard(_ answer: Answer, to intent: Intent, by client: Int) {
-    guard intent.function == .insert, let row = intent.list.first else { return }
+    guard intent.function == .insert, let row = intent.list.first?.integer else { return }
     own[client, default: []].append((intent.key, row))
   }
 

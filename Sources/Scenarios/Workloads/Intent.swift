@@ -12,19 +12,19 @@ public struct Intent: Sendable {
   /// The object that it is about.
   public let key: Key
   /// What is written, inserted, added or expected to be found; 0 where there is nothing.
-  public var value: Int64 = 0
+  public var value: Datum = 0
   /// The expected value of a compare-and-set, or the other account of a transfer.
-  public var extra: Int64 = 0
+  public var extra: Datum = 0
   /// The steps of a transaction, as the history says them.
   public var steps: [Operation] = []
   /// What is inserted if it is several elements.
-  public var list: [Int64] = []
+  public var list: [Datum] = []
   /// How it is carried out.
   public var procedure: Procedure
 
   public init(
-    function: Function, key: Key, value: Int64 = 0, extra: Int64 = 0, steps: [Operation] = [],
-    list: [Int64] = [], procedure: Procedure
+    function: Function, key: Key, value: Datum = 0, extra: Datum = 0, steps: [Operation] = [],
+    list: [Datum] = [], procedure: Procedure
   ) {
     self.function = function
     self.key = key
@@ -47,11 +47,11 @@ public struct Intent: Sendable {
 
   /// An increment of a counter; read and write back where the strategy has none.
   public static func increment(
-    _ key: Key, by amount: Value, _ supports: (Operation) -> Bool
+    _ key: Key, by amount: Int64, _ supports: (Operation) -> Bool
   ) -> Intent {
     let increment = Operation.increment(key, by: amount, floor: nil)
     return Intent(
-      function: .increment, key: key, value: amount,
+      function: .increment, key: key, value: .integer(amount),
       procedure: Procedure(supports(increment) ? .single(increment) : .readAndAdd(key, amount)))
   }
 
@@ -82,11 +82,11 @@ public struct Procedure: Sendable {
     /// One request says it all.
     case single(Operation)
     /// Reads a register and writes it back with the amount added.
-    case readAndAdd(Key, Value)
+    case readAndAdd(Key, Int64)
     /// Moves an amount between two registers: reads both, writes both.
-    case readAndMove(from: Key, to: Key, amount: Value, floor: Value?)
+    case readAndMove(from: Key, to: Key, amount: Int64, floor: Int64?)
     /// Moves an amount between two counters, one after the other.
-    case addAndAdd(from: Key, to: Key, amount: Value, floor: Value?)
+    case addAndAdd(from: Key, to: Key, amount: Int64, floor: Int64?)
     /// Reads keys one after another.
     case readEach([Key], DataType)
     /// Does one thing after another that should have been one transaction.
@@ -97,9 +97,9 @@ public struct Procedure: Sendable {
 
   private(set) var kind: Kind
   /// The value of the register or counter that it read last.
-  private(set) var lastRead: Value?
+  private(set) var lastRead: Datum?
   private var stage = 0
-  private var gathered: [Int64] = []
+  private var balances: [Int64] = []
   private var answers: [Answer] = []
 
   /// A procedure of a kind.
@@ -151,20 +151,20 @@ public struct Procedure: Sendable {
   mutating func advance(_ answer: Answer) -> Next {
     stage += 1
     if let read = answer.value { lastRead = read }
-    let value: Int64 = if case .value(let found) = answer { found ?? 0 } else { 0 }
+    let value = answer.integer ?? 0
     switch kind {
     case .single:
       return .done(answer)
     case .readAndAdd(let key, let amount):
-      return stage == 1 ? .ask(.write(key, value + amount)) : .done(.done)
+      return stage == 1 ? .ask(.write(key, .integer(value + amount))) : .done(.done)
     case .readAndMove(let from, let to, let amount, let floor):
-      gathered.append(value)
+      balances.append(value)
       switch stage {
       case 1:
         if let floor, value - amount < floor { return .refused }
         return .ask(.read(to, .register))
-      case 2: return .ask(.write(from, gathered[0] - amount))
-      case 3: return .ask(.write(to, gathered[1] + amount))
+      case 2: return .ask(.write(from, .integer(balances[0] - amount)))
+      case 3: return .ask(.write(to, .integer(balances[1] + amount)))
       default: return .done(.done)
       }
     case .addAndAdd(let from, let to, let amount, let floor):
@@ -176,9 +176,9 @@ public struct Procedure: Sendable {
       default: return .done(.done)
       }
     case .readEach(let keys, let type):
-      gathered.append(value)
+      answers.append(.value(answer.value ?? 0))
       if stage < keys.count { return .ask(.read(keys[stage], type)) }
-      return .done(.steps(gathered.map { .value($0) }))
+      return .done(.steps(answers))
     case .eachStep(let steps):
       answers.append(answer)
       return stage < steps.count ? .ask(steps[stage]) : .done(.steps(answers))

@@ -16,7 +16,8 @@ package struct ListWorkload: Workload {
   private var keys: KeyChooser
   private let pool: Int
   private let mix: Mix
-  private var lastElement: Value = 0
+  private let values: ValueType
+  private var lastElement: Int64 = 0
 
   package init(_ options: inout Options) {
     keys = KeyChooser(&options, default: 3)
@@ -24,6 +25,7 @@ package struct ListWorkload: Workload {
       "elements", default: 0, in: 0...1_000_000,
       "from how many elements clients choose; 0: each append has a new one")
     mix = Mix(&options, [("append", 70), ("remove", 0), ("read", 30)])
+    values = ValueType(&options)
     if mix.has("remove"), pool == 0 {
       options.reject("mix", "mix: remove needs elements above 0, to choose from")
     }
@@ -42,7 +44,7 @@ package struct ListWorkload: Workload {
     guard choice != "read" else { return read(keys.draw(&random)) }
     let key = keys.drawToChange(&random)
     lastElement += 1
-    let element = pool > 0 ? Value(random.below(pool)) : lastElement
+    let element = values.value(pool > 0 ? Int64(random.below(pool)) : lastElement)
     return Intent(
       function: choice == "append" ? .append : .remove, key: key, value: element,
       procedure: Procedure(

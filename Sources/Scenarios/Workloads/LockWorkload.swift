@@ -25,10 +25,10 @@ package struct LockWorkload: Workload {
   /// What a client knows of its lock.
   private struct Client {
     /// The token under which it believes to hold the lock.
-    var token: Value?
+    var token: Int64?
     var writesLeft = 0
     /// The lock as it last found it, and how often in a row it found it so.
-    var seen: Value = 0
+    var seen: Int64 = 0
     var times = 0
   }
 
@@ -72,25 +72,25 @@ package struct LockWorkload: Workload {
     guard state.writesLeft > 0 else {
       clients[client]?.token = nil
       return Intent(
-        function: .release, key: lock, value: token,
+        function: .release, key: lock, value: .integer(token),
         procedure: Procedure(LockStep(lock, .release(token), isAtomic: isAtomic)))
     }
     clients[client]?.writesLeft -= 1
     return Intent(
-      function: .write, key: lock, value: token,
+      function: .write, key: lock, value: .integer(token),
       procedure: isFenced
         ? Procedure(LockStep(resource(of: lock), .guarded(token), isAtomic: isAtomic))
-        : Procedure(.single(.write(resource(of: lock), token))))
+        : Procedure(.single(.write(resource(of: lock), .integer(token)))))
   }
 
   package mutating func heard(_ answer: Answer, to intent: Intent, by client: Int) {
-    guard intent.function == .acquire, let token = answer.value else { return }
+    guard intent.function == .acquire, let token = answer.integer else { return }
     clients[client] = Client(token: token, writesLeft: writes)
   }
 
   package mutating func failed(_ intent: Intent, by client: Int) {
     var state = clients[client] ?? Client()
-    if intent.function == .acquire, let seen = intent.procedure.lastRead {
+    if intent.function == .acquire, let seen = intent.procedure.lastRead?.integer {
       state.times = seen == state.seen ? state.times + 1 : 1
       state.seen = seen
     } else if intent.function == .write, isFenced,
@@ -115,15 +115,15 @@ package struct LockWorkload: Workload {
 private struct LockStep: Program {
   enum Kind: Sendable {
     /// Takes a free lock; or one that is held still under the token that is to be stolen.
-    case acquire(stealing: Value?)
-    case release(Value)
+    case acquire(stealing: Int64?)
+    case release(Int64)
     /// Writes under a token to what the lock guards.
-    case guarded(Value)
+    case guarded(Int64)
   }
   let key: Key
   let kind: Kind
   let isAtomic: Bool
-  private var new: Value?
+  private var new: Int64?
 
   init(_ key: Key, _ kind: Kind, isAtomic: Bool) {
     self.key = key
@@ -136,10 +136,9 @@ private struct LockStep: Program {
   func begin() -> Operation { .read(key, .register) }
 
   mutating func advance(_ answer: Answer) -> Procedure.Next {
-    if let new { return .done(.value(new)) }
-    // Of siblings a client takes the greatest.
-    let found = answer.value ?? answer.elements.last ?? 0
-    let value: Value
+    if let new { return .done(.value(.integer(new))) }
+    let found = answer.greatest ?? 0
+    let value: Int64
     switch kind {
     case .acquire(let stolen):
       if found % 2 == 0 {
@@ -158,6 +157,8 @@ private struct LockStep: Program {
     }
     new = value
     return .ask(
-      isAtomic ? .compareAndSet(key, expected: found, new: value) : .write(key, value))
+      isAtomic
+        ? .compareAndSet(key, expected: .integer(found), new: .integer(value))
+        : .write(key, .integer(value)))
   }
 }

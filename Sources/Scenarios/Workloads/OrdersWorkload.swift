@@ -19,7 +19,7 @@ package struct OrdersWorkload: Workload {
   private var keys: KeyChooser
   private let first: First
   private let mix: Mix
-  private var lastOrder: Value = 0
+  private var lastOrder: Int64 = 0
 
   private static let mostItems = 3
 
@@ -42,13 +42,13 @@ package struct OrdersWorkload: Workload {
     let customer = keys.drawToChange(&random)
     lastOrder += 1
     let number = lastOrder * 10
-    let own = (0..<(1 + random.below(Self.mostItems))).map { number + 1 + Value($0) }
-    let order = Operation.insert(orders(of: customer), number)
+    let own = (0..<(1 + random.below(Self.mostItems))).map { Datum.integer(number + 1 + Int64($0)) }
+    let order = Operation.insert(orders(of: customer), .integer(number))
     let inserts = own.map { Operation.insert(items(of: customer), $0) }
     let steps = first == .order ? [order] + inserts : inserts + [order]
     let whole = Operation.transaction(steps)
     return Intent(
-      function: .insert, key: customer, list: [number] + own,
+      function: .insert, key: customer, list: [.integer(number)] + own,
       procedure: Procedure(supports(whole) ? .single(whole) : .eachStep(steps)))
   }
 

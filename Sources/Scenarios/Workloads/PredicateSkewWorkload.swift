@@ -16,7 +16,7 @@ package struct PredicateSkewWorkload: Workload {
   package static let summary = "inserts into one of two tables by clients that look into both first"
   package static let guarantees: [Guarantee] = [.g2, .converged, .noLostWrites]
 
-  private var inserts: Value = 0
+  private var inserts: Int64 = 0
 
   package init(_ options: inout Options) {}
 
@@ -28,7 +28,7 @@ package struct PredicateSkewWorkload: Workload {
     inserts += 1
     let pair = Self.pair(of: inserts)
     let own = pair[Int(inserts % 2)]
-    return .transaction(pair.map { .read($0, .set) } + [.insert(own, inserts)], supports)
+    return .transaction(pair.map { .read($0, .set) } + [.insert(own, .integer(inserts))], supports)
   }
 
   package func finalReads(_ supports: (Operation) -> Bool) -> [Intent] {
@@ -38,7 +38,7 @@ package struct PredicateSkewWorkload: Workload {
   }
 
   /// The two tables that the first and the second of two inserts look into.
-  private static func pair(of insert: Value) -> [Key] {
+  private static func pair(of insert: Int64) -> [Key] {
     let first = Key((insert - 1) / 2 * 2)
     return [first, first + 1]
   }

@@ -17,7 +17,6 @@ package struct ProfilesWorkload: Workload {
   private let rows: Int
   private let mix: Mix
   private var updates = 0
-  package private(set) var dictionary = ValueDictionary()
 
   private static let names = ["Ada", "Barbara", "Edsger", "Grace", "Leslie"]
 
@@ -36,8 +35,8 @@ package struct ProfilesWorkload: Workload {
     let row = random.below(rows)
     guard mix.draw(&random) == "update" else { return read(row, supports) }
     updates += 1
-    let name = dictionary.value(of: .text("\(random.pick(Self.names)) \(updates)"))
-    let balance = dictionary.value(of: .real(Double(updates) + 0.25))
+    let name = Datum.text("\(random.pick(Self.names)) \(updates)")
+    let balance = Datum.real(Double(updates) + 0.25)
     return .transaction([.write(Key(2 * row), name), .write(Key(2 * row + 1), balance)], supports)
   }
 

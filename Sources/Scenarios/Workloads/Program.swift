@@ -28,12 +28,18 @@ extension Program {
 
 extension Answer {
   /// The value of a register or counter; nil if it was never written.
-  var value: Value? { if case .value(let value) = self { value } else { nil } }
+  var value: Datum? { if case .value(let value) = self { value } else { nil } }
+
+  /// The same for whoever has written integers alone.
+  var integer: Int64? { value?.integer }
+
+  /// The same, or the greatest of siblings.
+  var greatest: Int64? { (value ?? elements.last)?.integer }
 
   var isList: Bool { if case .values = self { true } else { false } }
 
   /// The elements of a set or list.
-  var elements: [Value] { if case .values(let values) = self { values } else { [] } }
+  var elements: [Datum] { if case .values(let values) = self { values } else { [] } }
 }
 
 /// Reads a register or counter, computes, and changes it in a second request.
@@ -41,21 +47,23 @@ struct ReadThenChange: Program {
   /// What to do with what was read, 0 if nothing was.
   enum Change: Sendable {
     /// Sells: refused if there is not enough.
-    case take(Value, type: DataType)
+    case take(Int64, type: DataType)
     /// Claims: refused if somebody has it.
-    case claim(Value)
+    case claim(Datum)
     /// Draws the next number, by compare-and-set or a plain write.
     case next(isAtomic: Bool)
   }
   let key: Key
   let change: Change
-  private var seen: Value = 0
+  private var seen: Int64 = 0
   private var stage = 0
 
   init(_ key: Key, _ change: Change) {
     self.key = key
     self.change = change
   }
+
+  private var following: Datum { .integer(seen + 1) }
 
   var hasWrittenNothing: Bool { true }
 
@@ -67,22 +75,22 @@ struct ReadThenChange: Program {
   mutating func advance(_ answer: Answer) -> Procedure.Next {
     stage += 1
     if stage == 1 {
-      // Of siblings a client takes the greatest.
-      seen = answer.value ?? answer.elements.last ?? 0
+      seen = answer.greatest ?? 0
       switch change {
       case .take(let amount, let type):
         guard seen >= amount else { return .refused }
         return .ask(
           type == .counter
-            ? .increment(key, by: -amount, floor: nil) : .write(key, seen - amount))
+            ? .increment(key, by: -amount, floor: nil) : .write(key, .integer(seen - amount)))
       case .claim(let user): return seen == 0 ? .ask(.write(key, user)) : .refused
       case .next(let isAtomic):
         return .ask(
           isAtomic
-            ? .compareAndSet(key, expected: seen, new: seen + 1) : .write(key, seen + 1))
+            ? .compareAndSet(key, expected: .integer(seen), new: following) : .write(key, following)
+        )
       }
     }
-    if case .next = change { return .done(.value(seen + 1)) }
+    if case .next = change { return .done(.value(following)) }
     return .done(.done)
   }
 }

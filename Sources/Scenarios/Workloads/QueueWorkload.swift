@@ -15,7 +15,7 @@ package struct QueueWorkload: Workload {
 
   private var keys: KeyChooser
   private let mix: Mix
-  private var lastJob: Value = 0
+  private var lastJob: Int64 = 0
 
   package init(_ options: inout Options) {
     keys = KeyChooser(&options, default: 2)
@@ -53,10 +53,10 @@ package struct QueueWorkload: Workload {
     }
     lastJob += 1
     return Intent(
-      function: .enqueue, key: queue, value: lastJob,
+      function: .enqueue, key: queue, value: .integer(lastJob),
       procedure: hasLogs
-        ? Procedure(PutIntoLog(log: log(queue), job: lastJob))
-        : Procedure(.single(.insert(queue, lastJob))))
+        ? Procedure(PutIntoLog(log: log(queue), job: .integer(lastJob)))
+        : Procedure(.single(.insert(queue, .integer(lastJob)))))
   }
 
   package func finalReads(_ supports: (Operation) -> Bool) -> [Intent] {
@@ -76,21 +76,22 @@ private struct LogQueue: Sendable {
 
   var head: Key { 2 * queue }
   var tail: Key { 2 * queue + 1 }
-  func cell(_ place: Value) -> Key { 2 * queues + queue + queues * Key(place) }
+  func cell(_ place: Int64) -> Key { 2 * queues + queue + queues * Key(place) }
 
-  func putting(_ job: Value, at place: Value) -> Operation {
+  func putting(_ job: Datum, at place: Int64) -> Operation {
     .transaction([
-      .compareAndSet(tail, expected: place, new: place + 1), .write(cell(place), job),
+      .compareAndSet(tail, expected: .integer(place), new: .integer(place + 1)),
+      .write(cell(place), job),
     ])
   }
 }
 
 private struct PutIntoLog: Program {
   let log: LogQueue
-  let job: Value
+  let job: Datum
   private var hasPut = false
 
-  init(log: LogQueue, job: Value) {
+  init(log: LogQueue, job: Datum) {
     self.log = log
     self.job = job
   }
@@ -102,15 +103,15 @@ private struct PutIntoLog: Program {
   mutating func advance(_ answer: Answer) -> Procedure.Next {
     guard !hasPut else { return .done(.done) }
     hasPut = true
-    return .ask(log.putting(job, at: answer.value ?? 0))
+    return .ask(log.putting(job, at: answer.integer ?? 0))
   }
 }
 
 /// Reads what is first, then moves the head past it: whoever does has the job.
 private struct TakeFromLog: Program {
   let log: LogQueue
-  private var place: Value?
-  private var job: Value?
+  private var place: Int64?
+  private var job: Datum?
 
   init(log: LogQueue) { self.log = log }
 
@@ -120,14 +121,14 @@ private struct TakeFromLog: Program {
 
   mutating func advance(_ answer: Answer) -> Procedure.Next {
     guard let place else {
-      let first = answer.value ?? 0
+      let first = answer.integer ?? 0
       place = first
       return .ask(.read(log.cell(first), .register))
     }
     guard let job else {
       guard let found = answer.value else { return .done(.value(nil)) }
       job = found
-      return .ask(.compareAndSet(log.head, expected: place, new: place + 1))
+      return .ask(.compareAndSet(log.head, expected: .integer(place), new: .integer(place + 1)))
     }
     return .done(.value(job))
   }
@@ -148,18 +149,18 @@ private struct ReadLog: Program {
 
   mutating func advance(_ answer: Answer) -> Procedure.Next {
     guard case .steps(let steps) = answer else { return .done(.values([])) }
-    let values = steps.compactMap(\.value)
-    guard !isReading else { return .done(.values(values)) }
+    guard !isReading else { return .done(.values(steps.compactMap(\.value))) }
     isReading = true
-    guard values.count == 2, values[0] < values[1] else { return .done(.values([])) }
-    return .ask(.transaction((values[0]..<values[1]).map { .read(log.cell($0), .register) }))
+    let ends = steps.compactMap(\.integer)
+    guard ends.count == 2, ends[0] < ends[1] else { return .done(.values([])) }
+    return .ask(.transaction((ends[0]..<ends[1]).map { .read(log.cell($0), .register) }))
   }
 }
 
 /// Looks for the smallest job, then removes it.
 private struct TakeFromSet: Program {
   let queue: Key
-  private var job: Value?
+  private var job: Datum?
 
   init(queue: Key) { self.queue = queue }
 

@@ -22,15 +22,17 @@ package struct RegisterWorkload: Workload {
 
   private var keys: KeyChooser
   private let mix: Mix
-  private var lastValue: Value = 0
+  private let values: ValueType
+  private var lastValue: Int64 = 0
   /// What each client last saw in each key: the expected values of its compare-and-sets.
-  private var seen: [Int: Value] = [:]
+  private var seen: [Int: Datum] = [:]
   /// The key that each client has read to update it, and what it read if that was one value.
-  private var opened: [Int: (key: Key, base: Value?)] = [:]
+  private var opened: [Int: (key: Key, base: Datum?)] = [:]
 
   package init(_ options: inout Options) {
     keys = KeyChooser(&options, default: 10)
     mix = Mix(&options, [("read", 50), ("write", 50), ("cas", 0), ("update", 0), ("insert", 0)])
+    values = ValueType(&options)
   }
 
   package var facts: Facts { Facts() }
@@ -72,17 +74,19 @@ package struct RegisterWorkload: Workload {
 
   private mutating func write(_ key: Key) -> Intent {
     lastValue += 1
+    let value = values.value(lastValue)
     return Intent(
-      function: .write, key: key, value: lastValue,
-      procedure: Procedure(.single(.write(key, lastValue))))
+      function: .write, key: key, value: value,
+      procedure: Procedure(.single(.write(key, value))))
   }
 
-  private mutating func change(_ key: Key, from expected: Value) -> Intent {
+  private mutating func change(_ key: Key, from expected: Datum) -> Intent {
     lastValue += 1
+    let value = values.value(lastValue)
     return Intent(
-      function: .compareAndSet, key: key, value: lastValue, extra: expected,
+      function: .compareAndSet, key: key, value: value, extra: expected,
       procedure: Procedure(
-        .single(.compareAndSet(key, expected: expected, new: lastValue))))
+        .single(.compareAndSet(key, expected: expected, new: value))))
   }
 
   package func finalReads(_ supports: (Operation) -> Bool) -> [Intent] {

@@ -23,7 +23,7 @@ package struct RetryWorkload: Workload {
   private let keepsRequestID: Bool
   private let attempts: Int
   private let mix: Mix
-  private var lastOperation: Value = 0
+  private var lastOperation: Int64 = 0
 
   package init(_ options: inout Options) {
     keys = KeyChooser(&options, default: 3)
@@ -64,15 +64,15 @@ package struct RetryWorkload: Workload {
       case .guarded:
         .transaction([
           .increment(Key(keys.count) + Key(lastOperation), by: -1, floor: -1),
-          .append(key, lastOperation),
+          .append(key, .integer(lastOperation)),
         ])
-      case .insert: .insert(key, lastOperation)
-      case .append: .append(key, lastOperation)
+      case .insert: .insert(key, .integer(lastOperation))
+      case .append: .append(key, .integer(lastOperation))
       case .increment: .increment(key, by: 1, floor: nil)
       }
     return Intent(
       function: effect == .increment ? .increment : .append, key: key,
-      value: effect == .increment ? 1 : lastOperation,
+      value: effect == .increment ? 1 : .integer(lastOperation),
       procedure: Procedure(
         Persistent(
           operation, isGuarded: effect == .guarded, keepsRequestID: keepsRequestID,

@@ -16,13 +16,15 @@ package struct SetWorkload: Workload {
 
   private var keys: KeyChooser
   private let mix: Mix
-  private var lastElement: Value = 0
+  private let values: ValueType
+  private var lastElement: Int64 = 0
   /// Each client's acknowledged inserts that it has not removed: what its removes choose from.
-  private var present: [Int: [(key: Key, element: Value)]] = [:]
+  private var present: [Int: [(key: Key, element: Datum)]] = [:]
 
   package init(_ options: inout Options) {
     keys = KeyChooser(&options, default: 3)
     mix = Mix(&options, [("insert", 70), ("remove", 10), ("read", 20)])
+    values = ValueType(&options)
   }
 
   package var facts: Facts { Facts() }
@@ -45,9 +47,10 @@ package struct SetWorkload: Workload {
     default:
       let key = keys.drawToChange(&random)
       lastElement += 1
+      let element = values.value(lastElement)
       return Intent(
-        function: .insert, key: key, value: lastElement,
-        procedure: Procedure(.single(.insert(key, lastElement))))
+        function: .insert, key: key, value: element,
+        procedure: Procedure(.single(.insert(key, element))))
     }
   }
 

@@ -31,7 +31,7 @@ package struct SharedSetWorkload: Workload {
     let choice = mix.draw(&random)
     guard choice != "read" else { return read(keys.draw(&random)) }
     let key = keys.drawToChange(&random)
-    let element = Value(random.below(pool))
+    let element = Datum.integer(Int64(random.below(pool)))
     return Intent(
       function: choice == "insert" ? .insert : .remove, key: key, value: element,
       procedure: Procedure(

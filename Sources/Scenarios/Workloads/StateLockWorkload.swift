@@ -49,13 +49,13 @@ package struct StateLockWorkload: Workload {
   private var holders: [Int: Holder] = [:]
   /// How often in a row each client found the lock taken.
   private var refusals: [Int: Int] = [:]
-  private var lastNumber: Value = 0
+  private var lastNumber: Int64 = 0
 
   /// A client that believes to hold a lock.
   private struct Holder {
-    let lock: Value
+    let lock: Datum
     /// The state that its next update starts from; nil: it has not read it.
-    var base: Value?
+    var base: Datum?
     var updatesLeft: Int
   }
 
@@ -116,26 +116,31 @@ package struct StateLockWorkload: Workload {
         procedure: Procedure(
           StateStep(.read(state(lock), digest: backend.hasDigest ? digest(lock) : nil))))
     }
-    lastNumber += 1
+    let new = nextNumber()
     return Intent(
-      function: .compareAndSet, key: state(lock), value: lastNumber, extra: base,
+      function: .compareAndSet, key: state(lock), value: new, extra: base,
       procedure: Procedure(
         StateStep(
           .update(
-            state(lock), lastNumber, fence: backend.isFenced ? (lock, holder.lock) : nil,
+            state(lock), new, fence: backend.isFenced ? (lock, holder.lock) : nil,
             digest: backend.hasDigest ? digest(lock) : nil))))
   }
 
-  private mutating func acquire(_ lock: Key, _ client: Int) -> Intent {
+  private mutating func nextNumber() -> Datum {
     lastNumber += 1
+    return .integer(lastNumber)
+  }
+
+  private mutating func acquire(_ lock: Key, _ client: Int) -> Intent {
+    let own = nextNumber()
     let isForced = patience > 0 && refusals[client, default: 0] >= patience
     return Intent(
-      function: .acquire, key: lock, value: lastNumber,
+      function: .acquire, key: lock, value: own,
       procedure: Procedure(
         StateStep(
           isForced
-            ? .force(lock, lastNumber, isConditional: backend.releasesConditionally)
-            : .acquire(lock, lastNumber))))
+            ? .force(lock, own, isConditional: backend.releasesConditionally)
+            : .acquire(lock, own))))
   }
 
   package mutating func heard(_ answer: Answer, to intent: Intent, by client: Int) {
@@ -174,13 +179,13 @@ package struct StateLockWorkload: Workload {
 /// What one of the tool's steps asks of the store, in one request or more.
 private struct StateStep: Program {
   enum Kind: Sendable {
-    case acquire(Key, Value)
+    case acquire(Key, Datum)
     /// Reads who has the lock, deletes it and takes it.
-    case force(Key, Value, isConditional: Bool)
-    case release(Key, Value, isConditional: Bool)
+    case force(Key, Datum, isConditional: Bool)
+    case release(Key, Datum, isConditional: Bool)
     /// Reads the state, and its digest until they agree.
     case read(Key, digest: Key?)
-    case update(Key, Value, fence: (lock: Key, holder: Value)?, digest: Key?)
+    case update(Key, Datum, fence: (lock: Key, holder: Datum)?, digest: Key?)
   }
 
   /// How often a reader looks when state and digest do not agree, and how long it waits between: "consistencyRetryTimeout"
@@ -190,7 +195,7 @@ private struct StateStep: Program {
 
   let kind: Kind
   private var stage = 0
-  private var seen: Value = 0
+  private var seen: Datum = 0
   private var looksLeft = StateStep.looks
   /// Whether the lock was deleted, and the current request takes it.
   private var isTaking = false
@@ -198,7 +203,7 @@ private struct StateStep: Program {
   init(_ kind: Kind) { self.kind = kind }
 
   /// A write that is refused unless the lock is still this holder's.
-  static func fencedWrite(lock: Key, holder: Value, state: Key, value: Value) -> Operation {
+  static func fencedWrite(lock: Key, holder: Datum, state: Key, value: Datum) -> Operation {
     .transaction([
       .compareAndSet(lock, expected: holder, new: holder), .write(state, value),
     ])
@@ -254,7 +259,7 @@ private struct StateStep: Program {
     }
   }
 
-  private mutating func take(_ lock: Key, _ own: Value) -> Procedure.Next {
+  private mutating func take(_ lock: Key, _ own: Datum) -> Procedure.Next {
     isTaking = true
     return .ask(.compareAndSet(lock, expected: 0, new: own))
   }

@@ -25,7 +25,7 @@ package struct StockWorkload: Workload {
     mix = Mix(&options, [("sell", 70), ("restock", 0), ("read", 30)])
   }
 
-  package var facts: Facts { .ofCounters(from: Value(stock)) }
+  package var facts: Facts { .ofCounters(from: Int64(stock)) }
 
   private func hasCounters(_ supports: (Operation) -> Bool) -> Bool {
     supports(.increment(0, by: 1, floor: nil))
@@ -34,8 +34,8 @@ package struct StockWorkload: Workload {
   package func setup(_ supports: (Operation) -> Bool) -> [Operation] {
     (0..<keys.count).map { article in
       hasCounters(supports)
-        ? .increment(Key(article), by: Value(stock), floor: nil)
-        : .write(Key(article), Value(stock))
+        ? .increment(Key(article), by: Int64(stock), floor: nil)
+        : .write(Key(article), .integer(Int64(stock)))
     }
   }
 
@@ -45,7 +45,7 @@ package struct StockWorkload: Workload {
     let choice = mix.draw(&random)
     guard choice != "read" else { return read(keys.draw(&random), supports) }
     let key = keys.drawToChange(&random)
-    let amount = Value(1 + random.below(most))
+    let amount = Int64(1 + random.below(most))
     let type: DataType = hasCounters(supports) ? .counter : .register
     let procedure: Procedure
     if choice == "restock" {
@@ -60,7 +60,7 @@ package struct StockWorkload: Workload {
         ? Procedure(.single(sale)) : Procedure(ReadThenChange(key, .take(amount, type: type)))
     }
     return Intent(
-      function: .increment, key: key, value: choice == "restock" ? amount : -amount,
+      function: .increment, key: key, value: .integer(choice == "restock" ? amount : -amount),
       procedure: procedure)
   }
 

@@ -15,11 +15,12 @@ struct TransactionDraw: Sendable {
   private let mostSteps: Int
   private let writesPerKey: Int
   private let mix: Mix
+  private let values: ValueType
   /// How often a transaction is a scan, and the most keys of one.
   private let scans: (share: Ratio, most: Int)
   /// The active keys, and how often each was written.
   private var active: [(key: Key, writes: Int)]
-  private(set) var lastValue: Value = 0
+  private(set) var lastValue: Int64 = 0
 
   init(_ options: inout Options, writesPerKey usual: Int) {
     keys = options.integer("keys", default: 5, in: 1...10_000, "how many keys are in use at a time")
@@ -29,6 +30,7 @@ struct TransactionDraw: Sendable {
       "writes-per-key", default: usual, in: 1...1_000_000,
       "after so many writes a fresh key takes the place of a key")
     mix = Mix(&options, [("read", 50), ("write", 50)])
+    values = ValueType(&options)
     scans = (
       options.ratio(
         "scans", default: .never,
@@ -43,7 +45,7 @@ struct TransactionDraw: Sendable {
 
   /// The steps of a transaction.
   mutating func draw(
-    _ random: inout Random, read: (Key) -> Operation, write: (Key, Value) -> Operation
+    _ random: inout Random, read: (Key) -> Operation, write: (Key, Datum) -> Operation
   ) -> [Operation] {
     if scans.share != .never, random.chance(scans.share) {
       let first = random.below(active.count)
@@ -56,7 +58,7 @@ struct TransactionDraw: Sendable {
       lastValue += 1
       active[place].writes += 1
       if active[place].writes == writesPerKey { active[place] = (allKeys.upperBound + 1, 0) }
-      return write(key, lastValue)
+      return write(key, values.value(lastValue))
     }
   }
 }

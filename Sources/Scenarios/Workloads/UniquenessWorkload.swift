@@ -18,10 +18,10 @@ package struct UniquenessWorkload: Workload {
   private let names: Int
   private let contenders: Int
   private let mix: Mix
-  private var lastUser: Value = 0
+  private var lastUser: Int64 = 0
 
   /// What a name holds that nobody has.
-  private static let free: Value = 0
+  private static let free: Datum = 0
 
   package init(_ options: inout Options) {
     names = options.integer("names", default: 100, in: 1...100_000, "how many names there are")
@@ -30,7 +30,7 @@ package struct UniquenessWorkload: Workload {
     mix = Mix(&options, [("claim", 80), ("read", 20)])
   }
 
-  package var facts: Facts { Facts(initial: ValueID(Self.free)) }
+  package var facts: Facts { Facts(initial: 0) }
 
   package func setup(_ supports: (Operation) -> Bool) -> [Operation] {
     guard supports(.compareAndSet(0, expected: Self.free, new: 1)) else { return [] }
@@ -46,12 +46,12 @@ package struct UniquenessWorkload: Workload {
       return read(Key(random.below(current + 1)))
     }
     lastUser += 1
-    let name = Key(current)
-    let claim = Operation.compareAndSet(name, expected: Self.free, new: lastUser)
+    let (name, user) = (Key(current), Datum.integer(lastUser))
+    let claim = Operation.compareAndSet(name, expected: Self.free, new: user)
     return Intent(
-      function: .compareAndSet, key: name, value: lastUser, extra: Self.free,
+      function: .compareAndSet, key: name, value: user, extra: Self.free,
       procedure: supports(claim)
-        ? Procedure(.single(claim)) : Procedure(ReadThenChange(name, .claim(lastUser))))
+        ? Procedure(.single(claim)) : Procedure(ReadThenChange(name, .claim(user))))
   }
 
   package func finalReads(_ supports: (Operation) -> Bool) -> [Intent] {

@@ -26,8 +26,6 @@ public protocol Workload: Sendable {
   var needs: [(name: String, operation: Operation)] { get }
   /// Whether a read may be refused because what it found does not fit together.
   var refusesReads: Bool { get }
-  /// What its values stand for, where they are texts or have fractions.
-  var dictionary: ValueDictionary { get }
   /// What people call its keys, in their order; empty if they are numbers.
   var keyNames: [String] { get }
 
@@ -56,7 +54,6 @@ extension Workload {
   public var forgoes: Set<Guarantee> { [] }
   public var needs: [(name: String, operation: Operation)] { [] }
   public var refusesReads: Bool { false }
-  public var dictionary: ValueDictionary { ValueDictionary() }
   public var keyNames: [String] { [] }
   public func setup(_ supports: (Operation) -> Bool) -> [Operation] { [] }
   public mutating func heard(_ answer: Answer, to intent: Intent, by client: Int) {}

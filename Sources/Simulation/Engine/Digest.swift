@@ -18,21 +18,14 @@ package struct Digest: Sendable, Hashable {
     second = (second << 29) | (second >> 35)
   }
 
-  /// Mixes a row of numbers in, with its length.
-  package mutating func mix(_ row: Row) { row.withColumns { mix(numbers: $0) } }
-
-  /// The same of rows of one width, whose columns stand one after another.
-  package mutating func mix(rows columns: [Int64], width: Int) {
-    columns.withUnsafeBufferPointer { all in
-      for start in stride(from: 0, to: all.count, by: width) {
-        mix(numbers: all[start..<start + width])
-      }
-    }
-  }
-
-  private mutating func mix(numbers row: some Collection<Int64>) {
+  /// Mixes a row in, with its length.
+  package mutating func mix(_ row: Row) {
     mix(Int64(row.count))
-    for value in row { mix(value) }
+    if row.isIntegral {
+      row.withIntegers { for integer in $0 { mix(integer) } }
+    } else {
+      for datum in row.data { datum.eachWord { mix($0) } }
+    }
   }
 
   /// Both lanes in one word: enough to find the first event that differs.

@@ -41,7 +41,7 @@ extension CRDT {
       /// What the sender includes after it has joined the changes up to that number.
       case acknowledge(VersionVector, upTo: Int64)
       /// The sender lacks so many rights to a counter's decrements.
-      case lend(Key, Value)
+      case lend(Key, Int64)
       /// The sender's disk was replaced by an empty one: answer with what you include, and with your rows if it wants them.
       case rebuild(wantsRows: Bool)
       /// What the sender includes, with its rows if they were asked for; nil: it has lost them, too.

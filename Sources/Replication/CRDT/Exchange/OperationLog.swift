@@ -19,11 +19,11 @@ extension CRDT {
     init(_ ordinal: Int, detail width: Int, in topology: Topology) {
       self.topology = topology
       self.width = width
-      let seen = topology.ids.map { "seen_\($0.raw)" }
-      let detail = ["details"] + (0..<width).map { "detail_\($0)" }
+      let seen = topology.ids.map { Column("seen_\($0.raw)", .integer) }
+      let detail = ["details"] + (0..<width).map { Column("detail_\($0)", .any) }
       table = Table(
         ordinal, "operations", key: ["origin", "sequence"],
-        columns: ["kind", "key", "value", "wall", "logical"] + seen + detail)
+        columns: ["kind", "key", Column("value", .any), "wall", "logical"] + seen + detail)
     }
 
     func has(_ entry: Entry, in store: any Store) -> Bool {
@@ -50,13 +50,12 @@ extension CRDT {
     }
 
     func append(_ entry: Entry, to store: any Store) {
-      store.put(
-        table, [Int64(entry.origin.raw), entry.sequence],
-        [
-          entry.kind.rawValue, Int64(entry.key), entry.value, entry.timestamp.wall,
-          entry.timestamp.logical,
-        ] + entry.seen.components(topology.count) + [Int64(entry.detail.count)] + entry.detail
-          + Array(repeating: 0, count: width - entry.detail.count))
+      var columns = [entry.kind.rawValue, Int64(entry.key)] + Row(entry.value)
+      columns += [entry.timestamp.wall, entry.timestamp.logical]
+      columns += entry.seen.components(topology.count)
+      columns += [Int64(entry.detail.count)] + entry.detail
+      columns += Row(repeatElement(0, count: width - entry.detail.count))
+      store.put(table, [Int64(entry.origin.raw), entry.sequence], columns)
     }
 
     /// The first operations that are part of `mine` and not of `theirs`, in causal order, so that
@@ -94,13 +93,13 @@ extension CRDT {
 
     private func entry(_ row: Row) -> Entry? {
       guard let kind = Kind(rawValue: row[2]) else { return nil }
-      let detail = row[(7 + topology.count)...]
+      let detail = 8 + topology.count
       return Entry(
         origin: Region.ID(Int(row[0])), sequence: row[1], kind: kind,
-        key: Key(truncatingIfNeeded: row[3]), value: row[4],
+        key: Key(truncatingIfNeeded: row[3]), value: row[datum: 4],
         timestamp: HybridClock.Timestamp(wall: row[5], logical: row[6]),
         seen: VersionVector(row[7..<(7 + topology.count)]),
-        detail: Array(detail.dropFirst().prefix(Int(detail.first ?? 0))))
+        detail: row[detail..<detail + Int(row[detail - 1])])
     }
   }
 }

@@ -88,7 +88,7 @@ extension CRDT.Member {
     for table in tables {
       let width = table.key.count
       for item in snapshot.items where item.table == table.ordinal {
-        store.put(table, Row(item.row.prefix(width)), Row(item.row.dropFirst(width)))
+        store.put(table, item.row[..<width], item.row[width...])
       }
     }
     if let heard = snapshot.clock { clock.merge(heard) }

@@ -93,7 +93,7 @@ extension CRDT.Member {
     for item in state.items {
       let table = types.tables[item.table]
       let width = table.key.count
-      rows.put(table, Row(item.row.prefix(width)), Row(item.row.dropFirst(width)))
+      rows.put(table, item.row[..<width], item.row[width...])
     }
     take(state, touching: rows.touched, &node)
   }

@@ -32,10 +32,12 @@ extension CRDT {
     }
 
     func prepare(_ entry: inout Entry, on rows: Rows) -> Refusal? {
-      guard entry.kind == .boundedIncrement, entry.value < 0 else { return nil }
-      let needed = 0 - entry.value
+      guard entry.kind == .boundedIncrement, entry.amount < 0 else { return nil }
+      let needed = 0 - entry.amount
       if rights(of: entry.origin, entry.key, in: rows.store) >= needed { return nil }
-      guard case (.value(let sum?), _) = sums.read(entry.key, in: rows.store), sum >= needed else {
+      guard case (.value(let sum?), _) = sums.read(entry.key, in: rows.store),
+        sum >= .integer(needed)
+      else {
         return .conditionFailed
       }
       return .notServing
@@ -45,12 +47,12 @@ extension CRDT {
       guard entry.kind == .transfer else { return sums.effect(entry, on: &rows) }
       let key: Row = [Int64(entry.key), Int64(entry.origin.raw), entry.detail[0]]
       let given = rows.get(transfers, key)?[0] ?? 0
-      rows.put(transfers, key, [given &+ entry.value])
+      rows.put(transfers, key, [given &+ entry.amount])
       return false
     }
 
     func join(_ table: Table, _ mine: Row, _ theirs: Row) -> Row {
-      Row(zip(mine, theirs).lazy.map { max($0, $1) })
+      sums.join(table, mine, theirs)
     }
 
     func read(_ key: Key, in store: any Store) -> (Answer, Version?) {
@@ -58,7 +60,7 @@ extension CRDT {
     }
 
     /// What a region may take.
-    func rights(of region: Region.ID, _ key: Key, in store: any Store) -> Value {
+    func rights(of region: Region.ID, _ key: Key, in store: any Store) -> Int64 {
       let own = store.get(sums.table, [Int64(key), Int64(region.raw)]) ?? [0, 0]
       var rights = own[0] &- own[1]
       for row in store.rows(transfers, prefix: [Int64(key)]) {
@@ -75,7 +77,7 @@ extension CRDT {
     }
 
     /// How much of its rights a region gives to another that lacks so many; 0 if it has none.
-    func gift(_ lacking: Value, from region: Region.ID, _ key: Key, in store: any Store) -> Value {
+    func gift(_ lacking: Int64, from region: Region.ID, _ key: Key, in store: any Store) -> Int64 {
       let own = rights(of: region, key, in: store)
       return own > 0 ? min(own, max(lacking, own / 2)) : 0
     }

@@ -27,7 +27,7 @@ extension CRDT {
     init(_ ordinal: Int, fieldsPerRow: Int = 1) {
       table = Table(
         ordinal, "registers", key: ["key"],
-        columns: ["value", "wall", "logical", "origin", "sequence"])
+        columns: [Column("value", .any), "wall", "logical", "origin", "sequence"])
       self.fieldsPerRow = fieldsPerRow
     }
 
@@ -37,7 +37,7 @@ extension CRDT {
       let first = entry.key - entry.key % Key(fieldsPerRow)
       for key in first..<(first + Key(fieldsPerRow)) where key != entry.key {
         guard let row = rows.get(table, [Int64(key)]) else { continue }
-        entry.detail += [Int64(key), row[0]]
+        entry.detail += [Int64(key)] + row[..<1]
       }
       return nil
     }
@@ -45,7 +45,7 @@ extension CRDT {
     func effect(_ write: Entry, on rows: inout Rows) -> Bool {
       var isConflict = put(Int64(write.key), write.value, write, on: &rows)
       for place in stride(from: 0, to: write.detail.count - 1, by: 2) {
-        let (key, value) = (write.detail[place], write.detail[place + 1])
+        let (key, value) = (write.detail[place], write.detail[datum: place + 1])
         if put(key, value, write, on: &rows) { isConflict = true }
       }
       return isConflict
@@ -53,17 +53,20 @@ extension CRDT {
 
     /// Whether it met a write that its author had not seen. The other direction need not be asked: what
     /// is here was delivered first, so its author had not seen this one either.
-    private func put(_ key: Int64, _ value: Value, _ write: Entry, on rows: inout Rows) -> Bool {
-      let new: Row = [
-        value, write.timestamp.wall, write.timestamp.logical, Int64(write.origin.raw),
-        write.sequence,
-      ]
+    private func put(_ key: Int64, _ value: Datum, _ write: Entry, on rows: inout Rows) -> Bool {
+      let new = Self.columns(value, by: write)
       guard let current = rows.get(table, [key]) else {
         rows.put(table, [key], new)
         return false
       }
       if join(table, current, new) != current { rows.put(table, [key], new) }
       return !write.seen.includes(current[4], of: Region.ID(Int(current[3])))
+    }
+
+    /// The columns of a register that a write has set.
+    static func columns(_ value: Datum, by write: Entry) -> Row {
+      let (wall, logical) = (write.timestamp.wall, write.timestamp.logical)
+      return Row(value) + [wall, logical, Int64(write.origin.raw), write.sequence]
     }
 
     func join(_ table: Table, _ mine: Row, _ theirs: Row) -> Row {
@@ -73,8 +76,8 @@ extension CRDT {
     /// A record's timestamp is not one of the field's own writes, so by row no version is told.
     func read(_ key: Key, in store: any Store) -> (Answer, Version?) {
       let row = store.get(table, [Int64(key)])
-      guard fieldsPerRow == 1 else { return (.value(row?[0]), nil) }
-      return (.value(row?[0]), row.map(version) ?? .initial)
+      guard fieldsPerRow == 1 else { return (.value(row?[datum: 0]), nil) }
+      return (.value(row?[datum: 0]), row.map(version) ?? .initial)
     }
 
     private func version(_ row: Row) -> Version { CRDT.version(row[1], row[2], Int(row[3])) }

@@ -23,7 +23,7 @@ extension CRDT {
       self.regions = regions
       table = Table(
         ordinal, "siblings", key: ["key", "origin", "sequence"],
-        columns: ["value"] + Removal.columns)
+        columns: [Column("value", .any)] + Removal.columns)
     }
 
     func effect(_ write: Entry, on rows: inout Rows) -> Bool {
@@ -37,13 +37,13 @@ extension CRDT {
         }
         if Removal.isIn(row) { continue }
         if write.seen.includes(row[2], of: origin) {
-          rows.put(table, Row(row.prefix(3)), [row[3]] + Removal.by(write))
+          rows.put(table, row[..<3], row[3...3] + Removal.by(write))
         } else {
           remain = true
         }
       }
       let key: Row = [Int64(write.key), Int64(write.origin.raw), write.sequence]
-      rows.put(table, key, [write.value] + removal)
+      rows.put(table, key, Row(write.value) + removal)
       return remain
     }
 
@@ -54,14 +54,14 @@ extension CRDT {
     func collect(_ obsolete: Obsolescence, in store: any Store) {
       for row in store.rows(table) {
         if let removal = Removal(row), obsolete.covers(removal) {
-          store.delete(table, Row(row.prefix(3)))
+          store.delete(table, row[..<3])
         }
       }
     }
 
     func read(_ key: Key, in store: any Store) -> (Answer, Version?) {
       let siblings = newest(Int64(key), in: store).filter { !Removal.isIn($0) }
-      let values = siblings.map { $0[3] }.sorted()
+      let values = siblings.map { $0[datum: 3] }.sorted()
       return (values.count > 1 ? .values(values) : .value(values.first), nil)
     }
 

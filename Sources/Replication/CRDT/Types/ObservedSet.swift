@@ -34,19 +34,20 @@ extension CRDT {
     init(_ ordinal: Int, _ policy: SetPolicy, forgetsRemoves: Bool) {
       self.forgetsRemoves = forgetsRemoves
       table = Table(
-        ordinal, "dots", key: ["key", "element", "origin", "sequence"],
+        ordinal, "dots", key: ["key", Column("element", .any), "origin", "sequence"],
         columns: ["is_remove", "made_at"] + Removal.columns)
       self.policy = policy
     }
 
     func effect(_ entry: Entry, on rows: inout Rows) -> Bool {
-      for row in rows.all(table, [Int64(entry.key), entry.value])
+      let element = [Int64(entry.key)] + Row(entry.value)
+      for row in rows.all(table, element)
       where !Removal.isIn(row) && entry.seen.includes(row[3], of: Region.ID(Int(row[2]))) {
-        rows.put(table, Row(row.prefix(4)), [row[4], row[5]] + Removal.by(entry))
+        rows.put(table, row[..<4], [row[4], row[5]] + Removal.by(entry))
       }
       let isRemove = entry.kind == .remove
       if !isRemove || policy == .removeWins {
-        let dot: Row = [Int64(entry.key), entry.value, Int64(entry.origin.raw), entry.sequence]
+        let dot = element + [Int64(entry.origin.raw), entry.sequence]
         rows.put(table, dot, [isRemove ? 1 : 0, entry.timestamp.wall] + Removal.none)
       }
       return false
@@ -61,7 +62,7 @@ extension CRDT {
     func collect(_ obsolete: Obsolescence, in store: any Store) {
       var group: [Row] = []
       for row in store.rows(table) {
-        if let first = group.first, first[0] != row[0] || first[1] != row[1] {
+        if let first = group.first, first[..<2] != row[..<2] {
           collect(obsolete, element: group, in: store)
           group.removeAll(keepingCapacity: true)
         }
@@ -80,20 +81,21 @@ extension CRDT {
       for row in element {
         let isForgotten =
           Removal(row).map(obsolete.covers) ?? (row[4] == 1 ? isSettled(row) : isShutForGood)
-        if isForgotten { store.delete(table, Row(row.prefix(4))) }
+        if isForgotten { store.delete(table, row[..<4]) }
       }
     }
 
     /// The elements in ascending order.
     func read(_ key: Key, in store: any Store) -> (Answer, Version?) {
-      var elements: [Value] = []
-      var shut: Value?
+      var elements: [Datum] = []
+      var shut: Datum?
       for row in store.rows(table, prefix: [Int64(key)]) where !Removal.isIn(row) {
+        let element = row[datum: 1]
         if row[4] == 1 {
-          shut = row[1]
-          if elements.last == row[1] { elements.removeLast() }
-        } else if row[1] != shut, row[1] != elements.last {
-          elements.append(row[1])
+          shut = element
+          if elements.last == element { elements.removeLast() }
+        } else if element != shut, element != elements.last {
+          elements.append(element)
         }
       }
       return (.values(elements), nil)

@@ -21,29 +21,24 @@ extension CRDT {
     }
 
     func effect(_ increment: Entry, on rows: inout Rows) -> Bool {
-      add(increment.value, to: [Int64(increment.key), Int64(increment.origin.raw)], on: &rows)
+      add(increment.amount, to: [Int64(increment.key), Int64(increment.origin.raw)], on: &rows)
       return false
     }
 
     /// Adds to the sums of one row.
-    func add(_ amount: Value, to key: Row, on rows: inout Rows) {
-      var sums = rows.get(table, key) ?? [0, 0]
-      if amount >= 0 {
-        sums[0] &+= amount
-      } else {
-        sums[1] &-= amount
-      }
-      rows.put(table, key, sums)
+    func add(_ amount: Int64, to key: Row, on rows: inout Rows) {
+      let sums = rows.get(table, key) ?? [0, 0]
+      rows.put(table, key, [sums[0] &+ max(amount, 0), sums[1] &- min(amount, 0)])
     }
 
     func join(_ table: Table, _ mine: Row, _ theirs: Row) -> Row {
-      Row(zip(mine, theirs).lazy.map { max($0, $1) })
+      Row((0..<mine.count).lazy.map { max(mine[$0], theirs[$0]) })
     }
 
     /// The sum; nothing if nobody has ever added.
     func read(_ key: Key, in store: any Store) -> (Answer, Version?) {
       let rows = store.rows(table, prefix: [Int64(key)])
-      return (.value(rows.isEmpty ? nil : rows.reduce(0) { $0 &+ $1[2] &- $1[3] }), nil)
+      return (.value(rows.isEmpty ? nil : .integer(rows.reduce(0) { $0 &+ $1[2] &- $1[3] })), nil)
     }
   }
 }

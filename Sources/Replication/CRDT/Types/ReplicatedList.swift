@@ -24,7 +24,8 @@ extension CRDT {
     init(_ ordinal: Int) {
       table = Table(
         ordinal, "nodes", key: ["key", "origin", "sequence"],
-        columns: ["element", "rank", "parent_origin", "parent_sequence"] + Removal.columns)
+        columns: [Column("element", .any), "rank", "parent_origin", "parent_sequence"]
+          + Removal.columns)
     }
 
     /// An append gets its rank and its parent: the last element of the list as it is here.
@@ -40,14 +41,14 @@ extension CRDT {
     func effect(_ entry: Entry, on rows: inout Rows) -> Bool {
       if entry.kind == .append {
         let node: Row = [Int64(entry.key), Int64(entry.origin.raw), entry.sequence]
-        rows.put(table, node, [entry.value] + entry.detail.prefix(3) + Removal.none)
+        rows.put(table, node, Row(entry.value) + entry.detail + Removal.none)
         return false
       }
       for row in rows.all(table, [Int64(entry.key)])
-      where row[3] == entry.value && !Removal.isIn(row)
+      where row[datum: 3] == entry.value && !Removal.isIn(row)
         && entry.seen.includes(row[2], of: Region.ID(Int(row[1])))
       {
-        rows.put(table, Row(row.prefix(3)), Row(row[3..<7]) + Removal.by(entry))
+        rows.put(table, row[..<3], row[3..<7] + Removal.by(entry))
       }
       return false
     }
@@ -62,7 +63,7 @@ extension CRDT {
       var children: [Row: Int] = [:]
       for node in nodes { children[parent(of: node), default: 0] += 1 }
       for node in nodes.sorted(by: { $0[4] > $1[4] }) {
-        let name = Row(node.prefix(3))
+        let name = node[..<3]
         guard let removal = Removal(node), obsolete.covers(removal), children[name] ?? 0 == 0
         else { continue }
         store.delete(table, name)
@@ -73,7 +74,7 @@ extension CRDT {
     /// The elements in their order.
     func read(_ key: Key, in store: any Store) -> (Answer, Version?) {
       let nodes = inOrder(store.rows(table, prefix: [Int64(key)]))
-      return (.values(nodes.filter { !Removal.isIn($0) }.map { $0[3] }), nil)
+      return (.values(nodes.filter { !Removal.isIn($0) }.map { $0[datum: 3] }), nil)
     }
 
     private func parent(of node: Row) -> Row { [node[0], node[5], node[6]] }
@@ -89,7 +90,7 @@ extension CRDT {
       var order: [Row] = []
       while let node = stack.popLast() {
         order.append(node)
-        stack += children[Row(node.prefix(3))] ?? []
+        stack += children[node[..<3]] ?? []
       }
       return order
     }

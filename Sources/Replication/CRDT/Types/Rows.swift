@@ -28,7 +28,7 @@ extension CRDT {
 
     static func < (left: RowID, right: RowID) -> Bool {
       left.table != right.table
-        ? left.table < right.table : left.key.lexicographicallyPrecedes(right.key)
+        ? left.table < right.table : left.key < right.key
     }
   }
 
@@ -54,7 +54,7 @@ extension CRDT {
   /// that the row is gone, until all of them know.
   struct Removal {
     /// The last columns of every table whose rows can be taken away; no removal has sequence 0.
-    static let columns = ["removed_sequence", "removed_by", "removed_at"]
+    static let columns: [Column] = ["removed_sequence", "removed_by", "removed_at"]
     static let none: Row = [0, 0, 0]
 
     let dot: Dot
@@ -62,8 +62,8 @@ extension CRDT {
     let wall: Int64
 
     /// The removal in the last columns of a row, if there is one.
-    init?(_ row: some RandomAccessCollection<Int64>) {
-      let last = Array(row.suffix(3))
+    init?(_ row: Row) {
+      let last = row[(row.count - 3)...]
       guard last[0] > 0 else { return nil }
       dot = Dot(Region.ID(Int(last[1])), last[0])
       wall = last[2]
@@ -74,15 +74,12 @@ extension CRDT {
       [entry.sequence, Int64(entry.origin.raw), entry.timestamp.wall]
     }
 
-    static func isIn(_ row: some RandomAccessCollection<Int64>) -> Bool {
-      row[row.index(row.endIndex, offsetBy: -3)] > 0
-    }
+    static func isIn(_ row: Row) -> Bool { row[row.count - 3] > 0 }
 
     /// Of two copies of a row that differ in the last columns alone: not removed is least, and of two
     /// removals the greater dot counts, since any of them says the same.
     static func join(_ mine: Row, _ theirs: Row) -> Row {
-      let (left, right) = (mine.suffix(3), theirs.suffix(3))
-      return left.lexicographicallyPrecedes(right) ? theirs : mine
+      mine[(mine.count - 3)...] < theirs[(theirs.count - 3)...] ? theirs : mine
     }
   }
 

@@ -17,10 +17,10 @@ extension CRDT {
 
     func effect(_ entry: Entry, on rows: inout Rows) -> Bool {
       let old = rows.all(right.table, [Int64(entry.key)]).first {
-        entry.kind == .append && $0[3] == entry.value && Removal.isIn($0)
+        entry.kind == .append && $0[datum: 3] == entry.value && Removal.isIn($0)
       }
       guard let old else { return right.effect(entry, on: &rows) }
-      rows.put(right.table, Row(old.prefix(3)), Row(old[3..<7]) + Removal.none)
+      rows.put(right.table, old[..<3], old[3..<7] + Removal.none)
       return false
     }
 
@@ -50,7 +50,7 @@ extension CRDT {
     init(_ ordinal: Int) {
       table = Table(
         ordinal, "nodes", key: ["key", "place"],
-        columns: ["element", "rank", "origin", "sequence"] + Removal.columns)
+        columns: [Column("element", .any), "rank", "origin", "sequence"] + Removal.columns)
     }
 
     func prepare(_ entry: inout Entry, on rows: Rows) -> Refusal? {
@@ -65,21 +65,21 @@ extension CRDT {
       let key = Int64(entry.key)
       let nodes = rows.all(table, [key])
       if entry.kind == .remove {
-        for node in nodes where node[2] == entry.value && !Removal.isIn(node) {
-          rows.put(table, Row(node.prefix(2)), Row(node[2..<6]) + Removal.by(entry))
+        for node in nodes where node[datum: 2] == entry.value && !Removal.isIn(node) {
+          rows.put(table, node[..<2], node[2..<6] + Removal.by(entry))
         }
         return false
       }
-      let (rank, parent) = (entry.detail[0], Array(entry.detail[1...]))
-      let first = nodes.firstIndex { Array($0[4..<6]) == parent }.map { $0 + 1 } ?? 0
+      let (rank, parent) = (entry.detail[0], entry.detail[1...])
+      let first = nodes.firstIndex { $0[4..<6] == parent }.map { $0 + 1 } ?? 0
       let goesFirst = nodes[first...].lastIndex {
         ($0[3], $0[4]) > (rank, Int64(entry.origin.raw))
       }
       let place = goesFirst.map { $0 + 1 } ?? first
       for node in nodes[place...].reversed() {
-        rows.put(table, [key, node[1] + 1], Row(node[2...]))
+        rows.put(table, [key, node[1] + 1], node[2...])
       }
-      let node = [entry.value, rank, Int64(entry.origin.raw), entry.sequence]
+      let node = Row(entry.value) + [rank, Int64(entry.origin.raw), entry.sequence]
       rows.put(table, [key, Int64(place)], node + Removal.none)
       return false
     }
@@ -88,7 +88,7 @@ extension CRDT {
 
     func read(_ key: Key, in store: any Store) -> (Answer, Version?) {
       let nodes = store.rows(table, prefix: [Int64(key)]).filter { !Removal.isIn($0) }
-      return (.values(nodes.map { $0[2] }), nil)
+      return (.values(nodes.map { $0[datum: 2] }), nil)
     }
   }
 }

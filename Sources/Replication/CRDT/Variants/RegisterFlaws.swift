@@ -19,10 +19,7 @@ extension CRDT {
       if isLater ? write.timestamp.wall >= current[1] : write.timestamp.wall > current[1] {
         rows.put(
           right.table, key,
-          [
-            write.value, write.timestamp.wall, write.timestamp.logical, Int64(write.origin.raw),
-            write.sequence,
-          ])
+          LastWriterRegister.columns(write.value, by: write))
       }
       return !isLater
     }
@@ -73,7 +70,7 @@ extension CRDT {
     func collect(_ obsolete: Obsolescence, in store: any Store) {
       for birth in store.rows(births) {
         guard let row = store.get(right.table, [birth[0]]) else { continue }
-        store.put(right.table, [birth[0]], [row[0], birth[1], birth[2], row[3], row[4]])
+        store.put(right.table, [birth[0]], row[..<1] + birth[1...] + row[3...])
       }
     }
 

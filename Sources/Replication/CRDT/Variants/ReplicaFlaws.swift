@@ -12,7 +12,7 @@ extension CRDT {
     var tables: [Table] { right.tables }
 
     func effect(_ entry: Entry, on rows: inout Rows) -> Bool {
-      right.add(entry.value, to: [Int64(entry.key), 0], on: &rows)
+      right.add(entry.amount, to: [Int64(entry.key), 0], on: &rows)
       return false
     }
 

@@ -1,0 +1,148 @@
+// What a client writes and a column holds: SQLite's five storage classes, equal and in order as SQLite has them
+// ("Datatypes In SQLite", sections 2 and 4.1), so that a table in memory and one on disk are the same table.
+
+/// A value in an operation or a row: `7`, `7.25`, `"Ada"`, `.blob([0, 255])`, `.null`.
+///
+/// Null comes before numbers, numbers before texts, texts before blobs. Numbers compare by what they are worth, so 7.0 is 7,
+/// and a real that is not a number is null. Texts compare byte by byte in UTF-8: to Swift an e with an accent equals an e and
+/// an accent, which no database takes for the same key.
+public enum Datum: Sendable {
+  case null
+  case integer(Int64)
+  case real(Double)
+  // Boxed, or every integer would take the room of a string.
+  indirect case text(String)
+  indirect case blob([UInt8])
+
+  /// The integer that it is, for whoever counts; nil if it is anything else.
+  @inlinable public var integer: Int64? {
+    if case .integer(let integer) = self { integer } else { wholeReal }
+  }
+
+  /// Whether it is `.null` itself; cheaper than to compare.
+  @inlinable package var isNull: Bool { if case .null = self { true } else { false } }
+
+  @usableFromInline var wholeReal: Int64? {
+    if case .real(let real) = self { Int64(exactly: real) } else { nil }
+  }
+
+  /// The one of all that are equal to it which rows and histories keep.
+  package var canonical: Datum {
+    guard case .real(let real) = self else { return self }
+    return real.isNaN ? .null : Int64(exactly: real).map(Datum.integer) ?? self
+  }
+}
+
+extension Datum: Hashable, Comparable {
+  @inlinable public static func == (left: Datum, right: Datum) -> Bool {
+    if case .integer(let left) = left, case .integer(let right) = right { return left == right }
+    return !left.precedes(right) && !right.precedes(left)
+  }
+
+  @inlinable public static func < (left: Datum, right: Datum) -> Bool {
+    if case .integer(let left) = left, case .integer(let right) = right { return left < right }
+    return left.precedes(right)
+  }
+
+  @usableFromInline func precedes(_ other: Datum) -> Bool {
+    switch (canonical, other.canonical) {
+    case (.integer(let own), .integer(let other)): own < other
+    case (.real(let own), .real(let other)): own < other
+    // A canonical real is no integer: it has a fraction, and so is far smaller than where integers are rounded, or lies beyond
+    // them all. There the greatest integers are rounded up to it, and still come first.
+    case (.integer(let own), .real(let other)): Double(own) <= other
+    case (.real(let own), .integer(let other)): own < Double(other)
+    case (.text(let own), .text(let other)): own.utf8.lexicographicallyPrecedes(other.utf8)
+    case (.blob(let own), .blob(let other)): own.lexicographicallyPrecedes(other)
+    case (let own, let other): own.rank < other.rank
+    }
+  }
+
+  private var rank: Int {
+    switch self {
+    case .null: 0
+    case .integer, .real: 1
+    case .text: 2
+    case .blob: 3
+    }
+  }
+
+  public func hash(into hasher: inout Hasher) { eachWord { hasher.combine($0) } }
+
+  /// It as numbers, for hashes and digests: an integer as itself, all else after a mark of its class.
+  package func eachWord(_ body: (Int64) -> Void) {
+    func mark(_ count: Int) { body(.min + Int64(count << 2 | canonical.rank)) }
+    switch canonical {
+    case .integer(let integer): body(integer)
+    case .null: mark(0)
+    case .real(let real):
+      mark(1)
+      body(Int64(bitPattern: real.bitPattern))
+    case .text(let text):
+      mark(text.utf8.count)
+      for byte in text.utf8 { body(Int64(byte)) }
+    case .blob(let bytes):
+      mark(bytes.count)
+      for byte in bytes { body(Int64(byte)) }
+    }
+  }
+}
+
+extension Datum: ExpressibleByIntegerLiteral, ExpressibleByFloatLiteral,
+  ExpressibleByStringInterpolation
+{
+  @inlinable public init(integerLiteral value: Int64) { self = .integer(value) }
+  public init(floatLiteral value: Double) { self = .real(value) }
+  public init(stringLiteral value: String) { self = .text(value) }
+}
+
+extension Datum: CustomStringConvertible {
+  /// As histories name it: `nil`, `7`, `7.25`, `"Ada"`, `x'00ff'`.
+  public var description: String {
+    switch self {
+    case .null: "nil"
+    case .integer(let integer): "\(integer)"
+    case .real(let real): "\(real)"
+    case .text(let text): String(decoding: [UInt8](quoting: text), as: UTF8.self)
+    case .blob(let bytes):
+      "x'\(bytes.map { String(Int($0) + 256, radix: 16).dropFirst() }.joined())'"
+    }
+  }
+}
+
+/// An integer is a bare number; all else says what it is: `{"text": "Ada"}`, `{"real": "7.25"}`, `{"blob": [0, 255]}`, and `{}` for
+/// null, which is not a value that is missing. A real is a text because JSON has no infinity.
+extension Datum: Codable {
+  private struct Other: Codable {
+    var real: String?
+    var text: String?
+    var blob: [UInt8]?
+  }
+
+  public init(from decoder: any Decoder) throws {
+    if let integer = try? Int64(from: decoder) {
+      self = .integer(integer)
+      return
+    }
+    let other = try Other(from: decoder)
+    guard let digits = other.real else {
+      self = other.text.map(Datum.text) ?? other.blob.map(Datum.blob) ?? .null
+      return
+    }
+    guard let real = Double(digits) else {
+      throw DecodingError.dataCorrupted(
+        .init(codingPath: decoder.codingPath, debugDescription: "\(digits) is no real"))
+    }
+    self = .real(real)
+  }
+
+  public func encode(to encoder: any Encoder) throws {
+    switch self {
+    case .integer(let integer): try integer.encode(to: encoder)
+    case .null: try Other().encode(to: encoder)
+    case .real(let real): try Other(real: "\(real)").encode(to: encoder)
+    case .text(let text): try Other(text: text).encode(to: encoder)
+    case .blob(let bytes): try Other(blob: bytes).encode(to: encoder)
+    }
+  }
+}

@@ -1,0 +1,208 @@
+// Sorted rows in blocks, as in a B-tree of two levels: an insertion moves the rest of one block, not all rows that follow,
+// which counts in tables of a million. A block is the columns of its rows one after another, so that a search follows no pointers.
+
+import Histories
+
+/// How blocks keep a column.
+protocol StoredColumn: Sendable, Hashable, Comparable {
+  static func lend<Result>(_ row: Row, _ body: (UnsafeBufferPointer<Self>) -> Result) -> Result
+  static func row(_ columns: UnsafeBufferPointer<Self>) -> Row
+}
+
+extension Int64: StoredColumn {
+  @inline(__always) static func lend<Result>(
+    _ row: Row, _ body: (UnsafeBufferPointer<Int64>) -> Result
+  ) -> Result { row.withIntegers(body) }
+
+  @inline(__always) static func row(_ columns: UnsafeBufferPointer<Int64>) -> Row {
+    var row = Row()
+    row.append(integers: columns)
+    return row
+  }
+}
+
+extension Datum: StoredColumn {
+  static func lend<Result>(_ row: Row, _ body: (UnsafeBufferPointer<Datum>) -> Result) -> Result {
+    row.data.withUnsafeBufferPointer(body)
+  }
+
+  static func row(_ columns: UnsafeBufferPointer<Datum>) -> Row { Row(data: columns) }
+}
+
+/// The rows of a sorted table. Each is its key's columns, then the others.
+struct RowBlocks<Stored: StoredColumn>: Sendable, Hashable {
+  private typealias Columns = UnsafeBufferPointer<Stored>
+
+  /// The most rows of a block.
+  private static var limit: Int { 64 }
+
+  /// None is empty, but for the one of an empty table.
+  private var blocks: [[Stored]] = [[]]
+  /// A key between each block and the next: not before any row of the one, before all of the other.
+  private var separators: [Stored] = []
+  let keyWidth: Int
+  private let width: Int
+  /// How many rows there are.
+  private(set) var count = 0
+
+  init(keyWidth: Int, width: Int) { (self.keyWidth, self.width) = (keyWidth, width) }
+
+  /// The same rows, to which others than integers can be added.
+  init(_ integers: RowBlocks<Int64>) where Stored == Datum {
+    (keyWidth, width, count) = (integers.keyWidth, integers.width, integers.count)
+    blocks = integers.blocks.map { $0.map(Datum.integer) }
+    separators = integers.separators.map(Datum.integer)
+  }
+
+  /// Where a row begins, or would. Its `offset` can be the end of a block.
+  private struct Place {
+    var block: Int
+    var offset: Int
+    /// Whether the row there begins with what was sought.
+    var isMatch: Bool
+  }
+
+  /// The columns that follow this key.
+  func get(_ key: Row) -> Row? {
+    let place = find(key)
+    return place.isMatch ? columns(at: place) : nil
+  }
+
+  /// Inserts a row, or replaces the columns of the one with its key.
+  mutating func put(_ key: Row, _ columns: Row) { put(key, columns, at: find(key)) }
+
+  /// The same; returns the columns that it replaced.
+  mutating func exchange(_ key: Row, _ columns: Row) -> Row? {
+    let place = find(key)
+    defer { put(key, columns, at: place) }
+    return place.isMatch ? self.columns(at: place) : nil
+  }
+
+  private mutating func put(_ key: Row, _ columns: Row, at place: Place) {
+    precondition(key.count == keyWidth && key.count + columns.count == width)
+    if place.isMatch {
+      let start = place.offset + keyWidth
+      blocks[place.block].withUnsafeMutableBufferPointer { block in
+        Stored.lend(columns) { for column in $0.indices { block[start &+ column] = $0[column] } }
+      }
+      return
+    }
+    Stored.lend(key + columns) { blocks[place.block].insert(contentsOf: $0, at: place.offset) }
+    count += 1
+    if blocks[place.block].count > Self.limit * width { split(place.block) }
+  }
+
+  /// Removes the row with this key and returns its other columns.
+  @discardableResult mutating func remove(_ key: Row) -> Row? {
+    let place = find(key)
+    guard place.isMatch else { return nil }
+    let old = columns(at: place)
+    blocks[place.block].removeSubrange(place.offset..<place.offset + width)
+    count -= 1
+    if blocks[place.block].isEmpty, blocks.count > 1 {
+      blocks.remove(at: place.block)
+      let separator = min(place.block, blocks.count - 1) * keyWidth
+      separators.removeSubrange(separator..<separator + keyWidth)
+    }
+    return old
+  }
+
+  mutating func removeAll() { (blocks, separators, count) = ([[]], [], 0) }
+
+  /// Rows in key order whose first columns equal `prefix` and that do not come before `lowest`; the last of them
+  /// first if `backwards`.
+  func rows(prefix: Row, from lowest: Row, limit: Int, backwards: Bool) -> [Row] {
+    var result: [Row] = []
+    let (start, end) = (find(lowest), find(prefix, isBehind: true))
+    var left = limit
+    for step in 0...end.block - start.block {
+      guard left > 0 else { break }
+      let block = backwards ? end.block - step : start.block + step
+      blocks[block].withUnsafeBufferPointer { columns in
+        let low = block == start.block ? start.offset : 0
+        let high = block == end.block ? end.offset : columns.count
+        let count = min(left, (high - low) / width)
+        if result.isEmpty { result.reserveCapacity(count) }
+        for row in 0..<count {
+          let offset = backwards ? high &- (row &+ 1) &* width : low &+ row &* width
+          result.append(Self.row(columns, from: offset, count: width))
+        }
+        left -= count
+      }
+    }
+    return result
+  }
+
+  /// The columns of all rows whose first ones equal `prefix`.
+  func columns(prefix: Row) -> [Stored] {
+    let (start, end) = (find(prefix), find(prefix, isBehind: true))
+    func part(_ block: Int) -> Range<Int> {
+      (block == start.block ? start.offset : 0)..<(block == end.block
+        ? end.offset : blocks[block].count)
+    }
+    var result: [Stored] = []
+    result.reserveCapacity((start.block...end.block).reduce(0) { $0 + part($1).count })
+    for block in start.block...end.block { result += blocks[block][part(block)] }
+    return result
+  }
+
+  private func columns(at place: Place) -> Row {
+    blocks[place.block].withUnsafeBufferPointer {
+      Self.row($0, from: place.offset + keyWidth, count: width - keyWidth)
+    }
+  }
+
+  @inline(__always) private static func row(_ block: Columns, from start: Int, count: Int) -> Row {
+    Stored.row(Columns(start: block.baseAddress.map { $0 + start }, count: count))
+  }
+
+  private mutating func split(_ block: Int) {
+    let half = Self.limit / 2 * width
+    let lastKey = Array(blocks[block][half - width..<half - width + keyWidth])
+    separators.insert(contentsOf: lastKey, at: block * keyWidth)
+    blocks.insert(Array(blocks[block][half...]), at: block + 1)
+    blocks[block].removeSubrange(half...)
+  }
+
+  // MARK: Search
+
+  /// The place before all rows that begin with these columns, or behind them.
+  private func find(_ prefix: Row, isBehind: Bool = false) -> Place {
+    precondition(prefix.count <= keyWidth)
+    return Stored.lend(prefix) { prefix in
+      let block = separators.withUnsafeBufferPointer {
+        Self.bisect($0, keyWidth, prefix, isBehind)
+      }
+      return blocks[block].withUnsafeBufferPointer { rows in
+        let offset = Self.bisect(rows, width, prefix, isBehind) * width
+        return Place(
+          block: block, offset: offset,
+          isMatch: offset < rows.count && Self.order(rows, offset, prefix) == 0)
+      }
+    }
+  }
+
+  /// How many of these rows come before that place.
+  @inline(__always) private static func bisect(
+    _ rows: Columns, _ width: Int, _ prefix: Columns, _ isBehind: Bool
+  ) -> Int {
+    // Offsets are within the rows, and far from overflowing. A division of 32 bits is the faster one.
+    var (low, high) = (0, Int(UInt32(rows.count) / UInt32(width)))
+    while low < high {
+      let middle = (low &+ high) &>> 1
+      let isBefore = order(rows, middle &* width, prefix) < (isBehind ? 1 : 0)
+      if isBefore { low = middle &+ 1 } else { high = middle }
+    }
+    return low
+  }
+
+  /// How the row at an offset stands to a prefix: -1, 0 or 1.
+  @inline(__always) private static func order(_ rows: Columns, _ offset: Int, _ prefix: Columns)
+    -> Int
+  {
+    for column in prefix.indices where rows[offset &+ column] != prefix[column] {
+      return rows[offset &+ column] < prefix[column] ? -1 : 1
+    }
+    return 0
+  }
+}
