@@ -43,6 +43,15 @@ package enum AnomalyNames {
     return pairs
   }()
 
+  /// All that follow from each that has consequences: worked out once, since every search for a cycle asks.
+  private static let consequences = Dictionary(
+    uniqueKeysWithValues: Set(pairs.map(\.0)).map { ($0, Set(implied(by: [$0]))) })
+
+  /// Whether an anomaly is one of these, or follows from one.
+  static func follows(_ name: String, from names: [String]) -> Bool {
+    names.contains { consequences[$0]?.contains(name) ?? ($0 == name) }
+  }
+
   /// These anomalies and all that follow from them.
   package static func implied(by names: [String]) -> [String] {
     closure(names) { name in pairs.filter { $0.0 == name }.map(\.1) }

@@ -241,7 +241,7 @@ package struct IsolationAnalysis: Sendable {
     let cycles = CycleSearch(builder.graph()).cycles
     for cycle in cycles { findings.add(cycle, evidence: evidence, reason) }
     // Only who reads alone has no place in a cycle with one rw but one.
-    let isKnown = AnomalyNames.implied(by: cycles.map(\.name)).contains("G-update")
+    let isKnown = AnomalyNames.follows("G-update", from: cycles.map(\.name))
     if !cycles.isEmpty, !isKnown {
       let updates = UpdateCycles(builder)
       if let cycle = updates.cycle { findings.add(cycle, evidence: evidence, reason) }

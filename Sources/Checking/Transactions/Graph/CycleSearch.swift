@@ -37,7 +37,7 @@ struct CycleSearch {
   }
 
   private func isKnown(_ name: String) -> Bool {
-    AnomalyNames.implied(by: cycles.map(\.name)).contains(name)
+    AnomalyNames.follows(name, from: cycles.map(\.name))
   }
 
   private mutating func search(_ form: String, _ order: EdgeKinds) {

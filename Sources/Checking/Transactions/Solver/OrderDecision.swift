@@ -55,7 +55,7 @@ struct OrderDecision {
     let anomalies = violated.map(\.anomaly)
     func follows(_ question: OrderQuery) -> Bool {
       let others = anomalies.filter { $0 != question.anomaly }
-      return AnomalyNames.implied(by: others).contains(question.anomaly)
+      return AnomalyNames.follows(question.anomaly, from: others)
     }
     following = violated.filter(follows)
     violated.removeAll(where: follows)
