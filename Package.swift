@@ -71,7 +71,8 @@ let package = Package(
     .testTarget(
       name: "TrafficTests",
       dependencies: ["Histories", "Reports", "Scenarios", "Simulation", "Traffic"]),
-    .testTarget(name: "StorageTests", dependencies: ["Histories", "Storage", "Simulation", "CSQLite"]),
+    .testTarget(
+      name: "StorageTests", dependencies: ["Histories", "Storage", "Simulation", "CSQLite"]),
     .testTarget(
       name: "ReplicationTests",
       dependencies: [
@@ -83,7 +84,7 @@ let package = Package(
       name: "ScenariosTests",
       dependencies: [
         "Checking", "Histories", "Replication", "Reports", "Scenarios", "Simulation", "Splitbrain",
-        "SplitbrainTool", "Storage", "Traffic",
+        "Storage", "Traffic",
       ]),
   ],
   swiftLanguageModes: [.v6]
@@ -91,5 +92,5 @@ let package = Package(
 
 // Tests spend their time in the library, and optimizing them takes longer than running them. Not so the checkers' brute force.
 for target in package.targets where target.isTest && target.name != "CheckingTests" {
-  target.swiftSettings = [.unsafeFlags(["-Onone"])]
+  target.swiftSettings = [.unsafeFlags(["-Onone", "-no-emit-module-separately-wmo"])]
 }

@@ -16,7 +16,8 @@ struct StalenessTests {
     let staleness = Staleness(history)
     #expect(staleness.rows == [3, 4, 5])
     #expect(staleness.lags == [2, 0, 3])
-    #expect(staleness.ages == [36 - 23, 0, 56 - 13])
+    let ages: [Int64] = [36 - 23, 0, 56 - 13]
+    #expect(staleness.ages == ages)
     #expect(staleness.stale == 2)
     #expect(staleness.age.worst == 43)
     #expect(staleness.lag.p50 == 2)

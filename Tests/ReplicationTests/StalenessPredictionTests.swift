@@ -90,7 +90,8 @@ import Testing
       let acknowledged = zip(w, a).map { $0 + $1 }.sorted()[write - 1]
       // To the client, half a look at the clock later on, and to the other coordinator.
       let begins = acknowledged + wait.nanoseconds + 2 * Self.uplink + 250_000
-      let first = (0..<3).sorted { r[$0] + s[$0] < r[$1] + s[$1] }.prefix(read)
+      let answered: [Int64] = zip(r, s).map(+)
+      let first = answered.indices.sorted { answered[$0] < answered[$1] }.prefix(read)
       if first.allSatisfy({ begins + r[$0] < w[$0] }) { stale += 1 }
     }
     return Double(stale) / Double(draws)

@@ -178,7 +178,8 @@ import Traffic
     // What leaves the region besides, as without an accelerator.
     #expect(bill.items.first { $0.name == "internet egress us-east-1" }?.price != nil)
     // The dearer direction alone.
-    #expect(abs((bill.unpriced.first?.quantity ?? 0) - 3_000_000 * 26_280 / 1e9) < 1e-9)
+    let gigabytes: Double = 3_000_000 * 26_280 / 1e9
+    #expect(abs((bill.unpriced.first?.quantity ?? 0) - gigabytes) < 1e-9)
   }
 
   /// Twice the load is no more health checks, and a witness is no replica.

@@ -11,3 +11,9 @@ func carryOut(_ text: String, seed: UInt64 = 1) throws -> Run {
   let scenario = try Scenario.load(Array(text.utf8), file: "test.yaml", catalog: .standard)[0]
   return try Runner.run(scenario, seed: seed, options).run
 }
+
+/// Its figures, for which no more need be judged than what is promised.
+func measure(_ text: String, seed: UInt64) throws -> Measures {
+  let scenario = try Scenario.load(Array(text.utf8), file: "test.yaml", catalog: .standard)[0]
+  return try Runner.run(scenario, seed: seed, .forDecisions).run.measures
+}

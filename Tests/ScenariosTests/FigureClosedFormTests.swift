@@ -9,7 +9,7 @@ import Testing
 
 @Suite struct FigureClosedFormTests {
   private func run(_ text: String, seed: UInt64 = 1) throws -> Measures {
-    return try carryOut(text, seed: seed).measures
+    return try measure(text, seed: seed)
   }
 
   // MARK: Availability

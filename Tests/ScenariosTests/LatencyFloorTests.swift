@@ -41,7 +41,7 @@ import Testing
         workload: {kind: register, keys: 100, clients-per-region: 1, think: 500ms, mix: {\(mix): 1}}
         duration: 30s
         """
-      let places = try carryOut(text, seed: 1).measures.places
+      let places = try measure(text, seed: 1).places
       let medians = places.compactMap(\.latency?.service.p50)
       #expect(medians.count == 3)
       for (median, floor) in zip(medians, floors) {

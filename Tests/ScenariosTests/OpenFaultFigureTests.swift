@@ -20,7 +20,7 @@ import Testing
       duration: \(duration)
       faults: \(faults)
       """
-    return try carryOut(text, seed: seed).measures
+    return try measure(text, seed: seed)
   }
 
   private static let apart = "[{at: 40s, partition: [[a], [b], [c]]}]"

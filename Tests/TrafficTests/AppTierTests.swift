@@ -232,7 +232,7 @@ struct TierLab {
     #expect(lab.admit.map(\.at) == [1, 1, 2, 2, 3].map { .seconds($0) })
     let log = lab.tier.log
     #expect(log.served == 5 && log.steps[0].arrivals == 5 && log.steps[0].longestQueue == 3)
-    #expect(log.steps.prefix(4).map(\.busy) == [2, 2, 1, 0].map { $0 * 1_000_000_000 })
+    #expect(log.steps.prefix(4).map(\.busy) == [2_000_000_000, 2_000_000_000, 1_000_000_000, 0])
     #expect(log.steps[0].ready == 2_000_000_000)
   }
 
