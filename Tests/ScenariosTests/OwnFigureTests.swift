@@ -37,6 +37,14 @@ import Testing
     #expect(sweep.csv.contains("rows (count)") && sweep.metrics.contains("splitbrain_rows{"))
   }
 
+  @Test func isDefinedInSARIF() throws {
+    let scenarios = try scenarios("expect: {rows: \"< 5\"}")
+    var sweep = SweepReport(keepsSamples: true)
+    sweep.add(try Runner.run(scenarios[0], seed: 1).run)
+    let source = Provenance(file: "t", scenarios, seed: 1, seeds: 1) { _ in "" }
+    #expect(SARIF.text(sweep.annotations(source)).contains("Operations in the history."))
+  }
+
   @Test func isListedAndInTheSchema() throws {
     let catalog = Catalog.standard.adding(figures: [Self.rows])
     #expect(Listing(catalog).explanation(of: "rows")?.contains("higher is better") == true)

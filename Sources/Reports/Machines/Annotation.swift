@@ -17,6 +17,8 @@ package struct Annotation {
   let message: String
   /// Further lines that have to do with it, each with what stands there.
   var related: [(line: Int, text: String)] = []
+  /// The definition of the figure that its rule is, if it is one.
+  var definition: String?
 }
 
 extension SweepReport {
@@ -27,11 +29,13 @@ extension SweepReport {
         guard let seed = row.badSeed else { return nil }
         let runs = group.runs == 1 ? "" : " in \(grouped(row.bad)) of \(grouped(group.runs)) runs"
         let why = row.badExplanation.isEmpty ? "" : ": \(row.badExplanation)"
+        let scenario = source.scenario(group.variant)
         return Annotation(
           rule: row.name, level: .error, file: source.isFile ? source.file : nil,
-          mark: Self.mark(of: row.name, in: source.scenario(group.variant)),
+          mark: Self.mark(of: row.name, in: scenario),
           message: "\(group.title): \(row.name) not as it should be (\(row.demand))\(runs)\(why); "
-            + "replay: \(source.replayOf(group.variant)) --seed \(seed)")
+            + "replay: \(source.replayOf(group.variant)) --seed \(seed)",
+          definition: scenario?.catalog.figure(named: row.name)?.definition)
       }
     }
   }

@@ -2,7 +2,6 @@
 // DevOps and editors show them at their lines.
 
 import Checking
-import Scenarios
 
 /// Annotations as a SARIF file.
 package enum SARIF {
@@ -16,7 +15,7 @@ package enum SARIF {
             "driver",
             .object([
               ("name", .string("splitbrain")), ("version", .string(ToolVersion.text)),
-              ("rules", .array(rules.map(rule))),
+              ("rules", .array(rules.map { rule($0, annotations) })),
             ])
           )
         ])
@@ -29,9 +28,9 @@ package enum SARIF {
     ]).text + "\n"
   }
 
-  private static func rule(_ name: String) -> JSON {
-    let meaning =
-      ModelGuide.named(name)?.meaning ?? Catalog.standard.figure(named: name)?.definition ?? name
+  private static func rule(_ name: String, _ annotations: [Annotation]) -> JSON {
+    let definition = annotations.first { $0.rule == name }?.definition
+    let meaning = ModelGuide.named(name)?.meaning ?? definition ?? name
     return .object([
       ("id", .string(name)), ("shortDescription", message(meaning)),
     ])
