@@ -100,7 +100,7 @@ public struct Node<Message: Payload> {
     outgoing.append(Outgoing(message, all & ~(1 << UInt64(region.raw))))
   }
 
-  /// Answers a client.
+  /// Answers a client: once for each time that its request came, also if the news that it is done comes twice.
   @inlinable public mutating func reply(to request: Request.ID, _ outcome: Outcome) {
     replies.append((request, outcome))
   }

@@ -31,7 +31,9 @@ extension Conformance: CustomTestStringConvertible {
 
   /// The plain form of every strategy in the Catalog, and the settings that change what it promises.
   private static let everything: [Conformance] =
-    Catalog.standard.strategies.map { hold("{kind: \($0.name)}", ["register", "set"]) }
+    Catalog.standard.strategies.map { "{kind: \($0.name)}" }.map {
+      hold($0, Conformance($0).workloads.filter(["register", "set"].contains))
+    }
     + [
       hold(
         "{kind: async-primary, acknowledge: one}", ["register", "bank", "monotonic", "g2"]),

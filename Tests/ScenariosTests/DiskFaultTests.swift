@@ -142,10 +142,14 @@ import Testing
   @Test(arguments: strategies, kinds.indices)
   func survivedOrTold(_ strategy: String, _ kind: Int) throws {
     let (faults, isKept) = Self.kinds[kind]
+    let text = "{regions: [a, b, c], strategy: \(strategy), workload: {}, duration: 1s}"
+    let hasSets = try Scenario.load(text.utf8, file: "s.yaml")[0].strategy.strategy.supports(
+      .insert(0, 1))
     var told = 0
     for seed in Self.seeds {
       let run = try run(
-        faults, strategy: strategy, workload: "set", think: "40ms", seed: seed, store: .sqlite)
+        faults, strategy: strategy, workload: hasSets ? "set" : "register", think: "40ms",
+        seed: seed, store: .sqlite)
       let place: Comment = "\(strategy), \(faults), seed \(seed)"
       #expect(run.complaints == [], place)
       let broken = run.checks.filter { $0.basis == .promised && $0.outcome == .violated }

@@ -84,11 +84,7 @@ import Testing
       "{at: 1s, delay: 1s, chare: 1%}",
       "3:30: 'chare' is not a known key here; did you mean 'share'?"),
   ]
-  static let names =
-    "partition, isolate, ring, bridge, shape, one-way, cut-after, flap, cut-clients, crash, bit-rot, misdirected-write, "
-    + "slow-disk, lose-syncs, full-disk, fail-syncs, pause, clock-step, clock-drift, lose, duplicate, delay, promote, switch-over, fail-over, add-member, remove-member, "
-    + "move-tablet, outage, health-check-lies, route-away, stale-plan, name-servers-down, "
-    + "zone-down, control-plane-down"
+  static let names = Catalog.standard.faults.map { $0.name }.joined(separator: ", ")
 
   @Test(arguments: cases) func told(_ example: Case) {
     #expect(complaints(with("faults: [\(example.entry)]")) == example.expected)

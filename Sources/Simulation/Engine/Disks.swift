@@ -20,16 +20,16 @@ public struct DiskFault: Sendable {
   }
 
   let text: String
-  let delay: Duration
   let sync: @Sendable (Int) -> Sync
+  let delay: @Sendable (Int) -> Duration
 
   /// - Parameters:
   ///   - text: What the disk does, after "the disk of us": "is full". It tells this from what else one fault does to a disk.
-  ///   - delay: How much longer every sync takes.
   ///   - sync: What becomes of a sync, by how many this has decided before.
+  ///   - delay: How much longer a sync takes, by the same count.
   public init(
-    _ text: String, delay: Duration = .zero,
-    sync: @escaping @Sendable (Int) -> Sync = { _ in .done }
+    _ text: String, sync: @escaping @Sendable (Int) -> Sync = { _ in .done },
+    delay: @escaping @Sendable (Int) -> Duration = { _ in .zero }
   ) {
     (self.text, self.delay, self.sync) = (text, delay, sync)
   }
@@ -66,9 +66,11 @@ extension World {
   /// How much longer than usual a region's disk takes for a sync.
   mutating func slowness(ofDisk region: Int) -> Duration {
     var sum = Duration.zero
-    for fault in faults.disks[region]?.faults ?? [] where fault.what.delay > .zero {
+    for fault in faults.disks[region]?.faults ?? [] {
+      let delay = fault.what.delay(fault.syncs)
+      guard delay > .zero else { continue }
       faults.effects[fault.number, default: 0] += 1
-      sum = sum + fault.what.delay
+      sum = sum + delay
     }
     return sum
   }

@@ -22,7 +22,7 @@ package struct SlowDisk: Fault {
   package func actions(
     in window: Range<Instant>, on topology: Topology, _ random: inout Random, _ tags: inout Tags
   ) -> [TimedAction] {
-    let fault = DiskFault("takes \(time) longer for a sync", delay: time)
+    let fault = DiskFault("takes \(time) longer for a sync", delay: { _ in time })
     return window.spoilDisks(fault, of: choice.aims(in: topology, &random, &tags))
   }
 }
