@@ -36,12 +36,23 @@ public enum Datum: Sendable {
 extension Datum: Hashable, Comparable {
   @inlinable public static func == (left: Datum, right: Datum) -> Bool {
     if case .integer(let left) = left, case .integer(let right) = right { return left == right }
-    return !left.precedes(right) && !right.precedes(left)
+    return left.equals(right)
   }
 
   @inlinable public static func < (left: Datum, right: Datum) -> Bool {
     if case .integer(let left) = left, case .integer(let right) = right { return left < right }
     return left.precedes(right)
+  }
+
+  @usableFromInline func equals(_ other: Datum) -> Bool {
+    switch (canonical, other.canonical) {
+    case (.null, .null): true
+    case (.integer(let own), .integer(let other)): own == other
+    case (.real(let own), .real(let other)): own == other
+    case (.text(let own), .text(let other)): own.utf8.elementsEqual(other.utf8)
+    case (.blob(let own), .blob(let other)): own == other
+    default: false
+    }
   }
 
   @usableFromInline func precedes(_ other: Datum) -> Bool {

@@ -82,7 +82,9 @@ struct EventSurvey {
   }
 
   /// How values are used.
-  var use: ValueUse { isIndependent ? keyedUse : plainUse }
+  var use: ValueUse {
+    (isIndependent ? keyedUse : plainUse).given(readsCollections: hasCollections)
+  }
 
   /// The order of the file, unless its indexes or, without any, its times tell of another. Indexes come first: times
   /// may be too coarse, or taken a moment before.

@@ -20,6 +20,7 @@ extension History {
 
   init(jsonLines bytes: ByteView, _ leftOut: LeftOut = LeftOut()) throws {
     var use: ValueUse = []
+    var readsCollections = false
     while true {
       self.init()
       reserve(JSONLinesReader.estimatedLines(bytes))
@@ -27,8 +28,10 @@ extension History {
       while try reader.readLine(into: &self) {}
       // Only the whole file tells how it uses collections and strings. Most have none, and that lists are appended to
       // changes nothing by itself.
-      guard reader.seenUse.subtracting(.lists).isSubset(of: use) else {
-        use.formUnion(reader.seenUse)
+      readsCollections = readsCollections || reader.readsCollections
+      let seen = reader.seenUse.given(readsCollections: readsCollections)
+      guard seen.subtracting(.lists).isSubset(of: use) else {
+        use.formUnion(seen)
         continue
       }
       (processNames, self.leftOut) = (reader.processes, reader.leftOut)
@@ -59,6 +62,7 @@ private struct JSONLinesReader {
   /// How the file uses values, and how the lines up to here do.
   private let use: ValueUse
   private(set) var seenUse: ValueUse = []
+  private(set) var readsCollections = false
   private(set) var processes = ProcessNames()
   private(set) var leftOut: LeftOut
   private var isLeftOut = false
@@ -458,7 +462,10 @@ private struct JSONLinesReader {
         var nested: ValueUse = []
         entry.shape = .list
         (entry.value, entry.extra) = history.store(try scanner.elements(&history, &nested))
-        if entry.function == .read { seenUse.formUnion(nested) }
+        if entry.function == .read {
+          seenUse.formUnion(nested)
+          readsCollections = true
+        }
         return
       }
       let data = try scanner.data()

@@ -47,9 +47,18 @@ extension ValueName {
 struct ValueDictionary: Sendable {
   private(set) var all: [ValueName] = []
   private var numbers: [ValueName: ValueID] = [:]
+  /// The same by data, so that the elements of a set are not put into words whenever it is read.
+  private var ids: [Datum: ValueID] = [:]
 
   /// What stands for a value: plain integers for themselves, equal data for equal ones.
   mutating func id(of datum: Datum) -> ValueID {
+    if let known = ids[datum] { return known }
+    let id = firstID(of: datum)
+    ids[datum] = id
+    return id
+  }
+
+  private mutating func firstID(of datum: Datum) -> ValueID {
     switch datum.canonical {
     case .null: return History.nothing
     case .integer(let integer): return value(of: integer)

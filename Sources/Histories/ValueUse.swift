@@ -54,6 +54,9 @@ struct ValueUse: OptionSet {
     }
   }
 
+  /// Where reads return collections, a string that is appended is an element of a list, not more of a text.
+  func given(readsCollections: Bool) -> ValueUse { readsCollections ? subtracting(.texts) : self }
+
   /// Whether a collection is one value of a function.
   func isWhole(_ function: Function) -> Bool {
     switch function {

@@ -42,7 +42,14 @@ public struct Row: Sendable {
     }
   }
 
-  package init(data: some Sequence<Datum>) { for datum in data { append(datum) } }
+  package init(data: some Sequence<Datum>) {
+    let all = data.map(\.canonical)
+    if all.allSatisfy({ $0.integer != nil }) {
+      for datum in all { append(datum) }
+    } else {
+      (spilled, width) = (.data(all), all.count)
+    }
+  }
 
   // MARK: Reading
 
@@ -144,6 +151,8 @@ public struct Row: Sendable {
 
   @inlinable @inline(__always) package static func += (left: inout Row, right: Row) {
     guard right.spilled == nil else { return left.append(spilled: right) }
+    // One column is mostly a client's value, and not worth a call of memmove.
+    if right.width == 1 { return left.append(right.inline.0[0]) }
     right.withInline { left.append(integers: $0) }
   }
 

@@ -63,7 +63,7 @@ struct RowBlocks<Stored: StoredColumn>: Sendable, Hashable {
   }
 
   /// The columns that follow this key.
-  func get(_ key: Row) -> Row? {
+  @inline(__always) func get(_ key: Row) -> Row? {
     let place = find(key)
     return place.isMatch ? columns(at: place) : nil
   }
@@ -72,7 +72,7 @@ struct RowBlocks<Stored: StoredColumn>: Sendable, Hashable {
   mutating func put(_ key: Row, _ columns: Row) { put(key, columns, at: find(key)) }
 
   /// The same; returns the columns that it replaced.
-  mutating func exchange(_ key: Row, _ columns: Row) -> Row? {
+  @inline(__always) mutating func exchange(_ key: Row, _ columns: Row) -> Row? {
     let place = find(key)
     defer { put(key, columns, at: place) }
     return place.isMatch ? self.columns(at: place) : nil
@@ -146,7 +146,7 @@ struct RowBlocks<Stored: StoredColumn>: Sendable, Hashable {
     return result
   }
 
-  private func columns(at place: Place) -> Row {
+  @inline(__always) private func columns(at place: Place) -> Row {
     blocks[place.block].withUnsafeBufferPointer {
       Self.row($0, from: place.offset + keyWidth, count: width - keyWidth)
     }

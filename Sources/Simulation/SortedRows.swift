@@ -17,7 +17,7 @@ import Histories
   @usableFromInline var count: Int { data?.count ?? integers.count }
 
   /// The columns that follow this key.
-  package func get(_ key: Row) -> Row? {
+  @inline(__always) package func get(_ key: Row) -> Row? {
     if let data { return data.get(key) }
     return key.isIntegral ? integers.get(key) : nil
   }
@@ -28,7 +28,7 @@ import Histories
   }
 
   /// The same; returns the columns that it replaced.
-  package mutating func exchange(_ key: Row, _ columns: Row) -> Row? {
+  @inline(__always) package mutating func exchange(_ key: Row, _ columns: Row) -> Row? {
     staysIntegral(key, columns) ? integers.exchange(key, columns) : data?.exchange(key, columns)
   }
 

@@ -1,5 +1,6 @@
 // Values that are no integers, from a workload through replicas to a scenario's own SQL and the history file.
 
+import Checking
 import Histories
 import Scenarios
 import Testing
@@ -29,6 +30,34 @@ import Testing
           $0.contains("[\"w\", \"")
         })
       #expect(line.contains(".25]") && line.contains(".name\", \""), "\(line)")
+    }
+  }
+
+  /// Types change nothing of a run but its values, and its history means the same when it is read again.
+  @Test(arguments: ["register", "set", "list", "list-append", "rw-register"], ["text", "mixed"])
+  func typesChangeNoVerdict(workload: String, values: String) throws {
+    func run(_ values: String) throws -> Run {
+      try carryOut(
+        """
+        regions: [a, b, c]
+        network: {latency: 30ms}
+        strategy: {kind: async-primary, reads: local, failover: automatic, fencing: false, lease: 1s, heartbeat: 200ms}
+        workload: {kind: \(workload), values: \(values), keys: 2, clients-per-region: 2, think: 100ms}
+        duration: 4s
+        faults: [{at: 1s, for: 2s, isolate: a}]
+        """)
+    }
+    let (plain, typed) = (try run("integer"), try run(values))
+    #expect(plain.checks.contains { $0.verdict.validity == .violated })
+    #expect(typed.checks.map(\.verdict.validity) == plain.checks.map(\.verdict.validity))
+    #expect(typed.measures.lostAcknowledgedWrites == plain.measures.lostAcknowledgedWrites)
+    #expect(typed.history.calls == plain.history.calls && typed.digest != plain.digest)
+    for format in [HistoryFormat.jsonLines, .edn] {
+      let read = try [plain.history, typed.history].map {
+        try History(format == .edn ? $0.events(.edn) : $0.jsonLines(), format: format)
+      }
+      #expect(read[0].shapes == read[1].shapes)
+      #expect(read[1].namedValues.sorted() == typed.history.namedValues.sorted())
     }
   }
 }

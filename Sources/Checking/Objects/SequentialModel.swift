@@ -2,12 +2,12 @@
 // linearizability of it. Few functions; a model of your own works like those in this folder:
 //
 //     struct Register: SequentialModel {
-//       func initial(_ history: History, _ rows: [Int]) -> Value { 0 }
-//       func step(_ state: Value, _ history: History, _ row: Int, _ next: (Value) -> Void) {
+//       func initial(_ history: History, _ rows: [Int]) -> ValueID { 0 }
+//       func step(_ state: ValueID, _ history: History, _ row: Int, _ next: (ValueID) -> Void) {
 //         if history.functions[row] == .write { return next(history.values[row]) }
 //         if history.completions[row] != .ok || history.values[row] == state { next(state) }
 //       }
-//       func describe(_ state: Value) -> String { "the register holds \(state)" }
+//       func describe(_ state: ValueID) -> String { "the register holds \(state)" }
 //     }
 //     let verdict = ModelChecker(Register()).check(history)
 

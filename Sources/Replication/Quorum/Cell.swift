@@ -28,7 +28,11 @@ struct CellName: Hashable, Sendable, Codable {
   static func register(_ key: Key) -> CellName { CellName(type: .register, key: key, element: 0) }
 
   /// As the key of a row.
-  var row: Row { [type.rawValue, Int64(key)] + Row(element) }
+  @inline(__always) var row: Row {
+    var row: Row = [type.rawValue, Int64(key)]
+    row.append(element)
+    return row
+  }
 
   /// Cells spread over ranges of hashed names: which place among all 2^64.
   var hash: UInt64 {
