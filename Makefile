@@ -20,7 +20,9 @@ TOOL  = .build/release/splitbrain
 # One build for the tool and its tests: the checkers and their twins judge a million histories, which takes 40 minutes
 # without optimization and three with it. `swift test` alone would build with other flags than `swift build`, and each
 # then undoes the other's work.
-RELEASE = -c release -Xswiftc -enable-testing -Xswiftc -gline-tables-only
+RELEASE = -c release -Xswiftc -enable-testing -Xswiftc -gline-tables-only -j $(BUILD_JOBS)
+# One more than there are cores, or the modules that all others wait for wait for small ones.
+BUILD_JOBS := $(shell expr $$(nproc 2>/dev/null || getconf _NPROCESSORS_ONLN) + 1)
 
 # What is formatted.
 SWIFT_FILES = Sources Tests Package.swift Benchmarks/Sources Benchmarks/Package.swift Fuzzing/Sources \
