@@ -16,6 +16,7 @@ package struct TableShapes: Sendable {
     tables = schema.tables
     shapes = ContiguousArray(
       tables.map { table in
+        // The greatest, which a column of reals cannot hold.
         let takesIntegers = (table.key + table.columns).allSatisfy { $0.admits(.integer(.max)) }
         return (table.name, table.key.count, table.columns.count, takesIntegers)
       })

@@ -13,7 +13,7 @@ import Storage
 /// What all regions that are up hold, together.
 struct SurvivingCopies {
   /// An update that no region has which is left.
-  private struct Update: Hashable {
+  private struct Update {
     let region: Region.ID
     let key: Key
     let value: Datum
@@ -47,7 +47,7 @@ struct SurvivingCopies {
           .filter { $0.count == 2 && $0[datum: 0] == origin }.map { $0[datum: 1] }.max()
         return try rows(of: "updates", in: database).compactMap {
           guard $0.count == 4, $0[datum: 0] == origin, $0[datum: 1] > seen ?? 0,
-            let key = Self.key($0[datum: 2])
+            let key = $0[datum: 2].asKey
           else { return nil }
           return Update(region: region, key: key, value: $0[datum: 3])
         }
@@ -57,7 +57,7 @@ struct SurvivingCopies {
     for database in left {
       func add(_ view: String, to values: inout [Key: Set<Datum>]) throws {
         for row in try rows(of: view, in: database) where row.count > 1 {
-          if let key = Self.key(row[datum: 0]) { values[key, default: []].insert(row[datum: 1]) }
+          if let key = row[datum: 0].asKey { values[key, default: []].insert(row[datum: 1]) }
         }
       }
       try add("items", to: &items)
@@ -65,8 +65,6 @@ struct SurvivingCopies {
       try add("list_elements", to: &elements)
     }
   }
-
-  private static func key(_ datum: Datum) -> Key? { datum.integer.flatMap { Key(exactly: $0) } }
 
   /// Whether it tells of every update that is lost, written over or not.
   static func tellUpdates(of strategy: any Strategy, in topology: Topology) -> Bool {

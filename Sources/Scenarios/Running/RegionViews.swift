@@ -41,9 +41,9 @@ struct RegionViews {
 
   /// The rows of a view, in their order.
   static func rows(of view: String, in database: SQLiteStore, of strategy: String) throws -> [Row] {
-    do { return try database.rows(of: "SELECT * FROM \(view)").sorted() } catch let error
-      as SQLiteError
-    {
+    do {
+      return try database.rows(of: "SELECT * FROM \(view)").sorted()
+    } catch let error as SQLiteError {
       throw StrategyError(strategy: strategy, what: "its view \(view): \(error)")
     }
   }
@@ -62,7 +62,7 @@ struct RegionViews {
         return homes.contains { regions[$0.index][key] != regions[homes[0].index][key] }
       }
       guard let key = differing.first else { return nil }
-      let name = number(key).map { history.name(of: $0) } ?? "\(key)"
+      let name = key.asKey.map { history.name(of: $0) } ?? "\(key)"
       let lines = homes(of: key).map { region in
         let rows = text(regions[region.index][key] ?? [])
         return "the database of \(topology.name(of: region)) holds \(rows) for \(name)"
@@ -74,11 +74,9 @@ struct RegionViews {
     }
   }
 
-  private func number(_ key: Datum) -> Key? { key.integer.flatMap { Key(exactly: $0) } }
-
   /// The regions that should hold a key.
   private func homes(of key: Datum) -> [Region.ID] {
-    number(key).map { strategy.homes(of: $0, in: topology) } ?? topology.ids
+    key.asKey.map { strategy.homes(of: $0, in: topology) } ?? topology.ids
   }
 
   private func text(_ rows: [Row]) -> String {
@@ -88,6 +86,11 @@ struct RegionViews {
       ? rows.joined(separator: ", ")
       : rows.prefix(6).joined(separator: ", ") + ", ... \(rows.count) in all"
   }
+}
+
+extension Datum {
+  /// The key that a view's column names; nil if it is none.
+  var asKey: Key? { integer.flatMap { Key(exactly: $0) } }
 }
 
 extension Verdict {
