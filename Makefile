@@ -21,7 +21,7 @@ TOOL  = .build/release/splitbrain
 # without optimization and three with it. `swift test` alone would build with other flags than `swift build`, and each
 # then undoes the other's work.
 RELEASE = -c release -Xswiftc -enable-testing -Xswiftc -gline-tables-only -j $(BUILD_JOBS)
-# One more than there are cores, or the modules that all others wait for wait for small ones.
+# One more than there are cores, so that small modules do not hold up those on which all others depend.
 BUILD_JOBS := $(shell expr $$(nproc 2>/dev/null || getconf _NPROCESSORS_ONLN) + 1)
 
 # What is formatted.

@@ -74,7 +74,7 @@ public protocol Store: AnyObject {
   /// least `from`, which is anything if that is null; the last of them first if `backwards`.
   func rows(_ table: Table, prefix: Row, from: Datum, limit: Int, backwards: Bool) -> [Row]
   /// The whole rows whose first key columns equal `prefix`, in key order, as the columns of one after those of another:
-  /// for many rows, as this is one copy.
+  /// for many rows, as this is one copy where a table of integers is in memory.
   func columns(of table: Table, prefix: Row) -> Row
 }
 
