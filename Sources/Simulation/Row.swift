@@ -205,9 +205,19 @@ public struct Row: Sendable {
 }
 
 extension Row: ExpressibleByArrayLiteral, Hashable, Comparable, CustomStringConvertible {
-  /// Inlined, so that the compiler can do without the literal's array.
+  /// The compiler removes the literal's array only if every element is read at a constant index.
   @inlinable @inline(__always) public init(arrayLiteral integers: Int64...) {
-    integers.withUnsafeBufferPointer { append(integers: $0) }
+    let count = integers.count
+    guard count <= Self.inlineCapacity else {
+      self.init(integers)
+      return
+    }
+    @inline(__always) func pair(_ first: Int) -> Pair {
+      Pair(first < count ? integers[first] : 0, first + 1 < count ? integers[first + 1] : 0)
+    }
+    self.init()
+    inline = (pair(0), pair(2), pair(4), pair(6), pair(8), pair(10), pair(12))
+    width = count
   }
 
   public static func == (left: Row, right: Row) -> Bool {

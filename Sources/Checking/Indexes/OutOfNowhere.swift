@@ -31,7 +31,7 @@ extension History {
 
   /// A value that nobody wrote, in words.
   func invention(of value: ValueID, seenBy row: Int) -> String {
-    "nobody wrote \(name(ofValue: value)), which \(reference(to: row)) read"
+    "no operation wrote \(name(ofValue: value)), which \(reference(to: row)) read"
   }
 
   /// The first read of a counter that returned several values, in words.
@@ -89,6 +89,8 @@ extension History {
         writers[value] = 1
       }
     }
+    // Successive reads of a collection mostly begin with the same elements, which need only one look-up.
+    var checked: ArraySlice<ValueID> = []
     for row in rows.lazy.map(Int.init) where completions[row] == .ok {
       let seen: ArraySlice<ValueID> =
         switch functions[row] {
@@ -98,9 +100,26 @@ extension History {
         default: []
         }
       let isOwn = functions[row] == .compareAndSet && expected(of: row) == values[row]
-      for value in seen where (writers[value] ?? 0) < (isOwn ? 2 : 1) { return (row, value) }
+      let same = isOwn ? 0 : Self.commonPrefixLength(seen, checked)
+      for value in seen.dropFirst(same) where (writers[value] ?? 0) < (isOwn ? 2 : 1) {
+        return (row, value)
+      }
+      if !seen.isEmpty { checked = seen }
     }
     return nil
+  }
+
+  private static func commonPrefixLength(_ one: ArraySlice<ValueID>, _ other: ArraySlice<ValueID>)
+    -> Int
+  {
+    one.withUnsafeBufferPointer { one in
+      other.withUnsafeBufferPointer { other in
+        let limit = min(one.count, other.count)
+        var length = 0
+        while length < limit, one[length] == other[length] { length &+= 1 }
+        return length
+      }
+    }
   }
 
   /// What a compare-and-set of a register expected before any change of it had ended, if nobody wrote that.

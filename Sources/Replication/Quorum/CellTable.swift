@@ -55,8 +55,13 @@ final class CellTable: Sendable {
     }
     // Whole sets are read for each operation on them.
     return all.withIntegers { all in
-      (0..<all.count / width).map { row in
-        cell(integer: { all[row * width + $0] }, datum: { .integer(all[row * width + $0]) })
+      Array(unsafeUninitializedCapacity: all.count / width) { cells, count in
+        for start in stride(from: 0, to: all.count, by: width) {
+          cells.initializeElement(
+            at: count,
+            to: cell(integer: { all[start &+ $0] }, datum: { .integer(all[start &+ $0]) }))
+          count &+= 1
+        }
       }
     }
   }
@@ -128,10 +133,10 @@ final class CellTable: Sendable {
     let own = prefixes
     let name = CellName(
       type: CellType(rawValue: integer(own)) ?? .register,
-      key: Key(truncatingIfNeeded: integer(own + 1)), element: datum(own + 2))
-    let (value, version) = conflicts == .siblings ? (own + 5, own + 3) : (own + 3, own + 4)
+      key: Key(truncatingIfNeeded: integer(own &+ 1)), element: datum(own &+ 2))
+    let (value, version) = conflicts == .siblings ? (own &+ 5, own &+ 3) : (own &+ 3, own &+ 4)
     return Cell(
-      name: name, value: datum(value), version: Version(integer(version), integer(version + 1)),
+      name: name, value: datum(value), version: Version(integer(version), integer(version &+ 1)),
       seen: seen { integer(own + 6 + $0) })
   }
 
