@@ -71,14 +71,14 @@ public struct Verdict: Sendable {
     if let first = anomalies.first {
       validity = .violated
       let others = self.anomalyCount > 1 ? " and \(self.anomalyCount - 1) more" : ""
-      let figures = counts.isEmpty || summary.isEmpty ? "" : "; in all \(summary)"
+      let figures = counts.isEmpty || summary.isEmpty ? "" : "; total: \(summary)"
       explanation = "\(first.name)\(others): \(first.conclusion ?? summary)\(figures)"
     } else if let unknown {
       validity = .unknown
       explanation = unknown
     } else if judged == 0 {
       validity = .unknown
-      explanation = summary.isEmpty ? "judged nothing" : "judged nothing: \(summary)"
+      explanation = summary.isEmpty ? "nothing was checked" : "nothing was checked: \(summary)"
     } else {
       validity = .holds
       explanation = summary
@@ -89,7 +89,7 @@ public struct Verdict: Sendable {
 extension Verdict {
   /// That a weaker model holds, as this one does.
   package func implying(_ model: String) -> Verdict {
-    Verdict(checker: model, judged: judged, anomalies: [], summary: "follows from \(checker)")
+    Verdict(checker: model, judged: judged, anomalies: [], summary: "implied by \(checker)")
   }
 
   /// The same, but nothing is said to hold, for a reason that lies outside the checker.

@@ -142,7 +142,7 @@ extension Datum: Codable {
     }
     guard let real = Double(digits) else {
       throw DecodingError.dataCorrupted(
-        .init(codingPath: decoder.codingPath, debugDescription: "\(digits) is no real"))
+        .init(codingPath: decoder.codingPath, debugDescription: "\(digits) is not a real number"))
     }
     self = .real(real)
   }

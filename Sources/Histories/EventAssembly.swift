@@ -120,7 +120,7 @@ struct EventAssembly {
       if let other = open[Int64(event.process)] {
         throw fail(
           event,
-          "\(name(of: event)) has another operation open, of line \(built.lines[other])")
+          "\(name(of: event)) already has an operation in flight, from line \(built.lines[other])")
       }
       open[Int64(event.process)] = built.count
       append(try invocation(event, time))
@@ -131,7 +131,7 @@ struct EventAssembly {
       append(try invocation(event, Int64(place)))
     }
     guard let row = open[Int64(event.process)].take() else {
-      throw fail(event, "\(name(of: event)) has no operation open that this could end")
+      throw fail(event, "\(name(of: event)) has no invocation that matches this completion")
     }
     try complete(
       row, event, completion, at: hasInvocations ? time : Int64(survey.events + place))
@@ -169,7 +169,7 @@ struct EventAssembly {
     if completion == .ok, entry.shape == .steps, event.value.isNull,
       built.steps(of: row).contains(where: { $0.function == .read })
     {
-      throw fail(event, "the answer to a transaction that reads tells what it read")
+      throw fail(event, "the completion of a transaction with reads must include the values read")
     }
     if completion == .ok, Self.tells(entry, event) {
       let isBare = survey.areAnswersBare && entry.function == .read
@@ -177,7 +177,7 @@ struct EventAssembly {
     }
     guard entry.function == built.functions[row] else {
       throw fail(
-        event, "a \(built.functions[row].name) cannot be answered with the steps of a transaction")
+        event, "a \(built.functions[row].name) cannot complete with the steps of a transaction")
     }
     let end = completion == .info ? History.never : time
     // Whoever was told that the queue is empty was told something.
@@ -195,7 +195,7 @@ struct EventAssembly {
     _ row: Int, _ event: HistoryEvent, _ completion: Completion, at time: Int64
   ) throws {
     guard completion != .info else {
-      throw fail(event, "a drain of unknown outcome may have taken anything")
+      throw fail(event, "cannot check a drain of unknown outcome: it may have removed any element")
     }
     if completion == .ok, let items = event.value.members {
       for item in items {
@@ -206,7 +206,7 @@ struct EventAssembly {
         append(entry)
       }
     } else if completion == .ok {
-      throw fail(event, "a drain tells what it took: [1 2 3]")
+      throw fail(event, "a drain must list the elements it removed, such as [1 2 3]")
     }
     built.complete(row, completion, at: time, shape: .none, value: 0, extra: 0, version: nil)
   }
@@ -331,7 +331,7 @@ struct EventAssembly {
   /// A step of a transaction: [:r :x 1], [:append :x 1], [:w :y 2].
   private mutating func step(_ value: DataValue) throws -> Step {
     guard let items = value.elements, items.count == 3 || items.count == 2 else {
-      throw scanner.fail(at: value.offset, "a step of a transaction is [:f key value]")
+      throw scanner.fail(at: value.offset, "a transaction step must be [:f key value]")
     }
     let word = items[0].word ?? items[0].text
     guard let function = FunctionNames.function(word) else {

@@ -361,7 +361,7 @@ public struct History: Sendable {
 
   /// The same in words.
   package func reference(to row: Int) -> String {
-    line(of: row).map { "line \($0)" } ?? "row \(origin(of: row))"
+    line(of: row).map { "line \($0)" } ?? "operation \(origin(of: row))"
   }
 
   /// Appends an operation; rows must come in the order of their calls. Returns its row.

@@ -69,7 +69,7 @@ private struct AWDITReader {
     let start = scanner.position
     guard let key = Key(exactly: try scanner.integer()), key >= 0 else {
       scanner.position = start
-      throw scanner.fail("keys are integers from 0 to \(Key.max)")
+      throw scanner.fail("keys must be integers from 0 to \(Key.max)")
     }
     try scanner.expect(0x20)
     scanner.skipBlanks(andLines: false)

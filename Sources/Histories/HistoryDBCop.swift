@@ -137,20 +137,21 @@ private struct SessionReader {
     } else if case .null = version.kind, function == .read {
       step.shape = .none
     } else {
-      throw json.scanner.fail(at: version.offset, "versions are integers")
+      throw json.scanner.fail(at: version.offset, "versions must be integers")
     }
     return step
   }
 
   private func fail(_ event: DataValue) -> HistoryError {
     json.scanner.fail(
-      at: event.offset, "an event is {\"Read\": {\"variable\": K, \"version\": V}} or \"Write\"")
+      at: event.offset,
+      "an event must be {\"Read\": {\"variable\": K, \"version\": V}} or \"Write\"")
   }
 
   private mutating func key(_ variable: DataValue) throws -> Key {
     if let number = variable.integer { return names.key(number) }
     if let name = variable.word { return names.key(name) }
-    throw json.scanner.fail(at: variable.offset, "variables are integers or names")
+    throw json.scanner.fail(at: variable.offset, "variables must be integers or names")
   }
 
   // MARK: Text
@@ -181,7 +182,7 @@ private struct SessionReader {
     json.scanner.skipBlanks(andLines: true)
     while !json.scanner.accept(UInt8(ascii: "]")) {
       guard !json.scanner.isAtEnd else {
-        throw json.scanner.fail(at: opened, "this is never closed")
+        throw json.scanner.fail(at: opened, "unclosed bracket")
       }
       history.steps.append(try readEvent(&history))
       json.scanner.skipBlanks(andLines: true)

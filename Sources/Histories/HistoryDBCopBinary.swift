@@ -47,7 +47,7 @@ struct DBCopBinary {
 
   private mutating func integer() throws -> Int64 {
     guard scanner.end - scanner.position >= 8 else {
-      throw scanner.fail("this file ends too early")
+      throw scanner.fail("unexpected end of file")
     }
     defer { scanner.position += 8 }
     return (0..<8).reduce(0) { $0 | Int64(scanner.bytes[scanner.position + $1]) << (8 * $1) }
@@ -58,7 +58,7 @@ struct DBCopBinary {
     let start = scanner.position
     let count = try integer()
     guard count >= 0, count <= Int64((scanner.end - scanner.position) / size) else {
-      throw scanner.fail(at: start, "this file ends before \(count) more elements")
+      throw scanner.fail(at: start, "unexpected end of file: expected \(count) more elements")
     }
     return Int(count)
   }

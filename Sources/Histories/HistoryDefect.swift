@@ -11,7 +11,7 @@ public struct HistoryDefect: Sendable, Equatable, CustomStringConvertible {
 
   /// "line 3: message", or "row 2: message" without a file.
   public var description: String {
-    line > 0 ? "line \(line): \(message)" : "row \(row): \(message)"
+    line > 0 ? "line \(line): \(message)" : "operation \(row): \(message)"
   }
 }
 
@@ -26,20 +26,23 @@ extension History {
         defects.append(
           HistoryDefect(row: row, line: row < lines.count ? Int(lines[row]) : 0, message: message))
       }
-      if row > 0, calls[row] < calls[row - 1] { found("called before the operation above it") }
+      if row > 0, calls[row] < calls[row - 1] { found("called before the preceding operation") }
       if completions[row] != .info, returns[row] < calls[row] {
         found("returns at \(returns[row]), before its call at \(calls[row])")
       }
       if completions[row] == .ok, returns[row] == History.never {
-        found("ok, but it never returns")
+        found("marked ok, but has no return time")
       }
       if let before = latest.updateValue(row, forKey: processes[row]) {
         if completions[before] == .info {
           found(
-            "process \(name(ofProcess: processes[row])) goes on after an operation of unknown outcome"
+            """
+            process \(name(ofProcess: processes[row])) continues after an operation of unknown \
+            outcome
+            """
           )
         } else if evidence.contains(.realTime), returns[before] > calls[row] {
-          found("process \(name(ofProcess: processes[row])) has another operation open")
+          found("process \(name(ofProcess: processes[row])) already has an operation in flight")
         }
       }
     }

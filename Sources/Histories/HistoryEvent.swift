@@ -99,7 +99,7 @@ struct MapEvents<Notation: NotationReader>: EventSource {
       case UInt8(ascii: "["): close = UInt8(ascii: "]")
       case UInt8(ascii: "("): close = UInt8(ascii: ")")
       case UInt8(ascii: "]"), UInt8(ascii: ")"), UInt8(ascii: "}"):
-        throw notation.scanner.fail("nothing is open that this could close")
+        throw notation.scanner.fail("unmatched closing bracket")
       default: return true
       }
       collection = (notation.scanner.position, close, true)
@@ -182,7 +182,7 @@ struct MapEvents<Notation: NotationReader>: EventSource {
     switch name {
     case Self.type: rest.type = try word()
     case Self.function:
-      guard event.steps == nil else { throw scanner.fail("this operation has another :f") }
+      guard event.steps == nil else { throw scanner.fail("this operation has more than one :f") }
       rest.function = try word()
     default:
       if takeInteger(as: name, &event) { return }
@@ -282,7 +282,7 @@ struct MapEvents<Notation: NotationReader>: EventSource {
     event.completion = try notation.scanner.completion(type)
     if let place = rest.strangeTime {
       throw notation.scanner.fail(
-        at: place, "a time is a whole number, such as nanoseconds since some moment")
+        at: place, "a time must be an integer, such as nanoseconds since the start of the test")
     }
     let slip = rest.strangers.slip { field in
       switch field {
@@ -293,7 +293,7 @@ struct MapEvents<Notation: NotationReader>: EventSource {
     }
     if let slip {
       throw notation.scanner.fail(
-        at: slip.place, "this is no field; did you mean `:\(slip.field)`?")
+        at: slip.place, "unknown field; did you mean `:\(slip.field)`?")
     }
     if let process = rest.process, !process.isNull {
       event.process = try notation.scanner.process(process, &processes)
@@ -307,7 +307,7 @@ struct MapEvents<Notation: NotationReader>: EventSource {
       let name = notation.scanner.bytes.text(stranger.name)
       throw notation.scanner.fail(
         at: stranger.place,
-        "what this read returned belongs in :value; :\(name) means nothing here")
+        "the result of a read belongs in :value, not in :\(name)")
     }
     return true
   }
@@ -344,7 +344,7 @@ extension ByteScanner {
   /// The number of the process of an event.
   func process(_ process: DataValue, _ processes: inout ProcessNames) throws -> Int32 {
     if let number = process.integer, number < 0 || number > Int64(Int32.max) {
-      throw fail(at: process.offset, "processes are integers from 0 to 2147483647")
+      throw fail(at: process.offset, "processes must be integers from 0 to 2147483647")
     }
     return processes.number(of: process)
   }

@@ -25,7 +25,7 @@ public struct HistoryEvidence: OptionSet, Sendable, Hashable {
   package func lack(in history: History) -> (need: String, reason: String)? {
     let missing = subtracting(history.evidence)
     if missing.contains(.sessions) {
-      return ("the order of each process", "this history has no processes")
+      return ("session order", "this history has no processes")
     }
     if missing.contains(.realTime) {
       let isWhole = history.evidence.contains(.invocations)
@@ -36,6 +36,6 @@ public struct HistoryEvidence: OptionSet, Sendable, Hashable {
 
   /// Why a model that needs this evidence cannot be judged by a history; nil if it can.
   package func reason(missingFrom history: History) -> String? {
-    lack(in: history).map { "not judged: \($0.need) is needed, and \($0.reason)" }
+    lack(in: history).map { "not checked: \($0.need) is required, but \($0.reason)" }
   }
 }

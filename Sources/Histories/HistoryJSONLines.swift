@@ -125,12 +125,12 @@ private struct JSONLinesReader {
     client = nil
     if scanner.byte == UInt8(ascii: "[") {
       throw scanner.fail(
-        "expected one operation a line, not an array; `jq -c '.[]'` makes lines of it")
+        "expected one operation per line, not an array; convert it with `jq -c '.[]'`")
     }
     try scanner.expect(UInt8(ascii: "{"))
     scanner.skipBlanks(andLines: false)
     if !scanner.isAtEnd, scanner.byte == 0x0A {
-      throw scanner.fail("expected one operation a line; `jq -c .` makes lines of them")
+      throw scanner.fail("expected one operation per line; convert the file with `jq -c .`")
     }
     if !scanner.accept(UInt8(ascii: "}")) {
       repeat {
@@ -142,7 +142,7 @@ private struct JSONLinesReader {
     }
     scanner.skipBlanks(andLines: false)
     guard scanner.isAtEnd || scanner.byte == 0x0A else {
-      throw scanner.fail("expected the end of the line: one operation a line")
+      throw scanner.fail("expected the end of the line: one operation per line")
     }
     let end = scanner.position
     try finish(start, &history)
@@ -183,7 +183,7 @@ private struct JSONLinesReader {
 
   /// A field is there; twice it would say two things.
   private mutating func note(_ field: Fields, _ name: String) throws {
-    guard seen.insert(field).inserted else { throw scanner.fail("`\(name)` is there twice") }
+    guard seen.insert(field).inserted else { throw scanner.fail("`\(name)` appears twice") }
   }
 
   private mutating func readField(_ history: inout History) throws {
@@ -415,7 +415,7 @@ private struct JSONLinesReader {
     }
     guard seen.contains(.ok) else {
       scanner.position = start
-      throw scanner.fail("`ok` is missing: true, false, or null where nobody knows")
+      throw scanner.fail("`ok` is missing: true, false, or null if the outcome is unknown")
     }
     let slip = strangers.slip { field in
       switch field {
@@ -425,7 +425,7 @@ private struct JSONLinesReader {
       }
     }
     if let slip {
-      throw scanner.fail(at: slip.place, "this is no field; did you mean `\(slip.field)`?")
+      throw scanner.fail(at: slip.place, "unknown field; did you mean `\(slip.field)`?")
     }
     if let stranger = strangers.last, entry.function == .read, entry.completion == .ok,
       !seen.contains(.value)
@@ -433,7 +433,7 @@ private struct JSONLinesReader {
       let name = scanner.bytes.text(stranger.name)
       throw scanner.fail(
         at: stranger.place,
-        "what this read returned belongs in `value`; `\(name)` means nothing here")
+        "the result of a read belongs in `value`, not in `\(name)`")
     }
     if entry.completion == .info { entry.return = History.never }
     history.append(entry)
@@ -456,7 +456,7 @@ private struct JSONLinesReader {
       if !nested.isEmpty { seenUse.insert(.wholeValues) }
     case .transfer where !isList: try readTransfer()
     case .compareAndSet, .increment, .transfer:
-      throw scanner.fail("this is not a value of \(entry.function.name)")
+      throw scanner.fail("invalid value for \(entry.function.name)")
     default:
       if isList, !use.isWhole(entry.function), entry.function != .write {
         var nested: ValueUse = []

@@ -12,7 +12,7 @@ extension ByteScanner {
   mutating func skipJSON() throws {
     var depth = 0
     repeat {
-      guard position < end else { throw fail("this value has no end") }
+      guard position < end else { throw fail("unterminated value") }
       switch bytes[position] {
       case UInt8(ascii: "["), UInt8(ascii: "{"):
         depth += 1

@@ -75,7 +75,7 @@ struct ValueUse: OptionSet {
   /// Why a write of a collection by a transaction cannot be understood; nil if it can.
   var contradiction: String? {
     isSuperset(of: [.wholeValues, .lists])
-      ? "a list is written as a whole, and others are appended to: what reads return is ambiguous"
+      ? "the history both writes whole lists and appends to lists, so reads are ambiguous"
       : nil
   }
 }

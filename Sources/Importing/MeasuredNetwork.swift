@@ -40,7 +40,11 @@ struct NetworkText {
     }
     if !unmeasured.isEmpty {
       remarks.append(
-        "\(Self.guess) one way where nobody measured: \(unmeasured.joined(separator: ", "))")
+        """
+        \(Self.guess) one-way latency for links without measurements: \
+        \(unmeasured.joined(separator: ", "))
+        """
+      )
     }
   }
 

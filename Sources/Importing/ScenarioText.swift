@@ -28,13 +28,16 @@ struct ScenarioText {
   private var head: [String] {
     let made = version.map { "Terraform \($0.printable), " } ?? ""
     var lines = Self.comment(
-      "Imported from \(file.printable) (\(made)format \(format)) by splitbrain import terraform. Check what "
-        + "was assumed; what is not mapped is not in the run.")
+      """
+      Imported from \(file.printable) (\(made)format \(format)) by splitbrain import terraform. \
+      Review the assumptions. Anything that is not mapped is not simulated.
+      """
+    )
     lines += section("From the plan", found)
     lines += section("Assumed", assumptions)
     lines += section("Not mapped", omissions)
     lines += section(
-      "Not read: says nothing of data or routing between regions, as far as is known",
+      "Ignored (no known effect on replication or routing between regions)",
       unread.isEmpty ? [] : [unread.joined(separator: ", ")])
     return lines
   }
@@ -95,7 +98,7 @@ struct ScenarioText {
         "strategy: \(replication.strategy(regions: home, of: regions))", at: 98
       ).enumerated().map { $0 == 0 ? $1 : "  \($1)" }
       + (routing?.lines(in: regions) ?? [])
-      + ["", "# Not from the plan: load, time and the fault."]
+      + ["", "# The workload, duration and fault do not come from the plan."]
       + ["workload: \(replication.workload(isLong: routing != nil))"]
       + ["duration: \(timing.duration)s", "faults:", "  - \(fault)"] + promotion
   }
@@ -111,9 +114,13 @@ struct ScenarioText {
   }
 
   private var about: String {
-    let data = database.map { $0.product.printable } ?? "No database that the plan shows"
+    let data = database.map { $0.product.printable } ?? "No database found in the plan"
     let way = routing.map { ", reached by \($0.provider.rawValue) (\($0.policy.rawValue))" } ?? ""
-    return "\(data)\(way). \(victim.name) is lost for a while: who notices, and what is left?"
+    return
+      """
+      \(data)\(way). \(victim.name) has a temporary outage. Which clients are affected, and is \
+      any data lost?
+      """
   }
 
   /// Seconds. Long enough for the failure to be seen, for records to expire, and for the way back.
@@ -145,7 +152,7 @@ struct ScenarioText {
     else { return [] }
     let (at, length, _) = timing
     return [
-      "  # Nobody takes over by itself. A person would force it (with fencing: false in strategy):",
+      "  # Failover is manual. To force it, set fencing: false in strategy and add this fault:",
       "  # - {at: \(at + length / 2)s, promote: \(heir.name)}",
     ]
   }

@@ -30,7 +30,8 @@ struct Survey {
     }
     for host in hosts {
       if let region = CloudRegion.named(in: host, of: cloud) {
-        remarks.assume(resource, "leads to \(region.name): that is in '\(host.printable)'")
+        remarks.assume(
+          resource, "routes to \(region.name), inferred from the host name '\(host.printable)'")
         return region
       }
     }
@@ -38,7 +39,7 @@ struct Survey {
       if let region = CloudRegion.named(in: name, of: cloud) {
         remarks.assume(
           resource,
-          "leads to \(region.name): it is called '\(name.printable)', the plan says no more")
+          "routes to \(region.name), inferred only from the name '\(name.printable)'")
         return region
       }
     }
@@ -46,8 +47,11 @@ struct Survey {
     remarks.omit(
       resource,
       locals
-        ? "it leads through a local value, which a plan does not write down: its region is not known"
-        : "the plan does not say which region it leads to")
+        ? """
+        its region is not known, because it routes through a local value, which plans do not \
+        record
+        """
+        : "the plan does not say which region it routes to")
     return nil
   }
 

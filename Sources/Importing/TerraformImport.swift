@@ -70,7 +70,7 @@ public struct TerraformImport: Sendable {
     guard let name else { return nil }
     if let region = CloudRegion(aws: name) ?? CloudRegion(google: name) { return region }
     throw ChoiceError(
-      description: "--region: '\(name)' is no region of AWS or Google Cloud, such as us-east-1")
+      description: "--region: '\(name)' is not an AWS or Google Cloud region, such as us-east-1")
   }
 
   private static func result(
@@ -100,14 +100,23 @@ public struct TerraformImport: Sendable {
         assumptions.append(
           "\(database.resource.title): "
             + (database.replication.copiesEverywhere
-              ? "a copy in \(bare.joined(separator: ", ")) too, where the plan has none: in a scenario every "
-                + "region has one"
-              : "it is in \(database.regions[0].name) alone; \(bare.joined(separator: ", ")) asks there")
+              ? """
+              an extra replica in \(bare.joined(separator: ", ")), because every region of a \
+              scenario has one
+              """
+              : """
+              it is only in \(database.regions[0].name); requests from \
+              \(bare.joined(separator: ", ")) are forwarded there
+              """)
         )
       }
     } else {
       assumptions.append(
-        "a database in \(first.name) alone, without failover: the plan shows none that is known")
+        """
+        a database only in \(first.name), without failover, because the plan shows no supported \
+        database
+        """
+      )
       if routing == nil {
         assumptions.append("the regions in which the plan has resources of any kind")
       }
@@ -144,32 +153,36 @@ public struct TerraformImport: Sendable {
     var routing = routing
     let title = routing.resource.title
     if let ttl = routing.ttl, ttl > Routing.longestTTL {
-      omissions.append("\(title): a TTL of \(ttl) s; in the scenario a week")
+      omissions.append("\(title): a TTL of \(ttl) s; the scenario uses one week")
     }
     if routing.switching > Routing.longestSwitch {
       omissions.append(
-        "\(title): clients leave a region only after some \(routing.switching) s, which is longer than the "
+        "\(title): clients fail over only after about \(routing.switching) s, which is longer than the "
           + "fault in the scenario")
     }
     if routing.policy == .geoproximity, network.preset == nil {
       routing.policy = .latency
       omissions.append(
-        "\(title): geoproximity where the regions' places are not known: by latency")
+        "\(title): geoproximity with unknown region locations; the scenario routes by latency")
     }
     if routing.policy == .geolocation {
       let known = Set(routing.locations(of: regions).map(\.place))
       let lost = regions.map(\.name).filter { !known.contains($0) }
       if known.isEmpty {
         routing.policy = .latency
-        omissions.append("\(title): geolocation with no region in its areas: by latency")
+        omissions.append(
+          "\(title): geolocation with no region in its areas; the scenario routes by latency")
       } else if !known.contains("default"), !lost.isEmpty {
         omissions.append(
-          "\(title): who is near \(lost.joined(separator: ", ")) gets no answer: no record is for them"
+          """
+          \(title): clients near \(lost.joined(separator: ", ")) get no DNS answer, because no \
+          DNS record covers them
+          """
         )
       }
     }
     if let check = routing.check, let timeout = check.timeout, timeout > check.interval {
-      omissions.append("\(title): a time-out of \(timeout) s, longer than its interval")
+      omissions.append("\(title): a timeout of \(timeout) s, longer than its interval")
     }
     return routing
   }
@@ -182,9 +195,9 @@ public struct TerraformImport: Sendable {
       (databases.flatMap(\.remarks.omissions) + routings.flatMap(\.remarks.omissions)
       + UnreadType.remarks(of: survey.plan.resources)).first
     let count = survey.plan.resources.count { !$0.isData }
-    return "no region is known among \(count) resources"
-      + (why.map { "; for one, \($0)" } ?? "")
-      + "; splitbrain import terraform --list-types shows what is read"
+    return "no region found among \(count) resources"
+      + (why.map { "; for example, \($0)" } ?? "")
+      + "; splitbrain import terraform --list-types lists the supported resource types"
   }
 
   /// Resources of types that are read, but that take part in nothing.
@@ -198,7 +211,7 @@ public struct TerraformImport: Sendable {
       let titles = idle.filter { $0.type == type }.map(\.title)
       let more = titles.count > 5 ? " and \(titles.count - 5) more" : ""
       return titles.prefix(5).joined(separator: ", ") + more
-        + ": takes no part in a decision between regions"
+        + ": does not affect routing between regions"
     }
   }
 
@@ -270,8 +283,10 @@ extension TerraformImport {
       }
       let regions = other.regions.map(\.name).joined(separator: ", ")
       return [
-        "\(other.resource.title): \(other.title) in \(regions): one of each is mapped, "
-          + "\(Choice.option) '\(other.resource.title)' takes this one"
+        """
+        \(other.resource.title): \(other.title) in \(regions): only one is mapped; select this \
+        one with \(Choice.option) '\(other.resource.title)'
+        """
       ]
     }
   }

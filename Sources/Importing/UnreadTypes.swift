@@ -72,7 +72,7 @@ struct UnreadType {
       guard !titles.isEmpty else { return nil }
       let more = titles.count > 5 ? " and \(titles.count - 5) more" : ""
       return titles.prefix(5).joined(separator: ", ") + more
-        + ": \(product) is not read: what it does between regions is not in the scenario"
+        + ": \(product) is not supported, so its cross-region behavior is not in the scenario"
     }
   }
 }

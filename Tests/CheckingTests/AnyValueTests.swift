@@ -150,7 +150,7 @@ struct AnyValueTests {
     #expect {
       try history([":txn [[:append :x 1]]", ":txn [[:w :x [1 2]]]"])
     } throws: { error in
-      String(describing: error).hasPrefix("3:53: a list is written as a whole")
+      String(describing: error).hasPrefix("3:53: the history both writes whole lists")
     }
   }
 }

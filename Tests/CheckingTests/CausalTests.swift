@@ -121,8 +121,14 @@ struct CausalTests {
     #expect(verdict.anomalies.first?.name == "write-co-read")
     #expect(
       verdict.anomalies.first?.explanation.suffix(2) == [
-        "row 3 comes before row 5, which saw row 0 instead: so row 3 comes before row 0",
-        "row 0 precedes row 1 precedes row 2 precedes row 3 precedes row 0: a cycle",
+        """
+        operation 3 comes before operation 5, which saw operation 0 instead, so operation 3 comes \
+        before operation 0
+        """,
+        """
+        operation 0 precedes operation 1 precedes operation 2 precedes operation 3 precedes \
+        operation 0: a cycle
+        """,
       ], "\(verdict)")
   }
 

@@ -230,11 +230,11 @@ import Testing
       ),
       (
         #"{"process":0,"call":0,"return":1,"f":"read","key":0,"key":7,"ok":true}"#,
-        "`key` is there twice"
+        "`key` appears twice"
       ),
       (
         #"{"process":0,"call":0,"return":1,"return":2,"f":"read","ok":true}"#,
-        "`return` is there twice"
+        "`return` appears twice"
       ),
     ])
   func slips(line: String, complaint: String) throws {
@@ -269,8 +269,8 @@ import Testing
       let error = #expect(throws: HistoryError.self) { try read() }
       #expect(
         error.map {
-          "\($0)".contains("\(name)` means nothing here")
-            || "\($0)".contains(":\(name) means nothing here")
+          "\($0)".contains("not in `\(name)`")
+            || "\($0)".contains("not in :\(name)")
         } == true)
     }
   }

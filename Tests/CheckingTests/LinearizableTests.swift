@@ -173,7 +173,7 @@ struct LinearizableTests {
     #expect(verdict.anomalies.first?.rows == [0, 1])
     #expect(
       verdict.anomalies.first?.explanation.last
-        == "row 0 < row 1, because process 0 did row 0 before row 1")
+        == "operation 0 < operation 1, because process 0 executed operation 0 before operation 1")
     // Somebody else may have found nothing then.
     verdict = Linearizable().check(touching((0, .write, 1, 0, 5), (1, .read, 0, 5, 9)))
     #expect(verdict.validity == .holds)
@@ -220,11 +220,11 @@ struct LinearizableTests {
       """)
     #expect(
       verdict.anomalies.first?.explanation == [
-        "process 0 wrote 1 to key x (row 0, from 5 to 13)",
-        "process 0 wrote 2 to key x (row 1, from 15 to 23)",
-        "process 1 read 1 from key x (row 2, from 26 to 34)",
-        "1 precedes 2: row 0 returned at 13, before row 1 was called at 15",
-        "2 precedes 1: row 1 returned at 23, before row 2 was called at 26",
+        "process 0 wrote 1 to key x (operation 0, from 5 to 13)",
+        "process 0 wrote 2 to key x (operation 1, from 15 to 23)",
+        "process 1 read 1 from key x (operation 2, from 26 to 34)",
+        "1 must precede 2, because operation 0 returned at 13, before operation 1 was called at 15",
+        "2 must precede 1, because operation 1 returned at 23, before operation 2 was called at 26",
       ])
   }
 

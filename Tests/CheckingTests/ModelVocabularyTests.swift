@@ -53,7 +53,7 @@ struct ModelVocabularyTests {
     }
     for model in IsolationModel.all {
       let source = try #require(ModelGuide.named(model.name)?.source)
-      #expect(source.hasSuffix(": sessions count") == (model.needs == .sessions), "\(source)")
+      #expect(source.hasSuffix(": uses session order") == (model.needs == .sessions), "\(source)")
     }
   }
 
@@ -208,7 +208,7 @@ struct ModelVocabularyTests {
       history([7, 10, 10, 10]), allowNegative(), Budget())
     #expect(wrong.anomalyCount == 1)
     #expect(wrong.anomalies.first?.rows == [0, 1])
-    #expect(wrong.explanation.contains("7 in row 0 and 10 in row 1"), "\(wrong)")
+    #expect(wrong.explanation.contains("7 in operation 0 and 10 in operation 1"), "\(wrong)")
     #expect(BankChecker().check(history([10]), Facts(), Budget()).validity == .violated)
     var facts = allowNegative()
     #expect(BankChecker().check(history([10, 10]), facts, Budget()).validity == .holds)

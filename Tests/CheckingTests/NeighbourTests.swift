@@ -91,7 +91,7 @@ struct NeighbourTests {
 
 extension Verdict {
   /// Whether it is unknown for a reason other than that there was nothing to judge.
-  fileprivate var namesReason: Bool { !explanation.hasPrefix("judged nothing") }
+  fileprivate var namesReason: Bool { !explanation.hasPrefix("nothing was checked") }
 
   fileprivate func figure(_ name: String) -> Int64 {
     switch name {

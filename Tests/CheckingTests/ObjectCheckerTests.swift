@@ -406,7 +406,7 @@ struct ObjectCheckerTests {
     #expect(value("lost") == 2)
     #expect(value("never-read") == 1)
     #expect(
-      verdict.explanation.contains("in all lost 2, stale 0, never read 1 of 4 elements"),
+      verdict.explanation.contains("total: lost 2, stale 0, never read 1 of 4 elements"),
       "\(verdict.explanation)")
   }
 

@@ -105,7 +105,7 @@ struct RegisterLatticeTests {
       ])
     #expect(verdict.strongest == "causal-memory,consistent-prefix")
     let weak = verdict.verdicts.first { $0.checker == "weak-causal" }
-    #expect(weak?.validity == .holds && weak?.explanation == "follows from causal-memory")
+    #expect(weak?.validity == .holds && weak?.explanation == "implied by causal-memory")
     let single = HistoryVerdict(history, workload, models: ["sequential"], Facts(), Budget())
     #expect(single.boundary == nil && single.strongest == nil)
   }

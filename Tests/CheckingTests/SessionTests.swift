@@ -104,7 +104,7 @@ struct SessionTests {
         """)
     let verdict = try check(name, history)
     #expect(verdict.validity == .unknown)
-    #expect(verdict.explanation.contains("or monotonic-reads is broken"), "\(verdict)")
+    #expect(verdict.explanation.contains("or monotonic-reads is violated"), "\(verdict)")
   }
 
   @Test(
@@ -114,7 +114,7 @@ struct SessionTests {
     let history = try History(diagram: "C0: |-w x 1-| |-w x 2-| |-r x 1-|")
     let verdict = try check(name, history)
     #expect(verdict.validity == .unknown)
-    #expect(verdict.explanation.contains("\(name) or \(other) is broken"), "\(verdict)")
+    #expect(verdict.explanation.contains("\(name) or \(other) is violated"), "\(verdict)")
     #expect(try check("session-guarantees", history).validity == .violated)
   }
 
@@ -156,7 +156,7 @@ struct SessionTests {
   func phantom(name: String) throws {
     let history = try History(diagram: "C0: |-w x 1-| |-r x 7-| |-r x 7-| |-w x 2-| |-w x 3-|")
     let verdict = try check(name, history)
-    #expect(verdict.validity == .unknown && verdict.explanation.contains("nobody wrote 7"))
+    #expect(verdict.validity == .unknown && verdict.explanation.contains("no operation wrote 7"))
   }
 
   @Test("what clients can be sure of is true", arguments: names)

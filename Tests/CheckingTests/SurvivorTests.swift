@@ -177,7 +177,7 @@ import Testing
         .judged == 1)
     #expect(
       try check("linearizable-set", History(serial: "insert 1; read [1 1 1]")).explanation
-        .hasSuffix("1 is there 3 times"))
+        .hasSuffix("1 appears 3 times"))
     let stale = History([
       Entry(
         process: 0, function: .write, key: 0, value: 1, call: 0, return: 1, version: Version(1, 0)),

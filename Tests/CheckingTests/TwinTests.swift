@@ -90,7 +90,7 @@ struct MetamorphicTests {
         let history = sample.history.silenced(row)
         let other = twin.judge(history, sample.facts)
         guard other.judged > 0, other.validity != verdict.validity else { continue }
-        Issue.record("without row \(row): \(other)")
+        Issue.record("without operation \(row): \(other)")
         return false
       }
       return true
@@ -119,7 +119,7 @@ struct MetamorphicTests {
       let told = twin.judge(sample.history.fromAFile, sample.facts)
       let text = ([told.explanation] + told.anomalies.flatMap(\.explanation)).joined(
         separator: "\n")
-      let isRight = text.firstMatch(of: /\brows? \d/) == nil
+      let isRight = text.firstMatch(of: /\b(?:row|operation)s? \d/) == nil
       #expect(isRight && told.validity == verdict.validity, "\(text)")
       return isRight
     }

@@ -82,7 +82,7 @@ struct WeakIsolationTests {
     #expect(anomaly.rows == [0, 1, 2, 3])
     #expect(
       anomaly.explanation.contains {
-        $0.contains("T4 read key 0 from T1, although it knew of T2, which wrote it too")
+        $0.contains("T4 read key 0 from T1, although it depends on T2, which also wrote that key")
       }, "\(anomaly.explanation)")
   }
 

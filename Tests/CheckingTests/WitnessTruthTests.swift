@@ -35,7 +35,7 @@ import Testing
   @Test(arguments: [
     (
       "linearizable", #"append "a"; append "b"; read "ba""#,
-      "by what reads returned line 2 must come before line 1, but"
+      "the values read imply that line 2 must come before line 1, but"
     ),
     ("no-dirty-reads", "!txn [[:append 0 1]]; txn [[:r 0 [1]]]", "line 2 read 1, which line 1"),
     (
@@ -46,7 +46,7 @@ import Testing
     ("stock", "add 1; add -2", "2 were sold by time 3,"),
     (
       "total-queue", "enqueue 1; dequeue 1; .read [1]",
-      "1 was put in once and taken once, yet line 3 finds it there once"
+      "1 was enqueued once and dequeued once, but line 3 still finds it in the queue once"
     ),
   ])
   func speaksOfItsHistory(_ checker: String, _ history: String, _ words: String) throws {

@@ -57,16 +57,16 @@ struct DiagramTests {
     #expect(
       history.defects().map(\.description) == [
         "line 2: returns at 4, before its call at 5",
-        "line 2: process 1 has another operation open",
-        "line 4: process 2 goes on after an operation of unknown outcome",
+        "line 2: process 1 already has an operation in flight",
+        "line 4: process 2 continues after an operation of unknown outcome",
       ])
     var unordered = History()
     unordered.append(Entry(process: 0, function: .read, key: 0, call: 5, return: 6))
     unordered.append(Entry(process: 1, function: .read, key: 0, call: 4, return: History.never))
     #expect(
       unordered.defects().map(\.description) == [
-        "row 1: called before the operation above it",
-        "row 1: ok, but it never returns",
+        "operation 1: called before the preceding operation",
+        "operation 1: marked ok, but has no return time",
       ])
     #expect(try History(diagram: "C0: |-w x 1-| |-r x 1-|").defects().isEmpty)
   }

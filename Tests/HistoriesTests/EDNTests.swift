@@ -119,27 +119,30 @@ struct EDNTests {
   @Test(
     "what is wrong is named by line and column",
     arguments: [
-      ("[{:process 0 :type :invoke :f :read}\n", "1:1: this is never closed"),
+      ("[{:process 0 :type :invoke :f :read}\n", "1:1: unclosed bracket"),
       ("{:process 0 :type}", "1:1: this map has a key without a value"),
-      ("{:process 0\n :value \"x}", "2:9: this string has no end"),
-      ("]", "1:1: nothing is open that this could close"),
+      ("{:process 0\n :value \"x}", "2:9: unterminated string"),
+      ("]", "1:1: unmatched closing bracket"),
       ("{:type :invoke :f :read}", "1:1: this operation has no :process"),
       ("{:process 0 :f :read}", "1:1: this operation has no :type"),
       ("{:process 0 :type :invoke}", "1:1: this operation has no :f"),
       ("\n 12", "2:2: expected an operation: a map"),
       (
         "{:process 0 :type :ok :f :read} {:process 0 :type :invoke :f :read}",
-        "1:1: process 0 has no operation open that this could end"
+        "1:1: process 0 has no invocation that matches this completion"
       ),
       (
         "{:process 0 :type :invoke :f :read}\n{:process 0 :type :invoke :f :read}",
-        "2:1: process 0 has another operation open, of line 1"
+        "2:1: process 0 already has an operation in flight, from line 1"
       ),
       (
         "{:process 0 :type :invoke :f :wirte :value 1}",
         "1:1: unknown function `:wirte`; did you mean `:write`?"
       ),
-      ("{:process 99999999999 :type :invoke}", "1:11: processes are integers from 0 to 2147483647"),
+      (
+        "{:process 99999999999 :type :invoke}",
+        "1:11: processes must be integers from 0 to 2147483647"
+      ),
       ("{:process 99999999999999999999}", "1:11: this integer does not fit in 64 bits"),
     ])
   func errors(text: String, message: String) {

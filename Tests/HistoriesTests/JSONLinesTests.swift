@@ -79,25 +79,28 @@ struct JSONLinesTests {
       ("{\"process\": 1, \"call\": 1, \"f\": \"write\"}", "1:1: write needs `value`"),
       (
         "{\"process\": 1, \"call\": 1, \"return\": 2, \"f\": \"read\", \"value\": 1, \"okay\": true}",
-        "1:1: `ok` is missing: true, false, or null where nobody knows"
+        "1:1: `ok` is missing: true, false, or null if the outcome is unknown"
       ),
       (
         "{\"process\": 1, \"call\": 1, \"return\": 2, \"f\": \"read\", \"vaule\": 1, \"ok\": true}",
-        "1:53: this is no field; did you mean `value`?"
+        "1:53: unknown field; did you mean `value`?"
       ),
-      ("{\"process\": 1, \"process\": 2}", "1:27: `process` is there twice"),
+      ("{\"process\": 1, \"process\": 2}", "1:27: `process` appears twice"),
       ("{\"process\": 1, \"ok\": maybe}", "1:22: expected true or false"),
-      ("{\"process\": 1, \"value\": [1, 2", "1:30: this value has no end"),
-      ("{\"process\": 1, \"key\": \"x", "1:23: this string has no end"),
+      ("{\"process\": 1, \"value\": [1, 2", "1:30: unterminated value"),
+      ("{\"process\": 1, \"key\": \"x", "1:23: unterminated string"),
       ("{\"process\": 1, \"call\": 1.5}", "1:24: expected an integer"),
-      ("{\n  \"process\": 1", "1:2: expected one operation a line; `jq -c .` makes lines of them"),
+      (
+        "{\n  \"process\": 1",
+        "1:2: expected one operation per line; convert the file with `jq -c .`"
+      ),
       (
         "[{\"process\": 1}]",
-        "1:1: expected one operation a line, not an array; `jq -c '.[]'` makes lines of it"
+        "1:1: expected one operation per line, not an array; convert it with `jq -c '.[]'`"
       ),
       (
         "{\"process\": 1, \"call\": 1, \"f\": \"read\"} {}",
-        "1:40: expected the end of the line: one operation a line"
+        "1:40: expected the end of the line: one operation per line"
       ),
     ])
   func errors(text: String, message: String) {

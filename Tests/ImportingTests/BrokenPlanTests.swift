@@ -20,28 +20,35 @@ struct BrokenPlanTests {
     let values = "{\"format_version\": \"1.2\",\n \"planned_values\": "
     let resource = "{\"address\": \"aws_dynamodb_table.t\", \"type\": \"aws_dynamodb_table\","
     let cases: [(String, String)] = [
-      ("", "1:1: the file is empty; terraform show -json PLANFILE writes what is read"),
-      (" \n", "1:1: the file is empty; terraform show -json PLANFILE writes what is read"),
+      ("", "1:1: the file is empty; create it with terraform show -json PLANFILE"),
+      (" \n", "1:1: the file is empty; create it with terraform show -json PLANFILE"),
       (
         "[command]/usr/bin/terraform show",
-        "1:1: expected `{`: terraform show -json PLANFILE writes one JSON object, this is other"
+        """
+        1:1: expected `{`: the input must be the JSON object that terraform show -json PLANFILE \
+        writes
+        """
       ),
       (
         "\n{\"a\": 1}",
-        "2:1: format_version is missing: terraform show -json PLANFILE writes it"
+        "2:1: format_version is missing: create the input with terraform show -json PLANFILE"
       ),
       (
         "{\"version\": 4, \"serial\": 1, \"lineage\": \"x\", \"resources\": []}",
-        "1:1: this is a state file as Terraform keeps it: in its initialised folder, terraform show "
-          + "-json STATEFILE > state.json writes what is read"
+        """
+        1:1: this is a raw Terraform state file: convert it in its initialised directory with \
+        terraform show -json STATEFILE > state.json
+        """
       ),
       (
-        "{\"@level\": \"info\"}\n{\"@level\": \"info\"}", "2:1: expected the end"
+        "{\"@level\": \"info\"}\n{\"@level\": \"info\"}", "2:1: expected the end of the input"
       ),
       (
         "{\"@level\": \"info\"}",
-        "1:1: this is the log of terraform plan -json; format_version is missing: terraform show -json "
-          + "PLANFILE writes it"
+        """
+        1:1: this is the log of terraform plan -json; format_version is missing: create the input \
+        with terraform show -json PLANFILE
+        """
       ),
       (
         "{\"format_version\": 1.2}",
@@ -51,7 +58,10 @@ struct BrokenPlanTests {
         "{\"format_version\": \"x\"}",
         "1:20: format_version: expected a version such as \"1.2\", found \"x\""
       ),
-      ("{\"format_version\": \"2.0\"}", "1:20: format_version 2.0 is not known; 0.x and 1.x are"),
+      (
+        "{\"format_version\": \"2.0\"}",
+        "1:20: format_version 2.0 is not supported; expected 0.x or 1.x"
+      ),
       ("\(values)[]}", "2:20: planned_values: expected an object, found a list"),
       (
         "\(values){\"root_module\": {\"resources\": {}}}}",
@@ -89,8 +99,8 @@ struct BrokenPlanTests {
       ),
       (
         "\(values){\"root_module\": {}}}",
-        "1:1: no region is known among 0 resources; splitbrain import "
-          + "terraform --list-types shows what is read"
+        "1:1: no region found among 0 resources; splitbrain import "
+          + "terraform --list-types lists the supported resource types"
       ),
       ("{\"format_version\": \"1.2\", \"a\": tru}", "1:32: expected a value"),
       ("{\"format_version\" \"1.2\"}", "1:19: expected `:`"),
@@ -105,7 +115,9 @@ struct BrokenPlanTests {
     file[place] = 0xC3
     #expect(error(file)?.description == "2:3: this byte is not UTF-8; is this a JSON file?")
     #expect(error([0xFF, 0xFE, 0x7B])?.line == 1)
-    #expect(error([0xFF, 0xFE, 0x00, 0xD8])?.message == "this begins as UTF-16 but is not")
+    #expect(
+      error([0xFF, 0xFE, 0x00, 0xD8])?.message
+        == "the file starts as UTF-16 but is not valid UTF-16")
     // A plan file itself is a ZIP archive.
     #expect(error([0x50, 0x4B, 0x03, 0x04, 0x00])?.message.hasPrefix("expected `{`") == true)
   }

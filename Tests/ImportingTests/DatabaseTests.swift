@@ -32,7 +32,7 @@ struct DatabaseTests {
           """)
       ],
       regions: "us-east-1, us-east-2, us-west-2", strategy: "{kind: quorum, linearizable: true}",
-      remark: "us-west-2 is a witness, which serves nobody")
+      remark: "us-west-2 is a witness and serves no clients")
     try check(
       [
         Made("aws_dynamodb_table.a", "{\"name\": \"t\"}"),
@@ -83,7 +83,7 @@ struct DatabaseTests {
       [global(""), member("a", "us-east-1"), member("b", "us-west-2")],
       regions: "us-east-1, us-west-2",
       strategy: "{kind: async-primary, primary: us-east-1, failover: manual}",
-      remark: "assumed: aws_rds_cluster.a: the writer: it is the first in the plan")
+      remark: "assumed: aws_rds_cluster.a: the writer, because it comes first")
   }
 
   @Test("a replica names its primary by ARN: in the plan by its identifier, or else by its region")
@@ -100,7 +100,7 @@ struct DatabaseTests {
       [replica, Made("aws_db_instance.main", "{\"identifier\": \"main\"}", of: "aws.eu")],
       regions: "us-east-1, eu-west-1",
       strategy: "{kind: async-primary, primary: us-east-1, failover: manual}",
-      remark: "aws_db_instance.copy: its primary is in us-east-1: its ARN says so")
+      remark: "aws_db_instance.copy: its primary is in us-east-1, according to its ARN")
   }
 
   @Test func readReplicas() throws {
@@ -187,7 +187,7 @@ struct DatabaseTests {
       regions: "us-central1, us-east1, us-central2, us-west1, us-west2",
       strategy:
         "{kind: raft, reads: index, preferred: us-central1, members: [us-central1, us-east1, us-central2]}",
-      remark: "by Google's table")
+      remark: "Google's documentation")
     try check(
       [Made("google_spanner_instance.s", "{\"config\": \"regional-europe-west1\"}")],
       regions: "europe-west1",
@@ -198,7 +198,7 @@ struct DatabaseTests {
         Made("google_bigtable_instance.b", "{\"cluster\": [{\"zone\": \"us-east1-b\"}]}"),
       ]))
     #expect(
-      both.hasRemark("not mapped: google_spanner_instance.s: which regions configuration 'moon1'"))
+      both.hasRemark("not mapped: google_spanner_instance.s: the regions of configuration 'moon1'"))
   }
 
   @Test func googleStores() throws {
@@ -261,7 +261,7 @@ struct DatabaseTests {
       regions: "us-east-1, eu-west-1, us-west-2",
       strategy:
         "{kind: raft, reads: index, preferred: us-east-1, members: [us-east-1, eu-west-1]}",
-      remark: "region 'CENTRAL_US' of GCP: only AWS's names are known")
+      remark: "region 'CENTRAL_US' of GCP: only AWS region names are supported")
     try check(
       [
         Made(

@@ -77,7 +77,7 @@ struct PlanFileTests {
         """)
     #expect(
       result.section("strategy") == "{kind: async-primary, primary: us-west-2, failover: none}")
-    #expect(result.hasRemark("assumed: a database in us-west-2 alone"))
+    #expect(result.hasRemark("assumed: a database only in us-west-2"))
   }
 
   @Test("UTF-16, as PowerShell writes it, and a byte order mark")

@@ -116,7 +116,7 @@ struct RegionTests {
     }
     let result = try imported(plan, .init(region: "us-east-1"))
     #expect(result.section("regions") == "[us-east-1]")
-    #expect(result.hasRemark("in us-east-1, as --region says"))
+    #expect(result.hasRemark("in us-east-1, from --region"))
   }
 
   @Test("a reference that is one of many follows the key of what refers")
@@ -173,7 +173,9 @@ struct RegionTests {
         links:
         - {between: [us-east-1, mx-central-1], latency: 40000us}
         """)
-    #expect(lacking.hasRemark("40ms one way where nobody measured: us-east-1 - mx-central-1"))
+    #expect(
+      lacking.hasRemark(
+        "40ms one-way latency for links without measurements: us-east-1 - mx-central-1"))
     #expect(
       try imported(plan([table("cn-north-1")])).section("network") == """
         latency: 40ms

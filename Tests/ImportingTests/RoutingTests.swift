@@ -71,14 +71,14 @@ struct RoutingTests {
       \(order)
       locations: {eu-west-1: eu-west-1}
       ttl: 30s
-      """, remark: "who is near us-east-1 gets no answer")
+      """, remark: "clients near us-east-1 get no DNS answer")
     try check(
       records([
         "\"geolocation_routing_policy\": [{\"country\": \"US\", \"subdivision\": \"WA\"}]",
         "\"geolocation_routing_policy\": [{\"continent\": \"AF\"}]",
       ]),
       "provider: route53\npolicy: latency\n\(order)\nttl: 30s",
-      remark: "geolocation with no region in its areas: by latency")
+      remark: "geolocation with no region in its areas; the scenario routes by latency")
     try check(
       records([
         "\"geoproximity_routing_policy\": [{\"aws_region\": \"us-west-2\", \"bias\": 10}]",
@@ -97,7 +97,7 @@ struct RoutingTests {
         "\"geoproximity_routing_policy\": [{\"aws_region\": \"eu-central-1\"}]",
       ]),
       "provider: route53\npolicy: latency\norder: [cn-north-1, eu-central-1]\nttl: 30s",
-      remark: "geoproximity where the regions' places are not known")
+      remark: "geoproximity with unknown region locations")
     try check(
       records(
         [
@@ -105,13 +105,13 @@ struct RoutingTests {
           "\"multivalue_answer_routing_policy\": true",
         ], ttl: 1_000_000),
       "provider: route53\npolicy: multivalue\n\(order)\nttl: 604800s",
-      remark: "a TTL of 1000000 s; in the scenario a week")
+      remark: "a TTL of 1000000 s; the scenario uses one week")
     // However long a record lives, a run ends within the hour.
     let week = try imported(
       plan(
         records(
           Array(repeating: "\"multivalue_answer_routing_policy\": true", count: 2), ttl: 604_800)))
-    #expect(week.hasRemark("clients leave a region only after some 604890 s"))
+    #expect(week.hasRemark("clients fail over only after about 604890 s"))
     #expect(week.section("duration") == "2760s")
     let cidr = try imported(
       plan(
@@ -162,7 +162,7 @@ struct RoutingTests {
     let head = "provider: route53\npolicy: failover\norder: [us-east-1, eu-west-1]\nttl: 30s"
     try check(
       failover("aws_route53_health_check.all.id") + calculated,
-      "\(head)\nhealth-check: {interval: 10s, threshold: 5}", remark: "it counts 2 others")
+      "\(head)\nhealth-check: {interval: 10s, threshold: 5}", remark: "it combines 2 other checks")
     try check(
       failover("aws_route53_health_check.all.id") + calculated,
       "\(head)\nhealth-check: {interval: 10s, threshold: 5}",
@@ -170,7 +170,7 @@ struct RoutingTests {
     try check(
       failover("aws_route53_health_check.c.id")
         + [Made("aws_route53_health_check.c", "{\"type\": \"RECOVERY_CONTROL\"}")],
-      head, remark: "it is no probe (RECOVERY_CONTROL)")
+      head, remark: "it is not a probe (RECOVERY_CONTROL)")
     try check(failover(""), head, remark: "it has no health check: Route 53 would never fail over")
   }
 
@@ -205,7 +205,7 @@ struct RoutingTests {
       weights: {us-east-1: 1, eu-west-1: 1}
       ttl: 60s
       health-check: {interval: 15s, threshold: 2, timeout: 5s}
-      """, remark: "aws_route53_record.b: its target's health is checked as by default")
+      """, remark: "aws_route53_record.b: the default health check for its target")
     func group(_ name: String, _ region: String) -> Made {
       Made(
         "aws_globalaccelerator_endpoint_group.\(name)",
@@ -225,7 +225,7 @@ struct RoutingTests {
       policy: accelerator
       order: [us-east-1, eu-west-1]
       health-check: {interval: 15s, threshold: 2, timeout: 5s}
-      """, remark: "health checks that differ; the first group's is taken")
+      """, remark: "health checks that differ; the first group's check is used")
   }
 
   @Test("a region that the plan does not give is told of, and names are an assumption")
@@ -245,15 +245,17 @@ struct RoutingTests {
     let named = try imported(
       plan([record("a", "x.us-west-2.elb.amazonaws.com"), record("to-eu-central-1", "192.0.2.2")]))
     #expect(named.section("traffic")?.contains("{us-west-2: 1, eu-central-1: 1}") == true)
-    #expect(named.hasRemark("assumed: aws_route53_record.a: leads to us-west-2: that is in"))
-    #expect(named.hasRemark("leads to eu-central-1: it is called 'to-eu-central-1'"))
+    #expect(
+      named.hasRemark("assumed: aws_route53_record.a: routes to us-west-2, inferred from the host"))
+    #expect(
+      named.hasRemark("routes to eu-central-1, inferred only from the name 'to-eu-central-1'"))
     let local = Made(
       "aws_route53_record.c",
       "{\"name\": \"x\", \"type\": \"A\", \"weighted_routing_policy\": [{\"weight\": 1}]}",
       of: "aws",
       "{\"records\": \(references("local.hosts"))}")
     #expect(
-      try imported(plan([local, table])).hasRemark("it leads through a local value"))
+      try imported(plan([local, table])).hasRemark("it routes through a local value"))
   }
 
   @Test func globalAccelerator() throws {
@@ -332,7 +334,7 @@ struct RoutingTests {
       policy: geolocation
       order: [westeurope, eastus]
       locations: {westeurope: westeurope, default: eastus}
-      """, remark: "US-WA: regions have countries only")
+      """, remark: "US-WA: locations are matched by country only")
   }
 
   @Test func frontDoor() throws {
@@ -390,7 +392,8 @@ struct RoutingTests {
       order: [westeurope, eastus]
       health-check: {interval: 30s, sample: 4, successes: 2}
       """,
-      remark: "leads to westeurope: that is in 'shop-westeurope.azurewebsites.net'")
+      remark:
+        "routes to westeurope, inferred from the host name 'shop-westeurope.azurewebsites.net'")
     #expect(CloudRegion.named(in: "northwind-shop.example.com", of: .azure) == nil)
   }
 
@@ -411,7 +414,7 @@ struct RoutingTests {
       locations: {us-east1: us-east1, europe-west1: europe-west1, default: us-east1}
       ttl: 60s
       """,
-      remark: "health is checked as by default")
+      remark: "the default health check")
     try check(
       [
         Made(
@@ -423,7 +426,7 @@ struct RoutingTests {
           """)
       ],
       "provider: cloud-dns\npolicy: failover\norder: [us-east1, europe-west1]\nttl: 60s",
-      remark: "the trickle to its backups")
+      remark: "trickle traffic to its backups")
   }
 
   @Test func globalLoadBalancer() throws {

@@ -33,11 +33,11 @@ struct UnreadTypeTests {
     let result = try imported(plan([bucket, Made("\(type).x", values)]))
     #expect(
       result.hasRemark(
-        "not mapped: \(type).x: \(product) is not read: what it does between regions"),
+        "not mapped: \(type).x: \(product) is not supported, so its cross-region behavior"),
       "\(result.remarks)")
     #expect(
       !result.scenario.contains(
-        "Not read: says nothing of data or routing between regions, as far as is known:\n#   - \(type)"
+        "Ignored (no known effect on replication or routing between regions):\n#   - \(type)"
       ))
   }
 
@@ -47,13 +47,13 @@ struct UnreadTypeTests {
         Made("aws_instance.a"), Made("aws_keyspaces_keyspace.k"),
         Made("aws_cloudfront_distribution.d", "{\"origin_group\": []}"),
       ]))
-    #expect(!result.hasRemark("is not read"), "\(result.remarks)")
+    #expect(!result.hasRemark("is not supported"), "\(result.remarks)")
   }
 
   @Test("a plan of nothing else says what it has") func nothingElse() {
     #expect {
       _ = try imported(plan([Made("ns1_record.x")], regions: [:]))
-    } throws: { "\($0)".contains("NS1 records is not read") }
+    } throws: { "\($0)".contains("NS1 records is not supported") }
   }
 
   @Test("no type is both read and not") func noneIsBoth() {

@@ -19,11 +19,11 @@ extension History {
     for row in rows.lazy.map(Int.init)
     where functions[row] == .increment && completions[row] != .fail {
       guard shapes[row] == .scalar, let amount = number(of: values[row]) else {
-        return "\(reference(to: row)) adds what is no integer"
+        return "\(reference(to: row)) adds a value that is not an integer"
       }
       if amount < 0 { least += Int128(amount) } else { most += Int128(amount) }
       guard least > Int64.min, most <= Int64.max else {
-        return "the increments up to \(reference(to: row)) add up to more than 64 bits hold"
+        return "the increments up to \(reference(to: row)) overflow a 64-bit integer"
       }
     }
     return nil

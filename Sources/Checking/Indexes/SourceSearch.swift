@@ -9,7 +9,10 @@ extension ReadSources {
   private static let patience = 1_000_000
 
   static let gaveUp =
-    "values were written several times, and not all ways to read them could be tried"
+    """
+    values were written more than once, and the search could not try every matching of reads to \
+    writes
+    """
 
   /// Whether some choice of what the open reads read lets a model hold. None does if it is violated while they say
   /// nothing.

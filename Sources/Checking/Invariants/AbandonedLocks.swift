@@ -12,7 +12,8 @@ import Histories
 /// No lock is still taken whose holder is gone.
 package struct NoAbandonedLocks: Checker {
   package static let name = "no-abandoned-locks"
-  package static let summary = "in the end whoever has a lock can still give it back"
+  package static let summary =
+    "every lock that is held at the end has a holder that can still release it"
 
   package init() {}
 
@@ -36,7 +37,7 @@ package struct NoAbandonedLocks: Checker {
         guard holder != facts.free, !told.contains(holder) else { continue }
         if let row = rows.first(where: { history.hidesHolder(Int($0)) }) {
           unknown =
-            "\(history.reference(to: Int(row))) does not say the number of the lock's holder"
+            "\(history.reference(to: Int(row))) does not identify the lock's holder by number"
           continue
         }
         guard let loss = Loss(of: holder, history, rows) else { continue }
@@ -49,10 +50,10 @@ package struct NoAbandonedLocks: Checker {
     return findings.verdict(
       Self.name, judged: judged, unknown: unknown,
       summary: judged == 0
-        ? "no lock was looked at in the end"
+        ? "no final read of a lock"
         : findings.count == 0
-          ? "\(count(judged, "final read")) of locks, none held by who is gone"
-          : "\(count(findings.count, "lock")) held by who is gone: others were refused "
+          ? "\(count(judged, "final read")) of locks, none abandoned"
+          : "\(count(findings.count, "lock")) abandoned, so other clients were refused "
             + "\(count(refused, "time")) in \(history.duration(waited))",
       counts: [
         Count("final-reads", judged), Count("abandoned", findings.count),

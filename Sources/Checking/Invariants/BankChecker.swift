@@ -41,7 +41,7 @@ package struct BankChecker: Checker {
           Anomaly(
             "nil-balance", [read], of: history, because: .nilBalance(read: .row(read))))
       } else {
-        unknown = unknown ?? "\(history.reference(to: read)) read a balance that is no integer"
+        unknown = unknown ?? "\(history.reference(to: read)) read a balance that is not an integer"
       }
     }
     let whole = sums.filter { $0.accounts >= max(1, accounts) }
@@ -67,12 +67,13 @@ package struct BankChecker: Checker {
     }
     // One read agrees with itself whatever it holds.
     let compared = standard == nil ? 0 : facts.total == nil ? sums.count - 1 : sums.count
-    let told = facts.total == nil ? ", taken from the reads (--total tells it)" : ""
+    let told = facts.total == nil ? ", inferred from the reads (set it with --total)" : ""
     return findings.verdict(
       Self.name, judged: compared, unknown: unknown,
       summary: compared == 0
         ? (whole.isEmpty
-          ? "no read of all accounts" : "one read of all accounts, and no total (--total tells it)")
+          ? "no read of all accounts"
+          : "only one read of all accounts, and no expected total (set it with --total)")
         : "\(count(sums.count, "read")) conserve a total of \(standard?.total ?? 0)\(told)")
   }
 

@@ -11,7 +11,8 @@ import Histories
 package struct CausalReverse: Checker {
   package static let name = "causal-reverse"
   package static let aliases = ["no-causal-reverse"]
-  package static let summary = "no read sees a write without one that had returned before it"
+  package static let summary =
+    "a read that sees a write also sees all writes that completed before that write began"
 
   package init() {}
 
@@ -50,7 +51,8 @@ package struct CausalReverse: Checker {
     return findings.verdict(
       Self.name, judged: judged, unknown: history.valueOutOfNowhere(facts),
       summary: judged == 0
-        ? "no read of a set or list saw anything" : "\(count(judged, "sight")) of writes in order")
+        ? "no read of a set or list returned an element"
+        : "\(count(judged, "observed write")) in order")
   }
 
   /// A missed write that had returned before a seen one was called.

@@ -8,7 +8,7 @@ import Histories
 package struct Converged: Checker {
   package static let name = "converged"
   package static let aliases = ["convergence", "eventual-convergence", "convergent"]
-  package static let summary = "in the end all regions agree on values that somebody wrote"
+  package static let summary = "all regions converge on values that clients wrote"
 
   package init() {}
 
@@ -37,13 +37,13 @@ package struct Converged: Checker {
       }
       screen(history, facts, groups, group, final, &findings)
       if history.shapes[first] == .string, !isMadeOfWrites(history, first, groups[group]) {
-        invention = "nobody wrote the string that \(history.reference(to: first)) read"
+        invention = "no operation wrote the string that \(history.reference(to: first)) read"
       }
     }
     return findings.verdict(
       Self.name, judged: judged, unknown: invention ?? history.valueOutOfNowhere(facts),
       summary: judged == 0
-        ? "no key was read twice at the end" : "\(count(judged, "pair")) of final reads agree")
+        ? "no key has two final reads" : "\(count(judged, "pair")) of final reads agree")
   }
 
   /// What a read returned, in one form: ascending values, or key and value in turn for maps. Where

@@ -28,7 +28,7 @@ package struct CounterChecker: Checker {
 /// Every read of a counter lies within bounds: none is stale.
 package struct CounterBounds: Checker {
   package static let name = "counter-bounds"
-  package static let summary = "every read of a counter has all that was acknowledged before it"
+  package static let summary = "every counter read includes all increments acknowledged before it"
 
   package init() {}
 
@@ -142,7 +142,7 @@ struct CounterReads {
     findings.verdict(
       checker, judged: isChanged || findings.count > 0 ? judged : 0, unknown: unknown,
       summary: judged == 0 || !isChanged
-        ? "no counter was changed and read"
+        ? "no counter was both updated and read"
         : below + above == 0
           ? "\(count(judged - uncounted, "read")) within bounds"
           : "\(below) below and \(above) above their bounds, of \(count(judged, "read"))",

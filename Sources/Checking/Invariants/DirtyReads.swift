@@ -17,7 +17,7 @@ package struct NoDirtyReads: Checker {
   package static let name = "no-dirty-reads"
   package static let aliases = ["dirty-read", "dirty-reads", "failed-but-visible"]
   package static let summary =
-    "no read sees what nobody wrote, what failed, or what was undone later"
+    "no read returns a value that was never written, failed, or was later rolled back"
 
   package init() {}
 

@@ -13,7 +13,7 @@ import Histories
 package struct ExactlyOnce: Checker {
   package static let name = "exactly-once"
   package static let aliases = ["idempotent"]
-  package static let summary = "each operation takes effect once, however often it was sent"
+  package static let summary = "each operation takes effect exactly once, even if it is retried"
 
   package init() {}
 
@@ -40,7 +40,8 @@ package struct ExactlyOnce: Checker {
     let judged = totals.reads + counters.judged
     return findings.verdict(
       Self.name, judged: judged, unknown: history.valueOutOfNowhere(facts),
-      summary: judged == 0 ? "no effect was read" : totals.text, counts: totals.counts)
+      summary: judged == 0 ? "no read observed the effect of an operation" : totals.text,
+      counts: totals.counts)
   }
 
   /// Effects that are there too often, or out of nowhere.

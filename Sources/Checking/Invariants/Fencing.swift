@@ -11,7 +11,8 @@ import Histories
 package struct Fencing: Checker {
   package static let name = "fencing"
   package static let aliases = ["fencing-tokens", "fenced"]
-  package static let summary = "fencing tokens grow, and no write is accepted after a newer token's"
+  package static let summary =
+    "fencing tokens increase, and no write with a stale token is accepted"
 
   package init() {}
 
@@ -39,7 +40,7 @@ package struct Fencing: Checker {
       }
       if let unordered {
         let token = history.name(ofValue: history.values[unordered])
-        noNumber = noNumber ?? "token \(token) is no number: nobody can tell which token is newer"
+        noNumber = noNumber ?? "token \(token) is not a number, so tokens cannot be ordered"
         continue
       }
       let acquired = select(.acquire, .ok)
@@ -67,8 +68,8 @@ package struct Fencing: Checker {
     return findings.verdict(
       Self.name, judged: judged, unknown: noNumber ?? history.valueOutOfNowhere(facts),
       summary: tokens + writes == 0
-        ? "no fencing token was given"
-        : "stale accepted \(stale) of \(count(writes, "guarded write")) under "
+        ? "no fencing token was issued"
+        : "stale tokens accepted in \(stale) of \(count(writes, "guarded write")) under "
           + "\(count(tokens, "token")); \(refused) refused",
       counts: [
         Count("tokens", tokens), Count("writes", writes), Count("stale-accepted", stale),

@@ -11,7 +11,8 @@ import Histories
 package struct IndexConsistency: Checker {
   package static let name = "index-consistency"
   package static let aliases = ["index"]
-  package static let summary = "every row that is seen is in the index, and nothing else"
+  package static let summary =
+    "every visible row has an index entry, and every index entry has a row"
 
   package init() {}
 
@@ -50,8 +51,11 @@ package struct IndexConsistency: Checker {
     return findings.verdict(
       Self.name, judged: judged, unknown: history.valueOutOfNowhere(facts),
       summary: judged == 0
-        ? "no read saw rows or entries"
-        : "missing from the index \(missing), dangling \(dangling) of \(count(judged, "sight"))",
+        ? "no read returned rows or index entries"
+        : """
+        missing from the index \(missing), dangling \(dangling) of \
+        \(count(judged, "observation"))
+        """,
       counts: [
         Count("seen", judged), Count("missing-from-index", missing),
         Count("dangling-entry", dangling),

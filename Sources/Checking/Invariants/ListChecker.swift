@@ -14,7 +14,7 @@ package struct ListChecker: Checker {
   package static let name = "list"
   package static let aliases = ["lists"]
   package static let summary =
-    "no element of a list is lost, doubled or out of nowhere, and all reads agree on one order"
+    "no list element is lost, duplicated or unexpected, and all reads agree on one order"
 
   package init() {}
 

@@ -12,7 +12,7 @@ import Histories
 package struct LongFork: Checker {
   package static let name = "long-fork"
   package static let aliases = ["no-long-fork"]
-  package static let summary = "no two reads of the same keys each miss what the other saw"
+  package static let summary = "no two reads observe two writes in opposite orders"
 
   package init() {}
 
@@ -25,7 +25,11 @@ package struct LongFork: Checker {
         if writers.updateValue(row, forKey: step.key) != nil {
           return Verdict(
             checker: Self.name, judged: 0, anomalies: [],
-            unknown: "key \(history.name(of: step.key)) is written twice: each must be written once"
+            unknown:
+              """
+              key \(history.name(of: step.key)) is written twice, but this check requires one \
+              write per key
+              """
           )
         }
       }

@@ -15,7 +15,7 @@ import Histories
 package struct NoLostWrites: Checker {
   package static let name = "no-lost-writes"
   package static let aliases = ["no-lost-acknowledged-writes", "durable"]
-  package static let summary = "what was acknowledged is still there at the end"
+  package static let summary = "every acknowledged write is present in the final reads"
 
   package init() {}
 
@@ -27,12 +27,14 @@ package struct NoLostWrites: Checker {
       Self.name, judged: losses.judged,
       unknown: losses.unjudged == 0
         ? history.valueOutOfNowhere(facts)
-        : "time limit reached: none of \(count(losses.judged, "acknowledged write")) was lost as far as "
-          + "looked; \(count(losses.unjudged, "final read")) not judged",
+        : """
+        time limit reached: none of \(count(losses.judged, "acknowledged write")) was found to \
+        be lost; \(count(losses.unjudged, "final read")) not checked
+        """,
       summary: losses.judged == 0
         ? "no final reads of keys with acknowledged writes"
         : "\(count(losses.judged, "acknowledged write")), none missing from the final reads"
-          + (losses.removed > 0 ? " but \(losses.removed) that somebody removed later" : ""))
+          + (losses.removed > 0 ? " except \(losses.removed) removed later" : ""))
   }
 }
 

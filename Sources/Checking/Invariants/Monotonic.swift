@@ -10,7 +10,7 @@ import Histories
 /// What only grows is never seen to shrink.
 package struct Monotonic: Checker {
   package static let name = "monotonic"
-  package static let summary = "a counter that only goes up is never seen to go down"
+  package static let summary = "reads of an increment-only counter never decrease"
 
   package init() {}
 
@@ -26,8 +26,12 @@ package struct Monotonic: Checker {
         return Verdict(
           checker: Self.name, judged: 0, anomalies: [],
           unknown:
-            "\(history.reference(to: decrease)) takes from key \(history.name(of: history.keys[decrease])): only "
-            + "what never goes down can be judged")
+            """
+            \(history.reference(to: decrease)) decrements key \
+            \(history.name(of: history.keys[decrease])), but this check requires increment-only \
+            counters
+            """
+        )
       }
       let reads = rows.filter {
         history.functions[$0] == .read && history.completions[$0] == .ok
@@ -38,7 +42,7 @@ package struct Monotonic: Checker {
     return findings.verdict(
       Self.name, judged: judged, unknown: history.valueOutOfNowhere(facts),
       summary: judged == 0
-        ? "no read came after another" : "\(count(judged, "read")) not below an earlier one")
+        ? "no read started after another completed" : "\(count(judged, "read")) with no decrease")
   }
 
   /// Each read with the highest that its process, or anybody, had heard of before it was called.

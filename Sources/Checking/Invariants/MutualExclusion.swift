@@ -34,7 +34,8 @@ package struct MutualExclusion: Checker {
     return findings.verdict(
       Self.name, judged: judged, unknown: history.valueOutOfNowhere(facts),
       summary: judged == 0
-        ? "no lock was acquired" : "overlapping \(findings.count) of \(count(judged, "hold"))",
+        ? "no lock was acquired"
+        : "overlapping \(findings.count) of \(count(judged, "lock acquisition"))",
       counts: [Count("holds", judged), Count("overlapping", findings.count)])
   }
 

@@ -11,7 +11,7 @@ import Histories
 package struct NoOrphanedLocks: Checker {
   package static let name = "no-orphaned-locks"
   package static let summary =
-    "in the end no lock is taken by who has given it back, or never got it"
+    "at the end, no lock is held by a client that released it or never acquired it"
 
   package init() {}
 
@@ -37,7 +37,7 @@ package struct NoOrphanedLocks: Checker {
     return findings.verdict(
       Self.name, judged: judged,
       summary: judged == 0
-        ? "no lock was looked at in the end"
+        ? "no final read of a lock"
         : "orphaned \(findings.count) of \(count(judged, "final read")) of locks",
       counts: [Count("final-reads", judged), Count("orphaned", findings.count)])
   }

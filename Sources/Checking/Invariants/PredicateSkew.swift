@@ -12,7 +12,7 @@ import Histories
 package struct PredicateSkew: Checker {
   package static let name = "g2"
   package static let aliases = ["G2", "adya", "predicate-skew"]
-  package static let summary = "of conditional inserts of a key at most one succeeds"
+  package static let summary = "at most one conditional insert of a key succeeds"
 
   package init() {}
 
@@ -42,8 +42,8 @@ package struct PredicateSkew: Checker {
     return findings.verdict(
       Self.name, judged: judged, unknown: history.valueOutOfNowhere(facts),
       summary: judged == 0
-        ? "no two inserts of one key"
-        : "\(count(judged, looks.judged > 0 ? "look" : "key")) with at most one insert")
+        ? "no key had two inserts"
+        : "\(count(judged, looks.judged > 0 ? "predicate read" : "key")) with at most one insert")
   }
 }
 

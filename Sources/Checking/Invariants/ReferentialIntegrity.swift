@@ -15,7 +15,8 @@ import Histories
 package struct ReferentialIntegrity: Checker {
   package static let name = "referential-integrity"
   package static let aliases = ["foreign-keys"]
-  package static let summary = "an order that is seen is seen with all its items"
+  package static let summary =
+    "a read that returns an order also returns all its items (foreign keys hold)"
 
   package init() {}
 
@@ -77,7 +78,7 @@ package struct ReferentialIntegrity: Checker {
     return findings.verdict(
       Self.name, judged: judged, unknown: history.valueOutOfNowhere(facts),
       summary: judged == 0
-        ? "no order was seen"
+        ? "no read returned an order"
         : "dangling \(dangling) of \(judged) orders seen in \(count(reads, "read"))",
       counts: [Count("seen", judged), Count("dangling", dangling), Count("reads", reads)])
   }

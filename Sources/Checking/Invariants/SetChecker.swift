@@ -11,7 +11,7 @@ import Histories
 package struct SetChecker: Checker {
   package static let name = "set"
   package static let aliases = ["sets"]
-  package static let summary = "no element of a set is lost, resurrected or out of nowhere"
+  package static let summary = "no set element is lost, resurrected or unexpected"
 
   package init() {}
 
@@ -42,8 +42,10 @@ package struct SetChecker: Checker {
       Self.name, judged: judged,
       unknown: unjudged == 0
         ? nil
-        : "time limit reached: \(count(judged, "element")) compared, no anomalies; "
-          + "\(count(unjudged, "final read")) not judged",
+        : """
+        time limit reached: \(count(judged, "element")) compared, no anomalies; \
+        \(count(unjudged, "final read")) not checked
+        """,
       summary: judged == 0
         ? "no set was read" : "\(count(judged, "element")) compared, no anomalies")
   }

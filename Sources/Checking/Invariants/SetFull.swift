@@ -16,7 +16,7 @@ import Histories
 package struct SetFull: Checker {
   package static let name = "set-full"
   package static let summary =
-    "what is known to be in a set stays; counts lost, stale and never read"
+    "acknowledged or observed set elements persist; counts lost, stale and never-read elements"
 
   package init() {}
 

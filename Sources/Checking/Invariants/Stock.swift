@@ -12,7 +12,7 @@ import Histories
 package struct Stock: Checker {
   package static let name = "stock"
   package static let aliases = ["escrow", "non-negative"]
-  package static let summary = "stock is never oversold: no more is taken than was there"
+  package static let summary = "sales never exceed the available stock"
 
   package init() {}
 
@@ -59,7 +59,7 @@ package struct Stock: Checker {
       summary: ranLow
         ? "oversold \(oversold) of \(sold) sold; \(refused) refused"
         : sold == 0
-          ? "nothing was sold" : "no article ran low: nobody asked for more than there was",
+          ? "nothing was sold" : "no item ran low, so no request exceeded the stock",
       counts: [
         Count("sold", sold), Count("oversold", oversold), Count("refused", refused),
       ])

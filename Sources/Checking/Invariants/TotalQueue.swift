@@ -17,7 +17,8 @@ import Histories
 package struct TotalQueue: Checker {
   package static let name = "total-queue"
   package static let aliases = ["queue"]
-  package static let summary = "what was enqueued is dequeued, once: none lost, invented or doubled"
+  package static let summary =
+    "every enqueued element is dequeued exactly once, and no other element is dequeued"
 
   package init() {}
 
@@ -223,7 +224,10 @@ private struct QueueTotals {
   var doubt: String? {
     untold == 0
       ? nil
-      : "\(count(untold, "acknowledged element")) not taken, and nobody looked what was left in the end"
+      : """
+      \(count(untold, "acknowledged element")) not dequeued, and the queue was not drained or \
+      read at the end
+      """
   }
 
   var counts: [Count] {
@@ -236,11 +240,12 @@ private struct QueueTotals {
 
   var text: String {
     guard taken + drained > 0 else {
-      return enqueued > 0 ? "never drained, so nobody can tell what is lost" : "no queue was used"
+      return enqueued > 0
+        ? "the queue was never drained, so lost elements cannot be detected" : "no queue was used"
     }
     return
       "lost \(lost), unexpected \(unexpected), duplicated \(duplicated), recovered \(recovered)"
-      + " of \(enqueued) enqueued and \(taken) taken"
+      + " of \(enqueued) enqueued and \(taken) dequeued"
       + (doubt.map { "; \($0)" } ?? "")
   }
 }

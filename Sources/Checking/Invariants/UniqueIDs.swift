@@ -6,7 +6,7 @@ import Histories
 /// No identifier is drawn twice.
 package struct UniqueIDs: Checker {
   package static let name = "unique-ids"
-  package static let summary = "no two draws of an identifier get the same"
+  package static let summary = "every generated identifier is unique"
 
   package init() {}
 
@@ -41,7 +41,7 @@ package struct UniqueIDs: Checker {
       Self.name, judged: drawn,
       unknown: empty.map { "\(history.reference(to: $0)) succeeded without an identifier" },
       summary: drawn == 0
-        ? "no identifier was drawn"
+        ? "no identifier was generated"
         : "duplicated \(findings.count) of \(count(drawn, "identifier"))",
       counts: [
         Count("attempted", attempted), Count("drawn", drawn), Count("duplicated", findings.count),

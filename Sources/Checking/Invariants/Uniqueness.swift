@@ -12,7 +12,7 @@ import Histories
 package struct Uniqueness: Checker {
   package static let name = "uniqueness"
   package static let aliases = ["unique"]
-  package static let summary = "a name that many claim is given to one"
+  package static let summary = "at most one client succeeds in claiming each name"
 
   package init() {}
 
@@ -47,7 +47,7 @@ package struct Uniqueness: Checker {
       Self.name, judged: won,
       unknown: history.valueOutOfNowhere(facts, startsAnywhere: true),
       summary: won == 0
-        ? "no name was claimed" : "given twice \(twice) of \(count(won, "name")) claimed",
+        ? "no name was claimed" : "granted twice \(twice) of \(count(won, "name")) claimed",
       counts: [Count("names", names), Count("claimed", won), Count("given-twice", twice)])
   }
 }

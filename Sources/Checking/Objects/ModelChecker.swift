@@ -60,7 +60,8 @@ public struct ModelChecker<Model: SequentialModel>: Sendable {
         findings.add(anomaly(history, parts[part], search, share))
         return .violated
       case .tooWide:
-        reasons[part] = "more than 128 operations at once: \(proven(search, history, parts[part]))"
+        reasons[part] =
+          "more than 128 concurrent operations: \(proven(search, history, parts[part]))"
       case .exhausted:
         reasons[part] = "search budget exhausted: \(proven(search, history, parts[part]))"
       }
@@ -69,7 +70,7 @@ public struct ModelChecker<Model: SequentialModel>: Sendable {
     return findings.verdict(
       name, judged: judged, unknown: reasons.lazy.compactMap { $0 }.first,
       summary: judged == 0
-        ? "no answer says anything of a state"
+        ? "no response reveals the object's state"
         : "\(count(judged, "operation")) \(judged == 1 ? "fits" : "fit") one order")
   }
 
@@ -78,18 +79,23 @@ public struct ModelChecker<Model: SequentialModel>: Sendable {
     let row = (0..<history.count).first {
       history.completions[$0] != .fail && !model.canRead(history, $0)
     }
-    return row.map { "\(history.sentence($0)): no value of the kind of object that is judged" }
+    return row.map {
+      "\(history.sentence($0)): the value does not match the type of object being checked"
+    }
   }
 
   /// What is certain although the search gave up.
   private func proven(_ search: ModelSearch<Model>, _ history: History, _ rows: [Int]) -> String {
     let placed = search.placed
     let last = placed.last.map {
-      ", those that returned up to \(history.time(history.returns[$0]))"
+      ", that is, those that returned by \(history.time(history.returns[$0]))"
     }
     return
-      "a linearization exists for the first \(placed.count) of \(rows.count) operations of a part"
-      + (last ?? "")
+      """
+      a linearization exists for the first \(placed.count) of \(rows.count) operations of one \
+      subhistory
+      """
+        + (last ?? "")
   }
 
   /// A few operations that have no order by themselves; if they are many, the one at which the search gave up hope,

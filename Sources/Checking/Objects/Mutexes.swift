@@ -45,7 +45,7 @@ package struct MutexModel: SequentialModel {
   package func describe(_ state: State) -> String { describe(state, in: History()) }
 
   package func describe(_ state: State, in history: History) -> String {
-    guard state.depth > 0 else { return "nobody holds the lock" }
+    guard state.depth > 0 else { return "the lock is free" }
     guard isOwned else { return "the lock is held" }
     let times = state.depth > 1 ? ", \(state.depth) times" : ""
     return "\(history.nameOfOwner(state.owner)) holds the lock\(times)"
@@ -107,7 +107,7 @@ extension History {
 /// A lock that only its holder may release.
 package struct OwnerAwareMutex: Checker {
   package static let name = "owner-aware-mutex"
-  package static let summary = "locks behave as one, and only the holder of one releases it"
+  package static let summary = "locks are linearizable, and only a lock's holder releases it"
 
   package init() {}
 
@@ -119,7 +119,8 @@ package struct OwnerAwareMutex: Checker {
 /// A lock that its holder may acquire again.
 package struct ReentrantMutex: Checker {
   package static let name = "reentrant-mutex"
-  package static let summary = "the same for locks that their holder may acquire again"
+  package static let summary =
+    "reentrant locks are linearizable, and only a lock's holder releases it"
 
   package init() {}
 
@@ -132,7 +133,8 @@ package struct ReentrantMutex: Checker {
 package struct AcquiredPermits: Checker {
   package static let name = "acquired-permits"
   package static let aliases = ["semaphore"]
-  package static let summary = "semaphores behave as one and never give more permits than they have"
+  package static let summary =
+    "semaphores are linearizable and never grant more permits than they have"
 
   package init() {}
 

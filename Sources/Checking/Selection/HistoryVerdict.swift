@@ -58,7 +58,7 @@ public struct HistoryVerdict: Sendable {
     var sure = HistoryVerdict(sure: history, workload, others, facts, budget)
     sure.verdicts += own.map { $0.init().judge(history, facts, budget) }
     sure.missing = HistoryEvidence.orders.lack(in: history).map {
-      "models that need \($0.need) are not judged: \($0.reason)"
+      "models that need \($0.need) are not checked: \($0.reason)"
     }
     sure.ignored = workload.foreign(to: history)
     guard let doubt = doubt ?? workload.unreadable(in: history) else {
@@ -113,7 +113,7 @@ public struct HistoryVerdict: Sendable {
 
   /// Verdicts of unknown on all models, because of the time limit.
   package init(tooLateFor models: [String], _ workload: HistoryWorkload) {
-    self.init(unjudged: models, workload, because: "time limit reached: nothing proven")
+    self.init(unjudged: models, workload, because: "time limit reached before any result")
   }
 
   /// Verdicts of unknown on all models.

@@ -64,7 +64,7 @@ extension ModelChecker where Model == QueueModel {
 /// Queues in any order behave as one copy.
 package struct LinearizableBag: Checker {
   package static let name = "linearizable-queue"
-  package static let summary = "queues whose order does not matter behave as one copy, in real time"
+  package static let summary = "unordered queues behave as a single copy, in real-time order"
 
   package init() {}
 
@@ -76,7 +76,7 @@ package struct LinearizableBag: Checker {
 /// Sets behave as one copy.
 package struct LinearizableSet: Checker {
   package static let name = "linearizable-set"
-  package static let summary = "sets behave as one copy, in real time"
+  package static let summary = "sets behave as a single copy, in real-time order"
 
   package init() {}
 
@@ -90,7 +90,7 @@ package struct LinearizableSet: Checker {
 /// Counters behave as one copy.
 package struct LinearizableCounter: Checker {
   package static let name = "linearizable-counter"
-  package static let summary = "counters behave as one copy, in real time"
+  package static let summary = "counters behave as a single copy, in real-time order"
 
   package init() {}
 

@@ -28,7 +28,7 @@ package struct ModelGuide: Sendable {
   /// What it needs, in words.
   package var needsText: String {
     if needs.contains(.realTime) { return "real time" }
-    return needs.contains(.sessions) ? "the order of each process" : "no order"
+    return needs.contains(.sessions) ? "session order" : "no order"
   }
 
   /// The guide to a model or checker.
@@ -50,7 +50,8 @@ package struct ModelGuide: Sendable {
     let needs = IsolationModel.named(name)?.needs ?? []
     let orders =
       needs.contains(.realTime)
-      ? "real time counts" : needs.contains(.sessions) ? "sessions count" : "sessions do not count"
+      ? "uses real-time order"
+      : needs.contains(.sessions) ? "uses session order" : "ignores session order"
     return ModelGuide(name, meaning, "\(source): \(orders)", needs, breaks)
   }
 
@@ -64,98 +65,109 @@ package struct ModelGuide: Sendable {
 
   private static let strong: [ModelGuide] = [
     model(
-      "strong-serializable", "one transaction after another, in the order of real time",
-      "Herlihy and Wing 1990", "G2-realtime: a read misses what was committed before it began"),
+      "strong-serializable", "transactions appear to run serially, in real-time order",
+      "Herlihy and Wing 1990", "G2-realtime: a read misses a write committed before it began"),
     model(
-      "strong-snapshot-isolation", "snapshots of all that was committed before they began", daudjee,
+      "strong-snapshot-isolation",
+      "each snapshot includes every transaction committed before it began", daudjee,
       "G-nonadjacent-realtime: a snapshot older than the transaction"),
     model(
-      "strong-read-committed", "read committed, and nobody reads from the future", adya,
-      "G1c-realtime: a flow of information against real time"),
+      "strong-read-committed",
+      "read committed, and no transaction reads from one that starts after it ends", adya,
+      "G1c-realtime: information flows against real-time order"),
     model(
-      "strong-read-uncommitted", "writes are in the order of real time", adya,
+      "strong-read-uncommitted", "writes take effect in real-time order", adya,
       "G0-realtime: an earlier write overwrites a later one"),
   ]
 
   private static let session: [ModelGuide] = [
     model(
       "strong-session-serializable",
-      "one transaction after another, those of each process in its order", daudjee,
-      "G2-process: a process misses what it did itself"),
+      "transactions appear to run serially, in an order that respects each session", daudjee,
+      "G2-process: a process misses its own earlier transaction"),
     model(
-      "strong-session-snapshot-isolation", "snapshots that hold what the process did before",
-      daudjee, "G-nonadjacent-process: a snapshot without one's own earlier transaction"),
+      "strong-session-snapshot-isolation",
+      "each snapshot includes the session's earlier transactions",
+      daudjee, "G-nonadjacent-process: a snapshot misses the session's earlier transaction"),
     model(
-      "session-causal", "who sees a transaction sees all that happened before it", biswas,
+      "session-causal",
+      "a reader that sees a transaction also sees everything that happened before it", biswas,
       "causality-violation: an effect without its cause"),
     model(
       "session-read-atomic",
-      "who sees a transaction sees all of it, and of its own session's before it", biswas,
-      "fractured-read: half of a transaction"),
+      "a reader sees all or none of a transaction's writes, and all earlier writes of its session",
+      biswas,
+      "fractured-read: a read sees only part of a transaction"),
     model(
       "session-read-committed",
-      "reads of what was committed, later reads of a transaction never older than earlier ones",
+      "reads return committed values and never go back in time within a transaction",
       biswas, "non-monotonic-read: first the new value, then an older one"),
     model(
       "strong-session-read-committed",
-      "read committed, and a process reads nothing from its future",
-      adya, "G1c-process: a flow of information against a process' order"),
+      "read committed, and no process reads from its own later transactions",
+      adya, "G1c-process: information flows against session order"),
     model(
-      "strong-session-read-uncommitted", "the writes of a process are in its order", adya,
-      "G0-process: a process' earlier write overwrites its later one"),
+      "strong-session-read-uncommitted", "each process's writes take effect in session order", adya,
+      "G0-process: a process's earlier write overwrites its later write"),
   ]
 
   private static let snapshots: [ModelGuide] = [
     model(
-      "serializable", "as if one transaction ran after another", adya + ", PL-3",
+      "serializable", "transactions appear to run serially", adya + ", PL-3",
       "G2: write skew, lost update"),
     model(
-      "update-serializable", "what writes is serializable; readers see such a state each",
+      "update-serializable",
+      "update transactions are serializable, and each reader sees a serializable state",
       adya + ", PL-3U", "G-update: a cycle of updates and one reader"),
     model(
-      "snapshot-isolation", "reads of one snapshot, and no two concurrent writers of a key", cerone,
+      "snapshot-isolation",
+      "each transaction reads one snapshot, and concurrent transactions never write the same key",
+      cerone,
       "lost-update, long-fork, G-SI"),
     model(
-      "repeatable-read", "serializable but for predicates", adya + ", PL-2.99",
+      "repeatable-read", "serializable except for predicate reads", adya + ", PL-2.99",
       "G2-item: write skew on items"),
     model(
       "parallel-snapshot-isolation",
-      "snapshots that may differ in the order of what is unrelated", cerone,
+      "snapshots may order independent transactions differently", cerone,
       "lost-update, G-single"),
     model(
-      "forward-consistent-view", "a consistent view, perhaps of later commits", adya + ", PL-FCV",
-      "G-SIb: one rw and what leads back to the transaction's begin"),
+      "forward-consistent-view",
+      "each transaction sees a consistent view, which may include later commits", adya + ", PL-FCV",
+      "G-SIb: a cycle of one rw dependency and a path back to the transaction's start"),
     model(
-      "consistent-view", "a transaction sees all or nothing of what others depend on",
-      adya + ", PL-2+", "G-single: a cycle with one rw"),
+      "consistent-view", "a transaction sees all effects of the transactions it depends on",
+      adya + ", PL-2+", "G-single: a cycle with one rw dependency"),
     model(
-      "prefix", "snapshots that are prefixes of one order of commits", cerone,
-      "long-fork: two readers see two writes in two orders"),
+      "prefix", "every snapshot is a prefix of one commit order", cerone,
+      "long-fork: two readers see two writes in opposite orders"),
   ]
 
   private static let views: [ModelGuide] = [
     model(
-      "causal-cerone", "who sees a transaction sees all that it saw", cerone,
+      "causal-cerone", "a reader that sees a transaction also sees everything that transaction saw",
+      cerone,
       "causality-violation: an effect without its cause"),
     model(
       "update-atomic", "read atomic, and no update is lost", cerone, "lost-update"),
     model(
-      "read-atomic", "who sees a transaction sees all of it", cerone,
-      "fractured-read: half of a transaction"),
+      "read-atomic", "a reader sees all or none of a transaction's writes", cerone,
+      "fractured-read: a read sees only part of a transaction"),
     model(
-      "monotonic-atomic-view", "what was seen of a transaction does not vanish again",
+      "monotonic-atomic-view",
+      "after a reader sees one write of a transaction, it sees all the others",
       "Bailis et al. 2013", "OTV: an observed transaction vanishes"),
     model(
-      "cursor-stability", "what a cursor reads is not overwritten under it", adya + ", PL-CS",
+      "cursor-stability", "a row is not overwritten while a cursor is on it", adya + ", PL-CS",
       "lost-update, G-cursor"),
     model(
-      "monotonic-view", "a transaction never sees less than it saw", adya + ", PL-2L",
+      "monotonic-view", "a transaction's view never moves backward", adya + ", PL-2L",
       "G-monotonic"),
     model(
-      "monotonic-snapshot-read", "each read is of a snapshot, the snapshots grow",
+      "monotonic-snapshot-read", "each read uses a snapshot at least as recent as the previous one",
       adya + ", PL-MSR", "G-MSR"),
     model(
-      "read-committed", "reads of what was committed, and of no intermediate value",
+      "read-committed", "reads return only committed values, never intermediate ones",
       adya + ", PL-2", "G1: aborted, intermediate or circular reads"),
     model(
       "read-uncommitted", "writes of transactions are not interleaved", adya + ", PL-1",
@@ -176,46 +188,56 @@ package struct ModelGuide: Sendable {
     ("causal-memory", "Ahamad et al. 1995", .sessions, "an effect without its cause"),
     ("causal-convergence", "Perrin et al. 2016", .sessions, "two winners of one conflict"),
     ("weak-causal", "Bouajjani et al. 2017", .sessions, "a read that misses its cause"),
-    ("pram", "Lipton and Sandberg 1988", .sessions, "a process' writes in another order"),
+    ("pram", "Lipton and Sandberg 1988", .sessions, "a process's writes seen out of order"),
     ("session-guarantees", "Terry et al. 1994", .sessions, "any of the four below"),
     ("read-your-writes", "Terry et al. 1994", .sessions, "a process misses its own write"),
     ("monotonic-reads", "Terry et al. 1994", .sessions, "an older value after a newer one"),
-    ("monotonic-writes", "Terry et al. 1994", .sessions, "a process' later write is overwritten"),
-    ("writes-follow-reads", "Terry et al. 1994", .sessions, "an answer before its question"),
+    (
+      "monotonic-writes", "Terry et al. 1994", .sessions,
+      "a process's later write is overwritten by its earlier write"
+    ),
+    (
+      "writes-follow-reads", "Terry et al. 1994", .sessions,
+      "a write ordered before a write that its session had read"
+    ),
     ("bounded-staleness", "Terry 2013", .realTime, "a read older than the bound"),
     ("no-lost-writes", nil, .realTime, "lost-write"),
-    ("no-dirty-reads", nil, [], "dirty-read: what failed is seen"),
+    ("no-dirty-reads", nil, [], "dirty-read: a failed write is visible"),
     ("no-lost-updates", nil, [], "two updates of one value"),
-    ("converged", nil, .realTime, "regions that end differently"),
-    ("uniqueness", nil, [], "one name for two"),
+    ("converged", nil, .realTime, "regions with different final values"),
+    ("uniqueness", nil, [], "one name granted to two clients"),
   ]
 
   private static let data: [Entry] = [
-    ("set", nil, .realTime, "lost, resurrected or invented elements"),
-    ("set-full", "Jepsen", .realTime, "an element that is known and then missing"),
+    ("set", nil, .realTime, "lost, resurrected or unexpected elements"),
+    ("set-full", "Jepsen", .realTime, "an acknowledged or observed element that later disappears"),
     (
       "linearizable-set", "Herlihy and Wing 1990", .realTime,
       "a read without an acknowledged element"
     ),
     ("causal-reverse", "Jepsen", .realTime, "a later write without an earlier one"),
-    ("g2", "Adya 1999", [], "two inserts that each saw nothing"),
-    ("referential-integrity", nil, [], "a row without what it refers to"),
+    ("g2", "Adya 1999", [], "two conditional inserts that missed each other"),
+    ("referential-integrity", nil, [], "a row with a dangling foreign key"),
     ("index-consistency", nil, [], "an index entry without its row"),
-    ("counter", "Jepsen", .realTime, "a final value that is no sum of increments"),
-    ("counter-bounds", "Jepsen", .realTime, "a value outside of what may have been added"),
+    ("counter", "Jepsen", .realTime, "a final value that no combination of increments explains"),
+    ("counter-bounds", "Jepsen", .realTime, "a value outside the possible range"),
     (
       "linearizable-counter", "Herlihy and Wing 1990", .realTime,
       "a read without an acknowledged add"
     ),
-    ("monotonic", "Jepsen", .realTime, "a counter seen to go down"),
-    ("stock", nil, [], "less than nothing"),
+    ("monotonic", "Jepsen", .realTime, "a counter that decreases"),
+    ("stock", nil, [], "negative stock"),
     ("bank", "Jepsen", [], "wrong-total"),
     ("exactly-once", nil, .realTime, "applied-twice, never-applied"),
-    ("list", "Attiya et al. 2016", [], "lost, doubled or invented elements, or two orders"),
-    ("unique-ids", "Jepsen", [], "one identifier twice"),
-    ("long-fork", "Jepsen", [], "two readers see two writes in two orders"),
     (
-      "linearizable-queue", "Herlihy and Wing 1990", .realTime, "an element out of nowhere or twice"
+      "list", "Attiya et al. 2016", [],
+      "lost, duplicated or unexpected elements, or conflicting orders"
+    ),
+    ("unique-ids", "Jepsen", [], "a duplicate identifier"),
+    ("long-fork", "Jepsen", [], "two readers see two writes in opposite orders"),
+    (
+      "linearizable-queue", "Herlihy and Wing 1990", .realTime,
+      "an unexpected or duplicated element"
     ),
     ("total-queue", "Jepsen", .realTime, "lost or duplicated elements"),
   ]
@@ -223,11 +245,14 @@ package struct ModelGuide: Sendable {
   /// Locks are held by processes, where their holders have no names.
   private static let locks: [Entry] = [
     ("mutual-exclusion", nil, .orders, "two holders at once"),
-    ("no-orphaned-locks", nil, .orders, "a lock that was given back and is taken"),
+    ("no-orphaned-locks", nil, .orders, "a released lock that is still held"),
     ("no-abandoned-locks", nil, .orders, "a lock whose holder is gone"),
-    ("fencing", "Kleppmann 2016", .realTime, "an old token that is accepted"),
-    ("owner-aware-mutex", "Hazelcast, by Jepsen", .orders, "released by another"),
+    ("fencing", "Kleppmann 2016", .realTime, "a stale token that is accepted"),
+    (
+      "owner-aware-mutex", "Hazelcast, by Jepsen", .orders,
+      "a lock released by a client that does not hold it"
+    ),
     ("reentrant-mutex", "Hazelcast, by Jepsen", .orders, "two holders at once"),
-    ("acquired-permits", "Hazelcast, by Jepsen", .orders, "more permits than there are"),
+    ("acquired-permits", "Hazelcast, by Jepsen", .orders, "more permits granted than exist"),
   ]
 }

@@ -21,7 +21,7 @@ package struct WorkloadGuess: Sendable {
     ambiguity =
       candidates.isEmpty
       ? nil
-      : "what reads returned does not tell what this history is about: pass --workload "
+      : "cannot infer the workload from the values read: pass --workload "
         + candidates.map(\.rawValue).joined(separator: " or ")
     doubt = workload.misfit(history).map { "inferred workload \($0); pass --workload" }
   }

@@ -78,17 +78,23 @@ package struct IsolationAnalysis: Sendable {
       let reader = history.reference(to: Int(transactions.rows[read.transaction]))
       let key = history.name(of: history.steps[read.step].key)
       return
-        "\(reader) read a collection from key \(key): transactions are judged over registers that hold one value"
+        """
+        \(reader) read a collection from key \(key), but transaction checks require single-value \
+        registers
+        """
     }
     let late: String? =
       areCycles != nil
       ? nil
-      : "time limit reached: among \(count(history.count, "transaction")) no anomaly was seen without "
-        + "a cycle, and cycles were not all looked for"
+      : """
+      time limit reached: no non-cycle anomaly was found in \
+      \(count(history.count, "transaction")), and the cycle search is incomplete
+      """
     let foreign = transactions.foreign
     unknown = foreign ?? IsolationAnalysis.complaint(transactions, repeated) ?? collection ?? late
     if findings.names.contains("phantom-read") {
-      doubts.append(("G0", "a value was read that nobody wrote: not all writes are known"))
+      doubts.append(
+        ("G0", "a read returned a value that no operation wrote, so some writes are unknown"))
     }
     if unknown == nil, let instance {
       // A read of what nobody wrote says nothing of the others.
@@ -111,7 +117,10 @@ package struct IsolationAnalysis: Sendable {
         doubts.append(
           (
             "G-update",
-            "no order was found that fits all; whether one fits those that write was not asked"
+            """
+            no serial order of all transactions was found, and update transactions were not \
+            checked separately
+            """
           ))
       }
       // With the order of processes or of real time, far fewer transactions may tell.
@@ -186,8 +195,10 @@ package struct IsolationAnalysis: Sendable {
       doubts.append(
         (
           anomaly,
-          "stronger models are violated, and not all that \(name) forbids was looked for: nothing was found "
-            + "that rules it out"
+          """
+          stronger models are violated; no violation of \(name) was found, but the search was \
+          incomplete
+          """
         ))
     }
   }
@@ -256,13 +267,15 @@ package struct IsolationAnalysis: Sendable {
     let history = transactions.history
     guard let repeated else {
       return transactions.areLists && transactions.haveWrites
-        ? "transactions that append to lists are judged without those that write registers" : nil
+        ? "transactions that append to lists are checked without those that write registers" : nil
     }
     let step = history.steps[repeated.step]
     let row = Int(transactions.rows[repeated.transaction])
     return "duplicate-appends: \(history.name(ofValue: step.value)) is written to key "
-      + "\(history.name(of: step.key)) more than once (again in \(history.reference(to: row))), so nobody can tell "
-      + "whose write a read saw"
+      + """
+      \(history.name(of: step.key)) more than once (again in \(history.reference(to: row))), so \
+      reads cannot be matched to writes
+      """
   }
 
   /// Whether all was looked for that there is to find.
@@ -283,6 +296,10 @@ package struct IsolationAnalysis: Sendable {
       checker: model.name, judged: dependencies + (usesOrder ? orders : 0), anomalies: shown,
       anomalyCount: against.reduce(0) { $0 + $1.count }, unknown: unknown ?? doubt?.reason,
       summary:
-        "\(dependencies) \(dependencies == 1 ? "dependency" : "dependencies") and no such cycle")
+        """
+        \(dependencies) \(dependencies == 1 ? "dependency" : "dependencies") and no forbidden \
+        cycle
+        """
+    )
   }
 }

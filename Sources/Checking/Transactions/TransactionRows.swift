@@ -55,7 +55,10 @@ extension History {
         $0.function != .read && seen.contains([Int64($0.key), $0.value.code])
       }
     }.map {
-      "what \(reference(to: $0)) expected in a compare-and-set is not judged: its outcome is unknown"
+      """
+      the expected value of the compare-and-set in \(reference(to: $0)) is not checked, because \
+      its outcome is unknown
+      """
     }
   }
 }

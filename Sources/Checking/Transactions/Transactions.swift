@@ -117,8 +117,11 @@ struct Transactions {
         guard !known.contains(step.function) || areLists && step.isNoList else { continue }
         return step.isNoList
           ? "\(history.reference(to: row)) read \(history.name(ofValue: step.value)) from key "
-            + "\(history.name(of: step.key)), which is no list"
-          : "only transactions of reads, writes and appends can be judged, not \(step.function.name)"
+            + "\(history.name(of: step.key)), which is not a list"
+          : """
+          only transactions of reads, writes and appends can be checked, not \
+          \(step.function.name)
+          """
       }
     }
     let own = Set(keys)
@@ -127,8 +130,11 @@ struct Transactions {
         && own.contains(history.keys[row])
     }
     return beside.map { row in
-      "\(history.reference(to: row)) is no transaction, and changes key "
-        + "\(history.name(of: history.keys[row])) of some: only reads, writes and appends can be judged"
+      """
+      \(history.reference(to: row)) is not a transaction, but changes key \
+      \(history.name(of: history.keys[row])), which transactions use: only reads, writes and \
+      appends can be checked
+      """
     }
   }
 

@@ -71,10 +71,10 @@ extension History {
       case .acquire: "acquired lock \(name)" + (hasToken(row) ? " with token \(value)" : "")
       case .release: "released lock \(name)" + (hasToken(row) ? " with token \(value)" : "")
       case .append where shapes[row] != .none: "appended \(value) to key \(name)"
-      case .generate: "drew the id \(answer(row)) from \(name)"
+      case .generate: "generated ID \(answer(row)) from \(name)"
       case .enqueue: "enqueued \(value) in \(name)"
-      case .dequeue: "took \(answer(row)) from \(name)"
-      default: "did \(functions[row].name) on \(name)"
+      case .dequeue: "dequeued \(answer(row)) from \(name)"
+      default: "executed \(functions[row].name) on \(name)"
       }
     switch completions[row] {
     case .ok: return verb
@@ -93,7 +93,7 @@ extension History {
       return
         "process \(name(ofProcess: processes[row])): \(steps) (\(reference(to: row)))\(end ?? "")"
     }
-    let end = completions[row] == .info ? "on" : "to \(time(returns[row]))"
+    let end = completions[row] == .info ? "onward" : "to \(time(returns[row]))"
     let place = regionName(of: row).map { "\($0), " } ?? ""
     let times = evidence.contains(.realTime) ? ", from \(time(calls[row])) \(end)" : ""
     return "\(describe(row)) (\(place)\(reference(to: row))\(times))"
@@ -124,7 +124,7 @@ extension History {
       let pairs = stride(from: list.startIndex, to: list.endIndex, by: 2).prefix(8).map {
         "\(name(of: list[$0].account)): \(name(ofValue: list[$0 + 1]))"
       }
-      let rest = list.count > 16 ? ", ... \(list.count / 2) in all" : ""
+      let rest = list.count > 16 ? ", ... \(list.count / 2) in total" : ""
       return "{\(pairs.joined(separator: ", "))\(rest)}"
     case .string:
       let text = string(of: row)
@@ -136,7 +136,7 @@ extension History {
   /// Some values, the first of many.
   func shown(_ values: some Collection<ValueID>) -> String {
     let few = names(ofValues: values.prefix(8))
-    return values.count > 8 ? "[\(few), ... \(values.count) in all]" : "[\(few)]"
+    return values.count > 8 ? "[\(few), ... \(values.count) in total]" : "[\(few)]"
   }
 }
 

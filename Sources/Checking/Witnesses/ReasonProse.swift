@@ -16,7 +16,7 @@ extension Anomaly {
   var conclusion: String? {
     switch reasons.last {
     case .cycleIf, .otherCases:
-      "every order of versions makes a cycle among \(count(rows.count, "transaction"))"
+      "every version order creates a cycle among \(count(rows.count, "transaction"))"
     case let last: last.map(sentence)
     }
   }
@@ -28,7 +28,7 @@ extension Anomaly {
     case .readTooEarly(let read, let value, let write):
       "\(saw(read, value)) before "
         + (read == write
-          ? "it \(verb(value, by: write)) that itself"
+          ? "it \(verb(value, by: write)) that value itself"
           : "\(self[write]) \(verb(value, by: write)) it")
     case .aborted(let read, let value, let write):
       "\(saw(read, value, of: write)), but \(self[write]) failed"
@@ -39,23 +39,26 @@ extension Anomaly {
     case .uncommitted(let value):
       "\(self[value]) was read but never committed: it is absent from every final read"
     case .repeated(let value, let number, let writes):
-      "\(self[value]) \(operations.functions.contains(.dequeue) ? "was taken" : "is there") \(times(number))"
-        + writes.text { ", and was put in \(times($0))" }
+      """
+      \(self[value]) \(operations.functions.contains(.dequeue) ? "was dequeued" : "appears") \
+      \(times(number))
+      """
+        + writes.text { ", but was added \(times($0))" }
     case .resurrected(_, let value, _):
-      "\(self[value]) was removed after every insert of it, yet it is there"
-    case .siblings(_, 1): "a collection of one value is not that value"
+      "\(self[value]) is still present, although it was removed after every insert of it"
+    case .siblings(_, 1): "the read returned a one-element collection instead of a single value"
     case .siblings: "a register holds one value, not several"
     case .internallyInconsistent(let read, let value, let own?):
       "\(saw(read, value)), though it had earlier read or written \(self[own])"
     case .internallyInconsistent(let read, let key, nil):
-      "\(self[read]) read a list of \(self[key]) that contradicts what it had read and appended itself"
+      "\(self[read]) read a list of \(self[key]) that contradicts its own earlier reads and appends"
     case .unlessInitial(let reason, let value):
-      "\(sentence(reason)); if registers start at \(self[value]): --initial \(self[value])"
+      "\(sentence(reason)); if registers start at \(self[value]), pass --initial \(self[value])"
 
     case .missing(let write, let value, _):
       "\(self[value ?? write]) was acknowledged but is missing from the final read"
     case .replacedByOlder(let write, let older):
-      "\(self[write]) was acknowledged, and at the end the older \(self[older]) is there"
+      "\(self[write]) was acknowledged, but the final value is the older \(self[older])"
     case .vanished(let value, let knower, let first):
       "\(self[value]) was \(function(of: knower) == .read ? "seen by \(self[knower])" : "acknowledged"), "
         + "yet \(self[first]) and all later reads miss it"
@@ -70,18 +73,23 @@ extension Anomaly {
       "\(self[read]) saw \(self[later]) and missed \(self[missed]), which had returned before "
         + "\(self[later]) was called"
     case .sawLess(let read, let other):
-      "\(self[read]) was called after \(self[other]) had returned, and saw less"
+      "\(self[read]) was called after \(self[other]) had returned, but read a smaller value"
     case .olderInSession(let operation, let other):
       "\(self[operation]) has an older version than \(self[other]) of the same session"
     case .initialInSession(let read):
-      "\(self[read]) saw the initial value, which the session knew was gone"
+      "\(self[read]) saw the initial value, although its session had already seen a newer value"
     case .stale(let read, let writes, let age):
-      "\(count(writes, "newer write")) had returned before \(self[read]) was called, the first \(self[age]) before"
+      """
+      \(count(writes, "newer write")) had returned before \(self[read]) was called, the first of \
+      them \(self[age]) earlier
+      """
     case .fork(let one, let its, let other, let others):
-      "\(self[one]) saw the write of \(self[its]) and missed that of \(self[others]), \(self[other]) "
-        + "the other way round: no order of the two writes explains both"
+      """
+      \(self[one]) saw the write of \(self[its]) but not the write of \(self[others]), and \
+      \(self[other]) saw the opposite: no order of the two writes explains both
+      """
     case .diverged(let one, let other, let key):
-      "\(region(of: one)) and \(region(of: other)) disagree on \(self[key]) in the end"
+      "\(region(of: one)) and \(region(of: other)) disagree on the final value of \(self[key])"
 
     case .sameBase(let one, let other, let base):
       "\(self[one]) and \(self[other]) both started from \(self[base]): one update is lost"
@@ -91,13 +99,17 @@ extension Anomaly {
     case .dirtyUpdate(let write, let value, let failed, let base):
       "\(self[write]) \(wrote(value)) on top of \(self[failed])'s \(change(base)), but \(self[failed]) failed"
     case .phantomSkew(_, _, let key):
-      (key.map { "both found nothing under \(self[$0]) and inserted" }
-        ?? "each saw nothing where the other inserted")
-        + ": one of them did not see the other, whichever came first"
+      (key.map { "both inserted after finding no row for \(self[$0])" }
+        ?? "neither saw the other's insert")
+        + ", but in a serial order the second would see the first"
 
     case .older(let value, let other, let because):
-      "\(self[value]) precedes \(self[other]): \(because.flatMap(why) ?? "it was there at the start")"
-    case .derived(let value): "\(self[value]) was made of what was there before it"
+      """
+      \(self[value]) must precede \(self[other]), because \
+      \(because.flatMap(why) ?? "it is the initial value")
+      """
+    case .derived(let value):
+      "\(self[value]) was derived from the previous value by compare-and-set"
     case .versionOrder(let earlier, let later, let assumption, let shownBy):
       order(self[earlier], self[later], by: assumption, shownBy.map { self[$0] })
     case .listOrder(let read, let key, let elements):
@@ -108,39 +120,51 @@ extension Anomaly {
     case .appendedLater(let read, let key, let first, let second):
       "\(self[read]) shows that \(self[second]) appended to \(self[key]) after \(self[first])"
     case .incompatibleLists(let one, let other, let key):
-      "\(self[one])\(one == other ? "" : " and \(self[other])") read lists of \(self[key]) of which neither begins with the other"
+      """
+      \(self[one])\(one == other ? "" : " and \(self[other])") read lists of \(self[key]) where \
+      neither is a prefix of the other
+      """
     case .incompatibleSets(_, _, let value):
-      "neither holds all that the other does: \(self[value]) is only in the smaller"
-    case .misplaced(_, let piece): "nobody can have written \(self[piece]) there"
-    case .putAfterOthers: "a put leaves nothing before what it puts"
+      "neither set contains the other: \(self[value]) is only in the smaller set"
+    case .misplaced(_, let piece): "no operation could have written \(self[piece]) at that position"
+    case .putAfterOthers: "a put replaces the whole value, so nothing can precede it"
     case .twoPredecessors(let write, let one, let other):
-      "\(self[write]) appended \(answer(of: write)) once, and that was read both after \(self[one]) and after \(self[other])"
+      """
+      \(self[write]) appended \(answer(of: write)) once, but reads show it both after \
+      \(self[one]) and after \(self[other])
+      """
     case .writesShareVersion(_, _, let version):
       "both writes were acknowledged, and both have version \(version.major).\(version.minor)"
     case .valuesShareVersion(_, _, let version):
       "both have version \(version.major).\(version.minor), with different values"
     case .versionAgainstTime(let earlier, let later, let times, let all):
-      "\(self[later]) came after \(self[earlier]) and was read, but its version is the older one; so it is with "
-        + "\(times) of \(all) writes, though all answers are linearizable"
+      """
+      \(self[later]) came after \(self[earlier]) and was read, but has the older version; this \
+      affects \(times) of \(all) writes, although all responses are linearizable
+      """
 
     case .precedes(let step): clause(step)
     case .reversedByReads(let step):
-      "by what reads returned \(self[step.after]) must come before \(self[step.before])"
+      "the values read imply that \(self[step.after]) must come before \(self[step.before])"
         + why(step).text { ", but \($0)" }
     case .overwrittenBefore(let write, let read, let other):
-      "\(self[write]) comes before \(self[read]), which saw \(self[other]) instead: "
-        + "so \(self[write]) comes before \(self[other])"
+      """
+      \(self[write]) comes before \(self[read]), which saw \(self[other]) instead, so \
+      \(self[write]) comes before \(self[other])
+      """
     case .readBefore(let read, let seen, let write):
       "\(self[read]) saw \(seen.map { self[$0] } ?? "the initial value") and not \(self[write]), "
-        + "which is newer: so \(self[read]) comes before \(self[write])"
+        + "which is newer, so \(self[read]) comes before \(self[write])"
     case .knewOf(let read, let write, let key, let other?, let path):
-      "\(self[read]) read \(self[key]) from \(self[other]), although it knew of \(self[write]), which "
-        + "wrote it too (\(path.compactMap(why).joined(separator: ", ")))"
+      """
+      \(self[read]) read \(self[key]) from \(self[other]), although it depends on \(self[write]), \
+      which also wrote that key (\(path.compactMap(why).joined(separator: ", ")))
+      """
     case .knewOf(let read, let write, let key, nil, let path):
-      "\(self[read]) knew of \(self[write]), which wrote \(self[key]), and yet found it never written "
+      "\(self[read]) depends on \(self[write]), which wrote \(self[key]), but read the initial state "
         + "(\(path.compactMap(why).joined(separator: ", ")))"
     case .sawNothingAfter(let write, let read):
-      "\(self[write]) comes before \(self[read]), which saw nothing written"
+      "\(self[write]) comes before \(self[read]), which read the initial state"
     case .inView(let process, let reason): "for \(self[process]), \(sentence(reason))"
     case .given(let assumption, let reason): "given \(assumption.words), \(sentence(reason))"
 
@@ -150,80 +174,106 @@ extension Anomaly {
     case .otherCases: "and so on for all other orders"
     case .circular(let members):
       (members + members.prefix(1)).map { self[$0] }.joined(separator: " precedes ") + ": a cycle"
-    case .eachExpectedAnother: "each expected what another wrote: a cycle"
-    case .contradiction: "what they wrote and read forms a cycle"
+    case .eachExpectedAnother: "each compare-and-set expected a value that another wrote: a cycle"
+    case .contradiction: "their reads and writes form a dependency cycle"
     case .noOrder(let stuck, let unshown, let fromAnyValue):
-      "\(noOrder(unshown))\(fromAnyValue ? ", whatever the register held before," : "") explains "
-        + (stuck.map(event) ?? "them all")
+      "\(noOrder(unshown))\(fromAnyValue ? ", from any initial register value," : "") explains "
+        + (stuck.map(event) ?? "all their results")
     case .noLinearization(let stuck, let states, let others):
       "no linearization of these operations allows \(self[stuck]) to complete\(deadline(of: stuck))"
         + (others == 0
           ? "" : ", whether or not any of \(count(others, "other operation")) had happened")
-        + ": before it \(states.joined(separator: ", or "))"
+        + ": before that operation, \(states.joined(separator: ", or "))"
     case .linearized(let number):
-      "the \(count(number, "operation")) that returned before have linearizations"
-    case .whicheverWasRead(let model): "whichever write each of these reads saw, \(model) is broken"
+      "the \(count(number, "operation")) that returned earlier can be linearized"
+    case .whicheverWasRead(let model):
+      "whichever write each of these reads saw, \(model) is violated"
 
     case .outOfBounds(let read, let least, let most):
-      "\(self[read]) should have read \(least == most ? "\(least)" : "something between \(least) and \(most)")"
+      """
+      \(self[read]) should have read \
+      \(least == most ? "\(least)" : "a value between \(least) and \(most)")
+      """
     case .noSum(let read, let increments?, let known?):
-      "\(known) was acknowledged, and with that no sum of \(count(increments, "other increment")) makes \(answer(of: read))"
+      """
+      \(known) was acknowledged, and adding any subset of \(count(increments, "other increment")) \
+      cannot produce \(answer(of: read))
+      """
     case .noSum(let read, let increments?, nil):
-      "no sum of the \(count(increments, "increment")) makes \(answer(of: read))"
-    case .noSum(let read, nil, _): "no number of increments makes \(answer(of: read))"
+      "no subset of the \(count(increments, "increment")) sums to \(answer(of: read))"
+    case .noSum(let read, nil, _): "no number of increments sums to \(answer(of: read))"
     case .tooFewIncrements(let read, let happened):
       "in every order \(count(happened, "increment")) had happened when \(self[read]) was called"
     case .tooManyIncrements(let read, let called):
       "no more than \(count(called, "increment")) had been called when \(self[read]) returned"
-    case .nilBalance: "an account holds nothing, not even 0"
+    case .nilBalance: "an account has a null balance"
     case .negativeBalance(_, let balance):
-      "an account holds \(balance) (--allow-negative permits it)"
+      "an account has a balance of \(balance) (--allow-negative permits it)"
     case .missingAccounts(_, let found, let all, let sum, let total):
       "the read returned \(found) of \(all) accounts, which hold \(sum) of \(total)"
     case .wrongTotal(_, let sum, let total, nil):
-      "the accounts hold \(sum), not the total of \(total)"
+      "the accounts hold \(sum), not the expected total of \(total)"
     case .wrongTotal(let read, let sum, let total, let usual?):
-      "the accounts hold \(sum) in \(self[read]) and \(total) in \(self[usual]), and no total is found more often; "
-        + "--total tells which is right"
+      """
+      the accounts hold \(sum) in \(self[read]) and \(total) in \(self[usual]), which is the most \
+      common total; set the expected total with --total
+      """
     case .oversold(let sold, let instant, let supply):
-      "\(sold) were sold by \(self[instant]), and there can not have been more than \(supply)"
-    case .negativeStock: "there can not be less than nothing"
+      "\(sold) were sold by \(self[instant]), but the stock was at most \(supply)"
+    case .negativeStock: "stock cannot be negative"
 
     case .undelivered(let value, 1, _, let unknown):
-      "\(self[value]) was acknowledged, never taken, and is not there\(despite(unknown))"
+      """
+      \(self[value]) was acknowledged and never dequeued, but is missing from the \
+      queue\(despite(unknown))
+      """
     case .undelivered(let value, let enqueued, let taken, let unknown):
-      "\(self[value]) was acknowledged \(times(enqueued)), was taken \(times(taken)), and is not there "
-        + "often enough\(despite(unknown))"
+      """
+      \(self[value]) was acknowledged \(times(enqueued)) and dequeued \(times(taken)), but too \
+      few copies remain in the queue\(despite(unknown))
+      """
     case .takenAndLeft(let read, let value, let taken, let left, let enqueued):
-      "\(self[value]) was put in \(times(enqueued)) and taken \(times(taken)), yet \(self[read]) finds it there \(times(left))"
+      """
+      \(self[value]) was enqueued \(times(enqueued)) and dequeued \(times(taken)), but \
+      \(self[read]) still finds it in the queue \(times(left))
+      """
     case .overtaken(let value, let other):
-      "\(self[value]) was put in before \(self[other]), and taken after it"
+      "\(self[value]) was enqueued before \(self[other]), but dequeued after it"
     case .leftBehind(let value, let other, let unknown):
-      "\(self[other]) was taken and \(self[value]), which was put in before it, was not\(despite(unknown))"
+      """
+      \(self[other]) was dequeued, but \(self[value]), which was enqueued earlier, was \
+      not\(despite(unknown))
+      """
     case .notEmpty(let dequeue, let values):
-      "\(self[dequeue]) found nothing, and all the time "
-        + "\(values.count == 1 ? self[.value(values[0])] : "one of \(operations.shown(values))") was there"
+      "\(self[dequeue]) found the queue empty, although "
+        + """
+        \(values.count == 1 ? self[.value(values[0])] : "one of \(operations.shown(values))") \
+        was in the queue throughout
+        """
 
     case .twoHolders(let lock, let instant):
-      "from \(self[instant]) on both held the lock of \(self[lock])"
-    case .heldByNobody(let read): "\(self[read]) finds the lock taken, and nobody was given it"
+      "from \(self[instant]) onward, both clients held the lock on \(self[lock])"
+    case .heldByNobody(let read): "\(self[read]) finds the lock held, but no client acquired it"
     case .heldAfterRelease(let read, let release):
-      "\(self[release]) gave the lock back, and \(self[read]) finds it still taken"
+      "\(self[release]) released the lock, but \(self[read]) finds it still held"
     case .heldUnknowingly(_, let acquire):
-      "its holder asked for the lock anew in \(self[acquire]): it does not know that it has it"
+      """
+      the holder requested the lock again in \(self[acquire]), so it does not know that it holds \
+      the lock
+      """
     case .tokenOutOfOrder(let older, let newer):
-      "token \(answer(of: older)) was \(function(of: older) == .acquire ? "given" : "accepted") "
+      "token \(answer(of: older)) was \(function(of: older) == .acquire ? "issued" : "accepted") "
         + "after token \(answer(of: newer))"
     case .bothGot(let one, _, let value):
-      "both got \(function(of: one) == .acquire ? "token " : "")\(self[value])"
+      "both received \(function(of: one) == .acquire ? "token " : "")\(self[value])"
     case .unclaimed(let read):
-      "\(self[read]) read \(answer(of: read)), who made no claim that can have succeeded"
+      "\(self[read]) read \(answer(of: read)), but no claim by that client could have succeeded"
     case .twoWinners(let key, let one, let other):
-      "\(self[key]) went to \(self[one]) and to \(self[other])"
+      "\(self[key]) was granted to both \(self[one]) and \(self[other])"
     case .dangling(_, let value, let missing):
-      "\(self[value]) is there without \(operations.names(ofValues: missing)), which it refers to"
-    case .unindexed(_, let record): "record \(record) has no entry"
-    case .danglingEntry(_, let record): "no record \(record) is where it leads"
+      "\(self[value]) is present, but references missing \(operations.names(ofValues: missing))"
+    case .unindexed(_, let record): "record \(record) has no index entry"
+    case .danglingEntry(_, let record): "the index entry points to missing record \(record)"
 
     case .stated(let words): words
     }
@@ -247,7 +297,7 @@ extension Anomaly {
     switch (step.kind, step.earlier, step.later) {
     case (.process, _, _):
       let process = place(of: step.before).map { self[.process(operations.processes[$0])] }
-      return "\(process ?? "one process") did \(first) before \(second)"
+      return "\(process ?? "one process") executed \(first) before \(second)"
     case (.realtime, _, _):
       let returned = place(of: step.before).text {
         " at \(operations.time(operations.returns[$0]))"
@@ -292,11 +342,14 @@ extension Anomaly {
     return switch assumption {
     case .writesFollowReads: "\(first) wrote \(later) after it had read \(earlier)"
     case .told:
-      "\(first) wrote \(earlier), and the database told that \(last)'s \(later) came after it"
+      "\(first) wrote \(earlier), and the database reported that \(last)'s \(later) came after it"
     case .sequential:
-      "one process did \(first), which left it with \(earlier), before \(last), which met \(later)"
+      """
+      one process executed \(first), which ended with \(earlier), before \(last), which observed \
+      \(later)
+      """
     case .linearizable:
-      "\(first), which left \(earlier), was over before \(last), which met \(later)"
+      "\(first), which ended with \(earlier), completed before \(last), which observed \(later)"
     }
   }
 
@@ -307,7 +360,7 @@ extension Anomaly {
     let verb =
       switch (function(of: read), value) {
       case (.compareAndSet, _): "expected"
-      case (.dequeue, _): "took"
+      case (.dequeue, _): "dequeued"
       case (_, .element): "observed"
       default: "read"
       }
@@ -343,10 +396,10 @@ extension Anomaly {
 
   private func unwritten(_ value: Term, takenBy read: Term) -> String {
     switch function(of: read) {
-    case .dequeue: "nobody enqueued"
+    case .dequeue: "no operation enqueued"
     // It may have written the same itself.
-    case .compareAndSet: "nobody else wrote"
-    default: "nobody \(verb(value, by: read))"
+    case .compareAndSet: "no other operation wrote"
+    default: "no operation \(verb(value, by: read))"
     }
   }
 
@@ -354,7 +407,7 @@ extension Anomaly {
   private func event(_ operation: Term) -> String {
     guard let place = place(of: operation) else { return self[operation] }
     return "that \(operations.describe(place)) "
-      + "(\(self[operation]), done at \(operations.time(operations.returns[place])))"
+      + "(\(self[operation]), completed at \(operations.time(operations.returns[place])))"
   }
 
   private func deadline(of operation: Term) -> String {
@@ -374,7 +427,11 @@ extension Anomaly {
 
   private func despite(_ unknownDequeues: Int) -> String {
     unknownDequeues == 0
-      ? "" : ", even if \(count(unknownDequeues, "dequeue")) of unknown outcome took another each"
+      ? ""
+      : """
+      , even if \(count(unknownDequeues, "dequeue")) of unknown outcome each removed another \
+      element
+      """
   }
 
   private func times(_ number: Int) -> String {
@@ -386,7 +443,7 @@ extension Anomaly {
   private subscript(term: Term) -> String {
     switch term {
     case .row: place(of: term).map(name(of:)) ?? "another operation"
-    case .writer(let version): "whoever \(wrote(version))"
+    case .writer(let version): "the transaction that \(wrote(version))"
     case .process(let process): "process \(operations.name(ofProcess: process))"
     case .key(let key): "key \(operations.name(of: key))"
     case .value(let value): operations.name(ofValue: value)
@@ -394,8 +451,8 @@ extension Anomaly {
     case .text(let text): "\"\(text)\""
     case .initialValue(let value): "the initial value \(self[value])"
     case .block(let first) where operations.shapes.contains(.string):
-      "\(self[first]) and what was appended to it"
-    case .block(let first): "\(self[first]) and the values derived from it by cas"
+      "\(self[first]) and the values appended to it"
+    case .block(let first): "\(self[first]) and the values derived from it by compare-and-set"
     case .version(let key, let value): "\(self[.key(key)]) = \(self[.value(value)])"
     case .initialState(let key): "the initial state of \(self[.key(key)])"
     case .element(let key, let value): "\(self[.value(value)]) in \(self[.key(key)])"
@@ -411,10 +468,10 @@ extension Anomaly {
 extension Reason.Assumption {
   fileprivate var words: String {
     switch self {
-    case .told: "the versions that the database told"
-    case .writesFollowReads: "writes following reads in each transaction"
-    case .sequential: "each process seeing each key in order"
-    case .linearizable: "each key being linearizable"
+    case .told: "the versions that the database reported"
+    case .writesFollowReads: "that writes follow reads in each transaction"
+    case .sequential: "that each key is sequentially consistent"
+    case .linearizable: "that each key is linearizable"
     }
   }
 }

@@ -6,7 +6,7 @@ import Histories
 extension Anomaly {
   /// What a witness says of itself if its operations alone are no violation.
   static let restsOnMore =
-    "witness is partial: these operations alone do not violate the model"
+    "counterexample is partial: these operations alone do not violate the model"
 }
 
 extension Checker {

@@ -7,7 +7,7 @@ import Support
 enum AtlasAndCockroach: DatabaseReader {
   static let types = [
     ImportedType("mongodbatlas_advanced_cluster", "raft over the regions with electable nodes"),
-    ImportedType("cockroach_cluster", "raft, the voters in the primary region"),
+    ImportedType("cockroach_cluster", "raft, with the voters in the primary region"),
   ]
 
   static func databases(_ survey: Survey) throws -> [Database] {
@@ -28,7 +28,11 @@ enum AtlasAndCockroach: DatabaseReader {
         else {
           remarks.omit(
             cluster,
-            "region '\(name.printable)' of \(provider.printable): only AWS's names are known")
+            """
+            region '\(name.printable)' of \(provider.printable): only AWS region names are \
+            supported
+            """
+          )
           continue
         }
         let electable = try config.known("electable_specs").map { specs in
@@ -46,8 +50,11 @@ enum AtlasAndCockroach: DatabaseReader {
     if regions.count > 1 {
       remarks.assume(
         cluster,
-        "w: majority and linearizable reads: concerns are the application's; one voter a region in the "
-          + "scenario")
+        """
+        w: majority and linearizable reads (the application sets these concerns); the scenario \
+        has one voter per region
+        """
+      )
     }
     let isReplicated = regions.count > 1 && !voters.isEmpty
     return Database(
@@ -79,8 +86,11 @@ enum AtlasAndCockroach: DatabaseReader {
     }
     remarks.assume(
       cluster,
-      "SURVIVE ZONE FAILURE, the default: \(regions[0].name) alone votes; survival goals are SQL, not in "
-        + "the plan. For SURVIVE REGION FAILURE take members out")
+      """
+      SURVIVE ZONE FAILURE, the default, so only \(regions[0].name) votes. Survival goals are set \
+      in SQL, not in the plan. For SURVIVE REGION FAILURE, remove the members key
+      """
+    )
     return Database(
       resource: cluster, product: "CockroachDB, SURVIVE ZONE FAILURE", regions: regions,
       replication: .consensus(leader: regions[0], voters: [regions[0]]),

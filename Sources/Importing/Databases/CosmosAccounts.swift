@@ -7,8 +7,11 @@ enum CosmosAccounts: DatabaseReader {
   static let types = [
     ImportedType(
       "azurerm_cosmosdb_account",
-      "several write regions: crdt; Strong: async-primary acknowledged by all; else async-primary with "
-        + "reads by session, within the bound, or local")
+      """
+      several write regions: crdt; Strong: async-primary acknowledged by all; otherwise \
+      async-primary with session, bounded or local reads
+      """
+    )
   ]
 
   static func databases(_ survey: Survey) throws -> [Database] {
@@ -42,7 +45,8 @@ enum CosmosAccounts: DatabaseReader {
     }
     if isMultiWrite {
       if let level, level != "Session", level != "Eventual" {
-        remarks.omit(account, "\(level.printable) consistency; the strategy keeps sessions' order")
+        remarks.omit(
+          account, "\(level.printable) consistency; the strategy preserves session order")
       }
       return Database(
         resource: account, product: "Azure Cosmos DB, several write regions", regions: regions,
@@ -57,13 +61,19 @@ enum CosmosAccounts: DatabaseReader {
     if isAutomatic {
       remarks.assume(
         account,
-        "service-managed failover as with a lease of the strategy's default: how long the service waits "
-          + "is not in the plan")
+        """
+        service-managed failover uses the strategy's default lease, because the plan does not say \
+        how long the service waits
+        """
+      )
     } else if isManaged {
       remarks.omit(
         account,
-        "service-managed failover: two regions cannot elect one of them; promote in faults, with fencing: "
-          + "false, is the service's failover")
+        """
+        service-managed failover: two regions cannot elect a primary. To model it, add a promote \
+        fault and set fencing: false
+        """
+      )
     }
     let isStrong = level == "Strong"
     var reads = isStrong ? Replication.Reads.primary : .local
@@ -74,7 +84,7 @@ enum CosmosAccounts: DatabaseReader {
         versions: try policy?.integer("max_staleness_prefix", in: 1...1_000_000_000) ?? 100)
     case "Session": reads = .session
     case "ConsistentPrefix":
-      remarks.omit(account, "consistent prefix; the strategy's log keeps it")
+      remarks.omit(account, "consistent prefix; the strategy's log already provides it")
     default: break
     }
     return Database(

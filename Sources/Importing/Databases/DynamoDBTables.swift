@@ -31,7 +31,7 @@ enum DynamoDBTables: DatabaseReader {
       if let region = CloudRegion(aws: name) {
         regions.append(region)
       } else {
-        remarks.omit(table, "a replica in '\(name.printable)', which is no region of AWS")
+        remarks.omit(table, "a replica in '\(name.printable)', which is not an AWS region")
       }
       if try replica.text("consistency_mode") == "STRONG" { isStrong = true }
     }
@@ -52,12 +52,15 @@ enum DynamoDBTables: DatabaseReader {
       if !witnesses.isEmpty {
         remarks.omit(
           table,
-          "\(witnesses[0].name) is a witness, which serves nobody; in the scenario it serves as others do"
+          """
+          \(witnesses[0].name) is a witness and serves no clients, but in the scenario it serves \
+          clients like any other region
+          """
         )
       }
       if regions.count != 3 {
         remarks.omit(
-          table, "strong consistency needs three regions, the plan shows \(regions.count)")
+          table, "strong consistency needs three regions, but the plan shows \(regions.count)")
       }
     }
     guard regions.count > 1 else {

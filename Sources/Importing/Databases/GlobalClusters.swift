@@ -100,12 +100,12 @@ enum GlobalClusters: DatabaseReader {
     if let source = sources.first { return source }
     let withMaster = members.filter { $0.values.known("master_username") != nil }
     if withMaster.count == 1 {
-      remarks.assume(withMaster[0], "the writer: only this cluster brings a master user")
+      remarks.assume(withMaster[0], "the writer, because only this cluster has a master user")
       return withMaster[0]
     }
     if let first = members.first, members.count > 1 {
       remarks.assume(
-        first, "the writer: it is the first in the plan, which does not say which cluster writes")
+        first, "the writer, because it comes first and the plan does not say which cluster writes")
     }
     return members.first
   }

@@ -30,8 +30,11 @@ enum GoogleStores: DatabaseReader {
     if regions.count > 1 {
       remarks.assume(
         instance,
-        "multi-cluster routing: the application profile decides; with single-cluster routing one region "
-          + "writes")
+        """
+        multi-cluster routing, which the application profile sets. With single-cluster routing, \
+        only one region accepts writes
+        """
+      )
     }
     return Database(
       resource: instance, product: "Google Bigtable", regions: regions,
@@ -51,7 +54,11 @@ enum GoogleStores: DatabaseReader {
       let regions = names.map { CloudRegion(cloud: .gcp, name: $0) }
       remarks.assume(
         database,
-        "\(location) is in \(names.joined(separator: ", ")), the last a witness: by Google's table")
+        """
+        \(location) is in \(names.joined(separator: ", ")), the last of which is a witness (from \
+        Google's documentation)
+        """
+      )
       return Database(
         resource: database, product: "Google Firestore, \(location)", regions: regions,
         replication: .consensus(leader: nil, voters: regions), preset: "firestore-multi-region",

@@ -97,7 +97,7 @@ enum ReadReplicas: DatabaseReader {
       if server.values.known(kind.link) != nil, server.address == primary.address {
         remarks.omit(server, "it is a replica of a database that is not in the plan")
         if let source = server.values[kind.link]?.word.flatMap({ CloudRegion(arn: $0) }) {
-          remarks.assume(server, "its primary is in \(source.name): its ARN says so")
+          remarks.assume(server, "its primary is in \(source.name), according to its ARN")
           regions.insert(source, at: 0)
         }
       }

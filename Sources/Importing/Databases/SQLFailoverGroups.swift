@@ -44,8 +44,11 @@ enum SQLFailoverGroups: DatabaseReader {
       let minutes = try policy.integer("grace_minutes") ?? 60
       remarks.omit(
         group,
-        "automatic failover after \(minutes) min of grace: the scenario ends before; promote in faults is "
-          + "a person's failover")
+        """
+        automatic failover after \(minutes) min of grace, which is longer than the scenario. Add \
+        a promote fault to model a manual failover
+        """
+      )
     }
     remarks.omit(
       group, "its listener is a DNS name with a TTL of 30 s; clients reach regions directly")

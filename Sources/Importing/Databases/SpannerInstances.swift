@@ -7,7 +7,7 @@ import Support
 
 enum SpannerInstances: DatabaseReader {
   static let types = [
-    ImportedType("google_spanner_instance", "raft, the default leader's region preferred")
+    ImportedType("google_spanner_instance", "raft, preferring the default leader's region")
   ]
 
   struct Configuration {
@@ -54,7 +54,7 @@ enum SpannerInstances: DatabaseReader {
       let known = configurations.keys.sorted().joined(separator: ", ")
       remarks.omit(
         instance,
-        "which regions configuration '\(String(config).printable)' has is not known; known: \(known)"
+        "the regions of configuration '\(String(config).printable)' are not known; known: \(known)"
       )
       return Database(
         resource: instance, product: "Cloud Spanner", regions: [], replication: .none,
@@ -64,13 +64,19 @@ enum SpannerInstances: DatabaseReader {
     let voters = (found.readWrite + [found.witness]).map(region)
     remarks.assume(
       instance,
-      "\(config) votes in \(voters.map(\.name).joined(separator: ", ")), the last a witness, led from "
-        + "\(voters[0].name): by Google's table; one voter a region in the scenario, and the witness "
-        + "serves as the others do")
+      """
+      \(config) votes in \(voters.map(\.name).joined(separator: ", ")) (the last is a witness) \
+      with the leader in \(voters[0].name), according to Google's documentation. The scenario has \
+      one voter per region, and the witness also serves clients
+      """
+    )
     remarks.assume(
       instance,
-      "raft, whose clocks do not matter; splitbrain run spanner-multi-region has transactions that wait "
-        + "for clocks, as Spanner's do")
+      """
+      raft, which does not depend on clocks. For Spanner's commit wait, use splitbrain run \
+      spanner-multi-region
+      """
+    )
     return Database(
       resource: instance, product: "Cloud Spanner, \(config)",
       regions: voters + found.readOnly.map(region),

@@ -11,7 +11,7 @@ struct PlanText {
   init(_ file: [UInt8]) throws {
     if UTF16Text.isMarked(file) {
       guard let text = UTF16Text.decoded(file) else {
-        throw Complaint(offset: 0, message: "this begins as UTF-16 but is not")
+        throw Complaint(offset: 0, message: "the file starts as UTF-16 but is not valid UTF-16")
       }
       bytes = text
     } else {
@@ -26,12 +26,16 @@ struct PlanText {
   func value() throws -> DataValue {
     guard let start = bytes.firstIndex(where: { ![0x20, 0x09, 0x0A, 0x0D].contains($0) }) else {
       throw Complaint(
-        offset: 0, message: "the file is empty; terraform show -json PLANFILE writes what is read")
+        offset: 0, message: "the file is empty; create it with terraform show -json PLANFILE")
     }
     guard bytes[start] == UInt8(ascii: "{") else {
       throw Complaint(
         offset: start,
-        message: "expected `{`: terraform show -json PLANFILE writes one JSON object, this is other"
+        message:
+          """
+          expected `{`: the input must be the JSON object that terraform show -json PLANFILE \
+          writes
+          """
       )
     }
     return try DataValue.json(bytes)

@@ -25,7 +25,7 @@ extension DataValue {
       if text.isEmpty { return nil }
       if let integer = Int(text) { return integer }
     }
-    throw value.complaint(name, "a whole number")
+    throw value.complaint(name, "an integer")
   }
 
   /// A whole number within bounds.

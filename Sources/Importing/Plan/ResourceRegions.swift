@@ -47,7 +47,8 @@ extension TerraformPlan {
     guard let fallback, fallback.cloud == cloud else { return nil }
     return FoundRegion(
       region: fallback,
-      assumption: "in \(fallback.name), as --region says: the plan has no region for its provider")
+      assumption:
+        "in \(fallback.name), from --region, because the plan has no region for its provider")
   }
 
   /// OpenTofu's `for_each` in a provider makes an instance for each of its keys, and a resource takes the one
@@ -80,12 +81,12 @@ extension TerraformPlan {
       return "the plan does not say which region it is in"
     }
     guard let region = providers[key]?.known("expressions")?.known("region") else {
-      return "provider \(key.printable) has no region in the plan; --region NAME gives one"
+      return "provider \(key.printable) has no region in the plan; set one with --region NAME"
     }
     let references = region.known("references")?.elements?.compactMap(\.word) ?? []
     let what = references.first ?? "an expression"
     return "the region of provider \(key.printable) is \(what.printable), which the plan does not "
-      + "resolve; --region NAME gives one"
+      + "resolve; set one with --region NAME"
   }
 
   private static func region(url: String) -> CloudRegion? {

@@ -29,7 +29,7 @@ struct TerraformPlan {
     format = try Self.formatVersion(root)
     version = try root.text("terraform_version")
     if root.known("errored")?.boolean == true {
-      remarks.append("the plan stopped at an error: what comes after it is not in it")
+      remarks.append("the plan stopped at an error, so later resources are missing")
     }
     if root.known("complete")?.boolean == false {
       remarks.append("the plan is not complete: Terraform deferred some changes")
@@ -55,14 +55,18 @@ struct TerraformPlan {
     guard let found = root.known("format_version") else {
       let what =
         if root["@level"] != nil {
-          "this is the log of terraform plan -json; format_version is missing: terraform show -json PLANFILE "
-            + "writes it"
+          """
+          this is the log of terraform plan -json; format_version is missing: create the input \
+          with terraform show -json PLANFILE
+          """
         } else if root["lineage"] != nil || root["serial"] != nil {
           // The schemas that such a file lacks are the providers': only an initialised folder has them.
-          "this is a state file as Terraform keeps it: in its initialised folder, "
-            + "terraform show -json STATEFILE > state.json writes what is read"
+          """
+          this is a raw Terraform state file: convert it in its initialised directory with \
+          terraform show -json STATEFILE > state.json
+          """
         } else {
-          "format_version is missing: terraform show -json PLANFILE writes it"
+          "format_version is missing: create the input with terraform show -json PLANFILE"
         }
       throw Complaint(offset: root.offset, message: what)
     }
@@ -75,7 +79,7 @@ struct TerraformPlan {
     guard (0...1).contains(major) else {
       throw Complaint(
         offset: found.offset,
-        message: "format_version \(format.printable) is not known; 0.x and 1.x are")
+        message: "format_version \(format.printable) is not supported; expected 0.x or 1.x")
     }
     return format.printable
   }

@@ -21,7 +21,8 @@ enum CloudDNSRecords: RoutingReader {
     var routing = Routing(resource: record, provider: .cloudDNS, policy: .geolocation)
     routing.ttl = try record.values.integer("ttl", in: Routing.ttls)
     if try policy.flag("enable_geo_fencing") == true {
-      routing.remarks.omit(record, "geo fencing: its clients would not go to another region")
+      routing.remarks.omit(
+        record, "geo fencing, which stops clients from failing over to another region")
     }
     let weighted = try policy.blocks("wrr")
     let geo = try policy.blocks("geo")
@@ -42,13 +43,14 @@ enum CloudDNSRecords: RoutingReader {
         routing.members.append(first)
         routing.remarks.assume(
           record,
-          "clients elsewhere go to \(first.region.name); Cloud DNS has them go to the nearest")
+          "clients elsewhere go to \(first.region.name); Cloud DNS sends them to the nearest region"
+        )
       }
     } else if let failover = try policy.blocks("primary_backup").first {
       routing.policy = .failover
       try readFailover(failover, record, survey, &routing)
     } else {
-      routing.remarks.omit(record, "a routing policy of another kind")
+      routing.remarks.omit(record, "an unsupported routing policy")
     }
     let checks = survey.plan.targets(of: record, ["routing_policy", "health_check"])
     if let check = checks.first(where: { $0.type == "google_compute_health_check" }) {
@@ -57,7 +59,11 @@ enum CloudDNSRecords: RoutingReader {
     } else {
       routing.remarks.assume(
         record,
-        "health is checked as by default: for internal load balancers Cloud DNS takes their word")
+        """
+        the default health check, because Cloud DNS uses the health that internal load balancers \
+        report
+        """
+      )
     }
     return routing
   }
@@ -89,7 +95,7 @@ enum CloudDNSRecords: RoutingReader {
     try items.compactMap { item in
       let location = try item.text("location") ?? ""
       guard let region = CloudRegion(google: location) else {
-        remarks.omit(record, "location '\(location.printable)' is no region of Google Cloud")
+        remarks.omit(record, "location '\(location.printable)' is not a Google Cloud region")
         return nil
       }
       return Routing.Member(region: region, area: region.name)
@@ -109,7 +115,7 @@ enum CloudDNSRecords: RoutingReader {
     routing.members += try members(
       try failover.blocks("backup_geo"), record, &routing.remarks)
     if let ratio = failover.known("trickle_ratio"), ratio.integer != 0 {
-      routing.remarks.omit(record, "the trickle to its backups")
+      routing.remarks.omit(record, "trickle traffic to its backups")
     }
   }
 

@@ -41,8 +41,11 @@ enum FrontDoorGroups: RoutingReader {
       let shown = zip(routing.members, ranks).map { "\($0.region.name) \($1)" }
       routing.remarks.omit(
         group,
-        "priorities and weights (\(shown.joined(separator: "; "))): in the scenario every region takes the "
-          + "clients that are nearest to it")
+        """
+        priorities and weights (\(shown.joined(separator: "; "))): in the scenario, clients use \
+        their nearest region
+        """
+      )
     }
     routing.check = try check(of: group, &routing.remarks)
     return routing
@@ -50,13 +53,13 @@ enum FrontDoorGroups: RoutingReader {
 
   private static func check(of group: Resource, _ remarks: inout Remarks) throws -> HealthCheck? {
     guard let probe = try group.values.blocks("health_probe").first else {
-      remarks.omit(group, "it has no health probe: Front Door would not notice an outage")
+      remarks.omit(group, "it has no health probe: Front Door would not detect an outage")
       return nil
     }
     // Front Door allows a year.
     var interval = try probe.integer("interval_in_seconds", in: 1...31_536_000) ?? 100
     if !HealthCheck.intervals.contains(interval) {
-      remarks.omit(group, "probes every \(interval) s; in the scenario every hour")
+      remarks.omit(group, "probes every \(interval) s; the scenario probes every hour")
       interval = HealthCheck.intervals.upperBound
     }
     let balancing = try group.values.blocks("load_balancing").first

@@ -6,7 +6,7 @@ import Support
 enum GlobalAccelerators: RoutingReader {
   static let types = [
     ImportedType("aws_globalaccelerator_accelerator", "traffic: policy accelerator"),
-    ImportedType("aws_globalaccelerator_listener", "what joins groups to their accelerator"),
+    ImportedType("aws_globalaccelerator_listener", "links endpoint groups to their accelerator"),
     ImportedType("aws_globalaccelerator_endpoint_group", "traffic: a region, health-check"),
   ]
 
@@ -56,13 +56,16 @@ enum GlobalAccelerators: RoutingReader {
       let shares = zip(routing.members, dials).map { "\($0.region.name) \($1) %" }
       routing.remarks.omit(
         routing.resource,
-        "traffic dials (\(shares.joined(separator: ", "))): in the scenario every region takes the clients "
-          + "that are nearest to it")
+        """
+        traffic dials (\(shares.joined(separator: ", "))): in the scenario, clients use their \
+        nearest region
+        """
+      )
     }
     routing.check = checks.first
     if Set(checks).count > 1 {
       routing.remarks.omit(
-        routing.resource, "health checks that differ; the first group's is taken")
+        routing.resource, "health checks that differ; the first group's check is used")
     }
     return routing
   }

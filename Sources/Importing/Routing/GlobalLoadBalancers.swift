@@ -34,7 +34,7 @@ enum GlobalLoadBalancers: RoutingReader {
       routing.check = try probes(check)
     } else {
       routing.remarks.assume(
-        service, "health is checked as by default: the plan shows no health check")
+        service, "the default health check, because the plan shows none")
     }
     return routing
   }

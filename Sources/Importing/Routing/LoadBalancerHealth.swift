@@ -7,7 +7,7 @@ import Support
 enum LoadBalancerHealth {
   static let types = [
     ImportedType(
-      "aws_lb_target_group", "traffic: health-check, where records or accelerators use it")
+      "aws_lb_target_group", "traffic: health-check, if DNS records or accelerators use it")
   ]
 
   /// The probes of the first target group behind a load balancer that one of these is.

@@ -57,7 +57,7 @@ enum Route53Records: RoutingReader {
       if let ttl = try record.values.integer("ttl", in: Routing.ttls) {
         if let other = routing.ttl, other != ttl {
           routing.remarks.omit(
-            record, "a TTL of \(ttl) s; another record of the name has \(other) s")
+            record, "a TTL of \(ttl) s; another DNS record with the same name has \(other) s")
         } else {
           routing.ttl = ttl
         }
@@ -72,11 +72,12 @@ enum Route53Records: RoutingReader {
     routing.members = (members.filter { !$0.isSecond } + members.filter(\.isSecond)).map(\.member)
     if routing.ttl == nil {
       routing.ttl = 60
-      routing.remarks.assume(first, "a TTL of 60 s, which Route 53 gives to aliases")
+      routing.remarks.assume(first, "a TTL of 60 s, which Route 53 uses for aliases")
     }
     routing.check = (checks.first { !$0.isSecond } ?? checks.first)?.check
     if Set(checks.map(\.check)).count > 1 {
-      routing.remarks.omit(first, "health checks that differ; the primary's or first is taken")
+      routing.remarks.omit(
+        first, "health checks that differ; the check of the primary or first DNS record is used")
     }
     return routing
   }
@@ -100,7 +101,7 @@ enum Route53Records: RoutingReader {
     guard routing.policy == .geolocation, let block else { return nil }
     if let subdivision = try block.text("subdivision") {
       routing.remarks.omit(
-        record, "subdivision \(subdivision.printable): regions have countries only")
+        record, "subdivision \(subdivision.printable): locations are matched by country only")
       return nil
     }
     if let country = try block.text("country") { return country }
@@ -141,17 +142,17 @@ enum Route53Records: RoutingReader {
         return check
       }
       routing.remarks.assume(
-        record, "its target's health is checked as by default: the plan shows no target group of it"
+        record, "the default health check for its target, because the plan shows no target group"
       )
     } else if routing.policy == .failover,
       try block(of: record, .failover)?.text("type") == "PRIMARY"
     {
       routing.remarks.omit(
-        record, "it has no health check: Route 53 would never fail over, the scenario does")
+        record, "it has no health check: Route 53 would never fail over, but the scenario does")
     } else if routing.policy != .failover {
       routing.remarks.omit(
         record,
-        "it has no health check: Route 53 takes it for healthy for ever, the scenario does not")
+        "it has no health check: Route 53 always treats it as healthy, but the scenario does not")
     }
     return nil
   }
@@ -162,7 +163,8 @@ enum Route53Records: RoutingReader {
     routing.parts.append(check)
     let values = check.values
     if try values.flag("disabled") == true {
-      routing.remarks.omit(check, "it is disabled: always healthy; the scenario probes")
+      routing.remarks.omit(
+        check, "it is disabled and always reports healthy, but the scenario runs the check")
     }
     if try values.flag("invert_healthcheck") == true {
       routing.remarks.omit(check, "it is inverted")
@@ -171,12 +173,13 @@ enum Route53Records: RoutingReader {
     case "CALCULATED":
       let children = survey.plan.linked(
         check, ["child_healthchecks"], to: "aws_route53_health_check", by: "id")
-      routing.remarks.omit(check, "it counts \(children.count) others; the first of them is taken")
+      routing.remarks.omit(
+        check, "it combines \(children.count) other checks; only the first is used")
       guard let child = children.first, depth < 8 else { return nil }
       return try probes(child, survey, &routing, depth: depth + 1)
     case "CLOUDWATCH_METRIC", "RECOVERY_CONTROL":
       routing.remarks.omit(
-        check, "it is no probe (\(try values.text("type") ?? "")); a probe is assumed")
+        check, "it is not a probe (\(try values.text("type") ?? "")); a probe is assumed")
       return nil
     default: break
     }

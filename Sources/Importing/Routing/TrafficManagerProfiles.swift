@@ -52,7 +52,7 @@ enum TrafficManagerProfiles: RoutingReader {
         continue
       }
       if try endpoint.values.flag("always_serve_enabled") == true {
-        routing.remarks.omit(endpoint, "it is always served, whatever the probes say")
+        routing.remarks.omit(endpoint, "it always receives traffic, even when probes fail")
       }
       guard let region = try region(of: endpoint, survey, &routing.remarks) else { continue }
       let member = Routing.Member(
@@ -84,7 +84,8 @@ enum TrafficManagerProfiles: RoutingReader {
     let finer = codes.filter { !$0.hasPrefix("GEO-") && $0.contains("-") }
     if !finer.isEmpty {
       routing.remarks.omit(
-        endpoint, "\(finer.joined(separator: ", ").printable): regions have countries only")
+        endpoint,
+        "\(finer.joined(separator: ", ").printable): locations are matched by country only")
     }
     return codes.filter { !finer.contains($0) }
   }

@@ -32,7 +32,7 @@ package struct FileFailure: Error, Sendable, CustomStringConvertible {
   }
 
   package var description: String {
-    "\(path): cannot be \(kind == .make ? "made" : "written"): \(reason)"
+    "\(path): cannot be \(kind == .make ? "created" : "written"): \(reason)"
   }
 }
 

@@ -169,7 +169,7 @@
       }
     }
     position = start
-    throw fail("this string has no end")
+    throw fail("unterminated string")
   }
 
   private mutating func escape(_ text: inout [UInt8]) throws {

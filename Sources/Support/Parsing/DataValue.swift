@@ -191,7 +191,7 @@ extension NotationReader {
     case UInt8(ascii: "{"):
       return DataValue(kind: try meaning(of: try pairs(), at: offset), offset: offset)
     case UInt8(ascii: "]"), UInt8(ascii: ")"), UInt8(ascii: "}"):
-      throw scanner.fail("nothing is open that this could close")
+      throw scanner.fail("unmatched closing bracket")
     default: return DataValue(kind: try scalar(), offset: offset)
     }
   }

@@ -84,7 +84,7 @@
     if close == UInt8(ascii: "}") { _ = scanner.accept(UInt8(ascii: ",")) }
     try skipSpace()
     if scanner.accept(close) { return false }
-    guard !scanner.isAtEnd else { throw scanner.fail(at: opened, "this is never closed") }
+    guard !scanner.isAtEnd else { throw scanner.fail(at: opened, "unclosed bracket") }
     return true
   }
 
@@ -102,7 +102,7 @@
     guard scanner.byte != UInt8(ascii: "}") else {
       throw scanner.fail(at: opened, "this map has a key without a value")
     }
-    guard !scanner.isAtEnd else { throw scanner.fail(at: opened, "this is never closed") }
+    guard !scanner.isAtEnd else { throw scanner.fail(at: opened, "unclosed bracket") }
   }
 
   @usableFromInline package mutating func scalar() throws -> DataValue.Kind {

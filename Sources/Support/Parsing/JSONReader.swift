@@ -23,7 +23,7 @@
   ) throws -> Bool {
     skipSpace()
     if scanner.accept(close) { return false }
-    guard !scanner.isAtEnd else { throw scanner.fail(at: opened, "this is never closed") }
+    guard !scanner.isAtEnd else { throw scanner.fail(at: opened, "unclosed bracket") }
     if !isFirst {
       try scanner.expect(UInt8(ascii: ","))
       skipSpace()
@@ -99,7 +99,9 @@ extension DataValue {
       reader.skipSpace()
       let value = try reader.value()
       reader.skipSpace()
-      guard reader.scanner.isAtEnd else { throw reader.scanner.fail("expected the end") }
+      guard reader.scanner.isAtEnd else {
+        throw reader.scanner.fail("expected the end of the input")
+      }
       return value
     }
   }
@@ -127,7 +129,7 @@ extension ByteScanner {
       if bytes[place] == UInt8(ascii: "\\") { return nil }
       place += 1
     }
-    guard place < end else { throw fail("this string has no end") }
+    guard place < end else { throw fail("unterminated string") }
     defer { position = place + 1 }
     return position + 1..<place
   }

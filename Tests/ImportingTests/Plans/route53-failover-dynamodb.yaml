@@ -1,5 +1,5 @@
 # Imported from route53-failover-dynamodb.json (Terraform 1.9.8, format 1.2) by splitbrain import
-# terraform. Check what was assumed; what is not mapped is not in the run.
+# terraform. Review the assumptions. Anything that is not mapped is not simulated.
 #
 # From the plan:
 #   - aws_dynamodb_table.orders: DynamoDB global table, multi-Region eventual consistency in
@@ -7,20 +7,21 @@
 #   - aws_route53_record.primary and 3 more: failover, us-east-1, eu-west-1
 #
 # Assumed:
-#   - aws_route53_record.primary: a TTL of 60 s, which Route 53 gives to aliases
+#   - aws_route53_record.primary: a TTL of 60 s, which Route 53 uses for aliases
 #
 # Not mapped:
-#   - aws_route53_record.primary: health checks that differ; the primary's or first is taken
-#   - aws_dynamodb_table.sessions: DynamoDB table in us-east-1: one of each is mapped, --database
-#     'aws_dynamodb_table.sessions' takes this one
+#   - aws_route53_record.primary: health checks that differ; the check of the primary or first DNS
+#     record is used
+#   - aws_dynamodb_table.sessions: DynamoDB table in us-east-1: only one is mapped; select this
+#     one with --database 'aws_dynamodb_table.sessions'
 #
-# Not read: says nothing of data or routing between regions, as far as is known:
+# Ignored (no known effect on replication or routing between regions):
 #   - aws_iam_role, aws_lb (2), aws_route53_zone
 
 name: imported-route53-failover-dynamodb
 about: >-
   DynamoDB global table, multi-Region eventual consistency, reached by route53 (failover). us-east-1
-  is lost for a while: who notices, and what is left?
+  has a temporary outage. Which clients are affected, and is any data lost?
 seed: 1
 regions: [us-east-1, eu-west-1]
 network: {preset: aws}
@@ -32,7 +33,7 @@ traffic:
   ttl: 60s
   health-check: {interval: 10s, threshold: 3}
 
-# Not from the plan: load, time and the fault.
+# The workload, duration and fault do not come from the plan.
 workload: {kind: register, keys: 8, clients-per-region: 3, think: 1s, mix: {read: 50, write: 50}}
 duration: 330s
 faults:

@@ -22,7 +22,7 @@ import Histories
 package struct Linearizable: Checker {
   package static let name = "linearizable"
   package static let aliases = ["linearizability", "atomic-register"]
-  package static let summary = "registers behave as one copy, in real time"
+  package static let summary = "registers behave as a single copy, in real-time order"
 
   package init() {}
 
@@ -64,14 +64,14 @@ package struct Linearizable: Checker {
     }
     var unknown = search(open, budget, &findings)
     if history.hasTransactions, judged > 0 {
-      unknown = unknown ?? "transactions beside such operations are not judged"
+      unknown = unknown ?? "transactions mixed with single operations are not checked"
     }
     var summary =
       judged == 0
-      ? "no register answered anything"
-      : "\(count(judged, "answer")) of registers \(judged == 1 ? "fits" : "fit") one order"
+      ? "no register operation returned a result"
+      : "\(count(judged, "register response")) \(judged == 1 ? "fits" : "fit") one order"
     if notRegisters > 0 {
-      summary += "; \(count(notRegisters, "key")) not judged, being no register"
+      summary += "; \(count(notRegisters, "key")) not checked (not a register)"
     }
     return findings.verdict(Self.name, judged: judged, unknown: unknown, summary: summary)
   }

@@ -32,7 +32,7 @@ extension RegisterHistory {
     case .none: return .none(witness(problem, search.furthest, granted - budget.steps))
     case .tooWide:
       return .gaveUp(
-        "too many operations on \(history.name(of: key)) at once (more than 128 that returned, or "
+        "too many concurrent operations on \(history.name(of: key)) (more than 128 that returned, or "
           + "\(Search.mostClasses) of unknown outcome): \(proven(problem, search.furthest))")
     case .exhausted:
       return .gaveUp(
@@ -46,7 +46,7 @@ extension RegisterHistory {
     let last = returned.last.map { history.returns[Int(problem.rows[Int($0 >> 1)])] }
     return
       "a linearization exists for the first \(returned.count) of \(count(problem.actions.count, "operation"))"
-      + (last.map { ", those that returned up to \(history.time($0))" } ?? "")
+      + (last.map { ", that is, those that returned by \(history.time($0))" } ?? "")
   }
 
   /// A few operations that have no order, and the one at which the search gave up hope.

@@ -6,7 +6,8 @@ import Histories
 package struct SequentialConsistency: Checker {
   package static let name = "sequential"
   package static let aliases = ["sequential-consistency"]
-  package static let summary = "registers behave as one copy, though not in real time"
+  package static let summary =
+    "registers behave as a single copy, in an order that need not match real time"
   package init() {}
   package func check(_ history: History, _ facts: Facts, _ budget: Budget) -> Verdict {
     OrderJudge(.sequential, history, facts).verdict(budget)
@@ -39,7 +40,8 @@ package struct CausalMemory: Checker {
 package struct CausalConvergence: Checker {
   package static let name = "causal-convergence"
   package static let aliases = ["CCv", "convergent-causal"]
-  package static let summary = "causes come before effects, and all agree on conflicting writes"
+  package static let summary =
+    "causes precede effects, and all processes resolve conflicting writes the same way"
   package init() {}
   package func check(_ history: History, _ facts: Facts, _ budget: Budget) -> Verdict {
     OrderJudge(.causalConvergence, history, facts).verdict(budget)
@@ -50,7 +52,7 @@ package struct CausalConvergence: Checker {
 package struct WeakCausalConsistency: Checker {
   package static let name = "weak-causal"
   package static let aliases = ["CC", "weak-causal-consistency"]
-  package static let summary = "no read misses what is causally before it"
+  package static let summary = "no read misses a write that causally precedes it"
   package init() {}
   package func check(_ history: History, _ facts: Facts, _ budget: Budget) -> Verdict {
     OrderJudge(.weakCausal, history, facts).verdict(budget)
@@ -61,7 +63,8 @@ package struct WeakCausalConsistency: Checker {
 package struct PipelinedRAM: Checker {
   package static let name = "pram"
   package static let aliases = ["FIFO", "pipelined-ram"]
-  package static let summary = "each process sees the writes of every other in their order"
+  package static let summary =
+    "each process sees every other process's writes in the order they were issued"
   package init() {}
   package func check(_ history: History, _ facts: Facts, _ budget: Budget) -> Verdict {
     OrderJudge(.pram, history, facts).verdict(budget)
@@ -109,7 +112,9 @@ struct OrderJudge {
     let answers = table.answers + read.open.count
     return findings.verdict(
       model.rawValue, judged: answers, unknown: unknown,
-      summary: answers == 0 ? "no register answered anything" : "\(count(answers, "read")) fit")
+      summary: answers == 0
+        ? "no register operation returned a result"
+        : "\(count(answers, "read")) consistent with the model")
   }
 
   /// Whatever fits real time fits all of these, and to see that is as fast as sorting if written values differ. Where

@@ -175,12 +175,12 @@ struct HappensBefore {
 
   private mutating func exhausted() -> Contradiction? {
     let limit = budget.steps.multipliedReportingOverflow(by: HappensBefore.joinsPerStep)
-    if !limit.overflow, work > limit.partialValue { return .gaveUp("budget exhausted") }
+    if !limit.overflow, work > limit.partialValue { return .gaveUp("search budget exhausted") }
     return isLate(after: 8) ? .gaveUp(HappensBefore.late) : nil
   }
 
   static let late =
-    "time limit reached: not all that follows from what was read was derived; no contradiction so far"
+    "time limit reached: no contradiction was found, but not all dependencies were derived"
 
   /// Whether time is up: asked now and then, after so many more small steps.
   mutating func isLate(after steps: Int) -> Bool {

@@ -26,8 +26,11 @@ extension OrderModel {
     case .violated: return .noOrder
     case .unknown(let reason):
       return .gaveUp(
-        "\(reason): the first \(frontiers.furthest) of \(count(order.table.count, "operation")) "
-          + "have an order")
+        """
+        \(reason): the first \(frontiers.furthest) of \(count(order.table.count, "operation")) \
+        have a valid order
+        """
+      )
     }
   }
 }

@@ -69,7 +69,7 @@ package struct MonotonicReads: Checker {
 /// The writes of a session take effect in its order.
 package struct MonotonicWrites: Checker {
   package static let name = "monotonic-writes"
-  package static let summary = "the writes of a session take effect in its order"
+  package static let summary = "a session's writes take effect in the order they were issued"
   package init() {}
   package func check(_ history: History, _ facts: Facts, _ budget: Budget) -> Verdict {
     SessionJudge(Self.name, .monotonicWrites, history, facts).verdict(budget)
@@ -80,7 +80,7 @@ package struct MonotonicWrites: Checker {
 package struct WritesFollowReads: Checker {
   package static let name = "writes-follow-reads"
   package static let aliases = ["session-causality"]
-  package static let summary = "a session's writes come after what it had read"
+  package static let summary = "a session's writes are ordered after the writes it has read"
   package init() {}
   package func check(_ history: History, _ facts: Facts, _ budget: Budget) -> Verdict {
     SessionJudge(Self.name, .writesFollowReads, history, facts).verdict(budget)
@@ -90,7 +90,7 @@ package struct WritesFollowReads: Checker {
 /// All four at once, register by register.
 package struct SessionGuarantees: Checker {
   package static let name = "session-guarantees"
-  package static let summary = "all four session guarantees, register by register"
+  package static let summary = "all four session guarantees hold for each register"
   package init() {}
   package func check(_ history: History, _ facts: Facts, _ budget: Budget) -> Verdict {
     SessionJudge(Self.name, .all, history, facts).verdict(budget)
@@ -135,11 +135,11 @@ struct SessionJudge {
       }
     }
     copy.unknown = copy.unknown ?? read.doubt
-    let box = history.hasVersions ? "by server-side versions" : "as far as clients can tell"
+    let box = history.hasVersions ? "by server-side versions" : "as observed by clients"
     return copy.findings.verdict(
       name, judged: copy.judged, unknown: copy.unknown,
       summary: copy.judged == 0
-        ? "no session took two such steps on one register"
+        ? "no session has a relevant pair of operations on one register"
         : copy.figures + ", \(box)",
       counts: copy.judged == 0 ? [] : copy.counts)
   }
@@ -147,11 +147,16 @@ struct SessionJudge {
   /// How many of the pairs were out of order, and how far.
   private var figures: String {
     let share =
-      "\(findings.count) of \(count(judged, "pair")) of steps out of order (\(percent(findings.count, of: judged)))"
+      """
+      \(findings.count) of \(count(judged, "pair")) of operations out of order \
+      (\(percent(findings.count, of: judged)))
+      """
     guard worst.versions > 0 else { return share }
     return
-      "\(share), at worst \(count(worst.versions, "version")) back and \(history.duration(worst.time)) after "
-      + "the session knew better"
+      """
+      \(share), at worst \(count(worst.versions, "version")) behind and \
+      \(history.duration(worst.time)) after the session saw a newer version
+      """
   }
 
   private var counts: [Count] {
@@ -199,7 +204,10 @@ struct SessionJudge {
     guard trial.findings.count > findings.count || trial.unknown != unknown else { return }
     unknown =
       unknown
-      ?? "\(history.reference(to: row)) tells no version of a value that was written several times"
+        ?? """
+        \(history.reference(to: row)) reports no version for a value that was written more than \
+        once
+        """
   }
 
   private mutating func judge(
@@ -258,7 +266,8 @@ struct SessionJudge {
     }
     let shown = anomaly(cycle, orders, steps, guarantees)
     unknown =
-      ([name] + others.names).joined(separator: " or ") + " is broken, clients can not tell which: "
+      ([name] + others.names).joined(separator: " or ")
+      + " is violated, but the history does not show which: "
       + shown.explanation.joined(separator: "; ")
   }
 
@@ -294,7 +303,10 @@ struct SessionJudge {
     case .unknown:
       unknown =
         unknown
-        ?? "values were written several times, and no way to read them was found that leaves no doubt"
+          ?? """
+          values were written more than once, and no conclusive matching of reads to writes was \
+          found
+          """
     case .violated:
       let shown = noChoice(read, group, budget)
       findings.add(shown)

@@ -67,7 +67,7 @@ package struct BoundedStaleness: Checker {
     let judged = staleness.judged
     let figures =
       judged == 0
-      ? "no read could be judged"
+      ? "no read could be checked"
       : "\(findings.count) of \(count(judged, "read")) (\(percent(findings.count, of: judged))) "
         + "beyond the bound, \(staleness.stale) (\(percent(staleness.stale, of: judged))) stale; at "
         + "worst \(history.duration(staleness.age.worst)) and \(count(Int(staleness.lag.worst), "version"))"
@@ -90,7 +90,8 @@ package struct BoundedStaleness: Checker {
       where history.completions[row] == .ok && history.writtenValue(of: row) != nil
         && history.version(of: row) == nil
       {
-        return "\(history.reference(to: row)) tells no version, and others of its key do"
+        return
+          "\(history.reference(to: row)) reports no version, but other operations on its key do"
       }
     }
     return nil

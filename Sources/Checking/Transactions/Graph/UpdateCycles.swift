@@ -43,7 +43,8 @@ struct UpdateCycles {
       return
     }
     if readers.count > UpdateCycles.mostReaders {
-      doubt = "of \(readers.count) readers on cycles only \(UpdateCycles.mostReaders) were tried"
+      doubt =
+        "\(readers.count) readers are on cycles, and only \(UpdateCycles.mostReaders) were checked"
     }
   }
 

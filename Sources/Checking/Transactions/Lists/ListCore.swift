@@ -34,8 +34,10 @@ struct ListCore {
     }
     if let sights = ListCore.addSights(lists, core, &edges) {
       gap =
-        "\(count(core.nodeCount, "transaction")) on cycles saw and missed too many writes, \(sights), to "
-        + "try orders of writes"
+        """
+        \(count(core.nodeCount, "transaction")) on cycles saw or missed too many writes \
+        (\(sights)) to search for a write order
+        """
     }
     let rows = lists.transactions.rows
     let returns = lists.transactions.history.returns

@@ -76,7 +76,8 @@ struct OrderProblem {
         return .unknown("\(polygraph.pairCount) pairs of writes could be ordered either way")
       }
       guard Reachability.bytes(graph.nodeCount) <= OrderProblem.mostBytes else {
-        return .unknown("\(polygraph.nodeCount) transactions are too many to try orders of writes")
+        return .unknown(
+          "\(polygraph.nodeCount) transactions are too many to search for a write order")
       }
       pairs = polygraph.pairs()
     }
@@ -108,7 +109,7 @@ struct OrderProblem {
     return { places[Int(writers[Int($0)]) * layers] }
   }
 
-  static let exhausted = "the budget ended before all orders of writes were tried"
+  static let exhausted = "search budget exhausted before all write orders were tried"
 
   /// Puts the nodes in order; false if there is a cycle.
   private mutating func arrange() -> Bool {

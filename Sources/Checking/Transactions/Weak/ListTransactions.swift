@@ -104,7 +104,7 @@ struct ListTransactions {
     lists.addAnomalies(to: &findings)
     let odd = findings.names.first(where: ["duplicate-elements", "incompatible-order"].contains)
     doubt = (lists.repeated == nil ? odd : "duplicate-appends").map {
-      "\($0): the lists do not tell one order of their appends"
+      "\($0): the lists do not determine a single append order"
     }
     let (starts, unseen) = lists.unseen()
     let witnesses = longestReads(transactions, lists)

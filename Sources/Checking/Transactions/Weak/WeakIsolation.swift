@@ -13,7 +13,7 @@ import Histories
 package struct SessionReadCommitted: Checker {
   package static let name = "session-read-committed"
   package static let summary =
-    "transactions read what was committed, and never back in time; sessions count"
+    "transactions read committed values and never go back in time; uses session order"
 
   package init() {}
 
@@ -25,7 +25,8 @@ package struct SessionReadCommitted: Checker {
 /// A transaction sees all of another, or nothing.
 package struct SessionReadAtomic: Checker {
   package static let name = "session-read-atomic"
-  package static let summary = "transactions see all of each other, or nothing; sessions count"
+  package static let summary =
+    "transactions see all or none of each other's writes; uses session order"
 
   package init() {}
 
@@ -38,7 +39,8 @@ package struct SessionReadAtomic: Checker {
 package struct SessionCausal: Checker {
   package static let name = "session-causal"
   package static let aliases = ["causal", "causal-consistency", "transactional-causal-consistency"]
-  package static let summary = "who sees a transaction sees all that happened before it"
+  package static let summary =
+    "a reader that sees a transaction also sees everything that happened before it"
 
   package init() {}
 
@@ -82,14 +84,18 @@ struct WeakJudge {
     if let foreign = table.foreign {
       return findings.verdict(
         name, judged: table.answers,
-        unknown: "only transactions of reads, writes and appends can be judged, not \(foreign.name)"
+        unknown:
+          "only transactions of reads, writes and appends can be checked, not \(foreign.name)"
       )
     }
     if let row = table.unreadable {
       return findings.verdict(
         name, judged: table.answers,
         unknown:
-          "\(history.reference(to: row)) read or wrote what is neither a value of a register nor of a list"
+          """
+          \(history.reference(to: row)) read or wrote a value that fits neither a register nor a \
+          list
+          """
       )
     }
     let isComplete = findings.count > 0 || judge(table, &findings)
@@ -97,12 +103,16 @@ struct WeakJudge {
     return findings.verdict(
       name, judged: table.answers,
       unknown: !isComplete
-        ? "time limit reached: \(count(table.answers, "read")) saw what was committed, whether they fit "
-          + "one order was not decided"
+        ? """
+        time limit reached: \(count(table.answers, "read")) returned committed values, but the \
+        search for a commit order did not finish
+        """
         : ambiguous == 0
           ? doubt ?? lists.flatMap { history.valueOutOfNowhere(facts) ?? $0.doubt }
-          : "\(count(ambiguous, "read")) returned what several transactions wrote: written values must "
-            + "be unique",
+          : """
+          \(count(ambiguous, "read")) returned a value that several transactions wrote, but \
+          written values must be unique
+          """,
       summary: table.answers == 0
         ? "no transaction read anything"
         : "\(count(table.answers, "read")) of \(count(table.count, "transaction")) fit one order")
