@@ -86,19 +86,21 @@ public struct Conformance: Sendable {
       }
       guard promised.contains(where: { $0.isEmpty || $0.contains(.holds) }) else {
         throw noProof(
-          "no run of \(workload) proves anything: no promise could be judged", workload, seeds)
+          "every run of \(workload) was inconclusive: no guarantee could be checked", workload,
+          seeds)
       }
       if promised.joined().contains(.holds) { isAnyKept = true }
     }
     if !isAnyKept, let promise = unjudged.first {
       throw noProof(
-        "none of the workloads can judge a promise, such as \(promise.rawValue)", workloads[0],
+        "none of the workloads can check the strategy's guarantees, such as \(promise.rawValue)",
+        workloads[0],
         seeds)
     }
     guard let workload = workloads.first else {
       // Wrong options leave no workload either: loading tells what is wrong.
       _ = try scenario("register", regions: regions ?? 3, seed: seeds.lowerBound)
-      throw noProof("there is no workload to try it with", "register", seeds)
+      throw noProof("there is no workload to test the strategy with", "register", seeds)
     }
     for count in regions == nil ? [1, 2, 5, 7] : [] {
       _ = try run(workload, regions: count, seed: seeds.lowerBound)
@@ -133,7 +135,7 @@ public struct Conformance: Sendable {
     if let complaint = run.complaints.first { throw failure(complaint) }
     for check in run.checks where check.basis == .promised && check.outcome == .violated {
       throw failure(
-        "\(check.name) is promised, and violated: \(check.verdict.explanation)",
+        "\(check.name) is guaranteed but was violated: \(check.verdict.explanation)",
         (check.verdict.anomalies.first?.explanation ?? []) + run.unfinished)
     }
     return run
@@ -153,7 +155,7 @@ public struct Conformance: Sendable {
     guard Set(digests).count > 1 else { return }
     throw ConformanceFailure(
       what: digests[0] != digests[1]
-        ? "two runs with the same seed differ" : "runs on a disk and in memory differ",
+        ? "two runs with the same seed differ" : "runs on disk and in memory differ",
       witness: [], seed: seed, scenario: text(workload, regions: count, seed: seed))
   }
 
@@ -218,7 +220,7 @@ public struct ConformanceFailure: Error, Sendable, CustomStringConvertible {
 
   public var description: String {
     ([what] + witness.map { "  \($0)" } + [
-      "To see it again: run FILE --seed \(seed), with this in FILE:"
+      "To reproduce: run FILE --seed \(seed), with this in FILE:"
     ])
     .joined(separator: "\n") + "\n\(scenario)\n"
   }

@@ -20,7 +20,7 @@ extension Conformance {
       // What stopped it there may show here.
       for workload in workloads { try compareMessages(workload, seed: seed) }
       throw ConformanceFailure(
-        what: "started again in a second process, this test did not finish the same check",
+        what: "this test did not complete the same check when it was rerun in a second process",
         witness: silence.output.split(separator: "\n").suffix(10).map(String.init), seed: seed,
         scenario: scenarios[0])
     }
@@ -44,8 +44,8 @@ extension Conformance {
     let own = try digest(of: text, seed: seed) { other.messages.objection(to: $0) }
     guard own != other.digest else { return }
     throw ConformanceFailure(
-      what: "two runs with the same seed differ, though not in what a message holds",
-      witness: ["run FILE --verify-determinism tells the first event that differs"], seed: seed,
+      what: "two runs with the same seed differ, but not in the contents of a message",
+      witness: ["run FILE --verify-determinism reports the first event that differs"], seed: seed,
       scenario: text)
   }
 

@@ -27,7 +27,7 @@ extension Conformance {
       let run = try run(text, seed: seed, options)
       let service = Service(run, from: usual == nil ? .zero : Self.recovered)
       if let lack = service.lack(beside: usual)
-        ?? (run.unfinished.isEmpty ? nil : "it does not come to rest")
+        ?? (run.unfinished.isEmpty ? nil : "the strategy does not quiesce")
       {
         let when =
           usual == nil
@@ -94,10 +94,10 @@ private struct Service {
     if reads.isStarved { return "none of \(reads.asked) reads succeeded" }
     if updates.isStarved { return "none of \(updates.asked) updates succeeded" }
     if all.unanswered > 1 + all.asked / 20 {
-      return "\(all.unanswered) of \(all.asked) operations got no answer"
+      return "\(all.unanswered) of \(all.asked) operations got no response"
     }
     let idle = regions.indices.filter { regions[$0].served == 0 && regions[$0].asked > 0 }
     guard let usual, idle.count > usual.regions.count(where: { $0.served == 0 }) else { return nil }
-    return "nothing succeeded in \(idle.map { "r\($0)" }.joined(separator: ", "))"
+    return "no operation succeeded in \(idle.map { "r\($0)" }.joined(separator: ", "))"
   }
 }

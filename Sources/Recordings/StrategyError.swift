@@ -6,7 +6,7 @@ public struct StrategyError: Error, Sendable, CustomStringConvertible {
   public let strategy: String
   /// What its code did.
   public let what: String
-  public var description: String { "a slip of strategy \(strategy): \(what)" }
+  public var description: String { "bug in strategy \(strategy): \(what)" }
 
   package init(strategy: String, what: String) { (self.strategy, self.what) = (strategy, what) }
 }

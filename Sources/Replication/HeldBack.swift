@@ -43,7 +43,7 @@ extension Options {
   mutating func shippingLag() -> Latency? {
     latency(
       "lag", default: nil,
-      "how long after its acknowledgement a write leaves for the other regions, as the log is shipped in"
-        + " batches; otherwise at once")
+      "replication lag from batched log shipping: the delay between acknowledging a write and "
+        + "sending it to other regions (default: none)")
   }
 }

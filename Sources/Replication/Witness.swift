@@ -7,12 +7,12 @@ extension Options {
   /// The region that votes and has no data, if there is one.
   mutating func witness() -> Region.ID? {
     let about =
-      "a region that votes in elections and has no data, no log and no clients; otherwise none"
+      "a region that votes in elections but has no data, log or clients (default: none)"
     guard let setting = setting("witness", "region", about), let region = region(setting) else {
       return nil
     }
     if topology.count < 3 {
-      reject("witness", "witness: it is one more region, beside two or more with data")
+      reject("witness", "witness: needs at least two other regions with data; add a region")
     }
     return region
   }
@@ -21,7 +21,10 @@ extension Options {
 extension Strategy {
   /// What to say of two regions that fence.
   func majorityOfTwo(_ topology: Topology) -> String {
-    "a majority of two regions is both: without \(topology.regions[0]) or \(topology.regions[1]) the other takes no"
-      + " writes, promoted or not; add a third region, with data or as the witness"
+    """
+    a majority of two regions needs both. If \(topology.regions[0]) or \(topology.regions[1]) \
+    fails, the other takes no writes, even if it is promoted. Add a third region, with data or \
+    as the witness
+    """
   }
 }

@@ -183,7 +183,7 @@ final class Clients {
     }
     switch outcome {
     case .ok(let answer, _) where clients[client].asked?.isAnswered(by: answer) == false:
-      world.blame(answering: request, "answers a request with \(answer)")
+      world.blame(answering: request, "replies to a request with \(answer)")
       return giveUp(client, isLate: false, &world)
     case .ok(let answer, let version):
       return advance(client, answer, version, &world)

@@ -92,7 +92,7 @@ struct RunExecution: ~Copyable {
     _ schema: Schema, _ topology: Topology, _ options: RunOptions, of strategy: String
   ) throws -> [any DurableStore] {
     if let objection = schema.objection {
-      throw StrategyError(strategy: strategy, what: "its schema: \(objection)")
+      throw StrategyError(strategy: strategy, what: "invalid schema: \(objection)")
     }
     do {
       return try topology.regions.map { region in
@@ -102,7 +102,7 @@ struct RunExecution: ~Copyable {
         }
       }
     } catch let error as SQLiteError {
-      throw StrategyError(strategy: strategy, what: "its schema: \(error)")
+      throw StrategyError(strategy: strategy, what: "invalid schema: \(error)")
     }
   }
 
@@ -251,7 +251,7 @@ struct RunExecution: ~Copyable {
       if world.network.isCut(link) {
         defects.append("the link \(name) did not heal")
       } else {
-        silent.append("no probe came through the link \(name)")
+        silent.append("no probe crossed the link \(name)")
       }
     }
     for region in world.survivors where !world.isUp(region) || world.isPaused(region) {

@@ -24,7 +24,7 @@ package struct TrapNotice {
     sheet = .allocate(capacity: 1)
     sheet.initialize(
       to: TrapSheet(
-        head: TrapText("splitbrain: it trapped: \(run)"),
+        head: TrapText("splitbrain: crashed: \(run)"),
         regions: TrapText.all(regions), mark: nil))
     pthread_setspecific(slot, sheet)
   }
@@ -116,13 +116,13 @@ private func tellOfTrap() {
     say(mark.pointee.at)
     switch mark.pointee.work {
     case .none: break
-    case .start: say(", on its start")
+    case .start: say(", on startup")
     case .message:
       say(", on a message from ")
       say(sheet, mark.pointee.sender)
     case .request: say(", on a client's request")
     case .timer: say(", on a timer")
-    case .command: say(", on an operator's order")
+    case .command: say(", on an operator's command")
     }
   }
   say("\n")

@@ -36,7 +36,7 @@ package final class WireRecord: Sendable {
         state.messages.append(try JSONEncoder().encode(message))
         return nil
       } catch {
-        return "which has no wire form: \(error)"
+        return "which cannot be encoded: \(error)"
       }
     }
   }
@@ -55,10 +55,10 @@ package final class WireRecord: Sendable {
       if first == message { return nil }
       let own = try JSONDecoder().decode(Message.self, from: JSONEncoder().encode(message))
       return own == message
-        ? "which is \(message), and was \(first) in another run with the same seed"
-        : "which is \(message), and comes out of its wire form as \(own)"
+        ? "which is \(message), but was \(first) in another run with the same seed"
+        : "which is \(message), but is \(own) after encoding and decoding"
     } catch {
-      return "which cannot be read from its wire form: \(error)"
+      return "which cannot be decoded: \(error)"
     }
   }
 }

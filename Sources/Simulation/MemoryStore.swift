@@ -92,7 +92,7 @@ import Histories
   }
 
   @usableFromInline package func reopen() throws {
-    if isDamaged { throw DamagedDisk("as told") }
+    if isDamaged { throw DamagedDisk("injected fault") }
   }
 
   @usableFromInline package func replaceDisk() {

@@ -91,7 +91,11 @@ public struct Node<Message: Payload> {
   }
 
   @usableFromInline @inline(never) mutating func refuse(_ label: String, to receiver: Region.ID) {
-    slips.append("sends \(label) to region number \(receiver.index) of \(topology.count)")
+    slips.append(
+      """
+      sends \(label) to region number \(receiver.index), but there are only \(topology.count) \
+      regions
+      """)
   }
 
   /// Sends a message to every other region.
@@ -108,7 +112,7 @@ public struct Node<Message: Payload> {
   /// Asks to be woken after so much time of this machine's clock. Each call wakes once.
   @inlinable public mutating func wake(_ timer: TimerID, after delay: Duration) {
     guard delay >= .zero, delay.nanoseconds < Int64.max / 4 else {
-      slips.append("asks to be woken after \(delay)")
+      slips.append("sets a timer with an out-of-range delay of \(delay)")
       return
     }
     timers.append((timer, delay))
@@ -117,7 +121,7 @@ public struct Node<Message: Payload> {
   /// Says that something must be so here. If it is not, the run is told as a slip of the strategy, with region, input
   /// and seed, and proves nothing.
   @inlinable public mutating func assert(_ isSo: Bool, _ what: @autoclosure () -> String) {
-    if !isSo { slips.append("breaks what must be so: \(what())") }
+    if !isSo { slips.append("fails an assertion: \(what())") }
   }
 
   /// Says what the replica does, for whoever looks at the run: notes stand between its messages in traces (`--trace`) and

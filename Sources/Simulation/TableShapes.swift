@@ -6,7 +6,7 @@ import Histories
 /// The tables of a schema, as far as calls must fit them.
 package struct TableShapes: Sendable {
   /// What is wrong with a write between two inputs.
-  package static let writesOutside = "writes to its store while it works on nothing"
+  package static let writesOutside = "writes to its store outside an input handler"
 
   private let tables: [Table]
   /// What is enough to know of a table for rows of integers.
@@ -58,16 +58,21 @@ package struct TableShapes: Sendable {
   }
 
   private func missing(_ table: Table) -> String {
-    "uses table \(table.name) with ordinal \(table.ordinal), which its schema does not have"
+    "uses table \(table.name) with ordinal \(table.ordinal), which is not in its schema"
   }
 
   private func misfit(_ table: Table, key: Int) -> String {
-    "names a row of table \(table.name) by \(key) columns; its key has \(shapes[table.ordinal].key)"
+    """
+    uses a key of \(key) columns for table \(table.name), whose key has \
+    \(shapes[table.ordinal].key)
+    """
   }
 
   private func misfit(_ table: Table, columns: Int) -> String {
-    "writes a row of table \(table.name) with \(columns) columns besides its key; it has "
-      + "\(shapes[table.ordinal].columns)"
+    """
+    writes a row with \(columns) non-key columns to table \(table.name), which has \
+    \(shapes[table.ordinal].columns)
+    """
   }
 
   /// What is wrong with the types of a row's first columns.
@@ -90,12 +95,15 @@ extension Schema {
     var names: Set<String> = []
     for (place, table) in tables.enumerated() {
       if table.ordinal != place {
-        return "table \(table.name) has ordinal \(table.ordinal) and stands in place \(place)"
+        return """
+          table \(table.name) has ordinal \(table.ordinal) but is at position \(place) in the \
+          schema
+          """
       }
       if table.key.isEmpty { return "table \(table.name) has no key" }
       let columns = (table.key + table.columns).map(\.name)
       if Set(columns).count < columns.count {
-        return "table \(table.name) has two columns of one name"
+        return "table \(table.name) has two columns with the same name"
       }
     }
     for name in tables.map(\.name) + views.map(\.name) where !names.insert(name).inserted {

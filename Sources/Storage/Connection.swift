@@ -30,7 +30,7 @@ package final class Connection {
   /// Opens or creates a database; with `vfs` in that file system instead of the machine's.
   package init(path: String, vfs: String? = nil) throws {
     guard SimulatedVFS.ready else {
-      throw SQLiteError(code: SQLITE_ERROR, message: "SQLite does not initialise", sql: nil)
+      throw SQLiteError(code: SQLITE_ERROR, message: "SQLite failed to initialise", sql: nil)
     }
     var opened: OpaquePointer?
     let flags = SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE | SQLITE_OPEN_NOMUTEX
@@ -73,10 +73,10 @@ package final class Connection {
       let flags = UInt32(SQLITE_PREPARE_PERSISTENT)
       let code = sqlite3_prepare_v3(handle, text, -1, flags, &prepared, &rest)
       guard code == SQLITE_OK else { throw error(sql: sql) }
-      guard let prepared else { throw misuse("there is no statement") }
+      guard let prepared else { throw misuse("the SQL contains no statement") }
       let statement = Statement(prepared)
       if let rest, !String(cString: rest).allSatisfy({ $0.isWhitespace || $0 == ";" }) {
-        throw misuse("there is more than one statement")
+        throw misuse("the SQL contains more than one statement")
       }
       return statement
     }
@@ -107,7 +107,8 @@ package final class Connection {
     // SQLite also calls ATTACH and most PRAGMAs read-only.
     guard ["SELECT", "WITH", "VALUES"].contains(word), sqlite3_stmt_readonly(statement.handle) != 0
     else {
-      throw SQLiteError(code: SQLITE_READONLY, message: "only a SELECT may be run here", sql: sql)
+      throw SQLiteError(
+        code: SQLITE_READONLY, message: "only SELECT statements are allowed", sql: sql)
     }
     var left = steps / 10_000
     return try withUnsafeMutablePointer(to: &left) { left in
@@ -123,7 +124,8 @@ package final class Connection {
         where error.code & 0xff == SQLITE_INTERRUPT
       {
         throw SQLiteError(
-          code: error.code, message: "it takes more than \(grouped(steps)) steps", sql: sql)
+          code: error.code, message: "the query exceeds the limit of \(grouped(steps)) steps",
+          sql: sql)
       }
     }
   }

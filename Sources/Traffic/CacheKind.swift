@@ -76,42 +76,42 @@ package struct CachePreset: Sendable {
 
   /// All of them.
   package static let all: [CachePreset] = [
-    CachePreset("honours", "keeps a record for its time to live", "the standard: RFC 1035, 3.2.1"),
+    CachePreset("honours", "caches a DNS record for its TTL", "the standard: RFC 1035, 3.2.1"),
     CachePreset(
-      "extends", "its resolver keeps records longer: 5 times, unless floor or factor is given",
+      "extends", "the resolver extends the TTL: 5 times, unless floor or factor is set",
       "8.74 % of 8,524 resolvers: Measuring TTL Violation of DNS Resolvers (PAM 2023)"
     ) { $0.factor = 5 },
     CachePreset(
-      "cuts", "its resolver keeps records for 60 s at most, unless cap is given",
+      "cuts", "the resolver caps the TTL: at 60 s, unless cap is set",
       "DNS TTL Violations in the Wild, RIPE Labs 2017 (EC2 resolver, 172800 s cut to 60 s)"
     ) { $0.cap = .seconds(60) },
     CachePreset(
-      "fixed", "keeps what it resolved for its own time (for), whatever the record says",
+      "fixed", "the client caches an address for a fixed time (for), regardless of the TTL",
       "java.net.InetAddress, networkaddress.cache.ttl"
     ) { $0.own = .fixed(.seconds(30)) },
     CachePreset(
-      "jvm", "a Java run-time: 30 s on top of its resolver", "OpenJDK, InetAddressCachePolicy"
+      "jvm", "a JVM: caches for 30 s in addition to the resolver", "OpenJDK, InetAddressCachePolicy"
     ) { $0.own = .fixed(.seconds(30)) },
     CachePreset(
-      "forever", "never looks up again: a Java run-time with a security manager",
+      "forever", "never resolves again, like a JVM with a security manager",
       "OpenJDK, InetAddressCachePolicy (-1 with a SecurityManager)"
     ) { $0.own = .forever },
     CachePreset(
-      "browser", "Chrome's and Firefox's own cache: 60 s on top of the resolver",
+      "browser", "Chrome and Firefox: cache for 60 s in addition to the resolver",
       "Chromium kCacheEntryTTLSeconds; Firefox network.dnsCacheExpiration"
     ) { $0.own = .fixed(.seconds(60)) },
     CachePreset(
-      "systemd", "systemd-resolved: honours, up to 2 h", "systemd, resolved-dns-cache.c"
+      "systemd", "systemd-resolved: honours the TTL, up to 2 h", "systemd, resolved-dns-cache.c"
     ) { $0.cap = .seconds(7_200) },
     CachePreset(
-      "kubernetes", "CoreDNS as kubeadm sets it up: at least 5 s, at most 30 s",
+      "kubernetes", "CoreDNS as configured by kubeadm: caches for 5 s to 30 s",
       "kubeadm Corefile: cache 30; CoreDNS plugin cache"
     ) {
       $0.floor = .seconds(5)
       $0.cap = .seconds(30)
     },
     CachePreset(
-      "kept-connection", "looks up only when its connection breaks or was idle for 90 s",
+      "kept-connection", "resolves again only when its connection breaks or has been idle for 90 s",
       "Go net/http DefaultTransport, IdleConnTimeout"
     ) { $0.keepsConnection = .seconds(90) },
   ]

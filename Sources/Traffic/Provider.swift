@@ -66,8 +66,11 @@ package struct Provider: Sendable {
         .recalled),
       Source("ttl 60s", "Values specific for failover records", .found),
       Source("client subnet used", "Route 53 API, TestDNSAnswer", .found),
-      Source("checkers 15", "several in each of 8 checking regions; the number is ours", .model),
-      Source("propagation 5s", "seconds from status to name servers; the figure is ours", .model),
+      Source(
+        "checkers 15", "several in each of 8 checking regions; the total is an assumption", .model),
+      Source(
+        "propagation 5s",
+        "seconds from a status change to the name servers; the value is an assumption", .model),
     ])
 
   private static let determining =
@@ -85,7 +88,8 @@ package struct Provider: Sendable {
         "interval 30s (10s fast), timeout 10s (9s), 3 failures tolerated, all down: open",
         "Azure Traffic Manager endpoint monitoring", .found),
       Source(
-        "geolocation fails over to nobody, who is disabled is no endpoint", "the same page", .found,
+        "geolocation does not fail over; a disabled endpoint is not returned", "the same page",
+        .found,
         date: "2026-12-21"),
       Source("ttl 60s", "portal default; the documentation's timeline has 30 s", .recalled),
       Source("one checker, healthy after 1 success, no propagation", "not stated", .model),
@@ -142,7 +146,8 @@ package struct Provider: Sendable {
       Source(
         "all down: open, recovery 30s, established connections stay",
         "How failover works for unhealthy endpoints", .found),
-      Source("propagation: less than 30 s (ours: 10s)", "AWS Global Accelerator FAQs", .recalled),
+      Source(
+        "propagation: less than 30 s (assumed: 10s)", "AWS Global Accelerator FAQs", .recalled),
       Source("timeout 5s, one checker", "not stated", .model),
     ])
 
@@ -160,11 +165,11 @@ package struct Provider: Sendable {
     ])
 
   package static let custom = Provider(
-    name: "custom", title: "nobody's: neutral figures to start from",
+    name: "custom", title: "a generic provider with neutral defaults",
     policies: [.nearestOwn] + RoutingPolicy.allCases.filter { $0 != .nearestOwn },
     health: HealthPolicy(
       interval: .seconds(10), timeout: .seconds(5), rule: .consecutive(unhealthy: 3, healthy: 3),
       checkers: 3, healthyShare: .percent(50), propagation: .zero),
     ttl: .seconds(60), clientSubnet: true, otherwise: .default,
-    sources: [Source("all", "neutral figures", .model)])
+    sources: [Source("all", "neutral defaults", .model)])
 }

@@ -19,11 +19,11 @@ package struct BankWorkload: Workload {
   private let mix: Mix
 
   package init(_ options: inout Options) {
-    accounts = options.integer("accounts", default: 8, in: 2...1_000, "how many accounts")
+    accounts = options.integer("accounts", default: 8, in: 2...1_000, "number of accounts")
     balance = options.integer(
-      "balance", default: 100, in: 0...1_000_000, "what each account holds at first")
+      "balance", default: 100, in: 0...1_000_000, "initial balance of each account")
     most = options.integer(
-      "max-transfer", default: 5, in: 1...1_000_000, "the largest amount of a transfer")
+      "max-transfer", default: 5, in: 1...1_000_000, "maximum amount of a transfer")
     allowsNegative = options.flag(
       "allow-negative", default: false, "whether an account may be overdrawn")
     mix = Mix(&options, [("read", 40), ("transfer", 60)])

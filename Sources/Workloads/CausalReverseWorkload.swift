@@ -10,7 +10,7 @@ import Simulation
 /// `kind: causal-reverse`.
 package struct CausalReverseWorkload: Workload {
   package static let name = "causal-reverse"
-  package static let summary = "inserts into one of several sets, reads of all of them at once"
+  package static let summary = "inserts into one of several sets, and reads of all sets at once"
   package static let guarantees: [Guarantee] = [.causalReverse]
 
   private let sets: Int
@@ -18,7 +18,7 @@ package struct CausalReverseWorkload: Workload {
   private var lastValue: Int64 = 0
 
   package init(_ options: inout Options) {
-    sets = options.integer("sets", default: 6, in: 2...1_000, "over how many sets values go")
+    sets = options.integer("sets", default: 6, in: 2...1_000, "number of sets")
     mix = Mix(&options, [("insert", 60), ("read", 40)])
   }
 

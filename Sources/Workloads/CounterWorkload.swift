@@ -8,7 +8,8 @@ import Simulation
 /// `kind: counter`.
 package struct CounterWorkload: Workload {
   package static let name = "counter"
-  package static let summary = "increments and decrements; read-and-write-back where there are none"
+  package static let summary =
+    "increments and decrements, by read-modify-write if the strategy has no counters"
   package static let guarantees: [Guarantee] = [.converged, .counter, .counterBounds]
 
   private var keys: KeyChooser

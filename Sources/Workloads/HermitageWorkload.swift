@@ -29,7 +29,7 @@ import Simulation
 package struct HermitageWorkload: Workload {
   package static let name = "hermitage"
   package static let summary =
-    "one of Kleppmann's probes for an anomaly of isolation, over and over"
+    "repeats one of Kleppmann's Hermitage tests for an isolation anomaly"
   package static let guarantees: [Guarantee] =
     Guarantee.isolation + [.noDirtyReads, .converged, .noLostWrites]
 
@@ -53,9 +53,9 @@ package struct HermitageWorkload: Workload {
   private var lastValue: Int64 = 0
 
   package init(_ options: inout Options) {
-    probe = options.choice("probe", default: Probe.writeSkew, "which anomaly is looked for")
+    probe = options.choice("probe", default: Probe.writeSkew, "the anomaly to test for")
     isAutocommit = options.flag(
-      "autocommit", default: false, "whether each step is a request of its own")
+      "autocommit", default: false, "whether each step is a separate request")
   }
 
   package var facts: Facts { Facts(initial: ValueID(Self.before)) }

@@ -10,7 +10,8 @@ import Simulation
 /// `kind: index`.
 package struct IndexWorkload: Workload {
   package static let name = "index"
-  package static let summary = "rows and a secondary index on them in another set; reads of both"
+  package static let summary =
+    "writes to rows and to a secondary index in another set, and reads of both"
   package static let guarantees: [Guarantee] = [.indexConsistency, .converged]
 
   /// When the index is changed.
@@ -32,7 +33,7 @@ package struct IndexWorkload: Workload {
     keys = KeyChooser(&options, default: 4)
     upkeep = options.choice(
       "upkeep", default: Upkeep.together,
-      "whether the index is changed in the row's transaction or after it")
+      "whether the index is updated in the same transaction as the row, or afterwards")
     mix = Mix(&options, [("insert", 45), ("remove", 15), ("read", 40)])
   }
 

@@ -10,7 +10,7 @@ import Simulation
 package struct ListWorkload: Workload {
   package static let name = "list"
   package static let summary =
-    "appends to lists, removes where lists can shrink (crdt), whole reads"
+    "list appends, removes (crdt only) and reads of whole lists"
   package static let guarantees: [Guarantee] = [.list, .noDirtyReads, .converged]
 
   private var keys: KeyChooser
@@ -23,11 +23,11 @@ package struct ListWorkload: Workload {
     keys = KeyChooser(&options, default: 3)
     pool = options.integer(
       "elements", default: 0, in: 0...1_000_000,
-      "from how many elements clients choose; 0: each append has a new one")
+      "number of distinct elements; 0 makes every appended element unique")
     mix = Mix(&options, [("append", 70), ("remove", 0), ("read", 30)])
     values = ValueType(&options)
     if mix.has("remove"), pool == 0 {
-      options.reject("mix", "mix: remove needs elements above 0, to choose from")
+      options.reject("mix", "mix: remove needs elements to choose from; set elements above 0")
     }
   }
 

@@ -13,7 +13,8 @@ import Simulation
 /// `kind: lock`.
 package struct LockWorkload: Workload {
   package static let name = "lock"
-  package static let summary = "locks with leases and fencing tokens, and writes that they guard"
+  package static let summary =
+    "locks with leases and fencing tokens, and the writes that they protect"
   package static let guarantees: [Guarantee] = [.fencing, .mutualExclusion, .converged]
 
   private let locks: Int
@@ -33,14 +34,15 @@ package struct LockWorkload: Workload {
   }
 
   package init(_ options: inout Options) {
-    locks = options.integer("locks", default: 3, in: 1...10_000, "how many locks there are")
+    locks = options.integer("locks", default: 3, in: 1...10_000, "number of locks")
     patience = options.integer(
       "patience", default: 8, in: 1...1_000_000,
-      "how often a client finds a lock held under the same token before it steals it")
+      "how many times a client must see a lock held with the same token before it steals the lock")
     writes = options.integer(
-      "writes", default: 3, in: 1...1_000_000, "how many guarded writes a holder makes")
+      "writes", default: 3, in: 1...1_000_000, "number of protected writes by each lock holder")
     isFenced = options.flag(
-      "fencing", default: false, "whether what is guarded refuses tokens older than it has seen")
+      "fencing", default: false,
+      "whether the protected resource rejects writes with stale fencing tokens")
   }
 
   package var facts: Facts { Facts(initial: 0) }

@@ -11,7 +11,7 @@ import Simulation
 package struct LongForkWorkload: Workload {
   package static let name = "long-fork"
   package static let summary =
-    "writes of single keys, once each, and reads of groups of keys at once"
+    "one write to each key, and reads of groups of keys at once"
   package static let guarantees: [Guarantee] = [.longFork, .converged, .noLostWrites]
 
   private let groupSize: Int
@@ -20,7 +20,7 @@ package struct LongForkWorkload: Workload {
 
   package init(_ options: inout Options) {
     groupSize = options.integer(
-      "group", default: 3, in: 2...64, "how many keys are read together")
+      "group", default: 3, in: 2...64, "number of keys read together")
     mix = Mix(&options, [("write", 30), ("read", 70)])
   }
 

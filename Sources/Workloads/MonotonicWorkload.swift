@@ -9,7 +9,7 @@ import Simulation
 /// `kind: monotonic`.
 package struct MonotonicWorkload: Workload {
   package static let name = "monotonic"
-  package static let summary = "increments of counters that only go up, and reads of them"
+  package static let summary = "increments and reads of counters that never decrease"
   package static let guarantees: [Guarantee] = [.monotonic, .counter, .converged]
 
   private var keys: KeyChooser

@@ -10,7 +10,8 @@ import Simulation
 /// `kind: orders`.
 package struct OrdersWorkload: Workload {
   package static let name = "orders"
-  package static let summary = "orders with items in another set; reads of both"
+  package static let summary =
+    "inserts of orders and of their items in another set (a foreign key), and reads of both"
   package static let guarantees: [Guarantee] = [.referentialIntegrity, .converged]
 
   /// What is inserted first where there are no transactions.
@@ -26,7 +27,8 @@ package struct OrdersWorkload: Workload {
   package init(_ options: inout Options) {
     keys = KeyChooser(&options, default: 10)
     first = options.choice(
-      "first", default: First.order, "what is inserted first where there are no transactions")
+      "first", default: First.order,
+      "whether the order or its item is inserted first, if the strategy has no transactions")
     mix = Mix(&options, [("order", 60), ("read", 40)])
   }
 

@@ -13,7 +13,8 @@ import Simulation
 /// `kind: g2`.
 package struct PredicateSkewWorkload: Workload {
   package static let name = "g2"
-  package static let summary = "inserts into one of two tables by clients that look into both first"
+  package static let summary =
+    "clients query two tables, then insert into one of them (write skew on a predicate)"
   package static let guarantees: [Guarantee] = [.g2, .converged, .noLostWrites]
 
   private var inserts: Int64 = 0

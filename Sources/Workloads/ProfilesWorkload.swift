@@ -11,7 +11,8 @@ import Simulation
 /// `kind: profiles`.
 package struct ProfilesWorkload: Workload {
   package static let name = "profiles"
-  package static let summary = "rows with a text and a real column, updated and read as a whole"
+  package static let summary =
+    "updates and reads of whole rows with a text column and a real column"
   package static let guarantees: [Guarantee] = Guarantee.isolation + [.converged, .noLostWrites]
 
   private let rows: Int
@@ -21,7 +22,7 @@ package struct ProfilesWorkload: Workload {
   private static let names = ["Ada", "Barbara", "Edsger", "Grace", "Leslie"]
 
   package init(_ options: inout Options) {
-    rows = options.integer("rows", default: 10, in: 1...100_000, "how many rows there are")
+    rows = options.integer("rows", default: 10, in: 1...100_000, "number of rows")
     mix = Mix(&options, [("read", 50), ("update", 50)])
   }
 

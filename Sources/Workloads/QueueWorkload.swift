@@ -10,7 +10,7 @@ import Simulation
 package struct QueueWorkload: Workload {
   package static let name = "queue"
   package static let summary =
-    "jobs put into queues and taken out; look-then-remove without transactions"
+    "enqueues and dequeues of jobs, by read-then-remove if the strategy has no transactions"
   package static let guarantees: [Guarantee] = [.totalQueue, .converged]
 
   private var keys: KeyChooser

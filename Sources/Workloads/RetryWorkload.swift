@@ -15,7 +15,7 @@ import Simulation
 package struct RetryWorkload: Workload {
   package static let name = "retry"
   package static let summary =
-    "operations that are sent again after a timeout, with or without a key"
+    "operations retried after a timeout, with or without an idempotency key"
   package static let guarantees: [Guarantee] = [.exactlyOnce, .noDirtyReads, .converged]
 
   private var keys: KeyChooser
@@ -28,12 +28,14 @@ package struct RetryWorkload: Workload {
   package init(_ options: inout Options) {
     keys = KeyChooser(&options, default: 3)
     isIdempotent = options.flag(
-      "idempotence-key", default: false, "whether the store can tell a retry from a new operation")
+      "idempotence-key", default: false,
+      "whether operations carry an idempotency key, so that the store can detect retries")
     keepsRequestID = options.flag(
       "same-request-id", default: false,
-      "whether a retry has the id of its first attempt, for strategies with a client table")
+      "whether a retry reuses the request ID of its first attempt, for strategies that "
+        + "deduplicate requests")
     attempts = options.integer(
-      "attempts", default: 4, in: 1...100, "how often a client sends an operation at most")
+      "attempts", default: 4, in: 1...100, "maximum number of attempts per operation")
     mix = Mix(&options, [("apply", 80), ("read", 20)])
   }
 

@@ -9,7 +9,8 @@ import Simulation
 /// `kind: set`.
 package struct SetWorkload: Workload {
   package static let name = "set"
-  package static let summary = "inserts of unique elements, removes of known ones, whole reads"
+  package static let summary =
+    "inserts of unique elements, removes of known elements, and reads of whole sets"
   package static let guarantees: [Guarantee] = [
     .converged, .noLostWrites, .set, .setFull, .noDirtyReads,
   ]

@@ -10,7 +10,7 @@ import Simulation
 package struct SharedSetWorkload: Workload {
   package static let name = "shared-set"
   package static let summary =
-    "inserts and removes of the same few elements by everybody, whole reads"
+    "all clients insert and remove the same few elements, and read whole sets"
   package static let guarantees: [Guarantee] = [.converged, .noLostWrites]
 
   private var keys: KeyChooser
@@ -19,7 +19,8 @@ package struct SharedSetWorkload: Workload {
 
   package init(_ options: inout Options) {
     keys = KeyChooser(&options, default: 2)
-    pool = options.integer("elements", default: 20, in: 1...1_000_000, "how many elements")
+    pool = options.integer(
+      "elements", default: 20, in: 1...1_000_000, "number of distinct elements")
     mix = Mix(&options, [("insert", 40), ("remove", 40), ("read", 20)])
   }
 

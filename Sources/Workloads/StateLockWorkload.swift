@@ -22,7 +22,7 @@ import Simulation
 /// `kind: state-lock`.
 package struct StateLockWorkload: Workload {
   package static let name = "state-lock"
-  package static let summary = "state files under the locks of Terraform's backends"
+  package static let summary = "Terraform state files, protected by a backend's locks"
   package static let guarantees: [Guarantee] = [
     .mutualExclusion, .noOrphanedLocks, .noAbandonedLocks, .noLostUpdates, .converged,
   ]
@@ -61,15 +61,17 @@ package struct StateLockWorkload: Workload {
 
   package init(_ options: inout Options) {
     backend = options.choice(
-      "backend", default: Backend.s3DynamoDB, "whose way of locking and of writing state")
-    states = options.integer("states", default: 2, in: 1...10_000, "how many state files there are")
+      "backend", default: Backend.s3DynamoDB,
+      "the Terraform backend whose locking and state writes are modelled")
+    states = options.integer("states", default: 2, in: 1...10_000, "number of state files")
     updates = options.integer(
-      "updates", default: 2, in: 1...1_000_000, "how often a holder writes the state")
+      "updates", default: 2, in: 1...1_000_000, "number of state writes by each lock holder")
     patience = options.integer(
       "force-unlock-after", default: 0, in: 0...1_000_000,
-      "how often in a row a client finds the lock taken before it forces it; 0: it never does")
+      "number of consecutive failed attempts to lock before a client forces an unlock; 0 means "
+        + "never")
     crash = options.ratio(
-      "crash", default: .never, "the share of holders that die with the lock in their hands")
+      "crash", default: .never, "the share of lock holders that crash while holding the lock")
   }
 
   package var refusesReads: Bool { true }

@@ -9,7 +9,8 @@ import Simulation
 package struct StockWorkload: Workload {
   package static let name = "stock"
   package static let summary =
-    "sales of articles until none is left; look-then-take without a floor"
+    "sales of items until stock runs out, by read-then-decrement if the strategy has no bounded "
+    + "counters"
   package static let guarantees: [Guarantee] = [.stock, .counter, .converged]
 
   private var keys: KeyChooser
@@ -20,8 +21,9 @@ package struct StockWorkload: Workload {
   package init(_ options: inout Options) {
     keys = KeyChooser(&options, default: 5)
     stock = options.integer(
-      "stock", default: 100, in: 0...1_000_000, "how much of each article there is at first")
-    most = options.integer("max-sale", default: 3, in: 1...1_000_000, "the most of one sale")
+      "stock", default: 100, in: 0...1_000_000, "initial stock of each item")
+    most = options.integer(
+      "max-sale", default: 3, in: 1...1_000_000, "maximum quantity of one sale")
     mix = Mix(&options, [("sell", 70), ("restock", 0), ("read", 30)])
   }
 

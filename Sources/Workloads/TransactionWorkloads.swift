@@ -23,19 +23,20 @@ struct TransactionDraw: Sendable {
   private(set) var lastValue: Int64 = 0
 
   init(_ options: inout Options, writesPerKey usual: Int) {
-    keys = options.integer("keys", default: 5, in: 1...10_000, "how many keys are in use at a time")
+    keys = options.integer("keys", default: 5, in: 1...10_000, "number of keys in use at a time")
     mostSteps = options.integer(
-      "max-steps", default: 4, in: 1...64, "the most steps of a transaction")
+      "max-steps", default: 4, in: 1...64, "maximum number of steps in a transaction")
     writesPerKey = options.integer(
       "writes-per-key", default: usual, in: 1...1_000_000,
-      "after so many writes a fresh key takes the place of a key")
+      "number of writes after which a key is replaced by a new key")
     mix = Mix(&options, [("read", 50), ("write", 50)])
     values = ValueType(&options)
     scans = (
       options.ratio(
         "scans", default: .never,
-        "how often a transaction reads keys in a row, as a range query does"),
-      options.integer("scan-length", default: 100, in: 1...10_000, "the most keys of such a scan")
+        "the share of transactions that scan consecutive keys, like a range query"),
+      options.integer(
+        "scan-length", default: 100, in: 1...10_000, "maximum number of keys in a scan")
     )
     active = (0..<keys).map { (Key($0), 0) }
   }

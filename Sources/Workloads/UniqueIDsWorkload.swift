@@ -9,7 +9,7 @@ import Simulation
 /// `kind: unique-ids`.
 package struct UniqueIDsWorkload: Workload {
   package static let name = "unique-ids"
-  package static let summary = "draws of identifiers from sequences"
+  package static let summary = "allocation of unique IDs from sequences"
   package static let guarantees: [Guarantee] = [.uniqueIDs, .converged]
 
   private var keys: KeyChooser

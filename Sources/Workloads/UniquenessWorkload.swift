@@ -10,7 +10,8 @@ import Simulation
 package struct UniquenessWorkload: Workload {
   package static let name = "uniqueness"
   package static let summary =
-    "claims of names by several users; look-then-write where there is no cas"
+    "several users claim the same names, by read-then-write if the strategy has no "
+    + "compare-and-set"
   package static let guarantees: [Guarantee] = [
     .uniqueness, .linearizable, .noDirtyReads, .converged,
   ]
@@ -24,9 +25,9 @@ package struct UniquenessWorkload: Workload {
   private static let free: Datum = 0
 
   package init(_ options: inout Options) {
-    names = options.integer("names", default: 100, in: 1...100_000, "how many names there are")
+    names = options.integer("names", default: 100, in: 1...100_000, "number of names")
     contenders = options.integer(
-      "contenders", default: 4, in: 1...1_000, "how many users want the same name")
+      "contenders", default: 4, in: 1...1_000, "number of users that compete for each name")
     mix = Mix(&options, [("claim", 80), ("read", 20)])
   }
 

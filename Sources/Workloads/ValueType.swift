@@ -10,7 +10,7 @@ enum ValueType: String, CaseIterable, Sendable {
   case mixed
 
   init(_ options: inout Options) {
-    self = options.choice("values", default: .integer, "the type of what clients write")
+    self = options.choice("values", default: .integer, "the type of the values that clients write")
   }
 
   /// The value with a number: another for each.

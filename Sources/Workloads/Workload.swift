@@ -80,7 +80,7 @@ public struct Mix: Sendable {
   public init(_ options: inout Options, _ fallback: [(String, Int)]) {
     names = fallback.map(\.0)
     let text = fallback.map { "\($0.0): \($0.1)" }.joined(separator: ", ")
-    let about = "how often each operation comes, by weight; default {\(text)}"
+    let about = "relative weights of the operations (default: {\(text)})"
     guard var section = options.section("mix", about) else {
       weights = fallback.map(\.1)
       return
@@ -142,10 +142,10 @@ public struct KeyChooser: Sendable {
 
   /// Reads `keys` and `distribution`.
   public init(_ options: inout Options, default fallback: Int) {
-    count = options.integer("keys", default: fallback, in: 1...1_000_000, "how many keys")
+    count = options.integer("keys", default: fallback, in: 1...1_000_000, "number of keys")
     changed = Array(repeating: false, count: count)
     let distribution = options.choice(
-      "distribution", default: Distribution.uniform, "which keys are asked for how often")
+      "distribution", default: Distribution.uniform, "distribution of requests over the keys")
     isFromNewest = distribution == .latest
     var sum = 0
     cumulative =

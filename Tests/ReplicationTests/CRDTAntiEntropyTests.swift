@@ -75,7 +75,7 @@ import Testing
     harness.run(.milliseconds(100))
     _ = harness.ask(.write(1, 2), at: 1)
     harness.run(.milliseconds(100))
-    let waiting = harness.unfinished.contains { $0.hasPrefix("r2: 1 operations wait") }
+    let waiting = harness.unfinished.contains { $0.hasPrefix("r2: 1 operations are waiting") }
     #expect(waiting)
     harness.act(.crash(.region(Region.ID(2))))
     _ = harness.ask(.write(1, 3), at: 1)

@@ -62,7 +62,7 @@ import Testing
       for region in 0..<regions {
         expectCausallyClosed(harness, region)
       }
-      if harness.unfinished.contains(where: { $0.contains("wait for") }) {
+      if harness.unfinished.contains(where: { $0.contains("waiting for") }) {
         counts.waited += 1
       }
     }

@@ -63,7 +63,7 @@ import Testing
     var waited = 0
     for _ in 0..<300 {
       harness.run(.milliseconds(50))
-      waited += harness.unfinished.count { $0.contains("wait for") }
+      waited += harness.unfinished.count { $0.contains("waiting for") }
       let seen = value(harness.ask(both, at: 2))
       if seen == .steps([.value(200), .value(100)]) { withBoth += 1 }
       #expect(seen != .steps([.value(200), .value(nil)]))

@@ -287,8 +287,8 @@ extension Conformance: CustomTestStringConvertible {
 
   @Test(arguments: [
     ("all", "succeeded"), ("updates", "updates succeeded"),
-    ("one-region", "nothing succeeded in r1"),
-    ("one-key", "got no answer"), ("rest", "does not come to rest"),
+    ("one-region", "no operation succeeded in r1"),
+    ("one-key", "got no response"), ("rest", "does not quiesce"),
   ])
   func whatARestartEndsForGoodIsTold(_ what: String, _ words: String) throws {
     let catalog = Catalog.standard.adding(strategies: [Fragile.self])
@@ -348,7 +348,7 @@ extension Conformance: CustomTestStringConvertible {
   @Test(arguments: [
     (
       "loudness",
-      "is Boast(loudness: 11, luck: 0), and comes out of its wire form as Boast(loudness: 0, luck: 0)"
+      "is Boast(loudness: 11, luck: 0), but is Boast(loudness: 0, luck: 0) after encoding"
     ),
     ("luck", "in another run with the same seed"),
   ])
@@ -359,14 +359,14 @@ extension Conformance: CustomTestStringConvertible {
         "register", seed: 0)
     }
     #expect(
-      failure.what.contains("region r0") && failure.what.contains("on its start: sends boast"),
+      failure.what.contains("region r0") && failure.what.contains("on startup: sends boast"),
       "\(failure)")
     #expect(failure.what.contains(words), "\(failure)")
   }
 
   @Test(arguments: [
     ("hash", "in another run with the same seed"),
-    ("sleep", "differ, though not in what a message holds"),
+    ("sleep", "differ, but not in the contents of a message"),
   ])
   func whatOnlyASecondProcessShowsIsTold(_ boasts: String, _ words: String) throws {
     let catalog = Catalog.standard.adding(strategies: [Boastful.self])
@@ -378,7 +378,7 @@ extension Conformance: CustomTestStringConvertible {
     #expect(failure?.what.contains(words) == true, "\(failure?.description ?? "")")
   }
 
-  @Test(arguments: [("shrug", "no promise could be judged"), ("bank", "none of the workloads")])
+  @Test(arguments: [("shrug", "no guarantee could be checked"), ("bank", "none of the workloads")])
   func aPromiseThatNobodyCanJudgeIsNotKept(_ promise: String, _ words: String) throws {
     let catalog = Catalog.standard.adding(strategies: [Boastful.self], checkers: [Shrug.self])
     let failure = #expect(throws: ConformanceFailure.self) {
@@ -394,7 +394,7 @@ extension Conformance: CustomTestStringConvertible {
     let failure = #expect(throws: ConformanceFailure.self) {
       try Conformance(options, ["register"], regions: 1).check(seeds: 0..<1)
     }
-    #expect(failure?.what.contains("did not finish the same check") == true)
+    #expect(failure?.what.contains("did not complete the same check") == true)
   }
 
   /// Clients that go to another region with a request's id, and come back with it long after.
@@ -429,7 +429,7 @@ extension Conformance: CustomTestStringConvertible {
     let boastful = Conformance("{kind: boastful}", catalog: catalog)
     #expect(boastful.workloads == ["register", "counter", "bank", "register, values: mixed"])
     let failure = try #require(throws: ConformanceFailure.self) { try boastful.check() }
-    #expect(failure.what.hasPrefix("linearizable is promised, and violated"))
+    #expect(failure.what.hasPrefix("linearizable is guaranteed but was violated"))
     #expect(!failure.witness.isEmpty)
     let again = try Scenario.load(
       Array(failure.scenario.utf8), file: "again.yaml", catalog: catalog)

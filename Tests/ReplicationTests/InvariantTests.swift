@@ -51,18 +51,18 @@ import Testing
     let (_, used) = try replicas(Raft.self)
     var later = used
     later.term = used.term + 2
-    #expect(broken(later, used) == "term \(later.term) was followed by \(used.term)")
+    #expect(broken(later, used) == "the term went back from \(later.term) to \(used.term)")
     var (one, other) = (later, later)
     one.vote = Region.ID(1)
     other.vote = Region.ID(2)
-    #expect(broken(one, other) == "it voted twice in term \(later.term)")
+    #expect(broken(one, other) == "the region voted twice in term \(later.term)")
     other = one
     other.commit = 9
-    #expect(broken(other, one)?.contains("9 to be committed") == true)
+    #expect(broken(other, one)?.contains("commit index went back from 9") == true)
     #expect(broken(one, other)?.contains("does not hold") == true)
     other = one
     other.role = .leader
-    #expect(broken(one, other)?.contains("without a vote") == true)
+    #expect(broken(one, other)?.contains("without having voted") == true)
     one.role = .leader
     #expect(broken(among: [one, other])?.contains("both lead term") == true)
   }
@@ -71,31 +71,31 @@ import Testing
     let (_, used) = try replicas(CommitWait.self)
     var later = used
     later.shards[0].raft.term += 2
-    #expect(broken(later, used)?.hasPrefix("shard 0: term") == true)
+    #expect(broken(later, used)?.hasPrefix("shard 0: the term") == true)
     later.shards[0].raft.role = .leader
     #expect(broken(among: [later, later])?.hasPrefix("shard 0: ") == true)
   }
 
   @Test func asyncPrimary() throws {
     let (fresh, used) = try replicas(AsyncPrimary.self)
-    #expect(broken(used, fresh)?.hasPrefix("epoch") == true)
+    #expect(broken(used, fresh)?.hasPrefix("the epoch") == true)
   }
 
   @Test func chain() throws {
     let (fresh, used) = try replicas(Chain.self)
-    #expect(broken(used, fresh) == "update 1 was followed by 0")
+    #expect(broken(used, fresh) == "the applied position went back from 1 to 0")
     #expect(broken(among: [fresh, used])?.contains("has update 1") == true)
     #expect(broken(among: [used, fresh]) == nil)
   }
 
   @Test func crdt() throws {
     let (fresh, used) = try replicas(CRDT.self)
-    #expect(broken(used, fresh) == "updates that were included are not any more")
-    #expect(broken(among: [fresh, used])?.contains("which has made 0") == true)
+    #expect(broken(used, fresh) == "updates that had been applied are missing")
+    #expect(broken(among: [fresh, used])?.contains("which has made only 0") == true)
   }
 
   @Test func quorum() throws {
     let (fresh, used) = try replicas(Quorum.self)
-    #expect(broken(used, fresh)?.hasPrefix("after ") == true)
+    #expect(broken(used, fresh)?.contains("counter went back") == true)
   }
 }

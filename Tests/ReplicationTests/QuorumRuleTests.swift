@@ -138,12 +138,13 @@ import Testing
 
   @Test func whatDoesNotGoTogetherIsRefused() {
     #expect(refusal([("r", "qorum")]).contains("did you mean 'quorum'"))
-    #expect(refusal([("r", "6")]).contains("r: 6 is more than n, 5"))
+    #expect(refusal([("r", "6")]).contains("r: 6 is more than n, which is 5"))
     #expect(refusal([("r", "local-quorum")]).contains("r: needs datacenters"))
     #expect(refusal([("r", "serial")]).contains("needs compare-and-set: paxos"))
-    #expect(refusal([("sloppy", "true")]).contains("regions that are no homes"))
+    #expect(refusal([("sloppy", "true")]).contains("needs spare regions"))
     #expect(refusal([("linearizable", "true"), ("r", "1"), ("w", "quorum")]).contains("r + w > n"))
-    #expect(refusal([("conflicts", "siblings"), ("n", "3")]).contains("n to be all regions"))
+    #expect(
+      refusal([("conflicts", "siblings"), ("n", "3")]).contains("n equal to the number of regions"))
     #expect(refusal([("linearizable", "true"), ("r", "1"), ("w", "all")]) == "")
   }
 }

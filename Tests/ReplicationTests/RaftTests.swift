@@ -408,7 +408,7 @@ extension Lab {
     let lab = try lostDisk()
     #expect(lab.world.disksReplaced == 1)
     #expect(lab.write(2, 11, at: 3) == nil)
-    #expect(lab.world.unfinished.contains { $0.contains("rebuilds what its disk lost") })
+    #expect(lab.world.unfinished.contains { $0.contains("is still rebuilding its lost data") })
     // What the region's new disk says of it does not change by another crash.
     lab.node(2).crash()
     lab.node(2).restart()

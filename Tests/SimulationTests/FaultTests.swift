@@ -161,7 +161,7 @@ private func whole(_ rule: String, _ tag: Int = 1) -> [String] {
       ])
     #expect(
       list(TabletMove.self, ["move-tablet": some("a")])
-        == ["move-tablet: expected which tablet: any, or its number, found 'a'"])
+        == ["move-tablet: expected a tablet number or any, found 'a'"])
     for command in [
       Command.promote, .switchOver, .failOver, .addMember(Region.ID(63)),
       .removeMember(Region.ID(0)), .moveTablet(0, further: 1), .moveTablet(65_535, further: 65_535),

@@ -78,11 +78,11 @@ import Testing
   }
 
   @Test(arguments: [
-    ("DELETE FROM register", "only a SELECT"), ("PRAGMA journal_mode = DELETE", "only a SELECT"),
-    ("ATTACH ':memory:' AS other", "only a SELECT"), ("BEGIN", "only a SELECT"),
+    ("DELETE FROM register", "only SELECT"), ("PRAGMA journal_mode = DELETE", "only SELECT"),
+    ("ATTACH ':memory:' AS other", "only SELECT"), ("BEGIN", "only SELECT"),
     ("SELECT missing FROM items", "no such column: missing"), ("SELEC 1", "syntax error"),
     ("SELECT 1; DELETE FROM register", "more than one"), ("", "no statement"),
-    ("WITH x AS (SELECT 1) DELETE FROM register", "only a SELECT"),
+    ("WITH x AS (SELECT 1) DELETE FROM register", "only SELECT"),
   ]) func queriesOnlyRead(sql: String, message: String) throws {
     let store = try SQLiteStore(schema)
     #expect(put(store, 1))

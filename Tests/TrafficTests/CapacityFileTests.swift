@@ -67,7 +67,7 @@ import Testing
   @Test func mistakesAreTold() {
     #expect(
       complaints("{queue: 5}")
-        == ["3:19 queue: everybody waits unless shed: says who is turned away"])
+        == ["3:19 queue: has no effect without load shedding; add shed: queue or shed: deadline"])
     #expect(complaints("{shed: queu}").first?.contains("queue") == true)
     #expect(complaints("{rate: 5}").first?.contains("3:18 rate: expected a rate") == true)
     #expect(complaints("{regions: {c: {replicas: 2}}}").first?.contains("'c'") == true)
@@ -75,9 +75,9 @@ import Testing
     #expect(complaints("{regions: {b: {replica: 2}}}").first?.contains("replicas") == true)
     #expect(complaints("{autoscaler: {min: 9, max: 5}}").first?.contains("more than max") == true)
     #expect(
-      complaints("{gitops: {commits: [{at: 5s}]}}").first?.contains("a commit changes") == true)
+      complaints("{gitops: {commits: [{at: 5s}]}}").first?.contains("the commit changes nothing") == true)
     #expect(
-      complaints("{}", workload: "{retries: {saves: 4}}").first?.contains("no budget") == true)
+      complaints("{}", workload: "{retries: {saves: 4}}").first?.contains("without a retry budget") == true)
     #expect(
       complaints("{}", workload: "{retries: {attempt: 4}}").first?.contains("attempts") == true)
     #expect(complaints("{replicas: 0, shed: none, pods: 3}").count == 2)

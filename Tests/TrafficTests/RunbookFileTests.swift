@@ -110,15 +110,15 @@ import Testing
       "  level: scriptd\n  when: {at: 1s}\n  steps: [{do: wait, for: 1s}]",
       "5:10: 'scriptd' is not a value of level; did you mean 'scripted'?"
     ),
-    ("  steps: [{do: wait, for: 1s}]", "5:3: when: is missing; such as when: {unhealthy: us}"),
-    ("  when: {at: 1s}", "5:3: steps: is missing; such as steps: [{do: promote, region: ...}]"),
+    ("  steps: [{do: wait, for: 1s}]", "5:3: when: is missing; add a trigger, such as when: {unhealthy: us}"),
+    ("  when: {at: 1s}", "5:3: steps: is missing; add a list, such as steps: [{do: promote, region: ...}]"),
     (
       "  when: {at: 1s, down: us}\n  steps: [{do: wait, for: 1s}]",
-      "5:14: at: goes with nothing else that calls for it"
+      "5:14: at: cannot be combined with another trigger; remove one of them"
     ),
     (
       "  when: {}\n  steps: [{do: wait, for: 1s}]",
-      "5:9: when: add what is seen, or at: such as at: 60s"
+      "5:9: when: is empty; add a condition or a time, such as at: 60s"
     ),
     (
       "  when: {dwn: us}\n  steps: [{do: wait, for: 1s}]",
@@ -131,7 +131,7 @@ import Testing
     ("  when: {at: 1s}\n  steps: []", "6:10: steps: expected a list of steps, found an empty list"),
     (
       "  when: {at: 1s}\n  steps: [{region: us, then: {up: us}}]",
-      "6:11: do: is missing; such as do: promote"
+      "6:11: do: is missing; add an action, such as do: promote"
     ),
     (
       "  when: {at: 1s}\n  steps: [{do: promte, region: us, then: {up: us}}]",
@@ -139,63 +139,63 @@ import Testing
     ),
     (
       "  when: {at: 1s}\n  steps: [{do: promote, then: {up: us}}]",
-      "6:11: region: is missing: promote which?"
+      "6:11: region: is missing; promote needs a region"
     ),
     (
       "  when: {at: 1s}\n  steps: [{do: promote, region: eu}]",
-      "6:11: then: is missing: what is seen when promote eu is done?"
+      "6:11: then: is missing; add the conditions that verify promote eu"
     ),
     (
       "  when: {at: 1s}\n  steps: [{do: wait}]",
-      "6:11: for: is missing: wait how long? Such as for: 60s"
+      "6:11: for: is missing; add the time to wait, such as for: 60s"
     ),
     (
       "  when: {at: 1s}\n  steps: [{do: promote, region: eu, for: 3s, then: {up: eu}}]",
-      "6:42: for means nothing to promote, which has takes:"
+      "6:42: for does not apply to promote; use takes:"
     ),
     (
       "  when: {at: 1s}\n  steps: [{do: verify, region: eu, then: {up: eu}}]",
-      "6:32: region means nothing to verify"
+      "6:32: region does not apply to verify; remove it"
     ),
     (
       "  when: {at: 1s}\n  steps: [{do: verify, errors: 1%, then: {up: eu}}]",
-      "6:32: errors means nothing to verify, which changes nothing"
+      "6:32: errors does not apply to verify, which changes nothing; remove it"
     ),
     (
       "  when: {at: 1s}\n  steps: [{do: verify, then: {up: eu, at-least: 3%}}]",
-      "6:49: at-least means nothing without traffic"
+      "6:49: at-least has no effect without traffic"
     ),
     (
       "  when: {at: 1s}\n  steps: [{do: verify, then: {up: eu, replicas: 3}}]",
-      "6:49: replicas means nothing without ready"
+      "6:49: replicas has no effect without ready"
     ),
     (
       "  when: {at: 1s}\n  steps: [{do: scale, region: eu, then: {up: eu}}]",
-      "6:11: to: is missing: scale to how many? Such as to: 8"
+      "6:11: to: is missing; add the number of replicas, such as to: 8"
     ),
     (
       "  when: {at: 1s}\n  steps: [{do: fence, region: eu, to: 3, then: {up: eu}}]",
-      "6:39: to means nothing to fence"
+      "6:39: to does not apply to fence; remove it"
     ),
     (
       "  when: {at: 1s}\n  steps: [{do: verify, then: {}}]",
-      "6:30: then: there is nothing in it to look at"
+      "6:30: then: is empty; add at least one condition"
     ),
     (
       "  when: {at: 1s}\n  steps: [{do: route-away, region: asia, then: {up: us}}]",
-      "6:16: route-away: traffic.order leaves asia out"
+      "6:16: route-away: asia is not in traffic.order"
     ),
     (
       "  when: {unhealthy: asia}\n  steps: [{do: wait, for: 1s}]",
-      "5:21: unhealthy: traffic.order leaves asia out"
+      "5:21: unhealthy: asia is not in traffic.order"
     ),
     (
       "  when: {at: 1s}\n  steps: [{do: fence, region: us, then: {up: us}, rollback: {do: wait, then: {up: us}}}]",
-      "6:66: do: a rollback changes something; wait does not"
+      "6:66: do: a rollback must change something, and wait does not"
     ),
     (
       "  when: {at: 1s}\n  steps: [{do: fence, region: us, then: {up: us}, rollback: {do: unfence, region: us}}]",
-      "6:61: then: is missing: what is seen when it is rolled back?"
+      "6:61: then: is missing; add the conditions that verify the rollback"
     ),
   ])
   func mistakesAreToldWhereTheyAre(_ runbook: String, _ complaint: String) {
@@ -207,16 +207,16 @@ import Testing
     let unhealthy = "  when: {unhealthy: us}\n  steps: [{do: wait, for: 1s}]"
     #expect(
       complaints(unhealthy, "")
-        == ["5:21: unhealthy: no policy goes by health; add traffic: with one that does"])
+        == ["5:21: unhealthy: needs health checks; add traffic: with a policy that uses them"])
     #expect(complaints(unhealthy, "traffic: {policy: simple}").count == 1)
     let traffic = "  when: {traffic: us}\n  steps: [{do: wait, for: 1s}]"
     #expect(
       complaints(traffic, "")
-        == ["5:19: traffic: nothing directs clients; add traffic: with a policy"])
+        == ["5:19: traffic: needs client routing; add traffic: with a policy"])
     #expect(complaints(traffic, "traffic: {policy: simple}") == [])
     let scale =
       "  when: {at: 1s}\n  steps: [{do: scale, region: eu, to: 8, then: {ready: eu, replicas: 8}}]"
-    let add = "regions have no app tiers; add capacity: {replicas: ..., rate: ...}"
+    let add = "needs an app tier; add capacity: {replicas: ..., rate: ...}"
     #expect(complaints(scale, "") == ["6:16: scale: \(add)", "6:56: ready: \(add)"])
     #expect(complaints(scale, "capacity: {replicas: 4, rate: 5/s}") == [])
   }

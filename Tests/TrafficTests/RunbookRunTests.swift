@@ -151,7 +151,7 @@ import Testing
     let check = try check(run)
     #expect(check.outcome == .violated)
     #expect(
-      check.verdict.explanation.contains("the database of eu-west-1 says that it is the primary"))
+      check.verdict.explanation.contains("the database in eu-west-1 reports that it is the primary"))
     #expect(check.verdict.explanation.contains("tried 2 times; rolled back"))
     #expect(record.after(.failedOver) == nil && record.after(.executed) == nil)
   }
@@ -167,7 +167,7 @@ import Testing
     let (run, record) = try record(Self.text(steps))
     #expect(record.log.parts[0].steps[0].outcome == .blocked)
     let explanation = try check(run).verdict.explanation
-    #expect(explanation.contains("was blocked: not so in time: the server of us-east-1 runs"))
+    #expect(explanation.contains("was blocked: precondition not met in time: the server in us-east-1 is running"))
     #expect(run.verdict == .violated)
   }
 
@@ -177,7 +177,7 @@ import Testing
       Self.text(Self.there, outage: "{at: 20s, for: 20s, isolate: us-east-1}"))
     #expect(!record.log.isTriggered && record.began == nil)
     #expect(try check(run).outcome == .unknown)
-    #expect(RunbookReportText.of(run).contains("nothing called for it"))
+    #expect(RunbookReportText.of(run).contains("the runbook was not triggered"))
   }
 
   @Test func stepsThatAreNotReachedAreUnknown() throws {

@@ -107,7 +107,7 @@ import Testing
     ),
     (
       "places: [{name: x}]",
-      ["4:10: where is it? Add near: a region, or latitude: and longitude:"]
+      ["4:10: the place has no location; add near: with a region, or latitude: and longitude:"]
     ),
     (
       "places: [{name: x, latitude: 91, longitude: 0}]",
@@ -115,7 +115,7 @@ import Testing
     ),
     (
       "places: [{name: x, near: us-east-1}, {name: x, near: us-east-1}]",
-      ["4:45: 'x' names two places"]
+      ["4:45: two places are named 'x'; rename one of them"]
     ),
     ("traffic: {provider: rute53}", ["4:21: 'rute53' is not a provider; did you mean 'route53'?"]),
     (
@@ -146,35 +146,35 @@ import Testing
     ),
     (
       "traffic: {policy: failover, weights: {us-east-1: 1}}",
-      ["4:38: weights: the policy does not use it"]
+      ["4:38: weights: the policy does not use it; remove it"]
     ),
     (
       "traffic: {policy: geolocation}",
-      ["4:19: geolocation: which region for whom? Add locations: {default: ...}"]
+      ["4:19: geolocation: locations is missing; add locations: {default: ...}"]
     ),
     (
       "traffic: {policy: failover, gitops: {commits: [{at: 1s}]}}",
-      ["4:53: a commit has one of away: and back:, a region"]
+      ["4:53: a commit needs exactly one of away: and back:, with a region"]
     ),
     (
       "traffic: {gitops: {interval: 60s}}",
-      ["4:19: gitops: there are no records that an operator could change by hand"]
+      ["4:19: gitops: needs DNS records that an operator can change manually"]
     ),
     (
       "traffic: {policy: failover}\nworkload: {kind: register, roam: 20%}",
-      ["5:28: roam: clients with places or traffic go where they are directed"]
+      ["5:28: roam: cannot be combined with places or traffic, which route the clients; remove it"]
     ),
     (
       "faults: [{at: 1s, route-away: us-east-1}]",
-      ["4:10: route-away: there is nothing to direct clients by; add traffic: with a policy"]
+      ["4:10: route-away: needs client routing; add traffic: with a policy"]
     ),
     (
       "traffic: {policy: failover}\nfaults: [{at: 1s, for: 2s, stale-plan: true}]",
-      ["5:10: stale-plan: there are no plans; add plans: to traffic:"]
+      ["5:10: stale-plan: needs DNS plans; add plans: to traffic:"]
     ),
     (
       "traffic: {provider: front-door, policy: accelerator, health-check: {threshold: 2, sample: 3}}",
-      ["4:91: thresholds (checks in a row) and sample exclude each other"]
+      ["4:91: thresholds and sample cannot be combined; use one of them"]
     ),
   ]
 
@@ -190,7 +190,7 @@ import Testing
       """)
     #expect(
       scenario.traffic?.rareCaches == [
-        "caches: 2% of 30 clients is less than one: whether anybody is 'forever' differs from seed to seed"
+        "caches: 2% of 30 clients is less than one client, so only some seeds have a 'forever' client"
       ])
     let whole = try load(
       """
@@ -203,7 +203,7 @@ import Testing
   @Test func withoutCoordinates() {
     #expect(
       complaints("traffic: {policy: geoproximity}", network: "{latency: 20ms}")
-        == ["4:19: geoproximity: it is not known where the regions and places are"])
+        == ["4:19: geoproximity: needs coordinates for all regions and places"])
     #expect(
       complaints("places: [{name: x, latitude: 1, longitude: 2}]", network: "{latency: 20ms}").count
         == 2)

@@ -103,7 +103,8 @@ import Simulation
 /// One writing region, the others follow its log.
 package struct AsyncPrimary: Strategy {
   package static let name = "async-primary"
-  package static let summary = "one region writes, the others follow its log; failover by lease"
+  package static let summary =
+    "one primary takes writes and ships its log to followers; lease-based failover"
 
   /// Whether one region writes everything, or each its share of the keys.
   package enum Home: String, Sendable, CaseIterable {
@@ -154,71 +155,91 @@ package struct AsyncPrimary: Strategy {
 
   package init(_ options: inout Options) {
     home = options.choice(
-      "home", default: .one, "whether one region writes everything, or each its share of the keys")
+      "home", default: .one,
+      "whether one region is the primary for all keys, or each region for its share of the keys")
     homes = home == .one ? 1 : max(1, options.topology.count)
     primary = options.region(
-      "primary", default: Region.ID(0), "the region that takes writes at the beginning")
+      "primary", default: Region.ID(0), "the initial primary region")
     witness = options.witness()
     copies = Self.copies(&options, besides: witness == nil ? 1 : 2)
     lag = options.shippingLag()
     fallback = options.duration(
       "fallback", in: .milliseconds(1)...Duration.seconds(86_400),
-      "after how long without an acknowledgement that it waits for a primary goes on alone, until"
-        + " others have caught up; otherwise never")
+      "how long the primary waits for acknowledgements before it continues alone, until the "
+        + "followers catch up (default: wait forever)")
     reads = options.choice(
       "reads", default: .primary,
-      "who answers reads: the primary; or the client's own region: at once, when it has what the"
-        + " client wrote, when it has what the primary has, or if it is not too far behind")
+      """
+      where reads are served. primary: at the primary. The other values read in the client's \
+      region. local: immediately. session: once the region has the client's writes. global: \
+      once it has caught up with the primary. bounded: if it is within max-age and max-lag
+      """)
     shows = options.choice(
       "shows", default: .applied,
-      "what a region shows to reads: all that it has, or what it knows to be acknowledged")
+      "the writes visible to reads: all that the region has applied, or only acknowledged writes")
     forwarding = options.flag(
-      "forwarding", default: true, "whether a region passes writes on to the primary")
+      "forwarding", default: true, "whether followers forward writes to the primary")
     maxAge = options.duration(
       "max-age", default: .seconds(5), in: .milliseconds(1)...Duration.seconds(86_400),
-      "reads: bounded: how old what a region shows may be")
+      "with reads: bounded, the maximum replication lag in time")
     maxLag = options.integer(
       "max-lag", default: 100_000, in: 1...1_000_000_000,
-      "reads: bounded: how many writes a region may be behind")
+      "with reads: bounded, the maximum replication lag in writes")
     failover = options.choice(
       "failover", default: .none,
-      "who takes over from a primary: nobody, a region an operator promotes, or any that misses it")
+      "how a failed primary is replaced: never, by an operator's promotion, or by automatic "
+        + "election")
     failback = options.choice(
       "failback", default: .discard,
-      "what a region does with entries that the primary lacks: drops them, has them written again,"
-        + " or puts them aside")
+      "how a former primary handles writes that the new primary lacks: discard them, reapply "
+        + "them, or set them aside")
     lease = options.duration(
       "lease", default: .seconds(3), in: .milliseconds(2)...Duration.seconds(3_600),
-      "how long a primary serves, and followers wait, without hearing from each other")
+      "lease duration: how long the primary serves, and followers wait, without contact")
     fencing = options.flag(
       "fencing", default: true,
-      "whether a new primary needs a majority's votes and an old one its lease; false: split brain")
+      "whether a new primary needs a majority of votes and the old primary needs a valid lease; "
+        + "false allows split brain")
     heartbeat = options.duration(
       "heartbeat", default: .milliseconds(500), in: .milliseconds(1)...Duration.seconds(600),
-      "how often a primary sends when there is nothing to send, and retransmits")
+      "interval between the primary's heartbeats and retransmissions")
     batch = options.integer(
-      "batch", default: 100, in: 1...100_000, "the most log rows in one append")
+      "batch", default: 100, in: 1...100_000, "maximum number of log entries in one append message")
     retain = options.integer(
       "retain", default: 1_000, in: 1...10_000_000,
-      "how many acknowledged entries a region keeps; up to twice as many")
+      "number of acknowledged log entries that a region retains; the log grows to twice this size")
     variant = options.choice(
-      "variant", default: .sound, "the strategy, or a known bug that somebody made of it")
+      "variant", default: .sound, "the correct algorithm (sound), or a version with a known bug")
     if lease < heartbeat * 2 {
-      options.reject("lease", "lease: \(lease) is less than two heartbeats of \(heartbeat)")
+      options.reject(
+        "lease",
+        """
+        lease: \(lease) is less than two heartbeats of \(heartbeat); raise lease or lower \
+        heartbeat
+        """)
     }
     if copies == 0, options.topology.count > 1, options.has("fallback") {
-      options.reject("fallback", "fallback means nothing with acknowledge: local")
+      options.reject(
+        "fallback",
+        "fallback has no effect with acknowledge: local; remove it or change acknowledge")
     }
     if copies > 0, options.has("lag") {
-      options.reject("lag", "lag means nothing where writes wait for other regions (acknowledge)")
+      options.reject(
+        "lag",
+        "lag has no effect when writes wait for other regions; remove it or set acknowledge: "
+          + "local")
     }
     if witness != nil, !fencing || failover == .none || home == .perKey {
-      options.reject("witness", "witness: it votes, so it needs fencing, a failover, and home: one")
+      options.reject(
+        "witness",
+        "witness: a witness only votes, so it needs fencing: true, a failover mode, and home: one")
     } else if witness == primary {
-      options.reject("witness", "witness: \(options.topology.name(of: primary)) is the primary")
+      options.reject(
+        "witness",
+        "witness: \(options.topology.name(of: primary)) is the primary; choose another region")
     }
     if home == .perKey, options.has("primary") {
-      options.reject("primary", "primary means nothing with home: per-key")
+      options.reject("primary", "primary has no effect with home: per-key; remove it")
     }
     options.needs("max-age", reads == .bounded, "reads: bounded")
     options.needs("max-lag", reads == .bounded, "reads: bounded")
@@ -234,7 +255,8 @@ package struct AsyncPrimary: Strategy {
       ("all", others),
     ]
     let about =
-      "how many other regions hold a write before its client hears ok; default local: none"
+      "number of other regions that must store a write before it is acknowledged (default: "
+      + "local, meaning none)"
     guard
       let setting = options.setting(
         "acknowledge", "local, one, majority, all, or a number of other regions", about)
@@ -250,7 +272,8 @@ package struct AsyncPrimary: Strategy {
       return 0
     }
     if count < 0 || count > others {
-      options.reject("acknowledge", "acknowledge: \(count): there are \(others) other regions")
+      options.reject(
+        "acknowledge", "acknowledge: \(count) is out of range; there are \(others) other regions")
     }
     return min(max(0, count), others)
   }
@@ -264,14 +287,15 @@ package struct AsyncPrimary: Strategy {
     if fencing, failover != .none, topology.count == 2 {
       warnings.append(
         majorityOfTwo(topology)
-          + "; or fencing: false, where an operator promotes without asking a majority, as a plain standby is"
+          + ". Alternatively, set fencing: false, so that an operator can promote the standby "
+          + "without a majority"
       )
     }
     let others = topology.count - (witness == nil ? 1 : 2)
     if copies > 0, copies == others, fallback == nil {
       warnings.append(
-        "acknowledge: every other region with data has to acknowledge a write, so that none can be written while one is "
-          + "gone; fallback: says after how long a primary goes on alone")
+        "acknowledge: every other data region must acknowledge each write, so writes stop while "
+          + "any of them is down. Set fallback: to let the primary continue alone after a timeout")
     }
     return warnings
   }

@@ -186,19 +186,19 @@ extension AsyncPrimary {
 
     var unfinished: String? {
       if let snapshotProgress { return snapshotProgress }
-      if orphans > 0 { return "has \(orphans) entries to re-apply" }
+      if orphans > 0 { return "has \(orphans) entries to reapply" }
       switch role {
-      case .candidate: return "stands for election in epoch \(candidacy.epoch)"
+      case .candidate: return "is a candidate in epoch \(candidacy.epoch)"
       case .follower where isWitness:
-        return hearsPrimary ? nil : "hears no primary"
+        return hearsPrimary ? nil : "has no contact with a primary"
       case .follower:
-        if ordered != 0 { return "has an order to become the primary" }
-        guard hearsPrimary else { return "hears no primary" }
+        if ordered != 0 { return "has a pending promotion" }
+        guard hearsPrimary else { return "has no contact with a primary" }
         guard verified == log.last, verified >= target else {
-          return "is at \(verified) of \(max(target, log.last))"
+          return "has replicated \(verified) of \(max(target, log.last)) entries"
         }
         let shows = plan.shows == .applied ? log.last : acknowledged
-        return shows == log.last ? nil : "shows \(shows) of \(log.last)"
+        return shows == log.last ? nil : "has made \(shows) of \(log.last) entries visible"
       case .primary:
         return leaderState.unfinished(last: log.last, topology, except: [me, plan.witness])
       }

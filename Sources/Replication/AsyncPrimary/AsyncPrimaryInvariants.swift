@@ -29,15 +29,19 @@ extension AsyncPrimary.Member {
 
   package static func brokenInvariant(from before: [GroupState], to now: [GroupState]) -> String? {
     for (before, now) in zip(before, now) {
-      if now.epoch < before.epoch { return "epoch \(before.epoch) was followed by \(now.epoch)" }
+      if now.epoch < before.epoch {
+        return "the epoch went back from \(before.epoch) to \(now.epoch)"
+      }
       if now.promised < before.promised {
-        return "it had promised epoch \(before.promised), and then \(now.promised)"
+        return "the promised epoch went back from \(before.promised) to \(now.promised)"
       }
       guard now.log.base <= now.log.last, now.acknowledged <= now.log.last else {
         return "dropped \(now.log.base), acknowledged \(now.acknowledged) <= last \(now.log.last) "
           + "does not hold"
       }
-      if let owner = now.usurped { return "it writes in epoch \(now.epoch), which is \(owner)'s" }
+      if let owner = now.usurped {
+        return "the region writes in epoch \(now.epoch), which belongs to \(owner)"
+      }
     }
     return nil
   }
@@ -47,7 +51,7 @@ extension AsyncPrimary.Member {
       for other in running[(place + 1)...] {
         for (one, other) in zip(one, other) where one.contradicts(other) {
           return
-            "the logs of \(one.region) and \(other.region) have the same entry and differ before it"
+            "the logs of \(one.region) and \(other.region) share an entry but differ before it"
         }
       }
     }

@@ -2,13 +2,13 @@
 
 extension AsyncPrimary {
   enum Mark: String, CaseIterable {
-    case installsState = "a region gets the whole state, since the entries that it lacks are gone"
-    case isDeposed = "a primary learns that another has taken over"
-    case undoes = "a region takes back writes that the new primary lacks"
-    case reapplies = "a write that the new primary lacked is carried out again"
-    case handsOver = "a primary hands over to another region"
+    case installsState = "a lagging follower installs a snapshot"
+    case isDeposed = "a primary learns that it was replaced"
+    case undoes = "a region rolls back writes that the new primary lacks"
+    case reapplies = "a rolled-back write is reapplied"
+    case handsOver = "a primary switches over to another region"
     case splitsVote = "an election ends without a primary"
-    case goesOnAlone = "a primary goes on without acknowledgements"
+    case goesOnAlone = "a primary falls back to asynchronous replication"
   }
 
   package static var knobs: KeyValuePairs<String, [String]> {

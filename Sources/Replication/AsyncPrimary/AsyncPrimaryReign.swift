@@ -77,7 +77,7 @@ extension AsyncPrimary {
 
     func unfinished(last: Int64, _ topology: Topology, except others: [Region.ID?]) -> String? {
       if !holdsLease { return "has no lease" }
-      if !pending.isEmpty { return "\(pending.count) requests wait for acknowledgements" }
+      if !pending.isEmpty { return "\(pending.count) requests are waiting for acknowledgements" }
       for region in topology.ids
       where !others.contains(region) && followers[region.index].matched < last {
         let held = followers[region.index].matched

@@ -115,7 +115,7 @@ import Simulation
 /// Conflict-free replicated data types: write anywhere, merge, converge.
 package struct CRDT: Strategy {
   package static let name = "crdt"
-  package static let summary = "every region writes; concurrent updates merge (CRDTs)"
+  package static let summary = "every region takes writes; concurrent updates merge (CRDTs)"
 
   /// What regions send each other.
   enum ExchangeKind: String, CaseIterable, Sendable {

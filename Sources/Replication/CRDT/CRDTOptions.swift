@@ -17,8 +17,8 @@ extension CRDT {
     /// Reads `causal-stability`, `keep` or a duration.
     init(_ options: inout Options) {
       let about =
-        "when removed elements are forgotten: causal-stability, keep, or so long after the removal "
-        + "(10s); default causal-stability"
+        "when tombstones are deleted: causal-stability (default), keep (never), or a time after "
+        + "the removal, such as 10s"
       let setting = options.setting("tombstones", "causal-stability, keep or a duration", about)
       self = .causalStability
       guard let setting else { return }
@@ -40,71 +40,82 @@ extension CRDT {
   package init(_ options: inout Options) {
     exchange = options.choice(
       "exchange", default: .operation,
-      "what regions send: each operation, deltas of what changed, or the whole state")
+      "the unit of replication: operations, deltas, or the full state")
     delivery = options.choice(
       "delivery", default: .causal,
-      "of operations: causal; any-order, each once; or at-least-once, whenever they come")
+      "delivery guarantee for operations: causal order, any-order (exactly once), or "
+        + "at-least-once")
     resync = options.flag(
-      "resync", default: true, "whether operations that were lost are sent again")
+      "resync", default: true, "whether lost operations are retransmitted")
     clock = options.choice(
       "clock", default: .hybrid,
-      "timestamps of lww registers: hybrid respects causality, wall takes the clock as it is")
+      "timestamp source for lww registers: hybrid logical clock (respects causality) or wall "
+        + "clock")
     clockResolution = options.duration(
       "clock-resolution", default: .nanoseconds(1), in: .nanoseconds(1)...Duration.seconds(3_600),
-      "how fine clocks are read for timestamps")
+      "resolution of timestamps")
     register = options.choice(
       "register", default: .lww,
-      "lww keeps the write with the greatest timestamp, multi-value all concurrent ones")
+      "conflict resolution for registers: lww keeps the write with the latest timestamp; "
+        + "multi-value keeps all concurrent writes")
     comparesLocally =
       options.choice(
         "conditional-writes", default: ConditionalWrites.none,
-        "whether a compare-and-set is refused, or judged by what its region has and then a write")
+        "whether compare-and-set is rejected, or checked against the local replica and "
+          + "replicated as a plain write")
       == .local
     let unit = options.choice(
       "conflict-unit", default: ConflictUnit.field,
-      "what lww compares: each field, or each row of fields-per-row keys as its author saw it")
+      "granularity of last-writer-wins: each field, or a whole row of fields-per-row keys as "
+        + "the writer saw it")
     let fields = options.integer(
-      "fields-per-row", default: 4, in: 2...32, "how many keys make a row for conflict-unit: row")
+      "fields-per-row", default: 4, in: 2...32,
+      "with conflict-unit: row, the number of keys in a row")
     fieldsPerRow = unit == .row ? fields : 1
     counter = options.choice(
       "counter", default: .plain,
-      "plain counters merge, bounded ones have a floor of 0 by escrow; none leaves the registers")
+      "counter type: plain (merges increments), bounded (escrow keeps it at or above 0), or "
+        + "none (registers only)")
     set = options.choice(
-      "set", default: .addWins, "which of a concurrent insert and remove of an element prevails")
+      "set", default: .addWins, "whether the insert or the remove wins when they are concurrent")
     tombstones = TombstonePolicy(&options)
     compactsLog = options.flag(
-      "compact-log", default: true, "whether operations that all regions have leave the log")
+      "compact-log", default: true,
+      "whether operations are deleted from the log once every region has them")
     antiEntropy = options.duration(
       "anti-entropy", default: .seconds(1), in: .milliseconds(1)...Duration.seconds(3_600),
-      "how often a region compares what it has with a peer, or sends it its delta or state")
+      "interval between anti-entropy rounds, in which a region compares operations with a peer "
+        + "or sends its delta or state")
     batch = options.integer(
-      "batch", default: 200, in: 1...100_000, "the most operations that one comparison sends")
+      "batch", default: 200, in: 1...100_000,
+      "maximum number of operations sent in one anti-entropy round")
     lag = options.shippingLag()
     flaw = options.choice(
-      "flaw", default: .none, "a part that is wrong on purpose, as it was in a real system")
+      "flaw", default: .none, "a deliberate bug, modelled on a bug in a real system")
     refuseWhatHasNoEffect(options, unit)
   }
 
   private func refuseWhatHasNoEffect(_ options: Options, _ unit: ConflictUnit) {
     if exchange != .operation {
       for name in ["delivery", "resync", "batch", "compact-log", "lag"] where options.has(name) {
-        options.reject(name, "\(name) is about exchange: operation, not \(exchange.rawValue)")
+        options.reject(
+          name, "\(name) applies only to exchange: operation, not \(exchange.rawValue)")
       }
     }
     if register != .lww {
       for name in ["conflict-unit", "clock"] where options.has(name) {
-        options.reject(name, "\(name) is about register: lww")
+        options.reject(name, "\(name) applies only to register: lww")
       }
     }
     if unit == .field, options.has("fields-per-row") {
-      options.reject("fields-per-row", "fields-per-row is about conflict-unit: row")
+      options.reject("fields-per-row", "fields-per-row applies only to conflict-unit: row")
     }
     if !flaw.exchanges.contains(exchange) {
       let names = flaw.exchanges.map(\.rawValue).joined(separator: " or ")
       options.reject("flaw", "flaw \(flaw.rawValue) needs exchange: \(names)")
     }
     if flaw.isOfRegisters, register != .lww || unit == .row {
-      options.reject("flaw", "flaw \(flaw.rawValue) needs register: lww by field")
+      options.reject("flaw", "flaw \(flaw.rawValue) needs register: lww and conflict-unit: field")
     }
     if flaw == .sharedReplicaIDs, counter != .plain {
       options.reject("flaw", "flaw \(flaw.rawValue) needs counter: plain")

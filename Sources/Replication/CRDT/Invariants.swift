@@ -23,7 +23,7 @@ extension CRDT.Member {
     from before: InvariantState, to now: InvariantState
   ) -> String? {
     guard now.isSound, !now.included.includes(before.included) else { return nil }
-    return "updates that were included are not any more"
+    return "updates that had been applied are missing"
   }
 
   package static func brokenInvariant(among running: [InvariantState]) -> String? {
@@ -35,7 +35,10 @@ extension CRDT.Member {
           author.topology.name(of: other.region), author.topology.name(of: author.region)
         )
         return
-          "\(one) includes \(other.included[author.region]) updates of \(two), which has made \(made)"
+          """
+          \(one) has applied \(other.included[author.region]) updates from \(two), which has \
+          made only \(made)
+          """
       }
     }
     return nil

@@ -2,10 +2,10 @@
 
 extension CRDT {
   enum Mark: String, CaseIterable {
-    case waits = "an operation waits for one that it depends on"
-    case sendsAgain = "a region gets from another what was lost on its way"
-    case sendsAll = "a region gets the whole state, since nobody knows what it lacks"
-    case rebuilds = "a region whose disk was damaged has everything again"
+    case waits = "an operation waits for a causal dependency"
+    case sendsAgain = "anti-entropy resends lost updates"
+    case sendsAll = "a region receives the full state"
+    case rebuilds = "a region rebuilds a damaged disk"
   }
 
   package static var knobs: KeyValuePairs<String, [String]> {

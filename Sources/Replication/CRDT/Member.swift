@@ -182,14 +182,16 @@ extension CRDT {
     }
 
     private var remainingWork: String? {
-      if rebuilding != nil { return "has not everything again that its disk had" }
-      if held.first != nil { return "operations have not left their region" }
-      if buffer.count > 0 { return "\(buffer.count) operations wait for what they depend on" }
+      if rebuilding != nil { return "is still rebuilding its lost data" }
+      if held.first != nil { return "has operations that are not yet sent" }
+      if buffer.count > 0 {
+        return "\(buffer.count) operations are waiting for their causal dependencies"
+      }
       guard options.exchange != .operation || options.resync else { return nil }
       let unequal = topology.ids.filter { $0 != region && peers.known($0) != included }
       guard !unequal.isEmpty else { return nil }
       let names = unequal.map { topology.name(of: $0) }.joined(separator: ", ")
-      return "does not know whether all operations are here and at \(names)"
+      return "has not confirmed that it is in sync with \(names)"
     }
 
     // MARK: Updates

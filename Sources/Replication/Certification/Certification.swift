@@ -41,7 +41,7 @@ import Simulation
 package struct Certification: Strategy {
   package static let name = "certification"
   package static let summary =
-    "transactions run at every region and are certified in one order; the first committer wins"
+    "transactions run in any region and are certified in a global order; the first committer wins"
 
   /// What a transaction sees.
   package enum Reads: String, Sendable, CaseIterable { case local, synced }
@@ -54,10 +54,11 @@ package struct Certification: Strategy {
   package init(_ options: inout Options) {
     reads = options.choice(
       "reads", default: .local,
-      "what a transaction sees: what its region has carried out, or all that was committed before")
+      "a transaction's snapshot: the local replica's state, or all previously committed "
+        + "transactions")
     certifies = options.choice(
       "certify", default: .writes,
-      "what must not have changed since a transaction ran: what it wrote, or what it read")
+      "the keys checked for conflicts at commit: the transaction's write set or its read set")
     order = Raft(&options, reads: reads == .local ? .local : .index, certifies: certifies)
   }
 

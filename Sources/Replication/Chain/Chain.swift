@@ -30,7 +30,8 @@ import Simulation
 package struct Chain: Strategy {
   package static let name = "chain"
   package static let summary =
-    "updates pass down a chain of regions; reads at the tail, or where clean"
+    "chain replication: writes pass from head to tail; reads go to the tail or to an up-to-date "
+    + "region"
 
   /// Who answers reads.
   package enum Reads: String, Sendable, CaseIterable { case tail, clean }
@@ -41,10 +42,11 @@ package struct Chain: Strategy {
   package init(_ options: inout Options) {
     reads = options.choice(
       "reads", default: .tail,
-      "who answers reads: the tail, or any region where all updates of the key are settled")
+      "where reads are served: at the tail, or in any region that has no uncommitted update of "
+        + "the key")
     retryEvery = options.duration(
       "retry", default: .milliseconds(500), in: .milliseconds(1)...(.seconds(60)),
-      "send again what the successor has not confirmed")
+      "interval between retransmissions of updates that the successor has not acknowledged")
   }
 
   package func schema(in topology: Topology) -> Schema {

@@ -20,20 +20,22 @@ extension ChainMember {
     from before: InvariantState, to now: InvariantState
   ) -> String? {
     if now.applied < before.applied {
-      return "update \(before.applied) was followed by \(now.applied)"
+      return "the applied position went back from \(before.applied) to \(now.applied)"
     }
     if now.settled < before.settled {
-      return "it knew \(before.settled) to be settled, and then \(now.settled)"
+      return "the committed position went back from \(before.settled) to \(now.settled)"
     }
     return now.settled <= now.applied
-      ? nil : "settled \(now.settled) <= applied \(now.applied) does not hold"
+      ? nil : "committed \(now.settled) <= applied \(now.applied) does not hold"
   }
 
   package static func brokenInvariant(among running: [InvariantState]) -> String? {
     for (nearer, further) in zip(running, running.dropFirst())
     where nearer.applied < further.applied {
-      return "region \(further.place) of the chain has update \(further.applied), and region "
-        + "\(nearer.place) has \(nearer.applied)"
+      return """
+        region \(further.place) of the chain has update \(further.applied), but region \
+        \(nearer.place) has only \(nearer.applied)
+        """
     }
     return nil
   }

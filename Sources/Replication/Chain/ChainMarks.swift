@@ -2,9 +2,9 @@
 
 extension Chain {
   enum Mark: String, CaseIterable {
-    case waits = "an update arrives before the one that it follows"
-    case sendsAgain = "an update is sent again"
-    case asksTail = "a region asks the tail, since its key has an update under way"
+    case waits = "an update arrives out of order"
+    case sendsAgain = "an update is retransmitted"
+    case asksTail = "a read of a key with an update in flight goes to the tail"
   }
 
   package static var knobs: KeyValuePairs<String, [String]> { ["retry": ["100ms"]] }

@@ -52,8 +52,8 @@ package struct ChainMember: Replica, Hashable {
   package var isPrimary: Bool { isHead }
 
   package var unfinished: String? {
-    if isOut { return "has lost its disk, and a chain without a master is not repaired" }
-    return settled == applied ? nil : "has \(applied - settled) updates that are not settled"
+    if isOut { return "has lost its disk, and the chain has no master to repair it" }
+    return settled == applied ? nil : "has \(applied - settled) uncommitted updates"
   }
 
   package mutating func start(_ node: inout Node<ChainMessage>) {

@@ -71,7 +71,8 @@ import Simulation
 package struct CommitWait: Strategy {
   package static let name = "commit-wait"
   package static let summary =
-    "locks and two-phase commit over shards, in the order of timestamps that clocks vouch for"
+    "sharded transactions with locks and two-phase commit, ordered by timestamps with bounded "
+    + "clock uncertainty"
 
   /// What timestamps come from.
   package enum Clocks: String, Sendable, CaseIterable {
@@ -101,40 +102,43 @@ package struct CommitWait: Strategy {
 
   package init(_ options: inout Options) {
     shards = options.integer(
-      "shards", default: 3, in: 1...16, "how many groups the keys are split over")
+      "shards", default: 3, in: 1...16, "number of shards")
     clock = options.choice(
-      "clock", default: .interval, "intervals that contain the true time, or hybrid clocks")
+      "clock", default: .interval,
+      "timestamp source: intervals that contain the true time, or hybrid logical clocks")
     reads = options.choice(
-      "reads", default: .strong, "what reads without writes see: everything, or the past")
+      "reads", default: .strong,
+      "whether read-only transactions see the latest data or a stale snapshot")
     uncertainty = options.duration(
       "clock-uncertainty", default: .milliseconds(7), in: .zero...Duration.seconds(3_600),
-      "how far off a clock is believed to be at most")
+      "assumed upper bound on clock error")
     let waits = options.flag(
-      "commit-wait", default: true, "whether a commit waits until its timestamp is past")
+      "commit-wait", default: true, "whether a commit waits until its timestamp is in the past")
     self.waits = waits && clock == .interval
     let staleness = options.duration(
       "staleness", default: .seconds(10), in: .milliseconds(1)...Duration.seconds(3_600),
-      "with reads: stale, how old what they see is")
+      "with reads: stale, the age of the snapshot")
     self.staleness = reads == .stale ? staleness : .zero
     leaders = Self.leaders(&options)
     common = Raft(&options, reads: .index, certifies: nil, isGroup: true)
     variant = options.choice(
-      "variant", default: .sound, "the algorithm, or a known bug that somebody made of it")
+      "variant", default: .sound, "the correct algorithm (sound), or a version with a known bug")
     if clock == .hybrid, options.has("commit-wait") {
-      options.reject("commit-wait", "commit-wait: hybrid clocks wait for nothing")
+      options.reject("commit-wait", "commit-wait has no effect with clock: hybrid; remove it")
     }
     if reads != .stale, options.has("staleness") {
-      options.reject("staleness", "staleness means nothing unless reads are stale")
+      options.reject("staleness", "staleness has no effect without reads: stale")
     }
   }
 
   private static func leaders(_ options: inout Options) -> Leaders {
-    let about = "where shards are led: spread over the regions, anywhere, or a region"
+    let about = "placement of shard leaders: spread (over the regions), anywhere, or a region"
     guard let setting = options.setting("leaders", "spread, anywhere or a region", about) else {
       return .spread
     }
     guard case .scalar(let name, _) = setting.content else {
-      options.reject("leaders", "leaders: expected \(about), found \(setting.kind)")
+      options.reject(
+        "leaders", "leaders: expected spread, anywhere or a region, found \(setting.kind)")
       return .spread
     }
     switch name {

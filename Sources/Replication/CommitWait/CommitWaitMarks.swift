@@ -2,9 +2,9 @@
 
 extension CommitWait {
   enum Mark: String, CaseIterable {
-    case wounds = "an older transaction needs the locks of a younger one"
-    case inherits = "a new leader finds transactions that are prepared"
-    case waits = "a commit waits until its timestamp is past"
+    case wounds = "an older transaction wounds a younger one to take its locks"
+    case inherits = "a new leader inherits prepared transactions"
+    case waits = "a commit waits out the clock uncertainty"
     case moves = "a tablet moves to another shard"
   }
 

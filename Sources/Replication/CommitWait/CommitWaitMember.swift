@@ -322,21 +322,21 @@ extension CommitWait {
       for shard in shards {
         if let reason = shard.raft.unfinished { return "shard \(shard.number): \(reason)" }
         if let leadership = shard.leadership, !leadership.works.isEmpty {
-          return "shard \(shard.number): \(leadership.works.count) transactions are under way"
+          return "shard \(shard.number): \(leadership.works.count) transactions are in flight"
         }
         if let leadership = shard.leadership, !leadership.departures.isEmpty {
-          return "shard \(shard.number): \(leadership.departures.count) tablets are to leave"
+          return "shard \(shard.number): \(leadership.departures.count) tablets are waiting to move"
         }
         if let move = shard.moves.first(where: { $0.to != shard.number && !$0.isCleared }) {
-          return "shard \(shard.number): tablet \(move.tablet) moves to shard \(move.to)"
+          return "shard \(shard.number): tablet \(move.tablet) is moving to shard \(move.to)"
         }
         // What is not past for all, or not yet old enough to be read, would be missed.
         let age = wall.nanoseconds - Machine.newestChange(shard.shardStore)
         if age <= (plan.staleness + plan.uncertainty).nanoseconds {
-          return "shard \(shard.number): its newest change is not past"
+          return "shard \(shard.number): the latest commit timestamp is not yet in the past"
         }
       }
-      return asked.isEmpty ? nil : "\(asked.count) requests are open"
+      return asked.isEmpty ? nil : "\(asked.count) requests are pending"
     }
   }
 }

@@ -168,7 +168,14 @@ struct Gathering: Sendable, Hashable {
 
   /// The cells for whose holders a condition holds.
   func cells(where condition: (UInt64) -> Bool) -> [Cell] {
-    cells.indices.filter { condition(holders[$0]) }.map { cells[$0] }
+    var selected: [Cell] = []
+    // Neighbouring cells mostly have the same holders.
+    var last: (holders: UInt64, isSelected: Bool)?
+    for (index, holders) in holders.enumerated() {
+      if holders != last?.holders { last = (holders, condition(holders)) }
+      if last?.isSelected == true { selected.append(cells[index]) }
+    }
+    return selected
   }
 }
 

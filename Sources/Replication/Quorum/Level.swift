@@ -28,7 +28,7 @@ enum Level: Sendable, Hashable {
     _ name: String, _ options: inout Options, homes: Int, alsoSerial: Bool, _ about: String
   ) {
     let names = Name.allCases.filter { alsoSerial || $0 != .serial }.map(\.rawValue)
-    let about = "\(about): a number, or \(names.joined(separator: ", ")); default quorum"
+    let about = "\(about): a number, or \(names.joined(separator: ", ")) (default: quorum)"
     self = .named(.quorum)
     guard let setting = options.setting(name, "level", about) else { return }
     guard case .scalar(let text, _) = setting.content else {
@@ -38,7 +38,9 @@ enum Level: Sendable, Hashable {
     if let count = Int(text) {
       self = .count(count)
       if count < 1 { options.reject(name, "\(name): \(count) is out of range, 1 to \(homes)") }
-      if count > homes { options.reject(name, "\(name): \(count) is more than n, \(homes)") }
+      if count > homes {
+        options.reject(name, "\(name): \(count) is more than n, which is \(homes)")
+      }
     } else if names.contains(text), let level = Name(rawValue: text) {
       self = .named(level)
     } else {

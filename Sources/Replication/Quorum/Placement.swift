@@ -50,12 +50,13 @@ struct Placement: Sendable {
     let everywhere = options.topology.ids
     let setting = options.setting(
       "datacenters", "lists of regions",
-      "lists of regions: each list a data center, each of its regions a zone")
+      "data centers, each given as a list of regions that act as its zones")
     let centers = setting.map { Placement.centers($0, options) } ?? [everywhere]
     let smallest = max(1, centers.map(\.count).min() ?? 1)
     let replicas = options.integer(
       "n", default: smallest, in: 1...max(1, everywhere.count),
-      "regions that hold each key; with datacenters, in each of them")
+      "replication factor: the number of regions that store each key (per data center, with "
+        + "datacenters)")
     if replicas > smallest {
       options.reject("n", "n: \(replicas) is more than the \(smallest) regions of a data center")
     }
@@ -65,7 +66,8 @@ struct Placement: Sendable {
   private static func centers(_ setting: Setting, _ options: Options) -> [[Region.ID]] {
     let problems = options.problems
     guard case .list(let lists) = setting.content, !lists.isEmpty else {
-      problems.report(setting.mark, "datacenters: expected lists of regions, [[a, b], [c, d]]")
+      problems.report(
+        setting.mark, "datacenters: expected lists of regions, such as [[a, b], [c, d]]")
       return []
     }
     var seen: Set<Region.ID> = []
@@ -85,7 +87,8 @@ struct Placement: Sendable {
           return nil
         }
         if !seen.insert(region).inserted {
-          problems.report(name.mark, "datacenters: \(text) is in two of them")
+          problems.report(
+            name.mark, "datacenters: \(text) is in two data centers; list each region once")
           return nil
         }
         return region
@@ -94,7 +97,8 @@ struct Placement: Sendable {
     let missing = options.topology.ids.filter { !seen.contains($0) }
     if !missing.isEmpty {
       let names = missing.map { options.topology.name(of: $0) }.joined(separator: ", ")
-      problems.report(setting.mark, "datacenters: \(names) is in none of them")
+      problems.report(
+        setting.mark, "datacenters: no data center contains \(names); list every region")
     }
     return centers.allSatisfy { !$0.isEmpty } ? centers : []
   }

@@ -61,7 +61,8 @@ import Simulation
 package struct Quorum: Strategy {
   package static let name = "quorum"
   package static let summary =
-    "leaderless N / R / W: last writer wins, siblings, linearizable registers, compare-and-set"
+    "leaderless N / R / W quorums: last-writer-wins, siblings, linearizable registers, "
+    + "compare-and-set"
 
   let placement: Placement
   let read: Level
@@ -116,55 +117,65 @@ package struct Quorum: Strategy {
     let hasConsensus =
       options.choice(
         "compare-and-set", default: Consensus.none,
-        "paxos: compare-and-set and counters by consensus on each key") == .paxos
+        "paxos enables compare-and-set and counters, using consensus per key") == .paxos
     self.hasConsensus = hasConsensus
     read = Level(
-      "r", &options, homes: homes, alsoSerial: true, "regions that answer a read")
+      "r", &options, homes: homes, alsoSerial: true, "replicas that must answer a read")
     write = Level(
       "w", &options, homes: homes, alsoSerial: false,
-      "regions that hold a write before it is acknowledged")
+      "replicas that must store a write before it is acknowledged")
     serialLevel = options.choice(
-      "serial-level", default: .serial, "whose majority decides on compare-and-set")
+      "serial-level", default: .serial,
+      "whether compare-and-set needs a majority of all replicas or of the local data center")
     isLinearizable = options.flag(
       "linearizable", default: false,
-      "two phases (ABD): no clocks, linearizable registers; with compare-and-set all by consensus")
+      "whether registers are linearizable, using the two-phase ABD protocol without clocks; "
+        + "with compare-and-set, all operations use consensus")
     let writesBack = options.flag(
       "write-back", default: true,
-      "a linearizable read spreads what it found before it answers (unsafe without)")
+      "whether a linearizable read writes its value back to a quorum before it returns (false "
+        + "is unsafe)")
     self.writesBack = isLinearizable && writesBack
     conflicts = options.choice(
       "conflicts", default: .lastWriterWins,
-      "what becomes of concurrent writes; siblings stay until a write that has seen them")
+      "conflict resolution for concurrent writes; siblings are retained until a later write "
+        + "supersedes them")
     context = options.choice(
       "context", default: .client,
-      "what a write replaces among siblings: what its client, or its coordinator, has seen")
+      "the causal context of a write, which determines the siblings it replaces: the client's "
+        + "or the coordinator's")
     clock = options.choice(
       "clock", default: .wall,
-      "timestamps for the last writer: wall takes the clock as it is, hybrid respects what was seen"
+      "timestamp source for last-writer-wins: wall clock, or hybrid logical clock (respects "
+        + "causality)"
     )
     repairsReads = options.flag(
-      "read-repair", default: true, "a read brings stale regions up to date")
+      "read-repair", default: true, "whether reads repair stale replicas")
     handsOffHints = options.flag(
-      "hinted-handoff", default: true, "keep writes for regions that do not answer")
+      "hinted-handoff", default: true,
+      "whether writes for unreachable replicas are stored as hints and delivered later")
     hintLifetime = options.duration(
-      "hint-ttl", default: .seconds(3 * 3600), "hints that are older are thrown away")
+      "hint-ttl", default: .seconds(3 * 3600), "how long a hint is retained")
     isSloppy = options.flag(
-      "sloppy", default: false, "other regions stand in for homes that do not answer")
+      "sloppy", default: false,
+      "whether other regions substitute for unreachable replicas (sloppy quorum)")
     antiEntropyEvery = options.duration(
-      "anti-entropy", default: .zero, "how often regions compare Merkle trees; 0s is never")
+      "anti-entropy", default: .zero, "interval between Merkle tree comparisons; 0s disables them")
     resubmission = options.choice(
       "resubmit", default: .onceOnly,
-      "how compare-and-set is tried again; blind does not look whether it is done (unsafe)")
+      "how compare-and-set is retried; blind does not check whether an earlier attempt "
+        + "succeeded (unsafe)")
     let meaning = options.choice(
       "on-timeout", default: TimeoutMeaning.unknown,
-      "what a client hears when w was not reached in time; failed may be untrue (unsafe)")
+      "the outcome reported when a write does not reach w replicas in time; failed is unsafe, "
+        + "because the write may still take effect")
     outcomeOfTimeout = meaning == .failed ? .fail(.notServing) : .info
     retryEvery = options.duration(
       "retry", default: .milliseconds(500), in: .milliseconds(1)...(.seconds(60)),
-      "send again what was not answered")
+      "interval between retransmissions of unanswered messages")
     patience = options.duration(
       "patience", default: .seconds(2), in: .milliseconds(1)...(.seconds(600)),
-      "how long a coordinator tries before it gives up")
+      "how long a coordinator waits for a quorum")
     rejectWhatDoesNotGoTogether(options)
     options.needs("write-back", isLinearizable, "linearizable: true")
     options.needs("context", conflicts == .siblings, "conflicts: siblings")
@@ -179,23 +190,26 @@ package struct Quorum: Strategy {
     }
     let hasOneCenter = placement.datacenters.count == 1
     let isEverywhere = placement.datacenters.allSatisfy { $0.count == placement.replicas }
-    need("r", read.isLocal && !options.has("datacenters"), "datacenters: for a local level")
-    need("w", write.isLocal && !options.has("datacenters"), "datacenters: for a local level")
-    need("r", read == .named(.serial) && !hasConsensus, "compare-and-set: paxos for serial")
-    need("sloppy", isSloppy && isEverywhere, "regions that are no homes: n below their number")
+    need("r", read.isLocal && !options.has("datacenters"), "datacenters: to use a local level")
+    need("w", write.isLocal && !options.has("datacenters"), "datacenters: to use a local level")
+    need(
+      "r", read == .named(.serial) && !hasConsensus,
+      "compare-and-set: paxos to use the serial level")
+    need("sloppy", isSloppy && isEverywhere, "spare regions; set n below the number of regions")
     need("sloppy", isSloppy && !handsOffHints, "hinted-handoff: true")
     guard !options.topology.regions.isEmpty else { return }
     if isLinearizable {
-      need("linearizable", !quorumsMeet, "r + w > n: every read must meet every write")
+      need("linearizable", !quorumsMeet, "r + w > n, so that read and write quorums overlap")
       let isSplit = hasConsensus && serialLevel == .localSerial && !hasOneCenter
       need("linearizable", isSplit, "serial-level: serial, or one data center")
     }
     if conflicts == .siblings {
-      need("conflicts", isLinearizable, "linearizable: false for siblings")
-      need("conflicts", hasConsensus, "compare-and-set: none for siblings")
+      need("conflicts", isLinearizable, "linearizable: false to use siblings")
+      need("conflicts", hasConsensus, "compare-and-set: none to use siblings")
       need(
         "conflicts", !isEverywhere,
-        "n to be all regions for siblings: coordinators number writes in their own copies")
+        "n equal to the number of regions to use siblings, because each coordinator numbers "
+          + "writes in its own replica")
     }
   }
 

@@ -56,7 +56,7 @@ extension QuorumReplica {
     }
     guard !unlike.isEmpty else { return nil }
     let names = unlike.map { topology.name(of: $0) }.joined(separator: ", ")
-    return "not known to be alike: \(names)"
+    return "has not confirmed that it is in sync with \(names)"
   }
 
   mutating func startAntiEntropy(_ node: inout Node<QuorumMessage>) {

@@ -11,10 +11,10 @@ extension QuorumReplica {
 
   package static func brokenInvariant(from before: Counters, to now: Counters) -> String? {
     if now.version < before.version {
-      return "after version \(before.version) it counts from \(now.version)"
+      return "the version counter went back from \(before.version) to \(now.version)"
     }
     if now.operation < before.operation {
-      return "after operation \(before.operation) it counts from \(now.operation)"
+      return "the operation counter went back from \(before.operation) to \(now.operation)"
     }
     return nil
   }

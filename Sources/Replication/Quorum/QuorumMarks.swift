@@ -2,12 +2,12 @@
 
 extension Quorum {
   enum Mark: String, CaseIterable {
-    case repairs = "a read brings a region up to date"
-    case keepsHint = "a region keeps a write for another that does not answer"
-    case standsIn = "a region takes the place of one that is down"
-    case findsDifference = "two regions compare their trees and differ"
-    case losesBallot = "an operation gives way to another on its key"
-    case finishesOther = "an operation first finishes what another has begun"
+    case repairs = "a read repairs a stale replica"
+    case keepsHint = "a region stores a hint for an unresponsive replica"
+    case standsIn = "a stand-in replaces a replica that is down"
+    case findsDifference = "anti-entropy finds differing Merkle trees"
+    case losesBallot = "a Paxos proposal loses to a higher ballot"
+    case finishesOther = "a Paxos proposer completes an earlier proposal"
   }
 
   package static var knobs: KeyValuePairs<String, [String]> { ["retry": ["100ms"]] }

@@ -57,7 +57,7 @@ package struct QuorumReplica: Replica, Hashable {
 
   package var unfinished: String? {
     let operations = pending.count + proposals.count
-    if operations > 0 { return "\(operations) operations in hand" }
+    if operations > 0 { return "\(operations) operations are in flight" }
     if hints.count > 0 { return "\(hints.count) hints to hand off" }
     return notKnownAlike
   }

@@ -86,7 +86,8 @@ import Simulation
 /// A replicated log with elected leaders.
 package struct Raft: Strategy {
   package static let name = "raft"
-  package static let summary = "an elected leader orders everything in a log that a majority keeps"
+  package static let summary =
+    "an elected leader orders all writes in a log that is replicated to a majority"
 
   /// What a read has to wait for.
   package enum Reads: String, Sendable, CaseIterable { case log, index, lease, leader, local }
@@ -123,8 +124,11 @@ package struct Raft: Strategy {
   package init(_ options: inout Options) {
     let reads = options.choice(
       "reads", default: Reads.index,
-      "what a read waits for: its place in the log, word that the leader leads, its lease, the"
-        + " leader, nothing")
+      """
+      how reads are served. log: as a log entry. index: after the leader confirms its \
+      leadership (ReadIndex). lease: under the leader's lease. leader: by the leader, \
+      unconfirmed. local: by the client's region
+      """)
     self.init(&options, reads: reads, certifies: nil)
   }
 
@@ -137,56 +141,65 @@ package struct Raft: Strategy {
     machine = nil
     heartbeat = options.duration(
       "heartbeat", default: .milliseconds(100), in: .milliseconds(1)...Duration.seconds(600),
-      "how often a leader sends when there is nothing to send, and retransmits")
+      "interval between the leader's heartbeats and retransmissions")
     electionTimeout = options.duration(
       "election-timeout", default: .seconds(1), in: .milliseconds(2)...Duration.seconds(3_600),
-      "how long members wait for a leader, at least; twice that at most")
+      "minimum election timeout; the actual timeout is random, up to twice this value")
     preVote = options.flag(
-      "pre-vote", default: true, "whether a candidate first asks whether it would be elected")
+      "pre-vote", default: true,
+      "whether a candidate checks that it could win before it starts an election (PreVote)")
     checkQuorum = options.flag(
       "check-quorum", default: true,
-      "whether a leader without a majority steps down, and members with a leader elect no other")
+      "whether a leader steps down when it loses its majority, and followers with a live leader "
+        + "refuse to vote (CheckQuorum)")
     deduplicate =
       isGroup
       || options.flag(
-        "deduplicate", default: true, "whether a write that was asked for twice happens once")
+        "deduplicate", default: true, "whether a retried write is applied only once")
     preferred = isGroup ? nil : Self.preferred(&options)
     members = Self.members(&options)
     witness = isGroup || certifies != nil ? nil : options.witness()
     requestTimeout = options.duration(
       "request-timeout", default: .seconds(5), in: .milliseconds(1)...Duration.seconds(3_600),
-      "how long a region tries to have a client's request served")
+      "how long a region keeps trying to serve a client's request")
     batch = options.integer(
       "batch", default: 100, in: 1...100_000,
-      "the most rows of the log in one message")
+      "maximum number of log entries in one message")
     snapshotRows = options.integer(
       "snapshot-rows", default: 1_000, in: 1...1_000_000,
-      "the most rows of a snapshot in one message; up to \(StateTransfer.window) are in flight")
+      "maximum number of snapshot rows in one message; up to \(StateTransfer.window) messages "
+        + "are in flight")
     retain = options.integer(
       "retain", default: 1_000, in: 1...10_000_000,
-      "how many entries a region keeps that it has carried out; up to twice as many")
+      "number of applied log entries that a region retains; the log grows to twice this size")
     rebuildsBeforeVoting =
       isGroup
       || options.flag(
         "rebuild-before-voting", default: true,
-        "whether a region that lost its disk votes and counts only once it has everything again")
+        "whether a region that lost its disk must catch up before it votes or counts towards a "
+          + "majority")
     variant =
       isGroup
       ? .sound
       : options.choice(
-        "variant", default: .sound, "the algorithm, or a known bug that somebody made of it")
+        "variant", default: .sound, "the correct algorithm (sound), or a version with a known bug")
     rules = variant.rules
     if electionTimeout < heartbeat * 2 {
       options.reject(
         "election-timeout",
-        "election-timeout: \(electionTimeout) is less than two heartbeats of \(heartbeat)")
+        """
+        election-timeout: \(electionTimeout) is less than two heartbeats of \(heartbeat); \
+        raise election-timeout or lower heartbeat
+        """)
     }
     if witness != nil, witness == preferred {
-      options.reject("witness", "witness: it has no data and cannot be preferred as the leader")
+      options.reject(
+        "witness",
+        "witness: a witness has no data and cannot be the preferred leader; choose another region")
     }
     if reads == .lease, !checkQuorum {
       options.reject(
-        "reads", "reads: a lease is worth nothing with check-quorum: false")
+        "reads", "reads: lease is unsafe with check-quorum: false; set check-quorum: true")
     }
   }
 
@@ -198,13 +211,13 @@ package struct Raft: Strategy {
   }
 
   private static func preferred(_ options: inout Options) -> Region.ID? {
-    let about = "the region that should lead; otherwise any does"
+    let about = "the preferred leader (default: any region)"
     return options.setting("preferred", "a region", about).flatMap { options.region($0) }
   }
 
   private static func members(_ options: inout Options) -> Members {
     let everybody = Members(options.topology.ids)
-    let about = "the regions that vote at the beginning; otherwise all"
+    let about = "the initial voting members (default: all regions)"
     guard let setting = options.setting("members", "a list of regions", about) else {
       return everybody
     }

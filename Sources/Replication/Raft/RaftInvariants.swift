@@ -27,12 +27,12 @@ extension Raft.Member {
     from before: InvariantState, to now: InvariantState
   ) -> String? {
     guard now.isSound else { return nil }
-    if now.term < before.term { return "term \(before.term) was followed by \(now.term)" }
+    if now.term < before.term { return "the term went back from \(before.term) to \(now.term)" }
     if now.term == before.term, let vote = before.vote, now.vote != vote {
-      return "it voted twice in term \(now.term)"
+      return "the region voted twice in term \(now.term)"
     }
     if now.commit < before.commit {
-      return "it knew \(before.commit) to be committed, and then \(now.commit)"
+      return "the commit index went back from \(before.commit) to \(now.commit)"
     }
     let log = now.log
     guard log.base.index <= now.applied, now.applied <= now.commit, now.commit <= log.last else {
@@ -40,10 +40,12 @@ extension Raft.Member {
         + "<= last \(log.last) does not hold"
     }
     guard now.role == .leader else { return nil }
-    if now.vote != now.me { return "it leads term \(now.term) without a vote for itself" }
+    if now.vote != now.me {
+      return "the region leads term \(now.term) without having voted for itself"
+    }
     // Leader Append-Only.
     let isSameReign = before.role == .leader && before.term == now.term
-    return isSameReign && log.last < before.log.last ? "a leader cut its own log" : nil
+    return isSameReign && log.last < before.log.last ? "a leader truncated its own log" : nil
   }
 
   package static func brokenInvariant(among running: [InvariantState]) -> String? {
@@ -59,8 +61,10 @@ extension Raft.Member {
         if let term = one.log.term(at: index), let second = other.log.term(at: index),
           term != second
         {
-          return "\(one.name) and \(other.name) have different entries \(index) committed: of "
-            + "terms \(term) and \(second)"
+          return """
+            \(one.name) and \(other.name) committed different entries at index \(index), from \
+            terms \(term) and \(second)
+            """
         }
       }
     }

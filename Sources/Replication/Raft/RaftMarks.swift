@@ -4,15 +4,15 @@
 extension Raft {
   enum Mark: String, CaseIterable {
     case splitsVote = "an election ends without a leader"
-    case losesMajority = "a leader steps down because no majority answers"
-    case truncates = "a region throws away entries that another leader replaced"
+    case losesMajority = "a leader steps down after losing its majority"
+    case truncates = "a follower truncates conflicting log entries"
     case commitsEarlierTerm = "a leader commits entries of an earlier term"
-    case installsState = "a region gets the whole state, since the entries that it lacks are gone"
-    case deduplicates = "the log has a request twice"
-    case handsOver = "a leader hands over to another region"
-    case changesMembers = "the members change"
-    case rebuilds = "a region whose disk was damaged has everything again"
-    case aborts = "a transaction aborts, since what it depends on has changed"
+    case installsState = "a lagging follower installs a snapshot"
+    case deduplicates = "a duplicate request in the log is skipped"
+    case handsOver = "a leader transfers its leadership"
+    case changesMembers = "the membership changes"
+    case rebuilds = "a region rebuilds a damaged disk"
+    case aborts = "a transaction aborts on a conflict"
   }
 
   package static var knobs: KeyValuePairs<String, [String]> {

@@ -172,13 +172,13 @@ extension Raft {
 
     package var unfinished: String? {
       switch role {
-      case .candidate, .preCandidate: return "stands for election in term \(term)"
+      case .candidate, .preCandidate: return "is a candidate in term \(term)"
       case .follower:
         if let snapshotProgress { return snapshotProgress }
-        if rebuilds != 0 { return "rebuilds what its disk lost" }
-        guard leader != nil else { return "hears no leader" }
-        if applied < commit { return "has carried out \(applied) of \(commit)" }
-        return pending.isEmpty ? nil : "\(pending.count) requests are open"
+        if rebuilds != 0 { return "is still rebuilding its lost data" }
+        guard leader != nil else { return "has no contact with a leader" }
+        if applied < commit { return "has applied \(applied) of \(commit) entries" }
+        return pending.isEmpty ? nil : "\(pending.count) requests are pending"
       case .leader: return unfinishedReign
       }
     }

@@ -259,18 +259,22 @@ extension Raft.Member {
   }
 
   var unfinishedReign: String? {
-    if commit < log.last { return "has committed \(commit) of \(log.last)" }
-    if !pending.isEmpty { return "\(pending.count) requests are open" }
+    if commit < log.last { return "has committed \(commit) of \(log.last) entries" }
+    if !pending.isEmpty { return "\(pending.count) requests are pending" }
     if let successor = leaderState.successor {
-      return "hands over to \(topology.name(of: successor))"
+      return "is transferring leadership to \(topology.name(of: successor))"
     }
     if !leaderState.changes.isEmpty {
-      return "has \(leaderState.changes.count) changes of members to make"
+      return "has \(leaderState.changes.count) pending membership changes"
     }
-    if let heir = heirs.first { return "is to hand over to \(topology.name(of: heir))" }
+    if let heir = heirs.first {
+      return "has a pending leadership transfer to \(topology.name(of: heir))"
+    }
     for region in topology.ids where region != me {
       let known = leaderState.progress[region.index].commit
-      if known < commit { return "\(topology.name(of: region)) knows \(known) of \(commit)" }
+      if known < commit {
+        return "\(topology.name(of: region)) has learned commit index \(known) of \(commit)"
+      }
     }
     return nil
   }

@@ -212,7 +212,7 @@ extension World {
     guard waiting >= Server.flood else { return }
     blame(
       region, on: "its queue",
-      "has \(waiting) messages waiting, more than it will ever work through; the run ended here")
+      "has \(waiting) queued messages, more than it can ever process; the run was stopped")
     isFlooded = true
   }
 
@@ -325,7 +325,7 @@ extension World {
         checksInvariants = false
       }
     } catch {
-      faults.defects.append("\(topology.regions[region]): did not recover: \(error)")
+      faults.defects.append("\(topology.regions[region]): failed to recover: \(error)")
       return
     }
     start(region)

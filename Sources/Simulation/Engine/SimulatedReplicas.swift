@@ -35,13 +35,13 @@ extension ReplicaHost {
         inspect(&seen, &world) { _ in "timer \(input.payload)" }
       case .start:
         take { $0.start(&$1) }
-        inspect(&seen, &world) { _ in "its start" }
+        inspect(&seen, &world) { _ in "startup" }
       case .command:
         guard let command = Command(rawValue: input.payload) else { continue }
         take { $0.handle(command, &$1) }
         if node.ignoresOrders { world.ignoresOrders = true }
         if command == .failOver, !node.succession.isEmpty { world.wasForced = true }
-        inspect(&seen, &world) { _ in "the order \(command)" }
+        inspect(&seen, &world) { _ in "the command \(command)" }
       }
     }
     let wrote = store.commit()
@@ -83,7 +83,7 @@ extension ReplicaHost {
     }
     if world.checksInvariants, let state = replica?.ask({ $0.invariantState }) {
       if let before = invariantState, let broken = Member.brokenInvariant(from: before, to: state) {
-        world.blame(region, on: input(node.topology), "breaks an invariant: \(broken)")
+        world.blame(region, on: input(node.topology), "violates an invariant: \(broken)")
       }
       invariantState = state
     }
@@ -194,7 +194,7 @@ extension ReplicaHost {
         running = hosts.indices.compactMap { hosts[$0].invariantState }
       }
       if let broken = Member.brokenInvariant(among: running) {
-        world.blame(region, on: "its last batch", "breaks an invariant: \(broken)")
+        world.blame(region, on: "its last batch", "violates an invariant: \(broken)")
       }
     }
     if world.endBatch(region, inputs: inputs, wrote: wrote, isPrimary: isPrimary(region)) {

@@ -67,18 +67,18 @@ extension World {
   ) -> String? {
     let place = request.place
     guard entrusted.indices.contains(place), entrusted[place].client == request.client else {
-      return "answers a request that nobody sent"
+      return "replies to a request that no client sent"
     }
     guard entrusted[place].region == UInt8(truncatingIfNeeded: region) else {
       if askedToo[request.number, default: 0] >> region & 1 == 1 { return nil }
       let other = topology.regions[Int(entrusted[place].region)]
-      return "answers a request that went to \(other)"
+      return "replies to a request that was sent to \(other)"
     }
     let life = entrusted[place].incarnation
-    if life == 0 { return "answers a request that it never got" }
+    if life == 0 { return "replies to a request that it never received" }
     // A replica that has come back may know of requests from before: what it told then it cannot know.
     guard life == servers[region].incarnation else { return nil }
-    guard entrusted[place].due > 0 else { return "answers a request twice" }
+    guard entrusted[place].due > 0 else { return "replies to a request twice" }
     entrusted[place].due -= 1
     return nil
   }

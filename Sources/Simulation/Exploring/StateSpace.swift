@@ -49,9 +49,9 @@ where Kind.Member: Hashable {
   @inlinable func explore() -> Exploration {
     if plan.isInterrupted() { return Exploration(.interrupted) }
     guard let first = beginning() else {
-      return Exploration(.defect("its regions do not come to rest before the clients begin"))
+      return Exploration(.defect("the regions do not quiesce before the clients start"))
     }
-    if let slip { return Exploration(.defect("before the clients begin, \(slip)")) }
+    if let slip { return Exploration(.defect("before the clients start, \(slip)")) }
     if let schedule = plan.schedule { return follow(schedule, from: first) }
     var exploration = plan.walks.map { walk(from: first, $0) } ?? searchBreadthFirst(from: first)
     exploration.marks = Set(hosts.flatMap { $0.pointer.pointee.node.marks.keys })

@@ -80,6 +80,7 @@ extension StateSpace {
     return Transition(
       to: MachineState(region, replica, store.tables, alarms, host.pointee.node.random),
       sent: sent, replies: host.pointee.node.replies.isEmpty ? [] : host.pointee.node.replies,
-      slip: broken.map { "it breaks an invariant: \($0)" } ?? host.pointee.node.slips.first)
+      slip: broken.map { "the strategy violates an invariant: \($0)" }
+        ?? host.pointee.node.slips.first)
   }
 }

@@ -35,8 +35,8 @@ extension DiskDamaging {
 package struct BitRot: DiskDamaging {
   package static let name = "bit-rot"
   package static let summary =
-    "A region's server loses power and comes back with an empty disk, as the old one was damaged; `for` is"
-    + " how long it is down"
+    "Disk corruption: a region's server loses power and restarts with an empty disk; `for` is "
+    + "the downtime"
   package static let example = "{at: 10s, for: 2s, bit-rot: us}"
   package static let damage = DiskDamage.flippedBit
   package let choice: RegionChoice
@@ -47,7 +47,8 @@ package struct BitRot: DiskDamaging {
 package struct MisdirectedWrite: DiskDamaging {
   package static let name = "misdirected-write"
   package static let summary =
-    "The same after a write that went to the wrong place on the disk, over something else"
+    "A misdirected write corrupts a region's disk, and the server restarts with an empty disk; "
+    + "`for` is the downtime"
   package static let example = "{at: 10s, for: 2s, misdirected-write: us}"
   package static let damage = DiskDamage.misdirectedWrite
   package let choice: RegionChoice

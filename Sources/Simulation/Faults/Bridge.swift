@@ -4,7 +4,8 @@
 /// Two halves joined by one region.
 package struct Bridge: Fault {
   package static let name = "bridge"
-  package static let summary = "Two halves, joined only through one region"
+  package static let summary =
+    "Partitions the regions into two halves that are connected only through one region"
   package static let example = "{at: 10s, for: 20s, bridge: any}"
 
   let choice: RegionChoice

@@ -13,16 +13,16 @@ package struct ClockDrift: Fault {
   package init(_ options: inout Options) {
     choice = options.regions(
       Self.name, or: [.any, .all, .primary, .minority], many: true, Self.summary)
-    let about = "how much too fast; negative is too slow"
-    guard let setting = options.setting("rate", "deviation such as 200ppm", about) else {
-      options.reject(Self.name, "clock-drift: how much? Add rate: such as rate: 200ppm")
+    let about = "drift rate; positive is fast, negative is slow"
+    guard let setting = options.setting("rate", "a drift rate such as 200ppm", about) else {
+      options.reject(Self.name, "clock-drift: rate is missing; add it, such as rate: 200ppm")
       rate = .never
       return
     }
     let rate = Quantity.signedRatio(setting, "rate", options.problems)
     self.rate = rate ?? .never
     if let rate, rate == .never || rate < .percent(-90) || rate > .percent(900) {
-      options.reject("rate", "rate: must not be zero and lie between -90% and 900%")
+      options.reject("rate", "rate: must be between -90% and 900%, and not zero")
     }
   }
 

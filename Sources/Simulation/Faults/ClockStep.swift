@@ -4,7 +4,8 @@
 /// Wall clocks set wrong.
 package struct ClockStep: Fault {
   package static let name = "clock-step"
-  package static let summary = "Sets a region's wall clock wrong, and back at the end"
+  package static let summary =
+    "Steps a region's wall clock by an offset, and steps it back when the fault ends"
   package static let example = "{at: 10s, for: 20s, clock-step: any, by: -300ms}"
 
   let choice: RegionChoice
@@ -16,11 +17,11 @@ package struct ClockStep: Fault {
     let longest = Duration.longest
     offset = options.duration(
       "by", default: .zero, in: (.zero - longest)...longest,
-      "how far; negative sets it back")
+      "the offset; a negative value sets the clock back")
     if !options.has("by") {
-      options.reject(Self.name, "clock-step: by how much? Add by: such as by: -300ms")
+      options.reject(Self.name, "clock-step: by is missing; add it, such as by: -300ms")
     } else if offset == .zero {
-      options.reject("by", "by: a step of nothing has no effect")
+      options.reject("by", "by: a step of zero has no effect; use a non-zero duration")
     }
   }
 

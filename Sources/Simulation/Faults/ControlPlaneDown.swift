@@ -5,7 +5,8 @@
 /// A region in which nothing can be ordered.
 package struct ControlPlaneDown: Fault {
   package static let name = "control-plane-down"
-  package static let summary = "Nobody takes orders for a region's replicas; those that run go on"
+  package static let summary =
+    "A region's control plane is down: running replicas continue, but scaling is impossible"
   package static let example = "{at: 10s, for: 60s, control-plane-down: us}"
   package static let needsCapacity = true
 

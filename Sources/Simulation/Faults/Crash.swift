@@ -4,7 +4,7 @@
 /// Servers lose power and come back.
 package struct Crash: Fault {
   package static let name = "crash"
-  package static let summary = "A region's server loses power; `for` is how long it is down"
+  package static let summary = "A region's server loses power; `for` is the downtime"
   package static let example = "{every: 5s, for: 2s, crash: any}"
   package static let concernsChecks = true
 

@@ -6,7 +6,8 @@
 package struct CutAfterMessage: Fault {
   package static let name = "cut-after"
   package static let summary =
-    "After the n-th message whose label begins so, nothing leaves its sender, or its receiver"
+    "After the Nth message whose label starts with the given words, drops all packets from its "
+    + "sender or its receiver"
   package static let example = "{at: 10s, cut-after: append, nth: 3, silence: sender, lasts: 2s}"
 
   enum End: String, CaseIterable { case sender, receiver }
@@ -25,20 +26,26 @@ package struct CutAfterMessage: Fault {
     kind = MessageKind(label: label ?? "")
     if let label, label.isEmpty || kind.words != label {
       options.reject(
-        Self.name, "cut-after: expected up to three words that begin a label, without its numbers")
+        Self.name,
+        "cut-after: expected the first one to three words of a message label, without numbers")
     }
     nth = options.integer(
-      "nth", default: 1, in: 1...1_000_000, "which of them; a broadcast is one for each receiver")
-    end = options.choice("silence", default: End.sender, "whose packets are lost from then on")
+      "nth", default: 1, in: 1...1_000_000,
+      "which matching message triggers the fault; a broadcast counts once per receiver")
+    end = options.choice(
+      "silence", default: End.sender,
+      "whether the sender's or the receiver's outgoing packets are dropped")
     lasts = options.duration(
       "lasts", in: .microseconds(1)...Duration.longest,
-      "for how long; at and for say when it waits for the message, and it ends with them")
+      "how long packets are dropped; at and for set the window for the trigger, and the fault "
+        + "ends with that window")
     repeats = options.flag(
       "repeat", default: false,
-      "whether each later message of this kind moves the cut to its own sender or receiver")
+      "whether each later matching message moves the fault to its own sender or receiver")
     grace = options.integer(
       "grace", default: 0, in: 0...1_000_000,
-      "the region first sends up to this many more messages; the number is random, and often small")
+      "maximum number of further messages that the region sends first; the actual number is "
+        + "random and often small")
     options.needs(2, Self.name)
   }
 

@@ -3,7 +3,8 @@
 /// Clients cut from their region.
 package struct CutClients: Fault {
   package static let name = "cut-clients"
-  package static let summary = "Cuts a region's clients from it; the other regions still reach it"
+  package static let summary =
+    "Partitions a region from its clients; the other regions can still reach it"
   package static let example = "{at: 10s, for: 20s, cut-clients: us}"
   package static let concernsChecks = true
 

@@ -5,7 +5,8 @@
 package struct FailedSyncs: Fault {
   package static let name = "fail-syncs"
   package static let summary =
-    "Syncs of a region's disk end in an error: its server stops at the next, until the disk is well"
+    "Disk syncs fail in a region: its server stops at the next sync and stays down until the "
+    + "fault ends"
   package static let example = "{at: 10s, for: 20s, fail-syncs: us}"
   package static let concernsChecks = true
 

@@ -4,7 +4,8 @@
 /// An operator's order to take over from a primary that hands over.
 package struct SwitchOver: OperatorOrder {
   package static let name = "switch-over"
-  package static let summary = "An operator moves the primary to a region, as planned"
+  package static let summary =
+    "An operator performs a planned switchover of the primary to a region"
   package static let example = "{at: 15s, switch-over: eu}"
   package static let command = Command.switchOver
   package let order: OrderToRegion
@@ -14,7 +15,7 @@ package struct SwitchOver: OperatorOrder {
 /// An operator's order to take over at once.
 package struct FailOver: OperatorOrder {
   package static let name = "fail-over"
-  package static let summary = "An operator forces a region to become the primary, whatever is lost"
+  package static let summary = "An operator forces a failover to a region, even if writes are lost"
   package static let example = "{at: 15s, fail-over: eu}"
   package static let command = Command.failOver
   package let order: OrderToRegion

@@ -4,7 +4,7 @@
 /// A partition that comes and goes.
 package struct Flapping: Fault {
   package static let name = "flap"
-  package static let summary = "Cuts and heals the links between groups again and again"
+  package static let summary = "Repeatedly partitions and heals the links between groups of regions"
   package static let example = "{at: 10s, for: 20s, flap: [[eu], [us, asia]], period: 2s}"
 
   let split: Split
@@ -14,7 +14,7 @@ package struct Flapping: Fault {
     split = options.split(Self.name, Self.summary)
     period = options.duration(
       "period", default: .seconds(2), in: .milliseconds(100)...(.seconds(3600)),
-      "from one cut to the next; cut for the first half of it")
+      "length of one cycle; the links are down for the first half")
   }
 
   package func actions(

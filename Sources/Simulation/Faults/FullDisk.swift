@@ -5,7 +5,8 @@
 package struct FullDisk: Fault {
   package static let name = "full-disk"
   package static let summary =
-    "A region's disk has no room: its server stops at the next write, until there is some"
+    "A region's disk is full: its server stops at the next write and stays down until the fault "
+    + "ends"
   package static let example = "{at: 10s, for: 20s, full-disk: us}"
   package static let concernsChecks = true
 

@@ -4,7 +4,8 @@
 /// Regions cut from all others.
 package struct Isolation: Fault {
   package static let name = "isolate"
-  package static let summary = "Cuts a region from all others; its clients still reach it"
+  package static let summary =
+    "Isolates a region from all other regions; its clients can still reach it"
   package static let example = "{at: 10s, for: 20s, isolate: primary}"
 
   let choice: RegionChoice

@@ -6,7 +6,8 @@
 package struct LostSyncs: Fault {
   package static let name = "lose-syncs"
   package static let summary =
-    "A region's disk says that it has kept what it has not; a crash meanwhile shows it"
+    "A region's disk acknowledges syncs without persisting the data, so a crash during the "
+    + "fault loses writes"
   package static let example = "{at: 10s, for: 20s, lose-syncs: us}"
 
   let choice: RegionChoice

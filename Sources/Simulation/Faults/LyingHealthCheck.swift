@@ -6,7 +6,7 @@
 package struct LyingHealthCheck: Fault {
   package static let name = "health-check-lies"
   package static let summary =
-    "Health checks of a region report what `says` says, whatever they find"
+    "Health checks of a region report the status in `says`, regardless of its real health"
   package static let example = "{at: 10s, for: 60s, health-check-lies: us, says: healthy}"
   package static let needsTraffic = true
   package static let concernsChecks = true
@@ -19,7 +19,7 @@ package struct LyingHealthCheck: Fault {
 
   package init(_ options: inout Options) {
     choice = options.regions(Self.name, or: [.any, .all], Self.summary)
-    report = options.choice("says", default: .healthy, "what the checks report")
+    report = options.choice("says", default: .healthy, "the status that the health checks report")
   }
 
   package func actions(

@@ -6,14 +6,17 @@
 /// Overlapping majorities.
 package struct MajoritiesRing: Fault {
   package static let name = "ring"
-  package static let summary = "Each region hears a different majority (overlapping majorities)"
+  package static let summary =
+    "Partitions the regions so that each sees a different majority (overlapping majorities)"
   package static let example = "{at: 10s, for: 20s, ring: true}"
 
   let isOn: Bool
 
   package init(_ options: inout Options) {
     isOn = options.flag(Self.name, default: true, Self.summary)
-    if !isOn { options.reject(Self.name, "ring: must be true; leave the entry out instead") }
+    if !isOn {
+      options.reject(Self.name, "ring: must be true; to disable the fault, remove the entry")
+    }
     options.needs(3, Self.name)
   }
 

@@ -4,7 +4,7 @@
 /// An operator's order that a region join those that vote.
 package struct MemberJoin: Fault {
   package static let name = "add-member"
-  package static let summary = "An operator orders that a region become a voting member"
+  package static let summary = "An operator adds a region as a voting member"
   package static let example = "{at: 15s, add-member: eu, via: us}"
   package static let isInstant = true
 
@@ -24,7 +24,7 @@ package struct MemberJoin: Fault {
 /// An operator's order that a region leave those that vote.
 package struct MemberRemoval: Fault {
   package static let name = "remove-member"
-  package static let summary = "An operator orders that a region be a voting member no more"
+  package static let summary = "An operator removes a region from the voting members"
   package static let example = "{at: 10s, remove-member: eu}"
   package static let isInstant = true
 
@@ -49,7 +49,7 @@ struct MemberOrder: Sendable {
 
   init(_ options: inout Options, _ name: String, _ summary: String) {
     choice = options.regions(name, or: [.any], summary)
-    let about = "the region that gets the order; otherwise the primary"
+    let about = "the region that receives the command (default: the primary)"
     via = options.setting("via", "a region", about).flatMap { options.region($0) }
   }
 

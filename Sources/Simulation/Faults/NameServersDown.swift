@@ -4,14 +4,16 @@
 /// Name servers that do not answer.
 package struct NameServersDown: Fault {
   package static let name = "name-servers-down"
-  package static let summary = "The name servers do not answer: only caches still know a region"
+  package static let summary =
+    "The DNS name servers are down, so clients depend on cached DNS records"
   package static let example = "{at: 10s, for: 60s, name-servers-down: true}"
   package static let needsTraffic = true
 
   package init(_ options: inout Options) {
     let isMeant = options.flag(Self.name, default: true, Self.summary)
     if !isMeant {
-      options.reject(Self.name, "name-servers-down: false is no fault; leave it out")
+      options.reject(
+        Self.name, "name-servers-down: must be true; to disable the fault, remove the entry")
     }
   }
 

@@ -4,7 +4,8 @@
 /// A cut in one direction.
 package struct OneWayCut: Fault {
   package static let name = "one-way"
-  package static let summary = "Cuts the link from one region to another, not the way back"
+  package static let summary =
+    "Drops packets from one region to another, in that direction only (asymmetric partition)"
   package static let example = "{at: 10s, for: 20s, one-way: {from: us, to: eu}}"
 
   let from: RegionChoice
@@ -18,10 +19,10 @@ package struct OneWayCut: Fault {
       return
     }
     options.needs(2, Self.name)
-    from = ends.regions("from", or: [.any, .all], "whose packets are lost")
-    to = ends.regions("to", or: [.any, .all], "on the way to whom")
+    from = ends.regions("from", or: [.any, .all], "the sending region")
+    to = ends.regions("to", or: [.any, .all], "the receiving region")
     for name in ["from", "to"] where !ends.has(name) {
-      ends.reject(name, "one-way: needs \(name): a region, any or all")
+      ends.reject(name, "one-way: \(name) is missing; set it to a region, any or all")
     }
     if case .some(let here) = from, to == .some(here) {
       ends.reject("to", "one-way: from and to are the same region")

@@ -7,7 +7,7 @@
 package struct Outage: Fault {
   package static let name = "outage"
   package static let summary =
-    "A whole region loses power and clients cannot reach it; permanent without `for`"
+    "A whole region loses power and is unreachable for clients; permanent without `for`"
   package static let example = "{at: 10s, for: 20s, outage: us}"
   package static let concernsChecks = true
 

@@ -4,7 +4,8 @@
 /// Delayed and reordered packets.
 package struct PacketDelay: Fault {
   package static let name = "delay"
-  package static let summary = "Delays packets between regions; a share or a range reorders them"
+  package static let summary =
+    "Delays packets between regions; with a share or a range, packets are also reordered"
   package static let example = "{at: 10s, for: 20s, delay: {min: 0ms, max: 200ms}, share: 20%}"
 
   let by: ClosedRange<Duration>
@@ -31,7 +32,9 @@ package struct PacketDelay: Fault {
     guard let setting = options.setting(name, kind, summary) else { return fallback }
     guard case .map = setting.content else {
       let fixed = Quantity.duration(setting, name, options.problems)
-      if fixed == .zero { options.reject(name, "delay: a delay of nothing has no effect") }
+      if fixed == .zero {
+        options.reject(name, "delay: a delay of zero has no effect; use a positive duration")
+      }
       return fixed.map { $0...$0 } ?? fallback
     }
     var ends = Options(setting, topology: options.topology, problems: options.problems)
@@ -42,7 +45,9 @@ package struct PacketDelay: Fault {
       ends.reject("max", "delay: max \(most) is less than min \(least)")
       return fallback
     }
-    if most == .zero { ends.reject("max", "delay: a delay of nothing has no effect") }
+    if most == .zero {
+      ends.reject("max", "delay: a delay of zero has no effect; use a positive duration")
+    }
     return least...most
   }
 }

@@ -13,7 +13,7 @@ package struct PacketDuplication: Fault {
   package init(_ options: inout Options) {
     share = options.share(Self.name, Self.summary)
     within = options.duration(
-      "within", default: .milliseconds(100), "how much later the copy arrives, at most")
+      "within", default: .milliseconds(100), "maximum delay of the duplicate")
     links = options.between()
     options.needs(2, Self.name)
   }

@@ -4,7 +4,7 @@
 /// Lost packets.
 package struct PacketLoss: Fault {
   package static let name = "lose"
-  package static let summary = "Loses a share of the packets between regions"
+  package static let summary = "Drops a share of the packets between regions"
   package static let example = "{at: 10s, for: 20s, lose: 5%, between: [us, eu]}"
 
   let share: Ratio
@@ -29,7 +29,9 @@ extension Options {
     -> Ratio
   {
     let share = ratio(name, default: fallback, about)
-    if share == .never { reject(name, "\(name): a share of nothing has no effect") }
+    if share == .never {
+      reject(name, "\(name): a share of zero has no effect; use a share above 0%")
+    }
     return share
   }
 }

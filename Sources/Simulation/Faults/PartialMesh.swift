@@ -5,7 +5,8 @@
 package struct PartialMesh: Fault {
   package static let name = "shape"
   package static let summary =
-    "Regions reach one hub alone, or their neighbours in a chain; who stands where is drawn"
+    "Partial partition: regions reach only a hub, or only their neighbours in a chain; "
+    + "positions are random"
   package static let example = "{at: 10s, for: 20s, shape: hub}"
 
   enum Shape: String, CaseIterable { case hub, chain }

@@ -4,7 +4,7 @@
 /// Groups of regions that cannot reach each other.
 package struct Partition: Fault {
   package static let name = "partition"
-  package static let summary = "Cuts the links between groups of regions"
+  package static let summary = "Partitions the network into groups of regions"
   package static let example = "{at: 10s, for: 20s, partition: [[eu], [us, asia]]}"
 
   let split: Split
@@ -77,7 +77,7 @@ extension Options {
     switch setting.content {
     case .scalar(let text, _):
       if let draw = Split.Draw(rawValue: text) { return .drawn(draw) }
-      problems.report(setting.mark, unknownName(text, "way to split regions", among: words))
+      problems.report(setting.mark, unknownName(text, "partition shape", among: words))
       return fallback
     case .map:
       problems.report(
@@ -107,7 +107,8 @@ extension Options {
     guard let region = region(setting) else { return nil }
     if seen.contains(region) {
       problems.report(
-        setting.mark, "\(name): '\(topology.name(of: region))' is in two groups")
+        setting.mark,
+        "\(name): '\(topology.name(of: region))' is in two groups; list each region once")
       return nil
     }
     seen.append(region)

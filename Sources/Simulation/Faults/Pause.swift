@@ -4,7 +4,7 @@
 /// Servers stand still.
 package struct Pause: Fault {
   package static let name = "pause"
-  package static let summary = "A region's server stands still, then goes on where it was"
+  package static let summary = "Pauses a region's server, then resumes it with its state intact"
   package static let example = "{at: 10s, for: 5s, pause: primary}"
   package static let concernsChecks = true
 

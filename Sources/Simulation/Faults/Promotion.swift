@@ -23,8 +23,9 @@ extension OperatorOrder {
     let choice = options.regions(Self.name, or: [.any], Self.summary)
     let takes =
       options.setting(
-        "takes", "time of an operator",
-        "how long the operator takes: 20m, or drawn for each seed: {median: 20m, p95: 1h}"
+        "takes", "duration or percentiles",
+        "how long the operator takes: a duration such as 20m, or a distribution sampled per "
+          + "seed, such as {median: 20m, p95: 1h}"
       ).map { [topology = options.topology, problems = options.problems] in
         OrderToRegion.time($0, "takes", topology, problems)
       } ?? .constant(.zero)
@@ -54,8 +55,8 @@ extension OrderToRegion {
 
   /// Reads `median: 20m, p95: 1h`.
   package static func time(_ options: inout Options) -> Latency {
-    let median = options.duration("median", default: .zero, "half of all times it takes no longer")
-    let most = options.duration("p95", default: median, "19 of 20 times it takes no longer")
+    let median = options.duration("median", default: .zero, "the median duration")
+    let most = options.duration("p95", default: median, "the 95th percentile of the duration")
     options.finish()
     if most < median { options.reject("p95", "p95: \(most) is less than the median, \(median)") }
     return .tailed(median: median, p95: most)
@@ -66,7 +67,7 @@ extension OrderToRegion {
 package struct Promotion: OperatorOrder {
   package static let name = "promote"
   package static let summary =
-    "An operator orders a region to become the primary; `takes` is how long, from `at` on"
+    "An operator promotes a region to primary; the promotion happens `takes` after `at`"
   package static let example = "{at: 15s, promote: eu}"
   package static let command = Command.promote
   package let order: OrderToRegion

@@ -83,7 +83,9 @@ extension Options {
       if let word = words.first(where: { $0.rawValue == text }) { return .word(word) }
       return region(setting, or: words.map(\.rawValue)).map { .some([$0]) } ?? .word(.any)
     case .list(let elements) where many:
-      if elements.isEmpty { problems.report(setting.mark, "\(name): names no region") }
+      if elements.isEmpty {
+        problems.report(setting.mark, "\(name): the list is empty; name at least one region")
+      }
       var seen: [Region.ID] = []
       return .some(elements.compactMap { distinctRegion($0, &seen) })
     default:
@@ -94,7 +96,9 @@ extension Options {
   }
 
   /// `between: [a, b]`, or else all links.
-  mutating func between(_ about: String = "two regions; otherwise all links") -> LinkChoice {
+  mutating func between(
+    _ about: String = "the two regions whose link is affected (default: all links)"
+  ) -> LinkChoice {
     guard let setting = setting("between", "two regions", about) else { return .all }
     guard case .list(let ends) = setting.content, ends.count == 2 else {
       problems.report(
@@ -123,7 +127,7 @@ extension Options {
   public func distinctRegion(_ setting: Setting, _ seen: inout [Region.ID]) -> Region.ID? {
     guard let region = region(setting) else { return nil }
     if seen.contains(region) {
-      problems.report(setting.mark, "'\(topology.name(of: region))' is named twice")
+      problems.report(setting.mark, "'\(topology.name(of: region))' is listed twice")
       return nil
     }
     seen.append(region)
@@ -133,7 +137,8 @@ extension Options {
   /// Reports a fault that this topology is too small for.
   public func needs(_ least: Int, _ name: String) {
     guard topology.count > 0, topology.count < least else { return }
-    reject(name, "\(name): needs at least \(least) regions, this scenario has \(topology.count)")
+    reject(
+      name, "\(name): needs at least \(least) regions, but this scenario has \(topology.count)")
   }
 
   private func choices(_ kinds: [String]) -> String {

@@ -4,7 +4,7 @@
 /// An operator's order that clients be sent elsewhere.
 package struct RouteAway: Fault {
   package static let name = "route-away"
-  package static let summary = "An operator takes a region out of the records, whatever checks say"
+  package static let summary = "An operator removes a region from DNS, regardless of health checks"
   package static let example = "{at: 15s, route-away: us}"
   package static let needsTraffic = true
   package static let concernsChecks = true

@@ -5,7 +5,7 @@
 /// Disks that take longer.
 package struct SlowDisk: Fault {
   package static let name = "slow-disk"
-  package static let summary = "Every sync of a region's disk takes so much longer"
+  package static let summary = "Slows down every disk sync in a region"
   package static let example = "{at: 10s, for: 20s, slow-disk: primary, by: 100ms}"
   package static let concernsChecks = true
 
@@ -16,7 +16,7 @@ package struct SlowDisk: Fault {
     choice = options.diskRegions(Self.name, Self.summary)
     time = options.duration(
       "by", default: .milliseconds(100), in: .nanoseconds(1)...(.seconds(3600)),
-      "how much longer a sync takes")
+      "extra time per sync")
   }
 
   package func actions(

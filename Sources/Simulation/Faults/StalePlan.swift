@@ -6,13 +6,15 @@
 package struct StalePlan: Fault {
   package static let name = "stale-plan"
   package static let summary =
-    "Holds up one enactor of record plans between its check and its write"
+    "Stalls one DNS plan enactor between its check and its write, so that it applies a stale plan"
   package static let example = "{at: 10s, for: 20s, stale-plan: true}"
   package static let needsTraffic = true
 
   package init(_ options: inout Options) {
     let isMeant = options.flag(Self.name, default: true, Self.summary)
-    if !isMeant { options.reject(Self.name, "stale-plan: false is no fault; leave it out") }
+    if !isMeant {
+      options.reject(Self.name, "stale-plan: must be true; to disable the fault, remove the entry")
+    }
   }
 
   package func actions(

@@ -5,7 +5,7 @@
 package struct TabletMove: Fault {
   package static let name = "move-tablet"
   package static let summary =
-    "An operator orders that a tablet, a part of the keys, move to another shard (commit-wait)"
+    "An operator moves a tablet (a subset of the keys) to another shard (commit-wait only)"
   package static let example = "{every: 2s, move-tablet: any}"
   package static let isInstant = true
 
@@ -13,7 +13,7 @@ package struct TabletMove: Fault {
   let tablet: Int?
 
   package init(_ options: inout Options) {
-    let about = "which tablet: any, or its number"
+    let about = "a tablet number or any"
     let setting = options.setting(Self.name, "any or a number", about)
     guard let setting, case .scalar(let text, _) = setting.content else {
       if let setting {

@@ -6,7 +6,8 @@
 /// A region without one of its zones.
 package struct ZoneDown: Fault {
   package static let name = "zone-down"
-  package static let summary = "A region's app tier loses one of its zones, and what runs there"
+  package static let summary =
+    "A region's app tier loses one availability zone and the replicas in it"
   package static let example = "{at: 10s, for: 60s, zone-down: us}"
   package static let needsCapacity = true
 

@@ -5,7 +5,7 @@ extension Options {
   package mutating func latency(_ name: String, default fallback: String?, _ about: String)
     -> Latency?
   {
-    let about = fallback.map { "\(about); \($0) unless given" } ?? about
+    let about = fallback.map { "\(about) (default: \($0))" } ?? about
     guard let setting = setting(name, "latency", about) else { return nil }
     guard case .map(let entries) = setting.content else {
       return Quantity.duration(setting, name, problems).map { .constant($0) }
@@ -13,8 +13,9 @@ extension Options {
     var ends = Options(setting, topology: topology, problems: problems)
     defer { ends.finish() }
     let isTailed = entries.contains { $0.name == "median" || $0.name == "p99" }
-    let low = ends.duration(isTailed ? "median" : "min", default: .zero, "the lower figure")
-    let high = ends.duration(isTailed ? "p99" : "max", default: low, "the higher figure")
+    let low = ends.duration(
+      isTailed ? "median" : "min", default: .zero, "the minimum or median latency")
+    let high = ends.duration(isTailed ? "p99" : "max", default: low, "the maximum or p99 latency")
     if low > high {
       ends.reject(isTailed ? "p99" : "max", "\(name): \(high) is less than \(low)")
       return nil

@@ -168,12 +168,14 @@ public struct Options {
     declare(name, .text, fallback, about)
     guard let (text, mark) = scalar(name) else { return fallback }
     if text.unicodeScalars.contains(where: { $0.isControl && $0 != "\n" && $0 != "\t" }) {
-      problems.report(mark, "\(name): has control characters, which terminals obey")
+      problems.report(mark, "\(name): contains control characters; remove them")
     }
     // Reports begin lines with it.
     if name == "name" {
-      if text.contains(where: \.isNewline) { problems.report(mark, "name: is one line") }
-      if text.hasPrefix("::") { problems.report(mark, "name: begins with ::, which CI logs obey") }
+      if text.contains(where: \.isNewline) { problems.report(mark, "name: must be a single line") }
+      if text.hasPrefix("::") {
+        problems.report(mark, "name: must not start with ::, which CI logs treat as a command")
+      }
     }
     return text
   }
@@ -204,7 +206,7 @@ public struct Options {
   ///
   /// - Parameter need: What must be set besides, such as "reads: bounded".
   package func needs(_ name: String, _ condition: Bool, _ need: String) {
-    if !condition, has(name) { reject(name, "\(name) means nothing without \(need)") }
+    if !condition, has(name) { reject(name, "\(name) has no effect without \(need)") }
   }
 
   /// Reports every name that nobody asked for. Call it last.
@@ -219,8 +221,10 @@ public struct Options {
       problems.report(
         entry.mark,
         (1...3).contains(owners.count)
-          ? "'\(entry.name)' is an option of \(owners.joined(separator: " and ")), not here; "
-            + "known: \(names.joined(separator: ", "))"
+          ? """
+          '\(entry.name)' is an option of \(owners.joined(separator: " and ")) and is not \
+          valid here; known: \(names.joined(separator: ", "))
+          """
           : unknownName(entry.name, "known key here", among: names))
     }
   }

@@ -53,7 +53,7 @@ public enum Quantity {
   package static func ratio(_ setting: Setting, _ name: String, _ problems: Problems) -> Ratio? {
     guard let ratio = signedRatio(setting, name, problems) else { return nil }
     guard ratio >= .never, ratio <= .always else {
-      problems.report(setting.mark, "\(name): a share lies between 0% and 100%")
+      problems.report(setting.mark, "\(name): must be between 0% and 100%")
       return nil
     }
     return ratio

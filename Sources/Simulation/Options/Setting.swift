@@ -109,7 +109,7 @@ package func nearest(_ name: String, among candidates: [String]) -> String? {
 
 /// "'x' is not a KIND; did you mean 'y'?" or, where nothing is near, the list of what there is.
 package func unknownName(_ name: String, _ kind: String, among candidates: [String]) -> String {
-  if name.hasPrefix("\t") { return "indent with spaces: a tab is part of the name here" }
+  if name.hasPrefix("\t") { return "a tab is not valid indentation; indent with spaces" }
   if let near = nearest(name, among: candidates) {
     return "'\(name)' is not a \(kind); did you mean '\(near)'?"
   }
