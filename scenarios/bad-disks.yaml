@@ -1,8 +1,9 @@
 name: bad-disks
 about: >-
-  One region's disk is slow, then full, then fails to sync, and three regions lose nothing. A single
-  region whose disk says that it has kept what it has not loses acknowledged writes when its power
-  fails.
+  Raft in three regions survives disk faults, but a single region with a disk that ignores fsync
+  loses writes. With three regions, one disk at a time is slow, is full, fails to sync or misdirects
+  a write, and no data is lost. The single region's disk reports syncs that it did not perform, so a
+  power failure loses acknowledged writes.
 seed: 1
 regions: [us-east-1, eu-west-1, ap-southeast-1]
 network: {preset: aws}

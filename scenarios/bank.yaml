@@ -1,8 +1,8 @@
 name: bank
 about: >-
-  Transfers between accounts while regions are cut off and crash. Transactions at one primary keep
-  every total right; two counters or two registers, updated one after the other, show money that is
-  not there.
+  Bank transfers keep the total balance correct only when they run as transactions. Regions are
+  isolated and crash during the run. Transactions at one primary preserve the total. When two
+  counters or two registers are updated one after the other, readers see an incorrect total.
 seed: 9
 regions: [us-east-1, eu-west-1, ap-southeast-1]
 network: {preset: aws}

@@ -1,7 +1,7 @@
 name: double-sale
 about: >-
-  Compare-and-set is how one seat is sold once. During a split brain two primaries sell it twice;
-  with fencing and a copy in another region, each seat has one buyer, whoever fails over.
+  Split brain lets two primaries sell the same seat, despite compare-and-set. With fencing and a
+  synchronous copy in another region, each seat has one buyer, even across a failover.
 seed: 17
 regions: [us-east-1, eu-west-1, us-west-2]
 network: {preset: aws}

@@ -1,8 +1,8 @@
 name: everything-breaks
 about: >-
-  Five regions under packet loss, duplication, delay, crashes, pauses, wrong clocks, flapping links
-  and overlapping majorities. The linearizable register must hold all the same; quorums that do not
-  overlap must not.
+  Overlapping quorums stay linearizable under many combined faults, and non-overlapping quorums do
+  not. Five regions suffer packet loss, duplication, delay, crashes, pauses, clock skew, flapping
+  links and partitions with overlapping majorities.
 seed: 1
 regions: [us-east-1, us-west-2, eu-west-1, ap-southeast-1, sa-east-1]
 network: {preset: aws, loss: 1%}
@@ -27,6 +27,6 @@ variants:
     expect: {linearizable: holds, no-lost-writes: holds, converged: holds}
   - name: one region is enough
     strategy: {kind: quorum, r: 1, w: 1}
-    # Answers come at once here: without more time to think there would be ten times the operations.
+    # Replies are immediate here. A longer think time avoids running ten times as many operations.
     workload: {think: 200ms}
     expect: {linearizable: violated}

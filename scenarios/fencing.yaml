@@ -1,8 +1,10 @@
 name: fencing
 about: >-
-  An operator promotes Europe while the old primary in the US is only cut off, not dead. Without
-  fencing both accept writes and one side's are thrown away; with epochs, votes and a lease the old
-  primary stops first, and what it did not replicate is all that can be lost.
+  Fencing prevents split brain when an operator promotes a replica while the old primary is still
+  running. The primary in the US is isolated, and the operator promotes Europe. Without fencing,
+  both regions accept writes, and one side's writes are discarded. With epochs, votes and a lease,
+  the old primary stops first, so only unreplicated writes are at risk. The fenced variant also
+  waits for one replica, and loses no acknowledged writes.
 seed: 7
 regions: [us-east-1, eu-west-1, us-west-2]
 network: {preset: aws}

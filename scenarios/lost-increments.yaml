@@ -1,7 +1,9 @@
 name: lost-increments
 about: >-
-  Three ways to count. A CRDT counter adds up whatever happens; reading and writing back over a
-  store without increments loses updates even without a fault; one primary counts right, from afar.
+  A CRDT counter and a single primary count correctly, but read-modify-write loses increments. The
+  CRDT counter stays correct and available during a partition. Reading and writing back, on a store
+  without atomic increments, loses updates even without a fault. The single primary is correct, but
+  remote clients must cross regions to reach it.
 seed: 5
 regions: [us-east-1, eu-west-1, ap-southeast-1]
 network: {preset: aws}

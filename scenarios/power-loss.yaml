@@ -1,8 +1,9 @@
 name: power-loss
 about: >-
-  All regions lose power at once, again and again, under load. A server that answers once its disk
-  has synced loses nothing; one that answers first, as databases do when told to be fast, loses what
-  it acknowledged since the last flush.
+  Power failures lose acknowledged writes unless servers sync to disk before they reply. All regions
+  repeatedly lose power at the same time, under load. A server that replies after fsync loses
+  nothing. A server that replies first, as databases tuned for speed do, loses the writes
+  acknowledged since its last flush.
 seed: 21
 regions: [us-east-1, eu-west-1, us-west-2]
 network: {preset: aws}

@@ -1,8 +1,9 @@
 name: skewed-clock
 about: >-
-  One region's clock jumps a minute ahead for 10 s. With wall-clock timestamps its values beat everything
-  written elsewhere until the others' clocks have caught up: acknowledged writes vanish at once. With
-  versions that count instead of tell the time, the clock does not matter.
+  Clock skew makes last-writer-wins lose acknowledged writes. One region's clock jumps one minute
+  ahead for 10 s. With wall-clock timestamps, its values beat all writes from other regions until
+  their clocks catch up, so those writes are discarded immediately. With logical version numbers,
+  the clock has no effect.
 seed: 11
 regions: [us-east-1, eu-west-1, ap-southeast-1]
 network: {preset: aws}

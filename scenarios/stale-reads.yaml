@@ -1,13 +1,14 @@
 name: stale-reads
 about: >-
-  Reading from the nearest replica is fast and old: a client does not even see its own write. Reading
-  from the primary costs a trip around the world and is right.
+  Reads from the nearest replica are fast but stale, and reads from the primary are slow but
+  linearizable. Because of replication lag, a client that reads locally can miss its own write.
+  Reading from the primary costs remote clients a cross-region round trip.
 seed: 3
 regions: [us-east-1, eu-west-1, ap-southeast-1]
 network: {preset: aws}
 workload: {kind: register, keys: 5, clients-per-region: 4, think: 50ms, mix: {read: 70, write: 30}}
 duration: 20s
-# As managed databases ship their log: in batches, a moment after a write is acknowledged.
+# Managed databases ship their log in batches, shortly after a write is acknowledged.
 strategy: {kind: async-primary, reads: local, lag: 100ms}
 variants:
   - name: nearest replica

@@ -1,7 +1,7 @@
 name: transatlantic-cut
 about: >-
-  Three writing regions with last-writer-wins registers, one 20 s cut. Every region stays fast and
-  available, all agree in the end, and nothing was linearizable on the way.
+  Three active regions with last-writer-wins registers stay fast and available during a 20 s
+  partition. The replicas converge afterwards, but the history is not linearizable.
 seed: 42
 regions: [us-east-1, eu-west-1, ap-southeast-1]
 network: {preset: aws}

@@ -1,7 +1,9 @@
 name: boards
 about: >-
-  Everybody posts to boards in three regions under viewstamped replication: a strategy, a workload, a fault, a checker
-  and a figure from outside the testbed. The primary is cut off, then another region freezes for two seconds.
+  A message board runs on Viewstamped Replication, using only extensions from outside Splitbrain.
+  The package supplies a strategy, a workload, a fault, a checker and a metric. Clients in three
+  regions post to boards. The primary is isolated, and later a region's outgoing messages stall for
+  2 s.
 seed: 1
 regions: [us-east-1, eu-west-1, ap-southeast-1]
 network: {preset: aws}

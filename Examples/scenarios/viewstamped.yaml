@@ -1,7 +1,8 @@
 name: viewstamped
 about: >-
-  What somebody would try first: the primary is cut off, and regions crash. --set strategy.flaw=longest-log plants one of ten
-  bugs, and sweep --swarm or --guided looks for it.
+  Viewstamped Replication runs through a basic fault test: an isolated primary and region crashes.
+  Use --set strategy.flaw=longest-log to inject one of ten bugs, and sweep --swarm or --guided to
+  search for it.
 regions: [r0, r1, r2]
 network: {latency: 30ms}
 strategy: {kind: viewstamped}

@@ -1,26 +1,33 @@
-# A reference architecture on AWS: Route 53 before EKS in two regions, Aurora Global Database behind them. One
-# region serves; the other is a warm standby with a third of the pods, and with a copy of the data.
+# A reference architecture on AWS: Route 53 in front of EKS in two regions, with Aurora Global
+# Database. One region serves all traffic. The other is a warm standby with a third of the pods and
+# a replica of the data.
 #
-#   routing    Route 53 failover records with fast checks: 3 failures in a row, 10 s apart ("How Amazon Route 53
-#              determines whether a health check is healthy"); a time to live of 60 s, which an alias to a load
-#              balancer has and cannot change. The mix of caches is that of guides/dns-failover.yaml.
-#   compute    Pods on EKS: a horizontal pod autoscaler, and nodes that take 3 to 4 minutes (the figure of
-#              cluster-autoscaler's FAQ, for GCE). An m7g.large cost 0.0816 dollars an hour in us-east-1 in June 2026
-#              ("Amazon EC2 On-Demand Pricing: Instance Families", factualminds.com); we take it in both regions.
-#   database   Aurora Global Database: one writer region; a failover loses what had not arrived (Amazon Aurora User
-#              Guide, "Using switchover or failover in Amazon Aurora Global Database"). An operator presses one button.
-#              presets/aurora-global-database.yaml has what it promises and what not. The lag is an assumption.
-#   cost       The real system has 250 times the load. Egress, DNS queries and health checks have list prices. The
-#              prices of EKS and Aurora are those of us-east-1, and we assume the same in eu-west-1. The record size,
-#              the 500 GB, the 10,000 resolvers and one I/O per write in each region are also assumptions.
+#   routing   Route 53 failover records with fast health checks: 3 consecutive failures, 10 s apart
+#             ("How Amazon Route 53 determines whether a health check is healthy"). The TTL is 60 s,
+#             which is fixed for an alias to a load balancer. The client caches are a simplified
+#             form of the mix in guides/dns-failover.yaml.
+#   compute   Pods on EKS with a horizontal pod autoscaler. A new node takes 3 to 4 minutes
+#             (cluster-autoscaler's FAQ, for GCE). An m7g.large cost $0.0816 an hour in us-east-1 in
+#             June 2026 ("Amazon EC2 On-Demand Pricing: Instance Families", factualminds.com). That
+#             price is used in both regions.
+#   database  Aurora Global Database has one writer region, and a failover loses unreplicated writes
+#             (Amazon Aurora User Guide, "Using switchover or failover in Amazon Aurora Global
+#             Database"). An operator starts the failover with one button. See
+#             presets/aurora-global-database.yaml for its guarantees. The replication lag is an
+#             assumption.
+#   cost      The real system has 250 times the simulated load. Egress, DNS queries and health
+#             checks have list prices. EKS and Aurora have the prices of us-east-1, which are
+#             assumed for eu-west-1 too. The record size, the 500 GB, the 10,000 resolvers and one
+#             I/O per write in each region are also assumptions.
 #
-# `splitbrain decide` compares a warm standby with a hot standby. Both wait for the operator, so both have the same
-# RTO, and the warm standby is cheaper.
+# `splitbrain decide` compares a warm standby with a hot standby. Both wait for the operator, so
+# both have the same RTO, and the warm standby is cheaper.
 name: architecture-aws
 about: >-
-  Route 53, EKS and Aurora Global Database run in two regions, and the serving region is lost for good. DNS moves most
-  clients within two minutes. The standby accepts no writes until an operator orders the failover. A warm standby
-  must also scale up, and a hot standby pays for idle pods.
+  On AWS, a warm standby and a hot standby recover from the permanent loss of the serving region.
+  Route 53, EKS and Aurora Global Database run in two regions. DNS moves most clients within two
+  minutes. The standby accepts no writes until an operator orders the failover. A warm standby must
+  also scale up, and a hot standby pays for idle pods.
 seed: 1
 regions: [us-east-1, eu-west-1]
 network: {preset: aws}

@@ -1,22 +1,29 @@
-# A reference architecture on Azure: Front Door before AKS in two regions, both of which write to Cosmos DB.
+# A reference architecture on Azure: Front Door in front of AKS in two regions, both of which write
+# to Cosmos DB.
 #
-#   routing    Front Door, anycast: probes each 30 s, a region is unhealthy when fewer than 2 of the last 4 succeeded
-#              ("Azure Front Door health probes"). No record changes; caches do not matter.
-#   compute    Pods on AKS, 4 in each region, a quarter busy, so that one region can carry both.
-#   database   Cosmos DB with several write regions: the write with the greater timestamp wins, on every item ("Conflict
-#              types and resolution policies"). Always to be written to, and never linearizable ("Consistency levels in
-#              Azure Cosmos DB"). presets/cosmos-db-multi-region-writes.yaml has what holds.
-#              The second design has one write region and fails over automatically. Its 30 s lease is an assumption,
-#              as is the replication lag of both designs.
-#   cost       The real system has 1,000 times the load. Throughput costs twice as much with several write regions
-#              ("Optimize multi-region cost in Azure Cosmos DB"). A point read of 1 kB is 1 RU ("Request Units in Azure
-#              Cosmos DB"). 10 RU for a write and 500 GB of data are assumptions. So is that westeurope has the prices
-#              of eastus for machines and storage. Front Door has list prices, and its requests are the largest item.
+#   routing   Front Door uses anycast and probes every 30 s. A region is unhealthy when fewer than 2
+#             of the last 4 probes succeeded ("Azure Front Door health probes"). DNS records do not
+#             change, so client caches do not matter.
+#   compute   Each region runs 4 pods on AKS at 25 % utilisation, so one region can handle the whole
+#             load.
+#   database  With several write regions, Cosmos DB resolves conflicts per item by last-writer-wins
+#             ("Conflict types and resolution policies"). It is always writable, but not
+#             linearizable ("Consistency levels in Azure Cosmos DB"). See
+#             presets/cosmos-db-multi-region-writes.yaml for its guarantees. The second design has
+#             one write region and fails over automatically. Its 30 s lease is an assumption, as is
+#             the replication lag of both designs.
+#   cost      The real system has 1,000 times the simulated load. Throughput costs twice as much
+#             with several write regions ("Optimize multi-region cost in Azure Cosmos DB"). A point
+#             read of 1 kB is 1 RU ("Request Units in Azure Cosmos DB"). The model assumes 10 RU for
+#             a write, 500 GB of data, and that machines and storage cost the same in westeurope as
+#             in eastus. Front Door has list prices, and its requests are the largest item.
 name: architecture-azure
 about: >-
-  Front Door, AKS and Cosmos DB run in two regions, and one region is lost for good. Its clients move when the health
-  probes detect the failure. With several write regions, concurrent writes to an item conflict and one is discarded,
-  even without a fault. A single write region halves the price of throughput, but European writes cross the Atlantic.
+  On Azure, designs with one and with two write regions recover from the permanent loss of a region.
+  Front Door, AKS and Cosmos DB run in two regions. The failed region's clients move when the health
+  probes detect the failure. With several write regions, concurrent writes to an item conflict and
+  one is discarded, even without a fault. A single write region halves the price of throughput, but
+  European writes cross the Atlantic.
 seed: 1
 regions: [eastus, westeurope]
 network: {preset: azure}

@@ -1,25 +1,29 @@
-# A reference architecture on Google Cloud: a global external Application Load Balancer before GKE in three
-# regions near each other, Spanner behind them.
+# A reference architecture on Google Cloud: a global external Application Load Balancer in front of
+# GKE in three nearby regions, with Spanner.
 #
-#   routing    One anycast address, and the next closest healthy region without any change of records ("Global external
-#              Application Load Balancer overview"); health checks each 5 s, 2 failures in a row ("gcloud compute
-#              health-checks create http").
-#   compute    Pods on GKE, 4 in each region, each busy for a tenth of its time on average: of three regions each may
-#              be busy for two thirds if one is to be lost.
-#   database   Spanner with read-write replicas in two regions and a witness in a third ("Cloud Spanner: regional and
-#              multi-region configurations"); here all three hold data. A majority commits, so a region may be lost and
-#              nothing is (Corbett et al., "Spanner: Google's Globally-Distributed Database", OSDI 2012).
-#              The second design runs Raft on one n2-standard-8 machine in each region instead.
-#   cost       The real system has 1,000 times the load. Egress, disks and the forwarding rule have list prices.
-#              Spanner's prices are assumptions: $3 an hour for a node and $0.17 a month for a GB in each replica.
-#              Replace them with your own quote. The two nodes, the 500 GB and the record size are also assumptions,
-#              and all regions have the prices of us-central1 for machines and for data through the load balancer.
-#              No bill includes the people who operate a self-hosted database.
+#   routing   One anycast address routes to the closest healthy region, without DNS changes ("Global
+#             external Application Load Balancer overview"). Health checks run every 5 s, and 2
+#             consecutive failures mark a region unhealthy ("gcloud compute health-checks create
+#             http").
+#   compute   Each region runs 4 pods on GKE at 10 % average utilisation. Three regions can survive
+#             the loss of one at up to 67 % utilisation.
+#   database  Spanner has read-write replicas in two regions and a witness in a third ("Cloud
+#             Spanner: regional and multi-region configurations"). In this model, all three regions
+#             store data. A commit needs a majority, so losing one region loses no data (Corbett et
+#             al., "Spanner: Google's Globally-Distributed Database", OSDI 2012). The second design
+#             runs Raft on one n2-standard-8 machine in each region instead.
+#   cost      The real system has 1,000 times the simulated load. Egress, disks and the forwarding
+#             rule have list prices. Spanner's prices are assumptions: $3 an hour for a node and
+#             $0.17 a month for a GB in each replica. Replace them with your own quote. The two
+#             nodes, the 500 GB and the record size are also assumptions. All regions have the
+#             prices of us-central1 for machines and for data through the load balancer. The costs
+#             exclude the staff who operate a self-hosted database.
 name: architecture-gcp
 about: >-
-  A global load balancer and GKE run in three regions, with Spanner or self-hosted Raft, and the leader's region is lost
-  for good. No operator is needed. The load balancer moves the clients, a majority elects a new leader, no acknowledged
-  write is lost, and the remaining regions have enough capacity.
+  On Google Cloud, a three-region design survives the loss of the leader's region without an
+  operator. A global load balancer and GKE run in three regions, with Spanner or self-hosted Raft.
+  The load balancer moves the clients, and a majority elects a new leader. No acknowledged write is
+  lost, and the remaining regions have enough capacity.
 seed: 1
 regions: [us-east1, us-east4, us-central1]
 network: {preset: gcp}

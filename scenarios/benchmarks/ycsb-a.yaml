@@ -1,19 +1,22 @@
-# YCSB's workload A, "update heavy": half reads, half updates of single records, chosen by Zipf's law (Cooper and
-# others, "Benchmarking Cloud Serving Systems with YCSB", 2010, section 4), on three continents and every strategy.
+# YCSB workload A, "update heavy", on three continents with every strategy. Half of the operations
+# read one record and half update one. Keys follow a Zipfian distribution (Cooper et al.,
+# "Benchmarking Cloud Serving Systems with YCSB", 2010, section 4).
 #
 # Throughput and response time of each design as the request rate grows:
 #
 #   splitbrain curve scenarios/benchmarks/ycsb-a.yaml --vary workload.rate=100/s..3200/s --points 6 --seeds 1 --html ycsb-a.html
 #
-# The servers are slow on purpose, so that every design saturates at a rate that takes seconds to simulate. Leaders are
-# pinned to one region, so that the curves do not depend on who wins the first election.
+# The servers are slow on purpose, so that every design saturates at a rate that takes seconds to
+# simulate. Leaders are pinned to one region, so that the curves do not depend on who wins the first
+# election.
 name: ycsb-a
 about: >-
-  YCSB's update-heavy workload on three continents: half reads, half updates, most of them of a few records. What each way
-  to replicate makes of the same load.
+  YCSB workload A compares every replication strategy under the same update-heavy load on three
+  continents. Half of the operations are reads and half are updates. Keys follow a Zipfian
+  distribution, so a few records are hot.
 seed: 1
 regions: [us-east-1, eu-west-1, ap-southeast-1]
-# Replicas speak over connections that keep the order, as TCP does.
+# Connections between replicas deliver messages in order, like TCP.
 network: {preset: aws, ordered: true}
 machine: {cpu: 1ms}
 workload:

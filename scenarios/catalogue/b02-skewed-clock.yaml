@@ -1,13 +1,14 @@
 name: b02-skewed-clock
 bug:
   id: B02
-  title: Last-writer-wins by a clock that is off
+  title: Clock skew makes last-writer-wins drop later writes
   source: >-
-    Kingsbury, "The trouble with timestamps", 2013; Redis Enterprise documentation, "Active-Active strings"
-    (the time of the operating system decides)
+    Kingsbury, "The trouble with timestamps", 2013; Redis Enterprise documentation, "Active-Active
+    strings" (conflicts are resolved by the operating system's clock)
 about: >-
-  One region's clock is 30 s ahead. Whatever other regions write to a key afterwards is older by its
-  timestamp, so it is acknowledged and dropped.
+  A fast clock makes last-writer-wins discard acknowledged writes. One region's clock is 30 s ahead.
+  After that region writes a key, later writes to the key from other regions have lower timestamps.
+  They are acknowledged and then discarded.
 seed: 1
 regions: [us-east-1, eu-west-1, ap-southeast-1]
 network: {preset: aws}

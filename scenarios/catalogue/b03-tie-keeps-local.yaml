@@ -1,11 +1,12 @@
 name: b03-tie-keeps-local
 bug:
   id: B03
-  title: A tie between timestamps keeps the local value
+  title: A timestamp tie keeps the local value
   source: "Truxify issue 13091"
 about: >-
-  The merge compares clock readings with >= and keeps what it has when they are equal. Two regions that wrote
-  at one reading of a coarse clock keep a value each, for ever.
+  Replicas diverge permanently when a merge has no tie-breaker for equal timestamps. The merge
+  compares timestamps with >= and keeps the local value on a tie. Two regions that write during the
+  same tick of a coarse clock each keep their own value.
 seed: 1
 regions: [us-east-1, eu-west-1]
 network: {preset: aws}

@@ -1,12 +1,13 @@
 name: b04-row-conflict-unit
 bug:
   id: B04
-  title: Whole-row last-writer-wins drops a disjoint field
+  title: Row-level last-writer-wins drops an update to another field
   source: >-
-    Amazon DynamoDB Developer Guide, "Global tables: how it works" (last writer wins by item)
+    Amazon DynamoDB Developer Guide, "Global tables: how it works" (last writer wins per item)
 about: >-
-  What is replicated is the whole row as its author saw it, under one timestamp. Two regions that update two
-  different fields of a row at once keep one of the two updates.
+  Row-level conflict resolution loses one of two concurrent updates to different fields. Each region
+  replicates the whole row as the writer saw it, with one timestamp. When two regions update
+  different fields of a row concurrently, only one update survives.
 seed: 1
 regions: [us-east-1, eu-west-1]
 network: {preset: aws}

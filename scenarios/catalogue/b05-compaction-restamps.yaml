@@ -1,12 +1,13 @@
 name: b05-compaction-restamps
 bug:
   id: B05
-  title: Compaction gives a row the time of its birth
+  title: Compaction stamps a row with its oldest timestamp
   source: "yugabyte-db issue 32545"
 about: >-
-  Compaction merges the versions of a row and stamps the result with the time of the first. A write that was
-  made before the newest one, and arrives late, then wins over it where the row had been compacted. Two values then
-  have one version, so that no version tells which write was lost: what shows it is that the regions disagree.
+  Replicas diverge when compaction gives a row the timestamp of its first version. A delayed write
+  that is older than the newest version then wins, but only in regions that have compacted the row.
+  Two values end up with the same version, so versions cannot identify the lost write. The bug
+  appears as divergence instead.
 seed: 1
 regions: [us-east-1, eu-west-1, ap-southeast-1]
 network: {preset: aws}

@@ -1,11 +1,11 @@
 name: b06-stopped-clock
 bug:
   id: B06
-  title: A logical clock that nobody advances
+  title: A logical clock never advances
   source: "sphere-sdk issue 356"
 about: >-
-  Every write has logical time 0. No region ever sees a newer value in another's state, so a merge does
-  nothing either way.
+  Replicas never converge when every write has logical time 0. No region ever finds a newer value in
+  another region's state, so merges have no effect in either direction.
 seed: 1
 regions: [us-east-1, eu-west-1]
 network: {preset: aws}

@@ -1,12 +1,13 @@
 name: b07-tombstone-too-early
 bug:
   id: B07
-  title: Tombstones collected before every region had them
+  title: Tombstones are collected before every region has them
   source: >-
     Apache Cassandra documentation, "Compaction: tombstones, gc_grace and zombies"
 about: >-
-  A region is cut off for longer than tombstones are kept. When it is back nobody can tell it what was removed
-  meanwhile, and the removed elements live on.
+  Deleted elements survive when a partition outlasts the tombstone retention period. When the
+  isolated region reconnects, the other regions no longer have a record of the deletes that it
+  missed.
 seed: 1
 regions: [us-east-1, eu-west-1, ap-southeast-1]
 network: {preset: aws}

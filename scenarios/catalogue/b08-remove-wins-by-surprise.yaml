@@ -1,13 +1,14 @@
 name: b08-remove-wins-by-surprise
 bug:
   id: B08
-  title: Removes win where the application counts on inserts
+  title: A remove-wins set where the application expects add-wins
   source: >-
     Azure Cosmos DB documentation, "Conflict types and resolution policies" (a delete always wins); Redis
     Enterprise documentation, "Active-Active sets" (an add wins)
 about: >-
-  The application was written for sets in which an insert wins over a concurrent remove. Where removes win, an
-  insert that was acknowledged after all removes were over can be missing.
+  A remove-wins set loses inserts that an application written for add-wins sets relies on. With
+  add-wins, an insert beats a concurrent remove. With remove-wins, an insert can be missing even
+  though it was acknowledged after every remove had completed.
 seed: 1
 regions: [us-east-1, eu-west-1, ap-southeast-1]
 network: {preset: aws}

@@ -1,11 +1,13 @@
 name: b09-replica-id-collision
 bug:
   id: B09
-  title: Counters whose replicas take themselves for one another
+  title: Counter replicas share a replica ID
   source: "nurl issue 169"
 about: >-
-  Each region numbers regions in the order in which it meets them, and so is number 0 to itself. All add to the
-  same entry of the counter, and a merge keeps the greater: regions agree on a total that is too small.
+  A CRDT counter undercounts when its replicas use the same replica ID. Each region numbers the
+  regions in the order in which it discovers them, so each assigns itself ID 0. All regions
+  increment the same entry, and a merge keeps the maximum. The regions converge on a total that is
+  too low.
 seed: 1
 regions: [us-east-1, eu-west-1, ap-southeast-1]
 network: {preset: aws}

@@ -1,13 +1,14 @@
 name: b10-applied-twice
 bug:
   id: B10
-  title: Increments applied as often as they arrive
+  title: Duplicated increments are applied twice
   source: >-
-    FoundationDB documentation, "Transactions with unknown results" (commit_unknown_result: a counter that
-    runs twice)
+    FoundationDB documentation, "Transactions with unknown results" (commit_unknown_result: an
+    increment that is applied twice)
 about: >-
-  Increments are replicated as operations over a network that duplicates, and nobody keeps track of which have
-  been applied.
+  A counter overcounts when replicated increments are not deduplicated. Increments are replicated as
+  operations over a network that duplicates messages. No replica tracks which operations it has
+  already applied.
 seed: 1
 regions: [us-east-1, eu-west-1, ap-southeast-1]
 network: {preset: aws}

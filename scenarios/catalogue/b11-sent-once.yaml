@@ -1,10 +1,11 @@
 name: b11-sent-once
 bug:
   id: B11
-  title: Updates that a cut swallowed are never sent again
+  title: Updates dropped by a partition are never resent
   source: "AntidoteDB issues 420 and 489"
 about: >-
-  Each update is sent once, when it is made. What was sent into a cut never arrives, and nobody compares.
+  Replicas diverge permanently when updates sent during a partition are never resent. Each update is
+  sent once, when it is made. No anti-entropy process compares the replicas afterwards.
 seed: 1
 regions: [us-east-1, eu-west-1, ap-southeast-1]
 network: {preset: aws}

@@ -1,11 +1,12 @@
 name: b12-no-causal-delivery
 bug:
   id: B12
-  title: Updates delivered before what they depend on
+  title: Updates are delivered before their dependencies
   source: "AntidoteDB issue 458; Galera issue 609"
 about: >-
-  Operations are applied as they arrive. Somebody reads a value and writes another because of it; where the second
-  write overtakes the first, a reader sees the effect and then misses its cause.
+  Without causal delivery, a reader sees an effect but not its cause. Operations are applied in
+  arrival order. A client reads one value and then writes another that depends on it. The second
+  write overtakes the first on the way to another region.
 seed: 1
 regions: [us-east-1, eu-west-1, ap-southeast-1]
 network: {preset: aws}

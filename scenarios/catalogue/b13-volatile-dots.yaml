@@ -1,11 +1,12 @@
 name: b13-volatile-dots
 bug:
   id: B13
-  title: Dots used twice after a crash
+  title: Dots are reused after a crash
   source: "rust-crdt, quickcheck findings on Orswot (two adds under one dot)"
 about: >-
-  A region counts its updates in memory. After a crash it begins again, and what it inserts then bears the
-  names of inserts that others have had: a merge drops it.
+  A CRDT set loses inserts when a region reuses update IDs (dots) after a crash. The region keeps
+  its update counter in memory, so the counter restarts after the crash. New inserts get dots that
+  other regions have already seen, and the merge discards them.
 seed: 1
 regions: [us-east-1, eu-west-1, ap-southeast-1]
 network: {preset: aws}

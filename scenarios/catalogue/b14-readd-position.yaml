@@ -1,11 +1,12 @@
 name: b14-readd-position
 bug:
   id: B14
-  title: Where a removed element comes back is left undefined
+  title: The position of a re-added element is undefined
   source: "CRDT-Redis issue 1"
 about: >-
-  A region that still has the tombstone of an element revives it in its old place; one that has forgotten it,
-  or hears the remove later, puts it at the end. The regions agree on the elements, not on their order.
+  List replicas agree on the elements but not on their order after a removed element is added again.
+  A region that still has the element's tombstone restores it at its old position. A region that has
+  discarded the tombstone, or receives the remove later, appends the element at the end.
 seed: 1
 regions: [us-east-1, eu-west-1, ap-southeast-1]
 network: {preset: aws}

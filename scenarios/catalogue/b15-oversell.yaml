@@ -1,13 +1,14 @@
 name: b15-oversell
 bug:
   id: B15
-  title: A local check and a global merge sell more than there is
+  title: Local stock checks oversell after a merge
   source: >-
     Balegas et al., "Extending Eventually Consistent Cloud Databases for Enforcing Numeric Invariants", 2015,
     section 1 (why AntidoteDB has a bounded counter)
 about: >-
-  Each region looks whether there is enough and subtracts. What regions take from the same stock at once adds
-  up, and the stock falls below zero. With escrow a region takes only what it has the rights to.
+  Stock goes negative when each region checks and decrements its own copy of a counter. Concurrent
+  decrements from different regions add up when they are merged. With escrow (a bounded counter), a
+  region can sell only its own share of the stock.
 seed: 1
 regions: [us-east-1, eu-west-1, ap-southeast-1]
 network: {preset: aws}

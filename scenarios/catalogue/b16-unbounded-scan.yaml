@@ -1,11 +1,12 @@
 name: b16-unbounded-scan
 bug:
   id: B16
-  title: A sequence that ignores the right origin
+  title: A sequence CRDT ignores the right origin
   source: "ygo issues 65 and 68"
 about: >-
-  A new element goes after those that were inserted in the same place at once and come first. The scan for
-  them does not stop at the right boundary, so where it ends depends on what had arrived.
+  List replicas diverge when an insert scans past its right boundary. A new element belongs after
+  the concurrent inserts at the same position that sort before it. The scan for those inserts does
+  not stop at the right origin, so the final position depends on which updates have arrived.
 seed: 1
 regions: [us-east-1, eu-west-1, ap-southeast-1]
 network: {preset: aws}

@@ -6,8 +6,9 @@ bug:
     Kingsbury, "Call me maybe: Redis", 2013 (Sentinel, 56 % of acknowledged writes lost); MongoDB
     documentation, "Rollbacks During Replica Set Failover" (w:1)
 about: >-
-  The primary acknowledges writes before anybody else has them. When it is cut off, a replica that
-  lags behind is promoted, and what only the old primary had is thrown away after the heal.
+  A failover under asynchronous replication loses acknowledged writes. The primary acknowledges
+  writes before any replica has them. When the primary is isolated, a lagging replica is promoted.
+  The unreplicated writes are discarded after the partition heals.
 seed: 1
 regions: [us-east-1, eu-west-1, ap-southeast-1]
 network: {preset: aws}

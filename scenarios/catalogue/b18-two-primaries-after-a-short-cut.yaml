@@ -1,12 +1,14 @@
 name: b18-two-primaries-after-a-short-cut
 bug:
   id: B18
-  title: Two primaries after a short cut
+  title: Split brain after a short partition
   source: >-
-    GitHub, "October 21 post-incident analysis", 2018 (a cut of 43 seconds, a day of repair)
+    GitHub, "October 21 post-incident analysis", 2018 (a 43-second partition, and a day of repair)
 about: >-
-  A region that misses the primary for the length of a lease promotes itself, and nothing stops the old one:
-  both acknowledge writes while the cut lasts. After the heal one history is kept, the other thrown away.
+  A short partition causes split brain when automatic failover has no fencing. A region that cannot
+  reach the primary for one lease period promotes itself, and the old primary keeps running. Both
+  acknowledge writes during the partition. After the partition heals, one history is retained and
+  the other is discarded.
 seed: 1
 regions: [us-east-1, us-west-2, eu-west-1]
 network: {preset: aws}

@@ -1,12 +1,12 @@
 name: b19-duplicate-ids-after-failover
 bug:
   id: B19
-  title: Identifiers issued again after a failover
+  title: Duplicate IDs after a failover
   source: >-
     Razorpay, on a failover of RDS Multi-AZ that broke replicas with duplicate keys (the mechanism is inferred)
 about: >-
-  The sequence that identifiers are drawn from is replicated like any data, and the promoted region is behind:
-  it issues again what the old primary issued last.
+  A promoted replica issues IDs that the old primary has already issued. The ID sequence is
+  replicated asynchronously like any other data, and the promoted region lags behind.
 seed: 1
 regions: [us-east-1, eu-west-1, ap-southeast-1]
 network: {preset: aws}

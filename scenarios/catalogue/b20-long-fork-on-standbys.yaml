@@ -1,12 +1,14 @@
 name: b20-long-fork-on-standbys
 bug:
   id: B20
-  title: Readable standbys see another order than the primary
+  title: Standbys and the primary order transactions differently
   source: >-
     Kingsbury, "Jepsen: Amazon RDS for PostgreSQL 17.4", 2025
 about: >-
-  A standby shows transactions in the order of the log, the primary in the order in which they complete.
-  Of two transactions that meet, a reader at each sees one without the other.
+  Readers see a long fork when the primary and a standby make transactions visible in different
+  orders. The standby uses log order, and the primary uses completion order. Given two concurrent
+  transactions, a reader at the primary sees only one, and a reader at the standby sees only the
+  other.
 seed: 1
 regions: [us-east-1, eu-west-1]
 network: {preset: aws}

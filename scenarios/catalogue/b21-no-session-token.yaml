@@ -1,12 +1,14 @@
 name: b21-no-session-token
 bug:
   id: B21
-  title: Reads go back when a client moves to another replica
+  title: Reads go back in time when a client changes replica
   source: >-
     Kingsbury, "Jepsen: MongoDB 3.6.4", 2018 (causal sessions at weak concerns); Galera Cluster 12.1.2 (stale reads)
 about: >-
-  Any replica answers reads from what it has, and a client carries nothing that says what it has seen. At the
-  next replica that it asks its own write, or what it read before, may not have arrived.
+  Without a session token, a client that changes replica loses read-your-writes and monotonic reads.
+  Every replica serves reads from its local state, and the client carries no record of what it has
+  seen. The next replica may not yet have the client's own write, or a value that the client has
+  already read.
 seed: 1
 regions: [us-east-1, eu-west-1, ap-southeast-1]
 network: {preset: aws}

@@ -1,12 +1,13 @@
 name: b22-read-before-commit
 bug:
   id: B22
-  title: Reads see what is rolled back later
+  title: Reads return writes that are later rolled back
   source: >-
     Kingsbury, "Jepsen: MongoDB 4.2.6", 2020; "Jepsen: VoltDB 6.3", 2016; "Jepsen: Redis-Raft 1b3fbf6", 2020
 about: >-
-  Regions answer reads from what they hold, whether or not it is acknowledged. What a primary that is cut off
-  shows to its own clients is rolled back after the heal.
+  Clients read uncommitted writes that a failover later rolls back. Each region serves reads from
+  its local state, including unacknowledged writes. An isolated primary returns such writes to its
+  clients, and they are rolled back after the partition heals.
 seed: 1
 regions: [us-east-1, eu-west-1, ap-southeast-1]
 network: {preset: aws}

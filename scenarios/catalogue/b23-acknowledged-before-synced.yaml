@@ -1,13 +1,14 @@
 name: b23-acknowledged-before-synced
 bug:
   id: B23
-  title: Acknowledged before it is on disk
+  title: Writes are acknowledged before fsync
   source: >-
     Kingsbury, "Jepsen: NATS 2.12.1", 2025 (synced every two minutes); Galera documentation
     (innodb_flush_log_at_trx_commit = 2); etcd issue 14370
 about: >-
-  A majority holds every acknowledged write in memory and syncs its disks now and then. When all
-  regions lose power at once, what no disk had is gone, majority or not.
+  A power failure in all regions loses writes that a majority acknowledged before syncing to disk.
+  The majority holds each acknowledged write in memory and syncs only periodically. Writes that have
+  reached no disk are lost.
 seed: 1
 regions: [us-east-1, eu-west-1, us-west-2]
 network: {preset: aws}

@@ -1,11 +1,12 @@
 name: b24-torn-transaction-on-the-target
 bug:
   id: B24
-  title: A transaction over two shards arrives in halves
+  title: A cross-shard transaction is replicated in two halves
   source: "yugabyte-db issues 14442 and 15275"
 about: >-
-  Each shard ships its own stream to the target region, and nothing there waits for the other half of a
-  transaction. While one stream lags, readers see money that has left one account and reached none.
+  Readers at a replica see half of a transaction that spans two shards. Each shard ships its own
+  replication stream, and the target region does not wait for the other half. While one stream lags,
+  readers see money that has left one account but has not reached the other.
 seed: 1
 regions: [us-east-1, eu-west-1]
 network: {preset: aws}

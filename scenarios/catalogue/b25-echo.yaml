@@ -1,13 +1,14 @@
 name: b25-echo
 bug:
   id: B25
-  title: Replication that sends back what it received
+  title: Bidirectional replication loops
   source: >-
     Oracle GoldenGate documentation, "Preventing data looping" (bidirectional replication without a filter on
     the origin)
 about: >-
-  Change capture sees what replication wrote like what clients wrote, and sends it back. Each increment goes
-  round between the two regions, counted again each time.
+  Increments are counted repeatedly when bidirectional replication sends changes back to their
+  origin. Change data capture does not distinguish replicated writes from client writes. Each
+  increment loops between the two regions and is applied on every pass.
 seed: 1
 regions: [us-east-1, ap-southeast-1]
 network: {preset: aws}

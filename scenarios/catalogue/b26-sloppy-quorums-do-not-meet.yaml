@@ -1,13 +1,14 @@
 name: b26-sloppy-quorums-do-not-meet
 bug:
   id: B26
-  title: Sloppy quorums with hinted handoff do not meet
+  title: Sloppy quorums with hinted handoff do not overlap
   source: >-
     DeCandia et al., "Dynamo: Amazon's Highly Available Key-value Store", 2007, section 4.6; Kingsbury,
     "Call me maybe: Riak", 2013
 about: >-
-  When homes do not answer, other regions stand in for them and keep hints. R + W > N then counts regions
-  that need not overlap: on the two sides of a cut each side reads and writes its own quorum.
+  Sloppy quorums break linearizability during a partition, even with R + W > N. When a key's home
+  replicas do not respond, other regions stand in for them and store hints. Read and write quorums
+  then need not overlap, so each side of the partition forms its own quorum.
 seed: 1
 regions: [us-east-1, us-west-2, eu-west-1, ap-southeast-1, sa-east-1]
 network: {preset: aws}

@@ -1,12 +1,13 @@
 name: b27-partial-quorums-read-stale
 bug:
   id: B27
-  title: Partial quorums (R + W <= N) read stale values
+  title: Partial quorums (R + W <= N) return stale reads
   source: >-
     Bailis et al., "Probabilistically Bounded Staleness for Practical Partial Quorums", VLDB 2012
 about: >-
-  With R = W = 1 a write is acknowledged by the nearest home and a read answered by the nearest home. Until
-  the write has travelled to the others, reads elsewhere return what was there before.
+  Reads return stale values when read and write quorums do not overlap. With R = W = 1, the nearest
+  replica acknowledges a write and the nearest replica serves a read. Reads in other regions return
+  the old value until the write reaches them.
 seed: 1
 regions: [us-east-1, eu-west-1, ap-southeast-1]
 network: {preset: aws}

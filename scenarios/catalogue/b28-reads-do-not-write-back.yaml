@@ -1,13 +1,14 @@
 name: b28-reads-do-not-write-back
 bug:
   id: B28
-  title: A reader that does not write
+  title: Quorum reads without write-back go back in time
   source: >-
     Attiya, Bar-Noy and Dolev, "Sharing Memory Robustly in Message-Passing Systems", 1995, section 3;
     the blocking read repair that Cassandra 4.0 made an option (CASSANDRA-14635)
 about: >-
-  A read returns the newest of what a majority holds while the write is still on its way to a majority. A
-  later read asks another majority, which has not heard of it yet: new, then old.
+  Without write-back, a quorum read can return an older value than an earlier read did. The first
+  read sees a write that is still in flight to a majority, and returns the new value. A later read
+  queries a different majority that does not have the write yet.
 seed: 1
 regions: [us-east-1, eu-west-1, ap-southeast-1]
 network: {preset: aws}

@@ -1,13 +1,14 @@
 name: b29-a-failed-write-took-effect
 bug:
   id: B29
-  title: A definite failure that took effect
+  title: A write that is reported as failed takes effect
   source: >-
-    Kingsbury, "Jepsen: Aerospike 3.99.0.3", 2018: timeouts reported as failures of writes that had
-    happened
+    Kingsbury, "Jepsen: Aerospike 3.99.0.3", 2018 (timeouts reported as failures, for writes that
+    had taken effect)
 about: >-
-  The coordinator's writes arrive, the answers do not. When its patience ends it says that the write has
-  failed; yet the value is there, and is read.
+  Clients read the value of a write that was reported as failed. The coordinator's writes reach the
+  replicas, but their acknowledgments are lost. The coordinator times out and reports a definite
+  failure, although the replicas have stored the value.
 seed: 1
 regions: [us-east-1, eu-west-1, ap-southeast-1]
 network: {preset: aws}

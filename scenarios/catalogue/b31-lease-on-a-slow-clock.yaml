@@ -1,13 +1,14 @@
 name: b31-lease-on-a-slow-clock
 bug:
   id: B31
-  title: A lease judged by a clock that lies
+  title: A leader lease on a slow clock allows stale reads
   source: >-
     Kingsbury, "Jepsen: Aerospike 3.99.0.3", 2018 (pauses and skew beyond 27 s); etcd documentation
     (lease-based reads are unsafe under clock drift); etcd issue 20418
 about: >-
-  The leader answers reads from its own state while its lease lasts, by its own clock. That clock runs
-  slow: the others have elected a new leader and written, while the old one goes on answering.
+  A deposed leader serves stale reads because its slow clock says that its lease is still valid. The
+  leader serves reads from its local state during the lease, which it measures on its own clock.
+  Meanwhile the other regions elect a new leader and commit new writes.
 seed: 1
 regions: [us-east-1, eu-west-1, us-west-2]
 network: {preset: aws}

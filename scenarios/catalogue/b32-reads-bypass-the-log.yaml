@@ -6,8 +6,9 @@ bug:
     Kingsbury, "Jepsen: VoltDB 6.3", 2016; Kingsbury, "Jepsen: etcd and Consul", 2014 (reads without
     quorum); "Jepsen: Redis-Raft 1b3fbf6", 2020
 about: >-
-  Whoever takes itself for the leader answers reads at once. One that was cut off does not know that
-  there is another leader by now, and shows its clients the past.
+  An isolated leader serves stale reads when reads bypass the Raft log. Any node that considers
+  itself the leader answers reads immediately. The isolated leader does not know that a new leader
+  has been elected.
 seed: 1
 regions: [us-east-1, eu-west-1, us-west-2]
 network: {preset: aws}

@@ -1,13 +1,14 @@
 name: b33-membership-change-splits-the-quorum
 bug:
   id: B33
-  title: A forced change of members makes two quorums
+  title: A forced membership change creates two quorums
   source: >-
     Kingsbury, "Jepsen: RethinkDB 2.2.3", 2016 (reconfiguration under partition); Scylla 4.2-rc3;
     MongoDB documentation, "rs.reconfig" with force
 about: >-
-  One region is cut off, and its operator, to have it serve again, removes the other two by force. It is
-  a quorum of its own now; so are the other two; both acknowledge writes.
+  Forcing a membership change during a partition causes split brain. One region is isolated, and an
+  operator forcibly removes the other two members to restore service there. The isolated region is
+  now a quorum on its own, and the other two still form a quorum. Both sides acknowledge writes.
 seed: 1
 regions: [us-east-1, eu-west-1, us-west-2]
 network: {preset: aws}

@@ -1,14 +1,15 @@
 name: b34-a-damaged-node-votes
 bug:
   id: B34
-  title: One damaged disk loses what a majority had kept
+  title: One corrupted disk loses writes that a majority stored
   source: >-
     Kingsbury, "Jepsen: NATS 2.12.1", 2025 (a bit flip on a minority of nodes loses acknowledged messages); Alagappan
     et al., "Protocol-Aware Recovery for Consensus-Based Storage", FAST 2018 (DeleteRebuild)
 about: >-
-  Three of five regions hold what was acknowledged while the other two were cut off. The disk of one goes bad;
-  it starts again with nothing, under its old name, and with the two that have missed everything it elects a
-  leader that has missed everything.
+  Committed writes are lost when a node with a corrupted disk rejoins empty and votes. Three of five
+  regions store writes that were acknowledged while the other two were partitioned away. One of the
+  three suffers disk corruption and restarts with no data under its old identity. Together with the
+  two stale regions, it elects a leader that has none of those writes.
 seed: 1
 regions: [us-east-1, eu-west-1, us-west-2, us-east-2, ca-central-1]
 network: {preset: aws}

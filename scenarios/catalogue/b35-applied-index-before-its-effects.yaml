@@ -1,12 +1,13 @@
 name: b35-applied-index-before-its-effects
 bug:
   id: B35
-  title: Applied index not atomic with the data
+  title: The applied index is not atomic with the data
   source: >-
     etcd, "v3.5 data inconsistency postmortem", 2022 (3.5.0 to 3.5.2, pull request 13967)
 about: >-
-  A region notes in one transaction how far it has carried out the log, and in a later one what came of
-  it. A crash in between leaves effects out, in this region alone, for good.
+  A replica diverges permanently when it crashes between saving its applied index and saving the
+  data. The region records how far it has applied the log in one transaction, and the effects in a
+  later one. A crash between the two skips those effects in that region only.
 seed: 1
 regions: [us-east-1, eu-west-1, us-west-2]
 network: {preset: aws}

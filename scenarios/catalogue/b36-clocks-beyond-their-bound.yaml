@@ -1,15 +1,16 @@
 name: b36-clocks-beyond-their-bound
 bug:
   id: B36
-  title: Clocks differ by more than the maximum offset
+  title: Clock skew exceeds the maximum offset
   source: >-
     Kingsbury, "Jepsen: CockroachDB beta-20160829", 2017 (causal reverse); "Jepsen: YugaByte DB 1.1.9", 2019
     (stale reads and read skew under clock skew)
 about: >-
-  Hybrid clocks order transactions, and a read takes what is newer than itself by less than the maximum
-  offset for possibly older. Where clocks differ by more, a write that was acknowledged before the read
-  began lies beyond that: it is missed, though one that came after it is seen (effect without its cause). A
-  commit wait that covers what clocks are really off rules that out.
+  Reads miss acknowledged writes when clock skew exceeds the configured maximum offset. Hybrid
+  logical clocks order the transactions. A read treats a value as possibly earlier if its timestamp
+  is ahead by less than the maximum offset. With more skew, a write acknowledged before the read
+  began falls outside this uncertainty interval. The read misses that write but sees a later one
+  (causal reverse). A commit wait that covers the real skew prevents the anomaly.
 seed: 1
 regions: [us-east-1, us-east-2, ca-central-1]
 network: {preset: aws}

@@ -1,13 +1,14 @@
 name: b37-write-set-certification
 bug:
   id: B37
-  title: Certification looks at write sets alone
+  title: Certifying only write sets allows write skew
   source: >-
     Jepsen, "MariaDB Galera Cluster 12.1.2", 2025 (lost update, write skew in a healthy cluster);
     Galera Cluster documentation, "Certification-Based Replication"
 about: >-
-  Transactions run at every region and commit if nobody else wrote what they wrote. What they read is
-  not looked at, so two of them may each read what the other overwrites, and both commit: write skew.
+  Certification that checks only write sets allows write skew. Transactions run in every region, and
+  commit if no concurrent transaction wrote the same rows. Read sets are not checked. Two
+  transactions can each read a row that the other overwrites, and both commit.
 seed: 1
 regions: [us-east-1, eu-west-1, ap-southeast-1]
 network: {preset: aws}

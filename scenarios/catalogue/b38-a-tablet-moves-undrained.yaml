@@ -6,8 +6,9 @@ bug:
     Kingsbury, "Jepsen: Dgraph 1.0.2", 2018, and "Jepsen: Dgraph 1.1.1", 2020 (tablet migration: lost inserts, read
     skew)
 about: >-
-  A tablet of keys moves from one shard to another without waiting for the transactions that hold locks in it.
-  They commit where it was, after it was copied: acknowledged, and gone.
+  Acknowledged writes are lost when a tablet moves between shards without draining. The move does
+  not wait for transactions that hold locks in the tablet. Those transactions commit on the old
+  shard after the tablet has been copied.
 seed: 1
 regions: [us-east-1, us-east-2, ca-central-1]
 network: {preset: aws}

@@ -1,13 +1,14 @@
 name: b39-snapshot-over-newer-state
 bug:
   id: B39
-  title: A snapshot replaces newer data
+  title: A stale snapshot overwrites newer data
   source: >-
     Kingsbury, "Jepsen: Redis-Raft 1b3fbf6", 2020 (total data loss on failover)
 about: >-
-  A region that was down gets a snapshot, and goes on from there. A second copy of the snapshot comes
-  late, after the leader is gone, and takes everything back that the region acknowledged since; the
-  third region, which was cut off, cannot help it.
+  A delayed duplicate of a snapshot erases writes that a follower has acknowledged. A region
+  restarts, installs a snapshot and continues to replicate. The duplicate arrives after the leader
+  has crashed, and rolls the region back. The third region was isolated, so it cannot supply the
+  missing writes.
 seed: 1
 regions: [us-east-1, eu-west-1, us-west-2]
 network: {preset: aws}

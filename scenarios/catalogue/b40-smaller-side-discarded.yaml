@@ -1,12 +1,13 @@
 name: b40-smaller-side-discarded
 bug:
   id: B40
-  title: The heal discards the smaller side of a split
+  title: The smaller side of a partition is discarded
   source: >-
     Kingsbury, "Jepsen: Hazelcast 3.8.3", 2017 (merge policies)
 about: >-
-  Both sides of a split accept updates. When they meet again the smaller one drops what it has and takes over
-  the state of the bigger.
+  A merge policy that prefers the larger side of a partition loses the smaller side's writes. Both
+  sides accept updates during the partition. When it heals, the smaller side discards its state and
+  copies the state of the larger side.
 seed: 1
 regions: [us-east-1, eu-west-1, ap-southeast-1]
 network: {preset: aws}

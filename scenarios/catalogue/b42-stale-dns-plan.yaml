@@ -1,14 +1,15 @@
 name: b42-stale-dns-plan
 bug:
   id: B42
-  title: A stale record plan wins, then is deleted
+  title: A stale DNS plan is applied, then deleted
   source: >-
     Amazon Web Services, "Summary of the Amazon DynamoDB Service Disruption in the Northern Virginia
     (US-EAST-1) Region", 2025
 about: >-
-  Two enactors apply numbered plans of an endpoint's records, and each compares numbers when it picks a
-  plan up. One is held up and writes an old plan over a newer one; the other cleans that plan up as long
-  outdated. The record is empty, and nobody can tell any more what would be newer.
+  A race between two DNS enactors leaves an endpoint with an empty DNS record. The enactors apply
+  numbered plans, and each checks the plan number only when it picks up a plan. One enactor is
+  delayed and overwrites a newer plan with an old one. The other then deletes the old plan as
+  obsolete. The record is now empty, and the enactors can no longer determine which plan is newer.
 seed: 1
 regions: [us-east-1, us-west-2]
 network: {preset: aws}

@@ -1,14 +1,17 @@
 name: b43-ttl-ignored-after-failover
 bug:
   id: B43
-  title: Clients ignore the TTL and go on writing to the demoted region
+  title: Clients ignore the DNS TTL and write to the old primary
   source: >-
-    AWS whitepaper "Disaster Recovery of Workloads on AWS" and Route 53 documentation (not all software obeys
-    a TTL); share of resolvers that stretch it: Measuring TTL Violation of DNS Resolvers, PAM 2023
+    AWS whitepaper "Disaster Recovery of Workloads on AWS" and Route 53 documentation (not all
+    software honours a TTL); "Measuring TTL Violation of DNS Resolvers", PAM 2023 (share of
+    resolvers that extend a TTL)
 about: >-
-  The first region loses its links to the others; an operator promotes the second and takes the first out of
-  the records. Clients with a cache or a connection of their own stay where they are, and the old primary,
-  which nobody fenced, takes their writes. After the heal they are thrown away.
+  Clients that ignore the DNS TTL keep writing to the old primary after a failover, and lose those
+  writes. The first region is isolated from the others. An operator promotes the second region and
+  removes the first from DNS. Clients with a long-lived cache or an open connection stay with the
+  old primary, which is not fenced and accepts their writes. The writes are discarded after the
+  partition heals.
 seed: 1
 regions: [us-east-1, eu-west-1, us-west-2]
 network: {preset: aws}

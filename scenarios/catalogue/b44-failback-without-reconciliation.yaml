@@ -1,12 +1,13 @@
 name: b44-failback-without-reconciliation
 bug:
   id: B44
-  title: Failback to the old primary and its old log
+  title: Failback without reconciliation loses writes
   source: >-
     GitHub, "October 21 post-incident analysis", 2018
 about: >-
-  An operator moves the primary away from a region that is cut off, and back before anybody has brought the two
-  logs together. The old primary goes on where it was; what was written elsewhere meanwhile is undone.
+  Failing back before the logs are reconciled discards the writes made on the new primary. An
+  operator fails over from an isolated region, and then fails back to it. The old primary resumes
+  from its own log, and the writes accepted elsewhere in the meantime are rolled back.
 seed: 1
 regions: [us-east-1, us-west-2, eu-west-1]
 network: {preset: aws}

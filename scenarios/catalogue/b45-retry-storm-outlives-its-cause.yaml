@@ -1,15 +1,17 @@
 name: b45-retry-storm-outlives-its-cause
 bug:
   id: B45
-  title: A retry storm goes on after its cause is gone
+  title: A retry storm outlasts its cause
   source: >-
     TigerBeetle, note on metastable lag, June 2025; AWS, summary of the October 2025 disruption in us-east-1
     (congestive collapse in EC2). The mechanism: Bronson et al., "Metastable Failures in Distributed Systems",
     HotOS 2021; Huang et al., "Metastable Failures in the Wild", OSDI 2022
 about: >-
-  Each of two regions is busy for 70 % of its time. One fails for 20 s, its clients go to the other, and every
-  read that is not answered in time is sent up to three times more. When the region is back the load is what
-  it was; but retries and requests that nobody waits for keep both lines longer than anybody is willing to wait.
+  A retry storm keeps two regions overloaded after the outage that caused it has ended. Each region
+  runs at 70 % utilisation. One fails for 20 s, and its clients move to the other. Each read that
+  times out is retried up to three times. After the region recovers, the client load is unchanged.
+  However, retries and abandoned requests keep the wait in both queues above the client timeout (a
+  metastable failure).
 seed: 1
 regions: [us-east-1, eu-west-1]
 network: {preset: aws}

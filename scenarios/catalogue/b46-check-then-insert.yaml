@@ -1,12 +1,13 @@
 name: b46-check-then-insert
 bug:
   id: B46
-  title: One name, given to two users
+  title: Check-then-insert gives one name to two users
   source: >-
     Kingsbury, "Jepsen: Dgraph 1.0.2", 2018 (duplicate records under concurrent upserts)
 about: >-
-  Each client looks whether a name is free where it is, and then takes it. Two regions that look at the same
-  time both find it free, and both users are told that it is theirs.
+  Two users get the same unique name when each region checks availability locally. A client checks
+  that the name is free in its own region, and then claims it. Concurrent clients in two regions
+  both find the name free, and both claims succeed.
 seed: 1
 regions: [us-east-1, eu-west-1, ap-southeast-1]
 network: {preset: aws}

@@ -1,13 +1,15 @@
 name: b47-old-reads-new-writes
 bug:
   id: B47
-  title: A transaction reads a snapshot and writes to the newest rows
+  title: A transaction reads a snapshot but writes the latest rows
   source: >-
     Kingsbury and Alvaro, "Jepsen: MySQL 8.0.34", 2023 (repeatable read is neither snapshot isolation nor
     repeatable read)
 about: >-
-  Reads come from the snapshot that a transaction began with, writes go to the rows as they are now. What a
-  transaction has written it sees together with what others committed since, so its own reads disagree.
+  A transaction's reads contradict each other when it reads from a snapshot but writes to the latest
+  rows. Reads use the snapshot taken when the transaction began. After writing a row, the
+  transaction sees its own write together with changes that other transactions have committed since
+  the snapshot.
 seed: 1
 regions: [us-east-1, eu-west-1, ap-southeast-1]
 network: {preset: aws}

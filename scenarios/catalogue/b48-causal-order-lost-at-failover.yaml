@@ -1,12 +1,13 @@
 name: b48-causal-order-lost-at-failover
 bug:
   id: B48
-  title: A session that moves at a failover takes nothing along
+  title: A session loses causal order during a failover
   source: >-
     Kingsbury, "Jepsen: MongoDB 3.6.4", 2018 (causal sessions without majority concern)
 about: >-
-  While a failover is under way both the old and the new primary take writes. A client that goes from one to the
-  other carries no token of what it has written or seen, and its next write is put before its last.
+  A client's writes are reordered when it moves between primaries during a failover. Both the old
+  and the new primary accept writes while the failover is in progress. The client carries no session
+  token for what it has written or read, so its next write can be ordered before its previous write.
 seed: 1
 regions: [us-east-1, us-west-2, eu-west-1]
 network: {preset: aws}

@@ -1,12 +1,14 @@
 name: b50-a-follower-that-hears-no-leader
 bug:
   id: B50
-  title: One broken link unseats every leader
+  title: One broken link causes repeated leader elections
   source: >-
     Cloudflare, "A Byzantine failure in the real world", 2020 (etcd without pre-vote)
 about: >-
-  The link between the leader and one follower fails; both still reach the third region. The follower hears no leader and
-  stands for election again and again: it cannot win, but each new term ends that of whoever leads, and all others wait.
+  Without pre-vote, one broken link disrupts a Raft cluster with repeated elections. The link
+  between the leader and one follower fails, but both can still reach the third region. The follower
+  receives no heartbeats and keeps starting elections. It cannot win, but each new term deposes the
+  current leader and stalls requests.
 seed: 1
 regions: [us-east-1, us-west-2, eu-west-1]
 network: {preset: aws}

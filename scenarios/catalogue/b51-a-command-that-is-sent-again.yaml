@@ -1,12 +1,13 @@
 name: b51-a-command-that-is-sent-again
 bug:
   id: B51
-  title: The log has a command twice
+  title: A duplicated command is committed twice
   source: >-
     Ongaro, "Consensus: Bridging Theory and Practice", 2014, section 6.3
 about: >-
-  An increment reaches the leader twice, as networks and those who try again have it. Both copies are logged and committed: the log
-  is the same everywhere, and counts twice.
+  Raft applies an increment twice when the leader does not deduplicate requests. Network duplication
+  or a client retry can deliver a request to the leader twice. Both copies are logged and committed.
+  Every replica has the same log, and the counter is too high.
 seed: 1
 regions: [us-east-1, us-west-2, eu-west-1]
 network: {preset: aws}

@@ -1,12 +1,13 @@
 name: b52-agreed-in-one-data-center
 bug:
   id: B52
-  title: A compare-and-set agreed in one data center alone
+  title: A compare-and-set is serialized in only one data center
   source: >-
     Apache Cassandra, documentation of LOCAL_SERIAL; CASSANDRA-5797
 about: >-
-  Two data centers decide on a conditional write each by its own majority. Both find the condition met, both clients are told
-  that they have won, and one of them has lost.
+  Two conflicting compare-and-set operations both succeed when each data center runs Paxos
+  separately. Each data center decides the conditional write with its own majority, and both find
+  that the condition holds. Both clients are told that they succeeded, but one update is lost.
 seed: 1
 regions: [us-east-1, us-east-2, us-west-2, eu-west-1, eu-west-2, eu-central-1]
 network: {preset: aws}

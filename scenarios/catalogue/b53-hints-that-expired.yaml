@@ -1,12 +1,13 @@
 name: b53-hints-that-expired
 bug:
   id: B53
-  title: A region that was away for longer than hints are kept
+  title: Hints expire before a region returns
   source: >-
     Apache Cassandra, documentation of hints (max_hint_window) and of repair
 about: >-
-  What is written for a region that is away is kept for it, for a while. It comes back later than that, and has missed those
-  writes for good: nothing says so, and without repairs nothing brings them.
+  A replica misses writes permanently when it is unreachable for longer than the hint window. Other
+  regions store hints for the unreachable region, but only for a limited time. No error reports the
+  expired hints, and only a repair can deliver the missing writes.
 seed: 1
 regions: [us-east-1, us-west-2, eu-west-1]
 network: {preset: aws}

@@ -1,12 +1,14 @@
 name: b54-semi-synchronous-until-nobody-answers
 bug:
   id: B54
-  title: Semi-synchronous until nobody answers
+  title: Semi-synchronous replication falls back to asynchronous
   source: >-
     MySQL 8.0 Reference Manual, "Semisynchronous Replication" (rpl_semi_sync_source_timeout)
 about: >-
-  A primary waits until one more region has each write. When nobody has answered for a second it goes on alone, as it was told to,
-  and what it acknowledges from then on is gone with the region: just when the second copy was needed.
+  Semi-synchronous replication loses acknowledged writes after it times out and falls back to
+  asynchronous. The primary waits until one other region has each write. After 1 s without a
+  response it continues alone, as configured. Writes acknowledged after that point have no second
+  copy, and are lost in the failover.
 seed: 1
 regions: [us-east-1, us-west-2, eu-west-1]
 network: {preset: aws}

@@ -1,12 +1,13 @@
 name: b55-a-delete-from-the-future
 bug:
   id: B55
-  title: A delete from the future
+  title: A tombstone with a future timestamp hides later inserts
   source: >-
     Kingsbury, "The trouble with timestamps", 2013 (doomstones)
 about: >-
-  One region's clock is ahead. What it removes stays removed until the others' clocks have come as far: they insert the element again,
-  are told that it is there, and it is not.
+  A delete from a region with a fast clock suppresses later inserts of the same element. The element
+  stays deleted until the other regions' clocks reach the tombstone's timestamp. Until then, their
+  inserts are acknowledged but have no effect.
 seed: 1
 regions: [us-east-1, us-west-2, eu-west-1]
 network: {preset: aws}

@@ -1,12 +1,15 @@
 name: b56-a-commit-that-does-not-wait
 bug:
   id: B56
-  title: A commit that does not wait
+  title: Skipping commit wait reorders transactions
   source: >-
-    Corbett and others, "Spanner: Google's Globally-Distributed Database", 2012, section 4.1.2 (commit wait)
+    Corbett et al., "Spanner: Google's Globally-Distributed Database", 2012, section 4.1.2 (commit
+    wait)
 about: >-
-  Clocks are within their bounds, but a commit is acknowledged before its timestamp is past everywhere. Who hears of it and writes
-  elsewhere, by a clock that is behind, gets an earlier timestamp: the later write came first.
+  Without commit wait, a later transaction can get an earlier timestamp, even with clock skew within
+  its bound. A commit is acknowledged before its timestamp has passed on every clock. A client that
+  learns of the commit then writes in a region whose clock is behind, and the second write is
+  ordered first.
 seed: 1
 regions: [us-east-1, us-east-2, us-west-2]
 network: {preset: aws, scale: 0.05}

@@ -1,12 +1,13 @@
 name: b57-replayed-over-newer-writes
 bug:
   id: B57
-  title: What was written alone is replayed over what came after it
+  title: Replayed offline writes overwrite newer writes
   source: >-
     Turso documentation, "Conflict Resolution" (rollback and replay, last push wins), 2026
 about: >-
-  A region that was cut off comes back with writes of its own. They are taken back, the others' are applied, and its own are written once
-  more on top: an update that clients made meanwhile, of what they had read, is overwritten by an older one.
+  Replaying an isolated region's writes after a partition overwrites newer updates. The region rolls
+  back its own writes, applies the other regions' writes, and then replays its own on top. An older
+  write can therefore overwrite a read-modify-write update that a client made in the meantime.
 seed: 1
 regions: [us-east-1, us-west-2, eu-west-1]
 network: {preset: aws}

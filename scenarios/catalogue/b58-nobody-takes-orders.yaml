@@ -1,13 +1,15 @@
 name: b58-nobody-takes-orders
 bug:
   id: B58
-  title: What is lost cannot be ordered again
+  title: Recovery depends on a control plane that is also down
   source: >-
     Amazon Web Services, "Summary of the AWS Service Event in the Northern Virginia (US-EAST-1) Region", 2021; "Static stability
     using Availability Zones", Amazon Builders' Library
 about: >-
-  A region loses one of three zones, and with it the control plane that would start replicas elsewhere. Its plan was to order what it
-  lacks when it lacks it; who had kept a third more than he needs does not notice.
+  A region cannot replace a failed zone's capacity while its control plane is down. The region loses
+  one of three zones, together with the control plane that would start replacement replicas. A
+  design that provisions capacity on demand becomes overloaded. A statically stable design, with
+  nine replicas instead of six, stays available.
 seed: 1
 regions: [us-east-1, eu-west-1]
 network: {preset: aws}

@@ -1,12 +1,13 @@
 name: b59-reads-beside-the-consensus
 bug:
   id: B59
-  title: Reads beside the consensus
+  title: Non-serial reads miss Paxos writes
   source: >-
     Apache Cassandra, documentation of SERIAL consistency
 about: >-
-  Increments are agreed on by consensus, but a read asks one replica. What was decided and acknowledged before it began may not have
-  come there yet: the count is too low.
+  A read from one replica misses increments that consensus has already committed. Increments go
+  through Paxos, but reads do not. An increment acknowledged before the read began may not have
+  reached that replica, so the count is too low.
 seed: 1
 regions: [us-east-1, eu-west-1, ap-southeast-1]
 network: {preset: aws}

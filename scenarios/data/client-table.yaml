@@ -1,7 +1,8 @@
 name: client table
 about: >-
-  The leader's region stands still for longer than clients wait, and they send again. Raft's table of each
-  client's last request knows a retry again only if that has the id of its first attempt.
+  Raft deduplicates a retry only if the client reuses the request ID of its first attempt. The
+  leader's region pauses for longer than the client timeout, so clients retry. Raft recognizes
+  retries with a table of each client's last request.
 seed: 37
 regions: [us-east-1, eu-west-1, ap-southeast-1]
 network: {preset: aws}

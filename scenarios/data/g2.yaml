@@ -1,8 +1,9 @@
 name: g2
 about: >-
-  Two clients look into two tables, see nothing, and insert a row each, one into either table: each takes itself
-  for the first. Nobody wrote what the other wrote, so that snapshot isolation lets both pass; serializable
-  systems do not. After Jepsen's workload (jepsen.tests.adya); Adya, "Weak Consistency", 1999, section 4.2.2.
+  Snapshot isolation allows an anti-dependency cycle (G2) that serializable systems prevent. Two
+  clients each read two tables and find them empty. Each then inserts a row into a different table,
+  assuming that it is the first. The write sets do not overlap, so snapshot isolation commits both.
+  Based on Jepsen's workload (jepsen.tests.adya) and Adya, "Weak Consistency", 1999, section 4.2.2.
 seed: 43
 regions: [us-east-1, eu-west-1, ap-southeast-1]
 network: {preset: aws}

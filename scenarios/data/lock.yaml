@@ -1,7 +1,8 @@
 name: lock
 about: >-
-  A lock whose lease lapses while its holder is slow. Two clients believe to hold it in either design; what
-  it guards is safe only if it refuses tokens older than it has seen.
+  A lease-based lock needs fencing tokens to protect a resource from a slow holder. The lease
+  expires while its holder is still working, so in both designs two clients believe that they hold
+  the lock. The resource is safe only if it rejects tokens older than the newest that it has seen.
 seed: 36
 regions: [us-east-1, eu-west-1, ap-southeast-1]
 network: {preset: aws}

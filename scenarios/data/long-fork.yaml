@@ -1,10 +1,11 @@
 name: long-fork
 about: >-
-  Two readers, each of whom sees a write that the other misses: they do not agree on what came first. Regions
-  that take writes at once show each reader his own region's first, although everybody sees causes before
-  effects. A primary and its replicas agree, be it late; not so where the primary shows transactions as they
-  complete and replicas as they were logged (Kingsbury, "Jepsen: Amazon RDS for PostgreSQL 17.4", 2025). The
-  anomaly is named in Sovran et al., "Transactional Storage for Geo-replicated Systems", 2011, section 3.
+  In a long fork, two readers disagree on the order of two writes. Each reader sees one write and
+  misses the other. When all regions accept writes, each reader sees its own region's write first,
+  although causal order is preserved. A primary and its replicas agree on the order, despite
+  replication lag. They disagree if the primary exposes transactions in completion order and the
+  replicas in log order (Kingsbury, "Jepsen: Amazon RDS for PostgreSQL 17.4", 2025). The anomaly is
+  named in Sovran et al., "Transactional Storage for Geo-replicated Systems", 2011, section 3.
 seed: 41
 regions: [us-east-1, eu-west-1, ap-southeast-1]
 network: {preset: aws}

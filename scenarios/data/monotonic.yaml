@@ -1,8 +1,10 @@
 name: monotonic
 about: >-
-  A counter that only goes up. Read at the nearest replica it goes down from one reader to the next, although
-  each reader sees it grow; a counter that merges is right in the end and goes down in between. Read at the
-  primary it only goes up. After Jepsen's workload for FaunaDB (Kingsbury, "Jepsen: FaunaDB 2.5.4", 2019).
+  An increment-only counter appears to decrease when clients read it from different replicas. With
+  reads at the nearest replica, each client sees the counter grow, but a later reader can see a
+  lower value than an earlier reader. A CRDT counter has the same anomaly, although its final value
+  is correct. With reads at the primary, the counter never decreases. Based on Jepsen's workload for
+  FaunaDB (Kingsbury, "Jepsen: FaunaDB 2.5.4", 2019).
 seed: 42
 regions: [us-east-1, eu-west-1, ap-southeast-1]
 network: {preset: aws}

@@ -1,7 +1,8 @@
 name: orders
 about: >-
-  An order refers to items in another set. Written one insert after another over quorums, readers see orders
-  whose items are not there yet; items first, or one transaction, and they do not.
+  Readers see dangling foreign keys when an order is inserted before its items. Each order refers to
+  items in another set. With separate quorum inserts, readers see orders whose items do not exist
+  yet. Inserting the items first, or using one transaction, preserves referential integrity.
 seed: 34
 regions: [us-east-1, eu-west-1, ap-southeast-1]
 network: {preset: aws}

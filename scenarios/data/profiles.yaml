@@ -1,8 +1,9 @@
 name: profiles
 about: >-
-  Rows with a name and a balance, updated as a whole from three regions. With a timestamp for each cell, two updates
-  at once leave a row that nobody wrote: the name of one, the balance of the other (Kingsbury, "Single-partition updates
-  aren't isolated", scylladb/scylladb issue 7170, 2020). A strategy that has transactions keeps rows whole.
+  Per-cell timestamps can merge two concurrent updates into a row that no client wrote. Clients in
+  three regions update whole rows, each with a name and a balance. The merged row has the name from
+  one update and the balance from the other (Kingsbury, "Single-partition updates aren't isolated",
+  scylladb/scylladb issue 7170, 2020). A strategy with transactions updates each row atomically.
 seed: 7
 regions: [us-east-1, eu-west-1, ap-southeast-1]
 network: {preset: aws}

@@ -1,7 +1,8 @@
 name: queue
 about: >-
-  Jobs that one worker each should take. Workers in two regions look at the same set and take the same job;
-  a head that only compare-and-set moves gives each job to one.
+  A job queue stored in a CRDT set delivers the same job to two workers. Workers in two regions read
+  the same set and take the same job. A queue whose head advances only by compare-and-set gives each
+  job to one worker.
 seed: 35
 regions: [us-east-1, eu-west-1, ap-southeast-1]
 network: {preset: aws}

@@ -1,7 +1,8 @@
 name: retry
 about: >-
-  Packets are lost, clients time out and send again. Without an idempotence key what had happened happens
-  twice; with one, once.
+  Retries apply a request twice unless it has an idempotency key. Packets are lost, so clients time
+  out and retry requests that may already have taken effect. With an idempotency key, each request
+  takes effect once.
 seed: 37
 regions: [us-east-1, eu-west-1, ap-southeast-1]
 network: {preset: aws}

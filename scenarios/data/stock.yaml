@@ -1,7 +1,7 @@
 name: stock
 about: >-
-  An article sells out while regions are cut off. Each sells what it believes to have; a floor at the primary
-  sells what there is.
+  Regions oversell an item when each checks only its local stock count. The item sells out while one
+  region is isolated. A lower bound enforced at the primary prevents overselling.
 seed: 33
 regions: [us-east-1, eu-west-1, ap-southeast-1]
 network: {preset: aws}

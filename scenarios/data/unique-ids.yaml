@@ -1,7 +1,7 @@
 name: unique-ids
 about: >-
-  Identifiers from a sequence. A counter that merges counts right and yet hands out the same number in two
-  regions; one transaction at a primary hands out each once.
+  A CRDT counter used as a sequence issues duplicate IDs. The counter's total is correct, but two
+  regions can issue the same number. A transaction at one primary issues each ID once.
 seed: 31
 regions: [us-east-1, eu-west-1, ap-southeast-1]
 network: {preset: aws}

@@ -1,7 +1,8 @@
 name: uniqueness
 about: >-
-  Several users want the same name. Whoever looks first and then writes gives it to two, even over
-  linearizable registers; compare-and-set gives it to one.
+  Check-then-write cannot enforce a unique constraint, but compare-and-set can. Several users try to
+  claim the same name. Checking first and then writing can give the name to two users, even with
+  linearizable registers.
 seed: 32
 regions: [us-east-1, eu-west-1, ap-southeast-1]
 network: {preset: aws}

@@ -1,7 +1,9 @@
 name: ack-modes
 about: >-
-  How many regions must hold a write before its client hears ok? None is fast and loses the tail when
-  the primary's region is lost; one or all survive it, and cost a round trip for every write.
+  Waiting for another region to acknowledge each write trades latency for durability. Local
+  acknowledgment is fast, but loses the tail of the log when the primary's region is lost. Waiting
+  for one other region, or for all regions, loses no acknowledged writes but adds a cross-region
+  round trip to every write.
 seed: 13
 regions: [us-east-1, eu-west-1, us-west-2]
 network: {preset: aws}

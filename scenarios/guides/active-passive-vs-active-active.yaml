@@ -1,40 +1,49 @@
-# Active-passive or active-active? Eight designs for one application: the same clients, the same load, the
-# same loss of a region. `splitbrain compare` prints what each keeps and what it costs; `splitbrain decide`
-# judges that by the requirements below, and says where the answer flips.
+# Active-passive or active-active? This scenario runs eight designs for one application, with the
+# same clients, load and region outage. `splitbrain compare` prints each design's guarantees and
+# cost. `splitbrain decide` checks the designs against the requirements below, and shows where the
+# recommendation changes.
 #
-# Time is not scaled: us-east-1 is lost for good after 45 minutes. Load is scaled: the real system has 2,000 times
-# the 60 operations a minute of the run (cost: scale). So few writes seldom fall into the 300 ms by which a live replica
-# lags. An RPO of 0 for a live replica therefore means that this light load lost no write, not that none can be lost.
+# Time is not scaled: us-east-1 fails permanently after 45 minutes. Load is scaled: the real system
+# has 2,000 times the simulated 60 operations a minute (cost.scale). At this rate, few writes fall
+# within a live replica's 300 ms of replication lag. An RPO of 0 for a live replica therefore means
+# that this light load lost no write, not that none can be lost.
 #
-# No line says what a design's RTO or RPO is: both come out of the runs. What goes in:
+# RTO and RPO are measured in the runs, not configured. The inputs are:
 #
-#   people     An operator orders the promotion. How long that takes after the outage is drawn for each seed,
-#              log-normal, from our levels of automation (a model of ours: nobody publishes a distribution):
-#              to detect, decide and execute takes 50 min (p95 115) with a documented runbook, 23 min (p95 52)
-#              with scripts; restoring a backup is taken as another 40 min. Hot standby and active-active wait
-#              for nobody.
-#   copies     A backup is 30 min old when the region is lost, a pilot light's log 5 min, as they are at worst
-#              between two copies. Live replicas lag by 300 ms, 1 s at p99 ("typically under a second").
-#   routing    Route 53 as in dns-failover.yaml: its detection, a time to live of 60 s, a mix of caches.
-#   machines   20 carry everybody. A pilot light keeps 2 on for its database, a warm standby a tenth more, a
-#              hot standby all 20; three active regions have 10 each, so that two are enough. An m7g.large cost
-#              0.0816 dollars an hour in us-east-1 in June 2026 ("Amazon EC2 On-Demand Pricing: Instance
-#              Families", factualminds.com, 2026-06-17); we take that price everywhere.
-#   bill       We assume records of 1 kB, 500 GB of data in each region that has a copy, and 10,000 DNS resolvers.
-#              Storage, egress and Route 53 have list prices. Every copy is priced as a disk, including a backup.
-#              Heartbeats are multiplied by the scale too, which overstates egress, most of all for consensus.
-#   catching   CRDTs and quorums compare what they have every 2 min; quorums keep no hints, which would be sent
-#   up         again for hours to a region that is gone.
-#   updates    Most changes are updates: a client reads, and at its next turn writes back if nobody has done so
-#              in between (a conditional put). DynamoDB's global tables judge that condition in the region
-#              that is asked: of two regions that find it true at once, last writer wins keeps one update.
-#              Siblings keep both, for a reader to merge. Quorums decide by Paxos, consensus by its log.
-#   clocks     up to 250 ms apart, as without a working NTP: what last writer wins depends on.
+#   operator  An operator orders the promotion. The delay after the outage is log-normal, drawn for
+#             each seed from Splitbrain's automation levels. These are assumptions, because no
+#             published distribution is known. Detecting, deciding and executing takes 50 min (p95
+#             115 min) with a documented runbook, and 23 min (p95 52 min) with scripts. Restoring a
+#             backup adds 40 min. Hot standby and active-active designs need no operator.
+#   lag       When the region fails, the backup is 30 min old and the pilot light's log is 5 min
+#             old. These are the worst cases between two copies. Live replicas lag by 300 ms, and by
+#             1 s at p99 ("typically under a second").
+#   routing   Route 53, as in dns-failover.yaml, with standard health checks, a 60 s TTL and a mix
+#             of client caches.
+#   machines  The full load needs 20 machines. A pilot light runs 2 for its database, a warm standby
+#             4 and a hot standby all 20. Three active regions have 10 each, so any two are enough.
+#             An m7g.large cost $0.0816 an hour in us-east-1 in June 2026 ("Amazon EC2 On-Demand
+#             Pricing: Instance Families", factualminds.com, 2026-06-17). That price is used in
+#             every region.
+#   cost      The model assumes 1 kB records, 500 GB of data in each region that has a copy, and
+#             10,000 DNS resolvers. Storage, egress and Route 53 have list prices. Every copy,
+#             including a backup, is priced as a disk. Heartbeats are also multiplied by the scale,
+#             which overstates egress, most of all for consensus.
+#   repair    CRDTs and quorums run anti-entropy every 2 min. Hinted handoff is off, because hints
+#             for the failed region would be resent for hours.
+#   updates   Changes are read-modify-write updates. A client reads a value and, in its next
+#             operation, writes it back if it has not changed (a conditional put). DynamoDB global
+#             tables evaluate the condition in the region that receives the request. If it holds in
+#             two regions at once, last-writer-wins retains one update. Siblings retain both, for a
+#             reader to merge. Quorums evaluate the condition with Paxos, and consensus uses its
+#             log.
+#   clocks    Clock skew is up to 250 ms, as without working NTP. It affects last-writer-wins.
 name: active-passive-vs-active-active
 about: >-
-  Eight designs live through the loss of a region on equal seeds. Active-passive pays with minutes to hours of
-  RTO, and with what its copies lack; last writer wins with lost updates, CRDTs with conflicts; quorums and
-  consensus with a round trip between regions for every write.
+  Eight active-passive and active-active designs face the loss of a region, on the same seeds.
+  Active-passive designs have an RTO of minutes to hours, and lose unreplicated writes.
+  Last-writer-wins loses updates, and CRDTs leave conflicts to resolve. Quorums and consensus add a
+  cross-region round trip to every write.
 seed: 1
 regions: [us-east-1, us-west-2, eu-west-1]
 network: {preset: aws}
@@ -111,7 +120,7 @@ variants:
       compute: {price: 0.0816, source: *source, date: 2026-06-17, instances: {us-east-1: 20, us-west-2: 4}}
     expect: {converged: holds}
   - name: hot standby, active-passive
-    # The third region votes, and has neither data nor machines: only the standby can take over.
+    # The third region is a witness, with no data or machines. Only the standby can be promoted.
     strategy:
       kind: async-primary
       failover: automatic

@@ -1,19 +1,24 @@
-# The same failover at five levels of automation, from what somebody remembers to a system that needs nobody. Only
-# who notices, who decides and who types differ; steps and conditions are the same, and every step is seen to have
-# worked before the next begins.
+# The same failover at five levels of automation, from tribal knowledge to fully automatic. The
+# levels differ only in who detects the failure, who decides and who executes. The steps and
+# conditions are the same, and each step is verified before the next begins.
 #
-#   levels     after "Site Reliability Engineering" (Beyer and others), chapter 7, "The Evolution of Automation at
-#              Google": no automation, a script of one's own, one that ships with the system, none needed.
-#   times      to decide and to do, log-normal by level, and how often a step is done wrongly: a model of ours, nobody
-#              publishes a distribution. `runbook-time` is of one seed: look at many (--seeds 100).
-#   detection  measured, not modelled: Route 53's standard checks call the region unhealthy after 90 s on average
-#              ("How Amazon Route 53 determines whether a health check is healthy").
-#   not wrong  Here every step is done right the first time (errors: 0%), so that times can be compared; what
-#              errors cost is in failover-runbook.yaml, which has the way back as well.
+#   levels     Based on "Site Reliability Engineering" (Beyer et al.), chapter 7, "The Evolution of
+#              Automation at Google": no automation, a personal script, a script that ships with the
+#              system, and a system that needs none.
+#   times      The times to decide and to execute are log-normal for each level. They and the error
+#              rates are assumptions, because no published distribution is known. `runbook-time`
+#              varies between seeds, so run many (--seeds 100).
+#   detection  Detection time is measured in the run, not assumed. Route 53's standard checks mark
+#              the region unhealthy after 90 s on average ("How Amazon Route 53 determines whether a
+#              health check is healthy").
+#   errors     Every step succeeds on the first attempt (errors: 0%), so that the times are
+#              comparable. See failover-runbook.yaml for the cost of operator errors, and for
+#              failback.
 name: automation-levels
 about: >-
-  One failover runbook at five levels of automation: in people's heads, written down, scripted, one button,
-  automatic. From hours to minutes, with the same steps and the same checks.
+  Automating a failover runbook reduces its duration from hours to minutes. The same steps and
+  checks run at five levels of automation: tribal knowledge, documented, scripted, one button and
+  automatic.
 seed: 1
 regions: [us-east-1, eu-west-1]
 network: {preset: aws}

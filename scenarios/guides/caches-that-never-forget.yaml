@@ -1,23 +1,26 @@
-# A client that looks a name up once and never again follows no failover by records, however short the time
-# to live: it is without service until its process is started anew, or until the region is back.
+# A client that resolves a name only once never follows a DNS failover, however short the TTL is. It
+# has no service until its process restarts or the region recovers.
 #
-#   who forgets nothing   A Java run-time with a security manager keeps addresses for ever (OpenJDK,
-#                         InetAddressCachePolicy; security managers are gone since JDK 24), and so does one
-#                         with networkaddress.cache.ttl=-1 (java.net.InetAddress). So does a proxy that
-#                         resolves a host name when it reads its configuration, and not again.
-#   how many              Nobody publishes that: a fifth here is our assumption. Look at your own.
+#   which clients  A JVM with a security manager caches addresses forever (OpenJDK,
+#                  InetAddressCachePolicy; security managers were removed in JDK 24). So does a JVM
+#                  with networkaddress.cache.ttl=-1 (java.net.InetAddress), and a proxy that
+#                  resolves host names only when it loads its configuration.
+#   how many       One fifth is an assumption, because no published share is known. Measure your own
+#                  clients.
 #
-# With fast checks of Route 53 the others move after detection (34 s on average: 3 failures, 10 s apart, each known
-# after 4 s + 2 s) + propagation + time to live (10 s). What helps those who never look up again:
+# With Route 53's fast health checks, the other clients move after detection + propagation + TTL
+# (10 s). Detection takes 34 s on average: 3 failed checks, 10 s apart, each timing out after 4 s +
+# 2 s. Three things restore service for clients that cache forever:
 #
-#   the region comes back   then, and not before; at the same address.
-#   one address             An accelerator's address leads to whatever region is healthy.
-#   a limit                 networkaddress.cache.ttl=5, as the AWS SDK for Java asks for ("Set the JVM TTL for
-#                           DNS name lookups").
+#   recovery       The region comes back at the same address.
+#   anycast        An accelerator's single address routes to a healthy region.
+#   a cache limit  Set networkaddress.cache.ttl=5, as the AWS SDK for Java recommends ("Set the JVM
+#                  TTL for DNS name lookups").
 name: caches-that-never-forget
 about: >-
-  A fifth of the clients never looks a name up again. When its region dies they stay with it: no time to live
-  helps them, but an address that does not change, or a cache with a limit.
+  Clients that cache a DNS answer forever never fail over, however short the TTL is. One fifth of
+  the clients never resolve the name again, and keep using the failed region. A static anycast
+  address or a limit on the cache lifetime solves the problem.
 seed: 1
 regions: [us-east-1, eu-west-1]
 network: {preset: aws}
@@ -39,7 +42,7 @@ traffic: &records
     - {share: 20%, kind: forever}
 variants:
   - name: a fifth for ever
-    # The others are back after a minute; these are out for the 7 minutes that are left.
+    # Most clients recover in about a minute. The rest are down for the remaining 7 minutes.
     expect: {failover-time: "< 65s", error-time: "> 100s", final-availability: "< 99%", converged: holds}
   - name: a fifth for ever, and the region comes back
     faults: [{at: 60s, for: 3m, outage: us-east-1}]

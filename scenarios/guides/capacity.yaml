@@ -1,32 +1,43 @@
-# Has the other region room for your clients? Of N equal regions each may be busy for (N - f) / N of its
-# time if f of them are to be lost: 50 % of two, 67 % of three. The load of those that are left is
+# Does the surviving region have enough capacity? To survive the loss of f out of N equal regions,
+# each region's utilisation must stay below (N - f) / N. For one lost region, that is 50 % with two
+# regions and 67 % with three. The utilisation of the survivors is
 #
 #     utilisation x N / (N - 1)
 #
-# which is 140 % at 70 % of two, and 90 % at 45 %. The report prints this sum beside what was measured, and
-# `splitbrain validate` says so before any run.
+# With two regions, 70 % becomes 140 %, and 45 % becomes 90 %. The report prints this estimate
+# beside the measured load, and `splitbrain validate` warns of an overload before any run.
 #
-# What an overload of 40 % does: it does not cost 40 % of requests. The line grows until everybody waits
-# longer than clients do (3 s here); from then on all replicas are busy and nearly nothing of what they do is
-# of use to anybody. (Health checks wait in the same line: with quick ones, as in the scenario on retry storms,
-# the survivor is soon found unhealthy too. Here an operator takes the lost region out of the records after 10 s,
-# and checks are too slow to matter, so that the arithmetic shows.) What helps:
+# An overload of 40 % fails far more than 40 % of requests. The queue grows until every request
+# waits longer than the client timeout (3 s here). From then on, all replicas are busy with requests
+# that their clients have abandoned.
 #
-#   shedding     to refuse who finds the line full keeps the others' waits short: 100 of 140 parts are served.
-#   autoscaling  horizontal pod autoscaler: a metric every 15 s, a decision every 15 s, at most twice as many;
-#                cluster-autoscaler: looks every 10 s, and a machine takes 3 to 4 minutes (its FAQ, for GCE).
-#                Minutes pass, and if the provider is out of stock they do not end.
-#   a commit     somebody commits a larger number of replicas; Argo CD compares every 120 s and up to 60 s more
-#                (argocd-cm.yaml), in each region in its own time. Here there is room for them at once.
-#   a runbook    a step that makes room, and looks whether it is there, before clients come.
-#   a budget     clients that send again what failed make 1.4 into 3; within a budget of 10 % into 1.5. It
-#                makes no room, but see scenarios/catalogue/b45-retry-storm-outlives-its-cause.yaml.
-#   headroom     45 %: nothing else is needed.
+# Health checks wait in the same queue. With fast checks, as in the retry storm scenario, the
+# survivor is soon marked unhealthy too. Here the checks are too slow to matter, and an operator
+# removes the failed region from DNS after 10 s, so that the run shows the effect of load alone.
+#
+# Mitigations:
+#
+#   shedding      Rejecting requests when the queue is full keeps waits short. The region serves 100
+#                 of every 140 requests.
+#   autoscaling   The horizontal pod autoscaler reads metrics and decides every 15 s, and at most
+#                 doubles the pods. cluster-autoscaler checks every 10 s, and a new machine takes 3
+#                 to 4 minutes (its FAQ, for GCE). Scaling takes minutes, and never completes if the
+#                 provider has no capacity.
+#   a commit      An operator commits a higher replica count. Argo CD reconciles every 120 s plus up
+#                 to 60 s of jitter (argocd-cm.yaml), independently in each region. Here the new
+#                 pods need no new machines.
+#   a runbook     One step adds capacity and verifies it before the clients arrive.
+#   retry budget  Retries raise the load from 1.4 to 3 times capacity, or to 1.5 with a retry budget
+#                 of 10 %. A budget adds no capacity, but see
+#                 scenarios/catalogue/b45-retry-storm-outlives-its-cause.yaml.
+#   headroom      At 45 % utilisation, no other mitigation is needed.
 name: capacity
 about: >-
-  One of two regions fails, and its clients go to the other. At 70 % utilisation the survivor is asked 140 % of
-  what it can serve and serves nearly nobody in time; shedding keeps what it can serve, an autoscaler helps
-  after minutes; at 45 % it holds.
+  A failover overloads the surviving region unless that region has spare capacity. One of two
+  regions fails, and its clients move to the other. At 70 % utilisation, the survivor receives 140 %
+  of its capacity and almost all requests time out. Load shedding lets it serve up to its capacity,
+  and an autoscaler helps after several minutes. At 45 % utilisation, the survivor handles the whole
+  load.
 seed: 1
 regions: [us-east-1, eu-west-1]
 network: {preset: aws}

@@ -1,8 +1,11 @@
-# A region returns while all others go on writing faster than one batch of the log a round trip.
+# A region rejoins while the other regions write more than one log batch per round trip.
 #
-#   splitbrain run scenarios/guides/catching-up.yaml
+#     splitbrain run scenarios/guides/catching-up.yaml
 name: catching-up
-about: A region returns to designs that never stopped writing. Whoever sends what it missed a batch at a time never gets it back.
+about: >-
+  A region must catch up after a partition while the other regions keep writing at a high rate. A
+  strategy that sent only one batch of missed writes per round trip would never catch up. Every
+  design is expected to have an RTO of at most 8 s.
 seed: 1
 regions: [us-east-1, eu-west-1, ap-southeast-1]
 workload:

@@ -1,20 +1,22 @@
-# Whose address does a name server see: the client's, or that of the resolver which asks on its behalf? A
-# resolver far from its clients (a company's own, at its headquarters) makes every policy that goes by place
-# wrong, unless it passes a part of the client's address on: EDNS Client Subnet, RFC 7871.
+# A name server sees the address of the resolver, not of the client. A resolver far from its
+# clients, such as one at a company's headquarters, misleads every location-based routing policy.
+# EDNS Client Subnet (RFC 7871) fixes this by forwarding a prefix of the client's address.
 #
-#   what is sent    24 bits of an IPv4 address, 56 of an IPv6 address (RFC 7871, section 11.1).
-#   who reads it    Route 53 for geolocation, geoproximity, latency and IP-based policies (Route 53 API,
-#                   TestDNSAnswer); Cloud DNS for public zones, never for private ones (Google Cloud, "DNS
-#                   routing policies and health checks").
-#   who sends none  Resolvers decide: RFC 7871, section 11.2, lets them leave it out for privacy.
-#   no names        An accelerator has one address for everybody; where its resolver stands is all the same.
+#   prefix     24 bits of an IPv4 address, or 56 bits of an IPv6 address (RFC 7871, section 11.1).
+#   providers  Route 53 uses the prefix for geolocation, geoproximity, latency and IP-based policies
+#              (Route 53 API, TestDNSAnswer). Cloud DNS uses it for public zones, but never for
+#              private zones (Google Cloud, "DNS routing policies and health checks").
+#   resolvers  A resolver may omit the prefix for privacy (RFC 7871, section 11.2).
+#   anycast    An accelerator has one address for all clients, so the resolver's location does not
+#              matter.
 #
-# All clients sit in Singapore behind a resolver in London. Both regions have all data (last writer wins), so
-# the way to the region is all that a client waits for.
+# Ten clients in Singapore use a resolver in London. Both regions have all the data
+# (last-writer-wins), so latency depends only on the distance from the client to its region.
 name: client-subnet
 about: >-
-  Clients in Singapore ask a resolver in London. Without EDNS Client Subnet latency-based records send them to
-  Ireland, half around the world; with it, or with an accelerator, to the region that they sit beside.
+  Without EDNS Client Subnet, latency-based DNS routes clients by their resolver's location instead
+  of their own. Clients in Singapore use a resolver in London, so DNS sends them to Ireland. With
+  EDNS Client Subnet, or with an anycast accelerator, they reach the region in Singapore.
 seed: 1
 regions: [eu-west-1, ap-southeast-1]
 network: {preset: aws}

@@ -1,9 +1,10 @@
 name: clock-uncertainty
 about: >-
-  What a clock bound is worth. Every commit waits until its timestamp is past by every clock, so the
-  bound is paid for with each write and buys strict serializability, as long as it is true. A clock that
-  is 400 ms ahead while everybody believes in 7 ms breaks real time, but not serializability; a bound
-  that covers it keeps everything and costs 800 ms a write; without the wait nothing is bought.
+  Commit wait provides strict serializability only while clock skew stays within the configured
+  bound. Every commit waits until its timestamp has passed on every clock, so a larger bound slows
+  every write. A clock that is 400 ms ahead with a bound of 7 ms breaks real-time order, but not
+  serializability. A bound that covers the skew restores strict serializability, and costs about
+  800 ms per write. Without commit wait, even a correct bound does not guarantee real-time order.
 seed: 3
 regions: [us-east-1, us-east-2, ca-central-1]
 network: {preset: aws}

@@ -1,14 +1,17 @@
-# A runner of an infrastructure tool dies with the lock of its state in its hands. Nothing is wrong with the data, no
-# two ever held the lock, every refusal was an answer in time: and nobody gets any further. Terraform's locks do not
-# lapse; `terraform force-unlock` is what its documentation has for it.
+# A runner of an infrastructure tool crashes while it holds the state lock. The data is intact,
+# mutual exclusion holds and every request gets a timely reply, but no other runner can make
+# progress. Terraform's locks do not expire. The documented remedy is `terraform force-unlock`.
 #
-#   nobody forces it   the lock stays with who is gone  -> no-abandoned-locks, with how long others were refused
-#   forced open        after 20 refusals in a row; a holder that is only slow is then robbed, so the state must be
-#                      fenced (azure-blob), see state-locks.yaml
+#   no force-unlock  The crashed runner keeps the lock. The no-abandoned-locks check fails, and
+#                    reports how long other runners were refused.
+#   force-unlock     Forcing the lock, for example after 20 consecutive refusals, also takes it from
+#                    a holder that is only slow. The state must then be fenced (azure-blob). See
+#                    state-locks.yaml.
 name: dead-runner-lock
 about: >-
-  One in five runs dies with the lock of its state. Without anybody who forces it open, work stops for good while
-  everything that is judged about data still holds.
+  A runner that crashes while holding a Terraform state lock blocks all later runs. One in five runs
+  crashes while it holds the lock. Unless the lock is forcibly released, work stops permanently,
+  although every data safety check still passes.
 seed: 3
 regions: [us-east-1, eu-west-1]
 network: {preset: aws}

@@ -1,31 +1,38 @@
-# How long are customers down when a region dies and DNS sends them to the other one? It is
+# How long are clients down when a region fails and DNS sends them to the other region? The time is
 #
-#     detection  +  propagation  +  time to live  +  whatever remembers records longer
+#     detection + propagation + TTL + caching beyond the TTL
 #
-# and only the first three are in the provider's console. `splitbrain list providers` prints each figure
-# with its source; those that are used here:
+# Only the first three terms appear in the provider's console. `splitbrain list providers` prints
+# each value with its source. This scenario uses:
 #
-#   detection     Route 53 calls a region unhealthy when no more than 18 % of its checkers find it healthy; a
-#                 checker does so after 3 failures in a row, 30 s apart (10 s for fast checks), each known
-#                 after 4 s + 2 s. With 15 checkers at phases of their own: 90 s on average, 96 s at most
-#                 ("How Amazon Route 53 determines whether a health check is healthy"). Fast: 34 s, 36 s.
-#   propagation   some seconds from a verdict to the name servers (our figure: 5 s).
-#   time to live  60 s or less for failover records ("Values specific for failover records").
-#   caches        8.7 % of resolvers keep records longer than they say ("Measuring TTL Violation of DNS
-#                 Resolvers", PAM 2023). A Java run-time adds 30 s of its own, and with a security manager
-#                 never looks up again (OpenJDK, InetAddressCachePolicy). A kept connection moves when it
-#                 breaks (Go net/http, IdleConnTimeout 90 s). The shares of run-times are our assumption.
+#   detection    Route 53 marks a region unhealthy when at most 18 % of its checkers report it
+#                healthy. A checker reports it unhealthy after 3 consecutive failures, 30 s apart
+#                (10 s for fast checks), each timing out after 4 s + 2 s. With 15 unsynchronized
+#                checkers, detection takes 90 s on average and 96 s at most ("How Amazon Route 53
+#                determines whether a health check is healthy"). Fast checks take 34 s on average
+#                and 36 s at most.
+#   propagation  A change of health status takes a few seconds to reach the name servers. The model
+#                assumes 5 s.
+#   TTL          60 s or less for failover records ("Values specific for failover records").
+#   caches       8.7 % of resolvers cache DNS records beyond their TTL ("Measuring TTL Violation of
+#                DNS Resolvers", PAM 2023). A JVM adds 30 s, and with a security manager never
+#                resolves the name again (OpenJDK, InetAddressCachePolicy). A persistent connection
+#                moves only when it breaks (Go net/http, IdleConnTimeout 90 s). The share of each
+#                client runtime is an assumption.
 #
-# The report prints that sum beside what the last client that honours records did. A client finds out
-# at its next request: its own time-out and pause (half a second each here) come on top, and are not in the sum.
+# The report prints this estimate beside the measured failover time of the last client that honours
+# the TTL. A client notices the change at its next request, so its timeout and think time (0.5 s
+# each here) add to the estimate.
 #
-# Look at the picture of clients sent to each region, and at who moved when. The database (last writer wins
-# in both regions) is not the subject; its clients lose their session guarantees by moving.
+# See the chart of clients per region, and the times at which clients moved. The database
+# (last-writer-wins in both regions) is not the subject of this scenario. Its clients lose their
+# session guarantees when they change region.
 name: dns-failover
 about: >-
-  A region dies, and DNS sends its clients to the other one. Clients that honour records move within
-  detection + propagation + time to live; fast checks and a short time to live shorten that, an accelerator
-  takes records out of it. Who remembers for ever never moves.
+  DNS failover time is the sum of failure detection, propagation and the TTL, for clients that
+  honour the TTL. A region fails, and DNS sends its clients to the other region. Fast health checks
+  and a short TTL reduce the time. An anycast accelerator removes the dependence on DNS. Clients
+  that cache an address forever never fail over by DNS.
 seed: 1
 regions: [us-east-1, eu-west-1]
 network: {preset: aws}

@@ -1,28 +1,34 @@
-# A failover as people live it: who notices, who decides, who types, how each step is seen to have worked,
-# and the way back. `splitbrain run` times every step; `splitbrain runbook` writes the runbook down, with
-# the times that were measured and in how many runs each step could be verified.
+# A failover and failback by runbook, including detection, the decision, execution and the
+# verification of each step. `splitbrain run` times every step. `splitbrain runbook` writes the
+# runbook as a document, with the measured times and the number of runs in which each step was
+# verified.
 #
-# One region writes, the other follows (Aurora Global Database, PostgreSQL with a standby elsewhere). There
-# are only two, so there is no majority to ask: the forced failover asks nobody, and nothing but the runbook's
-# first step keeps the old primary from taking writes when it comes back. Its last 2 min were not yet copied.
+# One region is the primary and the other is a standby, as with Aurora Global Database or PostgreSQL
+# with a remote standby. With two regions, a forced failover cannot consult a majority. Only the
+# runbook's first step stops the old primary from accepting writes when it returns. The last 2 min
+# of its writes were not replicated.
 #
-#   people    RunbookLevel: how long it takes to decide and to do, and how often a step is done wrongly, by
-#             level of automation. A model of ours: nobody publishes a distribution. The alarm is not modelled
-#             but measured: health checks as Route 53 makes them.
-#   caches    Some resolvers keep records longer than they say, Java adds 30 s (see dns-failover.yaml).
-#   returning The region is back after 5 h, with its tail. What it alone had is written again (failback:
-#             reapply), and only then it becomes the primary again, by a switch-over that loses nothing.
+#   operator  The automation level sets the times to decide and to execute, and the error rate of
+#             each step. These are assumptions, because no published distribution is known.
+#             Detection time is measured in the run, with Route 53's health checks.
+#   caches    Some resolvers cache DNS records beyond their TTL, and a JVM adds 30 s (see
+#             dns-failover.yaml).
+#   failback  The region returns after 5 h with its unreplicated writes. They are reapplied
+#             (failback: reapply), and then a switchover makes the region the primary again without
+#             data loss.
+#   fencing   While the region is down, a test write fails with or without a fence. An operator
+#             error in the first step therefore goes unnoticed. The failback begins by fencing the
+#             region again, at a time when the check can detect an error.
 #
-#   fencing   While the region is down a test write fails with or without a fence: that the first step was done
-#             wrongly is not to be seen then, and it happens. So the way back begins by closing it again, when
-#             the check can fail.
-#
-# Reading the figures: `recovered` is when clients of every place could write again, `failed over` when the
-# last step had been verified. Records switch by themselves long before anybody has decided.
+# In the report, `recovered` is the time at which 95 % of the affected clients could write again,
+# and `failed over` is the time at which the last step was verified. DNS fails over automatically,
+# long before the operator decides.
 name: failover-runbook
 about: >-
-  The primary region is lost. Health checks call the operator, who fences the old primary, promotes the standby,
-  pins the records and verifies; hours later the region is back and its tail is reconciled before the way back.
+  An operator follows a runbook to fail over from a lost primary region, and to fail back hours
+  later. Health checks alert the operator, who fences the old primary, promotes the standby, pins
+  the DNS records and verifies the result. When the region returns, its unreplicated writes are
+  reconciled before the failback.
 seed: 1
 regions: [us-east-1, eu-west-1]
 network: {preset: aws}
@@ -67,8 +73,9 @@ runbook: &runbook
       then: {traffic: eu-west-1, at-least: 90%}
       within: 15m
       otherwise: >-
-        Look who still asks us-east-1. Clients with long caches come last, and are without service until they do.
-        If fewer than 90 % have come after 15 minutes, STOP, and call: some resolver ignores the records.
+        Check which clients still send requests to us-east-1. Clients with long-lived DNS caches
+        move last, and have no service until they do. If fewer than 90 % have moved after 15
+        minutes, STOP and escalate, because a resolver is ignoring the DNS records.
     - name: Verify from outside
       do: verify
       then: {healthy: eu-west-1, writes: eu-west-1, fenced: us-east-1}

@@ -1,20 +1,25 @@
-# The lock of Terraform's gcs backend: an object that is created only if there is none (ifGenerationMatch=0), and
-# whose generation is the lock's id. It is deleted only in that generation, so nobody can delete another's lock
-# (internal/backend/remote-state/gcs/client.go of hashicorp/terraform). The lock file of the s3 backend is deleted
-# without a condition, after its id was compared by the client (internal/backend/remote-state/s3/client.go).
+# Terraform's gcs backend locks the state by creating an object only if it is absent
+# (ifGenerationMatch=0). The object's generation is the lock ID. The delete is conditional on that
+# generation, so a runner cannot delete another runner's lock
+# (internal/backend/remote-state/gcs/client.go in hashicorp/terraform). The s3 backend compares the
+# ID on the client and then deletes its lock file unconditionally
+# (internal/backend/remote-state/s3/client.go).
 #
-#   where it is a lock   The condition is judged at one place: in a bucket of one region, or of a dual or multi-region,
-#                        whose metadata is strongly consistent (Google Cloud, "Cloud Storage consistency").
-#   where it is none     Buckets that replicate to each other and let the last writer win, one in each region: each
-#                        judges "if there is none" by what it has.
-#   what it guards       Nothing but other locks: the state is written without a condition. Who was forced out
-#                        (terraform force-unlock) and still works overwrites what came after. Azure's lease is checked
-#                        when state is written, see state-locks.yaml.
+#   safe        One bucket evaluates the condition. It can be regional, dual-region or multi-region,
+#               because its metadata is strongly consistent (Google Cloud, "Cloud Storage
+#               consistency").
+#   unsafe      Each region has a bucket, and the buckets replicate to each other with
+#               last-writer-wins. Each bucket evaluates the condition on its own copy.
+#   no fencing  The lock excludes only other lock requests, and the state is written
+#               unconditionally. A runner that is still working after `terraform force-unlock`
+#               overwrites newer state. Azure checks its lease on each state write (see
+#               state-locks.yaml).
 name: gcs-locks
 about: >-
-  Terraform's gcs backend creates its lock if there is none, and deletes it by generation. In one strongly
-  consistent bucket that is a lock, with a region cut off as well; in two that replicate to each other it is none;
-  and forced open it does not protect the state.
+  Terraform's gcs state lock is safe in one strongly consistent bucket, but not in buckets that
+  replicate to each other. The backend creates the lock object only if it is absent, and deletes it
+  by generation. In one bucket, mutual exclusion holds even while a region is isolated. After a
+  force-unlock, the lock no longer protects the state.
 seed: 3
 regions: [us-east1, europe-west1, asia-southeast1]
 network: {preset: gcp}

@@ -1,20 +1,25 @@
-# Configuration as code has two sides. A controller compares what is there with what was committed, and makes it so
-# again: nobody's forgotten change stays. In an incident the operator's change is the one that it undoes.
+# A GitOps controller compares the live configuration with the committed configuration, and reverts
+# any drift. This removes forgotten manual changes. During an incident, it also reverts the
+# operator's fix.
 #
-#   controllers  Argo CD compares every 120 s and up to 60 s more (argocd-cm.yaml, timeout.reconciliation and its
-#                jitter), and with self-heal puts back what differs. Flux's examples reconcile a Kustomization every
-#                10 min; Crossplane polls every 60 s.
-#   records      us-east-1 answers health checks and nobody else: a gray failure. Records do not change by themselves;
-#                an operator takes the region out by hand after 2 min.
-#   pods         An operator doubles the pods of the region that is left (kubectl scale), and Argo CD halves them again.
-#   database     A controller that knows which region is to be the primary orders just that, every minute, whoever was
-#                made the primary by hand.
-#   what lasts   a commit, from the controller's next look on; or self-heal switched off before anything is touched.
+#   controllers  Argo CD reconciles every 120 s plus up to 60 s of jitter (argocd-cm.yaml,
+#                timeout.reconciliation), and reverts drift if self-heal is on. Flux's examples
+#                reconcile a Kustomization every 10 min. Crossplane polls every 60 s.
+#   DNS          us-east-1 answers health checks but not clients (a gray failure), so DNS does not
+#                fail over automatically. An operator removes the region from DNS manually after
+#                2 min.
+#   pods         An operator doubles the pods in the surviving region (kubectl scale), and Argo CD
+#                scales them back.
+#   database     A controller promotes the configured primary region every minute, even if an
+#                operator has promoted another region.
+#   remedies     Commit the change, which takes effect at the next reconciliation. Alternatively,
+#                turn off self-heal before making a manual change.
 name: gitops-undoes-an-operator
 about: >-
-  A region fails in a way that health checks do not see. The operator takes it out of the records, and the
-  controller that keeps records as they were committed puts it back. A commit lasts; so does the change where self-heal
-  is off. The same happens to pods that were scaled by hand, and to a primary that was moved.
+  A GitOps controller reverts an operator's manual changes during an incident. A region has a gray
+  failure that health checks do not detect. The operator removes the region from DNS, and the
+  controller restores the committed DNS records. The change persists only if it is committed or
+  self-heal is off. Controllers also revert manually scaled pods and a manually moved primary.
 seed: 1
 regions: [us-east-1, eu-west-1]
 network: {preset: aws}
@@ -81,7 +86,7 @@ variants:
       gitops: {controller: argo-cd, self-heal: false}
     runbook: *scale
     expect: {final-availability: "> 95%", converged: holds}
-  # Clients of London wait for the Atlantic while the primary is on its other side.
+  # Requests from London cross the Atlantic while the primary is in us-east-1.
   - name: primary by hand, nobody undoes it
     strategy: &follow {kind: async-primary, failover: manual}
     places: &london [{name: london, near: eu-west-2, clients: 10, access: 8ms}]

@@ -1,9 +1,9 @@
 name: isolation
 about: >-
-  The same transactions over the same 6 s cut. One fenced primary keeps them strictly serializable;
-  reading at the nearest replica keeps them serializable, but not in real time; a split brain breaks
-  even the order of writes; clients who do the steps by hand over last-writer-wins registers read
-  each other's unfinished work.
+  Four designs provide different transaction isolation during the same 6 s partition. One fenced
+  primary is strictly serializable. Reads at the nearest replica are serializable, but violate
+  real-time order. Split brain breaks even the order of writes. Clients that run each step
+  separately on last-writer-wins registers read each other's uncommitted writes.
 seed: 1
 regions: [us-east-1, eu-west-1, ap-southeast-1]
 network: {preset: aws}

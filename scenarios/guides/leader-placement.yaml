@@ -1,8 +1,8 @@
 name: leader-placement
 about: >-
-  Where should the leader of a replicated log be? A write costs the way to the leader, and the leader's way
-  to the nearest majority. Clients beside a leader in the middle wait least; those of a region at the end
-  of the world wait for it twice.
+  The location of the Raft leader determines write latency. A write needs a round trip from the
+  client to the leader, and another from the leader to the nearest majority. Clients near a central
+  leader have the lowest latency. A leader in a remote region makes both round trips longer.
 seed: 17
 regions: [us-east-1, us-west-2, eu-west-1, ap-southeast-1, sa-east-1]
 network: {preset: aws}

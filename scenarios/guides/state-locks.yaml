@@ -1,9 +1,10 @@
 name: state-locks
 about: >-
-  Two regions run the same infrastructure code against one state file. With the lock in a table where the
-  last writer wins, both get it: the condition "if absent" is judged by what each region has. A lock that
-  one region or a quorum keeps is a lock, until somebody forces it: then only state writes that the store
-  checks against the lock do no harm.
+  A Terraform state lock in a last-writer-wins table can be held by two regions at once. The regions
+  run the same infrastructure code against one state file, and each evaluates the "if absent"
+  condition on its own copy of the table. A lock stored in one region or by a quorum is safe until
+  it is forcibly released. After a force-unlock, the state is safe only if the store checks each
+  write against the lock.
 seed: 11
 regions: [us-east-1, eu-west-1, ap-southeast-1]
 network: {preset: aws}
@@ -12,17 +13,17 @@ duration: 30s
 faults:
   - {at: 8s, for: 6s, isolate: eu-west-1}
 strategy: {kind: crdt, clock: wall, counter: none, conditional-writes: local}
-# Four ways in which a last-writer-wins table is no lock table, as published (How DynamoDB global tables work,
-# section on eventual consistency; the S3 backend's code):
-#   two holders       each region's condition is judged by its own copy          -> mutual-exclusion
-#   lost state        both read the state, both write it, the last wins          -> no-lost-updates
-#   digest skew       the state is here and its digest is not, or the reverse    -> refused-reads
-#   resurrected lock  the delete comes with an older time than the put it is of  -> no-orphaned-locks
+# A last-writer-wins table fails as a lock table in four ways ("How DynamoDB global tables work",
+# section on eventual consistency, and the code of the S3 backend). A different check detects each:
+#   two holders       each region evaluates the condition on its own copy      -> mutual-exclusion
+#   lost state        both holders read and write the state, and the last wins -> no-lost-updates
+#   digest skew       the state and its digest arrive at different times       -> refused-reads
+#   resurrected lock  the delete has an older timestamp than the lock's put    -> no-orphaned-locks
 variants:
   - name: a last-writer-wins global table
     expect: {mutual-exclusion: violated, no-lost-updates: violated, converged: holds}
   - name: the same, each item in its own time
-    # A reader looks at a digest that does not fit for 10 s: what is lost comes again only after that.
+    # A reader retries a mismatched digest for 10 s. Anti-entropy resends lost updates less often.
     strategy:
       kind: crdt
       clock: wall

@@ -1,17 +1,21 @@
-# A region loses one of its three zones, and with it a third of its replicas. Are the others enough?
+# A region loses one of its three zones, and with it a third of its replicas. The utilisation of the
+# remaining replicas is
 #
 #     utilisation x zones / (zones - 1)
 #
-# is 90 % at 60 %, and 120 % at 80 %. Replicas that take the place of the lost ones start within seconds if there is
-# room for them; but they must be ordered, and whatever takes a zone away often takes the region's control plane
-# along: everybody who lost something there orders at once. Who has a third more than he needs waits for nobody:
-# static stability ("Static stability using Availability Zones", Amazon Builders' Library).
+# So 60 % becomes 90 %, and 80 % becomes 120 %. Replacement replicas start within seconds if
+# machines are available, but only the control plane can start them. A zone outage often takes down
+# the region's control plane too, because all affected customers request capacity at once. A region
+# that keeps a third of its capacity spare does not depend on the control plane ("Static stability
+# using Availability Zones", Amazon Builders' Library).
 #
-# The region's database is taken to go on, with its copies in the other zones.
+# The model assumes that the region's database keeps running on its copies in the other zones.
 name: zone-and-control-plane
 about: >-
-  One of three zones is gone for three minutes. At 60 % utilisation the other two carry everybody; at 80 % they do
-  once new replicas have started, and if the control plane is gone as well, nothing starts and hardly anybody is served.
+  A region without spare capacity survives a zone outage only if its control plane can start new
+  replicas. One of three zones is down for three minutes. At 60 % utilisation, the other two zones
+  handle the whole load. At 80 %, they recover once new replicas have started. If the control plane
+  is also down, no replicas start and the region serves almost no requests in time.
 seed: 1
 regions: [us-east-1, eu-west-1]
 network: {preset: aws}

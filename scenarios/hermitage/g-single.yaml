@@ -1,9 +1,10 @@
 name: hermitage-g-single
 about: >-
-  Read skew (G-single). A transaction reads two rows and writes both, first y, then x; a reader sees the old x,
-  and then the new y. Statement by statement this is so whenever he looks in between, and where each shard ships
-  its own stream to the replicas. Old reads at replicas are of one moment, and so no skew. After Kleppmann,
-  "Hermitage: Testing the 'I' in ACID", 2014.
+  Read skew (G-single) occurs when a reader sees one row before a transaction and another row after
+  it. The transaction reads two rows and writes both, first y and then x. The reader sees the old x
+  and then the new y. The anomaly occurs with autocommit, and when each shard ships its own
+  replication stream. Stale reads at an ordinary replica come from one snapshot, so they have no
+  read skew. Based on Kleppmann, "Hermitage: Testing the 'I' in ACID", 2014.
 seed: 1
 regions: [us-east-1, us-east-2, ca-central-1]
 network: {preset: aws}

@@ -1,9 +1,10 @@
 name: hermitage-g0
 about: >-
-  Write cycles (G0). Two transactions append to the same two rows. Sent statement by statement, as with
-  autocommit, each may come first on one row and last on the other: no order of the two explains both lists.
-  Whole, they do not, under any design that has transactions at all. Rows are lists, since two writes of a
-  register leave no trace of which came first. After Kleppmann, "Hermitage: Testing the 'I' in ACID", 2014.
+  A write cycle (G0) occurs when two transactions write the same two rows in conflicting orders.
+  With autocommit, each transaction can append first to one row and last to the other, so no serial
+  order explains both rows. Every design with transactions prevents the anomaly. The rows are lists,
+  because a register does not record the order of its writes. Based on Kleppmann, "Hermitage:
+  Testing the 'I' in ACID", 2014.
 seed: 1
 regions: [us-east-1, us-east-2, ca-central-1]
 network: {preset: aws}

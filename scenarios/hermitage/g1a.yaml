@@ -1,8 +1,10 @@
 name: hermitage-g1a
 about: >-
-  Aborted reads (G1a). A client writes a row and takes it back. Without a rollback it writes back what was there,
-  and others have read by then what is said never to have happened, as where sagas compensate. A transaction that
-  is refused was never seen. After Kleppmann, "Hermitage: Testing the 'I' in ACID", 2014.
+  An aborted read (G1a) returns a write that is later rolled back. A client writes a row and then
+  undoes the write. With autocommit there is no rollback, so the client restores the old value, like
+  a compensating step in a saga. Other clients may have read the undone value by then. The writes of
+  an aborted transaction are never visible. Based on Kleppmann, "Hermitage: Testing the 'I' in
+  ACID", 2014.
 seed: 1
 regions: [us-east-1, us-east-2, ca-central-1]
 network: {preset: aws}

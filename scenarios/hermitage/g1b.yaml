@@ -1,8 +1,8 @@
 name: hermitage-g1b
 about: >-
-  Intermediate reads (G1b). A transaction writes a row twice. Statement by statement others read the first of the
-  two, which nobody was ever to see; whole, only the second. After Kleppmann, "Hermitage: Testing the 'I' in
-  ACID", 2014.
+  An intermediate read (G1b) returns a value that its transaction later overwrites. A transaction
+  writes a row twice. With autocommit, other clients can read the first value. With transactions,
+  they see only the second. Based on Kleppmann, "Hermitage: Testing the 'I' in ACID", 2014.
 seed: 1
 regions: [us-east-1, us-east-2, ca-central-1]
 network: {preset: aws}

@@ -1,8 +1,10 @@
 name: hermitage-g1c
 about: >-
-  Circular information flow (G1c). Two transactions each write a row and read the row of the other. Statement by
-  statement each sees what the other wrote. Whole, at most one sees the other; where only what is written is
-  certified perhaps none does, which is write skew. After Kleppmann, "Hermitage: Testing the 'I' in ACID", 2014.
+  Circular information flow (G1c) occurs when two transactions each read the other's write. Each
+  transaction writes one row and reads the other's row. With autocommit, each can see the other's
+  write. With transactions, at most one does. If only write sets are certified, both may miss the
+  other's write, which is write skew. Based on Kleppmann, "Hermitage: Testing the 'I' in ACID",
+  2014.
 seed: 1
 regions: [us-east-1, us-east-2, ca-central-1]
 network: {preset: aws}

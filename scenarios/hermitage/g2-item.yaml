@@ -1,8 +1,9 @@
 name: hermitage-g2-item
 about: >-
-  Write skew (G2-item). Two transactions read two rows, and each writes one of them: neither sees what the other
-  wrote. Snapshot isolation lets both pass, as nobody wrote what the other wrote; where reads are certified, or
-  rows are locked, one of them is refused or waits. After Kleppmann, "Hermitage: Testing the 'I' in ACID", 2014.
+  Write skew (G2-item) occurs when two transactions read the same two rows and each writes a
+  different one. Neither sees the other's write. Snapshot isolation commits both, because their
+  write sets do not overlap. With certified reads or row locks, one transaction aborts or waits.
+  Based on Kleppmann, "Hermitage: Testing the 'I' in ACID", 2014.
 seed: 1
 regions: [us-east-1, us-east-2, ca-central-1]
 network: {preset: aws}

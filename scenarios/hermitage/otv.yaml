@@ -1,10 +1,11 @@
 name: hermitage-otv
 about: >-
-  An observed transaction vanishes (OTV). A transaction writes two rows, first x, then y; a reader who has seen
-  its x does not see its y: the transaction that was there is gone. Statement by statement this is so in between.
-  It is so too where each shard ships its own stream to the replicas (yugabyte-db issues 14442 and 15275),
-  although the transaction was one. The name is from Bailis et al., "Highly Available Transactions", 2013, section
-  5.1. After Kleppmann, "Hermitage: Testing the 'I' in ACID", 2014.
+  An observed transaction vanishes (OTV) when a reader sees one of its writes and then misses
+  another. The transaction writes x and then y. The reader sees the new x but the old y. With
+  autocommit, the anomaly occurs between the two statements. It also occurs with real transactions
+  when each shard ships its own replication stream (yugabyte-db issues 14442 and 15275). The name is
+  from Bailis et al., "Highly Available Transactions", 2013, section 5.1. Based on Kleppmann,
+  "Hermitage: Testing the 'I' in ACID", 2014.
 seed: 1
 regions: [us-east-1, us-east-2, ca-central-1]
 network: {preset: aws}

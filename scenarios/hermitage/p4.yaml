@@ -1,10 +1,10 @@
 name: hermitage-p4
 about: >-
-  Lost update (P4). Two transactions read a row and write it, each from what it read. Statement by statement both
-  start from the same value, and one update is lost. So it is, for whole transactions, where reads see a snapshot
-  and writes the newest state (Kingsbury and Alvaro, "Jepsen: MySQL 8.0.34", 2023), and where the last writer wins
-  in every region. P4 is of Berenson et al., "A Critique of ANSI SQL Isolation Levels", 1995. After Kleppmann,
-  "Hermitage: Testing the 'I' in ACID", 2014.
+  A lost update (P4) occurs when two transactions read the same value of a row and both update it.
+  With autocommit, one update overwrites the other. The anomaly also occurs when transactions read a
+  snapshot but write to the latest state (Kingsbury and Alvaro, "Jepsen: MySQL 8.0.34", 2023), and
+  with last-writer-wins across regions. P4 is defined in Berenson et al., "A Critique of ANSI SQL
+  Isolation Levels", 1995. Based on Kleppmann, "Hermitage: Testing the 'I' in ACID", 2014.
 seed: 1
 regions: [us-east-1, us-east-2, ca-central-1]
 network: {preset: aws}

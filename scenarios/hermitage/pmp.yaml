@@ -1,9 +1,10 @@
 name: hermitage-pmp
 about: >-
-  Predicate-many-preceders (PMP), without the predicate. A transaction looks twice for a row that another inserts.
-  Statement by statement it is not there, and then it is. The probe asks by a predicate on values; requests here
-  name their rows, so that this is its core: one row, looked for twice. After Kleppmann, "Hermitage: Testing the
-  'I' in ACID", 2014.
+  Predicate-many-preceders (PMP) occurs when a transaction repeats a query and finds a newly
+  inserted row. With autocommit, the row is absent in the first read and present in the second. The
+  original test queries by a predicate on values. Requests here address rows by key, so this
+  simplified test looks up one row twice. Based on Kleppmann, "Hermitage: Testing the 'I' in ACID",
+  2014.
 seed: 1
 regions: [us-east-1, us-east-2, ca-central-1]
 network: {preset: aws}

@@ -2,14 +2,16 @@ name: aurora-global-database
 preset:
   product: "Amazon Aurora Global Database"
   claim: >-
-    one writer Region; secondaries lag by typically under a second; planned switchover loses nothing, failover loses what had not arrived
+    one writer Region; replication lag is typically under a second; a planned switchover loses no
+    data; a failover loses unreplicated writes
   source: >-
     Amazon Aurora User Guide, "Using switchover or failover in Amazon Aurora Global Database"
   date: 2026-11
 about: >-
-  One region writes, the others follow its storage, forward writes and answer reads that wait for their session's
-  own writes. A planned switchover waits for the secondary; a forced failover promotes one that lags, and
-  what only the old writer had is gone.
+  Aurora Global Database loses no writes in a planned switchover, but loses unreplicated writes in a
+  failover. One region accepts writes. The secondary regions replicate its storage, forward writes
+  to it, and serve reads that wait for the session's own writes. A switchover waits for the
+  secondary to catch up. A forced failover promotes a lagging secondary.
 seed: 1
 regions: [us-east-1, eu-west-1, ap-southeast-1]
 network: {preset: aws}

@@ -2,13 +2,15 @@ name: azure-sql-failover-group
 preset:
   product: "Azure SQL Database failover group"
   claim: >-
-    a planned failover synchronizes fully and loses nothing; a forced failover may lose data
+    a planned failover synchronizes fully and loses no data; a forced failover may lose data
   source: >-
     Azure SQL documentation, "Failover groups overview and best practices"
   date: 2026-11
 about: >-
-  One region writes, one follows. Planned: it waits until the other has all. Forced while the primary is
-  cut off: the other takes over at once, without what had not arrived.
+  An Azure SQL failover group loses no writes in a planned failover, but loses unreplicated writes
+  in a forced one. One region is the primary and the other is a secondary. A planned failover waits
+  for the secondary to catch up. A forced failover, while the primary is isolated, promotes the
+  secondary immediately.
 seed: 1
 regions: [eastus, westeurope]
 network: {preset: azure}

@@ -2,13 +2,14 @@ name: bigtable-multi-cluster
 preset:
   product: "Google Bigtable replication, multi-cluster routing"
   claim: >-
-    eventually consistent; the newest timestamp of a cell wins
+    eventually consistent; the write with the newest timestamp wins in each cell
   source: >-
     Google Cloud documentation, "Bigtable replication overview" and "Routing options"
   date: 2026-11
 about: >-
-  Every cluster takes writes; cells carry timestamps and the newest wins. Clusters agree in the end; a
-  check-and-set would not hold across them, and is not offered.
+  Bigtable with multi-cluster routing accepts writes in every cluster and converges by
+  last-writer-wins. Each cell has a timestamp, and the newest wins. Check-and-set would not be safe
+  across clusters, and is not offered.
 seed: 1
 regions: [us-east1, us-east4, us-central1]
 network: {preset: gcp}

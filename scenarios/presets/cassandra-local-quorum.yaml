@@ -2,13 +2,14 @@ name: cassandra-local-quorum
 preset:
   product: "Apache Cassandra, LOCAL_QUORUM in two data centers"
   claim: >-
-    consistent within a data center; other data centers follow
+    consistent within a data center; other data centers are updated asynchronously
   source: >-
     Apache Cassandra documentation, "Dynamo", section "Tunable Consistency"; CASSANDRA-1337
   date: 2026-11
 about: >-
-  Two data centers of three. A majority of the client's own answers: no ocean is crossed, both sides of
-  a cut go on, and a reader on the other side sees the past.
+  Cassandra at LOCAL_QUORUM stays fast and available during a partition, but the other data center
+  serves stale reads. There are two data centers with three nodes each. A request waits only for a
+  majority in the client's own data center, so it needs no transatlantic round trip.
 seed: 1
 regions: [us-a, us-b, us-c, eu-a, eu-b, eu-c]
 network:

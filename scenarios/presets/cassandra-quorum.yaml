@@ -2,13 +2,14 @@ name: cassandra-quorum
 preset:
   product: "Apache Cassandra, QUORUM reads and writes"
   claim: >-
-    a read at QUORUM sees the newest write at QUORUM by its timestamp; replicas converge
+    a QUORUM read returns the QUORUM write with the newest timestamp; replicas converge
   source: >-
     Apache Cassandra documentation, "Dynamo", sections "Tunable Consistency" and "Data Versioning"
   date: 2026-11
 about: >-
-  Every key at all regions, a majority for reads and writes, the greater timestamp wins. With clocks
-  apart, acknowledged writes lose to older ones.
+  Cassandra at QUORUM converges, but clock skew lets older writes overwrite acknowledged newer ones.
+  Every region stores every key. Reads and writes wait for a majority, and the higher timestamp
+  wins.
 seed: 1
 regions: [us-east-1, eu-west-1, ap-southeast-1]
 network: {preset: aws}

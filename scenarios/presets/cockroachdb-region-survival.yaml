@@ -7,10 +7,11 @@ preset:
     CockroachDB documentation, "Multi-Region Survival Goals" and "Transaction Layer" (max clock offset)
   date: 2026-11
 about: >-
-  Ranges with five voters over three regions: two at home, two and one elsewhere. A write waits for another
-  region; the loss of one loses nothing. Transactions over ranges go by hybrid clocks, whose greatest offset
-  (500 ms by default) is what a read doubts; nothing waits for it. Conflicts are locks here, not timestamps
-  that are pushed.
+  CockroachDB with region survival stays serializable and loses no writes when one region fails.
+  Each range has five voters in three regions: two in the home region, two in a second and one in a
+  third. Every write waits for another region. Transactions across ranges use hybrid logical clocks.
+  The maximum clock offset (500 ms by default) sets a read's uncertainty interval, and there is no
+  commit wait. This model resolves conflicts with locks, not by pushing timestamps.
 seed: 1
 regions: [home-a, home-b, near-a, near-b, far]
 network:

@@ -2,13 +2,15 @@ name: cockroachdb-zone-survival
 preset:
   product: "CockroachDB, SURVIVE ZONE FAILURE"
   claim: >-
-    serializable; rows of a home region survive the loss of one of its zones, not of the region
+    serializable; rows survive the loss of one zone of their home region, but not the loss of the
+    region
   source: >-
     CockroachDB documentation, "When to Use ZONE vs. REGION Survival Goals"
   date: 2026-11
 about: >-
-  Three voters in the zones of the home region, a copy without a vote elsewhere. Fast writes; when
-  the home region is cut off, everybody else can only wait.
+  CockroachDB with zone survival has fast writes, but is unavailable without a majority in its home
+  region. Three voters run in the home region's zones, with a non-voting replica in another region.
+  If the home region is isolated, clients elsewhere must wait.
 seed: 1
 regions: [home-a, home-b, home-c, eu]
 network:

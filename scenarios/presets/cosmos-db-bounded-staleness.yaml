@@ -2,14 +2,17 @@ name: cosmos-db-bounded-staleness
 preset:
   product: "Azure Cosmos DB, bounded staleness, one write region"
   claim: >-
-    reads lag behind writes by at most K versions or T; writes are throttled when a region lags further
+    reads lag behind writes by at most K versions or time T; writes are throttled when a region lags
+    further
   source: >-
     Azure Cosmos DB documentation, "Consistency levels in Azure Cosmos DB" (bounded staleness)
   date: 2026-11
 about: >-
-  Every region answers reads while it is within the bound. One that is cut off answers none after T, and the
-  write region refuses writes until it has caught up. T and K are scaled down; the product asks for 300 s and
-  100,000 versions at least.
+  Cosmos DB with bounded staleness limits how stale reads can be, at the cost of availability in a
+  long partition. A region serves reads while its replication lag is within the bound. An isolated
+  region stops serving reads after time T, and the write region rejects writes until that region
+  catches up. T and K are scaled down here. The product requires at least 300 s and 100,000
+  versions.
 seed: 1
 regions: [eastus, westeurope, southeastasia]
 network: {preset: azure}

@@ -2,13 +2,14 @@ name: cosmos-db-eventual
 preset:
   product: "Azure Cosmos DB, eventual consistency, one write region"
   claim: >-
-    replicas converge; reads may be of any replica and old
+    replicas converge; a read may come from any replica and may be stale
   source: >-
     Azure Cosmos DB documentation, "Consistency levels in Azure Cosmos DB"
   date: 2026-11
 about: >-
-  One region writes, every region answers reads from what it has. Nothing acknowledged is lost
-  while the write region keeps its disk; a client's own write may not be there yet.
+  Cosmos DB with eventual consistency converges, but serves stale reads. One region accepts writes,
+  and every region serves reads from its local state. No acknowledged write is lost as long as the
+  write region's disk survives. A client may not see its own write immediately.
 seed: 1
 regions: [eastus, westeurope, southeastasia]
 network: {preset: azure}

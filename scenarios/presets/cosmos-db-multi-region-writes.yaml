@@ -2,13 +2,15 @@ name: cosmos-db-multi-region-writes
 preset:
   product: "Azure Cosmos DB, several write regions, last writer wins"
   claim: >-
-    every region accepts reads and writes, 99.999 % available; conflicts are settled by _ts; strong consistency is not offered
+    every region accepts reads and writes, with 99.999 % availability; conflicts are resolved by
+    _ts; strong consistency is not offered
   source: >-
     Azure Cosmos DB documentation, "Consistency levels in Azure Cosmos DB" and "Conflict types and resolution policies"
   date: 2026-11
 about: >-
-  All regions write; the write with the greater timestamp wins everywhere. Sessions that stay at one
-  region read their writes; what two regions wrote at once survives once.
+  Cosmos DB with multi-region writes stays available during a partition and resolves conflicts by
+  last-writer-wins. The write with the higher timestamp wins in every region, so only one of two
+  concurrent writes survives. A session that stays in one region reads its own writes.
 seed: 1
 regions: [eastus, westeurope, southeastasia]
 network: {preset: azure}

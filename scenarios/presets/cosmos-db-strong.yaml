@@ -7,8 +7,9 @@ preset:
     Azure Cosmos DB documentation, "Consistency levels in Azure Cosmos DB"
   date: 2026-11
 about: >-
-  A write waits for every region. Nothing is lost and reads are never old; while a region is cut off
-  nobody writes, where the real product may take it out of the quorum from three regions on.
+  Cosmos DB with strong consistency is linearizable and loses no writes, because each write waits
+  for every region. In this model, no write succeeds while a region is isolated. With three or more
+  regions, the real product can remove an unresponsive region from the quorum.
 seed: 1
 regions: [eastus, westeurope, southeastasia]
 network: {preset: azure}

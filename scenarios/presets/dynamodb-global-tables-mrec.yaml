@@ -2,14 +2,16 @@ name: dynamodb-global-tables-mrec
 preset:
   product: "Amazon DynamoDB global tables, multi-Region eventual consistency"
   claim: >-
-    every replica converges to the last write of each item, typically within a second or less; conflicts are settled by
-    time, silently
+    every replica converges to the last write of each item, typically within a second or less;
+    conflicts are resolved silently by timestamp
   source: >-
     Amazon DynamoDB Developer Guide, "How DynamoDB global tables work" and "Multi-Region eventual consistency (MREC)"
   date: 2026-12
 about: >-
-  Last writer wins per item by the server's time. Regions go on alone and agree afterwards; what a
-  region that was cut off wrote shows when it comes back. With clocks apart, later writes lose.
+  Eventually consistent DynamoDB global tables stay available during a partition and converge by
+  last-writer-wins. Conflicts are resolved per item, using server timestamps. An isolated region
+  keeps accepting writes, which become visible elsewhere when it reconnects. With clock skew, later
+  writes can lose to earlier ones.
 seed: 1
 regions: [us-east-1, eu-west-1, ap-southeast-1]
 network: {preset: aws}

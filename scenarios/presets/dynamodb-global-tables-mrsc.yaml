@@ -7,8 +7,9 @@ preset:
     Amazon DynamoDB Developer Guide, "Multi-Region strong consistency (MRSC)"
   date: 2026-11
 about: >-
-  Three regions, writes and strong reads at two of them. One may be lost; with two cut off from each
-  other and the third, nobody serves.
+  Strongly consistent DynamoDB global tables stay linearizable and survive the loss of one of three
+  regions. Writes and strongly consistent reads need two regions. If all three regions are
+  partitioned from each other, no region can serve them.
 seed: 1
 regions: [us-east-1, us-east-2, us-west-2]
 network: {preset: aws}

@@ -7,7 +7,9 @@ preset:
     Google Cloud documentation, "Understand reads and writes at scale" and "Firestore locations"
   date: 2026-11
 about: >-
-  As Spanner, on which it is built: two full regions and a witness, a majority for every write.
+  Multi-region Firestore stays strictly serializable and survives the loss of one region. Like
+  Spanner, on which it is built, it has two full regions and a witness, and every write waits for a
+  majority. In this model, all three regions store data.
 seed: 1
 regions: [us-east1, us-east4, us-central1]
 network: {preset: gcp}

@@ -7,8 +7,10 @@ preset:
     MongoDB documentation, "Write Concern" and "Read Concern linearizable"
   date: 2026-11
 about: >-
-  A majority has every acknowledged write, elections take whoever is up to date, reads confirm that the
-  primary still is one. Reads of a primary that does not ask may be of the past.
+  MongoDB with majority writes and linearizable reads loses no writes and serves no stale reads in a
+  failover. A majority stores every acknowledged write, and only an up-to-date member can be
+  elected. The primary confirms that it is still the primary before it answers a read. Reads that
+  skip this check can be stale.
 seed: 1
 regions: [us-east-1, eu-west-1, ap-southeast-1]
 network: {preset: aws}

@@ -2,13 +2,14 @@ name: mongodb-w1
 preset:
   product: "MongoDB replica set across regions, w: 1"
   claim: >-
-    acknowledged by the primary alone; may be rolled back after a failover
+    a write is acknowledged by the primary alone, and may be rolled back after a failover
   source: >-
     MongoDB documentation, "Rollbacks During Replica Set Failover"
   date: 2026-11
 about: >-
-  The primary answers before anybody else has the write. While it stays the primary nothing is lost; after
-  a failover what only it had is rolled back.
+  MongoDB with w: 1 rolls back acknowledged writes after a failover. The primary acknowledges a
+  write before any secondary has it. No write is lost while the primary stays the same. After a
+  failover, the old primary's unreplicated writes are rolled back.
 seed: 1
 regions: [us-east-1, eu-west-1, ap-southeast-1]
 network: {preset: aws}

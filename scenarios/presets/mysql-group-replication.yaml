@@ -2,13 +2,15 @@ name: mysql-group-replication
 preset:
   product: "MySQL Group Replication, multi-primary"
   claim: >-
-    no committed transaction is lost while a majority lives; of two concurrent writers of a row the first to be certified commits
+    no committed transaction is lost while a majority survives; when two transactions write a row
+    concurrently, the first to be certified commits
   source: >-
     MySQL 8.0 Reference Manual, "Group Replication", sections "Multi-Primary Mode" and "Transaction Consistency Guarantees" (EVENTUAL)
   date: 2026-11
 about: >-
-  Every member takes transactions, all certify them in one order by what they wrote. Snapshots are never
-  torn, nothing is lost; reads are not certified, so write skew commits.
+  Multi-primary MySQL Group Replication loses no writes, but allows write skew. Every member accepts
+  transactions, and all members certify their write sets in the same order. Snapshots are always
+  consistent. Read sets are not certified, so transactions with write skew commit.
 seed: 1
 regions: [us-east-1, eu-west-1, ap-southeast-1]
 network: {preset: aws}

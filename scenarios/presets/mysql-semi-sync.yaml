@@ -2,15 +2,17 @@ name: mysql-semi-sync
 preset:
   product: "MySQL semi-synchronous replication, with automatic failover"
   claim: >-
-    a transaction is acknowledged when a replica has it, or when none has answered for
-    rpl_semi_sync_source_timeout: until then a failover loses no acknowledged write
+    a transaction is acknowledged when a replica has it, or when no replica has responded within
+    rpl_semi_sync_source_timeout; before that timeout, a failover loses no acknowledged write
   source: >-
     MySQL 8.4 Reference Manual, "Semisynchronous Replication" (rpl_semi_sync_source_timeout, 10 s by
     default, after which replication is asynchronous until a replica has caught up)
   date: 2026-11
 about: >-
-  One replica has every acknowledged write, as long as one answers in time. When both replicas have been out of
-  reach for the timeout the source goes on alone; a failover after that loses what it acknowledged meanwhile.
+  MySQL semi-synchronous replication loses no writes in a failover, unless it has fallen back to
+  asynchronous. One replica has every acknowledged write, as long as a replica responds in time.
+  When both replicas are unreachable for the whole timeout, the source continues alone. A later
+  failover loses the writes acknowledged since then.
 seed: 1
 regions: [us-east-1, us-west-2, eu-west-1]
 network: {preset: aws}

@@ -2,13 +2,15 @@ name: postgres-patroni-async
 preset:
   product: "PostgreSQL streaming replication with Patroni, asynchronous"
   claim: >-
-    one primary at a time by a lease; a failover loses what no standby had (up to maximum_lag_on_failover)
+    a lease allows one primary at a time; a failover loses writes that no standby has (up to
+    maximum_lag_on_failover)
   source: >-
     PostgreSQL documentation, "High Availability, Load Balancing, and Replication"; Patroni documentation, "Replication modes"
   date: 2026-11
 about: >-
-  The primary answers before a standby has the write. The lease keeps two primaries apart; what only
-  the old one had is rewound when it comes back.
+  PostgreSQL with Patroni and asynchronous replication loses acknowledged writes in a failover. The
+  primary acknowledges a write before any standby has it. A lease prevents split brain. The old
+  primary's unreplicated writes are rewound when it rejoins.
 seed: 1
 regions: [us-east-1, eu-west-1, ap-southeast-1]
 network: {preset: aws}

@@ -2,13 +2,16 @@ name: postgres-patroni-sync
 preset:
   product: "PostgreSQL streaming replication with Patroni, synchronous_mode"
   claim: >-
-    a transaction is acknowledged when a standby has it, and only such a standby is promoted: no acknowledged write is lost
+    a transaction is acknowledged when a standby has it, and only such a standby is promoted, so no
+    acknowledged write is lost
   source: >-
     PostgreSQL documentation, synchronous_standby_names (ANY 1); Patroni documentation, "Replication modes"
   date: 2026-11
 about: >-
-  One standby has every acknowledged write, and elections prefer whoever has most. Sent before durable
-  (synchronous_commit = remote_write) and a power cut of all machines, and writes are gone.
+  PostgreSQL with Patroni and synchronous replication loses no acknowledged writes in a failover.
+  One standby has every acknowledged write, and elections prefer the most up-to-date standby. If
+  writes are acknowledged before they are durable (synchronous_commit = remote_write), a power
+  failure on all machines loses them.
 seed: 1
 regions: [us-east-1, eu-west-1, ap-southeast-1]
 network: {preset: aws}

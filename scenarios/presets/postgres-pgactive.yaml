@@ -7,8 +7,9 @@ preset:
     Amazon RDS User Guide, "Handling conflicts in active-active replication" (pgactive)
   date: 2026-11
 about: >-
-  Each node commits locally and ships changes; the row with the later commit time wins whole, so an
-  update of another column of the same row at the same time is gone.
+  PostgreSQL with pgactive stays available during a partition, but discards concurrent updates to
+  the same row. Each node commits locally and replicates its changes. The whole row with the later
+  commit timestamp wins, so even a concurrent update to a different column is lost.
 seed: 1
 regions: [us-east-1, eu-west-1, ap-southeast-1]
 network: {preset: aws}

@@ -2,13 +2,16 @@ name: redis-active-active
 preset:
   product: "Redis Enterprise Active-Active (CRDB)"
   claim: >-
-    strong eventual consistency: counters, sets and hashes merge, nothing of them is lost; plain strings are last writer wins by the machine's clock
+    strong eventual consistency; counters, sets and hashes merge without losing updates; plain
+    strings use last-writer-wins by the system clock
   source: >-
     Redis documentation, "Active-Active geo-distributed Redis" and "Strings and bitfields in Active-Active databases"
   date: 2026-11
 about: >-
-  Sets merge by observed remove, counters add up, whatever was cut. A plain string takes the machine's
-  clock for its timestamp: with one clock ahead, later writes are ignored.
+  Redis Active-Active merges sets and counters without loss, but clock skew loses writes to strings.
+  Sets use observed-remove semantics and counters add up, even across a partition. A plain string
+  takes its timestamp from the system clock. If one clock is ahead, later writes from other regions
+  are ignored.
 seed: 1
 regions: [us-east-1, eu-west-1, ap-southeast-1]
 network: {preset: aws}

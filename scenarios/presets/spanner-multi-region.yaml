@@ -2,13 +2,15 @@ name: spanner-multi-region
 preset:
   product: "Google Cloud Spanner, multi-region"
   claim: >-
-    external consistency: transactions are strictly serializable; a region may be lost
+    external consistency (transactions are strictly serializable); survives the loss of a region
   source: >-
     Google Cloud documentation, "Spanner: TrueTime and external consistency"; Corbett et al., OSDI 2012
   date: 2026-11
 about: >-
-  Shards by consensus among regions near each other, led from one of them; transactions by two-phase
-  locking and commit, told once their timestamps are past; reads as of a timestamp, without locks.
+  Multi-region Spanner stays strictly serializable and survives the loss of one region. Shards are
+  replicated by consensus across nearby regions, with their leaders in one region. Transactions use
+  two-phase locking and two-phase commit, and are acknowledged after commit wait. Reads run at a
+  timestamp, without locks.
 seed: 1
 regions: [us-east1, us-east4, us-central1]
 network: {preset: gcp}

@@ -1,16 +1,18 @@
 name: yugabytedb
 preset:
-  product: "YugabyteDB, serializable transactions over regions near each other"
+  product: "YugabyteDB, serializable transactions across nearby regions"
   claim: >-
-    serializable, and each row linearizable, while clocks differ by less than max_clock_skew_usec
+    serializable, and linearizable for each row, while clock skew is below max_clock_skew_usec
   source: >-
     YugabyteDB documentation, "Distributed transactions" and "Fundamentals of distributed transactions: hybrid
     logical clocks" (max_clock_skew_usec, 500 ms by default; read restarts)
   date: 2026-11
 about: >-
-  Tablets are groups of raft, transactions over them by two-phase commit, in the order of hybrid clocks. A read
-  begins again above what it finds within the allowed skew. Nothing waits, so effect may come before cause on two
-  different rows; where clocks differ by more than they may, rows are read stale.
+  YugabyteDB stays serializable, but serves stale reads when clock skew exceeds its configured
+  bound. Each tablet is a Raft group. Transactions across tablets use two-phase commit and are
+  ordered by hybrid logical clocks. A read that finds a value within the allowed skew restarts at a
+  later timestamp. There is no commit wait, so writes to two different rows can appear out of causal
+  order.
 seed: 1
 regions: [us-east-1, us-east-2, ca-central-1]
 network: {preset: aws}

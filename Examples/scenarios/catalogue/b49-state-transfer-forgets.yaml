@@ -1,14 +1,16 @@
 name: b49-state-transfer-forgets
 bug:
   id: B49
-  title: State transfer to a later view cuts the log first
+  title: State transfer truncates the log too early
   source: >-
     Vanlightly, "Paper: VR Revisited - State Transfer", 2022, on Liskov and Cowling, "Viewstamped Replication Revisited", 2012,
     section 5.2
 about: >-
-  r0 commits its last writes with r1 and r2 alone, and is gone. r1 begins the next view, but all that r2 hears of it is that
-  there is one: it cuts its log back to what it knows to be committed and asks for the rest, in vain. Then r1 is gone too,
-  and the three that are left go on without writes that clients were told were safe.
+  Viewstamped Replication loses committed writes when state transfer truncates the log before the
+  new state arrives. The primary r0 commits its last writes with only r1 and r2, and is then
+  isolated. r1 starts the next view, but r2 learns only that the view exists. r2 truncates its log
+  to its commit number and requests the rest, but gets no reply. Then r1 becomes unreachable too,
+  and the remaining three regions continue without the acknowledged writes.
 seed: 1
 regions: [r0, r1, r2, r3, r4]
 network: {latency: 30ms}
@@ -22,7 +24,7 @@ faults:
   - {at: 5s, one-way: {from: r1, to: r3}}
   - {at: 5s, one-way: {from: r1, to: r4}}
   - {at: 5s, one-way: {from: r2, to: r1}}
-  # In between r2 hears of the new view.
+  # r2 learns of the new view in the gap between the next two faults.
   - {at: 5s, for: 1050ms, one-way: {from: r1, to: r2}}
   - {at: 6350ms, one-way: {from: r1, to: r2}}
 expect: {set: violated}
