@@ -23,6 +23,8 @@ let package = Package(
       providers: [.apt(["libsqlite3-dev"]), .brew(["sqlite"])]),
     .plugin(name: "HashSources", capability: .buildTool(), exclude: ["hash-sources.sh"]),
     .target(name: "BuildIdentity", plugins: ["HashSources"]),
+    .plugin(name: "EmbedFiles", capability: .buildTool(), exclude: ["embed-files.sh"]),
+    .target(name: "EmbeddedFiles", plugins: ["EmbedFiles"]),
     .target(name: "Support"),
     .target(name: "Histories", dependencies: ["Support"]),
     .target(name: "Checking", dependencies: ["Histories"]),
@@ -35,7 +37,8 @@ let package = Package(
     .target(
       name: "ScenarioFile",
       dependencies: [
-        "Checking", "Histories", "Simulation", "Storage", "Support", "Traffic", "Workloads",
+        "Checking", "EmbeddedFiles", "Histories", "Simulation", "Storage", "Support", "Traffic",
+        "Workloads",
         .product(name: "Yams", package: "Yams"),
       ]),
     .target(
@@ -69,7 +72,8 @@ let package = Package(
     .target(
       name: "Reports",
       dependencies: [
-        "Analysis", "BuildIdentity", "Checking", "Experiments", "Histories", "Recordings",
+        "Analysis", "BuildIdentity", "Checking", "EmbeddedFiles", "Experiments", "Histories",
+        "Recordings",
         "Running", "ScenarioFile",
         "Simulation", "Support", "Traffic", "Workloads",
       ]),
@@ -148,7 +152,8 @@ for target in package.targets where target.isTest && target.name != "CheckingTes
 // These modules parse, plan and print. No run spends measurable time in them, and optimizing them is a quarter of the build.
 // SwiftPM refuses unsafe flags in a versioned dependency, so a checkout made by SwiftPM optimizes everything.
 let unoptimized = [
-  "Importing", "ScenarioFile", "Experiments", "Reports", "SplitbrainCommand", "ViewstampedExample",
+  "Importing", "ScenarioFile", "Experiments", "Reports", "Splitbrain", "SplitbrainCommand",
+  "ViewstampedExample",
 ]
 if !Context.packageDirectory.contains("/checkouts/") {
   for target in package.targets where unoptimized.contains(target.name) {

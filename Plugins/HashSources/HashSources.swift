@@ -1,4 +1,4 @@
-// A build tool plugin that regenerates the source hash whenever a source file changes.
+// A build tool plugin that regenerates the source hash whenever a source file or preset changes.
 
 import Foundation
 import PackagePlugin
@@ -15,8 +15,14 @@ import PackagePlugin
         let isHidden = path.hasPrefix(".") || path.contains("/.")
         return !isHidden && extensions.contains(URL(filePath: path).pathExtension)
       }
+    // `strategy: {preset: NAME}` reads these files, so they affect the results of other scenarios.
+    let presets = try FileManager.default
+      .contentsOfDirectory(atPath: root.appending(path: "scenarios/presets").path)
+      .filter { !$0.hasPrefix(".") && $0.hasSuffix(".yaml") }
     // Relative, sorted paths make the hash independent of the checkout's location.
-    let files = ["Package.swift"] + sources.sorted().map { "Sources/\($0)" }
+    let files =
+      ["Package.swift"] + sources.sorted().map { "Sources/\($0)" }
+      + presets.sorted().map { "scenarios/presets/\($0)" }
     let script = root.appending(path: "Plugins/HashSources/hash-sources.sh")
     let output = context.pluginWorkDirectoryURL.appending(path: "SourceHash.swift")
     // A shell script, because a Swift tool would add its own compilation to every clean build.

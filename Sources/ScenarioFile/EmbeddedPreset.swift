@@ -8,12 +8,20 @@ import Simulation
 package struct EmbeddedPreset: Sendable {
   /// What it is run by; the same as its file's name.
   package let name: String
-  private let text: String
-
-  init(name: String, text: String) { (self.name, self.text) = (name, text) }
-
   /// The file's bytes.
-  package var bytes: [UInt8] { Array((text + "\n").utf8) }
+  package let bytes: [UInt8]
+
+  /// All presets, sorted by name.
+  package static let all = ShippedScenario.all.filter { $0.group == "presets" }.map {
+    EmbeddedPreset(name: $0.name, bytes: $0.bytes)
+  }
+
+  /// Returns its first variant, or nil if the catalog lacks a part that it uses.
+  package func scenario(in catalog: Catalog) -> Scenario? {
+    let variants = try? Scenario.decode(
+      bytes, file: name, catalog: catalog, overrides: [], to: nil, strategies: [])
+    return variants?.first
+  }
 
   /// The one of that name.
   package static func named(_ name: String) -> EmbeddedPreset? { all.first { $0.name == name } }
@@ -33,11 +41,12 @@ package struct EmbeddedPreset: Sendable {
     else {
       let found = if case .scalar(let name, _) = asked.content { name } else { asked.kind }
       problems.report(
-        asked.mark, unknownName(found, "preset of a strategy", among: all.map(\.name)))
+        asked.mark, unknownName(found, "preset", among: all.map(\.name)))
       return Setting(.map(rest), mark: setting.mark)
     }
     if let kind = setting.mark(of: "kind") {
-      problems.report(kind, "kind: the preset has it; leave out kind: or preset:")
+      problems.report(
+        kind, "kind: the preset already sets the kind; remove either kind: or preset:")
     }
     let kept = theirs.filter { entry in !rest.contains { $0.name == entry.name } }
     let moved = kept.map { entry in

@@ -1,0 +1,48 @@
+// The time slider of the region maps. An element's data-during lists the bounds of the periods in which it is shown, in seconds.
+"use strict";
+for (const maps of document.querySelectorAll(".maps")) {
+  const numbers = text => text.split(" ").filter(Boolean).map(Number);
+  const slider = maps.querySelector("input"), output = maps.querySelector("output");
+  const play = maps.querySelector("[data-play]");
+  const end = Number(slider.max), changes = [0, ...numbers(maps.dataset.changes), end];
+  const timed = [...maps.querySelectorAll("[data-during]")].map(element => [element, numbers(element.dataset.during)]);
+  const playMilliseconds = 12000;
+  let frame = null;
+
+  function show(now) {
+    slider.value = now;
+    output.textContent = `${(now / maps.dataset.unitSeconds).toFixed(2)} ${maps.dataset.unit}`;
+    slider.setAttribute("aria-valuetext", output.textContent);
+    for (const [element, bounds] of timed) {
+      const isShown = bounds.some((from, index) => index % 2 === 0 && from <= now && now < bounds[index + 1]);
+      element.toggleAttribute("hidden", !isShown);
+    }
+  }
+
+  function pause() {
+    cancelAnimationFrame(frame);
+    frame = null;
+    play.textContent = "Play";
+  }
+
+  slider.oninput = () => { pause(); show(slider.valueAsNumber); };
+  for (const button of maps.querySelectorAll("[data-step]")) {
+    button.onclick = () => {
+      const now = slider.valueAsNumber;
+      pause();
+      show(button.dataset.step > 0 ? changes.find(time => time > now) ?? end : changes.findLast(time => time < now) ?? 0);
+    };
+  }
+  play.onclick = () => {
+    if (frame !== null) return pause();
+    const from = slider.valueAsNumber < end ? slider.valueAsNumber : 0, began = performance.now();
+    const advance = () => {
+      const now = Math.min(end, from + (performance.now() - began) / playMilliseconds * end);
+      show(now);
+      if (now < end) frame = requestAnimationFrame(advance); else pause();
+    };
+    play.textContent = "Pause";
+    advance();
+  };
+  show(slider.valueAsNumber);
+}
