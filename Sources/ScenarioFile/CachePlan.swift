@@ -29,32 +29,41 @@ extension CacheShare {
 
   /// Reads an entry.
   init(_ options: inout Options) {
-    let share = options.ratio("share", default: .always, "the share of clients that are like this")
-    if !options.has("share") { options.reject("share", "which share of clients? Add share: 10%") }
+    let share = options.ratio(
+      "share", default: .always, "the share of clients with this kind of cache")
+    if !options.has("share") {
+      options.reject("share", "share is missing; add the share of clients, such as share: 10%")
+    }
     let names = CachePreset.all.map(\.name)
-    let name = options.word("kind", default: "honours", of: names, "kind of cache", "what it is")
+    let name = options.word(
+      "kind", default: "honours", of: names, "kind of cache", "the kind of DNS cache")
     var kind = CachePreset.named(name)?.kind ?? CacheKind(name: name)
     let longest = Duration.zero...Duration.longest
     let factor = options.integer(
       "factor", default: kind.factor, in: 1...1_000,
-      "its resolver keeps records so many times longer")
+      "factor by which the resolver extends the TTL")
     kind.floor = options.duration(
-      "floor", default: kind.floor, in: longest, "its resolver keeps records at least so long")
+      "floor", default: kind.floor, in: longest,
+      "minimum time that the resolver caches a DNS record")
     kind.factor = options.has("floor") && !options.has("factor") ? 1 : factor
     kind.cap = options.duration(
-      "cap", default: kind.cap, in: longest, "its resolver keeps records at most so long")
+      "cap", default: kind.cap, in: longest, "maximum time that the resolver caches a DNS record")
     kind.serveStale = options.duration(
       "serve-stale", default: .zero, in: longest,
-      "while name servers are silent, its resolver goes on with a record for so long (RFC 8767)")
+      "how long the resolver serves an expired DNS record while the name servers are down (RFC "
+        + "8767)")
     let own = options.duration(
-      "for", default: .seconds(30), in: longest, "its own cache keeps a record so long besides")
+      "for", default: .seconds(30), in: longest,
+      "how long the client caches an address, in addition to the resolver")
     if options.has("for") {
       kind.own = .fixed(own)
-      if name == "forever" { options.reject("for", "for: forever is longer") }
+      if name == "forever" {
+        options.reject("for", "for: has no effect on a cache that never expires; remove it")
+      }
     }
     let idle = options.duration(
       "idle", default: .seconds(90), in: longest,
-      "a kept connection is closed when idle for so long")
+      "idle time after which a persistent connection is closed")
     if options.has("idle") { kind.keepsConnection = idle }
     options.finish()
     if kind.floor > kind.cap {

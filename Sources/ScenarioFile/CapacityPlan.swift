@@ -20,7 +20,7 @@ package struct CapacityPlan: Sendable {
     let base = TierRules(&options, over: standard)
     var tiers = Array(repeating: base, count: options.topology.count)
     if let regions = options.setting(
-      "regions", "tiers by region", "what is different in some regions: {eu-west-1: {replicas: 6}}")
+      "regions", "tiers by region", "overrides per region, such as {eu-west-1: {replicas: 6}}")
     {
       if case .map(let entries) = regions.content {
         for entry in entries {
@@ -39,7 +39,8 @@ package struct CapacityPlan: Sendable {
       }
     }
     reconciled = options.setting(
-      "gitops", "gitops", "changes are committed, and controllers bring them to the regions"
+      "gitops", "gitops",
+      "GitOps: changes are committed, and a controller in each region applies them"
     ).map { [topology = options.topology, problems = options.problems] in
       var section = Options($0, topology: topology, problems: problems)
       return ReconcilerRules(&section)
@@ -72,34 +73,36 @@ extension TierRules {
     self = base
     let many = 1...TierRules.mostReplicas
     replicas = options.integer(
-      "replicas", default: base.replicas, in: many, "how many serve from the beginning")
+      "replicas", default: base.replicas, in: many, "initial number of replicas")
     if let rate = options.setting(
-      "rate", "rate", "requests a second that one replica serves, such as 50/s")
+      "rate", "rate", "requests per second that one replica serves, such as 50/s")
     {
       serviceTime = Quantity.rate(rate, "rate", options.problems) ?? base.serviceTime
     }
     service = options.choice(
-      "service", default: base.service, "how the time of one service is distributed")
+      "service", default: base.service, "distribution of service times")
     shedding = options.choice(
       "shed", default: base.shedding,
-      "who is turned away: nobody, who finds the queue full, or who has waited too long"
+      "load shedding: none, reject requests when the queue is full, or reject requests that "
+        + "have waited past the deadline"
     )
     readQueue(&options)
     patience = options.duration(
       "deadline", default: base.patience, in: .milliseconds(1)...Duration.seconds(3_600),
-      "with shed: deadline, how long is too long; as long as clients wait unless given")
+      "with shed: deadline, the maximum queueing time (default: the client timeout)")
     if options.has("deadline"), shedding != .deadline {
-      options.reject("deadline", "deadline: nobody is turned away by it; add shed: deadline")
+      options.reject(
+        "deadline", "deadline: has no effect without load shedding by deadline; add shed: deadline")
     }
     start = options.duration(
       "pod-start", default: base.start,
-      "from an order for a replica that has room to its first request"
+      "start-up time of a replica, from scheduling on a node to its first request"
     )
     zones = options.integer(
       "zones", default: base.zones, in: 1...100,
-      "availability zones that replicas are spread over; zone-down takes one")
+      "number of availability zones that the replicas are spread over; zone-down removes one")
     if let setting = options.setting(
-      "autoscaler", "autoscaler", "how the number of replicas follows the load")
+      "autoscaler", "autoscaler", "scales the number of replicas with the load")
     {
       var section = Options(setting, topology: options.topology, problems: options.problems)
       autoscaler = AutoscalerRules(&section, replicas: replicas)
@@ -107,7 +110,7 @@ extension TierRules {
       autoscaler = base.autoscaler?.beginning(with: replicas)
     }
     if let setting = options.setting(
-      "nodes", "nodes", "the machines that replicas run on; without it there is always room")
+      "nodes", "nodes", "the nodes that replicas run on (default: unlimited capacity)")
     {
       var section = Options(setting, topology: options.topology, problems: options.problems)
       nodes = NodeRules(&section)
@@ -118,14 +121,15 @@ extension TierRules {
     let standard = longestQueue ?? 100
     let most = options.integer(
       "queue", default: standard, in: 0...10_000_000,
-      "the most that wait, if there is to be a most: shed: queue, or shed: deadline")
+      "maximum queue length, with shed: queue or shed: deadline")
     switch shedding {
     case .queue: longestQueue = most
     case .deadline: longestQueue = options.has("queue") ? most : longestQueue
     case .none:
       longestQueue = nil
       if options.has("queue") {
-        options.reject("queue", "queue: everybody waits unless shed: says who is turned away")
+        options.reject(
+          "queue", "queue: has no effect without load shedding; add shed: queue or shed: deadline")
       }
     }
   }
@@ -137,26 +141,28 @@ extension AutoscalerRules {
     self.init(least: replicas, most: replicas)
     least = options.integer(
       "min", default: replicas, in: 1...100_000,
-      "the fewest replicas; as at the beginning unless given"
+      "minimum number of replicas (default: the initial number)"
     )
     most = options.integer(
       "max", default: replicas * 4, in: 1...TierRules.mostReplicas,
-      "the most; four times as many unless given")
+      "maximum number of replicas (default: four times the initial number)")
     (isLeastGiven, isMostGiven) = (options.has("min"), options.has("max"))
     target = options.ratio(
-      "target", default: target, "share of their time that replicas are to be busy")
+      "target", default: target, "target utilisation of the replicas")
     let range = Duration.milliseconds(100)...Duration.seconds(3_600)
-    interval = options.duration("interval", default: interval, in: range, "how often it decides")
+    interval = options.duration(
+      "interval", default: interval, in: range, "interval between scaling decisions")
     metrics = options.duration(
       "metrics", default: metrics, in: range,
-      "how often its metric is renewed, an average over as long")
+      "interval between metric updates, which is also the averaging window")
     tolerance = options.ratio(
-      "tolerance", default: tolerance, "a metric so near to the target changes nothing")
+      "tolerance", default: tolerance,
+      "deviation from the target within which the autoscaler does not scale")
     stabilisation = options.duration(
-      "stabilisation", default: stabilisation, "there are fewer replicas only after so long")
+      "stabilisation", default: stabilisation, "stabilisation window before scaling down")
     options.finish()
     if target == .never {
-      options.reject("target", "target: idle replicas would be infinitely many")
+      options.reject("target", "target: must be above 0%")
     }
     if least > most { options.reject("min", "min: \(least) is more than max, \(most)") }
   }
@@ -166,24 +172,26 @@ extension NodeRules {
   /// Reads `nodes`.
   init(_ options: inout Options) {
     self.init()
-    pods = options.integer("pods", default: pods, in: 1...10_000, "replicas on one machine")
+    pods = options.integer("pods", default: pods, in: 1...10_000, "number of replicas per node")
     spare = options.integer(
-      "spare", default: spare, in: 0...100_000, "replicas that still fit on the machines there are")
+      "spare", default: spare, in: 0...100_000,
+      "number of additional replicas that fit on the existing nodes")
     scan = options.duration(
       "scan", default: scan, in: .milliseconds(100)...Duration.seconds(3_600),
-      "how often somebody looks for replicas without room")
+      "interval between scans for replicas that cannot be scheduled")
     provisioning =
       options.latency(
-        "provisioning", default: "{min: 180s, max: 240s}", "from asking for a machine to having it")
+        "provisioning", default: "{min: 180s, max: 240s}", "time to provision a node")
       ?? provisioning
     stockOut = options.ratio(
-      "stock-out", default: stockOut, "how often the provider has no machine when asked for one")
+      "stock-out", default: stockOut,
+      "the share of node requests that fail because the provider has no capacity")
     backoff = options.duration(
       "backoff", default: backoff, in: .seconds(1)...Duration.seconds(86_400),
-      "how long it is not asked again then")
+      "backoff after a failed node request")
     limit = options.integer(
       "limit", in: 0...100_000,
-      "the most machines that can be added; as many as wanted unless given")
+      "maximum number of nodes that can be added (default: unlimited)")
     options.finish()
   }
 }
@@ -192,16 +200,19 @@ extension ReconcilerRules {
   /// Reads `gitops`.
   init(_ options: inout Options) {
     let controller = options.choice(
-      "controller", default: Controller.argoCD, "whose usual times hold unless they are given")
+      "controller", default: Controller.argoCD,
+      "the GitOps controller whose default timings are used")
     let interval = options.duration(
       "interval", default: controller.interval, in: .milliseconds(100)...Duration.seconds(86_400),
-      "how often each region's controller compares")
+      "interval between reconciliations in each region")
     let jitter = options.duration(
       "jitter", default: options.has("interval") ? .zero : controller.jitter,
-      in: .zero...Duration.seconds(86_400), "up to so much is added to each interval")
+      in: .zero...Duration.seconds(86_400), "maximum random jitter added to each interval")
     let selfHeal = options.flag(
-      "self-heal", default: true, "whether replicas that were changed by hand are put back")
-    let about = "what is committed when: {at: 60s, replicas: 12}, with region: for one alone"
+      "self-heal", default: true,
+      "whether the controller reverts manual changes to the number of replicas")
+    let about =
+      "scheduled commits, such as {at: 60s, replicas: 12}; add region: to change one region only"
     let commits = options.setting("commits", "list of commits", about)
     self.init(
       interval: interval, jitter: jitter, selfHeal: selfHeal,
@@ -230,17 +241,20 @@ extension Commit {
 
   /// Reads one of `commits`.
   init(_ options: inout Options) {
-    self.init(at: options.duration("at", default: .zero, "when, after the first operation"))
-    let about = "the region concerned; all unless given"
+    self.init(
+      at: options.duration(
+        "at", default: .zero, "time of the commit, measured from the first operation"))
+    let about = "the region to change (default: all regions)"
     if let setting = options.setting("region", "region", about) { region = options.region(setting) }
     replicas = options.integer(
-      "replicas", in: 1...TierRules.mostReplicas, "how many replicas; with an autoscaler, at least")
-    let shed = options.choice("shed", default: TierRules.Shedding.none, "who is turned away")
+      "replicas", in: 1...TierRules.mostReplicas,
+      "number of replicas; with an autoscaler, the minimum")
+    let shed = options.choice("shed", default: TierRules.Shedding.none, "load shedding policy")
     shedding = options.has("shed") ? shed : nil
-    longestQueue = options.integer("queue", in: 0...10_000_000, "the most that wait")
+    longestQueue = options.integer("queue", in: 0...10_000_000, "maximum queue length")
     options.finish()
     if replicas == nil, shedding == nil, longestQueue == nil {
-      options.reject("at", "a commit changes something: replicas:, shed: or queue:")
+      options.reject("at", "the commit changes nothing; add replicas:, shed: or queue:")
     }
   }
 }

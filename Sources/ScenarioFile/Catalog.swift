@@ -42,9 +42,9 @@ public struct Catalog: Sendable {
       guarantees.map(\.rawValue) + RunCheck.allCases.map(\.rawValue) + ["runs", "checks"])
     for name in (figures + added).map(\.name) {
       guard name.wholeMatch(of: /[a-z][a-z0-9-]*/) != nil else {
-        return "the name of figure '\(name)' is not of small letters, digits and hyphens"
+        return "the metric name '\(name)' must use only lowercase letters, digits and hyphens"
       }
-      guard names.insert(name).inserted else { return "the name of figure '\(name)' is taken" }
+      guard names.insert(name).inserted else { return "the metric name '\(name)' is taken" }
     }
     return nil
   }

@@ -11,18 +11,18 @@ extension Machine {
         "CPU time for one message, request or timer"),
       sync: options.duration(
         "sync", default: .microseconds(500), in: .zero...(.seconds(10)),
-        "how long one sync of the disk takes"),
+        "duration of one disk sync"),
       durability: options.choice(
         "durability", default: .afterSync,
-        "whether answers and messages wait for the disk; before-sync loses writes in a crash"),
+        "whether replies and messages wait for the disk sync; before-sync loses writes in a crash"),
       flushEvery: options.duration(
         "flush-every", default: .seconds(1), in: .milliseconds(1)...(.seconds(3600)),
-        "with before-sync: how often the disk is synced"),
+        "with before-sync, the interval between disk syncs"),
       largestBatch: options.integer(
         "largest-batch", default: 1_000, in: 1...1_000_000,
-        "the most inputs that share one transaction and one sync"))
+        "maximum number of inputs in one transaction and sync (group commit)"))
     if options.has("flush-every"), durability == .afterSync {
-      options.reject("flush-every", "flush-every means nothing unless durability is before-sync")
+      options.reject("flush-every", "flush-every has no effect without durability: before-sync")
     }
     options.finish()
   }
@@ -38,9 +38,9 @@ package struct ClockPlan: Sendable, Hashable {
   /// Reads a scenario's `clocks`.
   init(_ options: inout Options) {
     skew = options.duration(
-      "skew", default: .zero, "each wall clock starts up to this much ahead or behind")
+      "skew", default: .zero, "maximum initial clock skew of each region, ahead or behind")
     drift = options.ratio(
-      "drift", default: .never, "each clock runs up to this much too fast or too slow")
+      "drift", default: .never, "maximum drift rate of each clock, fast or slow")
     options.finish()
   }
 

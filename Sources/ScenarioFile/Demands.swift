@@ -48,13 +48,13 @@ struct Demands {
     let name = guarantee.rawValue
     guard judged.contains(guarantee) else {
       let names = judged.map(\.rawValue).joined(separator: ", ")
-      return "\(name) is not judged on workload \(workload.name); it judges \(names)"
+      return "\(name) is not checked by workload \(workload.name), which checks \(names)"
     }
     if guarantee == .converged, topology.count == 1 {
-      return "\(name) is not judged: one region agrees with itself"
+      return "\(name) cannot be checked with a single region; add a region"
     }
     if guarantee == .boundedStaleness, strategy.strategy.mostStale(in: topology) == nil {
-      return "\(name) is not judged: \(strategy.name) has no bound under these options"
+      return "\(name) cannot be checked: \(strategy.name) has no staleness bound with these options"
     }
     return nil
   }
@@ -64,25 +64,27 @@ struct Demands {
     let name = measure.name
     let checked = type(of: workload.workload).guarantees
     switch measure.prerequisite {
-    case .faults: return hasFaults ? nil : "\(name) is measured from a fault; the scenario has none"
+    case .faults:
+      return hasFaults
+        ? nil : "\(name) is measured from a fault, and the scenario has none; add faults:"
     case .updates:
       return checked.contains(.noLostUpdates)
-        ? nil : "\(name): workload \(workload.name) has no updates of what was read"
-    case .cost: return hasCost ? nil : "\(name) is of a bill; add cost:"
-    case .capacity: return hasCapacity ? nil : "\(name) is of app tiers; add capacity:"
+        ? nil : "\(name): workload \(workload.name) has no read-modify-write updates"
+    case .cost: return hasCost ? nil : "\(name) needs a cost model; add cost:"
+    case .capacity: return hasCapacity ? nil : "\(name) needs an app tier; add capacity:"
     case .retries:
       return workload.load.retries == nil
         ? "\(name): clients do not retry; add retries: to workload" : nil
     case .routing:
       return traffic?.clientsMove == true
-        ? nil : "\(name) is of clients that are directed; add traffic: with a policy"
+        ? nil : "\(name) needs client routing; add traffic: with a policy"
     case .recordPlans:
       return traffic?.routing.plans == nil
-        ? "\(name) is of record plans; add plans: to traffic" : nil
-    case .runbook: return hasRunbook ? nil : "\(name) is of a runbook; add runbook:"
+        ? "\(name) needs DNS plans; add plans: to traffic" : nil
+    case .runbook: return hasRunbook ? nil : "\(name) needs a runbook; add runbook:"
     case .refusedReads:
       return workload.workload.refusesReads
-        ? nil : "\(name): no read of workload \(workload.name) is ever refused"
+        ? nil : "\(name): workload \(workload.name) never rejects a read"
     case nil: return nil
     }
   }
@@ -98,7 +100,8 @@ extension Invariant {
     for invariant in invariants where !names.insert(invariant.name).inserted {
       problems.report(
         invariant.mark,
-        "invariants: '\(invariant.name)' is the name of something else that is judged")
+        "invariants: '\(invariant.name)' is already the name of a check or metric; choose "
+          + "another name")
     }
   }
 }

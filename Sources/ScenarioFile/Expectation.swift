@@ -89,7 +89,7 @@ package struct Expectation: Sendable, Hashable {
       guard let wanted = Wanted(rawValue: text) else {
         let names = Wanted.allCases.map(\.rawValue)
         problems.report(
-          entry.value.mark, unknownName(text, "verdict on \(entry.name)", among: names))
+          entry.value.mark, unknownName(text, "verdict for \(entry.name)", among: names))
         return nil
       }
       subject = .guarantee(guarantee, wanted)
@@ -100,7 +100,7 @@ package struct Expectation: Sendable, Hashable {
       subject = .measure(measure, comparison, limit: limit)
     } else {
       problems.report(
-        entry.mark, unknownName(entry.name, "guarantee or measure", among: Self.names(in: catalog)))
+        entry.mark, unknownName(entry.name, "guarantee or metric", among: Self.names(in: catalog)))
       return nil
     }
   }
@@ -173,11 +173,13 @@ package struct Invariant: Sendable, Hashable {
   /// Reads an entry.
   init(_ options: inout Options, number: Int) {
     mark = options.mark
-    name = options.text("name", default: nil, "its name in reports") ?? "invariant \(number)"
-    sql = options.text("sql", default: nil, "a query, run on each region's database") ?? ""
-    expect = options.choice("expect", default: .none, "whether it may give rows")
+    name =
+      options.text("name", default: nil, "the invariant's name in reports") ?? "invariant \(number)"
+    sql = options.text("sql", default: nil, "a SQL query, run on each region's database") ?? ""
+    expect = options.choice(
+      "expect", default: .none, "whether the query must return no rows or some rows")
     options.finish()
-    if sql.isEmpty { options.reject("sql", "an invariant needs sql: a query") }
+    if sql.isEmpty { options.reject("sql", "sql is missing; an invariant needs a SQL query") }
   }
 }
 

@@ -106,7 +106,10 @@ package struct FaultPlan: Sendable {
     if named.count > 1 {
       problems.report(
         named[1].mark,
-        "'\(named[0].name)' and '\(named[1].name)' in one entry; each fault has its own")
+        """
+        '\(named[0].name)' and '\(named[1].name)' are in one entry; give each fault its own \
+        entry
+        """)
       return nil
     }
     if let name = named.first?.name { return faults.first { $0.name == name } }
@@ -114,7 +117,7 @@ package struct FaultPlan: Sendable {
     if let other = others.first(where: { nearest($0.name, among: names) != nil }) ?? others.first {
       problems.report(other.mark, unknownName(other.name, "fault", among: names))
     } else {
-      problems.report(mark, "which fault? Known: \(names.joined(separator: ", "))")
+      problems.report(mark, "the entry names no fault; known: \(names.joined(separator: ", "))")
     }
     return nil
   }
@@ -134,50 +137,61 @@ struct FaultTiming {
   init(_ options: inout Options, _ name: String, isInstant: Bool, _ duration: Duration) {
     let problems = options.problems
     let before = problems.all.count
-    at = options.duration("at", default: .zero, "when it begins")
+    at = options.duration("at", default: .zero, "start time")
     let length = options.duration(
-      "for", default: .zero, "how long it lasts; otherwise to the end, and an outage for good")
+      "for", default: .zero,
+      "duration (default: until the end of the workload; an outage is then permanent)")
     let every = options.duration(
       "every", default: .seconds(5), in: .milliseconds(1)...Duration.longest,
-      "how often it happens, instead of at")
-    from = options.duration("from", default: every, "with every: when it first happens")
-    until = options.duration("until", default: duration, "with every: when it ends happening")
+      "interval at which the fault repeats, instead of at")
+    from = options.duration("from", default: every, "with every, the time of the first occurrence")
+    until = options.duration(
+      "until", default: duration, "with every, the time at which the fault stops repeating")
     self.length = isInstant ? .zero : options.has("for") ? length : nil
     self.every = options.has("every") ? every : nil
     defer { isValid = problems.all.count == before }
 
     switch (options.has("at"), options.has("every")) {
     case (false, false):
-      problems.report(options.mark, "\(name): when? Add at: such as at: 10s, or every: 5s")
+      problems.report(
+        options.mark, "\(name): the start time is missing; add at: 10s or every: 5s, for example")
       return
     case (true, true):
-      options.reject("every", "at and every exclude each other")
+      options.reject("every", "at and every cannot be combined; remove one of them")
       return
     case (true, false):
       for key in ["from", "until"] where options.has(key) {
-        options.reject(key, "\(key) means nothing without every")
+        options.reject(key, "\(key) has no effect without every")
       }
-      if at >= duration { options.reject("at", "at: \(at) is after the end, \(duration)") }
+      if at >= duration {
+        options.reject("at", "at: \(at) is after the end of the scenario (duration: \(duration))")
+      }
     case (false, true):
       if from >= duration {
         let key = options.has("from") ? "from" : "every"
-        options.reject(key, "\(key): \(from) is after the end, \(duration)")
+        options.reject(
+          key, "\(key): \(from) is after the end of the scenario (duration: \(duration))")
       } else if until <= from {
-        options.reject("until", "until: \(until) is not after the first time, \(from)")
+        options.reject("until", "until: \(until) must be after the first occurrence at \(from)")
       } else if !isInstant, !options.has("for") {
-        options.reject("every", "\(name): how long each time? Add for: such as for: 2s")
+        options.reject(
+          "every", "\(name): a repeating fault needs a duration; add one, such as for: 2s")
       }
       if length > every { options.reject("for", "for: \(length) is longer than every: \(every)") }
       if (duration.nanoseconds / every.nanoseconds) > Int64(FaultPlan.mostOccurrences) {
         options.reject(
-          "every", "every: \(every) comes to more than \(FaultPlan.mostOccurrences) times")
+          "every",
+          """
+          every: \(every) repeats the fault more than \(FaultPlan.mostOccurrences) times; \
+          use a longer interval
+          """)
       }
     }
     guard options.has("for") else { return }
     if isInstant {
-      options.reject("for", "for: \(name) happens at once and has no length")
+      options.reject("for", "for: \(name) is instantaneous; remove for")
     } else if length == .zero {
-      options.reject("for", "for: a length of nothing has no effect")
+      options.reject("for", "for: a duration of zero has no effect; use a positive duration")
     }
   }
 

@@ -14,9 +14,10 @@ package struct KnownBug: Sendable, Hashable {
 
   /// Reads `bug: {id: B17, title: ..., source: ...}`.
   init(_ options: inout Options) {
-    id = options.text("id", default: nil, "its number in the catalogue, such as B17") ?? ""
-    title = options.text("title", default: nil, "what goes wrong, in a few words") ?? ""
-    source = options.text("source", default: nil, "where it was published") ?? ""
+    id = options.text("id", default: nil, "the bug's ID in the catalogue, such as B17") ?? ""
+    title = options.text("title", default: nil, "a short description of the failure") ?? ""
+    source =
+      options.text("source", default: nil, "the publication that describes the failure") ?? ""
     options.finish()
     for (name, value) in [("id", id), ("title", title), ("source", source)] where value.isEmpty {
       options.reject(name, "a bug needs \(name):")

@@ -46,43 +46,48 @@ package struct Load: Sendable {
   /// Reads the options that all workloads share.
   package init(_ options: inout Options) {
     clientsPerRegion = options.integer(
-      "clients-per-region", default: 5, in: 0...10_000, "clients beside each region")
+      "clients-per-region", default: 5, in: 0...10_000, "number of clients in each region")
     let think = options.duration(
-      "think", default: .milliseconds(100), "closed loop: pause between an answer and the next")
+      "think", default: .milliseconds(100),
+      "closed loop: think time between a response and the next request")
     timeout = options.duration(
       "timeout", default: .seconds(2), in: .milliseconds(1)...(.seconds(3600)),
-      "after so long a client gives up, and the outcome is unknown")
+      "client timeout, after which the operation's outcome is unknown")
     roam = options.ratio(
       "roam", default: .never,
-      "how often a client asks some other region than its own; sessions then span regions")
+      "the share of requests that a client sends to another region; sessions then span regions")
     hasSessions = options.flag(
       "sessions", default: true,
       "check session guarantees such as read-your-writes; turn this off for a large pool of "
         + "clients that each send few requests")
     operations = options.integer(
       "operations", in: 1...1_000_000_000,
-      "all clients together stop after so many; otherwise when the time is up")
+      "total number of operations after which the clients stop (default: run for the whole "
+        + "duration)")
     seed = options.integer(
-      "seed", in: 0...Int.max, "clients draw as with this seed, whatever that of the run is"
+      "seed", in: 0...Int.max, "a fixed seed for the clients, independent of the run's seed"
     ).map(UInt64.init)
     let record = options.size(
-      "record", "how large a record is, such as 2kB: what travels with every value, and is paid for"
+      "record",
+      "record size, such as 2kB; it is transferred with every value and counts towards cost"
     )
-    if let record, record > 1 << 30 { options.reject("record", "record: more than 1GiB") }
+    if let record, record > 1 << 30 { options.reject("record", "record: must be at most 1GiB") }
     recordBytes = record.map { Int(min($0, 1 << 30)) }
     retries = options.setting(
-      "retries", "retries", "when a client sends again what failed; otherwise it does not"
+      "retries", "retries", "retry policy for failed requests (default: no retries)"
     ).map { [topology = options.topology, problems = options.problems] in
       var section = Options($0, topology: topology, problems: problems)
       return RetryRules(&section)
     }
     let about =
-      "open loop: operations a second of all clients together, such as 200/s; each goes to any idle client of its location"
+      "open loop: total operations per second, such as 200/s; each operation goes to any idle "
+      + "client at its location"
     if let rate = options.setting("rate", "rate", about),
       let every = Quantity.rate(rate, "rate", options.problems)
     {
       if options.has("think") {
-        options.reject("rate", "rate (open loop) and think (closed loop) exclude each other")
+        options.reject(
+          "rate", "rate (open loop) and think (closed loop) cannot be combined; remove one of them")
       }
       arrival = .open(every: every)
     } else {
@@ -97,25 +102,27 @@ extension RetryRules {
     self.init()
     attempts = options.integer(
       "attempts", default: attempts, in: 1...1_000,
-      "how often a request is sent at most, the first included")
+      "maximum number of attempts, including the first")
     let range = Duration.zero...Duration.seconds(3_600)
     backoff = options.duration(
-      "backoff", default: backoff, in: range, "the first pause; each further one is twice as long")
+      "backoff", default: backoff, in: range, "initial backoff, which doubles with each retry")
     longestBackoff = options.duration(
-      "longest-backoff", default: longestBackoff, in: range, "but no longer than this")
+      "longest-backoff", default: longestBackoff, in: range, "maximum backoff")
     jitter = options.flag(
-      "jitter", default: jitter, "whether pauses are drawn between none and their length")
+      "jitter", default: jitter, "whether each backoff is random, between zero and its full length")
     let share = options.ratio(
       "budget", default: .percent(20),
-      "retries for each request in the long run; no limit unless given")
+      "retry budget: the long-run ratio of retries to requests (default: unlimited)")
     budget = options.has("budget") ? share : nil
     saves = options.integer(
       "saves", default: saves, in: 1...1_000,
-      "with a budget: the most retries that a client can save up")
+      "with a budget, the maximum number of retries that a client can accumulate")
     goesOn = options.flag(
       "next-region", default: goesOn,
-      "whether a retry asks the next region, unless traffic: directs")
+      "whether a retry goes to the next region; not available with traffic:")
     options.finish()
-    if options.has("saves"), budget == nil { options.reject("saves", "saves: there is no budget") }
+    if options.has("saves"), budget == nil {
+      options.reject("saves", "saves: has no effect without a retry budget; add budget:")
+    }
   }
 }

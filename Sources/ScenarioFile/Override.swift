@@ -37,6 +37,14 @@ package struct Override: Sendable {
     self.mark = mark
   }
 
+  /// Creates an override from a key with dots and a value.
+  package init(path: String, value: Setting, mark: Mark) {
+    text = "\(path)=\(value.flow)"
+    self.path = path.split(separator: ".", omittingEmptySubsequences: false).map(String.init)
+    self.value = value
+    self.mark = mark
+  }
+
   /// The tree with the value in its place; maps that are missing on the way are added, and if the
   /// path leads nowhere, decoding will say so.
   package func apply(to root: Setting, _ problems: Problems) -> Setting {
@@ -61,14 +69,14 @@ package struct Override: Sendable {
       return Setting(.map(entries), mark: setting.mark)
     case .list(var elements):
       guard let place = Int(name), elements.indices.contains(place) else {
-        let known = elements.isEmpty ? "it is empty" : "known: 0 to \(elements.count - 1)"
-        problems.report(mark, "'\(name)' is not a place in this list; \(known)")
+        let known = elements.isEmpty ? "the list is empty" : "known: 0 to \(elements.count - 1)"
+        problems.report(mark, "'\(name)' is not an index of this list; \(known)")
         return setting
       }
       elements[place] = replace(in: elements[place], after, problems)
       return Setting(.list(elements), mark: setting.mark)
     case .scalar(let text, _):
-      problems.report(mark, "'\(name)' is not known: above it is '\(text)', not a map")
+      problems.report(mark, "cannot set '\(name)': its parent is the value '\(text)', not a map")
       return setting
     }
   }

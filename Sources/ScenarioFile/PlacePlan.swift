@@ -55,7 +55,7 @@ package struct PlacesPlan: Sendable {
       var options = Options(entry, topology: network.topology, problems: problems)
       guard let spot = Spot(&options, load: load) else { continue }
       if spots.contains(where: { $0.name == spot.name }) {
-        options.reject("name", "'\(spot.name)' names two places")
+        options.reject("name", "two places are named '\(spot.name)'; rename one of them")
       }
       spots.append(spot)
     }
@@ -120,18 +120,21 @@ package struct PlacesPlan: Sendable {
 extension PlacesPlan.Spot {
   /// Reads an entry; nil if it does not say where it is.
   init?(_ options: inout Options, load: Load) {
-    name = options.text("name", default: nil, "its name in reports") ?? ""
+    name = options.text("name", default: nil, "the client location's name in reports") ?? ""
     clients = options.integer(
-      "clients", default: load.clientsPerRegion, in: 0...10_000, "how many clients live there")
+      "clients", default: load.clientsPerRegion, in: 0...10_000,
+      "number of clients at this location")
     access =
       options.latency(
-        "access", default: PlacesPlan.access.description, "the last mile, one way")
+        "access", default: PlacesPlan.access.description, "one-way last-mile latency")
       ?? .constant(PlacesPlan.access)
-    let near = options.setting("near", "region of the preset", "the region next to it")
-    let north = options.setting("latitude", "degrees", "degrees north, instead of near")
-    let east = options.setting("longitude", "degrees", "degrees east")
+    let near = options.setting(
+      "near", "region of the preset", "the region closest to this location")
+    let north = options.setting("latitude", "degrees", "latitude in degrees north, instead of near")
+    let east = options.setting("longitude", "degrees", "longitude in degrees east")
     resolver = options.text(
-      "resolver", default: nil, "the place where its resolver stands; otherwise here")
+      "resolver", default: nil,
+      "the place where the clients' DNS resolver is located (default: this place)")
     mark = options.mark
     options.finish()
     if let objection = Self.objection(to: name) { options.reject("name", objection) }
@@ -149,7 +152,7 @@ extension PlacesPlan.Spot {
       whereabouts = .at(Coordinates(north: north, east: east))
     default:
       options.problems.report(
-        mark, "where is it? Add near: a region, or latitude: and longitude:")
+        mark, "the place has no location; add near: with a region, or latitude: and longitude:")
       return nil
     }
   }
@@ -157,9 +160,9 @@ extension PlacesPlan.Spot {
   private static func objection(to name: String) -> String? {
     if name.isEmpty { return "a place needs a name" }
     if name == TrafficPlan.elsewhere {
-      return "'\(name)' cannot name a place: locations use that word"
+      return "'\(name)' cannot name a place: it is a reserved word in locations"
     }
-    return name.utf8.count > 64 ? "it is longer than 64 letters" : nil
+    return name.utf8.count > 64 ? "the name is longer than 64 bytes" : nil
   }
 
   /// The way to a region; nil, and a problem reported, if nobody knows.
@@ -184,11 +187,12 @@ extension PlacesPlan.Spot {
         return network.scaled(way).after(access)
       }
       problems.report(
-        mark, "\(self.name): preset \(table.name) has no figure from \(near) to \(name)")
+        mark, "\(self.name): preset \(table.name) has no latency from \(near) to \(name)")
       return nil
     case .at(let here):
       guard let there = RegionCoordinates.find(name, of: network.preset) else {
-        let why = "it is not known where \(name) is; use near: instead of latitude and longitude"
+        let why =
+          "the coordinates of \(name) are unknown; use near: instead of latitude and longitude"
         problems.report(mark, "\(self.name): \(why)")
         return nil
       }

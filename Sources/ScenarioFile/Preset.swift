@@ -16,10 +16,12 @@ package struct Preset: Sendable, Hashable {
 
   /// Reads `preset: {product: ..., claim: ..., source: ..., date: ...}`.
   init(_ options: inout Options) {
-    product = options.text("product", default: nil, "the managed database") ?? ""
-    claim = options.text("claim", default: nil, "what its vendor states") ?? ""
-    source = options.text("source", default: nil, "where that is stated") ?? ""
-    date = options.text("date", default: nil, "when that was read, such as 2026-11") ?? ""
+    product = options.text("product", default: nil, "the name of the managed database") ?? ""
+    claim = options.text("claim", default: nil, "the guarantee that the vendor states") ?? ""
+    source = options.text("source", default: nil, "the document that states the claim") ?? ""
+    date =
+      options.text("date", default: nil, "the date on which the source was read, such as 2026-11")
+      ?? ""
     options.finish()
     let all = [("product", product), ("claim", claim), ("source", source), ("date", date)]
     for (name, value) in all where value.isEmpty {

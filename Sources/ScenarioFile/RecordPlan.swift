@@ -8,17 +8,18 @@ extension RecordReconciler {
   init(_ options: inout Options) {
     let controller = options.choice(
       "controller", default: ReconcilerRules.Controller.argoCD,
-      "whose usual times hold unless they are given")
+      "the GitOps controller whose default timings are used")
     self.init(
       interval: options.duration(
         "interval", default: controller.interval,
-        in: .milliseconds(100)...Duration.seconds(86_400), "how often it compares"),
+        in: .milliseconds(100)...Duration.seconds(86_400), "interval between reconciliations"),
       jitter: options.duration(
         "jitter", default: options.has("interval") ? .zero : controller.jitter,
-        in: .zero...Duration.seconds(86_400), "up to so much is added to each interval"),
+        in: .zero...Duration.seconds(86_400), "maximum random jitter added to each interval"),
       selfHeal: options.flag(
-        "self-heal", default: true, "whether what was changed by hand is put back"))
-    let about = "what is committed when: {at: 60s, away: us-east-1}, or back: us-east-1"
+        "self-heal", default: true, "whether the controller reverts manual changes"))
+    let about =
+      "scheduled commits, such as {at: 60s, away: us-east-1} or {at: 90s, back: us-east-1}"
     if let setting = options.setting("commits", "list of record commits", about) {
       commits = Commit.list(setting, options.topology, options.problems)
     }
@@ -46,13 +47,14 @@ extension RecordReconciler.Commit {
 
   /// Reads one of `commits`; nil if it changes nothing.
   init?(_ options: inout Options) {
-    let at = options.duration("at", default: .zero, "when, after the first operation")
-    let away = options.setting("away", "region", "the region that leaves the records")
-    let back = options.setting("back", "region", "the region that comes back into them")
+    let at = options.duration(
+      "at", default: .zero, "time of the commit, measured from the first operation")
+    let away = options.setting("away", "region", "the region to remove from DNS")
+    let back = options.setting("back", "region", "the region to restore to DNS")
     let region = (away ?? back).flatMap { options.region($0) }
     options.finish()
     if (away == nil) == (back == nil) {
-      options.reject("at", "a commit has one of away: and back:, a region")
+      options.reject("at", "a commit needs exactly one of away: and back:, with a region")
     }
     guard let region else { return nil }
     self.init(at: at, region: region, isAway: away != nil)

@@ -5,8 +5,8 @@ import Checking
 import Histories
 import Simulation
 
-/// Something that a design must keep.
-package struct Requirement: Sendable, Hashable {
+/// A limit on a metric, or a guarantee, that a design must meet.
+public struct Requirement: Sendable, Hashable {
   /// What it is about.
   package enum Subject: Sendable, Hashable {
     /// At most so much of a figure, as `Measure.value` has it; at least, of what is better higher.
@@ -18,7 +18,7 @@ package struct Requirement: Sendable, Hashable {
 
   package let subject: Subject
   /// As reports name it: "rto <= 5m".
-  package let text: String
+  public let text: String
 
   init(_ subject: Subject, _ text: String) {
     self.subject = subject
@@ -40,7 +40,8 @@ package struct Requirement: Sendable, Hashable {
     }
     list += guarantees(&options, catalog).map { .init(.guarantee($0), $0.rawValue) }
     _ = options.choice(
-      "survive", default: Loss.region, "what may be lost: the faults must take it out")
+      "survive", default: Loss.region,
+      "the failure that a design must survive; the scenario's faults must include it")
     if options.has("survive") { list.append(.init(.survivesRegion, "survive region")) }
     options.finish()
     return list

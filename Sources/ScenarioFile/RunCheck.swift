@@ -8,15 +8,18 @@ package enum RunCheck: String, CaseIterable {
   package var definition: String {
     switch self {
     case .evidence:
-      "Whether the run shows anything: clients were answered, operations overlapped, and every kind of fault took effect."
+      "Whether the run is conclusive: client requests succeeded, operations overlapped, and "
+        + "every kind of fault took effect."
     case .quiesced:
-      "Whether the regions came to rest after all faults had ended: no message on its way, and nothing left to send."
+      "Whether the regions quiesced after all faults ended, with no messages in flight and "
+        + "nothing left to send."
     case .assumptions:
-      "What strategies take for granted and this run did not keep, such as disks that keep what they said they kept. Less is "
-        + "promised then, or nothing."
+      "Assumptions of the strategy that this run violated, such as disks retaining synced data. "
+        + "Some or all guarantees then do not apply."
     case .versions:
-      "Told where the order of versions that a design names is none: then the verdicts are on what clients saw alone."
-    case .runbook: "Whether each step of the scenario's runbook did what it is for."
+      "Reported when the version order supplied by a design is invalid. Verdicts then rely only "
+        + "on the client history."
+    case .runbook: "Whether each step of the scenario's runbook had its intended effect."
     }
   }
 }

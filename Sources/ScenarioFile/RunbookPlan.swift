@@ -34,11 +34,11 @@ package struct RunbookPlan: Sendable {
 
   init(_ options: inout Options, _ surroundings: Surroundings) {
     let level = options.choice(
-      "level", default: RunbookLevel.documented, "how much of it a machine does")
+      "level", default: RunbookLevel.documented, "the level of automation")
     let there = Self.part(&options, level, surroundings)
     var back: (part: RunbookPart, words: Part)?
     if let setting = options.setting(
-      "fail-back", "fail-back", "the way back, once the way there has ended well")
+      "fail-back", "fail-back", "the failback procedure, which runs after a successful failover")
     {
       var section = Options(setting, topology: options.topology, problems: options.problems)
       back = Self.wayBack(&section, level, surroundings)
@@ -52,7 +52,7 @@ package struct RunbookPlan: Sendable {
   static func wayBack(
     _ options: inout Options, _ level: RunbookLevel, _ surroundings: Surroundings
   ) -> (part: RunbookPart, words: Part) {
-    let level = options.choice("level", default: level, "how much of the way back a machine does")
+    let level = options.choice("level", default: level, "the level of automation of the failback")
     let back = part(&options, level, surroundings)
     options.finish()
     return back
@@ -63,23 +63,26 @@ package struct RunbookPlan: Sendable {
     _ options: inout Options, _ level: RunbookLevel, _ surroundings: Surroundings
   ) -> (part: RunbookPart, words: Part) {
     var trigger = RunbookPart.Trigger.at(.zero)
-    if let setting = options.setting("when", "when", "what calls for it: such as {unhealthy: us}") {
+    if let setting = options.setting("when", "when", "the trigger, such as {unhealthy: us}") {
       var section = Options(setting, topology: options.topology, problems: options.problems)
       trigger = Self.trigger(&section, surroundings)
     } else {
       options.reject(
-        "when", "when: is missing; such as when: {unhealthy: \(options.topology.regions[0])}")
+        "when",
+        "when: is missing; add a trigger, such as when: {unhealthy: "
+          + "\(options.topology.regions[0])}")
     }
     // What is seen by itself is known at once; what nobody is told of must be noticed.
     var noticed = Latency.constant(.zero)
     if case .at = trigger { noticed = level.detect }
-    let detect = options.time("detect", "from what calls for it until somebody knows")
-    let decide = options.time("decide", "from then until somebody has decided")
+    let detect = options.time("detect", "time from the trigger to its detection")
+    let decide = options.time("decide", "time from detection to the decision to act")
     var steps: [(step: RunbookStep, words: RunbookWords)] = []
-    if let setting = options.setting("steps", "list of steps", "what to do, in this order") {
+    if let setting = options.setting("steps", "list of steps", "the steps, in order") {
       steps = Self.steps(setting, level, options.topology, surroundings, options.problems)
     } else {
-      options.reject("steps", "steps: is missing; such as steps: [{do: promote, region: ...}]")
+      options.reject(
+        "steps", "steps: is missing; add a list, such as steps: [{do: promote, region: ...}]")
     }
     return (
       RunbookPart(
@@ -94,12 +97,15 @@ package struct RunbookPlan: Sendable {
   ) -> RunbookPart.Trigger {
     let at = when.duration(
       "at", default: .zero, in: .zero...ScenarioReader.longest,
-      "so long after the first operation, and nobody is told: detecting takes what the level says")
+      "trigger time, measured from the first operation; no alert fires, so the detection time "
+        + "depends on the level")
     let conditions = when.conditions(surroundings)
     when.finish()
     switch (when.has("at"), conditions.isEmpty) {
-    case (true, false): when.reject("at", "at: goes with nothing else that calls for it")
-    case (false, true): when.reject("at", "when: add what is seen, or at: such as at: 60s")
+    case (true, false):
+      when.reject("at", "at: cannot be combined with another trigger; remove one of them")
+    case (false, true):
+      when.reject("at", "when: is empty; add a condition or a time, such as at: 60s")
     default: break
     }
     return when.has("at") ? .at(at) : .seen(conditions)
@@ -115,7 +121,8 @@ package struct RunbookPlan: Sendable {
       return []
     }
     guard elements.count <= mostSteps else {
-      problems.report(setting.mark, "steps: \(elements.count) are more than \(mostSteps)")
+      problems.report(
+        setting.mark, "steps: \(elements.count) steps exceed the limit of \(mostSteps)")
       return []
     }
     // The level's time and errors are shared by the steps that change something.
@@ -142,7 +149,7 @@ extension Setting {
 extension Options {
   /// A time of people: `20m` or `{median: 20m, p95: 1h}`.
   package mutating func time(_ name: String, _ about: String) -> Latency? {
-    setting(name, "time of an operator", about).map {
+    setting(name, "duration or percentiles", about).map {
       OrderToRegion.time($0, name, topology, problems)
     }
   }

@@ -23,36 +23,40 @@ package struct RunbookWords: Sendable {
     _ surroundings: RunbookPlan.Surroundings
   ) -> (step: RunbookStep, words: RunbookWords) {
     let order = options.order(surroundings)
-    let name = options.text("name", default: nil, "what it is called; otherwise what it does")
+    let name = options.text("name", default: nil, "the step's name (default: its action)")
     let words = RunbookWords(
       name: name ?? order.text(in: options.topology),
-      type: options.text("type", default: nil, "for people: what to type or press"),
-      see: options.text("see", default: nil, "for people: what is seen then"),
-      otherwise: options.text("otherwise", default: nil, "for people: what to do if it is not"))
-    let level = options.choice("level", default: level, "how much of it a machine does")
+      type: options.text(
+        "type", default: nil, "for the operator: the command to type or the button to press"),
+      see: options.text("see", default: nil, "for the operator: the expected result"),
+      otherwise: options.text(
+        "otherwise", default: nil, "for the operator: what to do if the result differs"))
+    let level = options.choice("level", default: level, "the level of automation of this step")
     var step = RunbookStep(
       order, level: level, takes: order.action.acts ? level.step(of: acting) : .constant(.zero))
     if order.action.acts { step.errors = level.errors(of: acting) }
     options.readTime(&step)
-    step.require = options.conditions("require", "must hold before", surroundings)
+    step.require = options.conditions("require", "preconditions of the step", surroundings)
     step.then = options.conditions(
-      "then", "must be seen after; of a primary that is not fenced also that a write succeeds",
+      "then",
+      "conditions that verify the step; a primary that is not fenced must also accept a write",
       surroundings)
     step.within = options.duration(
       "within", default: step.within, in: .seconds(1)...ScenarioReader.longest,
-      "how long to look for what must hold or be seen")
+      "how long to wait for the conditions")
     step.attempts = options.integer(
       "attempts", default: step.attempts, in: 1...RunbookPlan.mostAttempts,
-      "how often it may be tried")
+      "maximum number of attempts")
     if let setting = options.setting(
-      "rollback", "rollback", "what to do when the last try has failed, and what is seen then")
+      "rollback", "rollback",
+      "the action to take after the last attempt fails, and the conditions that verify it")
     {
       var section = Options(setting, topology: options.topology, problems: options.problems)
       step.rollback = rollback(&section, surroundings)
     }
     if step.then.isEmpty, order.action != .wait {
       options.reject(
-        "then", "then: is missing: what is seen when \(words.name) is done?")
+        "then", "then: is missing; add the conditions that verify \(words.name)")
     }
     return (step, words)
   }
@@ -61,13 +65,14 @@ package struct RunbookWords: Sendable {
     _ options: inout Options, _ surroundings: RunbookPlan.Surroundings
   ) -> RunbookRollback {
     let order = options.order(surroundings)
-    let then = options.conditions("then", "must be seen after", surroundings)
+    let then = options.conditions("then", "conditions that verify the rollback", surroundings)
     options.finish()
     if !order.action.acts {
-      options.reject("do", "do: a rollback changes something; \(order.action.rawValue) does not")
+      options.reject(
+        "do", "do: a rollback must change something, and \(order.action.rawValue) does not")
     }
     if then.isEmpty {
-      options.reject("then", "then: is missing: what is seen when it is rolled back?")
+      options.reject("then", "then: is missing; add the conditions that verify the rollback")
     }
     return RunbookRollback(order, then: then)
   }
@@ -85,13 +90,14 @@ extension RunbookOrder {
 extension Options {
   /// What a step does, and where.
   fileprivate mutating func order(_ surroundings: RunbookPlan.Surroundings) -> RunbookOrder {
-    let action = choice("do", default: RunbookAction.verify, "what it does")
-    let region = self.region("region", default: Region.ID(0), "where it does it")
-    if !has("do") { reject("do", "do: is missing; such as do: promote") }
+    let action = choice("do", default: RunbookAction.verify, "the action")
+    let region = self.region(
+      "region", default: Region.ID(0), "the region that the action applies to")
+    if !has("do") { reject("do", "do: is missing; add an action, such as do: promote") }
     if action.acts, !has("region") {
-      reject("region", "region: is missing: \(action.rawValue) which?")
+      reject("region", "region: is missing; \(action.rawValue) needs a region")
     } else if !action.acts, has("region") {
-      reject("region", "region means nothing to \(action.rawValue)")
+      reject("region", "region does not apply to \(action.rawValue); remove it")
     }
     if action == .routeAway || action == .routeBack {
       requireRecords(of: region, at: "do", action.rawValue, surroundings)
@@ -104,14 +110,14 @@ extension Options {
     for action: RunbookAction, _ surroundings: RunbookPlan.Surroundings
   ) -> Int {
     let replicas = integer(
-      "to", default: 1, in: 1...TierRules.mostReplicas, "scale: how many replicas")
+      "to", default: 1, in: 1...TierRules.mostReplicas, "with scale, the target number of replicas")
     guard action == .scale else {
-      if has("to") { reject("to", "to means nothing to \(action.rawValue)") }
+      if has("to") { reject("to", "to does not apply to \(action.rawValue); remove it") }
       return 0
     }
-    if !has("to") { reject("to", "to: is missing: scale to how many? Such as to: 8") }
+    if !has("to") { reject("to", "to: is missing; add the number of replicas, such as to: 8") }
     if !surroundings.hasCapacity {
-      reject("do", "scale: regions have no app tiers; add capacity: {replicas: ..., rate: ...}")
+      reject("do", "scale: needs an app tier; add capacity: {replicas: ..., rate: ...}")
     }
     return replicas
   }
@@ -119,21 +125,22 @@ extension Options {
   /// How long a step takes, and how often it is done wrongly.
   fileprivate mutating func readTime(_ step: inout RunbookStep) {
     let action = step.order.action
-    let takes = time("takes", "how long it takes; otherwise its share of what the level says")
+    let takes = time("takes", "duration of the step (default: its share of the level's total time)")
     let pause = duration(
-      "for", default: .zero, in: .zero...ScenarioReader.longest, "wait: how long")
+      "for", default: .zero, in: .zero...ScenarioReader.longest, "with wait, how long to wait")
     step.errors = ratio(
-      "errors", default: step.errors, "how often its action does not happen, by mistake")
+      "errors", default: step.errors, "the probability that the action is skipped by mistake")
     if let takes { step.takes = takes }
     if action == .wait {
       step.takes = .constant(pause)
-      if !has("for") { reject("for", "for: is missing: wait how long? Such as for: 60s") }
-      if has("takes") { reject("takes", "takes means nothing to wait, which has for:") }
+      if !has("for") { reject("for", "for: is missing; add the time to wait, such as for: 60s") }
+      if has("takes") { reject("takes", "takes does not apply to wait; use for:") }
     } else if has("for") {
-      reject("for", "for means nothing to \(action.rawValue), which has takes:")
+      reject("for", "for does not apply to \(action.rawValue); use takes:")
     }
     if !action.acts, has("errors") {
-      reject("errors", "errors means nothing to \(action.rawValue), which changes nothing")
+      reject(
+        "errors", "errors does not apply to \(action.rawValue), which changes nothing; remove it")
     }
   }
 
@@ -145,19 +152,21 @@ extension Options {
     var section = Options(setting, topology: topology, problems: problems)
     let found = section.conditions(surroundings)
     section.finish()
-    if found.isEmpty { reject(name, "\(name): there is nothing in it to look at") }
+    if found.isEmpty { reject(name, "\(name): is empty; add at least one condition") }
     return found
   }
 
   mutating func conditions(_ surroundings: RunbookPlan.Surroundings) -> [RunbookCondition] {
-    let least = ratio("at-least", default: .percent(90), "with traffic: which share of clients")
+    let least = ratio(
+      "at-least", default: .percent(90), "with traffic, the minimum share of clients")
     if has("at-least"), !has("traffic") {
-      reject("at-least", "at-least means nothing without traffic")
+      reject("at-least", "at-least has no effect without traffic")
     }
     let replicas = integer(
-      "replicas", default: 1, in: 1...TierRules.mostReplicas, "with ready: how many at least")
+      "replicas", default: 1, in: 1...TierRules.mostReplicas,
+      "with ready, the minimum number of replicas")
     if has("replicas"), !has("ready") {
-      reject("replicas", "replicas means nothing without ready")
+      reject("replicas", "replicas has no effect without ready")
     }
     return RunbookCondition.What.allCases.compactMap { what in
       let name = what.rawValue
@@ -166,13 +175,14 @@ extension Options {
       switch what {
       case .healthy, .unhealthy: requireRecords(of: region, at: name, name, surroundings)
       case .traffic where surroundings.routing.map { $0.policy == .nearestOwn } ?? true:
-        reject(name, "traffic: nothing directs clients; add traffic: with a policy")
+        reject(name, "traffic: needs client routing; add traffic: with a policy")
       case .writes, .fenced:
         if !surroundings.offersWrites {
-          reject(name, "\(name): is found out by a plain write, which the strategy does not offer")
+          reject(
+            name, "\(name): is verified with a plain write, which the strategy does not support")
         }
       case .ready where !surroundings.hasCapacity:
-        reject(name, "ready: regions have no app tiers; add capacity: {replicas: ..., rate: ...}")
+        reject(name, "ready: needs an app tier; add capacity: {replicas: ..., rate: ...}")
       case .up, .down, .primary, .caughtUp, .traffic, .ready: break
       }
       return RunbookCondition(
@@ -186,11 +196,11 @@ extension Options {
     of region: Region.ID, at name: String, _ what: String, _ surroundings: RunbookPlan.Surroundings
   ) {
     guard let routing = surroundings.routing, routing.policy.needsHealth else {
-      reject(name, "\(what): no policy goes by health; add traffic: with one that does")
+      reject(name, "\(what): needs health checks; add traffic: with a policy that uses them")
       return
     }
     if !routing.order.contains(region) {
-      reject(name, "\(what): traffic.order leaves \(topology.name(of: region)) out")
+      reject(name, "\(what): \(topology.name(of: region)) is not in traffic.order")
     }
   }
 }
@@ -198,17 +208,20 @@ extension Options {
 extension RunbookCondition.What {
   fileprivate var about: String {
     switch self {
-    case .up: "its server runs"
-    case .down: "its server does not run"
-    case .healthy: "health checks find it healthy"
-    case .unhealthy: "health checks find it unhealthy"
-    case .primary: "its database says that it is the primary"
-    case .caughtUp: "its database has all that it knows of, and nothing left to reconcile"
-    case .writes: "a write of the operator's is acknowledged there"
+    case .up: "the region's server is running"
+    case .down: "the region's server is down"
+    case .healthy: "health checks report the region healthy"
+    case .unhealthy: "health checks report the region unhealthy"
+    case .primary: "the region's database reports that it is the primary"
+    case .caughtUp:
+      "the region's database has applied all writes that it knows of, with nothing left to "
+        + "reconcile"
+    case .writes: "the region acknowledges a test write"
     case .fenced:
-      "a write of the operator's is refused or not answered there, and no client's acknowledged"
-    case .ready: "so many replicas of its application can serve"
-    case .traffic: "clients were last sent there"
+      "a test write to the region is rejected or times out, and no client write is acknowledged "
+        + "there"
+    case .ready: "enough application replicas are ready in the region"
+    case .traffic: "clients were most recently routed to the region"
     }
   }
 }

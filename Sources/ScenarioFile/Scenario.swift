@@ -89,8 +89,8 @@ public struct Scenario: Sendable {
     }
     if asks("rpo"), strategy.strategy.shippingLag == .zero, topology.count > 1 {
       warnings.append(
-        "rpo is that of writes which leave their region as soon as they are acknowledged; lag: says how long a product "
-          + "keeps them")
+        "rpo assumes that writes are shipped as soon as they are acknowledged. Set lag: to "
+          + "model a product's replication lag")
     }
     let isLost = faults.contains { fault in
       fault.windows.last?.upperBound == .zero + duration
@@ -98,7 +98,8 @@ public struct Scenario: Sendable {
     }
     if asks("rto", "rto-p50", "rto-last"), isLost, !clientsMove {
       warnings.append(
-        "rto is never, as clients stay with their region and one does not come back; traffic: sends them elsewhere"
+        "rto will be never, because clients stay with their region and one region does not "
+          + "recover. Add traffic: to route them elsewhere"
       )
     }
     let places = source["places"]?.elements ?? []
@@ -127,7 +128,8 @@ public struct Scenario: Sendable {
     for change in changes where Variant.sections.contains(change.path[0]) {
       problems.report(
         change.mark,
-        "\(change.path[0]): what is set is set in each variant; --variant runs one alone")
+        "\(change.path[0]): cannot be overridden, because overrides apply within each variant; "
+          + "use --variant to run one variant")
     }
     var scenarios: [Scenario] = []
     if let parsed {
@@ -173,7 +175,9 @@ struct Variant {
     guard case .map(let entries) = root.content else { return root }
     for entry in entries where Self.sections.contains(entry.name) {
       problems.report(
-        entry.mark, "the file has \(entry.name): they are the candidates, not strategies by kind")
+        entry.mark,
+        "the file has \(entry.name):, which already defines the designs, so strategies cannot "
+          + "also be selected by kind")
     }
     func scalar(_ text: String) -> Setting {
       Setting(.scalar(text, quoted: false), mark: root.mark)
@@ -199,7 +203,10 @@ struct Variant {
     let base = entries.filter { $0.name != "variants" && $0.name != "twin" }
     let variants = entries.first { $0.name == "variants" }
     if let twin = entries.first(where: { $0.name == "twin" }) {
-      if let variants { problems.report(variants.mark, "variants: do not go with twin:") }
+      if let variants {
+        problems.report(
+          variants.mark, "variants: cannot be combined with `twin`; remove one of them")
+      }
       return pair(twin.value, base, root.mark, problems)
     }
     guard let variants else { return [Variant(name: nil, tree: root)] }
@@ -217,7 +224,9 @@ struct Variant {
       options.finish()
       guard case .map(let changes) = element.content else { return nil }
       if let name {
-        if names.contains(name) { options.reject("name", "'\(name)' names two variants") }
+        if names.contains(name) {
+          options.reject("name", "two variants are named '\(name)'; rename one of them")
+        }
         names.append(name)
       } else {
         options.reject("name", "a variant needs a name")
@@ -242,7 +251,8 @@ struct Variant {
   private static func withoutSections(_ variant: Setting, _ problems: Problems) -> Setting {
     guard case .map(let entries) = variant.content else { return variant }
     for entry in entries where sections.contains(entry.name) {
-      problems.report(entry.mark, "\(entry.name): a variant has none of its own")
+      problems.report(
+        entry.mark, "\(entry.name): is not allowed inside a variant; move it to the top level")
     }
     return Setting(.map(entries.filter { !sections.contains($0.name) }), mark: variant.mark)
   }

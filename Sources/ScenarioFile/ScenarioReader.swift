@@ -31,11 +31,11 @@ package struct ScenarioReader {
     var top = Options(
       tree, topology: topology, problems: problems, alsoKnown: ["variants", "twin"])
     let head = Head(&top, stem: stem)
-    let bug = top.section("bug", "the published failure that it reproduces").map {
+    let bug = top.section("bug", "the published failure that the scenario reproduces").map {
       var section = $0
       return KnownBug(&section)
     }
-    let preset = top.section("preset", "the managed database that it models").map {
+    let preset = top.section("preset", "the managed database that the scenario models").map {
       var section = $0
       return Preset(&section)
     }
@@ -105,7 +105,7 @@ package struct ScenarioReader {
       }
       problems.report(
         sections.workload?.mark ?? tree.mark,
-        "workload: \(strategy.name) does not offer \(need.name); leave it out of mix"
+        "workload: \(strategy.name) does not support \(need.name); remove it from mix"
           + (option.map { ", or set \($0.replacing("=", with: ": "))" } ?? ""))
     }
     for invariant in invariants ?? [] { examine(invariant, strategy, topology) }
@@ -118,7 +118,8 @@ package struct ScenarioReader {
     ).examine(expectations ?? [], requirements: sections.requirements)
     if let durability = strategy.durability {
       if machine.has("durability"), machinePlan.durability != durability.value {
-        problems.report(durability.mark, "durability: machine.durability says something else")
+        problems.report(
+          durability.mark, "durability: conflicts with machine.durability; set only one of them")
       }
       machinePlan.durability = durability.value
     }
@@ -142,15 +143,18 @@ package struct ScenarioReader {
     guard let mark = sections.places?.mark ?? sections.traffic?.mark else { return nil }
     if load.retries?.goesOn == true {
       problems.report(
-        mark, "next-region: clients with places or traffic go where they are directed")
+        mark,
+        "next-region: cannot be combined with places or traffic, which route the clients; "
+          + "remove it")
     }
     if load.roam != .never {
       problems.report(
         sections.workload?.mark(of: "roam") ?? mark,
-        "roam: clients with places or traffic go where they are directed")
+        "roam: cannot be combined with places or traffic, which route the clients; remove it")
     }
     if sections.places != nil, let mark = sections.network?.mark(of: "clients") {
-      problems.report(mark, "clients: with places, each place has its own access")
+      problems.report(
+        mark, "clients: cannot be combined with places; set access on each place instead")
     }
     let places =
       sections.places.map { PlacesPlan($0, network: network, load: load, problems) }
@@ -163,15 +167,15 @@ package struct ScenarioReader {
   /// Reports a fault of something that the scenario does not have.
   private func examine(_ plan: FaultPlan, _ traffic: TrafficPlan?, hasCapacity: Bool) {
     if type(of: plan.fault).needsCapacity, !hasCapacity {
-      problems.report(plan.mark, "\(plan.kind): there is no app tier; add capacity:")
+      problems.report(plan.mark, "\(plan.kind): needs an app tier; add capacity:")
     }
     guard type(of: plan.fault).needsTraffic else { return }
     if traffic?.clientsMove != true {
       problems.report(
-        plan.mark, "\(plan.kind): there is nothing to direct clients by; add traffic: with a policy"
+        plan.mark, "\(plan.kind): needs client routing; add traffic: with a policy"
       )
     } else if plan.fault is StalePlan, traffic?.routing.plans == nil {
-      problems.report(plan.mark, "\(plan.kind): there are no plans; add plans: to traffic:")
+      problems.report(plan.mark, "\(plan.kind): needs DNS plans; add plans: to traffic:")
     }
   }
 
@@ -199,7 +203,8 @@ package struct ScenarioReader {
   ) -> [(name: String, mark: Mark)] {
     let given = options.setting("regions", "list of names", "the regions") ?? misspelt
     guard let setting = given else {
-      problems.report(options.mark, "regions: is missing; such as regions: [us, eu, asia]")
+      problems.report(
+        options.mark, "regions: is missing; add a list, such as regions: [us, eu, asia]")
       return []
     }
     guard case .list(let elements) = setting.content, !elements.isEmpty else {
@@ -216,7 +221,7 @@ package struct ScenarioReader {
       if let why = Self.objection(to: name) {
         problems.report(element.mark, "'\(name)' cannot name a region: \(why)")
       } else if regions.contains(where: { $0.name == name }) {
-        problems.report(element.mark, "region '\(name)' is named twice")
+        problems.report(element.mark, "region '\(name)' is listed twice")
       } else if regions.count == Topology.most {
         problems.report(element.mark, "more than \(Topology.most) regions")
         break
@@ -230,13 +235,13 @@ package struct ScenarioReader {
   private static func objection(to name: String) -> String? {
     let words =
       RegionChoice.Word.allCases.map(\.rawValue) + Split.Draw.allCases.map(\.rawValue)
-    if words.contains(name) { return "faults use that word" }
+    if words.contains(name) { return "it is a reserved word in faults" }
     let isPlain = name.unicodeScalars.allSatisfy {
       ("a"..."z").contains($0) || ("A"..."Z").contains($0) || ("0"..."9").contains($0)
         || "-_.".unicodeScalars.contains($0)
     }
     if name.isEmpty || !isPlain { return "use letters, digits, '-', '_' and '.'" }
-    return name.utf8.count > 64 ? "it is longer than 64 letters" : nil
+    return name.utf8.count > 64 ? "it is longer than 64 bytes" : nil
   }
 }
 
@@ -249,13 +254,13 @@ struct Head {
   let settle: Duration
 
   init(_ top: inout Options, stem: String) {
-    name = top.text("name", default: nil, "its name; otherwise the file's") ?? stem
-    about = top.text("about", default: nil, "what it shows") ?? ""
+    name = top.text("name", default: nil, "the scenario's name (default: the file name)") ?? stem
+    about = top.text("about", default: nil, "a description of the scenario") ?? ""
     seed = UInt64(
-      top.integer("seed", default: 1, in: 0...Int.max, "decides everything left to chance"))
+      top.integer("seed", default: 1, in: 0...Int.max, "the seed for all randomness in the run"))
     duration = top.duration(
       "duration", default: .seconds(30), in: .milliseconds(1)...ScenarioReader.longest,
-      "how long clients work and faults happen")
+      "duration of the workload and the faults")
     settle = top.duration(
       "settle", default: .seconds(60), in: .milliseconds(1)...ScenarioReader.longest,
       "how long to wait for regions that make no progress after faults are healed; at least 30s is used"
@@ -283,24 +288,29 @@ struct Sections {
   let runbook: Setting?
 
   init(_ top: inout Options) {
-    regions = top.setting("regions", "regions", "the regions' names, 1 to \(Topology.most)")
-    network = top.setting("network", "network", "latencies and properties of links")
-    machine = top.setting("machine", "machine", "what the regions' servers are like")
-    clocks = top.setting("clocks", "clocks", "how wrong clocks are from the beginning")
-    strategy = top.setting("strategy", "strategy", "how data is replicated")
-    workload = top.setting("workload", "workload", "what clients do")
-    places = top.setting("places", "places", "where clients live; otherwise beside the regions")
-    traffic = top.setting("traffic", "traffic", "how clients find a region")
-    capacity = top.setting("capacity", "capacity", "what regions' app tiers can serve")
+    regions = top.setting("regions", "regions", "the region names (1 to \(Topology.most) regions)")
+    network = top.setting("network", "network", "latencies and other link properties")
+    machine = top.setting("machine", "machine", "CPU and disk settings of each region's server")
+    clocks = top.setting("clocks", "clocks", "initial clock skew and drift")
+    strategy = top.setting("strategy", "strategy", "the replication strategy and its options")
+    workload = top.setting("workload", "workload", "the clients' operations and load")
+    places = top.setting(
+      "places", "places", "client locations (default: clients are in the regions)")
+    traffic = top.setting("traffic", "traffic", "how clients are routed to regions")
+    capacity = top.setting("capacity", "capacity", "the capacity of each region's app tier")
     script = top.setting(
-      "script", "script", "when which client asks, in place of a drawn load; shrink writes it")
-    faults = top.setting("faults", "faults", "what breaks, and when")
-    invariants = top.setting("invariants", "invariants", "queries on every region's database")
-    expect = top.setting("expect", "expect", "what must come out; checked besides the promises")
-    cost = top.setting("cost", "cost", "whose prices, and how much larger the real system is")
+      "script", "script",
+      "an explicit schedule of client operations, instead of a random load; written by shrink")
+    faults = top.setting("faults", "faults", "the faults to inject, and their timing")
+    invariants = top.setting(
+      "invariants", "invariants", "SQL queries that are checked on every region's database")
+    expect = top.setting(
+      "expect", "expect", "expected results, checked in addition to the strategy's guarantees")
+    cost = top.setting("cost", "cost", "the cost model: prices and production scale")
     runbook = top.setting(
-      "runbook", "runbook", "what people or machines do when a region fails, step by step")
+      "runbook", "runbook", "the manual or automated steps to follow when a region fails")
     requirements = top.setting(
-      "requirements", "requirements", "what a design must keep to be chosen by splitbrain decide")
+      "requirements", "requirements",
+      "the requirements that a design must meet to be recommended by splitbrain decide")
   }
 }

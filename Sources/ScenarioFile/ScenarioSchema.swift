@@ -23,7 +23,21 @@ package struct ScenarioSchema {
     Options.fields(in: topology, read)
   }
 
-  private var root: SchemaText {
+  /// The keys that all workloads share.
+  static let loadKeys = Options.fields(in: Topology([])) { _ = Load(&$0) }.map(\.name)
+  /// The keys that say when a fault happens.
+  static let timingKeys = timing(of: "", isInstant: false).map(\.name)
+  static let defaultWorkload = RegisterWorkload.name
+  /// Opens the `$comment` of a key whose default depends on other keys.
+  static let defaultRulePrefix = "Default: "
+
+  private static func timing(of fault: String, isInstant: Bool) -> [OptionField] {
+    Options.fields(in: Topology(["a", "b", "c"])) {
+      _ = FaultTiming(&$0, fault, isInstant: isInstant, .seconds(30))
+    }
+  }
+
+  var root: SchemaText {
     var top = fields {
       _ = Head(&$0, stem: "")
       _ = Sections(&$0)
@@ -31,19 +45,19 @@ package struct ScenarioSchema {
     top.append(
       OptionField(
         name: "variants", kind: .other("variants"), fallback: nil,
-        about: "the same scenario with some keys replaced; each variant is run"))
+        about: "designs to run side by side; each replaces whole sections of the scenario"))
     top.append(
       OptionField(
         name: "twin", kind: .other("twin"), fallback: nil,
-        about: "in the catalogue: what to replace to be safe; run on the same seeds"))
+        about: "the fixed configuration of a known bug, which runs on the same seeds"))
     top.append(
       OptionField(
         name: "bug", kind: .other("bug"), fallback: nil,
-        about: "in the catalogue: the published failure that it reproduces"))
+        about: "the published failure that a catalogue scenario reproduces"))
     top.append(
       OptionField(
         name: "preset", kind: .other("preset"), fallback: nil,
-        about: "the managed database that it models, and what its vendor states"))
+        about: "the managed database that the scenario models, and its vendor's claim"))
     var object = objectMembers(top, required: ["regions", "strategy"])
     object.insert(("$schema", .text("https://json-schema.org/draft/2020-12/schema")), at: 0)
     object.insert(("title", .text("splitbrain scenario")), at: 1)
@@ -58,33 +72,36 @@ package struct ScenarioSchema {
     let change = Variant.keys.map { key in
       (key, ["duration", "settle"].contains(key) ? SchemaText.duration : .reference(key))
     }
+    let variantName = SchemaText.string.with([("description", .text("the name in reports"))])
+    let traffic = fields { _ = TrafficPlan(&$0, places: PlacesPlan.none, witness: nil) }
+    let requirements = fields { _ = Requirement.list(&$0, catalog) }
     return [
       ("regions", .list(of: .string, from: 1, to: Topology.most)),
       ("network", object(fields { _ = NetworkPlan(&$0, regionMarks: []) })),
       ("machine", object(fields { _ = Machine(&$0) })),
       ("clocks", object(fields { _ = ClockPlan(&$0) })),
-      ("places", .list(of: object(place, required: ["name"]), from: 1)),
-      ("traffic", object(fields { _ = TrafficPlan(&$0, places: PlacesPlan.none, witness: nil) })),
-      ("capacity", object(fields { _ = CapacityPlan(&$0, load: Load.standard) })),
+      ("places", .list(of: object(place, required: ["name"], .place), from: 1)),
+      ("traffic", object(traffic, .traffic)),
+      ("capacity", object(fields { _ = CapacityPlan(&$0, load: Load.standard) }, .capacity)),
       ("workload", .any(catalog.workloads.map { workload($0) })),
       ("strategy", .any(catalog.strategies.map { strategy($0) } + [presetStrategy])),
       ("script", .list(of: object(turn, required: ["client"]), from: 1)),
       ("faults", .list(of: .any(catalog.faults.map { fault($0) }))),
       ("invariants", .list(of: object(invariant, required: ["sql"]))),
       ("expect", expect),
-      ("cost", object(fields { _ = CostPlan(&$0, network: .none) })),
+      ("cost", object(fields { _ = CostPlan(&$0, network: .none) }, .cost)),
       ("compute", object(fields { _ = CostPlan.Compute(&$0) }, required: ["instances"])),
       (
         "runbook",
         object(fields { _ = RunbookPlan(&$0, .none) }, required: ["when", "steps"])
       ),
-      ("requirements", object(fields { _ = Requirement.list(&$0, catalog) })),
+      ("requirements", object(requirements, .absent(for: requirements))),
       (
         "variants",
         .list(
           of: .object([
             ("type", .text("object")),
-            ("properties", .object([("name", .string)] + change)),
+            ("properties", .object([("name", variantName)] + change)),
             ("required", .array([.text("name")])),
             ("additionalProperties", .flag(false)),
           ]), from: 1)
@@ -102,7 +119,7 @@ package struct ScenarioSchema {
   /// `{preset: NAME}` with options of the strategy that the preset has.
   private var presetStrategy: SchemaText {
     .object([
-      ("description", .text("the strategy of a preset, and what is different from it")),
+      ("description", .text("the strategy of a preset, with options that override it")),
       ("type", .text("object")),
       ("properties", .object([("preset", .words(EmbeddedPreset.all.map(\.name)))])),
       ("required", .array([.text("preset")])),
@@ -111,12 +128,17 @@ package struct ScenarioSchema {
 
   private func strategy(_ type: any Strategy.Type) -> SchemaText {
     func read(_ options: inout Options) { _ = type.init(&options) }
-    var members = objectMembers(fields { read(&$0) }, required: ["kind"])
+    var members = objectMembers(fields { read(&$0) }, required: ["kind"], .strategy(type.name))
     members.insert(("description", .text(type.summary)), at: 0)
     let durability = Machine.Durability.allCases.map { SchemaText.text($0.rawValue) }
     let own: [(String, SchemaText)] = [
       ("kind", .object([("const", .text(type.name))])),
-      ("durability", .object([("enum", .array(durability))])),
+      (
+        "durability",
+        .object([
+          ("description", .text("the same as machine.durability")), ("enum", .array(durability)),
+        ])
+      ),
     ]
     return .object(members.map { $0.0 == "properties" ? ($0.0, $0.1.with(own)) : $0 })
   }
@@ -127,7 +149,7 @@ package struct ScenarioSchema {
       _ = Load(&options)
     }
     // `kind` may be left out for the first, which is the default.
-    let required = type.name == RegisterWorkload.name ? [] : ["kind"]
+    let required = type.name == Self.defaultWorkload ? [] : ["kind"]
     var members = objectMembers(fields { read(&$0) }, required: required)
     members.insert(("description", .text(type.summary)), at: 0)
     let own = [("kind", SchemaText.object([("const", .text(type.name))]))]
@@ -136,9 +158,7 @@ package struct ScenarioSchema {
 
   private func fault(_ type: any Fault.Type) -> SchemaText {
     func read(_ options: inout Options) { _ = type.init(&options) }
-    let timing = fields {
-      _ = FaultTiming(&$0, type.name, isInstant: type.isInstant, .seconds(30))
-    }
+    let timing = Self.timing(of: type.name, isInstant: type.isInstant)
     // Their defaults depend on each other and on the scenario's duration.
     let times = timing.filter { !(type.isInstant && $0.name == "for") }.map {
       OptionField(name: $0.name, kind: $0.kind, fallback: nil, about: $0.about)
@@ -147,7 +167,7 @@ package struct ScenarioSchema {
       $0.name == type.name
         ? OptionField(name: $0.name, kind: $0.kind, fallback: nil, about: $0.about) : $0
     }
-    return object(own + times, required: [type.name])
+    return object(own + times, required: [type.name], .fault(type.name))
   }
 
   private var expect: SchemaText {
@@ -163,16 +183,19 @@ package struct ScenarioSchema {
 
   // MARK: From fields
 
-  private func object(_ fields: [OptionField], required: [String] = []) -> SchemaText {
-    .object(objectMembers(fields, required: required))
+  private func object(
+    _ fields: [OptionField], required: [String] = [], _ defaults: SchemaDefaults = [:]
+  ) -> SchemaText {
+    .object(objectMembers(fields, required: required, defaults))
   }
 
   private func objectMembers(
-    _ fields: [OptionField], required: [String]
+    _ fields: [OptionField], required: [String], _ defaults: SchemaDefaults = [:]
   ) -> [(String, SchemaText)] {
     var properties: [(String, SchemaText)] = []
     for field in fields where !properties.contains(where: { $0.0 == field.name }) {
-      properties.append((field.name, property(field)))
+      let rule = required.contains(field.name) ? .absent : defaults[field.name]
+      properties.append((field.name, property(field, rule)))
     }
     var members: [(String, SchemaText)] = [
       ("type", .text("object")), ("properties", .object(properties)),
@@ -182,10 +205,15 @@ package struct ScenarioSchema {
     return members
   }
 
-  private func property(_ field: OptionField) -> SchemaText {
+  private func property(_ field: OptionField, _ rule: SchemaDefaults.Rule) -> SchemaText {
     var members: [(String, SchemaText)] = [("description", .text(field.about))]
-    if let fallback = field.fallback, let value = literal(fallback, field.kind) {
-      members.append(("default", value))
+    switch rule {
+    case .declared:
+      if let value = field.fallback.flatMap({ literal($0, field.kind) }) {
+        members.append(("default", value))
+      }
+    case .derived(let text): members.append(("$comment", .text(Self.defaultRulePrefix + text)))
+    case .absent: break
     }
     guard case .object(let type) = type(of: field) else { return .object(members) }
     return .object(members + type)
@@ -206,7 +234,8 @@ package struct ScenarioSchema {
     case .duration: .duration
     case .ratio: .share
     case .flag: .object([("type", .text("boolean"))])
-    case .text, .region: .string
+    case .text: .string
+    case .region: .region
     case .choice(let words): .words(words)
     case .other(let kind): shape(kind, field.name)
     }
@@ -229,50 +258,55 @@ package struct ScenarioSchema {
           fields {
             _ = LinkChange.places(&$0)
             _ = LinkChange(&$0, withLatency: true)
-          }))
-    case "health-check": return object(fields { _ = HealthPolicy(&$0, Provider.custom.health) })
-    case "autoscaler": return object(fields { _ = AutoscalerRules(&$0, replicas: 4) })
+          }, .link))
+    case "health-check":
+      let checks = fields { _ = HealthPolicy(&$0, Provider.custom.health) }
+      return object(checks, .all(of: checks, "set by the provider"))
+    case "autoscaler": return object(fields { _ = AutoscalerRules(&$0, replicas: 4) }, .autoscaler)
     case "nodes": return object(fields { _ = NodeRules(&$0) })
-    case "gitops": return object(fields { _ = ReconcilerRules(&$0) })
-    case "record-gitops": return object(fields { _ = RecordReconciler(&$0) })
+    case "gitops": return object(fields { _ = ReconcilerRules(&$0) }, .gitops)
+    case "record-gitops": return object(fields { _ = RecordReconciler(&$0) }, .gitops)
     case "list of record commits":
       return .list(of: object(fields { _ = RecordReconciler.Commit(&$0) }, required: ["at"]))
-    case "retries": return object(fields { _ = RetryRules(&$0) })
+    case "retries": return object(fields { _ = RetryRules(&$0) }, ["budget": .absent])
     case "list of commits":
-      return .list(of: object(fields { _ = Commit(&$0) }, required: ["at"]))
+      return .list(of: object(fields { _ = Commit(&$0) }, required: ["at"], ["shed": .absent]))
     case "tiers by region":
       let tier = fields { _ = TierRules(&$0, over: TierRules(replicas: 4, serviceTime: .zero)) }
-      return .object([("type", .text("object")), ("additionalProperties", object(tier))])
-    case "region": return .string
+      let overrides = object(tier, .all(of: tier, "as in capacity"))
+      return .object([("type", .text("object")), ("additionalProperties", overrides)])
+    case "region": return .region
     case "plans": return object(fields { _ = PlanRules(&$0) })
     case "list of caches":
-      return .list(of: object(fields { _ = CacheShare(&$0) }, required: ["share"]), from: 1)
-    case "list of regions": return .list(of: .string, from: 1)
-    case "figures of regions":
+      return .list(of: object(fields { _ = CacheShare(&$0) }, required: ["share"], .cache), from: 1)
+    case "list of regions": return .list(of: .region, from: 1)
+    case "number per region":
       return .object([
         ("type", .text("object")),
         ("additionalProperties", .object([("type", .text("integer"))])),
       ])
-    case "regions of places":
+    case "region per location":
       return .object([("type", .text("object")), ("additionalProperties", .string)])
     case "degrees": return .object([("type", .text("number"))])
-    case "two regions": return .list(of: .string, from: 2, to: 2)
-    case "bandwidth": return .pattern("^[0-9][0-9._]* ?(bps|kbps|Mbps|Gbps)$")
+    case "two regions": return .list(of: .region, from: 2, to: 2)
+    case "bandwidth":
+      return SchemaText.pattern("^[0-9][0-9._]* ?(bps|kbps|Mbps|Gbps)$").titled("bandwidth")
     case "rate": return .rate
     case "list of steps":
       let step = fields { _ = RunbookWords.step(&$0, .documented, acting: 1, .none) }
-      return .list(of: object(step, required: ["do"]), from: 1, to: RunbookPlan.mostSteps)
+      return .list(of: object(step, required: ["do"], .step), from: 1, to: RunbookPlan.mostSteps)
     case "conditions": return object(fields { _ = $0.conditions(.none) })
-    case "when": return object(fields { _ = RunbookPlan.trigger(&$0, .none) })
+    case "when": return object(fields { _ = RunbookPlan.trigger(&$0, .none) }, ["at": .absent])
     case "rollback":
       return object(
-        fields { _ = RunbookWords.rollback(&$0, .none) }, required: ["do", "region", "then"])
+        fields { _ = RunbookWords.rollback(&$0, .none) }, required: ["do", "region", "then"], .step)
     case "fail-back":
       return object(
-        fields { _ = RunbookPlan.wayBack(&$0, .documented, .none) }, required: ["when", "steps"])
-    case "time of an operator":
-      return .any([.duration, object(fields { _ = OrderToRegion.time(&$0) })])
-    case "size": return .pattern("^[0-9][0-9._]* ?([kMGT]?B|[KMGT]iB)$")
+        fields { _ = RunbookPlan.wayBack(&$0, .documented, .none) }, required: ["when", "steps"],
+        .failBack)
+    case "duration or percentiles":
+      return .any([.duration, object(fields { _ = OrderToRegion.time(&$0) }, .operatorTime)])
+    case "size": return SchemaText.pattern("^[0-9][0-9._]* ?([kMGT]?B|[KMGT]iB)$").titled("size")
     case "prices":
       return .list(
         of: object(
@@ -282,9 +316,11 @@ package struct ScenarioSchema {
       return .any([.object([("type", .text("number")), ("minimum", .number("0"))]), each])
     case "factor", "dollars", "number":
       return .object([("type", .text("number")), ("minimum", .number("0"))])
-    case "guarantees": return .list(of: .words(catalog.guarantees.map(\.rawValue)), from: 1)
+    case "guarantees":
+      return .list(
+        of: SchemaText.words(catalog.guarantees.map(\.rawValue)).titled("model name"), from: 1)
     case "level": return .any([.string, .object([("type", .text("integer"))])])
-    case "lists of regions": return .list(of: .list(of: .string, from: 1), from: 1)
+    case "lists of regions": return .list(of: .list(of: .region, from: 1), from: 1)
     case "map" where name == OneWayCut.name:
       return .properties([("from", .string), ("to", .string)])
     case "map", "counts by region":
@@ -296,11 +332,19 @@ package struct ScenarioSchema {
       // "groups of regions, or ..."; "a region, any, a list of regions"; a deviation.
       if kind.hasPrefix("groups of regions") {
         return .any([
-          .list(of: .list(of: .string), from: 2), .words(Split.Draw.allCases.map(\.rawValue)),
+          .list(of: .list(of: .region), from: 2), .words(Split.Draw.allCases.map(\.rawValue)),
         ])
       }
-      return kind.hasSuffix("a list of regions")
-        ? .any([.string, .list(of: .string, from: 1)]) : .string
+      let shape: SchemaText =
+        if kind.hasSuffix("a list of regions") {
+          .any([.region, .list(of: .region, from: 1)])
+        } else if kind.contains("a number") {
+          .any([.string, .object([("type", .text("integer"))])])
+        } else {
+          .string
+        }
+      // The reader has already described the type in words.
+      return kind.isEmpty ? shape : shape.titled(kind)
     }
   }
 }

@@ -11,12 +11,13 @@ indirect enum SchemaText {
   case object([(String, SchemaText)])
 
   static let string = SchemaText.object([("type", .text("string"))])
-  static let duration = pattern("^-?[0-9][0-9._]* ?(ns|us|ms|s|m|min|h|d)$")
-  static let rate = pattern("^[0-9][0-9._]* ?/(s|m|min|h)$")
+  static let duration = pattern("^-?[0-9][0-9._]* ?(ns|us|ms|s|m|min|h|d)$").titled("duration")
+  static let rate = pattern("^[0-9][0-9._]* ?/(s|m|min|h)$").titled("rate")
+  static let region = string.titled("region")
   static let share = any([
     pattern("^[0-9][0-9._]* ?(%|ppm)$"),
     .object([("type", .text("number")), ("minimum", .number("0")), ("maximum", .number("1"))]),
-  ])
+  ]).titled("percentage")
 
   static func pattern(_ expression: String) -> SchemaText {
     .object([("type", .text("string")), ("pattern", .text(expression))])
@@ -45,6 +46,31 @@ indirect enum SchemaText {
   func with(_ more: [(String, SchemaText)]) -> SchemaText {
     guard case .object(let members) = self else { return self }
     return .object(more + members)
+  }
+
+  /// Returns the shape with the name that the documentation uses for its type.
+  func titled(_ title: String) -> SchemaText { with([("title", .text(title))]) }
+
+  /// The members of an object. Empty for other values.
+  var members: [(String, SchemaText)] { if case .object(let all) = self { all } else { [] } }
+
+  /// The elements of an array. Empty for other values.
+  var elements: [SchemaText] { if case .array(let all) = self { all } else { [] } }
+
+  /// A string, number or flag as a scenario writes it.
+  var scalar: String? {
+    switch self {
+    case .text(let text), .number(let text): text
+    case .flag(let value): String(value)
+    case .array, .object: nil
+    }
+  }
+
+  subscript(name: String) -> SchemaText? { members.first { $0.0 == name }?.1 }
+
+  /// Whether an object shape lists a key as required.
+  func requires(_ key: String) -> Bool {
+    self["required"]?.elements.contains { $0.scalar == key } ?? false
   }
 
   /// As text, two spaces a level.

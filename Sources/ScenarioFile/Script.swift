@@ -24,20 +24,22 @@ package struct ClientTurn: Sendable, Hashable {
 extension ClientTurn {
   /// Reads an entry of `script`.
   package init(_ options: inout Options, clients: [String], duration: Duration) {
-    at = options.duration("at", default: .zero, "when the operation begins")
+    at = options.duration("at", default: .zero, "start time of the operation")
     let name = options.text(
-      "client", default: nil, "whose it is: a region or place, and a number from 0, such as eu/0")
+      "client", default: nil, "the client: a region or place and an index from 0, such as eu/0")
     draw = options.integer(
       "draw", default: 0, in: 0...1_000_000,
-      "which operation: where in its client's random numbers the workload begins to draw it")
+      "selects the operation by its position in the client's random number stream")
     arrival = options.integer(
       "arrival", in: 0...Int.max,
-      "instead of draw: which operation, by its number in an open-loop load")
+      "instead of draw, selects the operation by its index in an open-loop load")
     options.finish()
     if arrival != nil, options.has("draw") {
-      options.reject("arrival", "arrival and draw exclude each other")
+      options.reject("arrival", "arrival and draw cannot be combined; remove one of them")
     }
-    if at >= duration { options.reject("at", "at: \(at) is after the end, \(duration)") }
+    if at >= duration {
+      options.reject("at", "at: \(at) is after the end of the scenario (duration: \(duration))")
+    }
     let place = clients.firstIndex { $0 == name }
     client = place ?? 0
     guard place == nil else { return }
@@ -45,7 +47,7 @@ extension ClientTurn {
     options.reject(
       "client",
       name.map { unknownName($0, "client of this scenario", among: known) }
-        ?? "whose operation? Add client: such as client: \(known.first ?? "eu/0")")
+        ?? "client is missing; add it, such as client: \(known.first ?? "eu/0")")
   }
 
   /// Reads `script`; the turns are in the order of time.
@@ -54,13 +56,17 @@ extension ClientTurn {
   {
     for name in Load.pace {
       guard let mark = scenario.source["workload"]?.mark(of: name) else { continue }
-      problems.report(mark, "\(name) means nothing with script:, which says when clients ask")
+      problems.report(
+        mark, "\(name) has no effect with script:, which sets the time of each operation; remove it"
+      )
     }
     guard case .list(let entries) = setting.content else {
       problems.report(setting.mark, "script: expected a list, found \(setting.kind)")
       return []
     }
-    if entries.isEmpty { problems.report(setting.mark, "script: has no operation") }
+    if entries.isEmpty {
+      problems.report(setting.mark, "script: is empty; add at least one operation")
+    }
     let clients = scenario.clientNames
     return entries.map { entry in
       var options = Options(entry, topology: scenario.topology, problems: problems)

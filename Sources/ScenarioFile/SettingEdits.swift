@@ -31,6 +31,23 @@ extension Setting {
 }
 
 extension Scenario {
+  /// Validates settings that a program made, and reports all errors at one place in its source.
+  package static func decode(
+    _ settings: Setting, name: String, variant: String? = nil, catalog: Catalog, file: String,
+    at mark: Mark, _ problems: Problems = Problems()
+  ) throws(ScenarioError) -> Scenario {
+    // The parser rejects what a tree can express and a file cannot, such as a repeated key.
+    let text = Array(settings.document.utf8)
+    let reader = ScenarioReader(catalog: catalog, problems: problems, stem: name)
+    let scenario = SettingParser.parse(text, problems).flatMap(reader.read)
+    guard var scenario, problems.all.isEmpty else {
+      throw ScenarioError(
+        file: file, problems: problems.all.map { Problem(mark: mark, message: $0.message) })
+    }
+    (scenario.variant, scenario.text) = (variant, text)
+    return scenario
+  }
+
   /// The scenario with settings changed as `--set` would.
   ///
   /// - Parameter other: A tree to begin with, in place of its own.

@@ -24,7 +24,7 @@ package enum SettingParser {
   package static func parse(_ bytes: some Collection<UInt8>, _ problems: Problems) -> Setting? {
     let start = Mark(line: 1, column: 1)
     guard bytes.count <= mostBytes else {
-      problems.report(start, "a scenario has at most \(mostBytes / 1_000_000) MB")
+      problems.report(start, "the file exceeds the limit of \(mostBytes / 1_000_000) MB")
       return nil
     }
     let bytes = Array(bytes)
@@ -84,7 +84,9 @@ private struct Composer {
     switch event {
     case .document:
       documents += 1
-      if documents > 1 { return fail(mark, "a second document begins here; one is allowed") }
+      if documents > 1 {
+        return fail(mark, "a second YAML document begins here; only one is allowed")
+      }
     case .scalar(let text, let quoted, let anchor, let tag):
       refuse(tag, mark)
       if expectsKey {
@@ -94,14 +96,14 @@ private struct Composer {
       }
     case .alias(let name):
       guard let (setting, size) = anchors[name] else {
-        return fail(mark, "nothing before this is called '&\(name)'")
+        return fail(mark, "the anchor '&\(name)' is not defined before this alias")
       }
       if expectsKey {
         refuseKey(mark, "an alias")
       } else {
         values += size
         if values > SettingParser.mostValues {
-          return fail(mark, "aliases stand for more than \(SettingParser.mostValues) values")
+          return fail(mark, "aliases expand to more than \(SettingParser.mostValues) values")
         }
         add(setting, anchor: nil, values: size)
       }
@@ -131,7 +133,7 @@ private struct Composer {
   }
 
   private func refuse(_ tag: String?, _ mark: Mark) {
-    if let tag { problems.report(mark, "type tags such as '\(tag)' mean nothing here") }
+    if let tag { problems.report(mark, "type tags such as '\(tag)' are not supported") }
   }
 
   private mutating func refuseKey(_ mark: Mark, _ what: String) {
@@ -238,7 +240,7 @@ private enum Events {
       problems.report(mark, SettingParser.tooDeep)
       return
     }
-    var message = "not YAML: \(problem)"
+    var message = "invalid YAML: \(problem)"
     if let context = parser.context {
       let begin = parser.context_mark
       message += " \(String(cString: context)) that begins at \(begin.line + 1):\(begin.column + 1)"

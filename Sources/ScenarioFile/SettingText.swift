@@ -44,6 +44,8 @@ extension Setting {
       case "\n": result += "\\n"
       case "\t": result += "\\t"
       case "\r": result += "\\r"
+      case "\0"..<" ", "\u{7f}"..."\u{9f}":
+        result += (scalar.value < 16 ? "\\x0" : "\\x") + String(scalar.value, radix: 16)
       default: result.unicodeScalars.append(scalar)
       }
     }

@@ -1,54 +1,56 @@
-// What `splitbrain init` writes: a scenario that runs as it is and says what each line is for.
+// The commented scenario that `splitbrain init` writes by default.
 
-/// The commented scenario that one starts from.
+import Simulation
+
+/// A small scenario with one strategy and one partition.
 package enum StarterScenario {
-  /// Its text.
+  /// Returns the text of the file.
   ///
   /// - Parameters:
-  ///   - name: The scenario's name, which must be fit for YAML as it is.
+  ///   - name: The scenario's name.
   ///   - strategy: A strategy that needs no options.
   package static func text(name: String, strategy: String) -> String {
     """
-    # A splitbrain scenario. Try:  splitbrain run \(name).yaml
-    # Every quantity has a unit (250ms, 20s, 0.1%, 200/s); a misspelt key is an error.
-    name: \(name)
-    about: One region is cut from the others for 10 s. Who notices?
-    seed: 1                       # decides everything left to chance: same seed, same run
+    # A Splitbrain scenario. Run it with `splitbrain run FILE`.
+    # `splitbrain explain KEY` describes any key, such as network or workload.rate.
+    # Quantities need a unit (250ms, 20s, 0.1%, 200/s). An unknown key is an error.
+    name: \(Setting.word(name).flow)
+    about: One region is partitioned from the other two for 10 seconds.
+    seed: 1                  # the same seed always produces the same run
 
-    # Regions are names of yours, or of a cloud if the network has its preset.
+    # With a network preset, use that cloud's region names. Otherwise use any names.
     regions: [us-east-1, eu-west-1, ap-southeast-1]
     network:
-      preset: aws                 # measured round trips; also gcp, azure, or none
-      # links:                    # what differs from the preset
-      #   - {between: [us-east-1, eu-west-1], latency: 80ms, loss: 0.1%, bandwidth: 100Mbps}
+      preset: aws            # measured round-trip times: aws, gcp, azure or none
+      # links:               # overrides for single links
+      #   - {between: [us-east-1, eu-west-1], latency: 80ms, loss: 0.1%}
 
-    # How data is replicated. `splitbrain list strategies` shows what there is.
+    # How data is replicated. See `splitbrain list strategies`.
     strategy:
       kind: \(strategy)
 
-    # What clients do: registers that are read and written, counters, sets, or bank accounts.
+    # The clients' requests. See `splitbrain list workloads`.
     workload:
       kind: register
       keys: 10
       clients-per-region: 10
-      rate: 50/s                  # of all clients together; or `think: 10ms` for a closed loop
+      rate: 50/s             # total over all clients
       mix: {read: 50, write: 50}
 
-    # Clients work and faults happen for so long; then all is healed and the regions settle.
-    duration: 30s
-    settle: 60s
+    duration: 30s            # simulated time with load and faults
+    settle: 60s              # then faults are healed and replicas may catch up
 
-    # `splitbrain list faults` shows what can break. Each has one fault and its times.
+    # The faults to inject. See `splitbrain list faults`.
     faults:
       - {at: 10s, for: 10s, partition: [[us-east-1], [eu-west-1, ap-southeast-1]]}
       # - {every: 5s, for: 1s, crash: any}
 
-    # What must come out, besides what the strategy promises.
+    # The strategy's own guarantees are always checked. Add your assertions here.
     # expect: {converged: holds, lost-acknowledged-writes: "== 0", rto: "< 30s"}
 
-    # The same with another strategy, side by side:
+    # Variants run side by side. Each one replaces whole sections of this file.
     # variants:
-    #   - {name: as it is}
+    #   - {name: baseline}
     #   - {name: slow disks, machine: {sync: 10ms}}
 
     """

@@ -28,13 +28,13 @@ package struct StrategyPlan: Sendable {
     _ setting: Setting, _ catalog: Catalog, topology: Topology, _ problems: Problems
   ) {
     var own = Options(setting, topology: topology, problems: problems)
-    let kind = own.setting("kind", "strategy", "which strategy")
+    let kind = own.setting("kind", "strategy", "the replication strategy")
     durability = Self.durability(setting, &own)
     guard case .map = setting.content else { return nil }
     let names = catalog.strategies.map { $0.name }
     guard let kind else {
       problems.report(
-        setting.mark, "strategy: which kind? Known: \(names.joined(separator: ", "))")
+        setting.mark, "strategy: kind is missing; known kinds: \(names.joined(separator: ", "))")
       return nil
     }
     guard case .scalar(let name, _) = kind.content else {

@@ -22,8 +22,10 @@ package struct TrafficPlan: Sendable {
     return routing.caches.compactMap { cache in
       let share = cache.share.partsPerBillion
       guard share > 0, Int64(clients) * share < Ratio.always.partsPerBillion else { return nil }
-      return "caches: \(Quantity.text(cache.share)) of \(clients) clients is less than one: "
-        + "whether anybody is '\(cache.kind.name)' differs from seed to seed"
+      return """
+        caches: \(Quantity.text(cache.share)) of \(clients) clients is less than one client, \
+        so only some seeds have a '\(cache.kind.name)' client
+        """
     }
   }
 
@@ -44,11 +46,11 @@ package struct TrafficPlan: Sendable {
     let topology = options.topology
     let names = Provider.all.map(\.name)
     let name = options.word(
-      "provider", default: "route53", of: names, "provider", "whose defaults hold")
+      "provider", default: "route53", of: names, "provider", "the provider whose defaults are used")
     let provider = Provider.named(name) ?? .custom
     self.provider = provider
     let policy = options.choice(
-      "policy", default: RoutingPolicy.nearestOwn, "how clients are sent to regions")
+      "policy", default: RoutingPolicy.nearestOwn, "the routing policy")
     if !provider.policies.contains(policy) {
       options.reject(
         "policy",
@@ -57,62 +59,67 @@ package struct TrafficPlan: Sendable {
     }
     let order = options.order(policy, witness)
     let health = options.setting(
-      "health-check", "health-check", "how regions are checked; otherwise as the provider does")
+      "health-check", "health-check", "health check settings (default: the provider's)")
     var checks = Options(
       health ?? Setting(.map([])), topology: topology, problems: options.problems)
     var routing = Routing(
       policy: policy, order: order, regions: topology.count,
       health: HealthPolicy(&checks, provider.health), geography: places.geography)
     if health != nil, !policy.needsHealth {
-      options.reject("health-check", "policy \(policy.rawValue) does not look at health")
+      options.reject(
+        "health-check", "policy \(policy.rawValue) does not use health checks; remove health-check")
     }
     routing.weights = options.figures("weights", default: 1, in: 0...1_000_000, policy == .weighted)
     routing.bias = options.figures("bias", default: 0, in: -99...99, policy == .geoproximity)
     routing.awayIsUnhealthy = provider.awayIsUnhealthy
     options.readLocations(&routing, places, provider)
     routing.ttl = options.duration(
-      "ttl", default: provider.ttl, in: .zero...Duration.seconds(604_800), "how long a record lives"
+      "ttl", default: provider.ttl, in: .zero...Duration.seconds(604_800), "TTL of DNS records"
     )
     routing.negativeTTL = options.duration(
       "negative-ttl", default: .seconds(10), in: .zero...Duration.seconds(86_400),
-      "how long resolvers remember that there is no record")
+      "how long resolvers cache a negative answer")
     routing.clientSubnet = options.flag(
       "client-subnet", default: provider.clientSubnet,
-      "whether records go by where the client is, not its resolver (EDNS Client Subnet)")
+      "whether DNS answers depend on the client's location instead of the resolver's (EDNS "
+        + "Client Subnet)")
     for name in ["ttl", "negative-ttl", "client-subnet"] where options.has(name) {
       guard !policy.usesNames else { break }
-      options.reject(name, "\(name): policy \(policy.rawValue) has no records")
+      options.reject(name, "\(name): policy \(policy.rawValue) does not use DNS records")
     }
     if let caches = options.setting(
-      "caches", "list of caches", "which clients remember records how; otherwise all honour them")
+      "caches", "list of caches",
+      "DNS caching behaviour by share of clients (default: all clients honour the TTL)")
     {
       routing.caches = CacheShare.list(caches, topology, options.problems)
       if policy == .nearestOwn || policy == .anycast {
-        options.reject("caches", "policy \(policy.rawValue) has no records to remember")
+        options.reject(
+          "caches", "policy \(policy.rawValue) does not use DNS records; remove caches")
       }
     }
     if let plans = options.setting(
-      "plans", "plans", "records are changed by plans that enactors apply; otherwise directly")
+      "plans", "plans",
+      "DNS records are updated through plans that enactors apply (default: updated directly)")
     {
       var section = Options(plans, topology: topology, problems: options.problems)
       routing.plans = PlanRules(&section)
       if !policy.usesNames {
-        options.reject("plans", "policy \(policy.rawValue) has no records to plan")
+        options.reject("plans", "policy \(policy.rawValue) does not use DNS records; remove plans")
       }
     }
     if let gitops = options.setting(
       "gitops", "record-gitops",
-      "records are committed, and a controller puts back what was changed by hand")
+      "GitOps for DNS records: changes are committed, and a controller reverts manual changes")
     {
       var section = Options(gitops, topology: topology, problems: options.problems)
       routing.reconciler = RecordReconciler(&section)
       if policy == .nearestOwn || policy == .anycast || routing.plans != nil {
         options.reject(
-          "gitops", "gitops: there are no records that an operator could change by hand")
+          "gitops", "gitops: needs DNS records that an operator can change manually")
       }
     }
     if policy == .geoproximity, topology.count > 0, routing.geography.metres.isEmpty {
-      options.reject("policy", "geoproximity: it is not known where the regions and places are")
+      options.reject("policy", "geoproximity: needs coordinates for all regions and places")
     }
     options.finish()
     self.routing = routing
@@ -125,33 +132,35 @@ extension HealthPolicy {
     self = base
     interval = options.duration(
       "interval", default: base.interval, in: .milliseconds(100)...Duration.seconds(3_600),
-      "from the start of one check to the next")
+      "interval between the starts of consecutive checks")
     timeout = options.duration(
       "timeout", default: base.timeout, in: .milliseconds(1)...Duration.seconds(3_600),
-      "after so long without an answer a check has failed")
+      "time without a response after which a check fails")
     readRule(&options, base.rule)
     checkers = options.integer(
       "checkers", default: base.checkers, in: 1...HealthPolicy.mostCheckers,
-      "how many check each region")
+      "number of checkers per region")
     healthyShare = options.ratio(
       "healthy-share", default: base.healthyShare,
-      "a region is healthy while more than this share of checkers find it so")
-    start = options.choice("starts", default: base.start, "what is thought before the first check")
+      "a region is healthy while more than this share of checkers report it healthy")
+    start = options.choice(
+      "starts", default: base.start, "the status assumed before the first check")
     allDown = options.choice(
       "all-down", default: base.allDown,
-      "whether all regions are answered if none is healthy, or none")
+      "whether all regions or no regions are returned when every region is unhealthy")
     propagation = options.duration(
-      "propagation", default: base.propagation, "from a verdict to name servers, edges or routes")
+      "propagation", default: base.propagation,
+      "time for an unhealthy status to propagate to name servers, edges or routes")
     let sameAsThere = base.recovery == base.propagation
     recovery = options.duration(
       "recovery", default: sameAsThere ? propagation : base.recovery,
-      "the same for a region that is healthy again")
+      "propagation time when a region becomes healthy again")
     options.finish()
     if timeout > interval {
       options.reject("timeout", "timeout: \(timeout) is longer than the interval, \(interval)")
     }
     if healthyShare >= .always {
-      options.reject("healthy-share", "healthy-share: more than all cannot be healthy")
+      options.reject("healthy-share", "healthy-share: must be below 100%")
     }
   }
 
@@ -162,19 +171,25 @@ extension HealthPolicy {
     case .sample(let all, let good): (size, needed) = (all, good)
     }
     unhealthy = options.integer(
-      "threshold", default: unhealthy, in: 1...100, "failures in a row that make a region unhealthy"
+      "threshold", default: unhealthy, in: 1...100,
+      "consecutive failures that mark a region unhealthy"
     )
     healthy = options.integer(
-      "healthy-threshold", default: healthy, in: 1...100, "successes in a row that end that")
-    size = options.integer("sample", default: size, in: 1...100, "instead: of so many checks ...")
+      "healthy-threshold", default: healthy, in: 1...100,
+      "consecutive successes that mark a region healthy again")
+    size = options.integer(
+      "sample", default: size, in: 1...100,
+      "instead of thresholds, the number of recent checks to sample")
     needed = options.integer(
-      "successes", default: needed, in: 1...100, "... so many must have succeeded")
+      "successes", default: needed, in: 1...100, "number of sampled checks that must succeed")
     let counts = options.has("threshold") || options.has("healthy-threshold")
     let samples = options.has("sample") || options.has("successes")
     if counts, samples {
-      options.reject("sample", "thresholds (checks in a row) and sample exclude each other")
+      options.reject("sample", "thresholds and sample cannot be combined; use one of them")
     }
-    if needed > size { options.reject("successes", "successes: \(needed) of \(size)") }
+    if needed > size {
+      options.reject("successes", "successes: \(needed) is more than the sample of \(size)")
+    }
     if counts {
       rule = .consecutive(unhealthy: unhealthy, healthy: healthy)
     } else if samples {
@@ -188,17 +203,18 @@ extension PlanRules {
   init(_ options: inout Options) {
     self.init()
     let range = Duration.milliseconds(10)...Duration.seconds(3_600)
-    every = options.duration("every", default: every, in: range, "how often there is a new plan")
-    enactors = options.integer("enactors", default: enactors, in: 1...20, "how many apply plans")
+    every = options.duration("every", default: every, in: range, "interval between new plans")
+    enactors = options.integer(
+      "enactors", default: enactors, in: 1...20, "number of enactors that apply plans")
     applying = options.duration(
-      "applying", default: applying, in: range, "from picking a plan up to writing it")
+      "applying", default: applying, in: range, "time from picking up a plan to writing it")
     cleanup = options.duration(
-      "cleanup", default: cleanup, in: range, "from writing to the removal of old plans")
+      "cleanup", default: cleanup, in: range, "time from writing a plan to deleting old plans")
     keeps = options.integer(
-      "keeps", default: keeps, in: 0...1_000, "plans before the newest that are not removed")
+      "keeps", default: keeps, in: 0...1_000, "number of older plans that are retained")
     check = options.choice(
       "check", default: check,
-      "when a plan's number is compared with the record's: when picked up, or also when written")
+      "when a plan is checked for staleness: when it is picked up, or also when it is written")
     options.finish()
   }
 }
@@ -218,18 +234,22 @@ extension Options {
   /// The regions that records name.
   fileprivate mutating func order(_ policy: RoutingPolicy, _ witness: Region.ID?) -> [Region.ID] {
     let all = topology.ids.filter { $0 != witness }
-    let about = "the regions that records name; for failover the primary first; otherwise all"
+    let about =
+      "the regions that clients can be routed to; for failover, list the primary first "
+      + "(default: all regions)"
     guard let setting = setting("order", "list of regions", about) else { return all }
     guard case .list(let elements) = setting.content, !elements.isEmpty else {
       let found = setting.kind == "a list" ? "an empty list" : setting.kind
       problems.report(setting.mark, "order: expected a list of regions, found \(found)")
       return all
     }
-    if policy == .nearestOwn { reject("order", "policy nearest-own names no regions") }
+    if policy == .nearestOwn { reject("order", "policy nearest-own does not use order; remove it") }
     var seen: [Region.ID] = []
     let regions = elements.compactMap { distinctRegion($0, &seen) }
     if let witness, regions.contains(witness) {
-      reject("order", "order: \(topology.name(of: witness)) is a witness and serves nobody")
+      reject(
+        "order",
+        "order: \(topology.name(of: witness)) is a witness and serves no clients; remove it")
     }
     return regions.isEmpty ? all : regions
   }
@@ -241,14 +261,15 @@ extension Options {
     var figures = Array(repeating: fallback, count: topology.count)
     guard
       let setting = setting(
-        name, "figures of regions", "by region, \(range.lowerBound) to \(range.upperBound)")
+        name, "number per region",
+        "a value per region, from \(range.lowerBound) to \(range.upperBound)")
     else { return figures }
     guard case .map(let entries) = setting.content else {
       problems.report(
         setting.mark, "\(name): expected a map such as {us-east-1: 80}, found \(setting.kind)")
       return figures
     }
-    if !isMeant { reject(name, "\(name): the policy does not use it") }
+    if !isMeant { reject(name, "\(name): the policy does not use it; remove it") }
     for entry in entries {
       guard
         let region = region(Setting(.scalar(entry.name, quoted: false), mark: entry.mark))
@@ -273,13 +294,15 @@ extension Options {
     routing.locations = Array(repeating: nil, count: places.places.count)
     routing.otherwise = choice(
       "otherwise", default: provider.otherwise,
-      "geolocation: where clients go whose region is unhealthy")
+      "with geolocation, where clients are routed when their region is unhealthy")
     let isMeant = routing.policy == .geolocation
-    if has("otherwise"), !isMeant { reject("otherwise", "otherwise: the policy does not use it") }
-    let about = "geolocation: the region for each place, and for all others (default)"
-    guard let setting = setting("locations", "regions of places", about) else {
+    if has("otherwise"), !isMeant {
+      reject("otherwise", "otherwise: the policy does not use it; remove it")
+    }
+    let about = "with geolocation, the region for each place; default covers all other places"
+    guard let setting = setting("locations", "region per location", about) else {
       if isMeant, topology.count > 0 {
-        reject("policy", "geolocation: which region for whom? Add locations: {default: ...}")
+        reject("policy", "geolocation: locations is missing; add locations: {default: ...}")
       }
       return
     }
@@ -289,11 +312,11 @@ extension Options {
       )
       return
     }
-    if !isMeant { reject("locations", "locations: the policy does not use it") }
+    if !isMeant { reject("locations", "locations: the policy does not use it; remove it") }
     for entry in entries {
       guard let region = region(entry.value) else { continue }
       if !routing.order.contains(region) {
-        problems.report(entry.value.mark, "locations: order leaves that region out")
+        problems.report(entry.value.mark, "locations: this region is not in order; add it there")
       }
       if entry.name == TrafficPlan.elsewhere {
         routing.elsewhere = region

@@ -18,10 +18,10 @@ package struct WorkloadPlan: Sendable {
     _ setting: Setting, _ catalog: Catalog, topology: Topology, _ problems: Problems
   ) {
     var own = Options(setting, topology: topology, problems: problems)
-    let kind = own.text("kind", default: RegisterWorkload.name, "what clients work on")
+    let kind = own.text("kind", default: RegisterWorkload.name, "the kind of workload")
     let names = catalog.workloads.map { $0.name }
     guard let type = catalog.workloads.first(where: { $0.name == kind }) else {
-      let mark = own.setting("kind", "workload", "what clients work on")?.mark ?? setting.mark
+      let mark = own.setting("kind", "workload", "the kind of workload")?.mark ?? setting.mark
       problems.report(mark, unknownName(kind ?? "", "workload", among: names))
       return nil
     }

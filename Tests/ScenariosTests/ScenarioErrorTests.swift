@@ -46,26 +46,26 @@ func with(_ more: String) -> String { "regions: [us, eu, asia]\nstrategy: {kind:
   static let idle = [
     Case(
       "regions: [a, b]\nstrategy: {kind: crdt}\nworkload: {kind: register, mix: {update: 1}}",
-      "3:11: workload: crdt does not offer update; leave it out of mix, or set conditional-writes: local"
+      "3:11: workload: crdt does not support update; remove it from mix, or set conditional-writes: local"
     ),
     Case(
       "regions: [a, b, c]\nstrategy: {kind: quorum, write-back: false, context: client}",
-      "2:38: write-back means nothing without linearizable: true",
-      "2:54: context means nothing without conflicts: siblings"),
+      "2:38: write-back has no effect without linearizable: true",
+      "2:54: context has no effect without conflicts: siblings"),
     Case(
       "regions: [a, b, c]\nstrategy: {kind: quorum, resubmit: blind, serial-level: serial}",
-      "2:36: resubmit means nothing without compare-and-set: paxos",
-      "2:57: serial-level means nothing without compare-and-set: paxos"),
+      "2:36: resubmit has no effect without compare-and-set: paxos",
+      "2:57: serial-level has no effect without compare-and-set: paxos"),
     Case(
       "regions: [a, b, c]\nstrategy: {kind: quorum, hinted-handoff: false, hint-ttl: 1h}",
-      "2:59: hint-ttl means nothing without hinted-handoff: true"),
+      "2:59: hint-ttl has no effect without hinted-handoff: true"),
     Case(
       "regions: [us-east-1]\nstrategy: {kind: crdt}\nnetwork: {preset: aws, clients: 2ms}\n"
         + "places: [{name: x, near: us-east-1}]",
-      "3:24: clients: with places, each place has its own access"),
+      "3:24: clients: cannot be combined with places; set access on each place instead"),
     Case(
       "regions: [a, b]\nstrategy: {kind: crdt}\ntraffic: {ttl: 60s}",
-      "3:16: ttl: policy nearest-own has no records"),
+      "3:16: ttl: policy nearest-own does not use DNS records"),
   ]
 
   static let shapes = [
@@ -75,15 +75,15 @@ func with(_ more: String) -> String { "regions: [us, eu, asia]\nstrategy: {kind:
     Case("hello", "1:1: expected a map with regions, strategy and so on, found 'hello'"),
     Case(
       "strategy: {kind: dummy}",
-      "1:1: regions: is missing; such as regions: [us, eu, asia]"),
+      "1:1: regions: is missing; add a list, such as regions: [us, eu, asia]"),
     Case("regions: [a]", "1:1: strategy: is missing; known kinds: dummy, quorum"),
     Case(
       "regions: [a\nstrategy: {kind: dummy}",
-      "2:9: not YAML: did not find expected ',' or ']' while parsing a flow sequence that begins "
+      "2:9: invalid YAML: did not find expected ',' or ']' while parsing a flow sequence that begins "
         + "at 1:10"),
     Case(
       with("name: x\n\tabout: y"),
-      "4:1: not YAML: found a tab character that violates indentation while scanning a plain "
+      "4:1: invalid YAML: found a tab character that violates indentation while scanning a plain "
         + "scalar that begins at 3:7"),
     Case(
       with("seed: 1\nname: x\nseed: 2\nname: y"), "5:1: 'seed' is already set at 3:1",
@@ -92,26 +92,28 @@ func with(_ more: String) -> String { "regions: [us, eu, asia]\nstrategy: {kind:
     Case(with("? [a, b]\n: 1"), "3:3: a key must be a word, not a list"),
     Case(with("<<: {name: x}"), "3:1: merging with '<<' is not supported"),
     Case(
-      with("name: !!str x"), "3:7: type tags such as 'tag:yaml.org,2002:str' mean nothing here"),
-    Case(with("name: *nobody"), "3:7: nothing before this is called '&nobody'"),
-    Case(with("---\nname: x"), "3:1: a second document begins here; one is allowed"),
+      with("name: !!str x"), "3:7: type tags such as 'tag:yaml.org,2002:str' are not supported"),
+    Case(with("name: *nobody"), "3:7: the anchor '&nobody' is not defined before this alias"),
+    Case(with("---\nname: x"), "3:1: a second YAML document begins here; only one is allowed"),
     Case(
       with("variants: []"), "3:11: variants: expected a list, found an empty list"),
     Case(
       with("variants: [{name: a}, {name: a}, {machine: {}}, {name: b, seed: 3}]"),
-      "3:30: 'a' names two variants", "3:34: a variant needs a name",
+      "3:30: two variants are named 'a'; rename one of them", "3:34: a variant needs a name",
       "3:59: 'seed' is not a known key here; known: name, "
         + Variant.keys.joined(separator: ", ")),
     Case(
-      with(#"variants: [{name: "a\nb"}, {name: "::error::x"}]"#), "3:19: name: is one line",
-      "3:35: name: begins with ::, which CI logs obey"),
+      with(#"variants: [{name: "a\nb"}, {name: "::error::x"}]"#),
+      "3:19: name: must be a single line",
+      "3:35: name: must not start with ::, which CI logs treat as a command"),
   ]
 
   static let values = [
     Case(with("sead: 1"), "3:1: 'sead' is not a known key here; did you mean 'seed'?"),
     Case(
       with("variants: [{name: a, variants: []}, {name: b, twin: {}}]"),
-      "3:22: variants: a variant has none of its own", "3:47: twin: a variant has none of its own"),
+      "3:22: variants: is not allowed inside a variant; move it to the top level",
+      "3:47: twin: is not allowed inside a variant; move it to the top level"),
     Case(with("variant: 1"), "3:1: 'variant' is not a known key here; did you mean 'variants'?"),
     Case(with("seed: -1"), "3:7: seed: -1 is out of range, 0 to 9223372036854775807"),
     Case(with("seed: soon"), "3:7: seed: expected a whole number, found 'soon'"),
@@ -139,16 +141,16 @@ func with(_ more: String) -> String { "regions: [us, eu, asia]\nstrategy: {kind:
       "3:17: mix: at least one operation needs a weight above 0"),
     Case(
       with("workload: {rate: 5/s, think: 1ms}"),
-      "3:18: rate (open loop) and think (closed loop) exclude each other"),
+      "3:18: rate (open loop) and think (closed loop) cannot be combined; remove one of them"),
     Case(with("workload: {rate: 5}"), "3:18: rate: expected a rate such as 200/s, found '5'"),
     Case(
       with("workload: {balance: 5}"),
-      "3:12: 'balance' is an option of bank, not here; known: keys, distribution, mix, values, "
+      "3:12: 'balance' is an option of bank and is not valid here; known: keys, distribution, mix, values, "
         + "clients-per-region, think, timeout, roam, sessions, operations, seed, record, retries, rate, kind"
     ),
     Case(
       with("invariants: [{sql: SELECT x FROM nowhere}, {sql: DELETE FROM items}]"),
-      "3:14: sql: no such table: nowhere", "3:44: sql: only a SELECT may be run here"),
+      "3:14: sql: no such table: nowhere", "3:44: sql: only SELECT statements are allowed"),
     Case(
       with("workload: {kind: bank, keys: 5}"),
       "3:24: 'keys' is not a known key here; known: accounts, balance, max-transfer, "
@@ -157,16 +159,17 @@ func with(_ more: String) -> String { "regions: [us, eu, asia]\nstrategy: {kind:
     Case(
       with("machine: {cpu: 5, flush-every: 1s}"),
       "3:16: cpu: '5' needs a unit: one of ns, us, ms, s, m, min, h, d",
-      "3:32: flush-every means nothing unless durability is before-sync"),
-    Case(with("clocks: {drift: 200%}"), "3:17: drift: a share lies between 0% and 100%"),
+      "3:32: flush-every has no effect without durability: before-sync"),
+    Case(with("clocks: {drift: 200%}"), "3:17: drift: must be between 0% and 100%"),
     Case(
       "regions: [a]\nstrategy: {kind: dumy}",
       "2:18: 'dumy' is not a strategy; did you mean 'dummy'?"),
     Case(
-      "regions: [a]\nstrategy: {mode: fast}", "2:11: strategy: which kind? Known: dummy, quorum"),
+      "regions: [a]\nstrategy: {mode: fast}",
+      "2:11: strategy: kind is missing; known kinds: dummy, quorum"),
     Case(
       "regions: [a]\nstrategy: {kind: quorum, mode: fast}",
-      "2:26: 'mode' is an option of dummy, not here; known: kind, durability"),
+      "2:26: 'mode' is an option of dummy and is not valid here; known: kind, durability"),
     Case("regions: [a]\nstrategy: raft", "2:11: expected a map of options, found 'raft'"),
     Case(
       "regions: [a]\nstrategy: {kind: dummy, mode: fst, replicas: 99, primary: b, x: 1}",
@@ -178,21 +181,21 @@ func with(_ more: String) -> String { "regions: [us, eu, asia]\nstrategy: {kind:
     Case(
       "regions: [a]\nstrategy: {kind: dummy, durability: before-sync}\n"
         + "machine: {durability: after-sync}",
-      "2:37: durability: machine.durability says something else"),
+      "2:37: durability: conflicts with machine.durability; set only one of them"),
     Case(
       with("expect: {linearisable: holds, converged: hold, rto: 30s, rpo: \"< 30\"}"),
-      "3:10: 'linearisable' is not a guarantee or measure; did you mean 'linearizable'?",
-      "3:42: 'hold' is not a verdict on converged; did you mean 'holds'?",
+      "3:10: 'linearisable' is not a guarantee or metric; did you mean 'linearizable'?",
+      "3:42: 'hold' is not a verdict for converged; did you mean 'holds'?",
       "3:53: rto: expected a comparison such as \"< 30s\", found '30s'",
       "3:63: rpo: '30' needs a unit: one of ns, us, ms, s, m, min, h, d"),
     Case(
       with("expect: {conflicts: \"== many\", availability: \">= 200%\", converged: [holds]}"),
       "3:21: conflicts: expected a count such as 0, found 'many'",
-      "3:46: availability: a share lies between 0% and 100%",
+      "3:46: availability: must be between 0% and 100%",
       "3:68: converged: expected one value, found a list"),
     Case(
       with("invariants: [{name: x}, {sql: SELECT 1, expect: nine}]"),
-      "3:14: an invariant needs sql: a query",
+      "3:14: sql is missing; an invariant needs a SQL query",
       "3:49: 'nine' is not a value of expect; did you mean 'none'?"),
   ]
 
@@ -200,10 +203,10 @@ func with(_ more: String) -> String { "regions: [us, eu, asia]\nstrategy: {kind:
     Case("regions: {a: 1}", "1:10: regions: expected a list of names, found a map"),
     Case("regions: []", "1:10: regions: expected a list of names, found an empty list"),
     Case(
-      "regions: [us, eu, us]\nstrategy: {kind: dummy}", "1:19: region 'us' is named twice"),
+      "regions: [us, eu, us]\nstrategy: {kind: dummy}", "1:19: region 'us' is listed twice"),
     Case(
       "regions: [us, any, 'a b', [x]]\nstrategy: {kind: dummy}",
-      "1:15: 'any' cannot name a region: faults use that word",
+      "1:15: 'any' cannot name a region: it is a reserved word in faults",
       "1:20: 'a b' cannot name a region: use letters, digits, '-', '_' and '.'",
       "1:27: regions: expected a name, found a list"),
     Case(
@@ -211,7 +214,7 @@ func with(_ more: String) -> String { "regions: [us, eu, asia]\nstrategy: {kind:
       "1:22: 'eu-wst-1' is not a region of preset aws; did you mean 'eu-west-1'?"),
     Case(
       "regions: [westindia, malaysiawest]\nstrategy: {kind: dummy}\nnetwork: {preset: azure}",
-      "3:10: preset azure has no figure between westindia and malaysiawest; give it in links"),
+      "3:10: preset azure has no latency between westindia and malaysiawest; set it in links"),
     Case(
       with("network: {preset: amazon, latency: 40}"),
       "3:19: 'amazon' is not a value of preset; known: none, aws, gcp, azure",
@@ -219,16 +222,16 @@ func with(_ more: String) -> String { "regions: [us, eu, asia]\nstrategy: {kind:
     Case(
       with("network: {links: [{between: [us, e], latency: 1ms}, {latency: 1ms}]}"),
       "3:34: 'e' is not a region of this scenario; did you mean 'eu'?",
-      "3:53: which link? Add between: [a, b], or from: a and to: b"),
+      "3:53: the entry names no link; add between: [a, b], or from: a and to: b"),
     Case(
       with("network: {links: [{between: [us, us]}, {from: us, to: us}, {between: us}]}"),
-      "3:34: 'us' is named twice", "3:55: from and to are the same region",
+      "3:34: 'us' is listed twice", "3:55: from and to are the same region",
       "3:70: between: expected two regions such as [a, b], found 'us'"),
     Case(
       with("network: {loss: 2, bandwidth: 100, ordered: true, reorder: 1%, lost: 1}"),
-      "3:17: loss: a share lies between 0% and 100%",
+      "3:17: loss: must be between 0% and 100%",
       "3:31: bandwidth: expected a bandwidth such as 100Mbps, found '100'",
-      "3:60: reorder: a link that is ordered cannot reorder",
+      "3:60: reorder: cannot be combined with ordered: true; remove one of them",
       "3:64: 'lost' is not a known key here; did you mean 'loss'?"),
     Case(
       with("network: {latency: {min: 5ms, max: 1ms}, clients: {median: 1ms, p98: 2ms}}"),
@@ -238,7 +241,7 @@ func with(_ more: String) -> String { "regions: [us, eu, asia]\nstrategy: {kind:
 
   @Test(arguments: ["variants", "twin"]) func variantsAreNotSet(section: String) {
     let told =
-      "--set \(section)=[]: \(section): what is set is set in each variant; --variant runs one alone"
+      "--set \(section)=[]: \(section): cannot be overridden, because overrides apply within each variant; use --variant to run one variant"
     #expect(complaints(with(""), set: ["\(section)=[]"]) == [told])
   }
 

@@ -104,7 +104,7 @@ import Testing
       return String(line)
     }
     let all = try load(lines.joined(separator: "\n"))
-    #expect(all.map(\.variant) == ["as it is", "slow disks"])
+    #expect(all.map(\.variant) == ["baseline", "slow disks"])
     #expect(all.first?.faults.count == 2)
     #expect(all.first?.expectations.count == 3)
   }

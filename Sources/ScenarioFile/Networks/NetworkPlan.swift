@@ -21,21 +21,25 @@ package struct NetworkPlan: Sendable {
   init(_ options: inout Options, regionMarks: [Mark]) {
     topology = options.topology
     preset = options.choice(
-      "preset", default: NetworkPreset.none, "measured latencies of this cloud's regions")
-    let given = options.latency("latency", default: "40ms", "one way, every link without a preset")
-    let near = options.latency("clients", default: "500us", "one way, client to region and back")
+      "preset", default: NetworkPreset.none,
+      "the cloud whose measured inter-region latencies are used")
+    let given = options.latency(
+      "latency", default: "40ms", "one-way latency of every link, if there is no preset")
+    let near = options.latency(
+      "clients", default: "500us", "one-way latency between a client and its region")
     clients = near ?? .constant(.microseconds(500))
     let fallback = Link(latency: given ?? .constant(.milliseconds(40)))
     links = Array(repeating: fallback, count: topology.count * topology.count)
     spikes = options.ratio(
       "spikes", default: LatencyTable.spikes,
-      "with a preset: the share of packets between regions that take 50 ms longer")
+      "with a preset, the share of inter-region packets that take 50 ms longer")
     if preset == .none, options.has("spikes") {
-      options.reject("spikes", "spikes are of measured latencies: give a preset")
+      options.reject("spikes", "spikes has no effect without measured latencies; add preset:")
     }
     scale = Self.scale(&options)
     if preset != .none, given != nil {
-      options.reject("latency", "latency and preset exclude each other; use links to override")
+      options.reject(
+        "latency", "latency and preset cannot be combined; use links to override the preset")
     }
     let common = LinkChange(&options)
     for place in links.indices { common.apply(to: &links[place]) }
@@ -55,7 +59,8 @@ package struct NetworkPlan: Sendable {
     guard
       let setting = options.setting(
         "scale", "factor",
-        "every latency between regions, and from places to them, times this, such as 0.5 or 2; default 1"
+        "multiplier for all latencies between regions and from client locations to regions, "
+          + "such as 0.5 or 2 (default: 1)"
       ),
       let scale = Quantity.signedRatio(
         setting, "scale", options.problems, expected: "a factor such as 0.5 or 2")
@@ -63,7 +68,7 @@ package struct NetworkPlan: Sendable {
     guard scale >= Ratio(partsPerBillion: 1_000_000),
       scale <= Ratio(partsPerBillion: 100_000_000_000)
     else {
-      options.reject("scale", "scale: a factor lies between 0.001 and 100")
+      options.reject("scale", "scale: must be between 0.001 and 100")
       return nil
     }
     return scale
@@ -90,7 +95,7 @@ package struct NetworkPlan: Sendable {
   private mutating func readLinks(_ options: inout Options) -> [Int] {
     guard
       let setting = options.setting(
-        "links", "list of links", "properties of single links, later ones over earlier ones")
+        "links", "list of links", "overrides for individual links; later entries take precedence")
     else { return [] }
     guard case .list(let entries) = setting.content else {
       options.problems.report(setting.mark, "links: expected a list, found \(setting.kind)")
@@ -131,7 +136,7 @@ package struct NetworkPlan: Sendable {
           links[place].latency = latency
         } else if from < to {
           problems.report(
-            mark, "preset \(table.name) has no figure between \(near) and \(far); give it in links")
+            mark, "preset \(table.name) has no latency between \(near) and \(far); set it in links")
         }
       }
     }
@@ -149,23 +154,25 @@ struct LinkChange {
   private let inOrder: Bool?
 
   init(_ options: inout Options, withLatency: Bool = false) {
-    latency = withLatency ? options.latency("latency", default: nil, "one way") : nil
-    bandwidth = options.setting("bandwidth", "bandwidth", "bits a second; otherwise unlimited")
+    latency = withLatency ? options.latency("latency", default: nil, "one-way latency") : nil
+    bandwidth = options.setting("bandwidth", "bandwidth", "bits per second (default: unlimited)")
       .flatMap { [problems = options.problems] in Quantity.bandwidth($0, "bandwidth", problems) }
-    let loss = options.ratio("loss", default: .never, "the share of packets that get lost")
+    let loss = options.ratio("loss", default: .never, "the share of packets that are dropped")
     let duplication = options.ratio(
       "duplicate", default: .never, "the share of packets that arrive twice")
     let reordering = options.ratio(
-      "reorder", default: .never, "the share of packets held back, so that others overtake them")
+      "reorder", default: .never,
+      "the share of packets that are delayed so that later packets overtake them")
     reorderBy = options.duration(
-      "reorder-by", default: .milliseconds(50), "how long they are held back, at most")
-    let inOrder = options.flag("ordered", default: false, "packets never overtake each other")
+      "reorder-by", default: .milliseconds(50), "maximum delay of a reordered packet")
+    let inOrder = options.flag("ordered", default: false, "whether packets always arrive in order")
     self.loss = options.has("loss") ? loss : nil
     self.duplication = options.has("duplicate") ? duplication : nil
     self.reordering = options.has("reorder") ? reordering : nil
     self.inOrder = options.has("ordered") ? inOrder : nil
     if inOrder, reordering > .never {
-      options.reject("reorder", "reorder: a link that is ordered cannot reorder")
+      options.reject(
+        "reorder", "reorder: cannot be combined with ordered: true; remove one of them")
     }
     options.needs("reorder-by", options.has("reorder"), "reorder")
   }
@@ -185,12 +192,13 @@ struct LinkChange {
   /// The places of the links that an entry is about: `between: [a, b]`, or `from: a` and `to: b`.
   static func places(_ options: inout Options) -> [Int] {
     let topology = options.topology
-    let both = options.setting("between", "two regions", "both ways between two regions")
-    let from = options.setting("from", "region", "one way: from this region")
-    let to = options.setting("to", "region", "one way: to this region")
+    let both = options.setting(
+      "between", "two regions", "the two regions of the link, in both directions")
+    let from = options.setting("from", "region", "the sending region of a one-way link")
+    let to = options.setting("to", "region", "the receiving region of a one-way link")
     if let both {
       if from != nil || to != nil {
-        options.reject("between", "between excludes from and to")
+        options.reject("between", "between cannot be combined with from and to; use one form")
       }
       guard case .list(let ends) = both.content, ends.count == 2 else {
         options.problems.report(
@@ -207,7 +215,7 @@ struct LinkChange {
     }
     guard let from, let to else {
       options.problems.report(
-        options.mark, "which link? Add between: [a, b], or from: a and to: b")
+        options.mark, "the entry names no link; add between: [a, b], or from: a and to: b")
       return []
     }
     guard let sender = options.region(from), let receiver = options.region(to) else {

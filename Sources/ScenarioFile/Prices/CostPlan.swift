@@ -41,38 +41,41 @@ package struct CostPlan: Sendable {
     let own = Cloud(rawValue: network.rawValue)
     provider = options.choice(
       "provider", default: own ?? .aws,
-      "whose list prices; otherwise those of the network's preset")
+      "the provider whose list prices are used (default: the provider of the network preset)")
     if own == nil, !options.has("provider") {
-      options.reject("provider", "whose prices? Add provider: aws, gcp or azure")
+      options.reject("provider", "provider is missing; add provider: aws, gcp or azure")
     }
     scale = options.integer(
       "scale", default: 1, in: 1...1_000_000_000,
-      "the real system has so many times the load of the run")
+      "ratio of the production load to the simulated load")
     database = options.choice(
       "database", default: Database.selfHosted,
-      "how reads and writes are paid for; self-hosted: with the instances")
+      "pricing model for reads and writes; self-hosted pays only for instances")
     reads = options.choice(
       "reads", default: ReadKind.eventual,
-      "with dynamodb: eventually consistent reads cost half a unit for 4 kB, strong ones a unit")
+      "with dynamodb, the read consistency: 4 kB cost half a unit if eventually consistent, and "
+        + "one unit if strong")
     let regions = options.choice(
       "write-regions", default: WriteRegions.one,
-      "with cosmosdb: several go by the dearer meter; otherwise one if the strategy has a primary")
+      "with cosmosdb, one or several write regions; several cost more (default: one if the "
+        + "strategy has a primary)")
     writeRegions = options.has("write-regions") ? regions : nil
     requestUnits = Self.requestUnits(&options)
     storage = options.size(
-      "storage", "what each region stores, such as 500GB; not priced without")
+      "storage", "data stored in each region, such as 500GB; required to price storage")
     let behind = options.integer(
       "resolvers", default: 0, in: 0...1_000_000_000,
-      "DNS resolvers that the real users sit behind: each asks as often as one of the run")
+      "number of DNS resolvers that production users use; each queries as often as a simulated "
+        + "resolver")
     resolvers = options.has("resolvers") ? behind : nil
-    compute = options.setting("compute", "compute", "the instances that run all the time").map {
+    compute = options.setting("compute", "compute", "the instances that run continuously").map {
       var section = Options($0, topology: options.topology, problems: options.problems)
       return Compute(&section)
     }
     prices =
       options.setting(
         "prices", "prices",
-        "prices of one's own, each with source and date; they go before the list's"
+        "custom prices, each with a source and date; they override the list prices"
       ).map { OwnPrice.list($0, options.topology, options.problems) } ?? []
     options.finish()
     reject(&options)
@@ -84,18 +87,21 @@ package struct CostPlan: Sendable {
       ("request-units", .cosmosDB), ("write-regions", .cosmosDB), ("reads", .dynamoDB),
     ]
     for (name, owner) in owners where options.has(name) && database != owner {
-      options.reject(name, "\(name): only with database: \(owner.rawValue)")
+      options.reject(name, "\(name): applies only to database: \(owner.rawValue)")
     }
     let needed: [Database: Cloud] = [.dynamoDB: .aws, .cosmosDB: .azure]
     if let needed = needed[database], needed != provider {
-      options.reject("database", "\(database.rawValue) is sold by \(needed.rawValue)")
+      options.reject(
+        "database", "\(database.rawValue) is available only with provider: \(needed.rawValue)")
     }
   }
 
   /// Reads `request-units: {read: 1, write: 10}`, or the write's alone.
   private static func requestUnits(_ options: inout Options) -> (read: Double?, write: Double?) {
     let name = "request-units"
-    let about = "with cosmosdb: what each takes, {read: 1, write: 10}; not priced without"
+    let about =
+      "with cosmosdb, request units per operation, such as {read: 1, write: 10}; required to "
+      + "price throughput"
     guard let setting = options.setting(name, "request-units", about) else { return (nil, nil) }
     guard case .map = setting.content else { return (nil, options.amount(name, about)) }
     var section = Options(setting, topology: options.topology, problems: options.problems)
@@ -104,8 +110,8 @@ package struct CostPlan: Sendable {
 
   /// Reads `{read: 1, write: 10}`.
   static func eachRequestUnits(_ options: inout Options) -> (read: Double?, write: Double?) {
-    let read = options.amount("read", "request units of a read")
-    let write = options.amount("write", "request units of a write")
+    let read = options.amount("read", "request units per read")
+    let write = options.amount("write", "request units per write")
     options.finish()
     return (read, write)
   }
@@ -118,26 +124,29 @@ package struct CostPlan: Sendable {
 
     /// Reads `compute: {price: 0.2, source: ..., date: ..., instances: {us: 3}}`.
     init(_ options: inout Options) {
-      let dollars = options.dollars("price", "dollars for an instance and hour; not priced without")
-      let source = options.text("source", default: "given", "where that price is from") ?? "given"
-      let date = options.text("date", default: nil, "when, such as 2026-06-17") ?? ""
+      let dollars = options.dollars("price", "dollars per instance-hour; required to price compute")
+      let source = options.text("source", default: "given", "the source of the price") ?? "given"
+      let date =
+        options.text("date", default: nil, "the date of the price, such as 2026-06-17") ?? ""
       if !date.isEmpty, !OwnPrice.isDate(date) {
-        options.reject("date", "date: expected a day such as 2026-06-17, found '\(date)'")
+        options.reject("date", "date: expected a date such as 2026-06-17, found '\(date)'")
       }
       price = dollars.map { Price(dollars: $0, unit: "hour", source: source, date: date) }
       var counts: [(region: String, count: Int)] = []
       let setting = options.setting(
-        "instances", "counts by region", "how many run in each region, such as {us: 3}; others none"
+        "instances", "counts by region",
+        "number of instances per region, such as {us: 3}; unlisted regions have none"
       )
       if let setting {
         var section = Options(setting, topology: options.topology, problems: options.problems)
         for region in options.topology.regions {
-          let count = section.integer(region, default: 0, in: 0...1_000_000, "how many there")
+          let count = section.integer(
+            region, default: 0, in: 0...1_000_000, "number of instances in the region")
           counts.append((region, count))
         }
         section.finish()
       } else {
-        options.reject("instances", "how many instances? Add instances: {REGION: 3}")
+        options.reject("instances", "instances is missing; add instances: {REGION: 3}")
       }
       instances = counts
       options.finish()

@@ -43,15 +43,16 @@ package struct OwnPrice: Sendable {
   init?(_ options: inout Options) {
     let item = options.text(
       "item", default: nil,
-      "the line of the bill, or what all of its lines begin with: "
+      "the bill item, or a prefix of several items: "
         + Self.lines.map(\.item).joined(separator: ", ")
-        + "; with a quantity, whatever else is paid for")
-    let unit = options.text("unit", default: nil, "what the price buys: GB, million, hour, month")
-    let dollars = options.dollars("usd", "dollars for one of that unit")
-    let source = options.text("source", default: nil, "who says so")
-    let date = options.text("date", default: nil, "when they said so, such as 2026-06-17")
+        + "; with a quantity, any other item")
+    let unit = options.text(
+      "unit", default: nil, "the unit that is priced: GB, million, hour or month")
+    let dollars = options.dollars("usd", "dollars per unit")
+    let source = options.text("source", default: nil, "the source of the price")
+    let date = options.text("date", default: nil, "the date of the price, such as 2026-06-17")
     let quantity = options.amount(
-      "quantity", "how many a month, of what the testbed does not count, such as 3")
+      "quantity", "monthly quantity of an item that the simulation does not meter, such as 3")
     options.finish()
     let needed = [
       ("item", item == nil), ("unit", unit == nil), ("usd", dollars == nil),
@@ -62,17 +63,17 @@ package struct OwnPrice: Sendable {
     }
     guard let item, let unit, let dollars, let source, let date else { return nil }
     if !Self.isDate(date) {
-      options.reject("date", "date: expected a day such as 2026-06-17, found '\(date)'")
+      options.reject("date", "date: expected a date such as 2026-06-17, found '\(date)'")
     }
     if quantity == nil {
       let known = Self.lines.first { item == $0.item || item.hasPrefix($0.item + " ") }
       if let known, known.unit != unit {
-        options.reject("unit", "unit: \(known.item) is counted by the \(known.unit)")
+        options.reject("unit", "unit: \(known.item) is priced per \(known.unit)")
       } else if known == nil {
         options.reject(
           "item",
-          unknownName(item, "line of the bill", among: Self.lines.map(\.item))
-            + " (what the testbed does not count needs a quantity:)")
+          unknownName(item, "bill item", among: Self.lines.map(\.item))
+            + " (add quantity: for an item that the simulation does not meter)")
       }
     }
     self.item = item
