@@ -113,7 +113,7 @@ public struct Run: Sendable {
   /// Why the run cannot be believed, a line each: whose slip, in which run, and what.
   public var complaints: [String] {
     let run = "\(variant ?? scenario), seed \(seed)"
-    return defects.map { "a bug of splitbrain's: \(run): \($0)" }
-      + slips.map { "a slip of strategy \(strategy): \(run), \($0)" }
+    return defects.map { "internal error in splitbrain: \(run): \($0)" }
+      + slips.map { "bug in strategy \(strategy): \(run), \($0)" }
   }
 }

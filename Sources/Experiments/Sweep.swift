@@ -82,8 +82,8 @@ extension Job {
   public func complaint(_ error: any Error) -> String {
     let run = "\(scenario.variant ?? scenario.name), seed \(seed)"
     if let slip = error as? StrategyError {
-      return "a slip of strategy \(slip.strategy): \(run): \(slip.what)"
+      return "bug in strategy \(slip.strategy): \(run): \(slip.what)"
     }
-    return "a bug of splitbrain's: \(run): \(error)"
+    return "internal error in splitbrain: \(run): \(error)"
   }
 }

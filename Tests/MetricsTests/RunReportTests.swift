@@ -24,15 +24,13 @@ import Testing
     #expect(story.contains("requirements: 0 of 2 met\n    rto <= 10s: not met (never)"))
     #expect(story.contains("requirements: 2 of 2 met"))
     #expect(story.contains("rto <= 10s: unknown (the scenario has no faults)"))
-    #expect(story.contains("failed 2 requirements"))
+    #expect(story.contains(/failed\s+2\s+requirements/))
     let table = story.split(separator: "\n").map { $0.split(separator: /\s{2,}/) }
-    let head = try #require(table.first { $0.first == "test" })
-    #expect(["lost writes", "discarded", "conflicts", "RPO"].allSatisfy { head.contains($0) })
-    let rto = try #require(head.firstIndex(of: "RTO"))
+    #expect(table.contains(["chain", "crdt", "calm"]))
+    #expect(table.contains(["RTO", "never", "0 s", "no fault"]))
+    let metrics = table.compactMap(\.first)
     #expect(
-      ["chain", "crdt", "calm"].map { name in table.first { $0.first == name }?[rto] } == [
-        "never", "0 s", "no fault",
-      ])
+      ["lost writes", "discarded writes", "conflicts", "RPO"].allSatisfy { metrics.contains($0) })
 
     #expect(TextReport(replay: "x").text(runs[0]).contains("survive region: not met"))
     #expect(

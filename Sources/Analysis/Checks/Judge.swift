@@ -35,9 +35,11 @@ struct Judge {
   /// Why nothing is promised in this run: strategies take for granted that what is sent was durable before and
   /// stays so, but for one region's disk at most.
   private var waiver: String? {
-    if scenario.machine.durability != .afterSync { return "answers leave before they are on disk" }
+    if scenario.machine.durability != .afterSync {
+      return "replies are sent before writes are synced to disk"
+    }
     if commitsForgotten > 0 {
-      return "in a crash a disk lost what it had said it kept (commits: \(commitsForgotten))"
+      return "a disk lost synced data in a crash (commits lost: \(commitsForgotten))"
     }
     if !recording.lostRegions.isEmpty, measures.isLostByFailure,
       recording.lostRegions.count + disksReplaced > 1
@@ -137,7 +139,7 @@ struct Judge {
           guarantee,
           Verdict(
             checker: guarantee.rawValue, judged: 0, anomalies: [],
-            unknown: "the workload's starting state could not be made"))
+            unknown: "the workload's initial state could not be set up"))
       }
     }
     let facts = scenario.workload.workload.facts
@@ -167,11 +169,13 @@ struct Judge {
         }
         let worst = verdicts.first { $0.validity == .violated }
         var verdict = worst ?? verdicts.first { $0.validity == .unknown } ?? verdicts[0]
-        if guarantee == .converged, hasOneSurvivor, verdict.explanation.hasPrefix("judged nothing")
+        if guarantee == .converged, hasOneSurvivor,
+          verdict.explanation.hasPrefix("nothing was checked")
         {
           verdict = Verdict(
             checker: verdict.checker, judged: recording.clients.finalValues.count, anomalies: [],
-            summary: "one region is left, and clients wrote the values of its final reads")
+            summary:
+              "only one region survives, and its final reads return values that clients wrote")
           return check(guarantee, verdict)
         }
         if let doubt = doubt(about: guarantee), verdict.validity == .holds {
@@ -193,9 +197,9 @@ struct Judge {
     let isChanged = (0..<history.count).contains {
       !history.isReadOnly($0) && history.completions[$0] != .fail
     }
-    if !isChanged { return "nobody changed anything: reads alone show nothing" }
+    if !isChanged { return "no write took effect, and reads alone prove nothing" }
     guard guarantee == .converged, let reason = unfinished.first else { return nil }
-    return "the regions had not come to rest: \(reason)"
+    return "the regions had not quiesced: \(reason)"
   }
 
   /// Whether the strategy promises it, and nothing from which it follows. Figures rest on the writes that were lost.
@@ -256,7 +260,7 @@ struct Judge {
     var judged: [(guarantee: Guarantee, model: IsolationModel, verdict: Verdict)] = []
     for guarantee in guarantees {
       guard let model = IsolationModel.named(guarantee.rawValue) else {
-        defects.append("no model of isolation for \(guarantee.rawValue)")
+        defects.append("no isolation model for \(guarantee.rawValue)")
         continue
       }
       judged.append((guarantee, model, analysis.verdict(model, on: seen, facts, options.budget)))
@@ -316,7 +320,8 @@ struct Judge {
   private func compare(_ verdict: Verdict, blind: Verdict, _ defects: inout [String]) {
     guard verdict.validity == .holds, blind.validity == .violated else { return }
     defects.append(
-      "\(verdict.checker): holds by the true version order, violated by what clients saw: "
+      "\(verdict.checker): holds under the true version order, but is violated in the client "
+        + "history: "
         + blind.explanation)
   }
 
@@ -328,7 +333,7 @@ struct Judge {
       Check(
         name: RunCheck.versions.rawValue, subject: .evidence, basis: .observed, expectation: "",
         verdict: verdict.explained(
-          "not used, being no order (\(noOrder.name)): judged by what clients saw alone"),
+          "the version order is invalid (\(noOrder.name)), so only the client history was checked"),
         outcome: .holds)
     ]
   }
@@ -336,10 +341,10 @@ struct Judge {
   /// What the strategy takes for granted and this run did not keep: so nobody wonders why less is promised.
   private func assumptions() -> [Check] {
     let broken =
-      waiver.map { "nothing is promised: \($0)" }
-      ?? (wasForced ? "little is promised: an operator forced a failover" : nil)
+      waiver.map { "no guarantees apply: \($0)" }
+      ?? (wasForced ? "most guarantees do not apply: an operator forced a failover" : nil)
       ?? (clockWaiver.isEmpty
-        ? nil : "a clock was off by \(clockError), more than the strategy takes for granted")
+        ? nil : "a clock was off by \(clockError), more than the strategy assumes")
     guard let broken else { return [] }
     let verdict = Verdict(
       checker: RunCheck.assumptions.rawValue, judged: 1,
@@ -446,7 +451,7 @@ struct Judge {
   /// A run in which a fault did nothing, or no two operations overlapped, proves nothing.
   private func evidence() -> Check {
     var missing: [String] = []
-    if !isSetUp { missing.append("the workload's starting state could not be made") }
+    if !isSetUp { missing.append("the workload's initial state could not be set up") }
     let kinds = faults.map(\.kind).reduce(into: [String]()) { kinds, kind in
       if !kinds.contains(kind) { kinds.append(kind) }
     }
@@ -454,7 +459,7 @@ struct Judge {
     where faults.filter({ $0.kind == kind }).allSatisfy({ $0.effect == 0 && !$0.isLate }) {
       missing.append("fault \(kind) had no effect")
     }
-    if measures.ok == 0 { missing.append("no client was answered") }
+    if measures.ok == 0 { missing.append("no client request succeeded") }
     // What should break and does is shown, however little happened.
     let isShown = scenario.expectations.contains { expectation in
       if case .guarantee(_, .violated) = expectation.subject { true } else { false }
@@ -463,11 +468,12 @@ struct Judge {
     let late = kinds.filter { kind in faults.contains { $0.kind == kind && $0.isLate } }
     let took =
       "every kind of fault took effect"
-      + (late.isEmpty ? "" : "; \(late.joined(separator: ", ")) only after clients had stopped")
+      + (late.isEmpty ? "" : "; \(late.joined(separator: ", ")) only after the clients had stopped")
     let verdict = Verdict(
       checker: RunCheck.evidence.rawValue, judged: faults.count + 1, anomalies: [],
       unknown: missing.isEmpty ? nil : missing.joined(separator: "; "),
-      summary: faults.isEmpty ? "clients were answered" : "clients were answered, and \(took)")
+      summary: faults.isEmpty
+        ? "client requests succeeded" : "client requests succeeded, and \(took)")
     return Check(
       name: RunCheck.evidence.rawValue, subject: .evidence, basis: .promised, expectation: "holds",
       verdict: verdict,

@@ -67,7 +67,7 @@ package struct RegionViews {
     do {
       return try database.rows(of: "SELECT * FROM \(view)").sorted()
     } catch let error as SQLiteError {
-      throw StrategyError(strategy: strategy, what: "its view \(view): \(error)")
+      throw StrategyError(strategy: strategy, what: "cannot query view \(view): \(error)")
     }
   }
 
@@ -93,7 +93,9 @@ package struct RegionViews {
       let rest = differing.count > 1 ? " (and on \(differing.count - 1) more)" : ""
       return Anomaly(
         "diverged",
-        stating: lines + ["what regions hold in \(view) differs\(rest), whatever they answer"])
+        stating: lines + [
+          "the regions' contents of \(view) differ\(rest), regardless of what reads return"
+        ])
     }
   }
 

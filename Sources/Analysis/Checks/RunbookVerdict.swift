@@ -25,9 +25,9 @@ extension RunbookRecord {
     let verified = steps.count { $0.log.outcome == .verified }
     let unknown =
       !log.isTriggered
-      ? "nothing called for it"
+      ? "the runbook was not triggered"
       : open.first.map {
-        "the load ended before step \($0 + 1), \(steps[$0].words.name), was verified"
+        "the workload ended before step \($0 + 1), \(steps[$0].words.name), was verified"
       }
     return Verdict(
       checker: "runbook", judged: log.isTriggered ? verified + bad.count : 0,
@@ -44,14 +44,16 @@ extension RunbookRecord {
   ) -> String {
     let missing = (log.tries.last?.missing ?? []).map { $0.text(in: topology) }
       .joined(separator: ", ")
-    let errors = log.errors > 0 ? ", \(log.errors) by mistake not done" : ""
+    let errors = log.errors > 0 ? ", \(log.errors) skipped by operator error" : ""
     let undone = log.rollback.map {
-      $0.outcome == .verified ? "; rolled back" : "; rolled back, and that was not seen to work"
+      $0.outcome == .verified ? "; rolled back" : "; rollback attempted but not verified"
     }
     return log.outcome == .blocked
-      ? "step \(number), \(words.name), was blocked: not so in time: \(missing)"
-      : "step \(number), \(words.name): not seen in time: \(missing); "
-        + "tried \(log.tries.count) times\(errors)\(undone ?? "")"
+      ? "step \(number), \(words.name), was blocked: precondition not met in time: \(missing)"
+      : """
+      step \(number), \(words.name): not verified in time: \(missing); tried \
+      \(log.tries.count) times\(errors)\(undone ?? "")
+      """
   }
 }
 
@@ -60,16 +62,16 @@ extension RunbookCondition {
   package func text(in topology: Topology) -> String {
     let name = topology.name(of: region)
     return switch what {
-    case .up: "the server of \(name) runs"
-    case .down: "the server of \(name) is down"
-    case .healthy: "health checks find \(name) healthy"
-    case .unhealthy: "health checks find \(name) unhealthy"
-    case .primary: "the database of \(name) says that it is the primary"
-    case .caughtUp: "the database of \(name) has caught up, with nothing left to reconcile"
+    case .up: "the server in \(name) is running"
+    case .down: "the server in \(name) is down"
+    case .healthy: "health checks report \(name) healthy"
+    case .unhealthy: "health checks report \(name) unhealthy"
+    case .primary: "the database in \(name) reports that it is the primary"
+    case .caughtUp: "the database in \(name) has caught up, with nothing left to reconcile"
     case .writes: "a test write to \(name) is acknowledged"
-    case .fenced: "a test write to \(name) is refused or not answered"
-    case .ready: "at least \(replicas) replicas of the application can serve in \(name)"
-    case .traffic: "at least \(Quantity.text(least)) of clients are sent to \(name)"
+    case .fenced: "a test write to \(name) is rejected or times out"
+    case .ready: "at least \(replicas) application replicas are ready in \(name)"
+    case .traffic: "at least \(Quantity.text(least)) of clients are routed to \(name)"
     }
   }
 }

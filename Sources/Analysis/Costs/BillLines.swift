@@ -42,7 +42,7 @@ struct BillLines {
   ) -> Bill.Item {
     let own = plan.prices.filter { $0.covers(name) }.max { $0.item.count < $1.item.count }
     // Nothing of it costs nothing, whatever the price.
-    let none = quantity == 0 ? Price(dollars: 0, unit: unit, source: "none is used", date: "") : nil
+    let none = quantity == 0 ? Price(dollars: 0, unit: unit, source: "not used", date: "") : nil
     return Bill.Item(
       name: name, quantity: quantity, unit: unit, price: own?.price ?? list() ?? none)
   }
@@ -78,10 +78,10 @@ struct BillLines {
   private var records: [Bill.Item] {
     guard !(between.isEmpty && meter.services.allSatisfy { $0.answers == 0 }) else { return [] }
     if meter.recordBytes == nil {
-      return [uncounted("records", "bytes each, record: not given in workload:")]
+      return [uncounted("records", "bytes each; set record: in workload:")]
     }
     return meter.countsRecords
-      ? [] : [uncounted("records", "in messages, not counted by the strategy")]
+      ? [] : [uncounted("records", "in messages; the strategy does not count them")]
   }
 
   private var between: [Meter.Transfer] { meter.transfers.filter { $0.bytes > 0 } }
@@ -125,7 +125,7 @@ struct BillLines {
     guard isCounted else {
       return meter.regions.map {
         uncounted(
-          "throughput \($0)", "operations/s, request-units not given",
+          "throughput \($0)", "operations/s; set request-units: in cost:",
           (busiest + Double(meter.writes)) * perSecond)
       }
     }
@@ -144,7 +144,7 @@ struct BillLines {
   private var storage: [Bill.Item] {
     meter.regions.filter { $0 != meter.witness }.map { region in
       guard let bytes = plan.storage else {
-        return uncounted("storage \(region)", "GB, storage: not given")
+        return uncounted("storage \(region)", "GB; set storage: in cost:")
       }
       let scope = plan.database == .selfHosted ? region : "\(plan.database.rawValue) \(region)"
       return item(
@@ -155,7 +155,7 @@ struct BillLines {
 
   private var compute: [Bill.Item] {
     guard let compute = plan.compute else {
-      return [uncounted("compute", "instances, compute: not given")]
+      return [uncounted("compute", "instances; set compute: in cost:")]
     }
     // Beside others also where there are none: a region without machines is one to think about.
     let all = compute.instances.contains { $0.count > 0 } ? compute.instances : []
@@ -195,7 +195,7 @@ struct BillLines {
       return [
         uncounted(
           "DNS queries",
-          "million of the run's \(routing.resolvers) resolvers, resolvers: not given",
+          "million, for the run's \(routing.resolvers) resolvers; set resolvers: in cost:",
           each * Double(routing.resolvers))
       ]
     }
@@ -217,7 +217,7 @@ struct BillLines {
     }
     let (inbound, outbound) = (total(\.questions), total(\.answers))
     guard inbound + outbound > 0 else {
-      return [uncounted(name, "GB, without places: not measured")]
+      return [uncounted(name, "GB; add places: to measure it")]
     }
     switch service {
     case "front-door":

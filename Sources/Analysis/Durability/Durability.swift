@@ -32,7 +32,7 @@ struct Durability {
         tables: recording.simulation?.dataTables ?? []
       ).decide(&writes, elements: survivors.elements)
     } catch is SurvivorData.NoEvidence {
-      unknown = "a set was not read at the end, and the survivors' databases do not show it"
+      unknown = "a set has no final read, and the surviving databases do not show its contents"
     }
     Self.strandUnstored(&writes, requests, regions)
     for place in writes.indices
@@ -154,7 +154,7 @@ struct Durability {
       return !overwritten.contains(key) && !finals.isEmpty && !finals.contains(where: sum.contains)
     }
     return wrong.keys.min().map {
-      "the final value of counter \($0) is not the sum of the increments that its rows show"
+      "the final value of counter \($0) is not the sum of the increments stored in its rows"
     }
   }
 }

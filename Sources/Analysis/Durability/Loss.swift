@@ -26,10 +26,16 @@ extension Verdict {
       let successor = loss.takeover.map { takeover in
         let at = Duration(nanoseconds: takeover.at.nanoseconds - history.startsAt)
         return
-          "\(topology.name(of: takeover.region)) took over without it at \(fixed(at.seconds, 3)) s"
+          """
+          \(topology.name(of: takeover.region)) was promoted without it at \
+          \(fixed(at.seconds, 3)) s
+          """
       }
       let reason =
-        "row \(loss.row) was acknowledged, and \(successor ?? "then lost"); the final reads alone do not show the loss"
+        """
+        operation \(loss.row) was acknowledged, and \(successor ?? "then lost"); the final \
+        reads alone do not show the loss
+        """
       return Anomaly("lost-write", [loss.row], of: history, because: reason)
     }
     return Verdict(

@@ -61,6 +61,9 @@ extension Measures {
     all.first { $0.name == name }.flatMap { amount(of: $0).map($0.value) }
   }
 
+  /// A metric in its unit, such as `measures[.rto]`; nil if it is unknown, infinite for `never`.
+  public subscript(measure: Measure) -> Double? { amount(of: measure).map(measure.value) }
+
   /// Nil if there was nothing to measure, `.max` for what never came.
   package func amount(of measure: Measure) -> Int64? {
     if let compute = measure.builtIn { return compute(self) }

@@ -17,100 +17,119 @@ extension Measure {
     .costPerMillion,
   ]
 
-  package static let rto = Measure(
+  /// The metric `rto`.
+  public static let rto = Measure(
     "rto", in: .time, better: .lower, needs: .faults,
     "Recovery time: for each client, the time from the start of a fault until a write to any key that it uses would succeed "
       + "again. Probes measure it, whether or not the client tried. It is the 95th percentile over the clients for which a "
       + "write would have failed or timed out, and never if the run ends first."
   ) { $0.recovered(\.most) }
 
-  package static let rtoFirst = Measure(
+  /// The metric `rto-first`.
+  public static let rtoFirst = Measure(
     "rto-first", in: .time, better: .lower, needs: .faults,
     "Recovery time (see rto) of the first client that could write again."
   ) { $0.recovered(\.first) }
 
-  package static let rtoP50 = Measure(
+  /// The metric `rto-p50`.
+  public static let rtoP50 = Measure(
     "rto-p50", in: .time, better: .lower, needs: .faults,
     "Recovery time (see rto) by which half of the clients could write again."
   ) { $0.recovered(\.half) }
 
-  package static let rtoLast = Measure(
+  /// The metric `rto-last`.
+  public static let rtoLast = Measure(
     "rto-last", in: .time, better: .lower, needs: .faults,
     "Recovery time (see rto) of the last client."
   ) { $0.recovered(\.last) }
 
-  package static let rpo = Measure(
+  /// The metric `rpo`.
+  public static let rpo = Measure(
     "rpo", in: .time, better: .lower, needs: .faults,
     "Recovery point: the last instant at which the failed side could acknowledge a write, minus the acknowledgement time of "
       + "the oldest lost write. It is 0 if no write was lost. The run reports its largest incident."
   ) { $0.unknownLosses == nil ? Int64(($0.recovery.rpoSeconds * 1e9).rounded()) : nil }
 
-  package static let availability = Measure(
+  /// The metric `availability`.
+  public static let availability = Measure(
     "availability", in: .share, better: .higher,
-    "1 less the share of time without service, on average over clients. A client is without service while a request "
-      + "that it asked then would fail or time out, as the requests of others at its place tell that ask the same region. "
-      + "Who waits for an answer that a short fault swallowed loses more of his own time: see rto and served-requests."
+    """
+    The share of time with service, averaged over clients. A client is without service while a \
+    request sent at that moment would fail or time out, as inferred from the requests sent \
+    from the same client location to the same region. A client whose request is lost in a \
+    short fault waits longer than this metric shows; see rto and served-requests.
+    """
   ) { $0.wasAsked ? share($0.availability) : nil }
 
-  package static let finalAvailability = Measure(
+  /// The metric `final-availability`.
+  public static let finalAvailability = Measure(
     "final-availability", in: .share, better: .higher,
-    "Availability in the last quarter of the load."
+    "Availability in the last quarter of the workload."
   ) { $0.wasAsked ? share($0.finalAvailability) : nil }
 
-  package static let servedRequests = Measure(
+  /// The metric `served-requests`.
+  public static let servedRequests = Measure(
     "served-requests", in: .share, better: .higher,
-    "The share of the requests that were due which were answered. Who waited a time-out's length for a free client was "
-      + "not."
+    "The share of scheduled requests that were answered. A request that waited a full timeout "
+      + "for an idle client counts as unanswered."
   ) { $0.wasAsked ? share($0.servedRequests) : nil }
 
-  package static let errorTime = Measure(
+  /// The metric `error-time`.
+  public static let errorTime = Measure(
     "error-time", in: .time, better: .lower,
-    "How long a client was without service (see availability), on average over clients."
+    "Time without service (see availability), averaged over clients."
   ) { measures in
     let clients = measures.places.reduce(0) { $0 + $1.clients }
     let sum = measures.places.reduce(0.0) { $0 + $1.errorSeconds * Double($1.clients) }
     return clients > 0 ? Int64((sum / Double(clients) * 1e9).rounded()) : nil
   }
 
-  package static let finalLoad = Measure(
+  /// The metric `final-load`.
+  public static let finalLoad = Measure(
     "final-load", in: .load, better: .lower, needs: .capacity,
-    "What came in the last quarter as a share of what could be served, in the region where it is largest."
+    "Offered load as a share of capacity in the last quarter of the workload, in the most "
+      + "loaded region."
   ) { measures in
     share(measures.capacity?.regions.compactMap { $0.late?.load }.max())
   }
 
-  package static let queueDepth = Measure(
+  /// The metric `queue-depth`.
+  public static let queueDepth = Measure(
     "queue-depth", in: .count, better: .lower, needs: .capacity,
-    "The longest queue before any region's replicas."
+    "The maximum length of any region's app tier queue."
   ) { measures in
     measures.capacity?.regions.map { Int64($0.longestQueue) }.max()
   }
 
-  package static let shed = Measure(
+  /// The metric `shed`.
+  public static let shed = Measure(
     "shed", in: .count, better: .lower, needs: .capacity,
-    "Requests that an app tier turned away, at once or when it was their turn."
+    "Requests that an app tier rejected, on arrival or on leaving the queue (load shedding)."
   ) { measures in
     measures.capacity?.regions.reduce(0) { $0 + Int64($1.shed + $1.expired) }
   }
 
-  package static let wasted = Measure(
+  /// The metric `wasted`.
+  public static let wasted = Measure(
     "wasted", in: .count, better: .lower, needs: .capacity,
-    "Requests that an app tier served although nobody waited for the answer any more."
+    "Requests that an app tier served after the client had stopped waiting."
   ) { measures in
     measures.capacity?.regions.reduce(0) { $0 + Int64($1.wasted) }
   }
 
-  package static let retries = Measure(
+  /// The metric `retries`.
+  public static let retries = Measure(
     "retries", in: .count, better: .lower, needs: .retries,
-    "Requests that clients sent again."
+    "Requests that clients retried."
   ) { measures in
     measures.retries.map { Int64($0.retries) }
   }
 
-  package static let failoverTime = Measure(
+  /// The metric `failover-time`.
+  public static let failoverTime = Measure(
     "failover-time", in: .time, better: .lower, needs: .routing,
-    "From the fault behind the first failover until every client that honours the records' time to live asked another "
-      + "region; not measured if the load stopped before they can have."
+    "Time from the fault that caused the first failover until every client that honours the DNS "
+      + "TTL has switched to another region. Not measured if the workload ends too early for that."
   ) { measures in
     guard let first = measures.traffic?.episodes.first(where: { $0.honouring != nil }) else {
       return nil
@@ -118,142 +137,170 @@ extension Measure {
     return first.honouring?.last?.nanoseconds ?? (first.isCutShort ? nil : .max)
   }
 
-  package static let runbookTime = Measure(
+  /// The metric `runbook-time`.
+  public static let runbookTime = Measure(
     "runbook-time", in: .time, better: .lower, needs: .runbook,
-    "From the fault that called for the runbook until its last step of the way there was verified."
+    "Time from the fault that triggered the runbook until its last failover step was verified."
   ) { measures in
     guard let runbook = measures.runbook, runbook.log.isTriggered else { return nil }
     return runbook.after(.failedOver)?.nanoseconds ?? .max
   }
 
-  package static let unverifiedSteps = Measure(
+  /// The metric `unverified-steps`.
+  public static let unverifiedSteps = Measure(
     "unverified-steps", in: .count, better: .lower, needs: .runbook,
-    "Steps of the runbook that were not verified, whatever the reason."
+    "Runbook steps that were not verified, for any reason."
   ) { measures in
     guard let runbook = measures.runbook, runbook.log.isTriggered else { return nil }
     return Int64(runbook.log.unverified)
   }
 
-  package static let recordRegressions = Measure(
+  /// The metric `record-regressions`.
+  public static let recordRegressions = Measure(
     "record-regressions", in: .count, better: .lower, needs: .recordPlans,
-    "How often an older record plan was applied over a newer one."
+    "The number of times that an older DNS plan overwrote a newer plan."
   ) { measures in
     measures.traffic.map { Int64($0.regressions) }
   }
 
-  package static let throughput = Measure(
+  /// The metric `throughput`.
+  public static let throughput = Measure(
     "throughput", in: .rate, better: .higher,
-    "Operations that succeeded in a second of simulated time."
+    "Successful operations per second of simulated time."
   ) { Int64(($0.operationsPerSecond * 1e3).rounded()) }
 
-  package static let lostAcknowledgedWrites = Measure(
+  /// The metric `lost-acknowledged-writes`.
+  public static let lostAcknowledgedWrites = Measure(
     "lost-acknowledged-writes", in: .count, better: .lower,
     "Acknowledged writes that never reached a surviving replica, were rolled back by a failover, or lost conflict "
       + "resolution to a write that was acknowledged before they were invoked. A later write to the key does not hide a loss."
   ) { $0.unknownLosses == nil ? Int64($0.lostAcknowledgedWrites) : nil }
 
-  package static let discardedWrites = Measure(
+  /// The metric `discarded-writes`.
+  public static let discardedWrites = Measure(
     "discarded-writes", in: .count, better: .lower,
     "Acknowledged writes that lost conflict resolution to a write that had not seen them, and are not lost writes. This is "
       + "the routine cost of last-writer-wins."
   ) { $0.discardedWrites.map(Int64.init) }
 
-  package static let lostUpdates = Measure(
+  /// The metric `lost-updates`.
+  public static let lostUpdates = Measure(
     "lost-updates", in: .count, better: .lower, needs: .updates,
-    "Acknowledged updates that started from the same value as another one: one of the two did not see the other."
+    "Acknowledged updates that read the same value as another update, so that one of the two "
+      + "missed the other."
   ) { measures in
     measures.lostUpdates.map { Int64($0) }
   }
 
-  package static let conflicts = Measure(
+  /// The metric `conflicts`.
+  public static let conflicts = Measure(
     "conflicts", in: .count, better: .lower,
-    "Writes that met a concurrent one which their author had not seen, of strategies that notice."
+    "Writes that conflicted with a concurrent write. Counted only by strategies that detect "
+      + "conflicts."
   ) { measures in
     measures.conflicts.map { Int64($0) }
   }
 
-  package static let refusedReads = Measure(
+  /// The metric `refused-reads`.
+  public static let refusedReads = Measure(
     "refused-reads", in: .count, better: .lower, needs: .refusedReads,
-    "Reads that were refused: what they found did not fit together, as a state and its digest."
+    "Reads that were rejected as inconsistent, such as a state file that does not match its "
+      + "digest."
   ) { Int64($0.refusedReads) }
 
-  package static let p50 = Measure(
+  /// The metric `p50`.
+  public static let p50 = Measure(
     "p50", in: .time, better: .lower,
-    "Service time, from call to answer, which half of all answered operations did not exceed."
+    "Median service time, from request to response, of all answered operations."
   ) { time($0.overall?.service.p50) }
 
-  package static let p95 = Measure(
+  /// The metric `p95`.
+  public static let p95 = Measure(
     "p95", in: .time, better: .lower,
-    "Service time, from call to answer, which 95 % of all answered operations did not exceed."
+    "The 95th percentile of service time, from request to response, of all answered operations."
   ) { time($0.overall?.service.p95) }
 
-  package static let p99 = Measure(
+  /// The metric `p99`.
+  public static let p99 = Measure(
     "p99", in: .time, better: .lower,
-    "Service time, from call to answer, which 99 % of all answered operations did not exceed."
+    "The 99th percentile of service time, from request to response, of all answered operations."
   ) { time($0.overall?.service.p99) }
 
-  package static let max = Measure(
+  /// The metric `max`.
+  public static let max = Measure(
     "max", in: .time, better: .lower,
-    "The longest service time, from call to answer."
+    "The maximum service time, from request to response."
   ) { time($0.overall?.service.max) }
 
-  package static let readP99 = Measure(
+  /// The metric `read-p99`.
+  public static let readP99 = Measure(
     "read-p99", in: .time, better: .lower,
-    "The 99th percentile of the service time of reads, including transactions without a write."
+    "The 99th percentile of the service time of reads, including read-only transactions."
   ) { time($0.reads?.service.p99) }
 
-  package static let writeP99 = Measure(
+  /// The metric `write-p99`.
+  public static let writeP99 = Measure(
     "write-p99", in: .time, better: .lower,
-    "The 99th percentile of the service time of operations that change something."
+    "The 99th percentile of the service time of writes."
   ) { time($0.writes?.service.p99) }
 
-  package static let responseP99 = Measure(
+  /// The metric `response-p99`.
+  public static let responseP99 = Measure(
     "response-p99", in: .time, better: .lower,
-    "The 99th percentile of response time: from when an operation was due to its answer, the wait for a free client "
-      + "included."
+    "The 99th percentile of response time: from an operation's scheduled start to its response, "
+      + "including the wait for an idle client."
   ) { time($0.overall?.response.p99) }
 
-  package static let steadyP50 = Measure(
+  /// The metric `steady-p50`.
+  public static let steadyP50 = Measure(
     "steady-p50", in: .time, better: .lower,
     "The median service time before the first fault."
   ) { time($0.steady?.latency?.service.p50) }
 
-  package static let steadyP99 = Measure(
+  /// The metric `steady-p99`.
+  public static let steadyP99 = Measure(
     "steady-p99", in: .time, better: .lower,
     "The 99th percentile of service time before the first fault."
   ) { time($0.steady?.latency?.service.p99) }
 
-  package static let steadyWriteP99 = Measure(
+  /// The metric `steady-write-p99`.
+  public static let steadyWriteP99 = Measure(
     "steady-write-p99", in: .time, better: .lower,
-    "The 99th percentile of the service time of what changes something, before the first fault."
+    "The 99th percentile of the service time of writes before the first fault."
   ) { time($0.steady?.writes?.service.p99) }
 
-  package static let staleness = Measure(
+  /// The metric `staleness`.
+  public static let staleness = Measure(
     "staleness", in: .time, better: .lower,
-    "The 99th percentile of how long ago what reads returned had been replaced."
+    "The 99th percentile of read staleness: the time since the returned value was overwritten."
   ) { $0.staleness.judged > 0 ? $0.staleness.age.p99 : nil }
 
-  package static let versionStaleness = Measure(
+  /// The metric `version-staleness`.
+  public static let versionStaleness = Measure(
     "version-staleness", in: .count, better: .lower,
-    "The 99th percentile of how many newer writes reads missed."
+    "The 99th percentile of the number of newer writes that a read missed."
   ) { $0.staleness.judged > 0 ? $0.staleness.lag.p99 : nil }
 
-  package static let staleReads = Measure(
+  /// The metric `stale-reads`.
+  public static let staleReads = Measure(
     "stale-reads", in: .share, better: .lower,
-    "The share of reads that returned what had been replaced."
+    "The share of reads that returned an overwritten value."
   ) {
     $0.staleness.judged > 0
       ? share(Double($0.staleness.stale) / Double($0.staleness.judged)) : nil
   }
 
-  package static let cost = Measure(
+  /// The metric `cost`.
+  public static let cost = Measure(
     "cost", in: .money, better: .lower, needs: .cost,
-    "Dollars a month: what was used before the first fault, for 730 hours, at the prices that the bill names."
+    "Dollars per month: usage before the first fault, extrapolated to 730 hours, at the prices "
+      + "listed in the bill."
   ) { money($0.bill?.monthly) }
 
-  package static let costPerMillion = Measure(
+  /// The metric `cost-per-million`.
+  public static let costPerMillion = Measure(
     "cost-per-million", in: .money, better: .lower, needs: .cost,
-    "Dollars for a million acknowledged operations (see cost)."
+    "Dollars per million acknowledged operations (see cost)."
   ) { money($0.bill?.perMillionOperations) }
 
   private static func time(_ milliseconds: Double?) -> Int64? {

@@ -33,19 +33,19 @@ package struct Axis: Sendable, Hashable {
       let (low, high) = (String(rest[..<dots.lowerBound]), String(rest[dots.upperBound...]))
       guard let range = Span(low, high), count > 1 else {
         throw Objection(
-          description: "'\(text)': a range needs two numbers of one unit, such as 10ms..2s")
+          description: "'\(text)': a range needs two numbers with the same unit, such as 10ms..2s")
       }
       if !isLinear, range.low <= 0 || range.high <= 0 {
         throw Objection(
           description:
-            "'\(text)': a range from or to 0 needs --linear: no number times 0 is another")
+            "'\(text)': a geometric range needs positive ends. Add --linear")
       }
       values = range.values(count, isLinear: isLinear)
     } else {
       values = Self.listed(rest)
     }
     if values.count < 2 {
-      throw Objection(description: "'\(text)': a curve needs two values or more")
+      throw Objection(description: "'\(text)': a curve needs at least two values")
     }
   }
 

@@ -9,18 +9,35 @@ import ScenarioFile
 import Simulation
 
 /// A design under comparison.
-package struct Candidate: Sendable {
-  package let name: String
-  package let scenario: Scenario
+public struct Candidate: Sendable {
+  /// The design's name in reports.
+  public let name: String
+  /// The design with its workload and faults.
+  public let scenario: Scenario
   /// The words that tell `splitbrain run` to run it, after the scenario's file.
   package let words: [String]
   /// By seed, in order.
   package var samples: [Sample] = []
 
-  package init(_ scenario: Scenario, name: String? = nil, words: [String] = []) {
+  /// Creates a design, by default named after its variant or strategy.
+  public init(_ scenario: Scenario, name: String? = nil) {
+    self.init(scenario, name: name, words: [])
+  }
+
+  package init(_ scenario: Scenario, name: String? = nil, words: [String]) {
     self.scenario = scenario
     self.name = name ?? scenario.variant ?? scenario.strategy.name
     self.words = words
+  }
+
+  /// A metric over the seeds, in its `Measure.Unit`.
+  public subscript(measure: Measure) -> Spread { spread(measure) }
+
+  /// The worst verdict on a guarantee or an invariant over the seeds; unknown if it was not checked.
+  public func verdict(on name: String) -> Validity {
+    let score = score(name)
+    if score.violated > 0 { return .violated }
+    return score.holds > 0 && score.holds == samples.count ? .holds : .unknown
   }
 
   /// A figure over the seeds.
@@ -66,12 +83,14 @@ package struct Score: Sendable, Hashable {
   package var judged: Int { holds + violated }
 }
 
-/// Candidates with their runs.
-package struct Comparison: Sendable {
+/// Designs with their runs on the same seeds.
+public struct Comparison: Sendable {
   /// The scenario's name.
-  package let name: String
-  package private(set) var candidates: [Candidate]
-  package let seeds: [UInt64]
+  public let name: String
+  /// The designs, in the order in which they were given.
+  public private(set) var candidates: [Candidate]
+  /// The seeds with which each design runs.
+  public let seeds: [UInt64]
   /// The figures of the candidates' catalog.
   package var measures: [Measure] { candidates.first?.scenario.catalog.figures ?? [] }
   /// Bugs of ours, and slips of strategies, that showed up: the table must not be believed.

@@ -8,21 +8,22 @@ import Checking
 import ScenarioFile
 
 /// A candidate's standing on one requirement.
-package struct Finding: Sendable, Hashable {
-  package let requirement: Requirement
-  /// Holds: kept with every seed. Violated: broken with some. Unknown: not measured with some.
-  package let verdict: Validity
+public struct Finding: Sendable, Hashable {
+  /// The requirement.
+  public let requirement: Requirement
+  /// Holds if it was met with every seed, violated if it was missed with any, and otherwise unknown.
+  public let verdict: Validity
   /// The first seed that broke it, or left it unknown; nil if it holds or there are no runs.
-  package let seed: UInt64?
+  public let seed: UInt64?
   /// Why it is unknown.
-  package let obstacle: String?
+  public let obstacle: String?
   /// Runs that kept it.
   package let kept: Int
-  /// Of a figure: its value in the run in which it was worst; nil if it was never measured.
-  package let worst: Double?
+  /// The metric's worst value over the seeds; nil if it was not measured.
+  public let worst: Double?
 
-  /// Of a figure: how much better than the limit it was at its worst, as a share of the limit; nil of a limit of zero.
-  package var margin: Double? {
+  /// The distance from the worst value to the limit, as a share of the limit; nil if the limit is zero.
+  public var margin: Double? {
     guard case .figure(let measure, let limit) = requirement.subject, let worst, limit != 0 else {
       return nil
     }
@@ -51,18 +52,20 @@ package struct Finding: Sendable, Hashable {
   }
 }
 
-/// Candidates judged by requirements.
-package struct Decision: Sendable {
+/// Designs checked against their requirements.
+public struct Decision: Sendable {
   /// A candidate with its findings.
-  package struct Entry: Sendable {
-    package let candidate: Candidate
-    package let findings: [Finding]
+  public struct Entry: Sendable {
+    /// The design.
+    public let candidate: Candidate
+    /// The result of each requirement.
+    public let findings: [Finding]
 
     /// The first run that broke a promise of the design's own or an expectation of the file.
     package var broken: Sample? { candidate.samples.first { !$0.broken.isEmpty } }
 
-    /// Violated if any requirement is, or if it broke a promise of its own, else unknown if any is.
-    package var verdict: Validity {
+    /// The worst verdict of its requirements. A design that violates one of its own guarantees fails too.
+    public var verdict: Validity {
       if broken != nil { return .violated }
       let verdicts = findings.map(\.verdict)
       return verdicts.contains(.violated)
@@ -70,17 +73,17 @@ package struct Decision: Sendable {
     }
   }
 
-  /// Those that pass, best first.
-  package let ranking: [Entry]
-  /// Those that do not, in the file's order.
-  package let ruledOut: [Entry]
-  /// Those of which it cannot be said.
-  package let open: [Entry]
-  /// All, in the file's order.
-  package let entries: [Entry]
+  /// The designs that pass, ranked by cost, then by p99 latency.
+  public let ranking: [Entry]
+  /// The designs that fail.
+  public let ruledOut: [Entry]
+  /// The designs with an unknown requirement and no failed one.
+  public let open: [Entry]
+  /// All designs, in the order in which they were given.
+  public let entries: [Entry]
 
-  /// The best that passes.
-  package var winner: Candidate? { ranking.first?.candidate }
+  /// The recommended design; nil if none passes.
+  public var winner: Candidate? { ranking.first?.candidate }
 
   /// Judges candidates, each by the requirements of its scenario.
   package init(_ candidates: [Candidate]) {

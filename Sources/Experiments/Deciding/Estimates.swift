@@ -48,12 +48,12 @@ package struct Interval: Sendable, Hashable {
   }
 }
 
-/// One figure over the seeds in which it could be measured.
-package struct Spread: Sendable, Hashable {
+/// A metric over the seeds in which it could be measured.
+public struct Spread: Sendable, Hashable {
   /// In ascending order; infinite where something never happened.
-  package let values: [Double]
+  public let values: [Double]
   /// Seeds in which there was nothing to measure.
-  package let missing: Int
+  public let missing: Int
 
   package init(_ values: [Double?]) {
     self.values = values.compactMap { $0 }.sorted()
@@ -61,13 +61,14 @@ package struct Spread: Sendable, Hashable {
   }
 
   /// The value of the nearest rank: the least that a share of all do not exceed; nil of nothing.
-  package func quantile(_ share: Double) -> Double? {
+  public func quantile(_ share: Double) -> Double? {
     guard !values.isEmpty else { return nil }
     let rank = Int((share * Double(values.count)).rounded(.up))
     return values[min(max(rank, 1), values.count) - 1]
   }
 
-  package var median: Double? { quantile(0.5) }
+  /// Nil if the metric is unknown for every seed.
+  public var median: Double? { quantile(0.5) }
   /// For the median.
   package var interval: Interval? { Interval.ofMedian(values) }
 }

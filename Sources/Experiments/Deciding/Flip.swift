@@ -11,15 +11,19 @@ package struct Lever: Sendable, Hashable {
   package enum Kind: Sendable, Hashable {
     case factor, count, rate, duration
   }
+  /// The name in JSON.
   package let name: String
+  /// The name in reports.
+  package let title: String
   /// Where it is in a scenario.
   package let path: [String]
   package let kind: Kind
   /// What to multiply it by.
   package let factors: [Ratio]
 
-  private init(_ name: String, _ path: String, _ kind: Kind, _ factors: [String]) {
+  private init(_ name: String, title: String, _ path: String, _ kind: Kind, _ factors: [String]) {
     self.name = name
+    self.title = title
     self.path = path.split(separator: ".").map(String.init)
     self.kind = kind
     self.factors = factors.compactMap {
@@ -29,10 +33,12 @@ package struct Lever: Sendable, Hashable {
 
   /// What is tried. Fewer keys and more operations make more conflicts.
   package static let all = [
-    Lever("latency between regions", "network.scale", .factor, ["0.5", "2", "4"]),
-    Lever("keys", "workload.keys", .count, ["0.25", "0.0625"]),
-    Lever("rate", "workload.rate", .rate, ["2", "4"]),
-    Lever("time to live", "traffic.ttl", .duration, ["0.25", "4", "16"]),
+    Lever(
+      "latency between regions", title: "inter-region latency", "network.scale", .factor,
+      ["0.5", "2", "4"]),
+    Lever("keys", title: "number of keys", "workload.keys", .count, ["0.25", "0.0625"]),
+    Lever("rate", title: "request rate", "workload.rate", .rate, ["2", "4"]),
+    Lever("time to live", title: "DNS TTL", "traffic.ttl", .duration, ["0.25", "4", "16"]),
   ]
 
   /// The override that multiplies a scenario's value, as `--set` takes it; nil if the scenario does not say

@@ -40,23 +40,23 @@ extension Requirement {
 
   /// Why nothing can be said of a run.
   package func obstacle(_ sample: Sample) -> String {
-    if let gap = gap(in: sample) { return "that run is no evidence: \(gap)" }
+    if let gap = gap(in: sample) { return "the run is inconclusive: \(gap)" }
     switch subject {
     case .figure where Measures.isOverloaded(sample.unasked):
       return
-        "of a smaller load: \(percentText(sample.unasked)) of the requests found no free client or no answer"
+        "overloaded: \(percentText(sample.unasked)) of the requests found no free client or got no response"
     case .guarantee(let guarantee):
       return sample.verdict(on: guarantee.rawValue) == nil
-        ? "\(guarantee.rawValue) is not judged on this workload" : "the checker could not decide"
+        ? "\(guarantee.rawValue) is not tested by this workload" : "the checker could not decide"
     case .survivesRegion:
       return sample.outages.isEmpty
-        ? "no fault took a region out: add outage: REGION"
+        ? "no region failed. Add a fault with outage: REGION"
         : "no client remained outside the failed region"
     case .figure(let measure, _) where measure.isOfFaults:
       return sample.hasFaults
         ? sample.unknownReasons[measure] ?? "nothing to measure" : "the scenario has no faults"
     case .figure(let measure, _) where measure.unit == .money:
-      guard let bill = sample.bill else { return "the scenario has no cost:" }
+      guard let bill = sample.bill else { return "the scenario has no cost section" }
       return "not priced: " + bill.unpriced.map(\.name).joined(separator: ", ")
     case .figure(let measure, _): return sample.unknownReasons[measure] ?? "nothing to measure"
     }

@@ -30,7 +30,7 @@ package final class ResultsFile {
 
     init(_ variant: String, _ seed: String, _ digests: [String]) {
       let run = (variant.isEmpty ? "" : "\(variant), ") + "seed \(seed)"
-      description = "\(run): two runs gave the digests \(digests.joined(separator: " and "))"
+      description = "\(run): two runs have different digests, \(digests.joined(separator: " and "))"
     }
   }
 
@@ -55,12 +55,12 @@ package final class ResultsFile {
   package init(path: String) throws {
     self.path = path
     guard FileManager.default.fileExists(atPath: path) else {
-      throw Unfit(description: "there is no such file")
+      throw Unfit(description: "no such file")
     }
     connection = try ResultsFile.open(path)
     let tool = try? connection.rows("SELECT tool FROM sweep").first?[0]
     guard let tool else {
-      throw Unfit(description: "it is no file of results, as splitbrain sweep writes them")
+      throw Unfit(description: "this is not a results file from splitbrain sweep")
     }
     let version = Int(try connection.rows("PRAGMA user_version")[0][0]) ?? 0
     guard version <= ResultsSchema.version else {
@@ -76,7 +76,8 @@ package final class ResultsFile {
     guard let row = rows?.first, let designs, let plan = SweepPlan(row, designs),
       try ResultsMigration(connection).prepareForReading()
     else {
-      throw Unfit(description: "it was written by version \(tool), whose tables are others")
+      throw Unfit(
+        description: "this file was written by splitbrain \(tool), which uses different tables")
     }
     self.plan = plan
   }

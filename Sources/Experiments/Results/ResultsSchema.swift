@@ -13,42 +13,42 @@ package enum ResultsSchema {
   package static let text = """
     PRAGMA user_version = \(version);        -- the format version
 
-    -- What was swept: one row.
+    -- The sweep's parameters, in one row.
     CREATE TABLE sweep (
       scenario TEXT NOT NULL, file TEXT NOT NULL,
       text TEXT NOT NULL,           -- the whole scenario file
-      settings TEXT NOT NULL,       -- of --set, a line each
-      search TEXT NOT NULL,         -- plain; swarm or guided: each seed draws a variation of it
+      settings TEXT NOT NULL,       -- the --set arguments, one per line
+      search TEXT NOT NULL,         -- plain, swarm or guided (the last two vary the scenario per seed)
       tool TEXT NOT NULL,           -- the build that ran the sweep, as --version prints it
-      sample TEXT NOT NULL,         -- the digest of one run of each variant, a line each (version 0: first variant only)
+      sample TEXT NOT NULL,         -- the digest of one run of each variant, one per line (version 0: first variant only)
       first_seed INTEGER NOT NULL, seeds INTEGER NOT NULL);
 
-    -- The scenario's variants, in its order; one without a name if it has none.
+    -- The scenario's variants, in order. A scenario without variants has one with an empty name.
     CREATE TABLE designs (
       variant TEXT NOT NULL PRIMARY KEY, strategy TEXT NOT NULL, workload TEXT NOT NULL,
-      marks TEXT NOT NULL);         -- what its strategy says must happen in some run, a line each
+      marks TEXT NOT NULL);         -- the strategy's coverage marks, one per line
 
-    -- Every run, with its figures as `splitbrain explain NAME` defines them, in seconds, shares and dollars: NULL where there
-    -- was nothing to measure, Inf for what never came.
+    -- Every run, with its metrics as `splitbrain explain NAME` defines them, in seconds, ratios and dollars.
+    -- NULL means no data. Inf means never, as in a run that did not recover.
     CREATE TABLE runs (
       variant TEXT NOT NULL, seed INTEGER NOT NULL,
-      run_seed INTEGER NOT NULL,    -- what --seed takes: with --guided that of the run from which it goes on
+      run_seed INTEGER NOT NULL,    -- the value for --seed (with --guided, the seed of the parent run)
       digest TEXT NOT NULL,
-      outcome TEXT NOT NULL,        -- holds: all as promised and expected; violated; unknown
+      outcome TEXT NOT NULL,        -- holds (as promised and expected), violated or unknown
       operations INTEGER NOT NULL,
-      complaints TEXT NOT NULL,     -- bugs of splitbrain's or of the strategy's code
-      drawn TEXT NOT NULL,          -- what --swarm changed for this seed, as --set has it, a line each
-      unjudged TEXT NOT NULL,       -- promises on which the workload says nothing
-      overloaded INTEGER NOT NULL,  -- 1: so much was not asked, or not answered, that figures are of the rest
+      complaints TEXT NOT NULL,     -- bugs in splitbrain or in the strategy's code
+      drawn TEXT NOT NULL,          -- the --set arguments that --swarm drew for this seed, one per line
+      unjudged TEXT NOT NULL,       -- promised guarantees that the workload does not test
+      overloaded INTEGER NOT NULL,  -- 1 if the metrics exclude many unsent or unanswered requests
     \(Measure.standard.map { "  \(column($0)) REAL" }.joined(separator: ",\n")),
       PRIMARY KEY (variant, seed)) WITHOUT ROWID;
 
-    -- The figures that a tool of one's own has added to its catalog, where there was something to measure.
+    -- Custom metrics from an extended catalog. A metric without data has no row.
     CREATE TABLE figures (
       variant TEXT NOT NULL, seed INTEGER NOT NULL, name TEXT NOT NULL, value REAL NOT NULL,
       PRIMARY KEY (variant, seed, name)) WITHOUT ROWID;
 
-    -- How each check of a run came out.
+    -- The result of each check in each run.
     CREATE TABLE checks (
       variant TEXT NOT NULL, seed INTEGER NOT NULL, number INTEGER NOT NULL,
       name TEXT NOT NULL,
@@ -57,18 +57,18 @@ package enum ResultsSchema {
       expectation TEXT NOT NULL,
       verdict TEXT NOT NULL,        -- holds, violated or unknown
       outcome TEXT NOT NULL,        -- holds: as promised or expected
-      anomaly TEXT,                 -- the first one's name
+      anomaly TEXT,                 -- the name of the first anomaly
       cause TEXT,                   -- kinds of faults between its first and last operation
-      explanation TEXT,             -- NULL if all is well
+      explanation TEXT,             -- NULL if the check passed
       PRIMARY KEY (variant, seed, number)) WITHOUT ROWID;
 
-    -- What --guided has learnt from each run in which the strategy's assumptions held.
+    -- The coverage that --guided recorded for each run in which the strategy's assumptions held.
     CREATE TABLE coverage (
       variant TEXT NOT NULL, seed INTEGER NOT NULL,
-      features TEXT NOT NULL,       -- the run's events; then of each feature a hash, its millisecond and two regions
+      features TEXT NOT NULL,       -- the event count, then each feature's hash, time in ms and two regions
       PRIMARY KEY (variant, seed));
 
-    -- What happened when, in seconds from the first operation.
+    -- The events of each run, in seconds from the first operation.
     CREATE TABLE events (
       variant TEXT NOT NULL, seed INTEGER NOT NULL, number INTEGER NOT NULL,
       at REAL NOT NULL, until REAL NOT NULL,

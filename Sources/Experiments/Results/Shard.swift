@@ -27,11 +27,12 @@ package struct Shard: Sendable, Hashable, CustomStringConvertible {
     let parts = text.split(separator: "/", omittingEmptySubsequences: false)
     let count = parts.count == 2 ? Int(parts[1]) : nil
     guard parts.count == (text == "auto" ? 1 : 2), text == "auto" || (count ?? 0) > 0 else {
-      throw Problem(description: "a shard is 3/8, auto, or auto/8; not \(text)")
+      throw Problem(description: "expected a shard such as 3/8, auto or auto/8, found \(text)")
     }
     if parts[0] != "auto" {
       guard let index = Int(parts[0]), let count, (1...count).contains(index) else {
-        throw Problem(description: "shards count from 1/\(count ?? 1); there is no \(text)")
+        throw Problem(
+          description: "shard \(text) does not exist. Shards are numbered from 1 to \(count ?? 1)")
       }
       self.init(index: index, count: count)
       return
@@ -42,7 +43,8 @@ package struct Shard: Sendable, Hashable, CustomStringConvertible {
       return
     }
     let names = Engine.all.map(\.name).joined(separator: ", ")
-    throw Problem(description: "--shard \(text): no variable of \(names) says which one this is")
+    throw Problem(
+      description: "--shard \(text): found no task index in the environment variables of \(names)")
   }
 
   /// Which seeds of a range are in this part.
@@ -73,14 +75,15 @@ private struct Engine {
     let told = self.count.flatMap { environment[$0] }.flatMap(Int.init)
     guard let total = count ?? told else {
       throw Shard.Problem(
-        description: "\(name) does not say how many tasks there are: pass --shard auto/8")
+        description: "\(name) does not report the number of tasks. Pass --shard auto/8")
     }
     // Some tasks of an array run again are fewer than the array had, and would have other seeds.
     let place = number - first + 1
     guard (1...total).contains(place) else {
       throw Shard.Problem(
-        description: "\(index) is \(number), of \(total) tasks that count from \(first): "
-          + "pass --shard auto/N with the N that all of them are")
+        description:
+          "\(index) is \(number), which is out of range for \(total) tasks numbered from \(first). "
+          + "Pass --shard auto/N, where N is the total number of tasks")
     }
     return try Shard("\(place)/\(total)", [:])
   }

@@ -122,19 +122,25 @@ package struct SweepPlan: Sendable, Equatable {
     func told(_ settings: String) -> String {
       settings.isEmpty ? "no --set" : "--set " + settings.replacing("\n", with: " --set ")
     }
-    if other.scenario != scenario { return "it is of another scenario: \(other.scenario)" }
-    if other.text != text { return "its scenario file was another then" }
+    if other.scenario != scenario {
+      return "this file is for a different scenario: \(other.scenario)"
+    }
+    if other.text != text { return "the scenario file has changed since this file was written" }
     if other.settings != settings {
-      return "it is with \(told(other.settings)), not \(told(settings))"
+      return "this file was written with \(told(other.settings)), not \(told(settings))"
     }
     if other.search != search {
-      return other.isSwarm ? "it is of --\(other.search)" : "it is not of --\(search)"
+      return other.isSwarm
+        ? "this file was written with --\(other.search)"
+        : "this file was written without --\(search)"
     }
     if search == .guided, other.firstSeed != firstSeed {
       return
-        "it is guided from seed \(other.firstSeed) on, not from \(firstSeed): that is another search"
+        "this file has a guided search that starts at seed \(other.firstSeed), not \(firstSeed)"
     }
-    if other.designs.map(\.variant) != designs.map(\.variant) { return "it is of other variants" }
+    if other.designs.map(\.variant) != designs.map(\.variant) {
+      return "this file has different variants"
+    }
     if other.tool != tool { return buildMismatch(other.tool, tool) }
     if other.sample != sample || other.designs != designs {
       return buildMismatch(other.build(comparedWith: self), build(comparedWith: other))
@@ -142,7 +148,7 @@ package struct SweepPlan: Sendable, Equatable {
     let ends = (last, other.last)
     guard firstSeed > ends.1 + 1 || other.firstSeed > ends.0 + 1 else { return nil }
     return
-      "its seeds are \(other.firstSeed) to \(ends.1): with \(firstSeed) to \(ends.0) there would be a gap"
+      "this file has seeds \(other.firstSeed) to \(ends.1). Adding \(firstSeed) to \(ends.0) would leave a gap"
   }
 
   /// Names this plan's build by the first sample digest that differs from another build of the same version.

@@ -93,7 +93,7 @@ package struct Explorer: Sendable {
     if let check {
       guard let guarantee = known.first(where: { $0.rawValue == check }) else {
         let name = unknownName(
-          check, "guarantee that can be judged here", among: known.map(\.rawValue))
+          check, "guarantee that this search can check", among: known.map(\.rawValue))
         throw Refusal(description: name)
       }
       judged = [guarantee]
@@ -115,14 +115,19 @@ package struct Explorer: Sendable {
     if bounds.readsAtRest, bounds.clients + served.count > Conversation.mostClients {
       throw Refusal(
         description:
-          "there may be \(Conversation.mostClients) clients, and each region has one who reads at the end"
+          "too many clients: the limit is \(Conversation.mostClients), including one per region for the final reads"
       )
     }
     guard judges.isEmpty else { return }
-    let names = known.isEmpty ? "nothing" : known.map(\.rawValue).joined(separator: ", ")
+    let names = known.map(\.rawValue).joined(separator: ", ")
+    let advice = [
+      bounds.readsAtRest || atRest.isEmpty ? nil : " Use --walks N.",
+      known.isEmpty ? nil : " --check accepts \(names).",
+    ]
     throw Refusal(
       description:
-        "nothing that the strategy promises can be judged after every answer of this workload; --check takes \(names)"
+        "this search cannot check any of the strategy's guarantees on this workload."
+        + advice.compactMap { $0 }.joined()
     )
   }
 
@@ -161,7 +166,7 @@ package struct Explorer: Sendable {
     guard programs.isEmpty else { return programs }
     throw Refusal(
       description:
-        "no program of \(bounds.operations) operations both changes and reads something in this workload"
+        "no program of \(bounds.operations) operations both writes and reads in this workload"
     )
   }
 
@@ -186,8 +191,8 @@ package struct Explorer: Sendable {
     guard !intent.procedure.isOneRequest else { return }
     throw Refusal(
       description:
-        "this strategy's clients need several requests for one operation of workload "
-        + "\(scenario.workload.name); explore knows single ones")
+        "this strategy needs several requests per operation of workload "
+        + "\(scenario.workload.name), but explore supports only one")
   }
 
   /// A witness serves nobody.

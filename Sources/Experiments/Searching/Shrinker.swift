@@ -196,7 +196,7 @@ extension Shrinker.Small {
     var rows = Array(turns.indices)
     let lines = zip(script, entries).map { turn, entry in
       let row = rows.firstIndex { turns[$0] == turn }.map { rows.remove(at: $0) }
-      let what = row.map(history.label(of:)) ?? "never begun"
+      let what = row.map(history.label(of:)) ?? "never started"
       return "  - \(entry.flow)  # \(what.prefix { !$0.isNewline })\n"
     }
     return tree.without(["script"]).document + "script:\n" + lines.joined()

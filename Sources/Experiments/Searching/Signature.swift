@@ -24,7 +24,7 @@ extension Run {
   func signature(of check: String?) throws(UnknownCheck) -> Signature? {
     let names = checks.filter { $0.subject == .guarantee }.map(\.name)
     if let check, !names.contains(check) {
-      throw UnknownCheck(description: unknownName(check, "check of this run", among: names))
+      throw UnknownCheck(description: unknownName(check, "check in this run", among: names))
     }
     return signatures.first { check == nil || $0.check == check }
   }

@@ -1,0 +1,96 @@
+// The metrics of one run over time. They are computed only for reports that draw them.
+
+import Histories
+import Recordings
+import ScenarioFile
+import Simulation
+
+/// Time series of a run, with one value for each interval of `grid`.
+package struct RunSeries: Sendable {
+  package let scenario: Scenario
+  package let grid: TimeGrid
+  /// Successful operations, by the time of the response.
+  package let successes: [Int]
+  /// Failed operations, by the time of the request. A failed condition is not an error.
+  package let errors: [Int]
+  /// Operations with an unknown outcome, by the time of the request.
+  package let timeouts: [Int]
+  /// From 0 to 1, as the `availability` metric defines it.
+  package let availability: [Double]
+  /// See `LatencySeries`.
+  package let readP99: [Duration?]
+  package let writeP99: [Duration?]
+  /// See `ReplicationLag`.
+  package let replicationLag: [Duration?]
+  /// Lost writes, by the time of the acknowledgement. Nil if the number of lost writes is unknown.
+  package let lostWrites: [Int]?
+  /// For each region, the number of clients whose latest request went there, at the end of each interval.
+  package let clients: [[Int]]
+  package let faults: FaultEffects
+
+  /// - Parameters:
+  ///   - measures: The metrics of the same run.
+  ///   - step: The length of an interval.
+  package init(
+    _ recording: Recording, of scenario: Scenario, _ measures: Measures, step: Duration
+  ) {
+    let (record, history) = (recording.clients, recording.clients.history)
+    let grid = TimeGrid(recording.load, step: step)
+    let end = recording.load.upperBound
+    let rows = (0..<history.count).filter {
+      !history.finals[$0] && grid.load.contains(history.calls[$0])
+    }
+    (self.scenario, self.grid) = (scenario, grid)
+
+    let succeeded = rows.filter { history.completions[$0] == .ok }
+    successes = grid.counts(succeeded.map { history.returns[$0] }.filter { $0 <= end.nanoseconds })
+    let unserved = rows.filter { !record.isServed($0) }
+    errors = grid.counts(
+      unserved.filter { history.completions[$0] == .fail }.map { history.calls[$0] })
+    timeouts = grid.counts(
+      rows.filter { history.completions[$0] == .info }.map { history.calls[$0] })
+    lostWrites =
+      measures.unknownLosses == nil
+      ? grid.counts(measures.losses.map { history.returns[$0.row] }) : nil
+
+    let router = scenario.traffic?.clientsMove == true ? recording.router : nil
+    let paths = router.map { ClientPaths($0, until: end) }
+    let windows = recording.faultTimes.map(\.window)
+    let service = ServiceTime(
+      record, rows: rows, within: grid.load, LoadEnd(record, rows, faults: windows, until: end),
+      ServiceTime.Setting(
+        homes: record.homes, paths, windows, recording.downtimes,
+        timeout: scenario.workload.load.timeout))
+    availability = (0..<grid.count).map { service.availability(within: grid.range(of: $0)) }
+    clients = Self.clients(record, rows: rows, paths, grid, regions: scenario.topology.count)
+
+    let latency = LatencySeries(record, rows: rows, of: scenario, grid)
+    (readP99, writeP99) = (latency.reads, latency.writes)
+    replicationLag = ReplicationLag(recording, regions: scenario.topology.count, grid).largest
+    faults = FaultEffects(recording, of: scenario)
+  }
+
+  /// Before its first request, a client counts for the region of that request.
+  private static func clients(
+    _ record: ClientRecord, rows: [Int], _ paths: ClientPaths?, _ grid: TimeGrid, regions: Int
+  ) -> [[Int]] {
+    let history = record.history
+    var counts = Array(repeating: [Int](repeating: 0, count: grid.count), count: regions)
+    for (client, own) in Dictionary(grouping: rows, by: { Int(record.askers[$0]) })
+    where client < record.homes.count {
+      for index in 0..<grid.count {
+        let end = grid.range(of: index).upperBound
+        if let paths {
+          guard let region = paths.region(of: client, at: Instant(nanoseconds: end)) else {
+            continue
+          }
+          counts[region.index][index] += 1
+        } else {
+          let latest = own[max(0, own.partition { history.calls[$0] >= end } - 1)]
+          counts[Int(history.regions[latest])][index] += 1
+        }
+      }
+    }
+    return counts
+  }
+}
