@@ -29,16 +29,26 @@ from selenium.webdriver.common.keys import Keys
 AXE = (pathlib.Path(axe_playwright_python.__file__).parent / "axe.min.js").read_text()
 QUICKSTART = "scenarios/quickstart.yaml"
 GUIDE = "scenarios/guides/ack-modes.yaml"
-# What makes each page; FILE is where it goes, HISTORY a file of operations.
+# The command that writes each page. FILE is the page, and the other capitalized words are input files.
 PAGES = {
     "run": ["run", QUICKSTART, "--html", "FILE"],
+    "cost": ["run", "scenarios/architectures/aws.yaml", "--html", "FILE"],
     "seeds": ["run", QUICKSTART, "--seeds", "12", "--html", "FILE"],
     "record": ["run", QUICKSTART, "--seeds", "3", "--evidence", "FILE"],
     "compare": ["compare", GUIDE, "--seeds", "6", "--html", "FILE"],
     "curve": ["curve", GUIDE, "--vary", "network.scale=1..4", "--points", "3", "--seeds", "1", "--html", "FILE"],
-    "decide": ["decide", GUIDE, "--set", "requirements.availability=99%", "--seeds", "2", "--flip-seeds", "0", "--html", "FILE"],
+    "decide": ["decide", "TEMPLATE", "--seeds", "2", "--flip-seeds", "1", "--html", "FILE"],
+    "results": ["results", "RESULTS", "--html", "FILE"],
     "check": ["check", "HISTORY", "--html", "FILE"],
 }
+SLIDER = """
+name: slider
+regions: [a, b, c]
+strategy: {kind: async-primary, failover: automatic, fencing: false}
+workload: {clients-per-region: 2, rate: 20/s}
+duration: 25s
+faults: [{at: 5s, for: 10s, isolate: primary}, {at: 18s, for: 2s, crash: c}]
+"""
 failures = []
 
 
@@ -68,9 +78,9 @@ def write_history(path, count):
             out.write(json.dumps(line) + "\n")
 
 
-def make(tool, name, words, folder, history):
+def make(tool, name, words, folder, inputs):
     page = folder / f"{name}.html"
-    command = [str(page) if w == "FILE" else str(history) if w == "HISTORY" else w for w in words]
+    command = [str({**inputs, "FILE": page}.get(word, word)) for word in words]
     result = subprocess.run([tool, *command], capture_output=True, text=True)
     expect(page.exists(), f"{name}: the page is written (status {result.returncode}) {result.stderr[:200]}")
     return page
@@ -88,9 +98,13 @@ def barriers(driver):
             if v["impact"] in ("serious", "critical")]
 
 
-def look(driver, name, page, folder):
-    driver.get(page.as_uri())
+def look(driver, name, address, folder):
+    driver.get(address)
     expect(errors(driver) == [], f"{name}: no errors {errors(driver)}")
+    bare = driver.execute_script(
+        "return [...document.querySelectorAll('svg.plot, svg.map, canvas')]"
+        ".filter(chart => !chart.closest('figure')?.querySelector('figcaption')?.textContent).length")
+    expect(bare == 0, f"{name}: every chart is a figure with a caption ({bare} are not)")
     for scheme in ["light", "dark"]:
         driver.execute_cdp_cmd("Emulation.setEmulatedMedia",
                                {"features": [{"name": "prefers-color-scheme", "value": scheme}]})
@@ -112,7 +126,7 @@ def look(driver, name, page, folder):
 def reach(driver, name):
     """Every button, link and chart comes up as one tabs through the page."""
     wanted = driver.execute_script("""
-        const all = [...document.querySelectorAll('a[href], button, summary, canvas, [tabindex="0"]')];
+        const all = [...document.querySelectorAll('a[href], button, input, summary, canvas, [tabindex="0"]')];
         all.forEach((element, place) => element.dataset.place = place);
         return all.filter(element => element.checkVisibility()).length""")
     seen = set()
@@ -145,21 +159,65 @@ def zoom(driver, page):
     expect(any(" key " in text for text in told), f"run: operations are told {sorted(told)[:3]}")
 
 
+def slide(driver, tool, folder):
+    """The slider of the run page shows the partition and the primaries that the JSON report records."""
+    scenario = folder / "slider.yaml"
+    scenario.write_text(SLIDER)
+    page = folder / "slider.html"
+    result = subprocess.run([tool, "run", str(scenario), "--html", str(page), "--format", "json"],
+                            capture_output=True, text=True)
+    roles = json.loads(result.stdout.splitlines()[0])["roles"]
+    driver.get(page.as_uri())
+    slider = driver.find_element(By.CSS_SELECTOR, ".slider input")
+
+    def shown(selector):
+        return driver.execute_script(
+            "return [...document.querySelectorAll(arguments[0])].filter(e => !e.closest('[hidden]')).length", selector)
+
+    def now():
+        return float(slider.get_attribute("value"))
+
+    for seconds in [1, 6, 12, 19, 23]:
+        driver.execute_script("arguments[0].value = arguments[1]; arguments[0].dispatchEvent(new Event('input'))",
+                              slider, seconds)
+        primaries = sum({role["region"]: role["isPrimary"] for role in roles if role["at"] <= seconds}.values())
+        expected = [2 if 5 <= seconds < 15 else 0, primaries, 1 if 18 <= seconds < 20 else 0]
+        found = [shown(".map .partitioned"), shown(".map rect.primary"), shown(".map rect.down")]
+        expect(found == expected, f"slider at {seconds} s: partitioned links, primaries, down regions {found}")
+    slider.send_keys(Keys.HOME)
+    expect(now() == 0 and shown(".states li") == 0, "slider: Home goes to the start")
+    driver.find_element(By.CSS_SELECTOR, "[data-step='1']").click()
+    expect(now() == 5 and shown(".map .partitioned") == 2, "slider: the next event is the partition")
+    play = driver.find_element(By.CSS_SELECTOR, "[data-play]")
+    play.click()
+    wait(lambda: now() > 5)
+    play.click()
+    paused = now()
+    time.sleep(0.3)
+    expect(paused > 5 and now() == paused, "slider: plays and pauses")
+    expect(errors(driver) == [], "slider: no errors")
+
+
 def browse(driver, tool, folder):
     """`serve` shows the runs of a folder, those that come later too, and two of them side by side."""
     results = folder / "results"
     shutil.rmtree(results, ignore_errors=True)
-    subprocess.run([tool, "run", QUICKSTART, "--seeds", "3", "--out", str(results)], capture_output=True)
+    scenario = folder / "served.yaml"
+    scenario.write_text(SLIDER + "variants: [{name: first}, {name: second}]\n")
+    subprocess.run([tool, "run", str(scenario), "--seed", "9", "--seeds", "3", "--out", str(results)], capture_output=True)
     server = subprocess.Popen([tool, "serve", str(results), "--port", "0"], stdout=subprocess.PIPE, text=True)
     try:
         driver.get(server.stdout.readline().split()[0])
         rows = lambda: len(driver.find_elements(By.CSS_SELECTOR, "#rows tr"))
+        seeds = lambda: [int(cell.text) for cell in driver.find_elements(By.CSS_SELECTOR, "#rows td:nth-child(5)")]
         wait(lambda: rows() == 6)
-        expect(rows() == 6, f"serve: a line a run ({rows()})")
-        subprocess.run([tool, "run", QUICKSTART, "--seed", "50", "--out", str(results)], capture_output=True)
+        expect(seeds() == [9, 10, 11] * 2, f"serve: one row per run, with seeds in numeric order {seeds()}")
+        subprocess.run([tool, "run", str(scenario), "--seed", "50", "--set", "expect.availability=< 1%",
+                        "--out", str(results)], capture_output=True)
         wait(lambda: rows() == 8)
-        expect(rows() == 8, f"serve: new runs appear ({rows()})")
-        driver.find_element(By.ID, "search").send_keys("fencing")
+        expect(seeds()[:3] == [50, 50, 9], f"serve: new runs appear, failures first {seeds()}")
+        driver.save_screenshot(str(folder / "serve.png"))
+        driver.find_element(By.ID, "search").send_keys("second")
         expect(rows() == 4, f"serve: search finds a design ({rows()})")
         for place in [0, 1]:
             driver.find_elements(By.CSS_SELECTOR, "#rows input")[place].click()
@@ -169,7 +227,9 @@ def browse(driver, tool, folder):
         found = barriers(driver)
         expect(found == [], f"serve: nothing keeps people out {found}")
         expect(errors(driver) == [], f"serve: no errors {errors(driver)}")
-        driver.save_screenshot(str(folder / "serve.png"))
+        link = driver.find_element(By.CSS_SELECTOR, "#rows a").get_attribute("href")
+        look(driver, "serve-run", link, folder)
+        expect("seed 50" in driver.title and driver.find_elements(By.TAG_NAME, "canvas"), "serve: a run has a page")
     finally:
         driver.get("about:blank")
         server.send_signal(signal.SIGINT)
@@ -255,15 +315,21 @@ def main():
     tool = str(pathlib.Path(sys.argv[1]).resolve())
     folder = pathlib.Path(sys.argv[2] if len(sys.argv) > 2 else tempfile.mkdtemp()).resolve()
     folder.mkdir(parents=True, exist_ok=True)
-    history = folder / "history.jsonl"
-    write_history(history, 600)
+    inputs = {"HISTORY": folder / "history.jsonl", "TEMPLATE": folder / "shop.yaml", "RESULTS": folder / "results.db"}
+    for path in inputs.values():
+        path.unlink(missing_ok=True)
+    write_history(inputs["HISTORY"], 600)
+    for words in [["init", "--template", "decision", inputs["TEMPLATE"]],
+                  ["sweep", QUICKSTART, "--seeds", "12", "--store", "memory", "--out", inputs["RESULTS"]]]:
+        subprocess.run([tool, *words], capture_output=True, check=True)
     driver = browser()
     try:
         driver.get("data:text/html,<button></button>")
         expect(barriers(driver), "a button without a name would be found")
         for name, words in PAGES.items():
-            look(driver, name, make(tool, name, words, folder, history), folder)
+            look(driver, name, make(tool, name, words, folder, inputs).as_uri(), folder)
         zoom(driver, folder / "run.html")
+        slide(driver, tool, folder)
         browse(driver, tool, folder)
         trace(driver, tool, folder)
         for count in [100_000, 1_000_000]:

@@ -50,16 +50,80 @@ import Testing
     }
   }
 
+  private func page(_ yaml: String) throws -> String {
+    let runs = try Scenario.load(Array(yaml.utf8), file: "t.yaml").map {
+      (run: try Runner.run($0, seed: 1, .forSearching).run, scenario: $0)
+    }
+    return HTMLReport(replay: "splitbrain run t.yaml")
+      .text(runs.map { ($0.run, nil) }, series: try HTMLReport.series(of: runs))
+  }
+
+  @Test func hostileNamesStayText() throws {
+    let page = try page(
+      """
+      name: '<img src=x>'
+      regions: [a, b]
+      strategy: {kind: async-primary}
+      workload: {keys: 3, clients-per-region: 2, think: 50ms}
+      duration: 3s
+      faults: [{at: 1s, for: 1s, isolate: a}]
+      cost: {provider: aws, compute: {price: 1, source: '<img src=y>', instances: {a: 1}}}
+      variants: [{name: '"><img src=z>'}, {name: '</script><!--'}]
+      """)
+    #expect(!page.contains("<img") && !page.contains("<!--"))
+    for name in ["x", "y", "z"] { #expect(page.contains("&lt;img src=\(name)&gt;")) }
+    #expect(page.ranges(of: "</script>").count == page.ranges(of: "<script").count)
+  }
+
+  @Test func everyChartHasACaptionUnitsAndLabelledFaults() throws {
+    let page = try page(
+      """
+      name: charts
+      regions: [a, b]
+      strategy: {kind: async-primary}
+      workload: {keys: 3, clients-per-region: 2, think: 50ms}
+      duration: 4s
+      faults: [{at: 1s, for: 1s, isolate: a}, {at: 2s, for: 1s, clock-step: b, by: -300ms}]
+      """)
+    let charts = page.split(separator: "<figure>").filter { $0.contains("<svg class=\"plot") }
+    let captions = [
+      "Throughput", "Errors and timeouts", "Availability", "Lost writes", "Write latency",
+      "Read latency", "Replication lag", "Clients per region", "Clock offsets",
+    ]
+    #expect(charts.count == captions.count)
+    for (chart, caption) in zip(charts, captions) {
+      #expect(chart.hasPrefix("<figcaption>\(caption)"))
+      for label in ["time (s)", "isolate: a", "clock-step: b"] {
+        #expect(chart.contains(">\(label)</text>"), "\(caption): \(label)")
+      }
+    }
+    #expect(charts.last?.contains(">-300</text>") == true)
+    #expect(page.contains("<li data-during=\"1 2\">Partitioned: a ↔ b</li>"))
+  }
+
+  @Test func aPageOfAHundredThousandOperationsIsUnderFiveMegabytes() throws {
+    let page = try page(
+      """
+      name: large
+      regions: [a, b, c]
+      strategy: {kind: async-primary}
+      workload: {keys: 1000, clients-per-region: 100, rate: 2000/s}
+      duration: 52s
+      faults: [{at: 10s, for: 500ms, isolate: c}]
+      """)
+    let count = try #require(page.firstMatch(of: /"count":(\d+)/).flatMap { Int($0.1) })
+    #expect(count >= 100_000)
+    #expect(page.utf8.count < 5_000_000)
+  }
+
   /// Of many runs: each check with its counts, figures as they spread, and the seeds to look at.
   @Test func aPageOfManyRunsNamesTheSeedsToLookAt() throws {
     var report = SweepReport(keepsSamples: true)
     for run in try Self.runs("linearizable: violated") { report.add(run) }
     let text = report.html(
       Provenance(file: "t.yaml", [], seed: 1, seeds: 1) { "one \($0 ?? "")" })
-    #expect(text.contains("Of 2 runs 1 not as expected."))
-    #expect(text.contains("<code>one one --seed 1</code>"))
-    #expect(!text.contains("<code>one two --seed 1</code>"))
-    #expect(text.contains("not so with seed 1"))
+    #expect(text.contains("one one --seed 1"))
+    #expect(!text.contains("one two --seed 1"))
   }
 
   /// Names are shown as their user knows them, numbers that are too large for a column too, and the witness stands out.

@@ -19,9 +19,13 @@ import Testing
     try #"{"kind":"run","scenario":"s","seed":7,"outcome":"unknown","checks":[]}"#.write(
       toFile: outer + "/runs/s-7.json", atomically: true, encoding: .utf8)
 
+    try serve(outer + "/runs", body)
+  }
+
+  private func serve(_ folder: String, _ body: (_ port: UInt16) throws -> Void) throws {
     let process = Process()
     process.executableURL = CommandLineTests.tool
-    process.arguments = ["serve", outer + "/runs", "--port", "0"]
+    process.arguments = ["serve", folder, "--port", "0"]
     let output = Pipe()
     process.standardOutput = output
     try process.run()
@@ -81,9 +85,35 @@ import Testing
       for path in [
         "/files/link", "/files/.hidden", "/files/below/secret", "/files/below%2fsecret",
         "/files/../secret", "/files/%2e%2e/secret", "/files//etc/passwd", "/secret", "/files/",
+        "/runs/link", "/runs/../secret", "/runs/", "/runs/s-8",
       ] {
         #expect(get(path, at: port).hasPrefix("HTTP/1.1 404"), "\(path)")
       }
+    }
+  }
+
+  @Test func listsFailuresFirstAndSeedsAsNumbersWithAPageEach() throws {
+    let folder = Scratch.path()
+    try FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: true)
+    defer { try? FileManager.default.removeItem(atPath: folder) }
+    let outcomes: [UInt64: String] = [
+      2: "as-expected", 10: "as-expected", .max: "as-expected", 30: "unknown",
+      100: "not-as-expected", 99: "not-as-expected",
+    ]
+    for (seed, outcome) in outcomes {
+      try """
+      {"kind": "run", "scenario": "<img>", "seed": \(seed), "outcome": "\(outcome)",
+       "checks": [{"name": "<b>", "verdict": "violated"}], "figures": {"rto": "never", "rpo": null}}
+      """.write(toFile: "\(folder)/s-\(seed).json", atomically: true, encoding: .utf8)
+    }
+    try serve(folder) { port in
+      let pages = get("/runs.json", at: port).matches(of: /"page":"([^"]+)"/).map { String($0.1) }
+      #expect(pages == [99, 100, 30, 2, 10, UInt64.max].map { "/runs/s-\($0)" })
+      let page = get("/runs/s-99", at: port)
+      #expect(page.contains("Content-Type: text/html"))
+      #expect(page.contains("<title>&lt;img&gt;, seed 99</title>") && page.contains(">never<"))
+      #expect(page.contains("href=\"/files/s-99.json\""))
+      #expect(!page.contains("<img>") && !page.contains("<b>"))
     }
   }
 

@@ -30,12 +30,28 @@ struct ChartScale {
     isLogarithmic = false
   }
 
+  /// A scale with the given ticks, in ascending order.
+  ///
+  /// The last tick can be infinite, and the first tick of a logarithmic scale can be 0. Those two are set apart at the ends
+  /// of the axis. At least two other ticks are needed.
+  init(ticks: [Double], isLogarithmic: Bool) {
+    self.ticks = ticks
+    self.isLogarithmic = isLogarithmic
+  }
+
   /// 0 at the bottom, 1 at the top.
   func share(_ value: Double) -> Double {
-    let (low, high) = (ticks[0], ticks[ticks.count - 1])
+    let hasZero = isLogarithmic && ticks[0] == 0
+    let hasInfinity = ticks[ticks.count - 1] == .infinity
+    if hasZero, value <= 0 { return 0 }
+    if value == .infinity { return 1 }
+    let (low, high) = (ticks[hasZero ? 1 : 0], ticks[ticks.count - (hasInfinity ? 2 : 1)])
     let inside = min(max(value, low), high)
-    return isLogarithmic
+    let share =
+      isLogarithmic
       ? Self.log10(inside / low) / Self.log10(high / low) : (inside - low) / (high - low)
+    let (start, end) = (hasZero ? 0.12 : 0, hasInfinity ? 0.86 : 1)
+    return start + share * (end - start)
   }
 
   /// By halving: the C library's last bit differs between machines, and pages of equal runs are equal.

@@ -1,35 +1,29 @@
-// The verdict on a history from anywhere, as one page to hand on: the models, the witnesses drawn, and every operation with those
-// of the witnesses marked.
+// The page of `check --html`: the verdicts, a drawing of each counterexample, and every operation of the history.
 
 import Checking
 import Histories
 
 extension CheckReport {
-  /// The whole page.
+  /// Returns the whole page.
   ///
   /// - Parameters:
-  ///   - history: What was judged.
-  ///   - command: What to type for the same again.
+  ///   - history: The history that was checked.
+  ///   - command: The command that repeats the check.
   package func html(of history: History, command: String) -> String {
-    let witnesses = HTMLPage.witnesses(of: telling.map { ($0.checker, $0) })
-    let drawings = witnesses.map { model, anomaly in
-      "<h3>\(model.html): \(anomaly.name.html)</h3>"
-        + HTMLPage.framed(WitnessDrawing(anomaly, model: model).svg)
-    }
-    let rows = witnesses.flatMap { $0.anomaly.told.map($0.anomaly.operations.origin) }
-    let chart = OperationsChart(history, witness: rows)?.html ?? ""
-    return HTMLPage(
+    let examples = Counterexample.all(in: telling.map { ($0.checker, $0) })
+    let drawings = examples.map { Markup.subsection($0.title, $0.figure) }
+    let chart = OperationsChart(history, witness: examples.flatMap(\.rows))
+    let sections: [Markup] = [
+      .section("Verdicts", table + notes.map(Markup.paragraph).joined()),
+      .section("Counterexamples", drawings.joined()),
+      .section("History", chart?.figure ?? ""),
+    ]
+    return Page(
       title: file.split(separator: "/").last.map(String.init) ?? file, about: subject, lead: lead,
-      body: """
-        <section><h2>Verdicts</h2>\(table)
-        \(notes.map { "<p class=\"note\">\($0.html)</p>" }.joined())</section>
-        \(drawings.isEmpty ? "" : "<section><h2>What shows it</h2>\(drawings.joined())</section>")
-        \(chart.isEmpty ? "" : "<section><h2>The history</h2>\(chart)</section>")
-
-        """,
-      command: command,
-      times: "Times are those of the file; in the chart they count from the first operation.",
-      again: "A verdict rests on the file and these options alone."
+      body: sections.joined(), command: command,
+      reproducibility: "The verdicts depend only on the file and these options.",
+      footer: "Times in the chart count from the first operation. Other times are the file's own.",
+      assets: OperationsChart.assets
     ).text
   }
 
@@ -44,15 +38,15 @@ extension CheckReport {
     }
   }
 
-  private var table: String {
-    HTMLPage.table(
-      ["model", "verdict", "what it says", "what was found"],
-      rows: telling.map { verdict in
-        let definition = definition(of: verdict).map { "<br><small>\($0.html)</small>" } ?? ""
+  private var table: Markup {
+    .table(
+      ["model", "verdict", "meaning", "details"],
+      rows: telling.map { verdict -> [Markup] in
+        var name = Markup(text: verdict.checker)
+        if let definition = definition(of: verdict) { name += "<br><small>\(definition)</small>" }
         return [
-          verdict.checker.html + definition,
-          HTMLPage.badge(verdict.validity.rawValue, verdict.validity),
-          ModelGuide.named(verdict.checker)?.meaning.html ?? "", verdict.explanation.html,
+          name, .badge(verdict.validity.rawValue, verdict.validity),
+          "\(ModelGuide.named(verdict.checker)?.meaning ?? "")", "\(verdict.explanation)",
         ]
       })
   }

@@ -1,136 +1,90 @@
-// Figures over a setting as one page: a chart a figure with a line a design, the 95 % intervals where there are seeds enough,
-// and the same as tables.
+// The curve page: one chart for each metric over a setting, with one line for each design.
 
 import Experiments
-import Histories
 import ScenarioFile
 
 extension CurveReport {
-  /// The whole page.
+  /// Returns the whole page.
   ///
-  /// - Parameter command: What to type for the same again.
+  /// - Parameter command: The command that reproduces the page, or empty.
   package func html(command: String, about: String = "") -> String {
-    let reached = reaches.map { reach in
-      "<li>\(reach.text.html)\(HTMLPage.runIt([reach.replay].compactMap { $0 }))</li>"
+    let results = reaches.map { reach -> Markup in
+      "\(reach.text)\(Markup.replay([reach.replay].compactMap { $0 }))"
     }
-    let head = [curve.axis.path] + lines.map(\.name)
-    let charts = figures.map { measure in
-      """
-      <section>
-      <h2>\(measure.name.html)</h2>
-      <p>\(measure.definition.html)</p>
-      <div class="wide" tabindex="0" role="region" aria-label="chart">\(CurveChart(self, measure).svg)</div>
-      <details><summary>As a table</summary>\(HTMLPage.table(head, rows: rows(measure).map { $0.map(\.html) }))</details>
-      </section>
-
-      """
+    let key =
+      "Lines are medians (\(Phrase.seeds(curve.comparison.seeds))). With 6 or more seeds, "
+      + "whiskers are 95 % confidence intervals. The tested values are evenly spaced on the x axis."
+    let tables = figures.map { measure -> Markup in
+      let cells = rows(measure).map { $0.map { Markup(text: $0) } }
+      let table = Markup.table([curve.axis.path] + lines.map(\.name), rows: cells)
+      return .details(MetricText.heading(measure), "<div class=\"data\">\(table)</div>")
     }
-    return HTMLPage(
-      title: "\(curve.comparison.name): \(curve.axis.path)", about: about, lead: what,
-      body: "<section><h2>How far each design gets</h2><ul>\(reached.joined(separator: "\n"))</ul>"
-        + "</section>\n" + charts.joined(), command: command,
-      times:
-        "Medians over the seeds; a bar is an interval that has the true median in 95 of 100 cases."
+    let charts: Markup =
+      figures.isEmpty ? "" : .paragraph(key) + .figures(figures.map { chart($0).figure })
+    let sections: [Markup] = [
+      .section("Summary", .list(results + notes.map { Markup(text: $0) })),
+      .section("Metrics", charts),
+      .section("Full results", tables.joined() + .definitions(of: figures)),
+    ]
+    return Page(
+      title: "\(curve.comparison.name): \(curve.axis.path)", about: about, lead: lead,
+      body: sections.joined(), command: command, assets: ["designs.css"]
     ).text
   }
-}
 
-/// One figure as a drawing.
-private struct CurveChart {
-  private let report: CurveReport
-  private let measure: Measure
-  private let scale: ChartScale
-  private static let (width, height, left, right, bottom) = (1_000.0, 320.0, 80.0, 200.0, 30.0)
+  private var lead: String {
+    if lines.count == 1 { return reaches[0].text }
+    let passing = lines.filter { if case .all = $0.reach { true } else { false } }.map(\.name)
+    let goal = curve.comparison.hasRequirements ? "the requirements" : "their guarantees"
+    let range = "at every tested value of \(scope)"
+    if passing.count == lines.count {
+      return "All \(lines.count) designs satisfy \(goal) \(range)."
+    }
+    return passing.isEmpty
+      ? "None of the \(lines.count) designs satisfy \(goal) \(range)."
+      : "Designs that satisfy \(goal) \(range): \(Phrase.list(passing))."
+  }
 
-  init(_ report: CurveReport, _ measure: Measure) {
-    self.report = report
-    self.measure = measure
-    let values = report.lines.flatMap { line in
-      line.points.flatMap { point -> [Double] in
-        let spread = point.spread(measure)
-        return [spread.median, spread.interval?.low, spread.interval?.high].compactMap { $0 }
+  /// The values of the setting need not be numbers, so the x axis counts them. Only as many as fit have a label.
+  private var settingAxis: Chart.Axis {
+    let labels = curve.axis.values.map { $0.cut(to: 10) }
+    let room = 352 / (7 * (labels.map(\.count).max() ?? 1) + 12)
+    let last = labels.count - 1
+    let step = (last + room - 1) / room
+    let ticks = Array(stride(from: 0, through: last - step, by: step)) + [last]
+    return Chart.Axis(
+      label: curve.axis.path,
+      scale: ChartScale(ticks: ticks.map { Double($0) }, isLogarithmic: false),
+      format: { labels[Int($0)] })
+  }
+
+  private func chart(_ measure: Measure) -> Chart {
+    let series = lines.enumerated().map { index, line -> Chart.Series in
+      let points = line.points.enumerated().map { position, design -> Chart.Point in
+        let spread = design.spread(measure)
+        let isUnpriced = design.comparableMedian(measure) == nil && spread.median == 0
+        return Chart.Point(
+          x: Double(position), y: isUnpriced ? nil : spread.median,
+          range: spread.interval.map { $0.low...$0.high },
+          tooltip: "\(line.name) at \(curve.axis.values[position]): "
+            + MetricText.median(measure, of: design))
       }
-    }.filter(\.isFinite)
-    let (least, most) = (values.min() ?? 0, values.max() ?? 1)
-    // What differs by more than a decade cannot be read from zero.
-    scale =
-      least > 0 && most > 10 * least
-      ? ChartScale(decadesFrom: least, to: most) : ChartScale(fromZeroTo: max(most, 1e-9))
-  }
-
-  private func x(_ place: Int) -> Double {
-    let steps = Double(report.curve.axis.values.count - 1)
-    return Self.left + Double(place) / steps * (Self.width - Self.left - Self.right)
-  }
-
-  /// What never came stands above all that did, where no value does.
-  private func y(_ value: Double) -> Double {
-    guard value.isFinite else { return 6 }
-    return 20 + (1 - scale.share(value)) * (Self.height - Self.bottom - 20)
-  }
-
-  var svg: String {
-    """
-    <svg class="curve" viewBox="0 0 \(fixed(Self.width, 0)) \(fixed(Self.height, 0))" role="img" \
-    aria-label="\(measure.name.html) over \(report.curve.axis.path.html)">\(grid)\
-    \(report.lines.enumerated().map { line($1, number: $0) }.joined())\(names)</svg>
-    """
-  }
-
-  private var grid: String {
-    let rows = scale.ticks.map { tick in
-      """
-      <line class="grid" x1="\(fixed(Self.left, 0))" x2="\(fixed(Self.width - Self.right, 0))" \
-      y1="\(fixed(y(tick), 1))" y2="\(fixed(y(tick), 1))"/>\
-      <text x="\(fixed(Self.left - 8, 0))" y="\(fixed(y(tick), 1))" dy="4" text-anchor="end">\
-      \(measure.text(tick).html)</text>
-      """
+      return Chart.Series(
+        name: line.name, colour: index, points: points, hasDots: true, isDashed: index / 8 % 2 == 1)
     }
-    let columns = report.curve.axis.values.enumerated().map { place, value in
-      """
-      <text x="\(fixed(x(place), 1))" y="\(fixed(Self.height - 8, 0))" text-anchor="middle">\
-      \(value.html)</text>
-      """
-    }
-    return (rows + columns).joined()
-  }
-
-  private func line(_ line: Curve.Line, number: Int) -> String {
-    var (points, marks) = ([String](), "")
-    for (place, point) in line.points.enumerated() {
-      let spread = point.spread(measure)
-      guard let median = spread.median else { continue }
-      let (x, y) = (fixed(x(place), 1), fixed(y(median), 1))
-      points.append("\(x),\(y)")
-      if let interval = spread.interval, interval.low < interval.high {
-        marks += """
-          <line x1="\(x)" x2="\(x)" y1="\(fixed(self.y(interval.low), 1))" \
-          y2="\(fixed(self.y(interval.high), 1))"/>
-          """
-      }
-      let value = report.curve.axis.values[place]
-      marks += """
-        <circle cx="\(x)" cy="\(y)" r="4"><title>\(line.name.html), \(value.html): \
-        \(measure.text(median).html)</title></circle>
-        """
-    }
-    return """
-      <g class="design c\(number % 8)"><polyline points="\(points.joined(separator: " "))"/>\(marks)</g>
-      """
-  }
-
-  /// Names beside the ends of their lines, moved apart where they would stand on each other.
-  private var names: String {
-    let ends = report.lines.enumerated().compactMap { number, line -> (number: Int, y: Double)? in
-      line.points.last?.spread(measure).median.map { (number, y($0)) }
-    }.sorted { ($0.y, $0.number) < ($1.y, $1.number) }
-    var lowest = 0.0
-    return ends.map { number, end in
-      lowest = max(end + 4, lowest + 15)
-      return """
-        <text class="c\(number % 8)" x="\(fixed(Self.width - Self.right + 12, 0))" \
-        y="\(fixed(lowest, 1))">\(report.lines[number].name.cut(to: 27).html)</text>
-        """
-    }.joined()
+    let points = series.flatMap(\.points)
+    let limit = curve.comparison.requiredLimit(of: measure)
+    let values = points.flatMap { [$0.y, $0.range?.lowerBound, $0.range?.upperBound] } + [limit]
+    let isLowerBound =
+      measure.unit == .money && !curve.comparison.candidates.allSatisfy(\.isBillWhole)
+    let notes = [
+      points.contains { $0.y == nil } ? "Unknown values are not drawn." : nil,
+      isLowerBound ? "Some items have no price, so some costs are lower bounds." : nil,
+    ]
+    return Chart(
+      caption: "\(MetricText.heading(measure)) against \(curve.axis.path)", x: settingAxis,
+      y: Chart.Axis(metric: measure, covering: values.compactMap { $0 }), series: series,
+      limits: limit.map { [Chart.Limit(required: $0, of: measure)] } ?? [],
+      note: notes.compactMap { $0 }.joined(separator: " "))
   }
 }

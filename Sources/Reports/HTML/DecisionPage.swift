@@ -1,102 +1,114 @@
-// A decision as one page to hand on: which design, by how much, why not the others, and where the answer flips.
+// The decision report: the recommended design and its reason, the requirements matrix, and the evidence behind them.
 
+import Analysis
 import Checking
 import Experiments
+import ScenarioFile
 
 extension DecisionReport {
-  /// The whole page.
+  /// Returns the whole page.
   ///
-  /// - Parameter command: What to type for the same again.
+  /// - Parameter command: The command that reproduces the page, or empty.
   package func html(command: String, about: String = "") -> String {
-    let seeds = comparison.seeds.count
-    let sections = [
-      (
-        "What each design kept",
-        HTMLPage.table(["requirement"] + names, rows: rows)
-          + own.filter { !$0.isEmpty }.map { "<p>\($0.html)</p>" }.joined()
-      ),
-      ("Those that pass", ranked), ("Why not the others", reasons(decision.ruledOut, .violated)),
-      ("Of which it cannot be said", reasons(decision.open, .unknown)),
-      ("Where the answer flips", flipped),
+    let table = ComparisonTable(comparison, file: file)
+    let sections: [Markup] = [
+      recommendation, requirementsSection,
+      TradeOffCharts(comparison: comparison, decision: decision).section, sensitivitySection,
     ]
-    return HTMLPage(
-      title: "\(comparison.name): which design?", about: about, lead: lead,
-      body: sections.filter { !$0.1.isEmpty }
-        .map { "<section><h2>\($0.0)</h2>\($0.1)</section>\n" }.joined(),
-      command: command,
-      times: "A design passes if it kept each requirement with every seed (\(seeds) of each)."
-    ).text
+    return table.page(
+      title: "\(comparison.name): design decision", lead: "\(decision.headline) \(decision.reason)",
+      summary: sections.joined(), command: command, about: about)
   }
 
-  private var names: [String] { decision.entries.map(\.candidate.name) }
-
-  private var lead: String {
-    guard let winner = decision.winner else {
-      return decision.open.isEmpty
-        ? "No design meets every requirement."
-        : "No design is known to meet every requirement; of \(decision.open.count) it cannot be said."
+  /// The recommended design's main metrics, and the facts that qualify the recommendation.
+  private var recommendation: Markup {
+    let counts = [
+      (decision.ranking.count, "passed"), (decision.ruledOut.count, "ruled out"),
+      (decision.open.count, "inconclusive"),
+    ].filter { $0.0 > 0 }.map { "\($0.0) \($0.1)" }
+    let basis =
+      "Simulated \(comparison.scope): \(Phrase.list(counts)). A design passes if it meets "
+      + "every requirement on every seed."
+    let facts = [basis] + sensitivitySummary + comparison.failedChecks + comparison.caveats
+    let list = Markup.list(facts.map { Markup(text: $0) })
+    guard let winner = decision.winner else { return .section("Summary", list) }
+    let metrics: [Measure] = [.cost, .rto, .rpo, comparison.latencyMetrics.writes, .availability]
+    let tiles = metrics.filter(comparison.isMeasured).map { measure -> Markup in
+      let range = MetricText.range(of: winner.spread(measure), measure)
+      return """
+        <div><dt>\(Self.tileTitle(measure))</dt>\
+        <dd>\(MetricText.median(measure, of: winner))\(Self.small(range))</dd></div>
+        """
     }
-    let others = decision.ranking.count - 1
-    return "\(winner.name) meets every requirement with every seed"
-      + (others > 0
-        ? "; so do \(others) more, which cost more or answer later." : ". No other does.")
+    let key = Chart.footnote("Medians for \(winner.name), with the range over the seeds.")
+    return .section("Summary", "<dl class=\"tiles\">\(tiles)</dl>\(key)\(list)")
   }
 
-  /// Requirements down, designs across: the verdict, and how near the worst seed came to the limit.
-  private var rows: [[String]] {
-    requirements.map { requirement in
-      [requirement.text.html]
-        + decision.entries.map { entry in
-          guard
-            let finding = entry.findings.first(where: { $0.requirement.text == requirement.text })
-          else { return "-" }
-          let near = [
-            worst(finding).map { "worst \($0)" }, margin(finding).map { "margin \($0)" },
-          ].compactMap { $0 }.joined(separator: ", ")
-          return HTMLPage.badge(cell(finding, entry.candidate), finding.verdict)
-            + (near.isEmpty ? "" : "<br>\(near.html)")
-        }
+  private static func tileTitle(_ measure: Measure) -> String {
+    measure == .steadyWriteP99 ? "Write p99 before faults" : MetricText.heading(measure)
+  }
+
+  private static func small(_ text: String?) -> Markup {
+    guard let text else { return "" }
+    return "<small>\(text)</small>"
+  }
+
+  private var requirementsSection: Markup {
+    let requirements = decision.requirements
+    let entries = decision.ranking + decision.open + decision.ruledOut
+    let rows = entries.enumerated().map { rank, entry -> [Markup] in
+      let cost = comparison.isMeasured(.cost) ? entry.candidate.spread(.cost).median : nil
+      let price = cost.map { _ in MetricText.median(.cost, of: entry.candidate) }
+      let name: Markup = """
+        <strong>\(entry.candidate.name)</strong>\
+        <small>\(status(entry, rank: rank))\(price.map { " · \($0)" + (cost == 0 ? "" : " a month") } ?? "")</small>
+        """
+      return [name] + requirements.map { cell(entry, $0) }
+    }
+    let matrix = Markup.table(["Design"] + requirements.map(\.text), rows: rows)
+    let key =
+      "Values are from the worst seed, with the margin to the limit. "
+      + (decision.ranking.count > 1 ? decision.rankingRule : "")
+    return .section(
+      "Requirements",
+      """
+      <div class="data matrix">\(matrix)</div>\(Chart.footnote(key))
+      \(Markup.details("Why designs are ruled out, with seeds to replay", reasons(decision.ruledOut)))
+      \(Markup.details("Why designs are inconclusive", reasons(decision.open)))
+      """)
+  }
+
+  private func status(_ entry: Decision.Entry, rank: Int) -> Markup {
+    switch entry.verdict {
+    case .holds: .badge(rank == 0 ? "Recommended" : "Passes, rank \(rank + 1)", .holds)
+    case .unknown: .badge("Inconclusive", .unknown)
+    case .violated: .badge(entry.broken == nil ? "Ruled out" : "Failed a check", .violated)
     }
   }
 
-  /// Best first, with what they are ranked by.
-  private var ranked: String {
-    guard !decision.ranking.isEmpty else { return "" }
-    return HTMLPage.table(
-      ["design"] + Decision.order.map(\.name),
-      titles: [""] + Decision.order.map(\.definition),
-      rows: decision.ranking.map { entry in
-        [entry.candidate.name.html]
-          + Decision.order.map { measure in
-            let isWhole = measure != .cost || entry.candidate.isBillWhole
-            return entry.candidate.spread(measure).median.map {
-              measure.text($0).html + (isWhole ? "" : ", not all priced")
-            } ?? "-"
-          }
-      })
-  }
-
-  /// What each design broke, or left open, with a line for each seed that shows it.
-  private func reasons(_ entries: [Decision.Entry], _ verdict: Validity) -> String {
-    let items = entries.map { entry in
-      let findings = entry.findings.filter { $0.verdict == verdict }
-      let texts =
-        (entry.broken.map { run in
-          ["its own \(run.broken.joined(separator: ", ")): not as expected with seed \(run.seed)"]
-        } ?? []) + findings.map { "\($0.requirement.text): \(entry.explanation(of: $0))" }
-      let seeds = Set(findings.compactMap(\.seed) + [entry.broken?.seed].compactMap { $0 }).sorted()
-      return
-        "<li><strong>\(entry.candidate.name.html)</strong><br>\(texts.map(\.html).joined(separator: "<br>"))"
-        + HTMLPage.runIt(seeds.map { replay(entry, $0) }) + "</li>"
+  private func cell(_ entry: Decision.Entry, _ requirement: Requirement) -> Markup {
+    guard let finding = entry.finding(for: requirement) else { return "not required" }
+    let value = entry.worstValue(finding)
+    switch finding.verdict {
+    case .holds:
+      let survived =
+        requirement.subject == .survivesRegion
+        ? "loss of \(Phrase.list(entry.failedRegions))" : nil
+      return .badge("✓ \(value ?? "met")", .holds) + Self.small(finding.marginText ?? survived)
+    case .violated:
+      return .badge("✗ \(value ?? "failed")", .violated) + Self.small(finding.marginText)
+        + Self.small("on \(entry.violatingSeeds(finding))")
+    case .unknown:
+      return .badge("unknown", .unknown) + Self.small(finding.obstacle)
     }
-    return items.isEmpty ? "" : "<ul>\(items.joined(separator: "\n"))</ul>"
   }
 
-  private var flipped: String {
-    let turns = flips.filter { !$0.turns.isEmpty }
-    return turns.isEmpty
-      ? ""
-      : HTMLPage.table(
-        ["turned", "what happens"], rows: turns.map { [$0.lever.name.html, text($0).html] })
+  private func reasons(_ entries: [Decision.Entry]) -> Markup {
+    entries.map { entry -> Markup in
+      let replays = entry.replayCommands(file: file).joined(separator: "\n")
+      let commands: Markup = replays.isEmpty ? "" : "<pre class=\"replay\">\(replays)</pre>"
+      let list = Markup.list(entry.shortcomings.map { Markup(text: $0.text) })
+      return "<h3>\(entry.candidate.name)</h3>\(list)\(commands)"
+    }.joined()
   }
 }

@@ -1,6 +1,6 @@
-// Runs as a record for somebody who was not there: what was tested and why, what was measured against which objective, what
-// deviated, and all that is needed to do it again and get the same. Auditors ask for such records of resilience tests, as those
-// of Regulation (EU) 2022/2554 ("DORA"), articles 24 and 25, do.
+// The page of `run --evidence`: a test record with the objectives, the measurements, the deviations and everything needed to
+// repeat the test. Auditors ask for such records of resilience tests, for example under Regulation (EU) 2022/2554 ("DORA"),
+// articles 24 and 25.
 
 import Checking
 import Experiments
@@ -8,54 +8,55 @@ import Histories
 import ScenarioFile
 
 extension SweepReport {
-  /// More lines than anybody compares by eye; `--csv` has all.
+  /// The most runs that the page lists. `--csv` has all of them.
   private static let mostDigests = 2_000
 
-  /// The whole page, of a report that keeps its samples.
+  /// Returns the whole page. The report must have retained its samples.
   ///
-  /// - Parameter date: When it was made, in words.
+  /// - Parameter date: When the record was created.
   package func evidence(_ source: Provenance, date: String) -> String {
     let text = source.scenarios.first?.text ?? []
-    let sections = [
-      ("What was tested", subject(source, text, date)),
-      ("Designs", designs(source)), ("Measured against the objectives", objectives(source)),
-      ("Deviations", deviations(source)),
-      ("What the faults did", faults),
-      ("What this does not show", "<p>\(Self.limits)</p>"),
-      ("Signatures", Self.signatures),
-      ("Runs", digests),
-      ("The scenario file", "<pre>\(String(decoding: text, as: UTF8.self).html)</pre>"),
+    let sections: [Markup] = [
+      .section("Test subject", subject(source, text, date)),
+      .section("Designs", designs(source)),
+      .section("Objectives and results", objectives(source)),
+      .section("Deviations", deviations(source)),
+      .section("Faults", faults + soundness),
+      .section("Limits of this test", .paragraph(Self.limits)),
+      .section("Signatures", Self.signatures),
+      .section("Runs", digests),
+      .section(
+        "Scenario file", "<pre class=\"wrapped\">\(String(decoding: text, as: UTF8.self))</pre>"),
     ]
-    return HTMLPage(
+    return Page(
       title: "Test record: \(source.name)", about: source.about, lead: lead,
-      body: sections.map { "<section><h2>\($0)</h2>\n\($1)\n</section>\n" }.joined(),
-      command: source.command,
-      times: "Made \(date).",
-      again: "The same version, file, settings and seeds give the same digests, on every machine."
+      body: sections.joined(), command: source.command,
+      reproducibility:
+        "The same version, file, settings and seeds give the same digests on every machine.",
+      footer: "Created \(date)."
     ).text
   }
 
   private static let limits = """
-    Regions, disks, networks and clients are simulated, and strategies follow published designs, not a product's code. It \
-    shows what the design does under these faults and latencies; it does not replace a test of the system that is in use.
+    Regions, disks, networks and clients are simulated. Strategies follow published designs, not a product's code. The \
+    test shows how a design behaves under these faults and latencies. It does not replace a test of the production system.
     """
 
-  private func subject(_ source: Provenance, _ text: [UInt8], _ date: String) -> String {
-    let seeds = source.seeds > 1 ? ", \(grouped(source.seeds)) from there on" : ""
+  private func subject(_ source: Provenance, _ text: [UInt8], _ date: String) -> Markup {
+    let last = source.seed &+ UInt64(max(1, source.seeds) - 1)
     let rows = [
-      ("Scenario", source.file), ("SHA-256 of the file", SHA256.text(text)),
-      ("Settings in place of the file's", source.settings.joined(separator: "; ")),
-      ("Seeds", "\(source.seed)\(seeds)"), ("Tool", "\(ReplayLine.tool) \(ToolVersion.text)"),
-      ("Made", date),
+      ["Scenario", source.file], ["SHA-256 of the file", SHA256.text(text)],
+      ["Overridden settings", source.settings.joined(separator: "; ")],
+      ["Seeds", source.seeds > 1 ? "\(source.seed) to \(last)" : "\(source.seed)"],
+      ["Tool", "\(ReplayLine.tool) \(ToolVersion.text)"], ["Created", date],
     ]
-    return HTMLPage.table(
-      ["", ""], rows: rows.filter { !$0.1.isEmpty }.map { [$0.html, $1.html] })
+    return .table(["item", "value"], text: rows.filter { !$0[1].isEmpty })
   }
 
-  private func designs(_ source: Provenance) -> String {
-    HTMLPage.table(
-      ["design", "strategy", "regions", "load"],
-      rows: groups.map { group in
+  private func designs(_ source: Provenance) -> Markup {
+    .table(
+      ["design", "strategy", "regions", "workload"],
+      text: groups.map { group -> [String] in
         let scenario = source.scenario(group.variant)
         let regions = scenario?.topology.regions.joined(separator: ", ") ?? ""
         let duration = scenario.map { ", for \($0.duration)" } ?? ""
@@ -63,138 +64,132 @@ extension SweepReport {
           group.title, scenario?.strategy.text ?? group.strategy, regions,
           group.workload + duration,
         ]
-        .map(\.html)
       })
   }
 
   // MARK: Objectives
 
-  private func objectives(_ source: Provenance) -> String {
-    HTMLPage.table(
-      ["design", "objective", "from", "worst run", "median", "kept in", "result"],
-      rows: groups.flatMap { group in
-        required(group, source.scenario(group.variant))
-          + group.rows.filter { $0.basis != .observed && $0.subject != .evidence }
-          .map { judged($0, group, source.scenario(group.variant)) }
+  private func objectives(_ source: Provenance) -> Markup {
+    .table(
+      ["design", "objective", "source", "worst run", "median", "runs passed", "result"],
+      rows: groups.flatMap { group -> [[Markup]] in
+        let scenario = source.scenario(group.variant)
+        let checks = group.rows.filter { $0.basis != .observed && $0.subject != .evidence }
+        return required(group, scenario) + checks.map { checked($0, group, scenario) }
       })
   }
 
-  /// What a design must keep to be chosen.
-  private func required(_ group: Group, _ scenario: Scenario?) -> [[String]] {
+  /// Returns a table row for each requirement.
+  private func required(_ group: Group, _ scenario: Scenario?) -> [[Markup]] {
     (scenario?.requirements ?? []).map { requirement in
       let finding = Finding(requirement, group.samples)
-      let figures: [String] =
-        if case .figure(let measure, _) = requirement.subject {
-          Self.figures(measure, group, worst: finding.worst)
-        } else {
-          ["-", "-"]
-        }
-      let words = [Validity.holds: "kept", .violated: "NOT kept", .unknown: "unknown"]
-      return [group.title.html, requirement.text.html, "requirement"] + figures + [
-        "\(grouped(finding.kept)) of \(grouped(group.runs))",
-        HTMLPage.badge(words[finding.verdict] ?? "", finding.verdict),
-      ]
-    }
-  }
-
-  /// What the strategy promises, or the scenario expects.
-  private func judged(_ row: Row, _ group: Group, _ scenario: Scenario?) -> [String] {
-    let expected = scenario?.expectations.first { $0.name == row.name }?.subject
-    let figures =
-      if case .measure(let measure, let comparison, let limit) = expected {
-        Self.figures(
-          measure, group,
-          worst: comparison.worst(
-            of: group.samples.compactMap { $0[measure] }, limit: measure.value(limit)))
+      var cells = [group.title, requirement.text, "requirement"]
+      if case .figure(let measure, _) = requirement.subject {
+        cells += Self.worstAndMedian(measure, group, worst: finding.worst)
       } else {
-        ["-", "-"]
+        cells += ["-", "-"]
       }
+      cells.append("\(grouped(finding.kept)) of \(grouped(group.runs))")
+      return cells.map { Markup(text: $0) } + [Markup.requirement(finding.verdict)]
+    }
+  }
+
+  /// Returns the table row of a strategy's promise or a scenario's expectation.
+  private func checked(_ row: Row, _ group: Group, _ scenario: Scenario?) -> [Markup] {
     let objective = row.expectation.isEmpty ? row.name : "\(row.name) \(row.expectation)"
-    // What is violated as expected must not look like what holds.
-    let isBroken = row.outcome == .holds && row.violated > 0 && row.subject != .figure
-    return [group.title.html, objective.html, row.basis == .promised ? "promise" : "expectation"]
-      + figures + [
-        "\(grouped(group.runs - row.bad)) of \(grouped(group.runs))",
-        isBroken
-          ? HTMLPage.badge("violated, as expected", .unknown) : HTMLPage.outcome(row.outcome),
-      ]
+    var cells = [group.title, objective, row.basis == .promised ? "promise" : "expectation"]
+    let expected = scenario?.expectations.first { $0.name == row.name }?.subject
+    if case .measure(let measure, let comparison, let limit) = expected {
+      let values = group.samples.compactMap { $0[measure] }
+      cells += Self.worstAndMedian(
+        measure, group, worst: comparison.worst(of: values, limit: measure.value(limit)))
+    } else {
+      cells += ["-", "-"]
+    }
+    cells.append("\(grouped(group.runs - row.bad)) of \(grouped(group.runs))")
+    // An expected violation must not look like a guarantee that holds.
+    let isViolated = row.outcome == .holds && row.violated > 0 && row.subject != .figure
+    let result: Markup =
+      isViolated ? .badge("violated, as expected", .unknown) : .outcome(row.outcome)
+    return cells.map { Markup(text: $0) } + [result]
   }
 
-  /// The value of the run that came nearest to the limit, or went furthest beyond, and the median.
-  private static func figures(_ measure: Measure, _ group: Group, worst: Double?) -> [String] {
-    let median = group.samples.spread(measure).median
-    return [worst, median].map { $0.map { measure.text($0).html } ?? "-" }
+  private static func worstAndMedian(_ measure: Measure, _ group: Group, worst: Double?) -> [String]
+  {
+    [worst, group.samples.spread(measure).median].map { $0.map { measure.text($0) } ?? "-" }
   }
 
-  // MARK: What deviated
+  // MARK: Deviations and faults
 
-  private func deviations(_ source: Provenance) -> String {
+  private func deviations(_ source: Provenance) -> Markup {
     let items = groups.flatMap { group in
-      group.rows.compactMap { row -> String? in
+      group.rows.compactMap { row -> Markup? in
         guard let seed = row.badSeed else { return nil }
-        let why = row.badExplanation.isEmpty ? "" : ": \(row.badExplanation)"
-        return "<li><strong>\(group.title.html)</strong>: \(row.name.html), \(row.demand.html), in "
-          + "\(grouped(row.bad)) of \(grouped(group.runs)) runs\(why.html)"
-          + HTMLPage.runIt(["\(source.replayOf(group.variant)) --seed \(seed)"]) + "</li>"
+        let reason = row.badExplanation.isEmpty ? "" : ": \(row.badExplanation)"
+        return """
+          <strong>\(group.title)</strong>: \(row.name) (\(row.demand)) did not pass in \
+          \(grouped(row.bad)) of \(grouped(group.runs)) runs\(reason)\
+          \(Markup.replay(["\(source.replayOf(group.variant)) --seed \(seed)"]))
+          """
       }
     }
-    let notes = groups.flatMap { group in group.notes.map { "\(group.title): \($0)" } }
-    return
-      (items.isEmpty
-      ? "<p>None among the promises and expectations that were judged.</p>"
-      : "<ul>\(items.joined(separator: "\n"))</ul>")
-      + (notes.isEmpty ? "" : "<h3>To be read with them</h3>" + HTMLPage.list(notes))
+    let notes = groups.flatMap { group in group.notes.map { Markup(text: "\(group.title): \($0)") }
+    }
+    let list: Markup =
+      items.isEmpty ? .paragraph("No checked promise or expectation failed.") : .list(items)
+    return list + .subsection("Notes", .list(notes))
   }
 
-  private var faults: String {
+  private var faults: Markup {
     let rows = groups.flatMap { group in
       group.faults.map { fault in
-        [
-          group.title.html, fault.text.html,
-          "\(grouped(fault.effective)) of \(grouped(group.runs)) runs",
-        ]
+        [group.title, fault.text, "\(grouped(fault.effective)) of \(grouped(group.runs)) runs"]
       }
     }
-    return
-      (rows.isEmpty
-      ? "<p>There were none.</p>"
-      : HTMLPage.table(["design", "fault", "had an effect in"], rows: rows)) + soundness
+    return rows.isEmpty
+      ? .paragraph("The scenario has no faults.")
+      : .table(["design", "fault", "had an effect in"], text: rows)
   }
 
-  /// In how many runs the checks on the run itself held: whether it proves anything, and came to rest.
-  private var soundness: String {
+  /// The number of runs that were conclusive, and that quiesced.
+  private var soundness: Markup {
     let rows = groups.map { group in
-      let kept = ["evidence", "quiesced"].map { name in
+      let counts = ["evidence", "quiesced"].map { name in
         let held = group.rows.first { $0.name == name }?.holds ?? 0
         return "\(grouped(held)) of \(grouped(group.runs)) runs"
       }
-      return [group.title.html] + kept
+      return [group.title] + counts
     }
-    return HTMLPage.table(
-      ["design", "clients overlapped, faults took effect", "regions came to rest afterwards"],
-      rows: rows)
+    return .table(
+      ["design", "clients overlapped and faults took effect", "regions quiesced afterwards"],
+      text: rows)
   }
 
-  // MARK: To compare and to sign
+  // MARK: Digests and signatures
 
-  private var digests: String {
+  private var digests: Markup {
     let rows = groups.flatMap { group in
-      group.samples.map {
-        [group.title.html, "\($0.seed)", HTMLPage.outcome($0.outcome), "<code>\($0.digest)</code>"]
+      group.samples.map { sample -> [Markup] in
+        [
+          "\(group.title)", "\(sample.seed)", .outcome(sample.outcome),
+          "<code>\(sample.digest)</code>",
+        ]
       }
     }
-    let more =
-      rows.count > Self.mostDigests
-      ? "<p>And \(grouped(rows.count - Self.mostDigests)) more: see --csv.</p>" : ""
-    return "<p>A digest is over every event, the clients' history and the regions' databases.</p>"
-      + HTMLPage.table(
-        ["design", "seed", "outcome", "digest"], rows: Array(rows.prefix(Self.mostDigests)))
-      + more
+    let omitted = rows.count - Self.mostDigests
+    let table = Markup.table(
+      ["design", "seed", "outcome", "digest"], rows: Array(rows.prefix(Self.mostDigests)))
+    return """
+      <p>A digest is a hash of every event, the clients' history and the regions' databases.</p>
+      \(table)
+      \(Markup.paragraph(omitted > 0 ? "Use --csv for the other \(grouped(omitted)) runs." : ""))
+      """
   }
 
-  private static let signatures = HTMLPage.table(
-    ["", "name", "date", "signature"],
-    rows: ["Carried out by", "Reviewed by", "Accepted by"].map {
-      [$0] + Array(repeating: "<span class=\"blank\"></span>", count: 3)
+  private static let signatures = Markup.table(
+    ["role", "name", "date", "signature"],
+    rows: ["Performed by", "Reviewed by", "Accepted by"].map { role -> [Markup] in
+      let blank: Markup = "<span class=\"blank\"></span>"
+      return [Markup(text: role), blank, blank, blank]
     })
 }

@@ -1,130 +1,122 @@
-// Runs as one page to hand on: no network, no other file. What came out, what happened when, every operation on a time axis,
-// how latency went, a drawing of each witness, all checks, and the line that runs it again.
+// The page of `run --html` for one seed: the designs side by side, a map of the regions, time series, latency and cost tables,
+// and then each design's timeline, operations, counterexamples and checks.
 
 import Analysis
 import Checking
 import Experiments
 import Histories
+import Running
 import ScenarioFile
 import Simulation
 
 /// The runs of a scenario's variants with one seed, as HTML.
 package struct HTMLReport {
-  /// How to run it again, without the seed.
+  /// The command that repeats the runs, without `--seed`.
   package let replay: String
 
-  /// - Parameter replay: The command that runs it again, without `--seed`.
   package init(replay: String) { self.replay = replay }
 
-  /// The whole page.
+  /// Returns the whole page.
   ///
   /// - Parameters:
-  ///   - runs: Each with what would have kept what it lost, if that is known.
-  ///   - messages: Of each run, those around its anomalies.
+  ///   - runs: Each run, with the settings that would have prevented its lost writes, if any are known.
+  ///   - messages: For each run, the messages around its anomalies.
+  ///   - series: For each run, its time series. Without them the page has no map and no charts over time.
   package func text(
-    _ runs: [(run: Run, remedy: Remedy?)], messages: [RunMessages?] = [], about: String = ""
+    _ runs: [(run: Run, remedy: Remedy?)], messages: [RunMessages?] = [], series: [RunSeries] = [],
+    about: String = ""
   ) -> String {
     guard let first = runs.first?.run else { return "" }
-    let story = Story(replay: replay)
-    let title = "\(first.scenario), seed \(first.seed)"
-    let command = "\(replay) --seed \(first.seed)"
-    let chapters = runs.enumerated().map { number, told in
-      chapter(
-        told.run, told.remedy, number < messages.count ? messages[number] : nil, number: number)
-    }.joined()
-    return HTMLPage(
-      title: title, about: about, lead: story.headline(runs.map(\.run)),
-      body: (runs.count > 1 ? comparison(runs.map(\.run)) : "") + chapters, command: command,
-      times: "Times are simulated and count from the first operation."
+    let all = runs.map(\.run)
+    let tables = RunTables(runs: all)
+    let designs = zip(all, series).map { (run: $0, series: $1) }
+    var sections: [Markup] = [
+      .section("Summary", tables.summary + tables.requirements),
+      .section("Regions", RegionMap.withSlider(designs)),
+      .section("Metrics over time", RunCharts(designs)?.markup ?? ""),
+      .section("Latency and availability", tables.percentiles + tables.phases + tables.locations),
+      .section("Cost", tables.costs),
+    ]
+    for (index, (run, remedy)) in runs.enumerated() {
+      let sent = index < messages.count ? messages[index] : nil
+      sections.append(section(run, remedy, sent, index: index))
+    }
+    return Page(
+      title: "\(first.scenario), seed \(first.seed)", about: about,
+      lead: Story(replay: replay).headline(all), body: sections.joined(),
+      command: "\(replay) --seed \(first.seed)",
+      footer: "Times are simulated and count from the first operation.",
+      assets: RegionMap.assets + RunCharts.assets + OperationsChart.assets
     ).text
   }
 
-  /// The designs beside each other.
-  private func comparison(_ runs: [Run]) -> String {
-    let measures: [Measure] =
-      [
-        .lostAcknowledgedWrites, .discardedWrites, .rpo, .availability, .rto, .readP99, .writeP99,
-        .staleReads,
-      ] + (runs.first?.measures.added.map(\.measure) ?? [])
-    let shown = measures.filter { measure in
-      runs.contains { $0.measures.amount(of: measure) != nil }
+  /// Repeats each run to compute its time series, so that runs without a page do not have to retain their recordings.
+  package static func series(of runs: [(run: Run, scenario: Scenario)]) throws -> [RunSeries] {
+    let steps = runs.map { run, scenario in
+      TimeGrid.step(for: scenario.duration, operations: run.history.count)
     }
-    let head = ["design", "outcome"] + shown.map(\.name)
-    let titles = ["", ""] + shown.map(\.definition)
-    let rows = runs.enumerated().map { number, run -> [String] in
-      [
-        "<a href=\"#run-\(number)\">\((run.variant ?? run.strategy).html)</a>",
-        HTMLPage.outcome(run.verdict),
-      ]
-        + shown.map { SideBySide.cell($0, run).html }
+    let options = RunOptions.forSearching
+    return try runs.map { run, scenario in
+      let recording = try SimulatedRun(scenario, seed: run.seed, options).recording
+      return RunSeries(recording, of: scenario, run.measures, step: steps.max() ?? .seconds(1))
     }
-    return "<section><h2>The designs</h2>" + HTMLPage.table(head, titles: titles, rows: rows)
-      + "</section>"
+  }
+
+  /// Returns the history rows of the operations in the page's counterexamples.
+  package static func rowsDrawn(_ run: Run) -> [Int] {
+    Array(Set(counterexamples(run).flatMap(\.rows))).sorted()
   }
 
   // MARK: One design
 
-  private func chapter(
-    _ run: Run, _ remedy: Remedy?, _ messages: RunMessages?, number: Int
-  ) -> String {
-    let story = Story(replay: replay)
+  private func section(_ run: Run, _ remedy: Remedy?, _ messages: RunMessages?, index: Int)
+    -> Markup
+  {
     let timeline = Timeline(run)
-    let events = timeline.events.map {
-      "<li><span class=\"time\">\(timeline.time(of: $0))</span> \($0.text.html)</li>"
+    let events = timeline.events.map { event -> Markup in
+      "<li><span class=\"time\">\(timeline.time(of: event))</span> \(event.text)</li>\n"
     }
-    let notes =
-      run.complaints
-      + (run.unfinished.isEmpty
-        ? [] : ["did not come to rest: " + run.unfinished.joined(separator: "; ")])
-      + (remedy.map { [story.price(of: $0, after: run)] } ?? [])
+    var notes = run.complaints
+    if !run.unfinished.isEmpty {
+      notes.append("The run did not quiesce: " + run.unfinished.joined(separator: "; "))
+    }
+    if let remedy { notes.append(Story(replay: replay).price(of: remedy, after: run)) }
+    let regions = run.topology.count == 1 ? "1 region" : "\(run.topology.count) regions"
     return """
-      <section id="run-\(number)">
-      <h2>\((run.variant ?? run.strategy).html) \(HTMLPage.outcome(run.verdict))</h2>
-      <p>Strategy \(run.strategy.html), \(run.workload.html) workload, \(run.topology.count) regions.</p>
-      <ol class="events">\(events.joined(separator: "\n"))</ol>
-      \(notes.map { "<p class=\"note\">\($0.html)</p>" }.joined())
-      \(OperationsChart(run).html)
-      \(LatencyChart(run).html)
-      \(witnesses(run, messages))
-      <details><summary>All checks</summary>\(checks(run))</details>
-      <details><summary>All figures</summary><pre>\(FiguresReport.lines(run).joined(separator: "\n").html)</pre></details>
+      <section id="run-\(index)">
+      <h2>\(run.designName) \(Markup.outcome(run.verdict))</h2>
+      <p>Strategy \(run.strategy), \(run.workload) workload, \(regions).</p>
+      <ol class="events">\(events)</ol>
+      \(notes.map(Markup.paragraph))
+      \(OperationsChart(run).figure)
+      \(drawings(run, messages))
+      \(Markup.details("All checks", RunTables.checks(of: run)))
+      \(Markup.details("All metrics", RunTables.metrics(of: run)))
+      \(Markup.details("Routing, runbook and capacity", operations(run)))
       </section>
 
       """
   }
 
-  private func checks(_ run: Run) -> String {
-    HTMLPage.table(
-      ["check", "verdict", "basis", "what was found"],
-      rows: run.checks.map { check in
-        let expectation = check.expectation.isEmpty ? "" : " (\(check.expectation))"
-        return [
-          check.name.html, check.verdict.validity.rawValue,
-          (check.basis.rawValue + expectation).html,
-          check.verdict.explanation.html,
-        ]
-      })
+  private func operations(_ run: Run) -> Markup {
+    let lines = TrafficReport.lines(run) + RunbookReport.lines(run) + CapacityReport.lines(run)
+    return lines.allSatisfy(\.isEmpty)
+      ? "" : "<pre class=\"wrapped\">\(lines.joined(separator: "\n"))</pre>"
   }
 
-  private static func drawn(_ run: Run) -> [(name: String, anomaly: Anomaly)] {
-    HTMLPage.witnesses(of: run.checks.map { ($0.name, $0.verdict) })
+  private static func counterexamples(_ run: Run) -> [Counterexample] {
+    Counterexample.all(in: run.checks.map { ($0.name, $0.verdict) })
   }
 
-  /// The operations that the page draws, as rows of the run's history: whose messages it can show.
-  package static func rowsDrawn(_ run: Run) -> [Int] {
-    Array(Set(drawn(run).flatMap { rows(of: $0.anomaly) })).sorted()
-  }
-
-  private static func rows(of anomaly: Anomaly) -> [Int] {
-    anomaly.told.map { anomaly.operations.origin(of: $0) }
-  }
-
-  private func witnesses(_ run: Run, _ messages: RunMessages?) -> String {
-    Self.drawn(run).map { name, anomaly in
-      let title = "\(name.html): \(anomaly.name.html)"
-      let sent = messages.map { SpaceTimeDiagram(run, $0, of: Self.rows(of: anomaly)).svg }
-      return HTMLPage.drawing("\(title), drawn", WitnessDrawing(anomaly, model: name).svg)
-        + (sent.map { HTMLPage.drawing("\(title), message by message", $0) } ?? "")
-    }.joined()
+  private func drawings(_ run: Run, _ messages: RunMessages?) -> [Markup] {
+    Self.counterexamples(run).map { example in
+      var figures = example.figure
+      if let messages {
+        figures += .drawing(
+          SpaceTimeDiagram(run, messages, of: example.rows).markup,
+          caption: "The messages behind these operations. Time runs downwards and is not to scale.")
+      }
+      return .details("Counterexample for \(example.title)", figures)
+    }
   }
 }

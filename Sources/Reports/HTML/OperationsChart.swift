@@ -1,5 +1,5 @@
 // Every operation of a history on a time axis, a lane for each that was under way at once, by region; behind them the faults, and
-// above each region when it took itself for the primary. The page's script draws it; here is what it draws.
+// above each region when it took itself for the primary. operations.js draws the data that this file encodes.
 
 import Analysis
 import Foundation
@@ -8,6 +8,8 @@ import Simulation
 
 /// A history's operations for the page's script.
 struct OperationsChart {
+  static let assets = ["operations.css", "operations.js"]
+
   private let history: History
   private let rows: [Int]
   /// The tick from which people count, and how many ticks are drawn.
@@ -28,9 +30,9 @@ struct OperationsChart {
     self.init(
       run.history, from: run.start.nanoseconds, to: run.loadEnded.nanoseconds,
       regions: run.topology.regions,
-      marked: run.measures.losses.map(\.row), "write that was lost")
-    faults = run.faults.map {
-      (($0.at - .zero).seconds, ($0.until - .zero).seconds, Timeline.what($0.text))
+      marked: run.measures.losses.map(\.row), "lost write")
+    faults = run.faults.enumerated().map {
+      (($1.at - .zero).seconds, ($1.until - .zero).seconds, run.description(ofFault: $0))
     }
     periods = run.primaryPeriods(until: Duration(nanoseconds: span))
   }
@@ -43,7 +45,17 @@ struct OperationsChart {
     let isOfRegions = !history.regionNames.isEmpty
     self.init(
       history, from: start, regions: isOfRegions ? history.regionNames : ["all clients"],
-      marked: witness, "part of the witness")
+      marked: witness, "counterexample")
+  }
+
+  /// A history that `run --out` wrote. Its times are nanoseconds since the first operation.
+  init(
+    saved history: History, witness: [Int], faults: [(from: Double, until: Double, text: String)]
+  ) {
+    var history = history
+    history.ticksPerSecond = 1_000_000_000
+    self.init(history, from: 0, regions: ["all clients"], marked: witness, "counterexample")
+    self.faults = faults
   }
 
   private init(
@@ -71,25 +83,27 @@ struct OperationsChart {
 
   private func seconds(_ ticks: Int64) -> Double { Double(ticks) / ticksPerSecond }
 
-  /// A figure with the data in it.
-  var html: String {
-    let name =
-      "Operations by region over time: \(rows.count) in all, \(marked.count) marked as \(mark)"
-    let events =
-      (faults.isEmpty ? "" : " <span class=\"key fault\">fault</span>")
-      + (periods.isEmpty ? "" : " <span class=\"key primary\">primary</span>")
+  /// The chart with its data.
+  var figure: Markup {
+    let name = "\(rows.count) operations by region over time, \(marked.count) marked as \(mark)"
+    var keys = [("read", "read"), ("write", "write"), ("lost", mark), ("fail", "failed")]
+    keys.append(("info", "timed out"))
+    if !faults.isEmpty { keys.append(("fault", "fault")) }
+    if !periods.isEmpty { keys.append(("primary", "primary")) }
+    let legend = keys.map { style, label -> Markup in "<li class=\"\(style)\">\(label)</li>" }
+    // A script element is not parsed for entities, so JSON's own escape keeps tags out of it.
+    let json = Markup(trusted: data.line.replacingOccurrences(of: "<", with: "\\u003c"))
     return """
       <figure class="chart">
-      <figcaption>Every operation. Drag to move, buttons or + and - to zoom, 0 for all of it.
-      <span class="key read">read</span> <span class="key write">write</span>
-      <span class="key lost">\(mark)</span> <span class="key fail">failed</span>
-      <span class="key info">no answer</span>\(events)</figcaption>
+      <figcaption>Operations. Each bar is one operation from request to response. \
+      Drag to pan. Press + or - to zoom, and 0 to reset.</figcaption>
       <div class="tools"><button type="button" data-do="+">Zoom in</button>
       <button type="button" data-do="-">Zoom out</button>
-      <button type="button" data-do="0">All</button></div>
-      <canvas tabindex="0" role="img" aria-label="\(name.html)"></canvas>
+      <button type="button" data-do="0">Reset</button></div>
+      <canvas tabindex="0" role="img" aria-label="\(name)"></canvas>
+      <ul class="keys">\(legend)</ul>
       <output></output>
-      <script type="application/json">\(data.line.replacingOccurrences(of: "</", with: "<\\/"))</script>
+      <script type="application/json">\(json)</script>
       </figure>
       """
   }

@@ -1,6 +1,7 @@
 // A folder that `run --out` fills, as a browser asks for it: what runs there are, and their files. Nothing outside the folder can
 // be named: a request names one of the files that are found in it, or nothing.
 
+import Checking
 import Foundation
 import Synchronization
 
@@ -9,7 +10,15 @@ package final class RunFolder: Sendable {
   /// The folder's path.
   package let path: String
   /// What was read of a file, and when it had been written; nothing of one that is no report on a run.
-  private let known = Mutex<[String: (written: Date?, summary: [(String, JSON)]?)]>([:])
+  private let known = Mutex<[String: (written: Date?, summary: Summary?)]>([:])
+
+  /// A run's row in the index.
+  private struct Summary: Sendable {
+    let name: String
+    let fields: [(String, JSON)]
+    /// Failed runs first, then inconclusive runs. Within each group by scenario, variant and seed.
+    let order: (Int, String, String, UInt64, String)
+  }
 
   package init(path: String) { self.path = path }
 
@@ -20,6 +29,12 @@ package final class RunFolder: Sendable {
     case "/favicon.ico":
       return ("image/svg+xml", Data("<svg xmlns=\"http://www.w3.org/2000/svg\"/>".utf8))
     case "/runs.json": return ("application/json", Data(runs.line.utf8))
+    case _ where address.hasPrefix("/runs/"):
+      let name = String(address.dropFirst("/runs/".count))
+      let own = files.filter { $0.key.hasPrefix(name + ".") }
+      guard let run = own[name + ".json"].flatMap(SavedRun.read) else { return nil }
+      let page = SavedRunPage(name: name, run: run, files: own)
+      return ("text/html; charset=utf-8", Data(page.text.utf8))
     case _ where address.hasPrefix("/files/"):
       let name = String(address.dropFirst("/files/".count))
       guard let file = files[name], let data = try? Data(contentsOf: file) else { return nil }
@@ -48,17 +63,16 @@ package final class RunFolder: Sendable {
     let files = self.files
     // `run --out` has no dots in the names of runs.
     let byRun = Dictionary(grouping: files.keys.sorted()) { $0.prefix { $0 != "." } }
+    let summaries = files.filter { $0.key.hasSuffix(".json") }
+      .compactMap { name, file in summary(of: file, named: name) }
     return .array(
-      files.filter { $0.key.hasSuffix(".json") }.sorted { $0.key < $1.key }
-        .compactMap { name, file in
-          summary(of: file, named: name).map { summary in
-            let own = byRun[name.prefix { $0 != "." }] ?? []
-            return .object(summary + [("files", .array(own.map { .string($0) }))])
-          }
-        })
+      summaries.sorted { $0.order < $1.order }.map { summary in
+        let own = byRun[summary.name.prefix { $0 != "." }] ?? []
+        return .object(summary.fields + [("files", .array(own.map { .string($0) }))])
+      })
   }
 
-  private func summary(of file: URL, named name: String) -> [(String, JSON)]? {
+  private func summary(of file: URL, named name: String) -> Summary? {
     let written = try? file.resourceValues(forKeys: [.contentModificationDateKey])
       .contentModificationDate
     return known.withLock { known in
@@ -69,26 +83,26 @@ package final class RunFolder: Sendable {
     }
   }
 
-  /// What the table shows of a run; nil of other files.
-  private static func summary(of file: URL, named name: String) -> [(String, JSON)]? {
-    guard let data = try? Data(contentsOf: file),
-      let report = try? JSONSerialization.jsonObject(with: data) as? [String: Any],
-      report["kind"] as? String == "run"
-    else { return nil }
-    let checks = report["checks"] as? [[String: Any]] ?? []
-    let broken = checks.filter { $0["verdict"] as? String == "violated" }
-      .compactMap { $0["name"] as? String }
-    let recovery = report["recovery"] as? [String: Any]
-    func text(_ key: String) -> JSON { (report[key] as? String).map { .string($0) } ?? .null }
-    func number(_ value: Any?) -> JSON { (value as? Double).map { .number($0) } ?? .null }
-    return [
-      ("name", .string(String(name.dropLast(".json".count)))), ("scenario", text("scenario")),
-      ("variant", text("variant")),
-      ("strategy", text("strategy")), ("outcome", text("outcome")),
-      ("seed", (report["seed"] as? NSNumber).map { .encoded($0.stringValue) } ?? .null),
-      ("broken", .array(broken.map { .string($0) })),
-      ("lost", number(report["lostAcknowledgedWrites"])),
-      ("availability", number(report["availability"])), ("rto", number(recovery?["rtoSeconds"])),
+  /// Returns nil if the file is not the report of a run.
+  private static func summary(of file: URL, named fileName: String) -> Summary? {
+    guard let run = SavedRun.read(file) else { return nil }
+    func text(_ value: String?) -> JSON { value.map { .string($0) } ?? .null }
+    func number(_ value: Double?) -> JSON { value.map { .number($0) } ?? .null }
+    let name = String(fileName.dropLast(".json".count))
+    let fields: [(String, JSON)] = [
+      ("name", .string(name)), ("scenario", text(run.scenario)), ("variant", text(run.variant)),
+      ("strategy", text(run.strategy)), ("outcome", text(run.outcome)),
+      ("seed", run.seed.map(JSON.seed) ?? .null),
+      ("broken", .array(run.violatedChecks.map { .string($0.name) })),
+      ("lost", number(run.lostAcknowledgedWrites)), ("availability", number(run.availability)),
+      ("rto", number(run.recovery?.rtoSeconds)),
+      // JavaScript numbers cannot hold every seed.
+      ("seedText", text(run.seed.map { String($0) })),
+      ("page", .string("/runs/" + SavedRunPage.escaped(name))),
     ]
+    let rank = [Validity.violated, .unknown].firstIndex(of: run.verdict) ?? 2
+    return Summary(
+      name: name, fields: fields,
+      order: (rank, run.scenario ?? "", run.variant ?? "", run.seed ?? 0, name))
   }
 }

@@ -1,112 +1,170 @@
-// Many runs as one page to hand on: in how many each check came out how, how the figures spread over the seeds, and a line for
-// each seed that did not come out as it should.
+// The page of many runs: the failures with their replay commands, the outcomes, and each metric's distribution over the seeds.
 
+import Analysis
 import Checking
 import Experiments
 import Histories
 import ScenarioFile
 
-extension SweepReport {
-  /// More lines than anybody tries.
-  private static let mostSeeds = 40
-  private static let measures: [Measure] = [
-    .lostAcknowledgedWrites, .discardedWrites, .availability, .rto, .rpo, .readP99, .writeP99,
-    .throughput,
-    .staleReads, .conflicts, .cost,
-  ]
+/// The runs of a sweep, whether they come from memory or from a results file.
+struct SweepPage {
+  /// A run that failed or is inconclusive.
+  struct Failure {
+    let seed: UInt64
+    let outcome: Validity
+    let checks: [String]
+    let replay: String?
+  }
 
-  /// The whole page, of a report that keeps its samples.
-  package func html(_ source: Provenance) -> String {
-    let chapters = groups.map { group in
-      let samples = group.samples
-      return """
-        <section>
-        <h2>\(group.title.html) \(HTMLPage.outcome(group.outcome))</h2>
-        <p>Strategy \(group.strategy.html), \(grouped(group.runs)) seeds; \(group.total.html).</p>
-        \(HTMLPage.list(group.notes))
-        \(failures(samples, source.replayOf(group.variant)))
-        <h3>Figures over the seeds</h3>
-        \(figures(samples))
-        <h3>Checks</h3>
-        \(checks(group))
-        </section>
+  /// The runs of one variant.
+  struct Design {
+    let group: SweepReport.Group
+    /// The number of runs with each outcome.
+    let outcomes: [Validity: Int]
+    /// At most `mostFailures`, with violations before inconclusive runs.
+    let failures: [Failure]
+    let spreads: [Measure: Spread]
+    let isBillComplete: Bool
 
-        """
-    }
-    return HTMLPage(
-      title: "\(source.name): \(grouped(runs)) runs", about: source.about, lead: lead,
-      body: chapters.joined(), command: source.command,
-      times: "Each seed is another draw of clients, latencies and chance; the scenario is the same."
+    func count(_ outcome: Validity) -> Int { outcomes[outcome] ?? 0 }
+  }
+
+  static let mostFailures = 20
+
+  /// Returns the metrics that the page shows.
+  static func metrics(of catalog: [Measure]) -> [Measure] {
+    [
+      .rto, .rpo, .availability, .lostAcknowledgedWrites, .discardedWrites, .readP99, .writeP99,
+      .throughput, .staleReads, .conflicts, .cost,
+    ] + catalog.added
+  }
+
+  let name: String
+  let lead: String
+  let designs: [Design]
+  let metrics: [Measure]
+  var about = ""
+  var command = ""
+  /// Facts about the whole sweep.
+  var notes: [String] = []
+  /// A section on the violated guarantees, or empty.
+  var violations: Markup = ""
+
+  var text: String {
+    let runs = designs.reduce(0) { $0 + $1.group.runs }
+    let sections: [Markup] = [
+      .section("Failures", designs.map(failures).joined()), .section("Outcomes", outcomes),
+      violations,
+      .section("Metrics over the seeds", distributions),
+      .section("Full results", designs.map(details).joined() + .definitions(of: measured)),
+    ]
+    return Page(
+      title: "\(name): \(Phrase.count(runs, "run"))", about: about, lead: lead,
+      body: sections.joined(), command: command, assets: ["designs.css"]
     ).text
   }
 
-  private func failures(_ samples: [Sample], _ replay: String) -> String {
-    let bad = samples.filter { $0.outcome != .holds }
-    guard !bad.isEmpty else { return "" }
-    let rows = bad.prefix(Self.mostSeeds).map { sample in
-      [
-        "\(sample.seed)", HTMLPage.outcome(sample.outcome),
-        sample.broken.joined(separator: ", ").html,
-        "<code>\("\(replay) --seed \(sample.seed)".html)</code>",
-      ]
+  private var measured: [Measure] {
+    metrics.filter { measure in designs.contains { $0.spreads[measure]?.median != nil } }
+  }
+
+  private func failures(of design: Design) -> Markup {
+    let items = design.failures.map { failure -> Markup in
+      let badge = Markup.badge(
+        failure.outcome == .violated ? "failed" : "inconclusive", failure.outcome)
+      let replay: Markup = failure.replay.map { "<pre class=\"replay\">\($0)</pre>" } ?? ""
+      return "Seed \(failure.seed) \(badge) \(failure.checks.joined(separator: ", "))\(replay)"
     }
+    guard !items.isEmpty else { return "" }
+    let rest = design.count(.violated) + design.count(.unknown) - items.count
     let more =
-      bad.count > rows.count ? "<p>And \(grouped(bad.count - rows.count)) more seeds.</p>" : ""
-    return "<h3>Seeds to look at</h3>"
-      + HTMLPage.table(["seed", "outcome", "what broke", "run it"], rows: rows) + more
-  }
-
-  private func checks(_ group: Group) -> String {
-    func count(_ runs: Int) -> String { runs == 0 ? "-" : grouped(runs) }
-    return HTMLPage.table(
-      ["check", "holds", "violated", "unknown", "expectation"],
-      rows: group.rows.map { row in
-        let demand = row.demand.html
-        return [
-          row.name.html, count(row.holds), count(row.violated), count(row.unknown),
-          row.badSeed.map {
-            "\(demand), \(HTMLPage.badge("not so with seed \($0)", .violated))"
-          } ?? demand,
-        ]
-      })
-  }
-
-  private func figures(_ samples: [Sample]) -> String {
-    let rows = (Self.measures + self.measures.added).compactMap { measure -> [String]? in
-      let spread = samples.spread(measure)
-      guard let least = spread.values.first, let most = spread.values.last else { return nil }
-      // The side of which one would rather not be.
-      let worst = measure.isBetterHigher ? spread.quantile(0.05) : spread.quantile(0.95)
-      func text(_ value: Double?) -> String {
-        value.map { $0.isFinite ? measure.text($0).html : "never" } ?? "-"
-      }
-      return [
-        measure.name, text(least), text(spread.median), text(most), text(worst),
-        Self.histogram(spread.values.filter(\.isFinite)),
-      ]
-    }
-    return HTMLPage.table(
-      ["figure", "least", "median", "most", "no worse in 95 % of runs", "least to most"],
-      titles: [], rows: rows)
-  }
-
-  /// How many runs came out where between the least and the most.
-  private static func histogram(_ values: [Double]) -> String {
-    guard let least = values.first, let most = values.last, most > least else { return "all alike" }
-    var bars = [Int](repeating: 0, count: 40)
-    for value in values {
-      bars[min(bars.count - 1, Int((value - least) / (most - least) * Double(bars.count)))] += 1
-    }
-    let highest = bars.max() ?? 1
-    let drawn = bars.enumerated().filter { $0.element > 0 }.map { place, count in
-      // A single run is still to be seen.
-      let height = max(2, 24 * count / highest)
-      return
-        "<rect x=\"\(place * 4)\" y=\"\(24 - height)\" width=\"3\" height=\"\(height)\"><title>\(grouped(count)) runs</title></rect>"
-    }
+      Markup.list(Array(items.dropFirst(3)))
+      + .paragraph(rest > 0 ? "Not listed: \(Phrase.count(rest, "more seed"))." : "")
     return """
-      <svg class="histogram" viewBox="0 0 160 24" width="160" height="24" role="img" \
-      aria-label="how many runs came out where">\(drawn.joined())</svg>
+      <h3>\(design.group.title)</h3>\(Markup.list(Array(items.prefix(3))))\
+      \(Markup.details("More seeds", more))
       """
+  }
+
+  private var outcomes: Markup {
+    let rows = designs.map { design -> [Markup] in
+      let counts = [Validity.violated, .unknown, .holds].map { outcome -> Markup in
+        design.count(outcome) == 0 ? "0" : .badge(grouped(design.count(outcome)), outcome)
+      }
+      return ["<strong>\(design.group.title)</strong><small>\(design.group.strategy)</small>"]
+        + counts
+    }
+    let table = Markup.table(["Design", "Failed", "Inconclusive", "As expected"], rows: rows)
+    let facts =
+      notes
+      + designs.flatMap { design in design.group.notes.map { "\(design.group.title): \($0)" } }
+    return "<div class=\"data\">\(table)</div>\(Markup.list(facts.map { Markup(text: $0) }))"
+  }
+
+  private var distributions: Markup {
+    let figures = measured.map { measure -> Markup in
+      let rows = designs.map {
+        (
+          name: $0.group.title, spread: $0.spreads[measure] ?? Spread([]),
+          isBillComplete: $0.isBillComplete
+        )
+      }
+      return RowChart(distributionOf: measure, designs: rows).figure
+    }
+    return figures.isEmpty ? "" : .paragraph(RowChart.distributionKey) + .figures(figures)
+  }
+
+  private func details(of design: Design) -> Markup {
+    let checks = design.group.rows.map { row -> [Markup] in
+      let failure: Markup =
+        row.badSeed.map { " \(Markup.badge("not met on seed \($0)", row.outcome))" } ?? ""
+      return ["\(row.name)"]
+        + [row.holds, row.violated, row.unknown].map { Markup(text: grouped($0)) }
+        + ["\(row.demand)\(failure)"]
+    }
+    let values = measured.map { measure -> [Markup] in
+      let spread = design.spreads[measure] ?? Spread([])
+      let tail = spread.quantile(measure.isBetterHigher ? 0.05 : 0.95)
+      let cells = [spread.values.first, spread.median, spread.values.last, tail].map {
+        MetricText.value($0, measure, isBillComplete: design.isBillComplete)
+      }
+      return ([MetricText.heading(measure)] + cells).map { Markup(text: $0) }
+    }
+    let tables = [
+      Markup.table(["Check", "Holds", "Violated", "Inconclusive", "Expectation"], rows: checks),
+      Markup.table(
+        ["Metric", "Minimum", "Median", "Maximum", "No worse in 95 % of runs"], rows: values),
+    ]
+    return .details(
+      design.group.title, "<p>\(design.group.total).</p><div class=\"data\">\(tables)</div>")
+  }
+}
+
+extension SweepReport {
+  /// Returns the whole page. The report must have retained its samples.
+  package func html(_ source: Provenance) -> String {
+    let metrics = SweepPage.metrics(of: groups.first?.samples.measures ?? [])
+    let designs = groups.map { group -> SweepPage.Design in
+      let samples = group.samples
+      let bad = [Validity.violated, .unknown].flatMap { outcome in
+        samples.filter { $0.outcome == outcome }
+      }
+      let failures = bad.prefix(SweepPage.mostFailures).map {
+        SweepPage.Failure(
+          seed: $0.seed, outcome: $0.outcome,
+          checks: $0.outcome == .violated ? $0.broken : $0.unclear,
+          replay: "\(source.replayOf(group.variant)) --seed \($0.seed)")
+      }
+      return SweepPage.Design(
+        group: group, outcomes: Dictionary(samples.map { ($0.outcome, 1) }, uniquingKeysWith: +),
+        failures: failures,
+        spreads: Dictionary(uniqueKeysWithValues: metrics.map { ($0, samples.spread($0)) }),
+        isBillComplete: samples.areBillsWhole)
+    }
+    return SweepPage(
+      name: source.name, lead: lead, designs: designs, metrics: metrics,
+      about: source.about,
+      command: source.command
+    ).text
   }
 }

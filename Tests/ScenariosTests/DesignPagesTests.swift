@@ -1,0 +1,222 @@
+// The pages that compare designs: the Pareto front, unknown values, escaping, and the parts of every figure.
+
+import Checking
+import Foundation
+import Scenarios
+import Simulation
+import Testing
+
+@testable import Analysis
+@testable import Experiments
+@testable import Reports
+@testable import ScenarioFile
+
+@Suite struct DesignPagesTests {
+  private static let hostile = "</title><script>alert(\"x\")</script> & <b>"
+
+  /// Two designs, of which the second has markup in its name and fails an expectation.
+  private static let scenario = """
+    name: '\(hostile)'
+    regions: [us-east-1, us-west-2, eu-west-1]
+    network: {preset: aws}
+    workload: {kind: register, keys: 8, clients-per-region: 2, think: 200ms, timeout: 1s, record: 1kB}
+    duration: 6s
+    faults: [{at: 2s, for: 2s, crash: us-east-1}]
+    cost: {storage: 1GB, compute: {price: 0.5, source: '\(hostile)', instances: {us-east-1: 1}}}
+    requirements: {steady-p99: 5s}
+    strategy: {kind: raft}
+    variants:
+      - name: consensus
+      - {name: '\(hostile)', strategy: {kind: crdt}, expect: {p99: < 1ns}}
+
+    """
+
+  /// Returns a design with one invented run for each entry of `runs`, from seed 1.
+  private func design(
+    _ name: String, _ runs: [[Measure: Double]], requirements: String = "{}", bill: Bill? = nil
+  ) throws -> Candidate {
+    let text = "regions: [a, b]\nstrategy: {kind: dummy}\nrequirements: \(requirements)"
+    var design = Candidate(try loadOne(text), name: name, words: ["--variant", name])
+    design.samples = zip(UInt64(1)..., runs).map { seed, values in
+      Sample(
+        seed: seed, hasFaults: true, bill: bill,
+        figures: Dictionary(uniqueKeysWithValues: values.map { (Figure($0.key), $0.value) }))
+    }
+    return design
+  }
+
+  private func comparison(_ designs: Candidate...) -> Comparison {
+    Comparison(name: "test", designs, seeds: designs[0].samples.map(\.seed))
+  }
+
+  private func report(_ comparison: Comparison, file: String = "t.yaml") -> DecisionReport {
+    DecisionReport(comparison, Decision(comparison.candidates), [], file: file)
+  }
+
+  private func incompleteBill() throws -> Bill {
+    let text = "regions: [eu-west-1]\nstrategy: {kind: dummy}\nnetwork: {preset: aws}\ncost: {}"
+    let meter = Meter(seconds: 60, transfers: [], operations: 1, writes: 1, regions: ["eu-west-1"])
+    return Bill(try #require(try loadOne(text).cost), meter)
+  }
+
+  @Test func theParetoFrontMatchesBruteForce() {
+    // Every list of four points on a grid of three by three, so that all kinds of tie occur.
+    for code in 0..<6_561 {
+      let points = [1, 9, 81, 729].map { (x: Double(code / $0 % 3), y: Double(code / $0 / 3 % 3)) }
+      let expected = points.indices.filter { index in
+        let point = points[index]
+        return !points.contains { $0.x <= point.x && $0.y <= point.y && $0 != point }
+      }
+      let front = ParetoFront.indices(of: points.map { Optional($0) })
+      #expect(front.sorted() == expected, "\(points)")
+      #expect(front.map { points[$0].x } == front.map { points[$0].x }.sorted())
+    }
+    #expect(ParetoFront.indices(of: [nil, (x: 0, y: .infinity), (x: 5, y: 5)]) == [2])
+  }
+
+  @Test func unknownValuesAreNeverShownAsZero() throws {
+    let rule = "{rto: 10s}"
+    let comparison = comparison(
+      try design("sound", [[.rto: 4, .cost: 300]], requirements: rule),
+      try design("stuck", [[.rto: .infinity, .cost: 100]], requirements: rule),
+      try design("unmeasured", [[.cost: 200]], requirements: rule),
+      try design(
+        "partly priced", [[.rto: 1, .cost: 50]], requirements: rule, bill: incompleteBill()),
+      try design("unpriced", [[.rto: 2, .cost: 0]], requirements: rule, bill: incompleteBill()))
+    let page = report(comparison).html(command: "")
+    for text in [page, report(comparison).text, ComparisonTable(comparison, file: "").text] {
+      #expect(text.contains("Recommended: sound."))
+      for word in ["never", "not measured", "at least $50.00", "not priced"] {
+        #expect(text.contains(word), "\(word)")
+      }
+      #expect(!text.contains("$0.00") && !text.contains(/[ >]0 s/))
+    }
+    let chart = try #require(
+      TradeOffCharts(comparison: comparison, decision: nil).chart(.cost, .rto))
+    #expect(chart.note.hasPrefix("Pareto front: sound. Incomplete cost"))
+    #expect(chart.note.hasSuffix("unknown: unmeasured and unpriced."))
+    #expect(chart.y.scale.share(.infinity) == 1 && chart.y.scale.share(10) < 0.9)
+  }
+
+  @Test func theReasonNamesTheMetricThatDecides() throws {
+    func reason(_ first: [Measure: Double], _ second: [Measure: Double]) throws -> String {
+      let rule = "{rto: 10s}"
+      return Decision([
+        try design("a", [first], requirements: rule), try design("b", [second], requirements: rule),
+      ]).reason
+    }
+    #expect(
+      try reason([.rto: 1, .cost: 900], [.rto: 1, .cost: 700])
+        .hasSuffix("at $700.00 a month. The runner-up (a) costs $200 more."))
+    #expect(
+      try reason([.rto: 1, .cost: 7, .steadyP99: 2], [.rto: 1, .cost: 7, .steadyP99: 3])
+        .hasSuffix("requirement: 2.00 s, against 3.00 s for b."))
+    #expect(try reason([.rto: 1], [.rto: 2]).hasPrefix("It ties for first"))
+    #expect(try reason([.rto: 11], [.rto: 12]).hasSuffix("1 other design. It fails rto <= 10s."))
+    #expect(try reason([.rto: 11], [:]).hasPrefix("b fails no requirement, but rto <= 10s"))
+  }
+
+  @Test func marginsAreOfTheWorstSeed() throws {
+    let runs: [[Measure: Double]] = [
+      [.rto: 4, .availability: 0.999, .p99: 3], [.rto: 7, .availability: 0.985, .p99: 1],
+    ]
+    let design = try design("a", runs, requirements: "{rto: 10s, availability: 99%, p99: 2s}")
+    #expect(
+      Decision([design]).entries[0].findings.map(\.marginText)
+        == ["3.00 s to spare", "0.50 points short", "1.00 s over"])
+  }
+
+  @Test func aComparisonWithoutRequirementsSaysWhoIsBestAtWhat() throws {
+    let comparison = comparison(
+      try design("cheap", [[.rto: 60, .cost: 100, .availability: 0.9]]),
+      try design("fast", [[.rto: 2, .cost: 500, .availability: 0.99]]))
+    let sentences = [
+      "No design is best at everything.", "Lowest monthly cost: cheap ($100.00).",
+      "Lowest RTO: fast (2.00 s).", "Highest availability: fast (99.00 %).",
+    ]
+    let table = ComparisonTable(comparison, file: "t.yaml")
+    #expect(table.text.hasPrefix(sentences.joined(separator: "\n")), "\(table.text)")
+    #expect(table.html(command: "").contains("\"lead\">" + sentences.joined(separator: " ")))
+  }
+
+  @Test func sensitivityCurvesUseTheSameSeedsAtEveryPoint() throws {
+    let rule = "{rto: 10s}"
+    let baseline = comparison(try design("a", [[.rto: 5], [.rto: 9]], requirements: rule))
+    let turn = Turn(
+      factor: Ratio(partsPerBillion: 2_000_000_000), override: "network.scale=2",
+      comparison: comparison(try design("a", [[.rto: 12]], requirements: rule)))
+    let (decision, flip) = (Decision(baseline.candidates), Flip(lever: Lever.all[0], turns: [turn]))
+    let curves = SensitivityCurves(baseline, decision, flip)
+    #expect(curves.metrics == [.rto] && curves.values(of: .rto, design: 0) == [5, 12])
+    let text = DecisionReport(baseline, decision, [flip], file: "t.yaml").text
+    #expect(text.contains("At 2× the inter-region latency, no design passes."), "\(text)")
+    #expect(text.contains("no design passes. a is ruled out (rto <= 10s: 12.0 s on seed 1)."))
+  }
+
+  @Test func aComparisonWithoutAFileHasNoCommands() throws {
+    var failing = try design("a", [], requirements: "{rto: 10s}")
+    failing.samples = [
+      Sample(seed: 1, outcome: .violated, broken: ["set"], verdicts: [("set", .violated)])
+    ]
+    func outputs(_ file: String) -> [String] {
+      let (decision, table) = (
+        report(comparison(failing), file: file), ComparisonTable(comparison(failing), file: file)
+      )
+      return [
+        decision.text, decision.json.text, decision.html(command: ""), table.text, table.json.text,
+        table.html(command: ""),
+      ]
+    }
+    #expect(outputs("t.yaml").allSatisfy { $0.contains("splitbrain run t.yaml") })
+    #expect(outputs("").allSatisfy { !$0.contains("splitbrain run") && !$0.contains("Reproduce") })
+  }
+
+  @Test(
+    arguments: [
+      [], [0], [1e-7, 3], [0, 0.3, 1_800], [5, .infinity], [.infinity], [-4, 9], [0.9991, 1],
+      [1, 1e9],
+    ] as [[Double]])
+  func axesCoverTheirValues(_ values: [Double]) {
+    for measure in [Measure.rto, .cost, .conflicts, .staleReads, .throughput] {
+      let axis = Chart.Axis(metric: measure, covering: values)
+      let (ticks, positions) = (axis.scale.ticks, values.map(axis.scale.share))
+      #expect((2...9).contains(ticks.count) && Set(ticks.map(axis.format)).count == ticks.count)
+      #expect(
+        values.allSatisfy { $0 >= ticks[0] - 1e-9 && $0 <= ticks[ticks.count - 1] * 1.000_001 })
+      #expect(positions == positions.sorted() && Set(positions).count == values.count)
+    }
+  }
+
+  @Test(arguments: [
+    ["decide", "--seeds", "2", "--flip-seeds", "1"],
+    ["compare", "--seeds", "2", "--set", "requirements={}"],
+    ["curve", "--seeds", "1", "--vary", "network.scale=1,2"], ["run", "--seeds", "2"], ["results"],
+  ])
+  func pagesEscapeNamesAndLabelEveryFigure(_ words: [String]) throws {
+    var input = try CommandLineTests.file(Self.scenario)
+    if words[0] == "results" {
+      let results = Scratch.path()
+      _ = try CommandLineTests.run("sweep", input, "--seeds", "2", "--out", results)
+      input = results
+    }
+    let path = Scratch.path()
+    let result = try CommandLineTests.run([words[0], input, "--html", path] + words.dropFirst())
+    #expect(result.status <= 1, "\(result.errors)")
+    let page = try String(contentsOfFile: path, encoding: .utf8)
+    #expect(page.contains("&lt;script&gt;alert(&quot;x&quot;)&lt;/script&gt; &amp; &lt;b&gt;"))
+    #expect(!page.contains("<script>alert") && !page.contains("<b>"))
+    // Markup that is escaped by mistake would show as text.
+    #expect(!page.contains(/&lt;(small|span|pre|div|li|p|strong)\b/))
+    let figures = page.components(separatedBy: "<figure>").dropFirst()
+    #expect(figures.count > 2 && figures.count == page.components(separatedBy: "<svg").count - 1)
+    for figure in figures {
+      #expect(figure.hasPrefix("<figcaption>") && !figure.hasPrefix("<figcaption><"))
+      #expect(figure.contains(/\((us|ms|s|min|h|%|count|per second|USD|[^)]*log scale)\)<\/text>/))
+    }
+    if words[0] == "decide" { #expect(page.contains("against inter-region latency</figcaption>")) }
+    guard ["run", "results"].contains(words[0]) else { return }
+    #expect(page.contains(/"lead">[^<]*2[^<]*not as expected/))
+    #expect(page.firstMatch(of: /<h2>(\w+)/)?.1 == "Failures")
+    #expect(page.contains(/--variant '[^']*' --seed 2<\/pre>/))
+  }
+}
