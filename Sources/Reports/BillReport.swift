@@ -10,31 +10,35 @@ package enum BillReport {
   /// Lines of a run's report.
   static func lines(_ bill: Bill) -> [String] {
     let cells = bill.items.map(Self.cells)
-    let million = bill.perMillionOperations.map { "; \(moneyText($0)) for a million operations" }
+    let million = bill.perMillionOperations.map { ", \(moneyText($0)) per million operations" }
     let short = bill.isWhole ? "" : " (incomplete: some items have no price)"
-    let scale = "\(bill.provider.rawValue), \(basis(bill)) x \(grouped(bill.scale))"
-    let head =
-      "  cost          \(moneyText(bill.monthly)) a month\(short)\(million ?? ""); \(scale)"
+    let head = [
+      "  cost          \(moneyText(bill.monthly)) a month\(short)\(million ?? "")",
+      "      \(bill.provider.rawValue) prices, \(grouped(bill.scale)) × \(basis(bill))",
+    ]
     let table: [String] = TextTable.lines(cells).map { "      \($0)" }
-    return [head] + table + incident(bill)
+    return head + table + incident(bill)
   }
 
-  private static func cells(of item: Bill.Item) -> [String] {
+  /// Returns the name, quantity, unit price, monthly cost and price source of an item.
+  static func cells(of item: Bill.Item) -> [String] {
     let each: String? = item.price.map { "\(exactMoneyText($0.dollars)) per \($0.unit)" }
     let sum: String? = item.dollars.map(moneyText)
-    let source: String? = item.price.map {
-      $0.date.isEmpty ? $0.source : "\($0.source), \($0.date)"
-    }
     let quantity = "\(amount(item.quantity)) \(item.unit)"
-    return [item.name, quantity, each ?? "", sum ?? "NOT PRICED", source ?? ""]
+    return [item.name, quantity, each ?? "", sum ?? "NOT PRICED", item.price.map(source) ?? ""]
+  }
+
+  /// Returns the source of a price with its date.
+  static func source(_ price: Price) -> String {
+    price.date.isEmpty ? price.source : "\(price.source), \(price.date)"
   }
 
   private static func basis(_ bill: Bill) -> String {
     switch bill.basis {
     case .beforeFaults:
-      bill.incident == nil ? "the run's rates" : "the rates before the first fault"
+      bill.incident == nil ? "the simulated load" : "the load before the first fault"
     case .wholeRun:
-      "the run's rates, faults included (nothing was answered before the first)"
+      "the load of the whole run (too few operations before the first fault)"
     }
   }
 
@@ -46,8 +50,8 @@ package enum BillReport {
       [item.name, "\(signed(item.quantity)) \(item.unit)", item.dollars.map(dollars) ?? ""]
     }
     return [
-      "      this incident: \(dollars(incident.extra)) in the \(fixed(incident.seconds / 3_600, 2)) h "
-        + "from the first fault on, against as long a time before it"
+      "      this incident: \(dollars(incident.extra)) in the \(timeText(incident.seconds)) "
+        + "after the first fault"
     ] + TextTable.lines(cells).map { "        \($0)" }
   }
 

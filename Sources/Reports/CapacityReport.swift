@@ -23,9 +23,9 @@ package enum CapacityReport {
     let later =
       plan.tiers.contains { $0.autoscaler != nil }
       ? ", until the autoscaler has added replicas" : ""
-    return "no headroom: without \(scenario.topology.regions[worst]) "
+    return "no headroom: if \(scenario.topology.regions[worst]) fails, "
       + "\(scenario.topology.regions[busiest]) can serve \(fixed(headroom.capacity[busiest], 1)) of "
-      + "\(fixed(headroom.offered(to: busiest, without: worst), 1)) requests a second, a load of "
+      + "\(fixed(headroom.offered(to: busiest, without: worst), 1)) requests per second, a load of "
       + "\(fixed(headroom.load(without: worst) * 100, 0)) %\(later)"
   }
 
@@ -41,15 +41,15 @@ package enum CapacityReport {
     }
     guard !lines.isEmpty else { return [] }
     lines.insert(
-      "  at the end    \(percentText(measures.finalAvailability)) available in the last quarter",
+      "  at the end    \(percentText(measures.finalAvailability)) available in the last quarter of the load",
       at: 0)
     return lines + [""]
   }
 
   private static func text(_ retries: RetryFigures) -> String {
-    "  retries       \(fixed(retries.amplification, 2)) requests an operation: "
+    "  retries       \(fixed(retries.amplification, 2)) requests per operation: "
       + "\(grouped(retries.retries)) retries, \(grouped(retries.denied)) denied by the budget, "
-      + "\(grouped(retries.exhausted)) given up"
+      + "\(grouped(retries.exhausted)) abandoned"
   }
 
   private static func tier(_ tier: TierFigures, _ width: Int) -> [String] {
@@ -60,15 +60,15 @@ package enum CapacityReport {
     let counts = tier.replicas.map { String($0.count) }
     let changes = counts.count > 4 ? [counts[0], "..."] + counts.suffix(2) : counts
     var words = [
-      "queue at most \(grouped(tier.longestQueue))",
-      "served \(grouped(tier.served)), \(grouped(tier.wasted)) of them in vain",
+      "longest queue \(grouped(tier.longestQueue))",
+      "served \(grouped(tier.served)), \(grouped(tier.wasted)) of them after the client timed out",
     ]
     if tier.shed + tier.expired > 0 {
       words.append("shed \(grouped(tier.shed)), expired \(grouped(tier.expired))")
     }
     if tier.lost > 0 { words.append("lost \(grouped(tier.lost))") }
     if tier.stockOuts > 0 { words.append("\(grouped(tier.stockOuts)) stock-outs") }
-    if tier.reverted > 0 { words.append("\(grouped(tier.reverted)) changes put back") }
+    if tier.reverted > 0 { words.append("\(grouped(tier.reverted)) changes reverted") }
     return [
       "  capacity      \(padded(tier.region, width))  replicas \(changes.joined(separator: " > ")); "
         + "before faults \(part(tier.early)); last quarter \(part(tier.late))",
@@ -85,7 +85,7 @@ package enum CapacityReport {
     let load = headroom.load(without: worst)
     let gone = capacity.regions.indices.filter { capacity.regions[$0].late == nil }
     var line =
-      "  headroom      without \(capacity.regions[worst].region) "
+      "  headroom      if \(capacity.regions[worst].region) fails, "
       + "\(capacity.regions[busiest].region) has a utilization of \(fixed(load * 100, 0)) %"
     let late = capacity.regions.compactMap { tier in tier.late.map { (tier.region, $0.load) } }
     if let lost = gone.first, gone.count == 1, let most = late.max(by: { $0.1 < $1.1 }) {
@@ -112,7 +112,7 @@ package enum CapacityReport {
     let columns = min(width, count)
     let length = capacity.step * count
     return [
-      "  load of each region, from 0 to \(fixed(length.seconds, 0)) s (\(bars[3]) all it can serve)"
+      "  load of each region, from 0 to \(fixed(length.seconds, 0)) s (\(bars[3]) is full capacity)"
     ]
       + capacity.regions.map { tier in
         let line = (0..<columns).map { column -> Character in

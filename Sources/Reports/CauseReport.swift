@@ -1,5 +1,6 @@
-// Why a run broke, for people: the faults that it takes, and how certain it was when.
+// The report of `why`: the cause of a violation, the faults that it needs, and when it became inevitable.
 
+import Analysis
 import Checking
 import Experiments
 import Foundation
@@ -7,72 +8,121 @@ import Histories
 import Simulation
 
 extension Cause {
-  /// The whole report.
+  /// With fewer violations than this among the reruns, removing a fault proves little.
+  private static let fewestConvincingViolations = 5
+
+  /// Returns the whole report.
   ///
-  /// - Parameter replay: What to type for the run again.
+  /// - Parameter replay: The command that replays the run.
   package func text(replay: String) -> String {
-    var lines = ["\(run.variant ?? run.scenario), seed \(run.seed): \(signature)", ""]
-    lines += (anomaly?.explanation ?? []).map { "    \($0)" } + [""]
-    if !without.isEmpty {
-      let seeds = withAll.runs
-      let rows =
-        [[Self.text(withAll), "", "with all faults"]]
-        + without.map { [Self.text($0.share), meaning(of: $0.share), "without \($0.fault)"] }
-        + (withoutSpare.map { share in
-          let meaning = isNeeded(share) ? "one is enough" : "not needed"
-          return [[Self.text(share), meaning, "without all that are not needed alone"]]
-        } ?? [])
-      lines += ["Runs that break so, of \(grouped(seeds)) seeds:"]
-      lines += TextTable.lines(rows).map { "  " + $0 } + [""]
-    }
-    return (lines + certainty + noReturn + firstSight + ["  replay: \(replay)", ""])
+    let example = (anomaly?.explanation ?? []).map { "    \($0)" }
+    let sections = [
+      [causeSentence], ["Counterexample (\(signature.anomaly)):"] + example, faultTable, timing,
+      ["  replay: \(replay)"],
+    ]
+    return sections.filter { !$0.isEmpty }.map { $0.joined(separator: "\n") + "\n" }
       .joined(separator: "\n")
   }
 
-  private var count: Int { futures.first?.share.runs ?? 0 }
+  // MARK: The cause
 
-  private var certainty: [String] {
-    guard futures.count > 1 else {
-      // Clopper and Pearson, "The Use of Confidence or Fiducial Limits", 1934, where none of so many went well.
-      let least = pow(0.05, 1 / Double(max(1, count)))
-      return [
-        "It was likely from the start: all of \(grouped(count)) runs with the same faults and other chance break like this, so that at "
-          + "least \(percentText(least)) do (with 95 % confidence).", "",
-      ]
+  private var causeSentence: String {
+    let violation = "\(run.designName) violated \(signature.check) on seed \(run.seed)"
+    let needed = without.indices.filter { isNeeded(without[$0].share) }
+    var causes: [String] = []
+    if !needed.isEmpty {
+      causes.append("the fault\(needed.count == 1 ? "" : "s") \(Phrase.list(needed.map(fault)))")
+    }
+    if withoutSpare.map(isNeeded) == true {
+      let spare = without.indices.filter { !needed.contains($0) }.map(fault)
+      causes.append("at least one of the faults \(Phrase.list(spare))")
+    }
+    guard !causes.isEmpty else {
+      let faultless = withoutSpare ?? without.first?.share ?? withAll
+      return "\(violation) because of its design: it does so on \(Self.text(faultless)) seeds "
+        + "without any fault."
+    }
+    let doubt = withAll.broke < Self.fewestConvincingViolations ? ", probably" : ""
+    return "\(violation)\(doubt) because of \(causes.joined(separator: " together with "))"
+      + "\(lossClause)."
+  }
+
+  /// Returns a fault with its regions and its start, such as "`isolate: eu` at 5.00 s".
+  private func fault(_ index: Int) -> String {
+    let fault = run.faults[index]
+    return "`\(run.description(ofFault: index))` \(fault.occurrences > 1 ? "from" : "at") "
+      + Self.text(fault.at - .zero)
+  }
+
+  /// The first promotion that lost writes, if the violation is about lost writes.
+  private var lossClause: String {
+    let takeovers = run.measures.losses.compactMap(\.takeover)
+    guard signature.check == Guarantee.noLostWrites.rawValue,
+      let first = takeovers.min(by: { $0.at < $1.at }), first.at < run.loadEnded
+    else { return "" }
+    let lost = Phrase.count(takeovers.count { $0 == first }, "acknowledged write")
+    return ", after which \(run.topology.name(of: first.region)) became primary and \(lost) "
+      + (takeovers.count { $0 == first } == 1 ? "was lost" : "were lost")
+  }
+
+  private var faultTable: [String] {
+    guard !without.isEmpty else { return [] }
+    var rows = [["violations", "conclusion", "fault removed"], [Self.text(withAll), "", "none"]]
+    rows += without.map { [Self.text($0.share), meaning(of: $0.share), $0.fault] }
+    if let withoutSpare {
+      let meaning = isNeeded(withoutSpare) ? "one is enough" : "not needed"
+      rows.append([Self.text(withoutSpare), meaning, "all faults marked \"not needed\""])
     }
     return [
-      "How certain it was: of \(grouped(count)) futures from each instant on, so many break so:"
-    ]
-      + chart(futures, turningAfter: futures.lastChance) + ["", conclusion, ""]
+      "Which faults are needed? The scenario was rerun on \(Phrase.count(withAll.runs, "seed")) "
+        + "without each fault."
+    ] + TextTable.lines(rows).map { "  " + $0 }
   }
 
-  /// Until when an end of the faults would have helped.
-  private var noReturn: [String] {
-    guard let place = healed.lastUnlikely else { return [] }
-    // A risk that grows slowly has no instant: it is told from where it was small.
-    let before = healed[...place].last { $0.share.value <= 0.1 } ?? healed[0]
-    let after = healed[place + 1]
-    let shown = Array(
-      healed.prefix((healed.firstIndex { $0.share.value > 0.9 } ?? healed.count) + 1))
-    return ["Had all faults ended at an instant, so many of \(grouped(count)) futures break so:"]
-      + chart(shown, turningAfter: place) + [
-        "",
-        "The harm was done between \(Self.text(before.at)) and \(Self.text(after.at)): with all faults ended before, "
-          + "\(percentText(before.share.value)) break; after, \(percentText(after.share.value)).",
-        "",
-      ]
-  }
+  // MARK: The time
 
-  /// The answer with which the witness was complete.
-  private var firstSight: [String] {
-    guard let operations = anomaly?.operations,
-      let last = operations.returns.filter({ $0 != History.never }).max(),
-      let row = operations.returns.firstIndex(of: last)
-    else { return [] }
-    let at = Instant(nanoseconds: last) - run.start
+  /// The number of forks at each time.
+  private var forks: Int { futures.first?.share.runs ?? 0 }
+
+  /// Answers one question: when it was too late to end the faults, or else when randomness no longer mattered.
+  private var timing: [String] {
+    let method = "The run was forked \(Phrase.count(forks, "time")) at each time below"
+    let legend = "Bars show the share of forks with the same violation."
+    guard let turn = healed.lastUnlikely else {
+      let answer = ["When did it become inevitable? \(inevitability)"]
+      guard futures.count > 1 else { return answer }
+      return answer + ["\(method), with different randomness.", legend]
+        + chart(futures, turningAfter: futures.lastChance)
+    }
+    // A risk that grows slowly has no single turning point, so the range starts where it was small.
+    let before = healed[...turn].last { $0.share.value <= 0.1 } ?? healed[0]
+    let shown = healed.prefix((healed.firstIndex { $0.share.value > 0.9 } ?? healed.count) + 1)
     return [
-      "The witness was complete at \(Self.text(at)), with the answer to \(operations.reference(to: row))."
+      "When was it too late to end the faults? Between \(Self.text(before.at)) and "
+        + "\(Self.text(healed[turn + 1].at)).",
+      "\(method), and all faults ended there.", legend,
+    ] + chart(Array(shown), turningAfter: turn) + [
+      "",
+      "If the faults run their full course, \(percentText(futures.first?.share.value ?? 0)) of the "
+        + "forks from the start have the violation.",
     ]
+  }
+
+  private var inevitability: String {
+    guard futures.count > 1 else {
+      // The lower confidence limit when all trials fail (Clopper and Pearson, 1934).
+      let least = pow(0.05, 1 / Double(max(1, forks)))
+      return "From the start. All \(grouped(forks)) reruns with different randomness have the "
+        + "violation, so its probability is at least \(percentText(least)) (95 % confidence)."
+    }
+    guard futures.endsCertain else {
+      return "Only after the load ended. Until then, some forks avoid it."
+    }
+    guard let turn = futures.lastChance else {
+      let least = futures.map(\.share.value).min() ?? 0
+      return "It was likely from the start, in at least \(percentText(least)) of the forks."
+    }
+    return "Between \(Self.text(futures[turn].at)) and \(Self.text(futures[turn + 1].at))."
   }
 
   /// A bar for each instant, and between them what happened.
@@ -102,8 +152,8 @@ extension Cause {
     let times = (0..<operations.count).flatMap { row in
       let reference = operations.reference(to: row)
       return [
-        (operations[row].call, "\(reference) was asked"),
-        (operations[row].return, "\(reference) was answered"),
+        (operations[row].call, "\(reference) was invoked"),
+        (operations[row].return, "\(reference) returned"),
       ]
     }
     return times.map { (Instant(nanoseconds: $0.0) - run.start, $0.1) }
@@ -113,24 +163,9 @@ extension Cause {
 
   private var anomaly: Anomaly? { run.anomaly(of: signature) }
 
-  private var conclusion: String {
-    guard futures.endsCertain else {
-      return "It was not certain while clients worked: what came after that decided it."
-    }
-    guard let place = futures.lastChance else {
-      let least = futures.map(\.share.value).min() ?? 0
-      return
-        "It was likely from the start: \(percentText(least)) or more broke from every instant on."
-    }
-    let (before, after) = (futures[place], futures[place + 1])
-    return
-      "It became certain between \(Self.text(before.at)) and \(Self.text(after.at)); until then another "
-      + "end was possible (\(percentText(1 - before.share.value)) of the futures)."
-  }
-
   private func meaning(of share: Share) -> String {
     if share.broke == 0, withAll.broke > 0 { return "necessary" }
-    return isNeeded(share) ? "makes it likelier" : "not needed"
+    return isNeeded(share) ? "raises the risk" : "not needed"
   }
 
   private static func text(_ at: Duration) -> String { "\(fixed(at.seconds, 2)) s" }

@@ -4,11 +4,13 @@ import Checking
 import Histories
 
 /// The verdict on a history file, as text and as JSON.
-package struct CheckReport {
+public struct CheckReport {
   package let file: String
-  package let models: [String]
+  /// The canonical names of the models that were requested.
+  public let models: [String]
   package let operations: Int
-  package let result: HistoryVerdict
+  /// The verdicts, with their counterexamples.
+  public let result: HistoryVerdict
   package let seconds: Double
   /// Whether nobody told the workload.
   package let isGuessed: Bool
@@ -16,7 +18,7 @@ package struct CheckReport {
   /// Why the versions that the file tells were not believed; nil if they were, or there are none.
   package let noOrder: Anomaly?
   /// Violations that the verdict may miss, a sentence each.
-  package var warnings: [String] = []
+  public package(set) var warnings: [String] = []
 
   package init(
     file: String, models: [String], operations: Int, result: HistoryVerdict, seconds: Double,
@@ -79,10 +81,10 @@ package struct CheckReport {
   /// The strongest model that is left, or why none can be named: only what is ruled out is none of them.
   private var strongest: String {
     if let strongest = result.strongest { return strongest }
-    guard result.isJudged else { return "none was judged" }
+    guard result.isJudged else { return "none was checked" }
     let isAllOut =
       result.boundary?.strongest.isEmpty ?? result.verdicts.allSatisfy { $0.validity == .violated }
-    return isAllOut ? "none of those judged" : "unknown"
+    return isAllOut ? "none of the checked models" : "unknown"
   }
 
   /// The first witness against a model that fails, drawn; nil if none does.
@@ -91,7 +93,8 @@ package struct CheckReport {
     return failed.map { WitnessDrawing($0.anomalies[0], model: $0.checker) }
   }
 
-  package var json: JSON {
+  /// The output of `check --format json`.
+  public var json: JSON {
     let boundary = result.boundary.map { boundary in
       [
         ("not", JSON.array(boundary.not.map { .string($0) })),
@@ -176,22 +179,22 @@ package struct CheckReport {
     }
     if isGuessed, result.workload == .fifoQueue, result.validity == .violated {
       notes.append(
-        "judged as a queue that keeps its order; for one that does not: --workload queue")
+        "checked as a FIFO queue. For an unordered queue, use --workload queue")
     }
     let omissions =
       (leftOut.nemesis.events > 0 ? [("the nemesis", leftOut.nemesis.events)] : [])
       + leftOut.functions.map { ("`\($0.name)`", $0.events) }
     if !omissions.isEmpty {
       let told = omissions.map { "\($0.1) \($0.1 == 1 ? "event" : "events") of \($0.0)" }
-      notes.append("left out: \(told.joined(separator: ", "))")
+      notes.append("not checked: \(told.joined(separator: ", "))")
     }
     if !leftOut.fields.isEmpty {
       let told = leftOut.fields.prefix(8).map { "`\($0.name)`" }
       let more = leftOut.fields.count > 8 ? " and others" : ""
-      notes.append("fields that mean nothing here: \(told.joined(separator: ", "))\(more)")
+      notes.append("ignored fields: \(told.joined(separator: ", "))\(more)")
     }
     if let noOrder {
-      notes.append("the versions that it tells are no order, and were not used: \(noOrder)")
+      notes.append("the versions in the file do not form an order and were ignored: \(noOrder)")
     }
     if let ignored = result.ignored { notes.append("workload \(ignored)") }
     if let missing = result.missing { notes.append(missing) }
@@ -201,8 +204,22 @@ package struct CheckReport {
     return notes + warnings.map { "warning: \($0)" }
   }
 
-  package var text: String {
-    var lines = ["\(file): \(subject), judged in \(fixed(seconds, 3)) s"]
+  /// The result in one sentence.
+  private var answer: String {
+    let names = Phrase.list(
+      telling.filter { $0.validity == result.validity }.map(\.checker), most: 3)
+    let models = names.isEmpty ? "the models" : names
+    return switch result.validity {
+    case .holds: "The history satisfies \(models)."
+    case .violated: "The history violates \(models)."
+    case .unknown: "Inconclusive: \(models) could not be checked."
+    }
+  }
+
+  /// The output of `check`.
+  public var text: String {
+    var lines = ["\(file): \(subject), checked in \(fixed(seconds, 3)) s"]
+    lines.append("  " + answer)
     for verdict in telling {
       let sign =
         switch verdict.validity {

@@ -1,5 +1,4 @@
-// The decision table: candidates side by side, each figure with its spread over the seeds, each broken guarantee
-// with the seed to see it happen.
+// A comparison of designs as text and JSON: the answer, the full table, and a seed for each violation.
 
 import Analysis
 import Checking
@@ -10,7 +9,7 @@ import ScenarioFile
 /// Candidates in one table.
 package struct ComparisonTable {
   package let comparison: Comparison
-  /// The scenario's file, for replay lines.
+  /// The scenario's file, for replay commands. Empty if there is no file.
   package let file: String
   /// How many characters a line has room for; nil: as many as it needs.
   package var width: Int?
@@ -24,218 +23,81 @@ package struct ComparisonTable {
 
   /// The whole text, ending in a newline.
   package var text: String {
-    let seeds = comparison.seeds
-    let range =
-      seeds.count == 1 ? "seed \(seeds[0])" : "seeds \(seeds[0]) to \(seeds[seeds.count - 1])"
-    var lines = ["\(comparison.name): \(candidates.count) candidates, \(range) each", ""]
-    lines += TextTable.lines(headings + rows, width: width.map { $0 - 2 }).map { "  \($0)" }
-    lines += ([""] + legend + evidence + prices).flatMap {
-      TextTable.wrapped($0, width: width)
-    }
-    return lines.joined(separator: "\n") + "\n"
+    let decision = comparison.hasRequirements ? Decision(candidates) : nil
+    let answer = decision.map { [$0.headline, $0.reason] } ?? comparison.strengths
+    let summary = answer + comparison.failedChecks + comparison.dataLoss + comparison.caveats
+    let rows = ComparisonRows(comparison: comparison)
+    let groups = rows.groups
+    let isMarked = groups.contains { $0.rows.contains { $0.cells.contains(where: \.isUnexpected) } }
+    let notes =
+      (isMarked
+        ? ["✗ contradicts a promise of the strategy or an expectation of the scenario."] : [])
+      + rows.notes + priceNotes + ["For a definition, run: \(ReplayLine.tool) explain NAME"]
+    let table = Self.headings("", candidates.map(\.name)) + groups.flatMap(Self.cells)
+    return Self.paragraphs([
+      Self.prose(summary + ["", "\(comparison.name): \(comparison.scope)"], width: width),
+      TextTable.lines(table, width: width), Self.prose(violationLines, width: width),
+      Self.prose(notes, width: width),
+    ])
   }
 
-  // MARK: Rows
-
-  /// Names of candidates, broken into short lines.
-  private var headings: [[String]] {
-    let names = candidates.map { ComparisonTable.broken($0.name, width: 13) }
-    let height = names.map(\.count).max() ?? 0
-    return (0..<height).map { line in [""] + names.map { line < $0.count ? $0[line] : "" } } + [
-      [""]
-    ]
-  }
-
-  var rows: [[String]] {
-    var shown: Set<Measure> = [.rto, .rpo]
-    func figure(_ name: String, _ measure: Measure) -> [[String]] {
-      shown.insert(measure)
-      return self.figure(name, measure)
-    }
-    var rows = comparison.guarantees.map { name in
-      [name] + candidates.map { share($0.score(name)) }
-    }
-    rows.append([""])
-    rows += figure("availability", .availability)
-    if isUnserved {
-      rows += figure("requests served", .servedRequests)
-    }
-    rows += figure("without service", .errorTime)
-    for place in comparison.places {
-      rows.append(
-        ["  \(place)"]
-          + candidates.map { one($0.spread(Figure(.errorTime, at: place)).median, .errorTime) })
-    }
-    rows.append([""])
-    rows += distribution("RTO", .rto) + distribution("RPO", .rpo) + [[""]]
-    rows += figure("p99 before faults", .steadyP99)
-    rows += figure("  of writes", .steadyWriteP99)
-    rows += figure("p99 of all", .p99)
-    rows.append(["p50 / p99 at"])
-    for place in comparison.places {
-      rows.append(["  \(place)"] + candidates.map { pair($0, place) })
-    }
-    rows.append([""])
-    rows += figure("stale reads", .staleReads)
-    rows += figure("conflicts", .conflicts)
-    rows += figure("lost writes", .lostAcknowledgedWrites)
-    rows += figure("discarded writes", .discardedWrites)
-    rows += figure("lost updates", .lostUpdates)
-    if candidates.contains(where: { $0.spread(.cost).median != nil }) {
-      rows.append([""])
-      rows += figure("$ a month", .cost)
-      rows += figure("$ a million", .costPerMillion)
-    }
-    let asked = comparison.measures.filter { measure in
-      let isOwn = comparison.measures.added.contains(measure)
-      return !shown.contains(measure)
-        && candidates.contains {
-          $0.scenario.limits(measure) || isOwn && $0.spread(measure).median != nil
-        }
-    }
-    return asked.isEmpty ? rows : rows + [[""]] + asked.flatMap { figure($0.name, $0) }
-  }
-
-  private func share(_ score: Score) -> String {
-    if score.judged == 0 { return score.unknown > 0 ? "unknown" : "-" }
-    let unknown = score.unknown > 0 ? " +\(score.unknown)?" : ""
-    let mark = score.isBroken ? "✗ " : score.violated > 0 ? "· " : ""
-    return mark + "\(score.holds)/\(score.judged)\(unknown)"
-  }
-
-  /// Whether more than a few requests went without an answer in some design.
-  private var isUnserved: Bool {
-    candidates.contains { ($0.spread(.servedRequests).median ?? 1) < 0.99 }
-  }
-
-  /// The median, and below it its interval.
-  private func figure(_ name: String, _ measure: Measure) -> [[String]] {
-    let spreads = candidates.map { $0.spread(measure) }
-    let medians =
-      [name]
-      + zip(candidates, spreads).map { candidate, spread in
-        (candidate.firstMiss(of: measure) == nil ? "" : "✗ ") + one(spread.median, measure)
-          + missing(spread)
+  /// Returns a group's rows for the terminal. Notes go on a line of their own, to keep the columns narrow.
+  private static func cells(of group: ComparisonRows.Group) -> [[String]] {
+    [[group.title]]
+      + group.rows.flatMap { row -> [[String]] in
+        let label = (row.isDetail ? "    " : "  ") + row.label
+        let line = [label] + row.cells.map { ($0.isUnexpected ? "✗ " : "") + $0.text }
+        let notes = row.cells.map { $0.note ?? "" }
+        return notes.allSatisfy(\.isEmpty) ? [line] : [line, ["    on"] + notes]
       }
-    guard spreads.contains(where: { $0.interval != nil }) else { return [medians] }
-    return [medians, ["  95 %"] + spreads.map { interval($0, measure) }]
   }
 
-  private func distribution(_ name: String, _ measure: Measure) -> [[String]] {
-    let spreads = candidates.map { $0.spread(measure) }
-    return figure("\(name) p50", measure) + [
-      ["    p95"] + spreads.map { one($0.quantile(0.95), measure) },
-      ["    max"] + spreads.map { one($0.values.last, measure) },
-    ]
-  }
-
-  private func pair(_ candidate: Candidate, _ place: String) -> String {
-    let (low, high) = (
-      candidate.spread(Figure(.p50, at: place)).median,
-      candidate.spread(Figure(.p99, at: place)).median
-    )
-    guard let low, let high else { return "-" }
-    return "\(Measure.p50.text(low)) / \(Measure.p99.text(high))"
-  }
-
-  private func one(_ value: Double?, _ measure: Measure) -> String {
-    value.map { $0.isFinite ? measure.text($0) : "never" } ?? "-"
-  }
-
-  private func missing(_ spread: Spread) -> String {
-    spread.missing > 0 && !spread.values.isEmpty ? " (n \(spread.values.count))" : ""
-  }
-
-  private func interval(_ spread: Spread, _ measure: Measure) -> String {
-    guard let interval = spread.interval else { return "-" }
-    let (low, high) = (one(interval.low, measure), one(interval.high, measure))
-    if low == high { return "all alike" }
-    // The unit once.
-    let unit = high.split(separator: " ").last.map { " \($0)" } ?? ""
-    return low.hasSuffix(unit) && high.contains(" ")
-      ? "\(low.dropLast(unit.count))..\(high)" : "\(low)..\(high)"
-  }
-
-  // MARK: Below the table
-
-  var legend: [String] {
-    let shares = comparison.guarantees.flatMap { name in candidates.map { $0.score(name) } }
-      .filter { $0.judged > 0 }
-      .map { ($0.holds, $0.judged) }
-    var told: [String] = []
-    for (holds, judged) in shares.sorted(by: { $0 > $1 }) {
-      guard let interval = Interval.ofShare(holds, of: judged) else { continue }
-      let text =
-        "\(holds)/\(judged) is \(fixed(interval.low * 100, 0)) to \(fixed(interval.high * 100, 0)) %"
-      if !told.contains(text) { told.append(text) }
-    }
-    return [
-      "  k/n: held in k of n runs, one a seed; ? could not be decided. Of all seeds (95 %, Wilson): "
-        + told.prefix(6).joined(separator: ", "),
-      "  ✗: broken although the design promises it or the file expects it; ·: nobody said that it would hold.",
-      "  Figures: the median over the seeds; below it an interval that has the true median in 95 of 100 "
-        + "cases (order statistics; needs 6 seeds).",
-      "  RTO: from a fault until 95 % of the clients that it kept from writing could write again. RPO: how far back "
-        + "lost writes reach.",
-      "  Without service: how long a client was on average, everywhere and at each place.",
-      isUnserved
-        ? "  Requests served: answered, and asked within a time-out of when they were due. Clients work off what has "
-          + "piled up, so a fault costs more of them than of the time." : nil,
-      "  Each figure in full: splitbrain explain NAME.",
-      "",
-    ].compactMap { $0 }
-  }
-
-  /// For each candidate, the seeds that show what it broke.
-  var evidence: [String] {
-    var lines: [String] = []
-    for candidate in candidates {
-      var bySeed: [(seed: UInt64, names: [String])] = []
-      let violations = comparison.guarantees.map { ($0, candidate.score($0).firstViolation) }
-      let misses = comparison.measures.map { ($0.name, candidate.firstMiss(of: $0)) }
-      for case (let name, let seed?) in violations + misses {
-        if let place = bySeed.firstIndex(where: { $0.seed == seed }) {
-          bySeed[place].names.append(name)
-        } else {
-          bySeed.append((seed, [name]))
-        }
-      }
-      for (seed, names) in bySeed {
-        lines.append("  \(candidate.name) breaks \(names.joined(separator: ", "))")
-        lines.append("    replay: \(ReplayLine.text(file, candidate.words, seed: seed))")
+  /// For each design, the checks that it failed, grouped by the first seed that shows them.
+  var violations: [(design: Candidate, seed: UInt64, checks: [String])] {
+    candidates.flatMap { design in
+      let firstSeeds =
+        comparison.guarantees.map { ($0, design.score($0).firstViolation) }
+        + comparison.measures.map { ($0.name, design.firstMiss(of: $0)) }
+      return firstSeeds.compactMap(\.1).distinct.map { seed in
+        (design: design, seed: seed, checks: firstSeeds.filter { $0.1 == seed }.map(\.0))
       }
     }
-    return lines.isEmpty ? [] : lines + [""]
   }
 
-  var prices: [String] {
-    let bills = candidates.compactMap { $0.samples.first?.bill }
-    guard let first = bills.first else { return [] }
-    var sources: [String] = []
-    for price in bills.flatMap(\.items).compactMap(\.price) {
-      let text = price.date.isEmpty ? price.source : "\(price.source), \(price.date)"
-      if !sources.contains(text) { sources.append(text) }
+  private var violationLines: [String] {
+    let lines = violations.flatMap { design, seed, checks -> [String] in
+      let replay = design.replayCommand(file: file, seed: seed)
+      return ["  \(design.name), seed \(seed): \(checks.joined(separator: ", "))"]
+        + (replay.map { ["    replay: \($0)"] } ?? [])
     }
-    func basis(_ bill: Bill) -> String {
-      "\(bill.provider.rawValue), the run's rates x \(grouped(bill.scale))"
+    return lines.isEmpty ? [] : ["Violations"] + lines
+  }
+
+  /// States the basis of the costs, the sources of the prices, and the items without a price.
+  var priceNotes: [String] {
+    let bills = candidates.compactMap { design in
+      design.medianBill.map { (name: design.name, bill: $0) }
     }
-    func missing(_ bill: Bill) -> [String] { Set(bill.unpriced.map(\.name)).sorted() }
-    /// What is said of all bills at once, or of each by its design's name.
-    func told(_ text: (Bill) -> String) -> String {
-      if bills.allSatisfy({ text($0) == text(first) }) { return text(first) }
-      return candidates.compactMap { candidate in
-        candidate.samples.first?.bill.map { "\(candidate.name) \(text($0))" }
-      }.joined(separator: "; ")
+    guard !bills.isEmpty else { return [] }
+    /// Returns one sentence for each group of designs with the same text.
+    func sentences(_ text: (Bill) -> String?) -> [String] {
+      bills.compactMap { text($0.bill) }.distinct.map { sentence in
+        let names = bills.filter { text($0.bill) == sentence }.map(\.name)
+        return sentence + (names.count == bills.count ? "." : " (\(Phrase.list(names))).")
+      }
     }
-    var lines = [
-      "  Prices: \(told(basis)), a month of 730 h; " + sources.joined(separator: "; ")
-    ]
-    if bills.contains(where: { !missing($0).isEmpty }) {
-      lines.append(
-        "  Not priced, and not in the sums: "
-          + told { missing($0).isEmpty ? "nothing" : missing($0).joined(separator: ", ") })
+    let sources = bills.flatMap(\.bill.items).filter { $0.quantity > 0 }.compactMap(\.price)
+      .map(BillReport.source).distinct
+    let basis = sentences {
+      "Costs are for a month of 730 hours on \($0.provider.rawValue), at \(grouped($0.scale)) × "
+        + "the simulated load"
     }
-    return lines
+    let unpriced = sentences { bill in
+      let names = bill.unpriced.map(\.name).distinct.joined(separator: ", ")
+      return bill.isWhole ? nil : "Not priced, and not in the totals: \(names)"
+    }
+    return basis + unpriced
+      + (sources.isEmpty ? [] : ["Price sources: \(sources.joined(separator: "; "))."])
   }
 
   // MARK: JSON
@@ -281,16 +143,14 @@ package struct ComparisonTable {
   private func guarantee(_ name: String, _ candidate: Candidate) -> JSON {
     let score = candidate.score(name)
     let interval = Interval.ofShare(score.holds, of: score.judged)
+    let seed: UInt64? = score.firstViolation
+    let replay: String? = seed.flatMap { candidate.replayCommand(file: file, seed: $0) }
     return .object([
       ("name", .string(name)), ("holds", .integer(Int64(score.holds))),
       ("violated", .integer(Int64(score.violated))), ("unknown", .integer(Int64(score.unknown))),
       ("interval", ComparisonTable.json(interval)),
-      ("firstViolation", score.firstViolation.map { .seed($0) } ?? .null),
-      (
-        "replay",
-        score.firstViolation.map { .string(ReplayLine.text(file, candidate.words, seed: $0)) }
-          ?? .null
-      ),
+      ("firstViolation", seed.map { JSON.seed($0) } ?? JSON.null),
+      ("replay", replay.map { JSON.string($0) } ?? JSON.null),
     ])
   }
 
@@ -316,6 +176,30 @@ package struct ComparisonTable {
   }
 
   // MARK: Text
+
+  /// Returns the heading rows of a table with one column for each design. Long names take several lines.
+  static func headings(_ corner: String, _ names: [String], width: Int = 13) -> [[String]] {
+    let columns: [[String]] = names.map { broken($0, width: width) }
+    let height: Int = columns.map(\.count).max() ?? 0
+    return (0..<height).map { (line: Int) -> [String] in
+      let first: String = line == 0 ? corner : ""
+      let cells: [String] = columns.map { line < $0.count ? $0[line] : "" }
+      return [first] + cells
+    }
+  }
+
+  /// Wraps sentences to the width of the terminal.
+  static func prose(_ lines: [String], width: Int?) -> [String] {
+    lines.flatMap { (line: String) -> [String] in
+      let indent: Int = line.prefix { $0 == " " }.count
+      return TextTable.wrapped(line, width: width, indent: indent + 2)
+    }
+  }
+
+  /// Joins the blocks that are not empty with blank lines, and ends with a newline.
+  static func paragraphs(_ blocks: [[String]]) -> String {
+    blocks.filter { !$0.isEmpty }.map { $0.joined(separator: "\n") + "\n" }.joined(separator: "\n")
+  }
 
   /// A name on several lines, broken at blanks.
   static func broken(_ text: String, width: Int) -> [String] {

@@ -1,5 +1,6 @@
 // Figures over a setting as text, CSV and JSON: a table a figure, a column a design, and how far each design gets.
 
+import Analysis
 import Checking
 import Experiments
 import ScenarioFile
@@ -41,28 +42,39 @@ package struct CurveReport {
     lines.flatMap { $0.points.map { $0.spread(measure).median } }
   }
 
-  /// "workload.rate from 100/s to 10000/s, seeds 1 to 3 each".
-  var what: String {
-    let (values, seeds) = (curve.axis.values, curve.comparison.seeds)
-    let range = seeds.count == 1 ? "seed \(seeds[0])" : "seeds \(seeds[0]) to \(seeds.last ?? 0)"
-    return "\(curve.axis.path) from \(values[0]) to \(values[values.count - 1]), \(range) each"
+  /// "workload.rate from 100/s to 10000/s, seeds 1 to 3".
+  var scope: String {
+    let values = curve.axis.values
+    return "\(curve.axis.path) from \(values[0]) to \(values[values.count - 1]), "
+      + Phrase.seeds(curve.comparison.seeds)
   }
 
   // MARK: Text
 
   /// The whole text, ending in a newline.
   package var text: String {
-    var out = TextTable.wrapped("\(curve.comparison.name): \(what)", width: width)
-    for measure in figures {
-      out += [""] + TextTable.lines(table(measure), width: width.map { $0 - 2 }).map { "  \($0)" }
+    let answer = reaches.flatMap { reach in
+      [reach.text] + (reach.replay.map { ["  replay: \($0)"] } ?? [])
     }
-    if figures.isEmpty { out += ["", "  No figure differs along the way."] }
-    let reached = reaches.flatMap { reach in
-      ["  \(reach.text)"] + (reach.replay.map { ["    replay: \($0)"] } ?? [])
+    let head = answer + ["", "\(curve.comparison.name): \(scope)"]
+    let tables = figures.map { measure in
+      let names = ComparisonTable.headings(measure.name, lines.map(\.name), width: 16)
+      return TextTable.lines(names + rows(measure), width: width.map { $0 - 2 }).map { "  \($0)" }
     }
-    out +=
-      [""] + (reached + spreads + alike + legend).flatMap { TextTable.wrapped($0, width: width) }
-    return out.joined(separator: "\n") + "\n"
+    let method =
+      "Values are medians. With 6 or more seeds, --csv and --html add confidence intervals."
+    return ComparisonTable.paragraphs(
+      [ComparisonTable.prose(head, width: width)] + tables
+        + [ComparisonTable.prose(notes + [method], width: width)])
+  }
+
+  /// Facts that the tables and charts do not show.
+  var notes: [String] {
+    let promises =
+      "Only each strategy's own guarantees were checked. Add requirements: to the scenario to "
+      + "check your limits."
+    return (figures.isEmpty ? ["No metric changes with \(curve.axis.path)."] : []) + spreads + alike
+      + (curve.comparison.hasRequirements ? [] : [promises])
   }
 
   /// Where seeds disagree by more than a factor of 1.5 on a latency, as when they elect different leaders: the worst case of each
@@ -83,32 +95,14 @@ package struct CurveReport {
       guard let widest = ranges.max(by: { $0.ratio < $1.ratio }), widest.ratio > 1.5 else {
         return nil
       }
-      return "  \(line.name) depends on the seed: \(widest.text)."
+      return "\(line.name) depends on the seed: \(widest.text)."
     }
-  }
-
-  private var legend: [String] {
-    let promises =
-      "  Only what each design promises was judged; requirements: in the file say what you need."
-    return (curve.comparison.hasRequirements ? [] : [promises]) + [
-      "  Medians over the seeds; with 6 and more, --csv and --html have their intervals."
-    ]
-  }
-
-  private func table(_ measure: Measure) -> [[String]] {
-    let names = lines.map { ComparisonTable.broken($0.name, width: 16) }
-    let height = names.map(\.count).max() ?? 0
-    let head = (0..<height).map { line in
-      [line == 0 ? measure.name : ""] + names.map { line < $0.count ? $0[line] : "" }
-    }
-    return head + rows(measure)
   }
 
   /// A row a value: that, and the median of each design.
   func rows(_ measure: Measure) -> [[String]] {
     curve.axis.values.enumerated().map { place, value in
-      [value]
-        + lines.map { $0.points[place].spread(measure).median.map { measure.text($0) } ?? "-" }
+      [value] + lines.map { MetricText.median(measure, of: $0.points[place]) }
     }
   }
 
@@ -119,43 +113,38 @@ package struct CurveReport {
       guard let value = medians(measure).first, let value, !figures.contains(measure) else {
         return nil
       }
-      return "\(measure.name) \(measure.text(value))"
+      let isComplete = curve.comparison.candidates.allSatisfy(\.isBillWhole)
+      return "\(measure.name) \(MetricText.value(value, measure, isBillComplete: isComplete))"
     }
-    return same.isEmpty ? [] : ["  The same everywhere: " + same.joined(separator: ", ")]
+    return same.isEmpty ? [] : ["Constant for all designs: \(same.joined(separator: ", "))."]
   }
 
-  /// How far each design keeps what it promises and what is required of it, with the run that shows where it ends.
+  /// For each design, the values at which it meets its promises and the requirements, and the run that fails first.
   var reaches: [(text: String, replay: String?)] {
-    let kept = curve.comparison.hasRequirements ? "meets the requirements" : "keeps its promises"
+    let passes =
+      curve.comparison.hasRequirements ? "meets the requirements" : "satisfies its guarantees"
     let values = curve.axis.values
     return lines.map { line in
       guard case .upTo(let last, let broken, let again) = line.reach else {
-        return ("\(line.name) \(kept) at every value", nil)
+        return ("\(line.name) \(passes) at every value of \(curve.axis.path).", nil)
       }
       let place = (last ?? -1) + 1
-      let (why, seed) = reason(broken)
-      let reach = last.map { "\(kept) up to \(values[$0]); at \(values[place])" }
-      let pool =
-        broken.candidate.scenario.source["places"] == nil
-        ? "workload.clients-per-region" : "the clients of each place"
-      let clients =
-        line.lacksClients(at: place)
-        ? " Requests waited for free clients there, not for the design: raise \(pool)." : ""
-      let later =
-        again.isEmpty ? "" : " It does at \(again.map { values[$0] }.joined(separator: ", "))."
-      return (
-        "\(line.name) \(reach ?? "does not at \(values[place])"): \(why).\(later)\(clients)",
-        ReplayLine.text(file, broken.candidate.words, seed: seed)
-      )
+      let (why, seed) = broken.shortcomings.first ?? ("there were no runs", nil)
+      let fails = broken.verdict == .violated ? "fails" : "is inconclusive"
+      var text =
+        last.map {
+          "\(line.name) \(passes) up to \(curve.axis.path)=\(values[$0]). It \(fails) at \(values[place])"
+        } ?? "\(line.name) \(fails) at \(curve.axis.path)=\(values[place])"
+      text += " (\(why))."
+      if !again.isEmpty { text += " It passes at \(Phrase.list(again.map { values[$0] }))." }
+      if line.lacksClients(at: place) {
+        let pool =
+          broken.candidate.scenario.source["places"] == nil
+          ? "workload.clients-per-region" : "the number of clients under places"
+        text += " The client pool is the bottleneck, not the design. Raise \(pool)."
+      }
+      return (text, broken.candidate.replayCommand(file: file, seed: seed))
     }
-  }
-
-  private func reason(_ entry: Decision.Entry) -> (text: String, seed: UInt64?) {
-    if let run = entry.broken { return ("broke \(run.broken.joined(separator: ", "))", run.seed) }
-    guard let finding = entry.findings.first(where: { $0.verdict == entry.verdict }) else {
-      return ("there were no runs", nil)
-    }
-    return ("\(finding.requirement.text): \(entry.explanation(of: finding))", finding.seed)
   }
 
   // MARK: For machines

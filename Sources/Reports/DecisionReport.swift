@@ -1,5 +1,6 @@
-// Which candidate to choose, why not the others, and where the answer flips.
+// A decision as text and JSON: the recommended design, why the others are ruled out, and the sensitivity of the answer.
 
+import Analysis
 import Checking
 import Experiments
 import Histories
@@ -11,7 +12,7 @@ package struct DecisionReport {
   package let comparison: Comparison
   package let decision: Decision
   package let flips: [Flip]
-  /// The scenario's file, for replay lines.
+  /// The scenario's file, for replay commands. Empty if there is no file.
   package let file: String
   /// How many characters a line has room for; nil: as many as it needs.
   package var width: Int?
@@ -25,186 +26,133 @@ package struct DecisionReport {
 
   /// The whole text, ending in a newline.
   package var text: String {
-    let table = TextTable.lines(table, width: width.map { $0 - 2 }).map { "  \($0)" } + [""]
-    var lines = ranking + list("Ruled out:", decision.ruledOut, .violated)
-    lines += list("Cannot be said:", decision.open, .unknown) + turned
-    lines = table + own + lines.flatMap { TextTable.wrapped($0, width: width) }
-    return lines.joined(separator: "\n") + "\n"
+    let summary =
+      [decision.headline, decision.reason] + sensitivitySummary + comparison.caveats
+      + ["", "\(comparison.name): \(comparison.scope)"]
+    return ComparisonTable.paragraphs([
+      prose(summary), TextTable.lines(table, width: width), ranking,
+      list("Ruled out", decision.ruledOut), list("Inconclusive", decision.open), sensitivity,
+    ])
   }
 
-  /// Where some designs have requirements of their own, in place of the file's.
-  var own: [String] {
-    let designs = decision.entries.filter { $0.findings.count < requirements.count }
-    guard !designs.isEmpty else { return [] }
-    let names = designs.map(\.candidate.name).joined(separator: ", ")
-    return TextTable.wrapped(
-      "  Not all designs have the same requirements (- is not asked): \(names)", width: width) + [
-        ""
-      ]
-  }
+  private func prose(_ lines: [String]) -> [String] { ComparisonTable.prose(lines, width: width) }
 
-  /// All that any candidate has: a variant may have requirements of its own.
-  var requirements: [Requirement] {
-    decision.entries.flatMap { $0.findings.map(\.requirement) }
-      .reduce(into: []) { found, next in
-        if !found.contains(where: { $0.text == next.text }) { found.append(next) }
-      }
-  }
-
-  /// Requirements down, candidates across.
+  /// One group of rows for each requirement, and one column for each design.
   private var table: [[String]] {
-    let names = decision.entries.map { ComparisonTable.broken($0.candidate.name, width: 13) }
-    let height = names.map(\.count).max() ?? 0
-    let head = (0..<height).map { line in
-      [line == 0 ? "requirement" : ""] + names.map { line < $0.count ? $0[line] : "" }
+    ComparisonTable.headings("Requirement", decision.entries.map(\.candidate.name))
+      + decision.requirements.flatMap(rows)
+  }
+
+  private func rows(_ requirement: Requirement) -> [[String]] {
+    func row(_ label: String, _ cell: (Decision.Entry, Finding) -> String?) -> [String] {
+      [label]
+        + decision.entries.map { entry in
+          entry.finding(for: requirement).flatMap { cell(entry, $0) } ?? ""
+        }
     }
-    return head
-      + requirements.flatMap { requirement -> [[String]] in
-        let findings = decision.entries.map { entry in
-          entry.findings.first { $0.requirement.text == requirement.text }
-        }
-        let verdicts =
-          [requirement.text]
-          + zip(findings, decision.entries).map { finding, entry in
-            finding.map { cell($0, entry.candidate) } ?? "-"
-          }
-        if requirement.subject == .survivesRegion {
-          return [verdicts, ["  lost"] + decision.entries.map { lost($0.candidate) }]
-        }
-        guard case .figure = requirement.subject else { return [verdicts] }
-        return [
-          verdicts,
-          ["  worst seed"] + findings.map { $0.flatMap(worst) ?? "-" },
-          ["  margin"] + findings.map { $0.flatMap(margin) ?? "-" },
-        ]
+    let verdicts = decision.entries.map { entry -> String in
+      guard let finding = entry.finding(for: requirement) else { return "not required" }
+      switch finding.verdict {
+      case .holds: return "pass"
+      case .violated: return "FAIL, \(entry.violatingSeeds(finding))"
+      case .unknown: return "unknown"
       }
-  }
-
-  func cell(_ finding: Finding, _ candidate: Candidate) -> String {
-    let runs = candidate.samples.count
-    switch finding.verdict {
-    case .holds: return "pass \(finding.kept)/\(runs)"
-    case .violated: return "FAIL \(runs - finding.kept)/\(runs)"
-    case .unknown: return "unknown"
     }
-  }
-
-  /// The regions that were out: to survive the loss of one says nothing of another's.
-  private func lost(_ candidate: Candidate) -> String {
-    let regions = Set(candidate.samples.flatMap(\.outages).map(\.region)).sorted()
-    return regions.isEmpty ? "-" : regions.joined(separator: ", ")
-  }
-
-  func worst(_ finding: Finding) -> String? {
-    guard case .figure(let measure, _) = finding.requirement.subject else { return nil }
-    return finding.worst.map(measure.text)
-  }
-
-  /// How much better than the limit the worst seed was, as a share of the limit; below zero if it was worse.
-  func margin(_ finding: Finding) -> String? {
-    finding.margin.map { $0.isFinite ? fixed($0 * 100, 0) + " %" : "none" }
+    let details = [
+      row("  worst seed") { $0.worstValue($1) },
+      row("  margin") { $1.marginText },
+      row("  failed region") { entry, _ in
+        requirement.subject == .survivesRegion ? entry.failedRegions.joined(separator: ", ") : nil
+      },
+    ]
+    return [[requirement.text] + verdicts]
+      + details.filter { $0.dropFirst().contains { !$0.isEmpty } }
   }
 
   private var ranking: [String] {
-    guard !decision.ranking.isEmpty else {
-      return ["  No candidate meets every requirement with every seed.", ""]
+    guard !decision.ranking.isEmpty else { return [] }
+    let metrics = Decision.order.filter(comparison.isMeasured)
+    let head = ComparisonTable.headings("Ranking", metrics.map(MetricText.name))
+    let rows = decision.ranking.enumerated().map { index, entry in
+      ["  \(index + 1). \(entry.candidate.name)"]
+        + metrics.map { MetricText.median($0, of: entry.candidate) }
     }
-    let rows = decision.ranking.enumerated().map { place, entry in
-      ["\(place + 1).", entry.candidate.name]
-        + Decision.order.map { measure in
-          let median = entry.candidate.spread(measure).median.map(measure.text)
-          return measure == .cost
-            ? median.map { "\($0) a month\(entry.candidate.isBillWhole ? "" : ", not all priced")" }
-              ?? "no cost" : "\(measure.name) \(median ?? "-")"
-        }
-    }
-    return ["  These designs meet every requirement on every seed. \(rankingRule)"]
-      + TextTable.lines(rows).map { "    \($0)" } + [""]
+    return TextTable.lines(head + rows, width: width) + prose(["  " + decision.rankingRule])
   }
 
-  /// Explains the order of the ranking. An incomplete cost is only a lower bound, so it is not used.
-  private var rankingRule: String {
-    let latency = "p99 latency, then write p99 (medians, before the first fault)"
-    let priced = decision.ranking.map(\.candidate).filter { $0.spread(.cost).median != nil }
-    let complete = priced.count(where: \.isBillWhole)
-    if priced.isEmpty { return "No costs are given, so designs are ranked by \(latency):" }
-    if complete == 0 { return "Costs are incomplete, so designs are ranked by \(latency):" }
-    let rest =
-      complete < decision.ranking.count ? ". Designs without a complete cost come last" : ""
-    return "They are ranked by monthly cost, then \(latency)\(rest):"
+  private func list(_ heading: String, _ entries: [Decision.Entry]) -> [String] {
+    let lines = entries.flatMap { entry -> [String] in
+      let replays = entry.verdict == .violated ? entry.replayCommands(file: file) : []
+      return ["  \(entry.candidate.name)"] + entry.shortcomings.map { "    \($0.text)" }
+        + replays.map { "    replay: \($0)" }
+    }
+    return lines.isEmpty ? [] : [heading] + prose(lines)
   }
 
-  private func list(_ heading: String, _ entries: [Decision.Entry], _ verdict: Validity) -> [String]
-  {
-    guard !entries.isEmpty else { return [] }
-    var lines = ["  \(heading)"]
-    for entry in entries {
-      if let run = entry.broken {
-        lines.append(
-          "    \(entry.candidate.name): its own \(run.broken.joined(separator: ", ")): not as expected "
-            + "with seed \(run.seed)")
-        lines.append("      replay: \(replay(entry, run.seed))")
-      }
-      for finding in entry.findings where finding.verdict == verdict {
-        lines.append(
-          "    \(entry.candidate.name): \(finding.requirement.text): \(entry.explanation(of: finding))"
-        )
-        if verdict == .violated, let seed = finding.seed {
-          lines.append("      replay: \(replay(entry, seed))")
-        }
+  private func replay(_ entry: Decision.Entry, _ seed: UInt64?) -> JSON {
+    seed.flatMap { entry.candidate.replayCommand(file: file, seed: $0) }.map { .string($0) }
+      ?? .null
+  }
+
+  // MARK: Sensitivity
+
+  /// The settings that the scenario has, and that the search varied.
+  var testedFlips: [Flip] { flips.filter { !$0.turns.isEmpty } }
+
+  /// States whether the answer depends on the varied settings. Empty without a search.
+  var sensitivitySummary: [String] {
+    guard !testedFlips.isEmpty else { return [] }
+    let changes = testedFlips.flatMap { flip in
+      flip.changes(since: decision.winner?.name).map { (turn: Turn) -> String in
+        "At \(Lever.text(turn.factor))× the \(flip.lever.title), \(Self.answer(at: turn))."
       }
     }
-    return lines + [""]
+    let titles = Phrase.list(testedFlips.map(\.lever.title))
+    return changes.isEmpty
+      ? ["The answer is the same at every tested value of \(titles)."] : changes
   }
 
-  func replay(_ entry: Decision.Entry, _ seed: UInt64) -> String {
-    ReplayLine.text(file, entry.candidate.words, seed: seed)
+  private static func answer(at turn: Turn) -> String {
+    turn.decision.winner.map { "the recommendation becomes \($0.name)" } ?? "no design passes"
   }
 
-  // MARK: Flips
-
-  private var turned: [String] {
-    let turns = flips.filter { !$0.turns.isEmpty }
-    guard !turns.isEmpty else { return [] }
-    let seeds = turns[0].turns[0].comparison.seeds.count
+  /// States how many seeds the search used.
+  var sensitivityMethod: String {
+    let seeds = testedFlips.first?.turns.first?.comparison.seeds.count ?? 0
     let all = comparison.seeds.count
-    let forOthers = all > seeds ? ", \(all) to pass after having been ruled out" : ""
-    var lines = [
-      "  Where the answer flips (\(seeds) \(seeds == 1 ? "seed" : "seeds") each\(forOthers)):"
-    ]
-    let rows = turns.map { [$0.lever.name, text($0)] }
-    lines += TextTable.lines(rows).map { "    \($0)" }
-    for turn in turns.flatMap({ $0.changes(since: decision.winner?.name) }) {
-      lines += reasons(turn)
-    }
-    return lines + [""]
+    return
+      "One setting changes at a time, with \(Phrase.count(seeds, "seed")) for each value."
+      + (all > seeds ? " A design that was ruled out must pass all \(all) seeds." : "")
   }
 
-  /// Why the winner of before no longer is.
-  private func reasons(_ turn: Turn) -> [String] {
-    guard let before = decision.winner?.name,
-      let entry = turn.decision.entries.first(where: { $0.candidate.name == before }),
-      let finding = entry.findings.first(where: { $0.verdict == .violated })
-    else { return [] }
-    return [
-      "      \(before) at \(turn.override): \(finding.requirement.text): \(entry.explanation(of: finding))"
-    ] + (finding.seed.map { ["      replay: \(replay(entry, $0))"] } ?? [])
-  }
-
-  /// The nearest changes, or how far it was turned without one.
-  func text(_ flip: Flip) -> String {
+  /// Returns the nearest changes of the answer, or the tested factors if there is no change.
+  func outcomes(of flip: Flip) -> [(text: String, replays: [String])] {
     let changes = flip.changes(since: decision.winner?.name)
-    guard changes.isEmpty else {
-      return changes.map { turn in
-        "flips at x\(Lever.text(turn.factor)) (\(turn.override)): \(winner(turn.decision))"
-      }.joined(separator: "; ")
+    guard !changes.isEmpty else {
+      let factors = flip.turns.map { "\(Lever.text($0.factor))×" }
+      return [("Same answer at \(Phrase.list(factors)).", [])]
     }
-    return "the same answer at "
-      + flip.turns.map { "x\(Lever.text($0.factor))" }.joined(separator: " and ")
+    return changes.map { turn in
+      let answer = Self.answer(at: turn)
+      let former = turn.decision.entries.first { $0.candidate.name == decision.winner?.name }
+      var text = "At \(Lever.text(turn.factor))× (\(turn.override)), \(answer)."
+      if let former, let shortcoming = former.shortcomings.first {
+        let state = former.verdict == .violated ? "is ruled out" : "is inconclusive"
+        text += " \(former.candidate.name) \(state) (\(shortcoming.text))."
+      } else if former != nil {
+        text += " " + turn.decision.reason
+      }
+      return (text, former?.replayCommands(file: file) ?? [])
+    }
   }
 
-  private func winner(_ decision: Decision) -> String {
-    decision.winner?.name ?? "none passes"
+  private var sensitivity: [String] {
+    let lines = testedFlips.flatMap { flip in
+      outcomes(of: flip).flatMap { outcome in
+        ["  \(flip.lever.title): \(outcome.text)"] + outcome.replays.map { "    replay: \($0)" }
+      }
+    }
+    return lines.isEmpty ? [] : ["Sensitivity"] + prose(lines + ["  " + sensitivityMethod])
   }
 
   // MARK: JSON
@@ -242,7 +190,7 @@ package struct DecisionReport {
           .object([
             ("checks", .array(run.broken.map { .string($0) })),
             ("seed", .seed(run.seed)),
-            ("replay", .string(replay(entry, run.seed))),
+            ("replay", replay(entry, run.seed)),
           ])
         } ?? .null
       ),
@@ -261,10 +209,7 @@ package struct DecisionReport {
                 "explanation",
                 finding.verdict == .holds ? .null : .string(entry.explanation(of: finding))
               ),
-              (
-                "replay",
-                finding.seed.map { .string(replay(entry, $0)) } ?? .null
-              ),
+              ("replay", replay(entry, finding.seed)),
             ])
           })
       ),
@@ -294,32 +239,5 @@ package struct DecisionReport {
           })
       ),
     ])
-  }
-}
-
-extension Decision.Entry {
-  /// What was found instead of what a requirement asks for.
-  func explanation(of finding: Finding) -> String {
-    if let obstacle = finding.obstacle { return obstacle }
-    guard let seed = finding.seed,
-      let sample = candidate.samples.first(where: { $0.seed == seed })
-    else { return "" }
-    switch finding.requirement.subject {
-    case .guarantee: return "violated with seed \(seed)"
-    case .survivesRegion:
-      let stuck = sample.outages.flatMap { outage in
-        outage.writesBack.filter { $0.after == nil }.map {
-          "\($0.place) while \(outage.region) was out"
-        }
-      }
-      return
-        "some keys could not be read or written at \(stuck.joined(separator: ", ")) with seed \(seed)"
-    case .figure(let measure, _):
-      // What never came no limit would let pass.
-      let needed = finding.worst.flatMap {
-        $0.isFinite ? "; passes from \(measure.text($0)) on" : nil
-      }
-      return "\(measure.text(sample[measure] ?? 0)) with seed \(seed)\(needed ?? "")"
-    }
   }
 }

@@ -15,13 +15,13 @@ extension ExplorationSurvey {
     let bounds = explorer.bounds
     let limits =
       [
-        (bounds.limits.timeouts, "time-out", "time-outs"),
+        (bounds.limits.timeouts, "timeout", "timeouts"),
         (bounds.limits.crashes, "crash", "crashes"),
-        (bounds.limits.copies, "message twice", "messages twice"),
+        (bounds.limits.copies, "duplicate message", "duplicate messages"),
       ].map { count, one, several in
         count == 0 ? "no \(one)" : "at most \(count) \(count == 1 ? one : several)"
       }
-      .joined(separator: ", ") + (bounds.limits.clocksDiffer ? "; clocks differ" : "")
+      .joined(separator: ", ") + (bounds.limits.clocksDiffer ? "; with clock skew" : "")
     var lines = [
       "\(scenario.title)  strategy \(type(of: scenario.strategy.strategy).name), "
         + "\(scenario.topology.count) regions",
@@ -31,62 +31,64 @@ extension ExplorationSurvey {
       "",
     ]
     let judged = explorer.judged.map(\.rawValue).joined(separator: ", ")
-    if let find {
-      let what = find.broken.map { "\($0.guarantee.rawValue) is violated" } ?? find.violation.what
-      let steps = find.violation.steps.count
-      let claim =
-        bounds.schedule != nil
-        ? ""
-        : bounds.walks == nil ? ", the fewest with this program" : ", none of which can be left out"
-      lines += [
-        "  \(mark) \(what) after \(steps) steps\(claim):", "",
-      ]
-      lines += clients(of: find).map { "      \($0)" } + [""]
-      lines += steps == 0 ? [] : schedule(find.violation.steps)
-      if find.violation.isAtRest {
-        lines.append("      then nothing more goes wrong, and clients read in every region")
-      }
-      lines +=
-        [""] + (find.broken?.verdict.anomalies.first?.explanation ?? []).map { "      \($0)" }
-        + ["", "  again: \(replay) --schedule \(find.schedule.text)"]
-    } else if unfinished > 0, bounds.schedule != nil {
-      lines.append(
-        "  ? \(judged): the schedule ends after \(depth) steps, since what comes next in it cannot happen here"
-      )
-    } else if unfinished > 0 {
-      lines.append(
-        "  ? \(judged): nothing breaks it so far; \(unfinished) of \(programs) programs \(bounds.walks == nil ? "have more states" : "were interrupted")"
-      )
-    } else if unserved > 0 {
-      lines.append(
-        "  ? \(judged): nothing breaks it, but with \(unserved) of \(programs) programs some operation is never served"
-          + (bounds.readsAtRest ? ", or the regions never come to rest" : "")
-          + ": that proves nothing"
-      )
-    } else {
-      let isMissing = outcome == .unknown
-      let what =
-        bounds.walks.map {
-          "nothing broke it in \(grouped(programs * $0)) random schedules of \(programs) programs, "
-            + "at the end of \(grouped(read)) of which every region was read"
-        }
-        ?? (bounds.schedule == nil
-          ? "no order of messages breaks it, nor does losing any, with \(programs) program\(programs == 1 ? "" : "s")"
-          : "the schedule does not break it")
-      lines.append(
-        "  \(isMissing ? "?" : "✓") \(judged): \(what)"
-          + (isMissing ? ", though the scenario expects it to break: allow more" : ""))
-    }
+    lines += find.map(counterexample) ?? ["  " + result(for: judged)]
     if find == nil, bounds.schedule == nil, !unreached.isEmpty {
-      lines += ["", "  Hard cases that no schedule came to:"] + unreached.map { "    ·  \($0)" }
+      lines += ["", "  Edge cases that no schedule reached:"] + unreached.map { "    ·  \($0)" }
     }
     let rate = grouped(Int(Double(states) / max(seconds, 1e-3)))
     lines += [
       "",
       "  \(grouped(states)) \(bounds.readsAtRest ? "steps" : "states"), schedules of up to \(depth) steps, \(timeText(seconds)) (\(rate)/s)",
-      "",
     ]
-    return lines.joined(separator: "\n")
+    if let find { lines.append("  replay: \(replay) --schedule \(find.schedule.text)") }
+    return lines.joined(separator: "\n") + "\n"
+  }
+
+  private func counterexample(_ find: Find) -> [String] {
+    let bounds = explorer.bounds
+    let what = find.broken.map { "\($0.guarantee.rawValue) is violated" } ?? find.violation.what
+    let steps = find.violation.steps.count
+    let claim =
+      bounds.schedule != nil
+      ? ""
+      : bounds.walks == nil ? ", the fewest for this program" : ", none of which can be removed"
+    var lines = ["  \(mark) \(what) after \(steps) steps\(claim):", ""]
+    lines += clients(of: find).map { "      \($0)" } + [""]
+    lines += steps == 0 ? [] : schedule(find.violation.steps)
+    if find.violation.isAtRest {
+      lines.append("      then the faults stop, and a client reads in every region")
+    }
+    let explanation = find.broken?.verdict.anomalies.first?.explanation ?? []
+    return lines + [""] + explanation.map { "      \($0)" }
+  }
+
+  /// The result of a search that found no violation.
+  private func result(for guarantees: String) -> String {
+    let bounds = explorer.bounds
+    if unfinished > 0, bounds.schedule != nil {
+      return "? \(guarantees): inconclusive. The schedule stops after \(depth) steps, because its "
+        + "next step is not possible in this scenario"
+    }
+    if unfinished > 0 {
+      return "? \(guarantees): inconclusive. No violation so far, but \(unfinished) of \(programs) "
+        + "programs \(bounds.walks == nil ? "have unexplored states" : "were interrupted")"
+    }
+    if unserved > 0 {
+      return "? \(guarantees): inconclusive. No violation, but in \(unserved) of \(programs) "
+        + "programs an operation is never served"
+        + (bounds.readsAtRest ? ", or the regions never quiesce" : "")
+    }
+    let scope =
+      bounds.walks.map {
+        "\(grouped(programs * $0)) random schedules of \(Phrase.count(programs, "program")) "
+          + "(\(grouped(read)) ended with a read in every region)"
+      }
+      ?? (bounds.schedule == nil
+        ? "\(Phrase.count(programs, "program")), with any order or loss of messages"
+        : "this schedule")
+    return outcome == .unknown
+      ? "? \(guarantees): no violation in \(scope). The scenario expects one, so raise the bounds"
+      : "✓ \(guarantees): no violation in \(scope)"
   }
 
   private var mark: String { outcome == .holds ? "!" : "✗" }
@@ -116,14 +118,16 @@ extension ExplorationSurvey {
     let region = topology.name(of: step.region)
     let what =
       switch step.input {
-      case .question(let client): "client \(client) asks \(region)"
+      case .question(let client): "client \(client) sends its request to \(region)"
       case .message(let label, let sender, let sentIn):
-        "\(region) gets from \(topology.name(of: sender))"
-          + (sentIn.map { ", of step \($0 + 1)" } ?? "") + ": \(label)"
-      case .timers: "timers of \(region) go off"
-      case .restart: "\(region) crashes and starts again"
+        "\(region) receives from \(topology.name(of: sender))"
+          + (sentIn.map { ", sent in step \($0 + 1)" } ?? "") + ": \(label)"
+      case .timers: "timers fire in \(region)"
+      case .restart: "\(region) crashes and restarts"
       }
-    let answers = step.answers.map { "; client \($0.client) hears \(Self.words(for: $0.outcome))" }
+    let answers = step.answers.map {
+      "; client \($0.client) receives \(Self.words(for: $0.outcome))"
+    }
     return what + answers.joined()
   }
 
@@ -146,15 +150,15 @@ extension ExplorationSurvey {
   static func words(for outcome: Outcome) -> String {
     switch outcome {
     case .ok(let answer, _): words(for: answer)
-    case .fail(let refusal): "that it failed: \(refusal.rawValue)"
-    case .info: "that nobody knows"
+    case .fail(let refusal): "an error (\(refusal.rawValue))"
+    case .info: "an unknown outcome"
     }
   }
 
   private static func words(for answer: Answer) -> String {
     switch answer {
-    case .done: "that it is done"
-    case .value(let value): value.map { "\($0)" } ?? "nothing"
+    case .done: "ok"
+    case .value(let value): value.map { "\($0)" } ?? "no value"
     case .values(let values): "\(values)"
     case .steps(let answers): "[\(answers.map { words(for: $0) }.joined(separator: "; "))]"
     }

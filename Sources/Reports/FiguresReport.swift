@@ -23,7 +23,7 @@ enum FiguresReport {
         + "dropped, \(grouped(measures.bytesBetweenRegions / 1_000)) kB between regions")
     for (measure, amount) in measures.added {
       lines.append(
-        "  \(padded(measure.name, 13)) \(amount.map(measure.text) ?? "nothing to measure")")
+        "  \(padded(measure.name, 13)) \(amount.map(measure.text) ?? "no data")")
     }
     return lines + (run.bill.map { BillReport.lines($0) } ?? []) + [""] + TrafficReport.lines(run)
       + RunbookReport.lines(run) + CapacityReport.lines(run)
@@ -51,8 +51,8 @@ enum FiguresReport {
       // In a fault clients that wait for an answer hold up others' work; before it they are too few.
       let areFew = measures.phases.first { $0.phase == .before }?.latency?.isQueueing == true
       lines.append(
-        "  response time p99 \(milliseconds(overall.response.p99)) from when due: mostly waiting for a free client"
-          + (areFew ? "; raise clients-per-region" : ""))
+        "  response time p99 \(milliseconds(overall.response.p99)) including queueing, mostly for a free client"
+          + (areFew ? ". Raise clients-per-region" : ""))
     }
     return lines
   }
@@ -72,7 +72,7 @@ enum FiguresReport {
       }
       return "  \(padded(name, 13)) \(timeText((phase.until - phase.from).seconds)): "
         + "\(fixed(phase.operationsPerSecond, 1)) operations/s, "
-        + "\(percentText(phase.availability)) available, \(latency ?? "nothing answered")"
+        + "\(percentText(phase.availability)) available, \(latency ?? "no responses")"
     }
   }
 
@@ -96,24 +96,20 @@ enum FiguresReport {
         ? ["  recovery      unknown: \(measures.unknownRecovery ?? "")"] : []
     }
     guard times.clients > 0 else {
-      return ["  recovery      RTO 0 s: no fault kept a client from writing"]
+      return ["  recovery      RTO 0 s: no fault blocked writes"]
     }
     guard times.first != nil else {
       return [
-        "  recovery      RTO never: none of the \(count(times.clients, "client")) that could not write could again"
+        "  recovery      RTO never: 0 of \(Phrase.count(times.clients, "affected client")) recovered"
       ]
     }
     func time(_ time: Duration?) -> String { timeText(time?.seconds ?? .infinity) }
     return [
-      "  recovery      RTO \(time(times.most)): by then 95 % of the \(count(times.clients, "client")) that "
-        + "could not write could again (first \(time(times.first)), half \(time(times.half)), "
+      "  recovery      RTO \(time(times.most)) for 95 % of "
+        + "\(Phrase.count(times.clients, "affected client")) "
+        + "(first \(time(times.first)), median \(time(times.half)), "
         + "last \(time(times.last))"
         + (measures.recovery.slowestPlace.map { "; slowest \($0)" } ?? "") + ")"
     ]
-  }
-
-  /// "1 client", "2 clients".
-  private static func count(_ number: Int, _ noun: String) -> String {
-    "\(grouped(number)) \(noun)\(number == 1 ? "" : "s")"
   }
 }

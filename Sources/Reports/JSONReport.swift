@@ -263,7 +263,7 @@ extension Validity {
     switch self {
     case .holds: "as expected"
     case .violated: "NOT as expected"
-    case .unknown: "unknown"
+    case .unknown: "inconclusive"
     }
   }
 

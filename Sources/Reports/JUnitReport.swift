@@ -21,7 +21,7 @@ public struct JUnitReport {
     seconds += run.wallSeconds
     let name = (run.variant.map { "\($0), " } ?? "") + "seed \(run.seed)"
     let open =
-      "  <testcase classname=\"\(run.scenario.html)\" name=\"\(name.html)\" "
+      "  <testcase classname=\"\(xml(run.scenario))\" name=\"\(xml(name))\" "
       + "time=\"\(fixed(run.wallSeconds, 3))\""
     guard run.verdict != .holds else {
       cases += open + "/>\n"
@@ -38,14 +38,14 @@ public struct JUnitReport {
         let wanted = check.expectation.isEmpty ? "" : " (expected \(check.expectation))"
         return "\(check.name)\(wanted): \(check.verdict.explanation)"
       }
-    let message = told.isEmpty ? "nothing was judged" : told.joined(separator: "; ")
+    let message = told.isEmpty ? "nothing was checked" : told.joined(separator: "; ")
     let witness = wrong.lazy.compactMap { $0.verdict.anomalies.first?.explanation }.first ?? []
     let variant = run.variant.map { ["--variant", $0] } ?? []
     let again = ([replay] + variant.map(ReplayLine.quoted)).joined(separator: " ")
     let text = witness + ["replay: \(again) --seed \(run.seed)"]
     cases += """
       \(open)>
-          <\(element) message="\(message.html)">\(text.joined(separator: "\n").html)</\(element)>
+          <\(element) message="\(xml(message))">\(xml(text.joined(separator: "\n")))</\(element)>
         </testcase>
 
       """
@@ -64,3 +64,6 @@ public struct JUnitReport {
     """
   }
 }
+
+/// Escapes text for an element's content or a quoted attribute.
+private func xml(_ text: String) -> String { Markup(text: text).text }

@@ -98,7 +98,7 @@ package struct KillTable: RunTable {
 
   /// The table.
   package var text: String {
-    let head = ["bug", "what", "found", "median seeds", "by", "twin", "wall"]
+    let head = ["bug", "title", "found", "median seeds", "found by", "fixed configuration", "time"]
     let cells =
       [head]
       + rows.map { row in
@@ -109,7 +109,11 @@ package struct KillTable: RunTable {
           "\(fixed(row.wallSeconds, 1)) s",
         ]
       }
-    var lines = TextTable.lines(cells).enumerated().map { number, line in
+    var lines = [
+      "\(killed) of \(Phrase.count(rows.count, "known bug")) found, with no false alarm in the "
+        + "fixed configuration", "",
+    ]
+    lines += TextTable.lines(cells).enumerated().map { number, line in
       (number == 0 ? "  " : rows[number - 1].isKilled ? "✓ " : "✗ ") + line
     }
     for row in rows {
@@ -119,16 +123,14 @@ package struct KillTable: RunTable {
           "  \(row.bug.id): replay: " + ReplayLine.text(row.path, ["--variant", side], seed: seed))
       }
     }
-    lines.append("")
-    lines.append("\(killed) of \(rows.count) found, with a quiet twin")
     return lines.joined(separator: "\n") + "\n"
   }
 
   private func twin(_ row: Row) -> String {
     if !row.falseAlarms.isEmpty { return "\(row.falseAlarms.count) false alarms" }
-    if !row.surprises.isEmpty { return "\(row.surprises.count) promises of the unsafe side broken" }
-    if row.quiet == 0 { return "judged nothing" }
-    return row.unknown == 0 ? "quiet" : "quiet, \(row.unknown) unknown"
+    if !row.surprises.isEmpty { return "\(row.surprises.count) unexpected violations with the bug" }
+    if row.quiet == 0 { return "not checked" }
+    return row.unknown == 0 ? "passes" : "passes, \(row.unknown) inconclusive"
   }
 
   /// One object for each bug.

@@ -1,4 +1,4 @@
-// What `splitbrain list` prints, made from the catalogs: an option is documented where it is read.
+// The text of `splitbrain list` and `splitbrain explain`, generated from the catalog and the schema.
 
 import Checking
 import Histories
@@ -6,185 +6,302 @@ import ScenarioFile
 import Simulation
 import Traffic
 
-/// Lists of what scenarios can be made of.
+/// Descriptions of everything that a scenario or a report can name.
 package struct Listing {
   private let catalog: Catalog
-  private let topology = Topology(["us-east-1", "eu-west-1", "ap-southeast-1"])
+  private let keys: ScenarioKeys
+  private let width: Int?
+  /// Everything with a name of its own, except anomalies and presets.
+  private var entries: [Entry] = []
 
-  package init(_ catalog: Catalog) { self.catalog = catalog }
+  /// - Parameter width: The number of columns to wrap at, or nil for no wrapping.
+  package init(_ catalog: Catalog, width: Int? = nil) {
+    self.catalog = catalog
+    self.width = width
+    keys = ScenarioKeys(catalog)
+    entries = allEntries
+  }
 
-  /// Something that a scenario can name, and what is said of it.
+  /// One described name.
   private struct Entry {
     let name: String
-    let text: String
+    /// What the name is, such as "metric". `explain` prints it because names can collide.
+    let kind: String
+    var paragraphs: [String] = []
+    var example: String?
+    var keys: [ScenarioKey] = []
   }
 
-  package var strategies: String { text(strategyEntries) }
-  package var workloads: String { text(workloadEntries) + loads }
-  package var faults: String { text(faultEntries) }
-  /// Every figure that a run gives, with its definition.
-  package var figures: String { text(figureEntries) }
-  /// Every model with what it says, what it needs of a history, what breaks it and what it is judged of.
-  package var models: String { text(modelEntries) }
+  // MARK: Lists
 
-  /// All names that `explanation` knows.
-  package var names: [String] { entries.map(\.name) }
+  package var strategies: String { list(described("strategy")) }
+  package var workloads: String {
+    list(described("workload") + shared("workload", by: "workloads"))
+  }
+  package var faults: String { list(described("fault") + shared("faults", by: "faults")) }
+  /// Every metric with its definition.
+  package var figures: String { list(metricEntries) }
+  /// Every consistency model.
+  package var models: String { list(modelEntries) }
+  package var anomalies: String { list(AnomalyGuide.all.map(entry)) }
+  /// The presets of `network: {preset: ...}`.
+  package var networks: String { list(networkEntries) }
 
-  /// What there is to say of a name; nil if nothing has it.
+  /// The providers of `traffic: {provider: ...}` with their defaults, and the kinds of DNS cache.
+  package var providers: String {
+    let caches = CachePreset.all.map {
+      Entry(name: "caches: \($0.name)", kind: "", paragraphs: [$0.about, "Source: \($0.source)"])
+    }
+    return list(Provider.all.map(entry) + caches)
+  }
+
+  /// Describes a preset of a managed database.
+  package func entry(_ preset: Preset, path: String) -> String {
+    text(Entry(name: path, kind: "", paragraphs: paragraphs(preset)), heading: path)
+  }
+
+  /// Describes a scenario.
+  ///
+  /// - Parameter name: The name or path that commands accept for it.
+  package func entry(_ scenario: Scenario, name: String) -> String {
+    let about = scenario.about.isEmpty ? [] : [scenario.about]
+    return text(Entry(name: name, kind: "", paragraphs: about), heading: name)
+  }
+
+  private func described(_ kind: String) -> [Entry] { entries.filter { $0.kind == kind } }
+
+  private func list(_ entries: [Entry]) -> String {
+    entries.map { text($0, heading: $0.name) }.joined(separator: "\n")
+  }
+
+  // MARK: Explanations
+
+  /// The names that `explanation` knows, without nested scenario keys and aliases.
+  package var names: [String] {
+    (entries.map(\.name) + AnomalyGuide.all.map(\.name) + EmbeddedPreset.all.map(\.name)).distinct
+  }
+
+  /// Returns every meaning of a name, or nil if it has none.
   package func explanation(of name: String) -> String? {
     let model = ModelGuide.named(name)?.name
-    let found = entries.filter { $0.name == name || $0.name == model }
-    return found.isEmpty ? option(name) : text(found)
+    var found = entries.filter { $0.name == name || ($0.name == model && $0.kind == Self.model) }
+    if let anomaly = AnomalyGuide.named(name) { found.append(entry(anomaly)) }
+    if let preset = presetEntry(name) { found.append(preset) }
+    if found.isEmpty { found = keyEntries(name) }
+    guard !found.isEmpty else { return nil }
+    return found.map { text($0, heading: "\($0.name) (\($0.kind))") }.joined(separator: "\n")
   }
 
-  /// What an option of strategies, workloads or faults means, of each that has it.
-  private func option(_ name: String) -> String? {
-    let owners: [(String, [OptionField])] =
-      catalog.strategies.map { ("strategy \($0.name)", $0.fields(in: topology)) }
-      + catalog.workloads.map { ("workload \($0.name)", $0.fields(in: topology)) }
-      + [("every workload", Options.fields(in: topology) { _ = Load(&$0) })]
-    let texts = owners.flatMap { owner, fields in
-      fields.filter { $0.name == name }.map { entry("\(name), of \(owner)", $0.about, []) }
+  private var allEntries: [Entry] {
+    let checks = RunCheck.allCases.map {
+      Entry(name: $0.rawValue, kind: "check of a run", paragraphs: [$0.definition])
     }
-    return texts.isEmpty ? nil : texts.joined()
+    return [
+      sectionEntries, metricEntries, checks, modelEntries, strategyEntries, workloadEntries,
+      faultEntries, networkEntries, Provider.all.map(entry),
+    ].flatMap { $0 }
   }
 
-  private var entries: [Entry] {
-    figureEntries + runEntries + modelEntries + strategyEntries + workloadEntries + faultEntries
-  }
-
-  private var runEntries: [Entry] {
-    RunCheck.allCases.map { check in
-      let about = wrapped(check.definition).joined(separator: "\n    ")
-      return Entry(name: check.rawValue, text: entry(check.rawValue, about, []))
+  /// Returns the nested keys with a name such as `ttl`, or with a path such as `traffic.ttl`.
+  private func keyEntries(_ name: String) -> [Entry] {
+    let sections = ["strategy": "strategy", "workload": "workload", "fault": "faults"]
+    let owners = entries.map { entry in
+      let section = sections[entry.kind]
+      let title = section == nil ? "key" : "\(entry.kind) \(entry.name)"
+      return (section: section ?? entry.name, title: title, keys: entry.keys)
+    }
+    return owners.flatMap { owner in
+      owner.keys.compactMap { key -> Entry? in
+        let path = "\(owner.section).\(key.path)"
+        guard [key.name, path, path.replacing("[]", with: "")].contains(name) else { return nil }
+        return Entry(
+          name: path, kind: owner.title, paragraphs: [key.meaning.asSentence] + facts(key),
+          keys: owner.keys.filter {
+            $0.path.hasPrefix(key.path + ".") || $0.path.hasPrefix(key.path + "[]")
+          })
+      }
     }
   }
 
-  private func text(_ entries: [Entry]) -> String { entries.map(\.text).joined() }
+  // MARK: Entries
+
+  private static let model = "consistency model"
+
+  private var sectionEntries: [Entry] {
+    let lists = ["strategy": "strategies", "workload": "workloads", "faults": "faults"]
+    return keys.sections.map { section in
+      let name = section.key.path
+      let more = lists[name].map { ["`splitbrain list \($0)` describes each kind."] } ?? []
+      return Entry(
+        name: name, kind: section.keys.isEmpty ? "scenario key" : "scenario section",
+        paragraphs: [section.key.meaning.asSentence]
+          + (section.keys.isEmpty ? facts(section.key) : more),
+        example: section.example, keys: section.keys)
+    }
+  }
+
+  /// Returns an entry with the keys that all kinds of a section share.
+  private func shared(_ section: String, by kinds: String) -> [Entry] {
+    keys.sections.filter { $0.key.path == section }.map {
+      // The first key selects the kind.
+      Entry(name: "Options of all \(kinds)", kind: "", keys: Array($0.keys.dropFirst()))
+    }
+  }
 
   private var strategyEntries: [Entry] {
     catalog.strategies.map { type in
-      Entry(name: type.name, text: entry(type.name, type.summary, type.fields(in: topology)))
+      let promised = StrategyGuarantees(type, catalog).standard.map(\.rawValue)
+      return Entry(
+        name: type.name, kind: "strategy",
+        paragraphs: [type.summary] + labelled("Guarantees with default options", promised),
+        keys: keys.options(ofStrategy: type.name))
     }
   }
 
   private var workloadEntries: [Entry] {
     catalog.workloads.map { type in
-      Entry(name: type.name, text: entry(type.name, type.summary, type.fields(in: topology)))
+      Entry(
+        name: type.name, kind: "workload",
+        paragraphs: [type.summary] + labelled("Checks", type.guarantees.map(\.rawValue)),
+        keys: keys.options(ofWorkload: type.name))
     }
-  }
-
-  private var loads: String {
-    entry("every workload also takes", "", Options.fields(in: topology) { _ = Load(&$0) })
   }
 
   private var faultEntries: [Entry] {
-    catalog.faults.map {
-      Entry(name: $0.name, text: entry($0.name, $0.summary + "\n    - " + $0.example, []))
+    catalog.faults.map { type in
+      Entry(
+        name: type.name, kind: "fault", paragraphs: [type.summary, "Example: \(type.example)"],
+        keys: keys.options(ofFault: type.name).filter { $0.path != type.name })
     }
   }
 
-  private var figureEntries: [Entry] {
-    catalog.figures.map { measure in
-      let relation = measure.isBetterHigher ? "higher" : "lower"
-      let about =
-        wrapped(measure.definition)
-        + ["counted in \(measure.unit.name); \(relation) is better; for expect: and requirements:"]
+  private var metricEntries: [Entry] {
+    catalog.figures.map { metric in
+      let direction = metric.isBetterHigher ? "higher" : "lower"
       return Entry(
-        name: measure.name,
-        text: entry(measure.name, about.joined(separator: "\n    "), []))
+        name: metric.name, kind: "metric",
+        paragraphs: [metric.definition, "Unit: \(metric.unit.name) (\(direction) is better)"])
     }
-  }
-
-  /// Lines of a paragraph that fits a terminal.
-  private func wrapped(_ text: String) -> [String] {
-    ComparisonTable.broken(text, width: 74)
   }
 
   private var modelEntries: [Entry] {
-    let isolation = IsolationModel.all.map { ($0.name, $0.aliases, $0.implies) }
-    let names = Set(isolation.map(\.0))
-    let added = catalog.checkers.filter { Checkers.named($0.name) == nil }
-    let others = (Checkers.all + added).filter { !names.contains($0.name) }
-      .map { checker in
-        let register = RegisterModel.all.first { $0.name == checker.name }
-        return (checker.name, checker.aliases, register?.implies ?? [])
-      }
-    return (others + isolation).map { name, aliases, implies in
-      Entry(name: name, text: model(name, aliases, implies))
-    }
-  }
-
-  private func model(_ name: String, _ aliases: [String], _ implies: [String]) -> String {
-    guard let guide = ModelGuide.named(name) else {
-      return entry(name, catalog.checkers.first { $0.name == name }?.summary ?? "", [])
-    }
-    let source = guide.source.map { " (\($0))" } ?? ""
-    let workloads = HistoryWorkload.judged(by: name).map(\.rawValue)
-    var lines = [
-      guide.meaning + source, "needs \(guide.needsText); broken by \(guide.breaks)",
-      "judged of \(workloads.joined(separator: ", "))",
-    ]
-    if !aliases.isEmpty { lines.append("also called \(aliases.joined(separator: ", "))") }
-    if !implies.isEmpty { lines.append("implies \(implies.joined(separator: ", "))") }
-    return entry(name, lines.joined(separator: "\n    "), [])
-  }
-
-  /// A managed database that a scenario models.
-  package func entry(_ preset: Preset, path: String) -> String {
-    "\(path)\n    \(preset.product): \(preset.claim)\n    \(preset.source), \(preset.date)\n"
-  }
-
-  /// Presets of `network: {preset: ...}`.
-  package var networks: String {
-    NetworkPreset.allCases.map { preset in
-      guard let table = preset.table else {
-        return entry(preset.rawValue, "one latency for every link, 40ms unless given", [])
-      }
-      let about = "\(table.regions.count) regions: \(table.regions.joined(separator: " "))"
-      return entry(preset.rawValue, "\(table.source), \(table.date)\n    \(about)", [])
-    }.joined()
-  }
-
-  /// Providers of `traffic: {provider: ...}` with the figures that run, and kinds of caches.
-  package var providers: String {
-    Provider.all.map { provider in
-      let health = provider.health
-      let rule =
-        switch health.rule {
-        case .consecutive(let fail, let pass): "unhealthy after \(fail), healthy after \(pass)"
-        case .sample(let size, let needed): "healthy with \(needed) of the last \(size)"
-        }
-      let figures = [
-        "policies \(provider.policies.map(\.rawValue).joined(separator: ", "))",
-        "health check: interval \(health.interval), timeout \(health.timeout), \(rule)",
-        "  checkers \(health.checkers), healthy share more than \(Quantity.text(health.healthyShare)), "
-          + "starts \(health.start.rawValue), all down: \(health.allDown.rawValue)",
-        "  propagation \(health.propagation), recovery \(health.recovery); so a fault is detected "
-          + "after \(fixed(health.meanDetection.seconds, 1)) s on average, \(health.longestDetection) at most",
-        "records: ttl \(provider.ttl), client subnet \(provider.clientSubnet ? "used" : "not used"), "
-          + "geolocation otherwise \(provider.otherwise.rawValue)",
+    ModelDescription.all(in: catalog).map { model in
+      let facts: KeyValuePairs<String, [String]> = [
+        "Violated by": model.violatedBy.map { [$0] } ?? [],
+        "Needs": model.needs.map { [$0] } ?? [], "Workloads": model.workloads,
+        "Implies": model.implies, "Aliases": model.aliases,
+        "Source": model.source.map { [$0] } ?? [],
       ]
-      let sources = provider.sources.map {
-        "[\($0.status.rawValue)] \($0.figure): \($0.title), as of \($0.date)"
-      }
-      return "\(provider.name)\n    \(provider.title)\n"
-        + (figures + sources).map { "      \($0)\n" }.joined()
-    }.joined()
-      + CachePreset.all.map { entry("caches: \($0.name)", "\($0.about)\n    \($0.source)", []) }
-      .joined()
+      return Entry(
+        name: model.name, kind: Self.model,
+        paragraphs: [model.meaning] + facts.flatMap { labelled($0.key, $0.value) })
+    }
   }
 
-  private func entry(_ name: String, _ summary: String, _ fields: [OptionField]) -> String {
-    let width = fields.map(\.name.count).max() ?? 0
-    let lines = fields.map { field in
-      let fallback = field.fallback.map { " (default \($0))" } ?? ""
-      let kind: String =
-        if case .choice(let names) = field.kind { " [\(names.joined(separator: " | "))]" } else {
-          ""
-        }
-      return "      \(padded(field.name, width))  \(field.about)\(kind)\(fallback)\n"
+  private func entry(_ anomaly: AnomalyGuide) -> Entry {
+    Entry(
+      name: anomaly.name, kind: "anomaly",
+      paragraphs: [anomaly.meaning]
+        + labelled("Weakest transaction models that forbid it", anomaly.forbiddenBy))
+  }
+
+  private func paragraphs(_ preset: Preset) -> [String] {
+    [preset.product, "Vendor's claim: \(preset.claim)", "Source: \(preset.source), \(preset.date)"]
+  }
+
+  private func presetEntry(_ name: String) -> Entry? {
+    guard let file = EmbeddedPreset.named(name), let scenario = file.scenario(in: catalog),
+      let preset = scenario.preset
+    else { return nil }
+    return Entry(
+      name: name, kind: "preset",
+      paragraphs: paragraphs(preset) + [
+        "Model: \(scenario.about)", "Strategy: \(file.strategy?.flow ?? scenario.strategy.text)",
+        "Run it: \(ReplayLine.text(name, []))",
+      ], example: "strategy: {preset: \(name)}")
+  }
+
+  private var networkEntries: [Entry] {
+    NetworkPreset.allCases.map { preset in
+      let paragraphs = preset.table.map { table in
+        [
+          "Measured round-trip times between \(table.regions.count) regions.",
+          "Source: \(table.source), \(table.date)",
+        ] + labelled("Regions", table.regions)
+      }
+      return Entry(
+        name: preset.rawValue, kind: "network preset",
+        paragraphs: paragraphs ?? ["Every link has the same latency: network.latency."])
     }
-    return "\(name)\n" + (summary.isEmpty ? "" : "    \(summary)\n") + lines.joined()
+  }
+
+  private func entry(_ provider: Provider) -> Entry {
+    let health = provider.health
+    let rule =
+      switch health.rule {
+      case .consecutive(let fail, let pass):
+        "unhealthy after \(fail) failed checks, healthy after \(pass) passed"
+      case .sample(let size, let needed): "healthy if \(needed) of the last \(size) checks passed"
+      }
+    let defaults = [
+      "Health check: interval \(health.interval), timeout \(health.timeout), \(rule)",
+      "Checkers: \(health.checkers), healthy-share \(Quantity.text(health.healthyShare)), "
+        + "starts \(health.start.rawValue), all-down \(health.allDown.rawValue)",
+      "Propagation: \(health.propagation), recovery \(health.recovery)",
+      "Time to detect a fault: \(fixed(health.meanDetection.seconds, 1)) s on average, "
+        + "\(health.longestDetection) at most",
+      "DNS: ttl \(provider.ttl), client-subnet \(provider.clientSubnet), "
+        + "geolocation fallback \(provider.otherwise.rawValue)",
+    ]
+    let sources = provider.sources.map {
+      "[\($0.status.rawValue)] \($0.figure): \($0.title), as of \($0.date)"
+    }
+    return Entry(
+      name: provider.name, kind: "traffic provider",
+      paragraphs: [provider.title] + labelled("Policies", provider.policies.map(\.rawValue))
+        + defaults + sources)
+  }
+
+  // MARK: Layout
+
+  private func labelled(_ label: String, _ values: [String]) -> [String] {
+    values.isEmpty ? [] : ["\(label): \(values.joined(separator: ", "))"]
+  }
+
+  private func facts(_ key: ScenarioKey) -> [String] {
+    ["Type: \(key.type)"] + (key.fallback.map { ["Default: \($0)"] } ?? [])
+  }
+
+  private func wrapped(_ text: String, indent: Int, hanging: Int = 0) -> [String] {
+    text.split(separator: "\n").flatMap {
+      TextTable.wrapped(
+        String(repeating: " ", count: indent) + $0, width: width, indent: indent + hanging)
+    }
+  }
+
+  private func text(_ entry: Entry, heading: String) -> String {
+    var lines = [heading]
+    for (index, paragraph) in entry.paragraphs.enumerated() {
+      lines += wrapped(paragraph, indent: 2, hanging: index == 0 ? 0 : 2)
+    }
+    if let example = entry.example {
+      lines += ["", "  Example:"] + example.split(separator: "\n").map { "    \($0)" }
+    }
+    if !entry.keys.isEmpty { lines.append("") }
+    for key in entry.keys {
+      let note = key.isRequired ? " (required)" : key.fallback.map { " (default: \($0))" } ?? ""
+      lines += wrapped("\(key.path): \(key.type)\(note)", indent: 2, hanging: 2)
+      lines += wrapped(key.meaning.asSentence, indent: 6)
+    }
+    return lines.joined(separator: "\n") + "\n"
+  }
+}
+
+extension String {
+  /// The description of a key with a final period, and a capital unless it opens with a key's name.
+  package var asSentence: String {
+    let opensWithKey = prefix { $0 != " " }.contains { ":0123456789".contains($0) }
+    let text = opensWithKey ? self : prefix(1).uppercased() + dropFirst()
+    return isEmpty || hasSuffix(".") ? text : text + "."
   }
 }

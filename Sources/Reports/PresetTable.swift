@@ -105,15 +105,15 @@ extension PresetTable.Side {
 }
 
 extension PresetTable.Tally {
-  /// "in all", or "in 3 of 1,000".
+  /// "(all runs)" or "(3 of 1,000 runs)".
   fileprivate func share(_ count: Int) -> String {
-    count == runs ? "in all" : "in \(grouped(count)) of \(grouped(runs))"
+    count == runs ? "(all runs)" : "(\(grouped(count)) of \(grouped(runs)) runs)"
   }
 }
 
 extension PresetTable {
   private func line(_ words: [String]) -> String {
-    words.isEmpty ? "nothing" : words.joined(separator: ", ")
+    words.isEmpty ? "none" : words.joined(separator: ", ")
   }
 
   /// A paragraph for each preset.
@@ -121,24 +121,26 @@ extension PresetTable {
     var lines: [String] = []
     for row in rows {
       lines.append("\(row.preset.product)  (\(row.strategy))")
-      lines.append("    claim   \(row.preset.claim)")
+      lines.append("  Vendor's claim: \(row.preset.claim)")
       for side in row.sides {
         let sign = side.badSeed == nil ? "✓" : "✗"
         lines.append(
-          "  \(sign) \(padded(side.name, 7)) \(grouped(side.runs)) seeds; "
-            + (side.faults.isEmpty ? "no faults" : side.faults.joined(separator: ", ")))
-        lines.append("            held   \(line(side.held))")
-        lines.append("            broke  \(line(side.broke))")
+          "  \(sign) \(side.name), \(grouped(side.runs)) seed\(side.runs == 1 ? "" : "s")")
+        lines.append(
+          "      Faults: "
+            + (side.faults.isEmpty ? "none" : side.faults.joined(separator: ", ")))
+        lines.append("      Held: \(line(side.held))")
+        lines.append("      Violated: \(line(side.broke))")
         if let seed = side.badSeed {
           lines.append(
-            "            replay: "
+            "      replay: "
               + ReplayLine.text(row.path, ["--variant", side.name], seed: seed))
         }
       }
       lines.append("")
     }
     let good = rows.count { row in row.sides.allSatisfy { $0.badSeed == nil } }
-    lines.append("\(good) of \(rows.count) presets came out as they say")
+    lines.append("\(good) of \(rows.count) presets behaved as expected")
     return lines.joined(separator: "\n") + "\n"
   }
 
@@ -146,7 +148,7 @@ extension PresetTable {
   package var markdown: String {
     func cell(_ text: String) -> String { text.replacing("|", with: "\\|") }
     var lines = [
-      "| preset | the vendor states | inside its fault model held | outside it broke |",
+      "| Preset | Vendor's claim | Held within the fault model | Violated beyond the fault model |",
       "|---|---|---|---|",
     ]
     for row in rows {

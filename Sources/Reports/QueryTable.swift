@@ -39,7 +39,7 @@ package struct QueryTable {
 
   package func end() {
     guard format == .text else { return }
-    let more = isCut ? ["and more: --format csv and json have all"] : []
+    let more = isCut ? ["More rows are not shown. Use --format csv or json to get all rows."] : []
     write((TextTable.lines([columns] + lines) + more + [""]).joined(separator: "\n"))
   }
 

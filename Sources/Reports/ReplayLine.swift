@@ -24,7 +24,7 @@ public enum ReplayLine {
 
   /// What else to type for a run that broke what it should have kept.
   static let further =
-    "  with why in place of run: which faults it took; with shrink: the smallest run that shows it"
+    "  Replace `run` with `why` to find the cause, or `shrink` to minimize the run."
 
   /// A word in quotes if a shell would see more in it than letters.
   static func quoted(_ word: String) -> String {

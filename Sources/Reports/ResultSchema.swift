@@ -15,8 +15,8 @@ package enum ResultSchema {
       (
         "description",
         .string(
-          "A report is one object; of `run` it is one object a line: each run, then a summary. Times are simulated, in "
-            + "seconds from the first operation, latencies in milliseconds, unless a name says otherwise."
+          "A report is one object. `run` prints one object per line: each run, then a summary. Unless a name says "
+            + "otherwise, times are simulated seconds from the first operation, and latencies are milliseconds."
         )
       ),
       ("oneOf", .array(reports.map { SchemaShape.part($0.key).json })),
@@ -52,21 +52,24 @@ package enum ResultSchema {
 
   private static let run: Members = [
     "scenario": .text, "variant": .maybe(.text), "strategy": .text, "workload": .text,
-    "seed": .whole, "digest": .told("Equal for equal runs, on every machine.", .text),
-    "outcome": .told("Whether everything came out as promised and expected.", outcome),
+    "seed": .whole,
+    "digest": .told(
+      "A hash of the run. Identical runs have the same digest on every machine.", .text),
+    "outcome": .told("Whether all promised guarantees and expectations were met.", outcome),
     "checks": .list(.part("check-of-run")),
     "requirements": .told(
       "The scenario's requirements. They do not change the outcome.",
       .list(.object(["requirement": .text, "verdict": verdict, "detail": .maybe(.text)]))),
-    "promisedNotJudged": .told("Guarantees that this workload cannot tell of.", .list(.text)),
+    "promisedNotJudged": .told(
+      "Promised guarantees that this workload does not test.", .list(.text)),
     "operations": .object(["ok": .whole, "fail": .whole, "info": .whole, "neverBegun": .whole]),
     "throughput": .object([
       "simulatedOperationsPerSecond": .number, "wallOperationsPerSecond": .number,
     ]),
     "latency": .told("Service time, by function.", .map(.part("latency"))),
-    "responseTime": .told("From when an operation was due, by function.", .map(.part("latency"))),
+    "responseTime": .told("Response time including queueing, by function.", .map(.part("latency"))),
     "figures": .told(
-      "Every figure by its name in `expect:`, in the unit that `explain` tells; null if there was nothing to measure.",
+      "Every metric by its name in `expect:`, in the unit that `explain` shows. Null if there is no data.",
       .map(.part("never"))),
     "unknownFigures": .told(
       "Why RTO, RPO, lost writes or discarded writes could not be measured.",
@@ -75,7 +78,8 @@ package enum ResultSchema {
     "servedRequests": figure(.servedRequests), "phases": .list(.part("phase")),
     "staleness": .maybe(.part("staleness")), "conflicts": figure(.conflicts, .maybe(.whole)),
     "refusedReads": figure(.refusedReads, .whole),
-    "counts": .told("What the strategy counts; null where it does not.", .map(.maybe(.whole))),
+    "counts": .told(
+      "The strategy's counters. Null for a counter that it does not have.", .map(.maybe(.whole))),
     "lostAcknowledgedWrites": figure(.lostAcknowledgedWrites, .maybe(.whole)),
     "recovery": .object([
       "rtoSeconds": figure(.rto), "clients": .maybe(.part("times")), "slowestPlace": .maybe(.text),
@@ -94,22 +98,25 @@ package enum ResultSchema {
     "faults": .list(
       .object([
         "kind": .text, "text": .text, "occurrences": .whole, "at": .number, "until": .number,
-        "effect": .told("How much it did; a fault that did nothing is no evidence.", .whole),
+        "effect": .told(
+          "The number of packets, requests or clock readings that the fault affected.", .whole),
         "isLate": .flag, "isPermanent": .flag,
       ])),
     "roles": .told(
-      "Who took itself for the primary, or no longer did.",
+      "Each time that a region became primary or stepped down.",
       .list(.object(["region": .text, "at": .number, "isPrimary": .flag]))),
     "outages": .list(
       .object([
         "region": .text, "at": .number, "until": .number,
-        "writesBackSeconds": .told("By place; null: not before its end.", .map(.maybe(.number))),
+        "writesBackSeconds": .told(
+          "By client location. Null if writes did not resume before the outage ended.",
+          .map(.maybe(.number))),
       ])),
     "cost": .maybe(.part("bill")),
     "complaints": .told(
-      "Bugs of the tool's and slips of the strategy's code: the verdicts must not be believed.",
+      "Bugs in splitbrain or in the strategy's code. If there are any, the verdicts are invalid.",
       .list(.text)),
-    "unfinished": .told("Why the run did not come to rest.", .list(.text)), "events": .whole,
+    "unfinished": .told("Why the run did not quiesce.", .list(.text)), "events": .whole,
     "simulatedSeconds": .number, "wallSeconds": .number, "checkSeconds": .number,
   ]
 
@@ -145,7 +152,8 @@ package enum ResultSchema {
         "requirements": .list(
           .object([
             "requirement": .text, "verdict": .words(["pass", "fail", "unknown"]),
-            "kept": .told("With how many seeds.", .whole), "worst": .part("never"),
+            "kept": .told("The number of seeds on which the requirement was met.", .whole),
+            "worst": .part("never"),
             "margin": .part("never"), "runs": .whole, "seed": .maybe(.whole),
             "explanation": .maybe(.text), "replay": .maybe(.text),
           ])),
@@ -190,7 +198,9 @@ package enum ResultSchema {
   ]
 
   private static let catalogue: Members = [
-    "outcome": outcome, "killed": .told("How many bugs were found, their twins quiet.", .whole),
+    "outcome": outcome,
+    "killed": .told(
+      "The number of bugs found with no false alarm in the fixed configuration.", .whole),
     "bugs": .whole,
     "rows": .list(
       .object([
@@ -204,9 +214,9 @@ package enum ResultSchema {
   private static let check: Members = [
     "file": .text, "workload": .text, "workloadGuessed": .flag, "model": .text, "verdict": verdict,
     "operations": .whole,
-    "leftOut": .told("Events that are not judged, by function.", .map(.whole)),
+    "leftOut": .told("Events that are not checked, by function.", .map(.whole)),
     "otherFields": .told(
-      "Fields that mean nothing here, with the events that have them.", .map(.whole)),
+      "Ignored fields, with the number of events that have them.", .map(.whole)),
     "models": .list(
       .object([
         "name": .text, "definition": .maybe(.text), "verdict": verdict, "judged": .whole,
@@ -221,15 +231,16 @@ package enum ResultSchema {
   // MARK: Parts
 
   private static let parts: KeyValuePairs<String, SchemaShape> = [
-    "never": .told("\"never\" for what never came.", .any([.number, .words(["never"]), .null])),
+    "never": .told(
+      "\"never\" if the event did not happen.", .any([.number, .words(["never"]), .null])),
     "interval": .told(
-      "Has the true value in at least 95 of 100 cases; null of too few runs.",
+      "A 95 % confidence interval. Null if there are too few runs.",
       .maybe(.list(.any([.number, .words(["never"])])))),
     "latency": .object([
       "count": .whole, "p50": .number, "p95": .number, "p99": .number, "max": .number,
     ]),
     "times": .told(
-      "When clients were served again; null for what never came.",
+      "When clients were served again. Null if they never were.",
       .object([
         "clients": .whole, "never": .whole, "firstSeconds": .maybe(.number),
         "p50Seconds": .maybe(.number), "p95Seconds": .maybe(.number),
@@ -243,7 +254,7 @@ package enum ResultSchema {
     "check-of-run": .object([
       "name": .text, "verdict": verdict,
       "basis": .told(
-        "Why it is judged: the strategy promises it, the scenario expects it, or neither.",
+        "Why it is checked: the strategy promises it, the scenario expects it, or neither.",
         .words(["promised", "expected", "observed"])),
       "expected": .maybe(.text), "outcome": outcome, "judged": .whole, "anomalyCount": .whole,
       "anomalies": .list(.part("anomaly")), "counts": .map(.whole), "explanation": .text,
@@ -251,12 +262,14 @@ package enum ResultSchema {
     "anomaly": .object([
       "name": .text, "rows": .list(.whole),
       "operations": .told(
-        "As history files have them: `splitbrain check` judges them again.", .list(.map(.anything))),
+        "The operations in history file format, which `splitbrain check` accepts.",
+        .list(.map(.anything))),
       "reasons": .list(.text),
       "argument": .told(
-        "The reasons as data: each has a `kind`, and the rows, keys and values of which it speaks.",
+        "The reasons as data: each has a `kind`, and the operations, keys and values that it refers to.",
         .list(.map(.anything))),
-      "partial": .told("Whether these operations alone violate nothing.", .flag),
+      "partial": .told(
+        "Whether the violation also depends on operations that are not listed.", .flag),
       "explanation": .list(.text),
       "links": .list(.object(["before": .whole, "after": .whole, "reason": .text])),
     ]),
@@ -283,7 +296,7 @@ package enum ResultSchema {
         .object([
           "region": .text, "fault": .maybe(.text), "faultAt": .maybe(.number),
           "detectedAt": .maybe(.number), "switchedAt": .maybe(.number),
-          "honouring": .told("Clients that honour the time to live.", .maybe(.part("times"))),
+          "honouring": .told("Clients that honour the DNS TTL.", .maybe(.part("times"))),
           "byKind": .map(.part("times")),
           "closedForm": .maybe(
             .object([
@@ -294,7 +307,8 @@ package enum ResultSchema {
       "recordRegressions": .whole,
       "putBack": .list(.object(["region": .text, "atSeconds": .number])),
       "recordEmptiedAt": .maybe(.number), "requestsWithoutRegion": .whole, "stepSeconds": .number,
-      "shareByRegion": .told("Of the requests, a number a step.", .map(.list(.number))),
+      "shareByRegion": .told(
+        "Each region's share of the traffic, one number per time step.", .map(.list(.number))),
     ]),
     "runbook": .object([
       "triggered": .flag, "faultAt": .maybe(.number), "secondsSinceFault": .map(.maybe(.number)),

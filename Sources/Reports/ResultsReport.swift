@@ -23,6 +23,13 @@ extension SweepReport {
   }
 }
 
+extension Break {
+  /// "during isolate", or empty if the faults are not recorded.
+  var circumstances: String {
+    cause.isEmpty ? "" : cause == "no fault" ? "without a fault" : "during \(cause)"
+  }
+}
+
 extension SweepReport.Group {
   fileprivate init(_ design: SweepPlan.Design, _ file: ResultsFile) throws {
     self.init(
@@ -84,8 +91,8 @@ extension SweepReport.Group {
 
 /// A file of results for people.
 package struct ResultsReport {
-  private let file: ResultsFile
-  private let report: SweepReport
+  let file: ResultsFile
+  let report: SweepReport
   private let missing: [ClosedRange<UInt64>]
   private let count: Int
   /// The ways in which guarantees broke before; nil if nothing is compared.
@@ -95,7 +102,8 @@ package struct ResultsReport {
   package init(_ file: ResultsFile, since before: ResultsFile? = nil) throws {
     if let before, before.plan.scenario != file.plan.scenario {
       throw ResultsFile.Unfit(
-        description: "--since is of another scenario: \(before.plan.scenario)")
+        description: "--since needs results of the same scenario, but that file has results of "
+          + before.plan.scenario)
     }
     self.file = file
     report = try SweepReport(file)
@@ -112,10 +120,13 @@ package struct ResultsReport {
   package var complaints: [String] { report.complaints }
 
   /// What to type for a run of the sweep; nil if the file cannot tell.
+  ///
+  /// - Parameter selectsVariant: Whether the command runs only this variant, even if all variants share the seed's settings.
   package static func replay(
-    _ file: ResultsFile, _ variant: String, _ seed: UInt64
+    _ file: ResultsFile, _ variant: String, _ seed: UInt64, selectsVariant: Bool = false
   ) throws -> String? {
-    let isAlone = !variant.isEmpty && (file.plan.isSwarm || file.plan.designs.count == 1)
+    let isAlone =
+      !variant.isEmpty && (selectsVariant || file.plan.isSwarm || file.plan.designs.count == 1)
     return try file.replay(of: variant, seed).map { settings, seed in
       ReplayLine.text(
         file.plan.file,
@@ -124,17 +135,24 @@ package struct ResultsReport {
     }
   }
 
+  /// States how many runs are missing. Empty if the sweep is complete.
+  var incompleteness: [String] {
+    let absent = Phrase.count(file.plan.runs - count, "run")
+    return missing.isEmpty ? [] : ["The sweep is incomplete, with \(absent) missing."]
+  }
+
   package func text() throws -> String {
     let plan = file.plan
     let replay = try file.firstBad().flatMap { try Self.replay(file, $0.variant, $0.seed) }
-    var lines = [
+    var lines = incompleteness
+    lines += [
       "\(plan.scenario): \(grouped(count)) of \(grouped(plan.runs)) runs, seeds \(plan.firstSeed) to \(plan.last)",
       "", report.text(firstBad: replay),
     ]
     if plan.isSwarm {
       lines += [
-        "Faults were drawn: strategies are held to their promises alone. What expect: says is",
-        "about the file's own faults, and was not asked. What to type for the run of a seed:",
+        "Faults were drawn at random, so only each strategy's own guarantees were checked",
+        "and expect: was ignored. To get the replay command of a seed, run:",
         "  " + ReplayLine.text("results", file.path, ["--replay", "SEED"]), "",
       ]
     }
@@ -163,25 +181,25 @@ package struct ResultsReport {
       return design.marks.filter { !reached.contains([$0]) }.map { ["  ·", $0, design.variant] }
     }
     return rows.isEmpty || count == 0
-      ? [] : ["Hard cases that no run came to:"] + TextTable.lines(rows) + [""]
+      ? [] : ["Coverage marks that no run reached:"] + TextTable.lines(rows) + [""]
   }
 
   /// Lists the findings. A sweep with drawn faults has two lists: inside and outside the strategy's fault model.
   ///
   /// - Parameter shownReplay: The replay command that the report already has.
   private func breaks(besides shownReplay: String?) throws -> [String] {
-    let legend = "(✗ not as promised or expected)"
+    let legend = "(✗ unexpected, · expected or not promised)"
     let all = try file.breaks()
     let inside = table(of: all, outsideFaultModel: false)
     guard file.plan.isSwarm else {
-      return inside.isEmpty ? [] : ["How guarantees broke \(legend):"] + inside + [""]
+      return inside.isEmpty ? [] : ["Violations \(legend):"] + inside + [""]
     }
     let outside = table(of: all, outsideFaultModel: true)
     guard !inside.isEmpty || !outside.isEmpty else { return [] }
     var lines =
       inside.isEmpty
       ? ["No violations inside the strategy's fault model."]
-      : ["Violations inside the strategy's fault model \(legend):"] + inside
+      : ["Violations inside the fault model \(legend):"] + inside
     if let first = all.first, !first.way.isOutsideFaultModel,
       let replay = try Self.replay(file, first.way.variant, first.seed), replay != shownReplay
     {
@@ -189,7 +207,7 @@ package struct ResultsReport {
     }
     if !outside.isEmpty {
       lines += [
-        "", "Violations outside the fault model (a drawn fault broke the strategy's assumptions):",
+        "", "Violations outside the fault model (a fault broke the strategy's assumptions):",
       ]
     }
     return lines + outside + [""]
@@ -206,7 +224,7 @@ package struct ResultsReport {
     {
       [
         "  " + sign, state, "\(way.check): \(way.anomaly)",
-        way.cause.isEmpty ? "" : "during \(way.cause)",
+        way.circumstances,
         "\(grouped(runs)) of \(grouped(total[way.variant] ?? 0)) runs", seed, way.variant,
       ]
     }

@@ -60,7 +60,7 @@ struct RunbookCommands {
       return Instruction(
         text: "\(kubectl(region)) scale deployment/<DEPLOYMENT> --replicas=\(order.replicas)")
     case .wait: return Instruction(text: "Wait.", isCommand: false)
-    case .verify: return Instruction(text: "Nothing: look.", isCommand: false)
+    case .verify: return Instruction(text: "No action. Check only.", isCommand: false)
     }
   }
 
@@ -93,12 +93,12 @@ struct RunbookCommands {
     case (.none, _):
       let how =
         switch action {
-        case .switchOver: "as planned, after the present primary has handed over"
-        case .failOver: "at once; what only the old primary has is lost, or must be reconciled"
-        default: "without waiting for the old one"
+        case .switchOver: "in a planned switchover, after the current primary has handed over"
+        case .failOver: "immediately. Unreplicated writes are lost or must be reconciled"
+        default: "without waiting for the old primary"
         }
       return Instruction(
-        text: "Order the database of \(region) to become the primary, \(how) "
+        text: "Promote the database in \(region) to primary \(how) "
           + "(strategy \(strategy): \(action.rawValue)).", isCommand: false)
     }
   }
@@ -203,8 +203,8 @@ struct RunbookCommands {
     default:
       Instruction(
         text: isAway
-          ? "Take \(region) out of the records of the service, whatever health checks say."
-          : "Put \(region) back into the records of the service.", isCommand: false)
+          ? "Remove \(region) from the service's DNS records, regardless of health checks."
+          : "Add \(region) back to the service's DNS records.", isCommand: false)
     }
   }
 
@@ -214,7 +214,7 @@ struct RunbookCommands {
     let region = topology.name(of: condition.region)
     switch condition.what {
     case .up, .down:
-      return Look(shows: "the cloud's status of \(region), and whether its machines answer")
+      return Look(shows: "the cloud's status of \(region), and whether its machines respond")
     case .healthy, .unhealthy: return health(region, condition.what == .healthy)
     case .primary: return primary(region)
     case .caughtUp: return lag(region)
@@ -232,7 +232,7 @@ struct RunbookCommands {
       }
       return Look(
         command: "dig +short <SERVICE-NAME>",
-        shows: "addresses of \(region) alone; and its load balancer's request count rises")
+        shows: "only addresses in \(region). Its load balancer's request count rises")
     }
   }
 
@@ -288,13 +288,14 @@ struct RunbookCommands {
         command: "gcloud sql instances describe <REPLICA-IN-\(region)>"
           + " --format='value(instanceType)'",
         shows: "`CLOUD_SQL_INSTANCE`")
-    case .none: Look(shows: "what the database of \(region) says its role is")
+    case .none: Look(shows: "the role that the database in \(region) reports")
     }
   }
 
   private func lag(_ region: String) -> Look {
     guard strategy == "async-primary", cloud == .aws else {
-      return Look(shows: "the replication lag of \(region), and writes that were put aside there")
+      return Look(
+        shows: "the replication lag of \(region), and any writes that await reconciliation there")
     }
     let (metric, database) =
       hasReadReplicas
@@ -306,7 +307,7 @@ struct RunbookCommands {
         + " --start-time $(date -u -d '-5 min' +%FT%TZ) --end-time $(date -u +%FT%TZ) --period 60"
         + " --statistics Maximum --query 'Datapoints[].Maximum' --output text",
       shows:
-        "\(hasReadReplicas ? "seconds, below 1" : "milliseconds, below 1000"); and no writes are left that only "
-        + "\(region) has")
+        "\(hasReadReplicas ? "seconds, below 1" : "milliseconds, below 1000"). No unreplicated writes remain in "
+        + "\(region)")
   }
 }

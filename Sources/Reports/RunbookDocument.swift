@@ -44,7 +44,7 @@ package struct RunbookDocument {
     let (from, to) = (regions[0], regions[min(1, regions.count - 1)])
     let seen = scenario.traffic?.routing.policy.needsHealth == true ? "unhealthy" : "down"
     return """
-      \(file):1:1: it has no runbook; add one, such as
+      \(file):1:1: the scenario has no runbook. Add one, such as
         runbook:
           level: documented
           when: {\(seen): \(from)}
@@ -85,15 +85,16 @@ package struct RunbookDocument {
     let good = survey.rows.count { $0.verified == survey.runs }
     let what =
       survey.isVerified
-      ? "Every step was verified in every run: \(counted(count, "step")), \(counted(survey.runs, "run"))."
-      : "**NOT VERIFIED: \(count - good) of \(counted(count, "step")) in some run of "
-        + "\(survey.runs). They are marked.**"
+      ? "Every step was verified in every run: \(Phrase.count(count, "step")), \(Phrase.count(survey.runs, "run"))."
+      : "**NOT VERIFIED: \(count - good) of \(Phrase.count(count, "step")) failed in at least one of "
+        + "\(Phrase.count(survey.runs, "run")). They are marked below.**"
     return [
       "# Runbook: \(scenario.title)", "", scenario.about, "",
-      "> \(what) A run is a simulated failure (see Evidence). That verifies the design and the order of the "
-        + "steps, **not your account**: fill in the names, rehearse it, and time it there.", ">",
-      "> Times are h:mm:ss of simulated time, p50 and p95 over the runs; how long people take is a model. "
-        + "† marks text generated from what a step does: check it before you need it.", "",
+      "> \(what) Each run simulates a failure (see Evidence). This verifies the design and the order of the "
+        + "steps, **not your account**. Fill in the placeholders, then rehearse and time the runbook there.",
+      ">",
+      "> Times are h:mm:ss of simulated time, p50 and p95 over the runs. Operator times are modelled. "
+        + "† marks text generated from a step's action. Review it before an incident.", "",
     ]
   }
 
@@ -102,17 +103,18 @@ package struct RunbookDocument {
     var lines = ["## Use it when", ""]
     var known: [RunbookCondition] = []
     switch part.trigger {
-    case .at: lines.append("- Somebody finds that the service has failed; no check tells you.")
+    case .at:
+      lines.append("- The service is reported as failed. No health check triggers this runbook.")
     case .seen(let conditions):
       lines += conditions.flatMap(sight)
       known = conditions
     }
     let further = (part.steps.first?.require ?? []).filter { !known.contains($0) }
     if !further.isEmpty {
-      lines += ["", "Do not begin unless, besides:", ""] + further.flatMap(sight)
+      lines += ["", "Before you begin, also confirm:", ""] + further.flatMap(sight)
     }
     let faults = scenario.faults.map { "`\($0.text)`" }.joined(separator: ", ")
-    return lines + ["", "What was simulated: \(faults.isEmpty ? "no fault" : faults).", ""]
+    return lines + ["", "Simulated faults: \(faults.isEmpty ? "no fault" : faults).", ""]
   }
 
   /// What must be at hand: the names in angle brackets.
@@ -120,12 +122,12 @@ package struct RunbookDocument {
     let names = RunbookNames.found(in: whenToUse + body)
     var lines = [
       "## Before you need it", "",
-      "- [ ] You can do all of this from a place that does not depend on the region that fails.",
-      "- [ ] You know whom to call when it says STOP: ______",
+      "- [ ] You can run every step without depending on the failed region.",
+      "- [ ] You know whom to call when a step says STOP: ______",
     ]
     if !names.isEmpty {
-      lines += ["- [ ] Each of these names has been replaced by yours:", ""]
-      lines += ["| name | what it is |", "|---|---|"]
+      lines += ["- [ ] You have replaced each of these placeholders:", ""]
+      lines += ["| placeholder | meaning |", "|---|---|"]
       lines += names.map { "| `<\($0.name)>` | \($0.meaning) |" }
     }
     return lines + [""]
@@ -142,7 +144,7 @@ package struct RunbookDocument {
     let back = survey.failBack
     if !back.values.isEmpty {
       lines.append(
-        "| the way back, from when it is open | \(clock(back.median)) | \(clock(back.quantile(0.95))) |"
+        "| failback is complete, counted from when it became possible | \(clock(back.median)) | \(clock(back.quantile(0.95))) |"
       )
     }
     lines.append("")
@@ -150,11 +152,11 @@ package struct RunbookDocument {
       let spread = Spread(values.map { Double($0) })
       return "p50 \(clean(spread.median)), p95 \(clean(spread.quantile(0.95)))"
     }
-    lines.append("Acknowledged writes that are lost in the end: \(most(survey.lost)).")
+    lines.append("Acknowledged writes lost permanently: \(most(survey.lost)).")
     if survey.reapplied.contains(where: { $0 > 0 }) {
       lines.append(
-        "Writes that only the failed region had, and that were missing until they were written again "
-          + "after its return: \(most(survey.reapplied)).")
+        "Writes that were missing until the failed region returned and they were "
+          + "reapplied: \(most(survey.reapplied)).")
     }
     lines += ["", "| step | p50 | p95 | verified |", "|---|---|---|---|"]
     lines += survey.rows.enumerated().map { number, row in
@@ -174,32 +176,28 @@ package struct RunbookDocument {
       "runbook", file, words + ["--seeds", "\(seeds.count)", "--seed", "\(seeds.first ?? 0)"])
     var lines = [
       "## Evidence", "",
-      "Splitbrain \(version), scenario `\(file)`, \(counted(seeds.count, "run")). The same again, to the byte:",
+      "Splitbrain \(version), scenario `\(file)`, \(Phrase.count(seeds.count, "run")). To reproduce this document:",
       "",
     ]
-    lines += fenced([again], "sh") + ["", "One run, step by step:", ""]
+    lines += fenced([again], "sh") + ["", "To replay one run step by step:", ""]
     lines += fenced([ReplayLine.text(file, words, seed: seeds.first)], "sh") + [""]
     if let row = survey.rows.first(where: { $0.badSeed != nil }), let seed = row.badSeed {
-      lines += ["A run in which \"\(row.words.name)\" was not verified:", ""]
+      lines += ["To replay a run in which \"\(row.words.name)\" was not verified:", ""]
       lines += fenced([ReplayLine.text(file, words, seed: seed)], "sh") + [""]
     }
-    lines += broken.map { "**Not as expected**: \($0.check), first with seed \($0.seed)." }
+    lines += broken.map { "**Not as expected**: \($0.check), first on seed \($0.seed)." }
     if broken.isEmpty {
-      lines.append("What else the scenario promises and expects came out so in all runs.")
+      lines.append("All other guarantees and expectations were met in every run.")
     }
     let errors = survey.rows.reduce(0) { $0 + $1.errors }
     let tries = survey.rows.reduce(0) { $0 + $1.tries }
     if errors > 0 {
       lines.append(
-        "Of \(tries) tries of steps, \(errors) went wrong as they do with people: nothing was done, and what "
-          + "was not seen showed it.")
+        "\(errors) of \(tries) attempts at a step failed through simulated operator error. The action had "
+          + "no effect, and the step's check detected that.")
     }
     lines += ["", "Digests, by seed:", ""]
     return lines + fenced(survey.evidence.map { "\($0.seed)  \($0.digest)" })
-  }
-
-  private func counted(_ count: Int, _ what: String) -> String {
-    "\(count) \(what)\(count == 1 ? "" : "s")"
   }
 
   private func clean(_ value: Double?) -> String { value.map { fixed($0, 0) } ?? "-" }
@@ -208,13 +206,13 @@ package struct RunbookDocument {
 extension RunbookMilestone {
   fileprivate var meaning: String {
     switch self {
-    case .detected: "you know"
-    case .decided: "it is decided to act"
-    case .executed: "the last order of the way there is given"
-    case .switched: "records or routes have dropped the region"
-    case .drained: "95 % of its clients have gone elsewhere"
+    case .detected: "the failure is detected"
+    case .decided: "the decision to fail over is made"
+    case .executed: "the last failover command is issued"
+    case .switched: "DNS or routing stops sending clients to the region"
+    case .drained: "95 % of its clients have failed over"
     case .recovered: "clients everywhere can write again (RTO)"
-    case .failedOver: "the last step of the way there is verified"
+    case .failedOver: "the last failover step is verified"
     }
   }
 }

@@ -14,7 +14,7 @@ extension RunbookDocument {
     if case .seen(let conditions) = way.trigger {
       known = conditions
       if part > 0 {
-        lines += ["Only when all of this is so; there is no hurry:", ""]
+        lines += ["Failback is not urgent. Begin only when all of these conditions hold:", ""]
         lines += conditions.flatMap(sight) + [""]
       }
     }
@@ -38,18 +38,18 @@ extension RunbookDocument {
     ]
     if row.blind > 0 {
       lines += [
-        "In \(row.blind) of \(survey.runs) runs the region that should refuse the test write was down when it "
-          + "did: that says nothing of a fence. Look again when it is up.", "",
+        "In \(row.blind) of \(survey.runs) runs the test write failed only because the region was down, so "
+          + "the fence is untested. Check again when the region is up.", "",
       ]
     }
     if !step.require.isEmpty {
-      lines += ["**Only if** (else, after \(step.within): STOP, and call)", ""]
+      lines += ["**Only if** (if not met within \(step.within), STOP and escalate)", ""]
       lines += step.require.flatMap { known.contains($0) ? [plain($0)] : sight($0) } + [""]
     }
     lines += doing(row)
     if !step.then.isEmpty {
       let isOurs = row.words.see == nil
-      lines += ["**You then see**\(isOurs ? "†" : "") within \(step.within):", ""]
+      lines += ["**Expected result**\(isOurs ? "†" : "") within \(step.within):", ""]
       lines += row.words.see.map { [$0, ""] } ?? []
       lines += step.then.flatMap { isOurs ? sight($0) : [plain($0)] } + [""]
       lines += otherwise(row)
@@ -62,17 +62,17 @@ extension RunbookDocument {
     if action == .wait { return ["**Wait** \(row.step.takes.base).", ""] }
     let verb =
       switch row.step.level {
-      case .tribal, .documented: "Type"
-      case .scripted: "Run the script that does"
-      case .oneButton: "Press the button that does"
-      case .automatic: "Automation does this. If it does not begin, type"
+      case .tribal, .documented: "Run"
+      case .scripted: "Run the script for"
+      case .oneButton: "Press the button for"
+      case .automatic: "This step is automated. If it does not start, run"
       }
     if let type = row.words.type {
       return ["**\(verb):**", ""]
         + fenced(type.split(separator: "\n", omittingEmptySubsequences: false).map(String.init))
         + [""]
     }
-    if action == .verify { return ["**Type nothing; look.**", ""] }
+    if action == .verify { return ["**This step is only a check.**", ""] }
     let instruction = commands.instruction(row.step.order)
     var lines =
       instruction.isCommand
@@ -81,13 +81,13 @@ extension RunbookDocument {
     let region = scenario.topology.name(of: row.step.order.region)
     if action == .failOver {
       lines += [
-        "†From here on what only the old primary has is missing, perhaps for good: see What to expect.",
+        "†After this step, writes that only the old primary has are missing, possibly permanently. See What to expect.",
         "",
       ]
     } else if action == .fence {
       lines += [
-        "†The simulated fence can be set while the region is down. If \(region) does not let you, what you "
-          + "see below decides: go on, and set it as soon as it can be set, before clients are let in.",
+        "†The simulated fence can be set while the region is down. If you cannot set it in \(region), continue if the "
+          + "check below passes. Set the fence as soon as possible, before clients can reach the region.",
         "",
       ]
     }
@@ -99,14 +99,14 @@ extension RunbookDocument {
     let step = row.step
     let anew =
       step.order.action.acts
-      ? "Do this step again, up to \(step.attempts) times in all; \"already done\" is no error"
-      : "Look again, up to \(step.attempts) times in all"
+      ? "Repeat this step, up to \(step.attempts) attempts in total. \"Already done\" is not an error"
+      : "Check again, up to \(step.attempts) attempts in total"
     let again = step.attempts > 1 ? "\(anew). Then " : ""
-    let stop = "**STOP, and call.** Do not go on to the next step."
+    let stop = "**STOP and escalate.** Do not continue to the next step."
     guard let rollback = step.rollback else {
       return [
-        row.words.otherwise.map { "**If you do not:** \($0)" }
-          ?? "**If you do not**†: \(again)\(stop)",
+        row.words.otherwise.map { "**If the check fails:** \($0)" }
+          ?? "**If the check fails**†: \(again)\(stop)",
         "",
       ]
     }
@@ -116,11 +116,11 @@ extension RunbookDocument {
       ? "no run needed this, so it is **not verified**"
       : "verified in \(row.verifiedRollbacks) of the \(row.rollbacks) runs that needed it"
     return [
-      row.words.otherwise.map { "**If you do not:** \($0) Roll back†:" }
-        ?? "**If you do not**†: \(again)roll back:", "",
+      row.words.otherwise.map { "**If the check fails:** \($0) Roll back†:" }
+        ?? "**If the check fails**†: \(again)roll back:", "",
     ]
       + (instruction.isCommand ? fenced([instruction.text], "sh") : [instruction.text])
-      + ["", "You then see (\(tried)):", ""] + rollback.then.map(plain) + ["", stop, ""]
+      + ["", "Expected result (\(tried)):", ""] + rollback.then.map(plain) + ["", stop, ""]
   }
 
   // MARK: Small things
@@ -130,15 +130,15 @@ extension RunbookDocument {
     if row.verified == survey.runs { return "✔ verified in \(row.verified) of \(survey.runs)" }
     return row.verified == 0
       ? "✘ **NOT VERIFIED** in any run (0 of \(survey.runs))"
-      : "✘ **NOT VERIFIED** in every run (\(row.verified) of \(survey.runs))"
+      : "✘ **NOT VERIFIED** in some runs (verified in \(row.verified) of \(survey.runs))"
   }
 
   /// A condition, and how to look.
   func sight(_ condition: RunbookCondition) -> [String] {
     let look = commands.look(condition)
-    guard let command = look.command else { return [plain(condition) + ". Look† at \(look.shows)"] }
-    return [plain(condition) + ". Look†:", ""] + fenced([command], "sh").map { "  \($0)" }
-      + ["", "  shows \(look.shows)"]
+    guard let command = look.command else { return [plain(condition) + ". Check† \(look.shows)"] }
+    return [plain(condition) + ". Check†:", ""] + fenced([command], "sh").map { "  \($0)" }
+      + ["", "  Expected output: \(look.shows)"]
   }
 
   func plain(_ condition: RunbookCondition) -> String {

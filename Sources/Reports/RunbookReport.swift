@@ -14,7 +14,7 @@ enum RunbookReport {
   static func lines(_ run: Run) -> [String] {
     guard let record = run.measures.runbook else { return [] }
     guard let began = record.began else {
-      return ["  runbook       nothing called for it", ""]
+      return ["  runbook       not triggered", ""]
     }
     func since(_ instant: Instant?) -> String { clock(instant.map { ($0 - began).seconds }) }
     let milestones = record.milestones.map {
@@ -27,10 +27,10 @@ enum RunbookReport {
     if record.log.parts.count > 1 {
       let back = record.log.parts[1]
       lines.append(
-        "                the way back: open \(since(back.triggered)), decided \(since(back.decided)), "
+        "                failback: possible \(since(back.triggered)), decided \(since(back.decided)), "
           + "ended \(since(back.ended))")
     }
-    let head = ["", "step", "level", "start", "end", "tries", "outcome"]
+    let head = ["", "step", "level", "start", "end", "attempts", "outcome"]
     let rows = record.steps.enumerated().map { number, step in
       [
         "\(number + 1)", step.words.name, step.step.level.rawValue, since(step.log.began),
@@ -43,16 +43,16 @@ enum RunbookReport {
   private static func cause(_ run: Run, _ began: Instant) -> String {
     let fault = run.faults.filter { $0.at <= began }.max { $0.at < $1.at }
     let at = "at \(clock((began - .zero).seconds))"
-    return fault.map { "\($0.text) (\(at))" } ?? "what called for it (\(at))"
+    return fault.map { "\($0.text) (\(at))" } ?? "the trigger (\(at))"
   }
 
   private static func outcome(_ log: RunbookStepLog, _ topology: Topology) -> String {
     var text = log.outcome.rawValue
     let missing = (log.tries.last?.missing ?? []).map { $0.text(in: topology) }
-    if !missing.isEmpty { text += ": not seen: " + missing.joined(separator: ", ") }
+    if !missing.isEmpty { text += ": not observed: " + missing.joined(separator: ", ") }
     let blind = (log.tries.last?.blind ?? []).map { topology.name(of: $0) }
     if !blind.isEmpty {
-      text += ", while \(blind.joined(separator: ", ")) was down: says nothing of a fence"
+      text += ", while \(blind.joined(separator: ", ")) was down, so the fence is untested"
     }
     if log.errors > 0 {
       text += "; \(log.errors) failed \(log.errors == 1 ? "attempt" : "attempts")"
@@ -135,17 +135,17 @@ enum RunbookReport {
     }
     let back = survey.failBack
     let wayBack =
-      back.values.isEmpty ? [] : [["way back", clock(back.median), clock(back.quantile(0.95))]]
+      back.values.isEmpty ? [] : [["failback", clock(back.median), clock(back.quantile(0.95))]]
     let steps = survey.rows.enumerated().map { number, row in
       [
         "\(number + 1) \(row.words.name)", clock(row.time.median), clock(row.time.quantile(0.95)),
         row.step.level.rawValue, "\(row.verified) of \(survey.runs)",
-        row.badSeed.map { "not so with seed \($0)" } ?? "",
+        row.badSeed.map { "failed on seed \($0)" } ?? "",
       ]
     }
     return TextTable.lines(
       [["runbook, since the fault", "p50", "p95"]] + milestones + wayBack
-        + [["its steps", "p50", "p95", "level", "verified"]] + steps
+        + [["step", "p50", "p95", "level", "verified"]] + steps
     ).map { "    \($0)" } + [""]
   }
 }

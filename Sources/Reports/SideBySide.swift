@@ -7,30 +7,33 @@ import ScenarioFile
 
 /// Runs of one scenario and seed beside each other.
 package enum SideBySide {
-  /// A table with one row a run; empty for a single run.
+  /// Returns a table of the runs' metrics; empty for a single run.
+  ///
+  /// Each design is a column if they all fit side by side, and a row otherwise.
   /// - Parameters:
-  ///   - width: How many characters a line has room for.
-  ///   - isBrief: Only figures, where the outcome is told beside them.
+  ///   - width: The number of columns available; nil if lines may have any length.
+  ///   - isBrief: Whether to show metrics only, without outcomes and violations.
   package static func text(_ runs: [Run], width: Int? = nil, isBrief: Bool = false) -> String {
-    guard runs.count > 1, let first = runs.first else { return "" }
-    let shown = columns.filter { column in
-      column.isAlwaysShown || runs.contains { $0.measures.amount(of: column.measure) ?? 0 > 0 }
+    guard runs.count > 1 else { return "" }
+    let shown = metrics.filter { metric in
+      metric.isAlwaysShown || runs.contains { $0.measures.amount(of: metric.measure) ?? 0 > 0 }
     }
-    let head = [first.scenario] + (isBrief ? [] : ["outcome", "broken", "stale reads"])
+    let head = [""] + (isBrief ? [] : ["outcome", "violated", "stale reads"]) + shown.map(\.title)
     let rows = runs.map { run in
-      [run.variant ?? run.strategy] + (isBrief ? [] : outcome(run))
-        + shown.map { cell($0.measure, run) }
+      [run.designName] + (isBrief ? [] : outcome(run)) + shown.map { cell($0.measure, run) }
     }
-    return TextTable.lines([head + shown.map(\.title)] + rows, width: width.map { $0 - 2 })
-      .map { $0.isEmpty ? "\n" : "  \($0)\n" }.joined()
+    let asColumns = TextTable.lines(head.indices.map { row in ([head] + rows).map { $0[row] } })
+    let fits = asColumns.allSatisfy { $0.count + 2 <= width ?? 80 }
+    let lines = fits ? asColumns : TextTable.lines([head] + rows, width: width.map { $0 - 2 })
+    return lines.map { $0.isEmpty ? "\n" : "  \($0)\n" }.joined()
   }
 
   /// The metrics. One that is not always shown appears if any design has more than 0 of it.
-  private static let columns: [(title: String, measure: Measure, isAlwaysShown: Bool)] = [
-    ("lost writes", .lostAcknowledgedWrites, true), ("discarded", .discardedWrites, false),
-    ("lost updates", .lostUpdates, false), ("conflicts", .conflicts, false), ("RPO", .rpo, true),
-    ("RTO", .rto, true), ("availability", .availability, true), ("read p99", .readP99, true),
-    ("write p99", .writeP99, true),
+  private static let metrics: [(title: String, measure: Measure, isAlwaysShown: Bool)] = [
+    ("throughput", .throughput, true), ("availability", .availability, true), ("RTO", .rto, true),
+    ("RPO", .rpo, true), ("lost writes", .lostAcknowledgedWrites, true),
+    ("discarded writes", .discardedWrites, false), ("lost updates", .lostUpdates, false),
+    ("conflicts", .conflicts, false), ("read p99", .readP99, true), ("write p99", .writeP99, true),
   ]
 
   /// A metric's value, or why it has none.
@@ -46,7 +49,7 @@ package enum SideBySide {
     let staleness = run.measures.staleness
     let broken = run.checks.filter { $0.verdict.validity == .violated }.map(\.name)
     return [
-      run.verdict.outcomeText, broken.isEmpty ? "nothing" : broken.joined(separator: ", "),
+      run.verdict.outcomeText, broken.isEmpty ? "none" : broken.joined(separator: ", "),
       staleness.judged > 0 ? grouped(staleness.stale) : "-",
     ]
   }

@@ -71,16 +71,36 @@ package struct SweepReport {
       let withdrawn = rows.first { $0.name == "assumptions" && $0.violated > 0 }
       return [
         overloaded > 0
-          ? "overloaded in \(grouped(overloaded)) of \(grouped(runs)) runs: requests found no free client or no answer, and "
-            + "figures are of the rest" : nil,
+          ? "overloaded in \(grouped(overloaded)) of \(grouped(runs)) runs: the metrics exclude "
+            + "requests that had no free client or no response" : nil,
         withdrawn.map {
-          "in \(grouped($0.violated)) of \(grouped(runs)) runs less is promised; the first: \($0.violation)"
+          "the strategy's assumptions did not hold in \(grouped($0.violated)) of \(grouped(runs)) runs, "
+            + "so fewer guarantees apply. First case: \($0.violation)"
         },
         unjudged,
       ].compactMap { $0 }
         + requirements.map {
           "requirement \($0.text): met in \(grouped($0.met)) of \(grouped(runs)) runs"
         }
+    }
+
+    /// A sentence on the checks that failed, or else on the design's lost writes and violations.
+    var summarySentence: String {
+      let failed = rows.filter { $0.badSeed != nil }.map { row in
+        guard row.bad > 0 else { return "\(row.name) was never checked" }
+        return "\(row.name) \(row.outcome == .unknown ? "was inconclusive" : "failed") in "
+          + "\(grouped(row.bad)) of \(Phrase.count(runs, "run"))"
+      }
+      guard failed.isEmpty else { return "\(title): \(Phrase.list(failed, most: 3))." }
+      guard lost == 0 else {
+        return "\(title) lost \(Phrase.count(lost, "acknowledged write")) in "
+          + "\(grouped(runsWithLosses)) of \(Phrase.count(runs, "run"))."
+      }
+      let guarantees = rows.filter { $0.subject == .guarantee }
+      let violated = guarantees.filter { $0.violated > 0 }.map(\.name)
+      guard violated.isEmpty else { return "\(title) violated \(Phrase.list(violated, most: 3))." }
+      return title
+        + (guarantees.contains { $0.holds > 0 } ? " had no violations." : " was not checked.")
     }
 
     /// What all of its runs did together.
@@ -170,15 +190,16 @@ package struct SweepReport {
 
   /// - Parameter replay: All that is to be typed for that run, if there is one.
   func text(firstBad replay: String?) -> String {
-    var lines: [String] = []
+    var lines = runs == 0 ? [] : [lead] + groups.map { "  " + $0.summarySentence } + [""]
     for group in groups {
-      lines.append("\(group.title)  strategy \(group.strategy), \(grouped(group.runs)) seeds")
+      lines.append(
+        "\(group.title)  strategy \(group.strategy), \(Phrase.count(group.runs, "seed"))")
       let width = group.rows.map(\.name.count).max() ?? 0
       lines.append(
         "    " + padded("check", width) + "     holds  violated   unknown  expectation")
       for row in group.rows {
         let sign = row.basis == .observed ? "·" : row.badSeed == nil ? "✓" : "✗"
-        let bad = row.badSeed.map { ", not so with seed \($0)" } ?? ""
+        let bad = row.badSeed.map { ", failed on seed \($0)" } ?? ""
         lines.append(
           "  \(sign) \(padded(row.name, width))  \(column(row.holds))  \(column(row.violated))  "
             + "\(column(row.unknown))  \(row.demand)\(bad)")
@@ -188,7 +209,6 @@ package struct SweepReport {
       lines += RunbookReport.lines(group.runbook)
     }
     lines.append("  \(conclusion)")
-    if let replay { lines.append("  replay: \(replay)") }
     let isBroken = groups.contains {
       $0.rows.contains {
         $0.subject == .guarantee && $0.outcome == .violated && $0.violated > 0
@@ -196,26 +216,33 @@ package struct SweepReport {
       }
     }
     if isBroken { lines.append(ReplayLine.further) }
+    if let replay { lines.append("  replay: \(replay)") }
     return lines.joined(separator: "\n") + "\n"
   }
+
+  private var everyRun: String { runs == 1 ? "the only run" : "all \(grouped(runs)) runs" }
 
   /// What came out, in a few words.
   var conclusion: String {
     switch verdict {
-    case _ where runs == 0: "no run was finished: nothing was judged"
-    case .holds: "as expected in all \(grouped(runs)) runs"
+    case _ where runs == 0: "no run finished, so nothing was checked"
+    case .holds: "as expected in \(everyRun)"
     case .violated: "NOT as expected"
-    case .unknown: "UNKNOWN in some runs"
+    case .unknown: "inconclusive in some runs"
     }
   }
 
   /// The sentence that matters: how many runs came out as they should.
   var lead: String {
-    let wrong = [(count(.violated), "not as expected"), (count(.unknown), "unknown")]
-      .filter { $0.0 > 0 }.map { "\(grouped($0.0)) \($0.1)" }
-    return wrong.isEmpty
-      ? "As expected in all \(grouped(runs)) runs."
-      : "Of \(grouped(runs)) runs \(wrong.joined(separator: ", "))."
+    let wrong = [(count(.violated), "not as expected"), (count(.unknown), "inconclusive")]
+      .filter { $0.0 > 0 }
+      .map {
+        "\(grouped($0.0)) of \(Phrase.count(runs, "run")) \($0.0 == 1 ? "was" : "were") \($0.1)."
+      }
+    guard wrong.isEmpty else { return wrong.joined(separator: " ") }
+    return verdict == .holds
+      ? "As expected in \(everyRun)."
+      : "Inconclusive: some guarantees were not checked in any run."
   }
 
   /// The last object of JSON Lines: all runs together.

@@ -19,7 +19,7 @@ public struct TextReport {
 
   /// The whole text, ending in a newline.
   public func text(_ run: Run) -> String {
-    var lines = [heading(run), ""]
+    var lines = [heading(run), "", "  " + run.summarySentence(subject: run.designName), ""]
     lines += checks(run) + witnesses(run) + FiguresReport.lines(run) + faults(run)
     if !run.requirements.isEmpty { lines += run.requirementLines + [""] }
     if !run.unfinished.isEmpty {
@@ -79,7 +79,7 @@ public struct TextReport {
   }
 
   static func unjudged(_ names: String, on workload: String) -> String? {
-    names.isEmpty ? nil : "promised, not judged on workload \(workload): \(names)"
+    names.isEmpty ? nil : "not tested by the \(workload) workload: \(names)"
   }
 
   private func witnesses(_ run: Run) -> [String] {
@@ -94,27 +94,19 @@ public struct TextReport {
 
   private func faults(_ run: Run) -> [String] {
     guard !run.faults.isEmpty else { return [] }
-    return run.faults.map { fault in
+    return run.faults.enumerated().map { index, fault in
       let times = fault.occurrences > 1 ? " (\(grouped(fault.occurrences)) times)" : ""
       let effect =
         fault.isLate
-        ? "would have come after clients had stopped"
-        : "took effect \(grouped(fault.effect)) " + (fault.effect == 1 ? "time" : "times")
-      return "  fault         \(fault.text)\(times): \(effect)"
+        ? "the load ended before it took effect"
+        : "took effect \(Phrase.count(fault.effect, "time"))"
+      let hit = FaultTargets(ofFault: index, in: run).map { " on \($0.summary)" } ?? ""
+      return "  fault         \(fault.text)\(hit)\(times): \(effect)"
     } + [""]
   }
 
   private func conclusion(_ run: Run) -> String {
-    guard run.isBelievable else {
-      return paint("UNKNOWN: this run cannot be believed", .unknown)
-    }
-    let wrong = run.checks.filter { $0.outcome == .violated }.map(\.name)
-    let unclear = run.checks.filter { $0.outcome == .unknown }.map(\.name)
-    switch run.verdict {
-    case .holds: return paint("as expected", .holds)
-    case .violated: return paint("NOT as expected: " + wrong.joined(separator: ", "), .violated)
-    case .unknown: return paint("UNKNOWN: " + unclear.joined(separator: ", "), .unknown)
-    }
+    paint(run.failureSummary ?? run.verdict.outcomeText, run.verdict)
   }
 
   private func bold(_ text: String) -> String { colours ? "\u{1b}[1m\(text)\u{1b}[0m" : text }

@@ -9,31 +9,45 @@ package enum TextTable {
   }
 
   /// One line a row; columns are as wide as their widest cell, two spaces apart.
-  /// - Parameter width: In characters. Columns that do not fit follow below, beside the first one again.
+  /// - Parameter width: In characters. Columns that do not fit follow below, beside the first one again. No column is
+  ///   left on its own if the table can be split another way.
   static func lines(_ rows: [[String]], width: Int? = nil) -> [String] {
     let columns = rows.map(\.count).max() ?? 0
     let widths = (0..<columns).map { column in
       rows.map { column < $0.count ? $0[column].count : 0 }.max() ?? 0
     }
-    var bands: [[Int]] = [[0]]
-    var taken = widths.first ?? 0
-    for column in widths.indices.dropFirst() {
-      if let width, taken + 2 + widths[column] > width, bands[bands.count - 1].count > 1 {
-        bands.append([0])
-        taken = widths[0]
-      }
-      bands[bands.count - 1].append(column)
-      taken += 2 + widths[column]
-    }
-    let parts = bands.map { band in
+    let room = width.map { $0 - (widths.first ?? 0) } ?? .max
+    let split =
+      bands(widths, room: room, fewestColumns: 2) ?? bands(widths, room: room, fewestColumns: 1)
+    let parts = (split ?? [[]]).map { band in
       rows.map { row in
-        var line = band.filter { $0 < row.count }.map { padded(row[$0], widths[$0]) }
+        var line = ([0] + band).filter { $0 < row.count }.map { padded(row[$0], widths[$0]) }
           .joined(separator: "  ")
         while line.last == " " { line.removeLast() }
         return line
       }
     }
     return Array(parts.joined(separator: [""]))
+  }
+
+  /// Splits the columns after the first into bands that fit, each as wide as possible.
+  ///
+  /// Returns nil if a band would have fewer than `fewestColumns` columns. A band of one column always fits.
+  private static func bands(_ widths: [Int], room: Int, fewestColumns: Int) -> [[Int]]? {
+    guard widths.count > 1 else { return nil }
+    // For each column, the bands of that column and all later ones.
+    var bandsFrom: [Int: [[Int]]] = [widths.count: []]
+    for start in (1..<widths.count).reversed() {
+      var taken = 0
+      for last in start..<widths.count {
+        taken += 2 + widths[last]
+        if taken > room, last > start { break }
+        if last - start + 1 >= fewestColumns, let rest = bandsFrom[last + 1] {
+          bandsFrom[start] = [Array(start...last)] + rest
+        }
+      }
+    }
+    return bandsFrom[1]
   }
 
   /// Of many lines the first and the last, with what is told of how many stood between.
@@ -65,12 +79,13 @@ package enum TextTable {
     return lines + [current]
   }
 
-  /// The pieces between which a line can break. A unit stays with its number.
+  /// The pieces between which a line can break. A unit stays with its number, and `--set` with its value.
   private static func words(of text: Substring) -> [String] {
     var words: [String] = []
     for word in text.split(separator: " ", omittingEmptySubsequences: false) {
       let unit = word.prefix { !",.;:)".contains($0) }
-      if ["%", "us", "ms", "s", "min", "h"].contains(unit), words.last?.last?.isNumber == true {
+      let isUnit = ["%", "us", "ms", "s", "min", "h"].contains(unit)
+      if (isUnit && words.last?.last?.isNumber == true) || words.last == "--set" {
         words[words.count - 1] += " " + word
       } else {
         words.append(String(word))

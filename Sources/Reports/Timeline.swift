@@ -10,21 +10,24 @@ struct Timeline {
   struct Event {
     let at: Duration
     let text: String
+    /// Whether the scenario injected it. Other events are the design's reaction.
+    var isFault = false
   }
+
+  /// The keys of a fault's entry that say when it happens.
+  static let timeKeys = ["at", "for", "every", "from", "until"]
+  /// A fault with randomly chosen regions gets an event per occurrence, up to this number.
+  private static let mostOccurrences = 5
 
   let events: [Event]
   private let clock: TimelineClock
 
   init(_ run: Run) {
     clock = TimelineClock(run)
-    var all = Self.faults(run, clock) + Self.roles(run) + Self.failovers(run) + Self.losses(run)
-    // What comes after is the testbed's doing.
+    // When the load ends, the harness heals all faults. That is not part of the scenario.
     let end = run.loadEnded - run.start
-    if all.contains(where: { $0.at >= end }) {
-      all.insert(
-        Event(at: end, text: "clients stop, and temporary faults end, to compare the regions"),
-        at: 0)
-    }
+    let duringLoad = Self.faults(run, clock) + Self.roles(run) + Self.failovers(run)
+    let all = duringLoad.filter { $0.at < end } + Self.losses(run)
     events = all.enumerated().sorted { ($0.element.at, $0.offset) < ($1.element.at, $1.offset) }
       .map(\.element)
   }
@@ -42,13 +45,24 @@ struct Timeline {
   func time(of event: Event) -> String { clock.text(event.at) }
 
   private static func faults(_ run: Run, _ clock: TimelineClock) -> [Event] {
-    run.faults.map { fault in
-      let end = clock.text(fault.until - .zero)
-      let times =
-        fault.occurrences > 1
-        ? ", \(fault.occurrences) times until \(end)"
-        : fault.isPermanent ? ", permanent" : fault.until > fault.at ? ", until \(end)" : ""
-      return Event(at: fault.at - .zero, text: "fault \(what(fault.text))\(times)")
+    func time(_ instant: Instant) -> String {
+      instant - Instant.zero >= run.loadEnded - run.start ? "the end" : clock.text(instant - .zero)
+    }
+    return run.faults.enumerated().flatMap { index, fault -> [Event] in
+      func event(_ text: String, _ window: Range<Instant>, times: Int = 1) -> Event {
+        let end = time(window.upperBound)
+        let length =
+          times > 1
+          ? ", \(times) times until \(end)"
+          : fault.isPermanent ? ", permanent" : window.isEmpty ? "" : ", until \(end)"
+        return Event(at: window.lowerBound - .zero, text: "fault \(text)\(length)", isFault: true)
+      }
+      let targets = FaultTargets(ofFault: index, in: run)
+      if let targets, targets.occurrences.count <= mostOccurrences {
+        return targets.occurrences.map { event(targets.text(hitting: $0.target), $0.window) }
+      }
+      let text = targets.map { $0.text(hitting: $0.summary) } ?? what(fault.text)
+      return [event(text, fault.at..<fault.until, times: fault.occurrences)]
     }
   }
 
@@ -56,7 +70,7 @@ struct Timeline {
   static func what(_ text: String) -> String {
     var rest = text.hasPrefix("{") && text.hasSuffix("}") ? text.dropFirst().dropLast() : text[...]
     while let colon = rest.firstIndex(of: ":"), let comma = rest.firstIndex(of: ","),
-      ["at", "for", "every", "from", "until"].contains(String(rest[..<colon])), colon < comma
+      timeKeys.contains(String(rest[..<colon])), colon < comma
     {
       rest = rest[comma...].dropFirst().drop { $0 == " " }
     }
@@ -77,19 +91,20 @@ struct Timeline {
     }
     let isShared = primaries.count > 1
     var last = primaries.first
+    var isSplit = false
     for change in run.roles where change.at > run.start {
       apply(change, &primaries)
-      var text = run.topology.name(of: change.region)
+      let name = run.topology.name(of: change.region)
+      var texts = ["\(name) is no longer primary"]
       if change.isPrimary {
         let others = isShared ? [] : primaries.filter { $0 != change.region }
         let isBack = last == change.region && others.isEmpty
-        text += isBack ? " is primary again" : " takes over"
-        text += price(of: change, besides: others, run, isBack: isBack)
+        let verb = isBack ? "is primary again" : last == nil ? "becomes primary" : "is promoted"
+        texts = promotion(change, "\(name) \(verb)", besides: others, run, wasSplit: isSplit)
         last = change.region
-      } else {
-        text += " is no longer primary"
       }
-      events.append(Event(at: change.at - run.start, text: text))
+      isSplit = texts.count > 1 || (isSplit && primaries.count > 1)
+      events += texts.map { Event(at: change.at - run.start, text: $0) }
     }
     return events
   }
@@ -103,11 +118,12 @@ struct Timeline {
         (
           episode.detected,
           episode.isByHand
-            ? "\(episode.region) is taken out by hand" : "health checks find \(episode.region) down"
+            ? "an operator routes traffic away from \(episode.region)"
+            : "health checks mark \(episode.region) unhealthy"
         ),
-        (episode.switched, "records and routes leave \(episode.region) out"),
-        (gone.half.map { since + $0 }, "half of its clients ask another region"),
-        (gone.last.map { since + $0 }, "all of its clients do"),
+        (episode.switched, "DNS or routing stops sending clients to \(episode.region)"),
+        (gone.half.map { since + $0 }, "50 % of the clients of \(episode.region) have failed over"),
+        (gone.last.map { since + $0 }, "all clients of \(episode.region) have failed over"),
       ]
       return steps.compactMap { at, text in at.map { Event(at: $0, text: text) } }
     }
@@ -118,18 +134,20 @@ struct Timeline {
     if change.isPrimary { primaries.append(change.region) }
   }
 
-  /// What is lost because somebody took over: what he had not got yet, and what the old primary, which does not know of
-  /// him, goes on acknowledging.
-  private static func price(
-    of change: RoleChange, besides others: [Region.ID], _ run: Run, isBack: Bool
-  ) -> String {
+  /// Describes a promotion: the acknowledged writes that the new primary lacks, and any split brain that follows.
+  ///
+  /// - Parameter wasSplit: Whether a split brain is already in progress. It is then reported only if it loses writes.
+  private static func promotion(
+    _ change: RoleChange, _ headline: String, besides others: [Region.ID], _ run: Run,
+    wasSplit: Bool
+  ) -> [String] {
     let lost = run.measures.losses.filter {
       $0.takeover?.region == change.region && $0.takeover?.at == change.at
     }
     let before = lost.count { run.history.returns[$0.row] <= change.at.nanoseconds }
     let after = lost.count - before
-    let missing = isBack ? "it no longer has" : "had not reached it"
-    var text = before > 0 ? " without \(writes(before)) that \(missing)" : ""
+    let text =
+      headline + (before > 0 ? " without \(Phrase.count(before, "acknowledged write"))" : "")
     // Whose lease is over no longer serves, though it does not know of its successor yet.
     let history = run.history
     let others = others.filter { region in
@@ -143,16 +161,11 @@ struct Timeline {
           && history.returns[$0] < end && !history.finals[$0]
       }
     }
-    if !others.isEmpty {
-      let names = others.map(run.topology.name).joined(separator: " and ")
-      text += "; \(names) stay\(others.count == 1 ? "s" : "") primary, too"
-      if after > 0 { text += ", and \(writes(after)) to come will be lost" }
-    }
-    return text
-  }
-
-  private static func writes(_ count: Int) -> String {
-    count == 1 ? "1 write" : "\(grouped(count)) writes"
+    guard !others.isEmpty, after > 0 || !wasSplit else { return [text] }
+    let names = Phrase.list(others.map(run.topology.name))
+    let loss =
+      after > 0 ? ", losing \(Phrase.count(after, "\(before > 0 ? "more " : "")write"))" : ""
+    return [text, "split brain: \(names) \(others.count == 1 ? "is" : "are") still primary\(loss)"]
   }
 
   private static func losses(_ run: Run) -> [Event] {
@@ -166,8 +179,8 @@ struct Timeline {
         text: "\(which) is acknowledged\(place)")
     }
     return first == last
-      ? [event(first, "the write that will be lost")]
-      : [event(first, "the first write that will be lost"), event(last, "the last of them")]
+      ? [event(first, "the only lost write")]
+      : [event(first, "the first lost write"), event(last, "the last lost write")]
   }
 }
 

@@ -28,8 +28,8 @@ enum TrafficReport {
       let latency = place.latency.map {
         "p50 \(milliseconds($0.service.p50))  p99 \(milliseconds($0.service.p99))"
       }
-      return "  place         \(padded(place.name, width))  \(grouped(place.clients)) clients  "
-        + "\(percentText(place.availability)) available, without service "
+      return "  location      \(padded(place.name, width))  \(grouped(place.clients)) clients  "
+        + "\(percentText(place.availability)) available, downtime "
         + "\(timeText(place.errorSeconds)) on average, \(timeText(place.worstErrorSeconds)) at worst  "
         + (latency ?? "")
     }
@@ -43,9 +43,9 @@ enum TrafficReport {
     let cause = episode.fault.map { "\($0.text) at \(fixed($0.at.seconds, 1)) s" } ?? "no fault"
     var lines = [
       "  failover      \(episode.region): \(cause)",
-      "                \(episode.isByHand ? "taken out by hand" : "detected") "
-        + "\(since(episode.detected)), records switched "
-        + "\(since(episode.switched)); \(grouped(episode.clients)) clients were sent there",
+      "                \(episode.isByHand ? "removed by an operator" : "detected") "
+        + "\(since(episode.detected)), DNS or routes updated "
+        + "\(since(episode.switched)); \(grouped(episode.clients)) clients were affected",
     ]
     lines += prediction(episode)
     let width = max(11, episode.moves.map(\.kind.count).max() ?? 0)
@@ -58,12 +58,12 @@ enum TrafficReport {
     guard let predicted = episode.predicted, let last = episode.honouring?.last else { return [] }
     let terms = [
       ("detection", predicted.detection), ("propagation", predicted.propagation),
-      ("time to live", predicted.timeToLive),
+      ("TTL", predicted.timeToLive),
     ].map { "\($0) \(fixed($1.seconds, 1))" }
     let off = (last.seconds / predicted.sum.seconds - 1) * 100
     return [
-      "    closed form  \(terms.joined(separator: " + ")) = \(fixed(predicted.sum.seconds, 1)) s; "
-        + "the last that honours records +\(fixed(last.seconds, 1)) s, "
+      "    predicted    \(terms.joined(separator: " + ")) = \(fixed(predicted.sum.seconds, 1)) s; "
+        + "the last client that honours the TTL moved at +\(fixed(last.seconds, 1)) s, "
         + "\(fixed(abs(off), 1)) % \(off < 0 ? "sooner" : "later")"
     ]
   }
@@ -78,26 +78,28 @@ enum TrafficReport {
 
   private static func others(_ traffic: TrafficFigures) -> [String] {
     let more = traffic.episodes.count - mostEpisodes
-    return more > 0 ? ["                and \(grouped(more)) more: see the JSON"] : []
+    return more > 0 ? ["                and \(grouped(more)) more (see --format json)"] : []
   }
 
   private static func records(_ traffic: TrafficFigures) -> [String] {
     var words: [String] = []
     for undone in traffic.putBack {
       words.append(
-        "\(undone.region), taken out by hand, put back by the reconciler at \(fixed(undone.at.seconds, 1)) s"
+        "the reconciler restored \(undone.region) at \(fixed(undone.at.seconds, 1)) s, "
+          + "after an operator removed it"
       )
     }
     if traffic.regressions > 0 {
-      words.append("\(grouped(traffic.regressions)) times an older plan over a newer one")
+      words.append(
+        "an older plan overwrote a newer one \(Phrase.count(traffic.regressions, "time"))")
     }
     if let emptied = traffic.emptied {
-      words.append("empty from \(fixed(emptied.seconds, 1)) s on")
+      words.append("empty since \(fixed(emptied.seconds, 1)) s")
     }
     if traffic.unanswered > 0 {
       words.append("\(grouped(traffic.unanswered)) requests found no region")
     }
-    return words.isEmpty ? [] : ["  records       " + words.joined(separator: "; ")]
+    return words.isEmpty ? [] : ["  DNS records   " + words.joined(separator: "; ")]
   }
 
   /// One row a region: how many clients were last sent there.
@@ -115,7 +117,7 @@ enum TrafficReport {
       return "    \(padded(region, name))  \(String(line))|"
     }
     let length = Duration(nanoseconds: traffic.step.nanoseconds * Int64(count - 1))
-    let legend = traffic.episodes.isEmpty ? "" : " (F fault, D detected, R records switched)"
+    let legend = traffic.episodes.isEmpty ? "" : " (F fault, D detected, R routing updated)"
     return ["  clients sent to each region, from 0 to \(fixed(length.seconds, 0)) s\(legend)"]
       + rows
       + marks(traffic, columns, over: length).map {

@@ -85,22 +85,24 @@ package struct WitnessDrawing {
   }
 
   /// The drawing as an SVG document.
-  package var svg: String {
+  package var svg: String { markup.text }
+
+  var markup: Markup {
     let top = Self.head + lanes.count * Self.laneHeight
     let height = top + 24 + words.count * 18 + 16
-    var out = """
+    var out: Markup = """
       <svg xmlns="http://www.w3.org/2000/svg" width="\(width)" height="\(height)" \
       viewBox="0 0 \(width) \(height)" font-family="monospace" font-size="12">
       <defs><marker id="tip" viewBox="0 0 8 8" refX="7" refY="4" markerWidth="8" markerHeight="8" \
       orient="auto"><path d="M0 0 L8 4 L0 8 z" fill="#b3261e"/></marker></defs>
       <rect width="100%" height="100%" fill="white"/>
-      <text x="16" y="28" font-size="15" font-weight="bold">\(title.html)</text>
+      <text x="16" y="28" font-size="15" font-weight="bold">\(title)</text>
 
       """
     for (lane, name) in lanes.enumerated() {
       let y = Self.head + lane * Self.laneHeight
       out += """
-        <text x="16" y="\(y + 34)">\(name.html)</text>
+        <text x="16" y="\(y + 34)">\(name)</text>
         <line x1="\(margin)" y1="\(y + 30)" x2="\(width - 16)" y2="\(y + 30)" stroke="#ddd"/>
 
         """
@@ -108,15 +110,15 @@ package struct WitnessDrawing {
     for bar in bars { out += drawn(bar) }
     for link in links { out += drawn(link) }
     for (number, line) in words.enumerated() {
-      out += "<text x=\"16\" y=\"\(top + 24 + number * 18)\">\(line.html)</text>\n"
+      out += "<text x=\"16\" y=\"\(top + 24 + number * 18)\">\(line)</text>\n"
     }
     return out + "</svg>\n"
   }
 
   private func top(_ bar: Bar) -> Int { Self.head + bar.lane * Self.laneHeight + 8 }
 
-  private func drawn(_ bar: Bar) -> String {
-    var out = """
+  private func drawn(_ bar: Bar) -> Markup {
+    var out: Markup = """
       <rect x="\(bar.left)" y="\(top(bar))" width="\(bar.right - bar.left)" height="44" rx="5" \
       fill="\(bar.colour)" stroke="#555"/>
 
@@ -124,14 +126,14 @@ package struct WitnessDrawing {
     for (number, line) in bar.label.prefix(3).enumerated() {
       out += """
         <text x="\(bar.left + 5)" y="\(top(bar) + 13 + number * 13)" font-size="11">\
-        \(line.html)</text>
+        \(line)</text>
 
         """
     }
     return out
   }
 
-  private func drawn(_ link: Anomaly.Link) -> String {
+  private func drawn(_ link: Anomaly.Link) -> Markup {
     guard let from = bars.first(where: { $0.row == link.before }),
       let to = bars.first(where: { $0.row == link.after })
     else { return "" }
@@ -147,7 +149,7 @@ package struct WitnessDrawing {
     return """
       <path d="M\(x1) \(y1) Q\(middle.0) \(middle.1) \(x2) \(y2)" fill="none" stroke="#b3261e" \
       stroke-width="1.5" marker-end="url(#tip)"/>
-      <text x="\(middle.0 + 4)" y="\(middle.1 - 2)" fill="#b3261e">\(link.reason.html)</text>
+      <text x="\(middle.0 + 4)" y="\(middle.1 - 2)" fill="#b3261e">\(link.reason)</text>
 
       """
   }
@@ -164,5 +166,16 @@ package struct WitnessDrawing {
     }
     lines = lines.map { $0.count > most ? $0.prefix(most - 1) + "…" : $0 }
     return lines.count > 3 ? Array(lines.prefix(2)) + [lines[2] + " …"] : lines
+  }
+}
+
+extension Completion {
+  /// The fill colour of an operation in a drawing.
+  var colour: String {
+    switch self {
+    case .ok: "#cfe8d5"
+    case .fail: "#f6cfcf"
+    case .info: "#fbe6bd"
+    }
   }
 }

@@ -30,7 +30,12 @@ import Testing
     let text = cause.text(replay: "again")
     #expect(
       text.contains("isolate: a}") && text.contains("necessary") && text.contains("not needed"))
-    #expect(text.contains("likely from the start"))
+    #expect(!text.contains("When did it become inevitable?"), "the report gives one time")
+    let sentence = try #require(text.split(separator: "\n").first)
+    #expect(
+      sentence.contains("violated no-lost-writes on seed 5 because of the fault `isolate: a`"))
+    #expect(sentence.hasSuffix("acknowledged writes were lost.") && !sentence.contains(". "))
+    #expect(text.hasSuffix("replay: again\n"))
   }
 
   /// A cut that heals loses nothing; the order to take over does, at its instant.
@@ -45,7 +50,27 @@ import Testing
       """, seed: 1)
     let last = try #require(cause.healed.lastUnlikely)
     #expect(cause.healed[...last].allSatisfy { $0.share.broke == 0 })
-    #expect(cause.text(replay: "").contains("The harm was done between 4.19 s and 4.20 s"))
+    let text = cause.text(replay: "")
+    #expect(text.contains("because of the fault `fail-over: b` at 4.20 s, after which b became"))
+    #expect(text.contains("too late to end the faults? Between 4.19 s and 4.20 s."))
+    #expect(text.ranges(of: "Between ").count == 1)
+  }
+
+  @Test(arguments: ["[]", "[{at: 1s, for: 1s, duplicate: 10%}]"])
+  func aViolationThatNeedsNoFaultIsCausedByTheDesign(faults: String) throws {
+    let scenario = try scenario(
+      """
+      regions: [a, b]
+      strategy: {kind: crdt, lag: 1s}
+      workload: {kind: register, keys: 1, clients-per-region: 1}
+      duration: 3s
+      faults: \(faults)
+      """)
+    var cause = try #require(try Cause(scenario, seed: 1, check: "linearizable", threads: 2))
+    cause.find(seeds: 3, futures: 3)
+    let text = cause.text(replay: "again")
+    #expect(text.hasPrefix("crdt violated linearizable on seed 1 because of its design"))
+    #expect(text.contains("When did it become inevitable? From the start."))
   }
 
   @Test func aDipByChanceIsNoTurningPoint() {
@@ -70,7 +95,9 @@ import Testing
       """, seed: 1)
     #expect(cause.without.allSatisfy { !cause.isNeeded($0.share) })
     #expect(cause.withoutSpare?.broke == 0)
-    #expect(cause.text(replay: "again").contains("one is enough"))
+    let text = cause.text(replay: "again")
+    #expect(
+      text.contains("because of at least one of the faults") && text.contains("one is enough"))
   }
 
   /// A single write, lost if its region goes down before it has left: until then nobody knows.
@@ -93,7 +120,7 @@ import Testing
     #expect(cause.futures[last + 1].at > .seconds(6), "until the outage nothing is lost")
     #expect(
       cause.futures[0].share.value < 0.9 && cause.futures[cause.futures.count - 1].share.value == 1)
-    #expect(cause.text(replay: "again").contains("It became certain between"))
+    #expect(cause.text(replay: "again").ranges(of: "? Between ").count == 1)
     let alone = try self.cause(Self.aWrite, seed: cause.run.seed, threads: 1)
     #expect(alone.text(replay: "again") == cause.text(replay: "again"), "on any number of cores")
   }

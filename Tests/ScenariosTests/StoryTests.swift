@@ -1,5 +1,4 @@
-// What the quickstart tells somebody who does not know the source: what was lost, when, who took over, and what it would
-// have cost to keep it. In at most forty lines of a hundred columns.
+// The default report of `run`: results first, then a table and timelines, on one screen for the quickstart.
 
 import Foundation
 import Histories
@@ -10,49 +9,92 @@ import Testing
 @testable import Reports
 
 @Suite struct StoryTests {
-  private static let runs: [(run: Run, remedy: Remedy?)] = {
-    let path = TidyTests.root.appendingPathComponent("scenarios/quickstart.yaml").path
+  private static func runs(of file: String, seed: UInt64 = 42) -> [(run: Run, remedy: Remedy?)] {
+    let path = TidyTests.root.appendingPathComponent(file).path
     guard let scenarios = try? Scenario.load(path: path) else { return [] }
     return scenarios.compactMap { scenario in
-      guard let run = try? Runner.run(scenario, seed: scenario.seed, wallClock: { 0 }).run else {
+      guard let run = try? Runner.run(scenario, seed: seed, wallClock: { 0 }).run else {
         return nil
       }
       return (run, Remedy.best(for: scenario, after: run))
     }
-  }()
-
-  private func text(width: Int = 100) -> String {
-    Story(replay: "splitbrain run quickstart.yaml", width: width).text(Self.runs)
   }
 
-  @Test func theQuickstartTellsWhatHappened() throws {
-    let text = text().split(separator: " ").joined(separator: " ").replacingOccurrences(
-      of: "\n ", with: " ")
-    let lost = try #require(Self.runs.first).run.measures.lostAcknowledgedWrites
-    #expect(lost > 0)
-    #expect(
-      text.contains("failover without fencing lost \(lost) acknowledged writes; quorum had no"))
-    #expect(text.contains("5.0 s fault isolate: us-east-1, until 15.0 s"))
-    #expect(text.contains("us-east-1 is the primary"))
-    #expect(text.contains("takes over"))
-    #expect(text.contains("us-east-1 stays primary, too, and "))
-    #expect(
-      text.contains("kept with --variant 'failover without fencing' --set strategy.acknowledge="))
-    #expect(text.hasSuffix("replay: splitbrain run quickstart.yaml --seed 42\n"))
+  private static let quickstart = runs(of: "scenarios/quickstart.yaml")
+  private static let twoDesigns = runs(of: "Tests/Fixtures/two-designs.yaml")
+
+  private func lines(_ runs: [(run: Run, remedy: Remedy?)], width: Int = 100) -> [Substring] {
+    Story(replay: "splitbrain run quickstart", width: width).text(runs)
+      .split(separator: "\n", omittingEmptySubsequences: false).dropLast()
   }
 
-  @Test(arguments: [80, 100])
-  func itFitsATerminal(width: Int) {
-    let lines = text(width: width).split(separator: "\n", omittingEmptySubsequences: false)
-    #expect(width < 100 || lines.count <= 41, "\(lines.count) lines")
-    for line in lines where !line.contains("replay: ") {
-      #expect(line.count <= width, "\(line.count) columns: \(line)")
+  @Test func theQuickstartBeginsWithEachDesignAndItsLoss() throws {
+    let runs = Self.quickstart.map(\.run)
+    try #require(runs.map(\.strategy) == ["async-primary", "crdt", "quorum"])
+    #expect(runs.allSatisfy { $0.verdict == .holds })
+    let lines = lines(Self.quickstart)
+    let lost = runs[0].measures.lostAcknowledgedWrites
+    let discarded = try #require(runs[1].measures.discardedWrites)
+    #expect(lines[1] == "  failover without fencing lost \(lost) acknowledged writes.")
+    #expect(
+      lines[2] == "  CRDT discarded \(discarded) conflicting writes and violated linearizable.")
+    #expect(lines[3].hasPrefix("  quorum lost no writes and had no violations, with "))
+    let rows = lines.map { $0.split(separator: /\s{2,}/) }.filter { $0.count == 4 }.map { $0[0] }
+    for metric: Substring in [
+      "throughput", "availability", "RTO", "RPO", "lost writes", "discarded writes", "write p99",
+    ] {
+      #expect(rows.contains(metric))
+    }
+  }
+
+  /// Piped output asks for 100 columns. Seeds 1 and 43 have two promotions.
+  @Test(arguments: [80, 100], [1, 42, 43] as [UInt64])
+  func theQuickstartFitsOneScreen(width: Int, seed: UInt64) {
+    let lines = lines(Self.runs(of: "scenarios/quickstart.yaml", seed: seed), width: width)
+    #expect((20...40).contains(lines.count))
+    #expect(lines.allSatisfy { $0.count <= 80 })
+  }
+
+  @Test func twoDesignsShowATimelineACounterexampleAndAFix() {
+    let text = lines(Self.twoDesigns).joined(separator: "\n")
+    #expect(text.contains("0.0 s  us-east-1 is the primary"))
+    #expect(text.ranges(of: "5.0 s  fault isolate: us-east-1, until 15.0 s").count == 1)
+    #expect(text.contains(/is promoted without \d+ acknowledged writes/))
+    #expect(text.contains(/split brain: us-east-1 is still primary, losing \d+ more writes/))
+    #expect(text.contains("Counterexample to no-lost-writes:"))
+    #expect(text.contains("Fix: --variant 'failover without fencing' --set strategy.acknowledge="))
+    #expect(text.hasSuffix("replay: splitbrain run quickstart --seed 42"))
+  }
+
+  @Test func aFailingRunEndsWithItsReplayCommand() throws {
+    let scenario = try Scenario.load(Array(ShrinkerTests.unfenced.utf8), file: "t.yaml")[0]
+      .changed(by: ["expect={no-lost-writes: holds}"])
+    let run = try Runner.run(scenario, seed: 5).run
+    var sweep = SweepReport()
+    sweep.add(run)
+    let texts = [
+      Story(replay: "again").text([(run, nil)]), TextReport(replay: "again").text(run),
+      sweep.text(replay: "again"),
+    ]
+    for text in texts {
+      #expect(text.contains("no-lost-writes failed") && text.hasSuffix("replay: again --seed 5\n"))
+    }
+  }
+
+  @Test(arguments: 60...110)
+  func theTableNeverLeavesAColumnOnItsOwn(width: Int) {
+    let many = SideBySide.text(
+      (Self.quickstart + Self.twoDesigns).map(\.run), width: width, isBrief: true)
+    #expect(many.contains("quorum"))
+    for line in many.split(separator: "\n") {
+      #expect(line.count <= width)
+      if line.hasPrefix("  quorum") { #expect(line.split(separator: /\s{2,}/).count > 2) }
     }
   }
 
   /// The ledger names each loss, and every takeover in it is one that the run has.
   @Test func everyLossIsInTheLedger() throws {
-    let run = try #require(Self.runs.first).run
+    let run = try #require(Self.twoDesigns.first).run
     let lines = LossLedger.text(run).split(separator: "\n").dropFirst().map {
       $0.split(separator: ",", omittingEmptySubsequences: false).map(String.init)
     }
@@ -65,10 +107,10 @@ import Testing
 
   /// What is recommended was run, and lost nothing.
   @Test func theRemedyIsMeasured() throws {
-    let remedy = try #require(Self.runs.first?.remedy)
+    let remedy = try #require(Self.twoDesigns.first?.remedy)
     #expect(remedy.run.measures.lostAcknowledgedWrites == 0)
     #expect(remedy.changes.count <= 2)
-    #expect(Self.runs.last?.remedy == nil)
+    #expect(Self.twoDesigns.last?.remedy == nil)
   }
 
   @Test(arguments: [

@@ -33,7 +33,8 @@ extension SweepReport {
         return Annotation(
           rule: row.name, level: .error, file: source.isFile ? source.file : nil,
           mark: Self.mark(of: row.name, in: scenario),
-          message: "\(group.title): \(row.name) not as it should be (\(row.demand))\(runs)\(why); "
+          message:
+            "\(group.title): \(row.name) \(row.outcome == .unknown ? "was inconclusive" : "failed") (\(row.demand))\(runs)\(why); "
             + "replay: \(source.replayOf(group.variant)) --seed \(seed)",
           definition: scenario?.catalog.figure(named: row.name)?.definition)
       }

@@ -28,14 +28,16 @@ extension SweepReport {
         + shown.map { Self.text(figures[$0].0, figures[$0].1, group) }
     }
     var parts = ["## \(Self.escaped(source.name))", lead, Self.table(head, rows)]
-    if runs > groups.count { parts.append("Medians over the seeds, with the least and the most.") }
+    if runs > groups.count {
+      parts.append("Values are medians over the seeds, with the minimum and maximum.")
+    }
     let notes = groups.flatMap { group in
       group.notes.map { "- \(Self.escaped(group.title)): \(Self.escaped($0))" }
     }
     if !notes.isEmpty { parts.append(notes.joined(separator: "\n")) }
     parts += groups.map { failures($0, source) }.filter { !$0.isEmpty }
     parts += ["<details><summary>All checks</summary>\n\n\(checks)\n\n</details>"]
-    parts.append("Run it again:\n\n\(Self.code([source.command]))")
+    parts.append("To replay all runs:\n\n\(Self.code([source.command]))")
     return parts.joined(separator: "\n\n") + "\n"
   }
 
@@ -45,7 +47,7 @@ extension SweepReport {
     else { return "-" }
     let range = least == most ? "" : " (\(measure.text(least)) to \(measure.text(most)))"
     let isWhole = measure != .cost || group.samples.areBillsWhole
-    return measure.text(median) + range + (isWhole ? "" : ", not all priced")
+    return measure.text(median) + range + (isWhole ? "" : ", incomplete")
   }
 
   private func failures(_ group: Group, _ source: Provenance) -> String {
@@ -59,7 +61,7 @@ extension SweepReport {
     let seeds = bad.compactMap(\.badSeed).distinct.sorted()
     let commands = seeds.map { "\(source.replayOf(group.variant)) --seed \($0)" }
     return """
-      **\(Self.escaped(group.title))** did not come out as it should:
+      **\(Self.escaped(group.title))** did not pass these checks:
 
       \(items.joined(separator: "\n"))
 

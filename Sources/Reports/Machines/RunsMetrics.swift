@@ -26,7 +26,7 @@ extension SweepReport {
         out += "\(name)_count{\(group.labels)} \(spread.values.count)\n"
       }
     }
-    out += Self.head("splitbrain_runs", "gauge", "Runs by how they came out.")
+    out += Self.head("splitbrain_runs", "gauge", "Number of runs by outcome.")
     for group in groups {
       for outcome in [Validity.holds, .violated, .unknown] {
         let count = group.samples.count { $0.outcome == outcome }
@@ -34,7 +34,8 @@ extension SweepReport {
       }
     }
     out += Self.head(
-      "splitbrain_checks", "gauge", "Runs by the verdict on a guarantee, an invariant or a limit.")
+      "splitbrain_checks", "gauge",
+      "Number of runs by verdict, for each guarantee, invariant or limit.")
     for group in groups {
       for row in group.rows {
         for (verdict, count) in [

@@ -5,14 +5,13 @@ import Histories
 /// Parts of a drawing whose time runs down.
 enum Lanes {
   /// An SVG document.
-  static func document(width: Double, height: Double, about: String, _ body: String) -> String {
+  static func document(width: Double, height: Double, about: String, _ body: Markup) -> Markup {
     """
     <svg xmlns="http://www.w3.org/2000/svg" width="\(Int(width))" height="\(Int(height))" \
     viewBox="0 0 \(Int(width)) \(Int(height))" font-family="monospace" font-size="11" role="img" \
     aria-label="\(about)">
     <defs><marker id="to" viewBox="0 0 8 8" refX="7" refY="4" markerWidth="8" markerHeight="8" \
     orient="auto"><path d="M0 0 L8 4 L0 8 z" fill="#444"/></marker></defs>
-    <style>text { paint-order: stroke; stroke: white; stroke-width: 3px; }</style>
     <rect width="100%" height="100%" fill="white"/>
     \(body)</svg>
 
@@ -20,24 +19,29 @@ enum Lanes {
   }
 
   /// A party's line under its name.
-  static func lane(_ name: String, x: Double, until end: Double) -> String {
+  static func lane(_ name: String, x: Double, until end: Double) -> Markup {
     """
-    <text x="\(x)" y="36" text-anchor="middle" font-size="13" font-weight="bold">\(name.html)</text>
+    <text x="\(x)" y="36" text-anchor="middle" font-size="13" font-weight="bold">\(name)</text>
     <line x1="\(x)" y1="46" x2="\(x)" y2="\(end)" stroke="#bbb"/>
 
     """
   }
 
-  static func arrow(from: (x: Double, y: Double), to: (x: Double, y: Double)) -> String {
+  static func arrow(from: (x: Double, y: Double), to: (x: Double, y: Double)) -> Markup {
     """
-    <line x1="\(from.x)" y1="\(fixed(from.y, 1))" x2="\(to.x)" y2="\(fixed(to.y, 1))" \
+    <line x1="\(from.x)" y1="\(from.y)" x2="\(to.x)" y2="\(to.y)" \
     stroke="#444" marker-end="url(#to)"/>
     """
   }
 
+  /// Text with a white outline, which keeps it readable over lines.
   static func text(
     _ x: Double, _ y: Double, _ words: String, _ colour: String, anchor: String = "start"
-  ) -> String {
-    "<text x=\"\(fixed(x, 0))\" y=\"\(fixed(y, 1))\" fill=\"\(colour)\" text-anchor=\"\(anchor)\">\(words.html)</text>\n"
+  ) -> Markup {
+    """
+    <text x="\(x.rounded())" y="\(y)" fill="\(colour)" text-anchor="\(anchor)" \
+    paint-order="stroke" stroke="white" stroke-width="3">\(words)</text>
+
+    """
   }
 }

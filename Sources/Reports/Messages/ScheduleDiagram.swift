@@ -50,43 +50,46 @@ package struct ScheduleDiagram {
   /// The drawing as an SVG document.
   package var svg: String {
     let notes = footnotes
-    let body =
-      lanes.map { Lanes.lane($0.name, x: $0.x, until: end) }.joined()
-      + steps.indices.map { Lanes.text(10, y($0) + 4, "\($0 + 1)", "#777") }.joined()
-      + operations + steps.indices.map(arrows).joined() + steps.indices.map(words).joined()
-      + notes.enumerated().map { place, note in
-        Lanes.text(16, end + 26 + Double(place) * 18, note, "#333")
-      }.joined()
+    var body = lanes.map { Lanes.lane($0.name, x: $0.x, until: end) }
+    body += steps.indices.map { Lanes.text(10, y($0) + 4, "\($0 + 1)", "#777") }
+    body += operations
+    body += steps.indices.map(arrows)
+    body += steps.indices.map(words)
+    body += notes.enumerated().map { place, note in
+      Lanes.text(16, end + 26 + Double(place) * 18, note, "#333")
+    }
     return Lanes.document(
       width: (lanes.last?.x ?? 0) + 230, height: end + 34 + Double(notes.count) * 18,
-      about: "a schedule of messages, step by step", body)
+      about: "A schedule of messages, step by step", body.joined()
+    ).text
   }
 
   /// Each operation from its question to its answer, on its client's line.
-  private var operations: String {
+  private var operations: [Markup] {
     let names = survey.explorer.history(of: find.violation.conversation, find.program)
     var asked: [Int: Int] = [:]
-    return steps.indices.compactMap { place -> String? in
+    return steps.indices.compactMap { place -> Markup? in
       guard case .question(let client) = steps[place].input else { return nil }
       let operation = find.program.operations[client][asked[client, default: 0]]
       asked[client, default: 0] += 1
       let answer = steps[place...].firstIndex { $0.answers.contains { $0.client == client } }
       let height = max(8, (answer.map(y) ?? end) - y(place) + (answer == nil ? 0 : 10))
-      return """
+      let bar: Markup = """
         <rect x="\(x(.client(client)) - 6)" y="\(y(place))" width="12" height="\(height)" rx="3" \
         fill="\((answer == nil ? Completion.info : .ok).colour)" stroke="#555"/>
 
         """
-          + Lanes.text(
-            x(.client(client)) - 10, y(place) + 4,
-            ExplorationSurvey.words(for: operation, names).cut(to: 30), "#111", anchor: "end")
-    }.joined()
+      return bar
+        + Lanes.text(
+          x(.client(client)) - 10, y(place) + 4,
+          ExplorationSurvey.words(for: operation, names).cut(to: 30), "#111", anchor: "end")
+    }
   }
 
-  private func arrows(_ place: Int) -> String {
+  private func arrows(_ place: Int) -> Markup {
     let step = steps[place]
     let region = x(.region(step.region))
-    let input =
+    let input: Markup =
       switch step.input {
       case .question(let client):
         Lanes.arrow(from: (x(.client(client)), y(place)), to: (region, y(place)))
@@ -103,12 +106,12 @@ package struct ScheduleDiagram {
       }.joined() + "\n"
   }
 
-  private func words(_ place: Int) -> String {
+  private func words(_ place: Int) -> Markup {
     let step = steps[place]
     let region = x(.region(step.region))
     // An answer leaves below it.
     let line = y(place) + (step.answers.isEmpty ? 4 : -4)
-    let input =
+    let input: Markup =
       switch step.input {
       case .question: ""
       case .message(let label, let sender, _):
@@ -116,14 +119,14 @@ package struct ScheduleDiagram {
         x(.region(sender)) < region
           ? Lanes.text(region + 9, line, label.cut(to: 32), "#222")
           : Lanes.text(region - 9, line, label.cut(to: 32), "#222", anchor: "end")
-      case .timers: Lanes.text(region + 9, line, "timers go off", "#a04a10")
-      case .restart: Lanes.text(region + 9, line, "crashes and starts again", "#a04a10")
+      case .timers: Lanes.text(region + 9, line, "timers fire", "#a04a10")
+      case .restart: Lanes.text(region + 9, line, "crashes and restarts", "#a04a10")
       }
     return input
       + step.answers.map { answer in
         Lanes.text(
           x(.client(answer.client)) - 10, y(place) + 14,
-          "hears \(ExplorationSurvey.words(for: answer.outcome))".cut(to: 32), "#1b6e3c",
+          "receives \(ExplorationSurvey.words(for: answer.outcome))".cut(to: 32), "#1b6e3c",
           anchor: "end")
       }.joined()
   }
@@ -131,9 +134,9 @@ package struct ScheduleDiagram {
   private var footnotes: [String] {
     let what = find.broken.map { "\($0.guarantee.rawValue) is violated" } ?? find.violation.what
     return [
-      "\(survey.explorer.scenario.title): \(what). Each row is a step; what has no arrow had not arrived."
+      "\(survey.explorer.scenario.title): \(what). Each row is one step. Undelivered messages are not drawn."
     ]
       + (find.violation.isAtRest
-        ? ["Then nothing more goes wrong, and what clients read in every region shows it."] : [])
+        ? ["No further faults occur. The final reads in every region show the violation."] : [])
   }
 }

@@ -66,7 +66,7 @@ struct SpaceTimeDiagram {
     let (first, last) = (times.min() ?? 0, times.max() ?? 0)
     let roles = run.roles.map(\.at.nanoseconds).filter { (first...last).contains($0) }
     faults = Self.changes(
-      of: run.faults, from: run.start,
+      of: run,
       within: Instant(nanoseconds: first)...Instant(nanoseconds: last))
     let noted = messages.notes.filter { note in
       (first...last).contains(note.at.nanoseconds)
@@ -118,8 +118,8 @@ struct SpaceTimeDiagram {
 
   // MARK: Drawing
 
-  /// The drawing as an SVG document.
-  var svg: String {
+  /// The drawing as an SVG element.
+  var markup: Markup {
     let width = (lanes.last?.x ?? Self.left) + 230
     let footnotes = footnotes
     let height = scale.end + 34 + Double(footnotes.count) * 18
@@ -133,13 +133,14 @@ struct SpaceTimeDiagram {
       out += Lanes.text(16, scale.end + 26 + Double(place) * 18, note, "#333")
     }
     return Lanes.document(
-      width: width, height: height, about: "messages between clients and regions over time", out)
+      width: width, height: height, about: "Messages between clients and regions over time", out)
   }
 
   /// When, beside the first message of each instant.
-  private var times: String {
+  private var times: Markup {
     var last = -Self.line
-    return Set(choice.shown.map { messages.all[$0].sent.nanoseconds }).sorted().map { time in
+    return Set(choice.shown.map { messages.all[$0].sent.nanoseconds }).sorted().map {
+      time -> Markup in
       let y = scale.y(time)
       guard y - last >= Self.line else { return "" }
       last = y
@@ -149,22 +150,23 @@ struct SpaceTimeDiagram {
   }
 
   /// An operation, from its call to its answer, on its client's line.
-  private func operation(_ row: Int) -> String {
+  private func operation(_ row: Int) -> Markup {
     let history = run.history
     guard let client = messages.requests[row]?.client, let x = x(.client(client)) else { return "" }
     let begin = scale.y(history.calls[row])
     let isOpen = history.returns[row] == History.never
     let end = isOpen ? scale.end : scale.y(history.returns[row])
-    return """
+    let bar: Markup = """
       <rect x="\(x - 6)" y="\(fixed(begin, 1))" width="12" height="\(fixed(max(8, end - begin), 1))" rx="3" \
       fill="\(history.completions[row].colour)" stroke="#555"/>
 
       """
-        + Lanes.text(x - 10, begin + 4, history.label(of: row).cut(to: 29), "#111", anchor: "end")
+    return bar
+      + Lanes.text(x - 10, begin + 4, history.label(of: row).cut(to: 29), "#111", anchor: "end")
   }
 
   /// Where a message went, and what it says.
-  private func arrow(_ place: Int) -> (line: String, words: String) {
+  private func arrow(_ place: Int) -> (line: Markup, words: Markup) {
     let message = messages.all[place]
     guard let from = x(message.from), let to = x(message.to), let y = heights[place] else {
       return ("", "")
@@ -184,7 +186,7 @@ struct SpaceTimeDiagram {
         """
       ]
     }
-    let fate = isLost ? " (\(message.loss?.rawValue ?? "still under way"))" : ""
+    let fate = isLost ? " (\(message.loss?.rawValue ?? "in flight"))" : ""
     let isRight = to > from
     let words = Lanes.text(
       from + (isRight ? 10 : -10), y - 2, (message.label + fate).cut(to: 44), colour,
@@ -192,37 +194,37 @@ struct SpaceTimeDiagram {
     let times = ([message.sent] + message.received).map {
       fixed(($0 - run.start).seconds, 4) + " s"
     }
-    let title =
-      "<title>\((message.label + fate + ": " + times.joined(separator: ", ")).html)</title>"
+    let title: Markup = "<title>\(message.label)\(fate): \(times.joined(separator: ", "))</title>"
     return ("<g>\(title)\(lines.joined())</g>\n", "<g>\(title)\(words)</g>\n")
   }
 
   /// Who took itself for the primary from when on.
-  private var roles: String {
-    run.roles.map { change in
+  private var roles: Markup {
+    run.roles.map { change -> Markup in
       let time = change.at.nanoseconds
       guard scale.covers(time), let x = x(.region(change.region)) else { return "" }
-      let words = change.isPrimary ? "takes itself for the primary" : "is no longer primary"
-      return "<circle cx=\"\(x)\" cy=\"\(fixed(scale.y(time), 1))\" r=\"5\" fill=\"#2f7d4f\"/>"
-        + Lanes.text(x + 9, scale.y(time) + 4, words, "#1b6e3c")
+      let words = change.isPrimary ? "becomes primary" : "is no longer primary"
+      let dot: Markup =
+        "<circle cx=\"\(x)\" cy=\"\(fixed(scale.y(time), 1))\" r=\"5\" fill=\"#2f7d4f\"/>"
+      return dot + Lanes.text(x + 9, scale.y(time) + 4, words, "#1b6e3c")
     }.joined()
   }
 
   /// What replicas have noted, beside their lines.
-  private var noteLines: String {
-    notes.map { note, y in
+  private var noteLines: Markup {
+    notes.map { note, y -> Markup in
       guard let x = x(.region(note.region)) else { return "" }
       return
-        "<g><title>\(note.text.html)</title>\(Lanes.text(x + 9, y + 4, note.text.cut(to: 34), "#1a55a8"))</g>\n"
+        "<g><title>\(note.text)</title>\(Lanes.text(x + 9, y + 4, note.text.cut(to: 34), "#1a55a8"))</g>\n"
     }.joined()
   }
 
   /// When faults began and ended within the picture; what was there before it stands at its top.
   private static func changes(
-    of faults: [FaultReport], from start: Instant, within span: ClosedRange<Instant>
+    of run: Run, within span: ClosedRange<Instant>
   ) -> [(at: Instant, words: String)] {
-    faults.flatMap { fault -> [(Instant, String)] in
-      let what = Timeline.what(fault.text)
+    run.faults.enumerated().flatMap { index, fault -> [(Instant, String)] in
+      let (what, start) = (run.description(ofFault: index), run.start)
       let (begin, end) = (start + (fault.at - .zero), start + (fault.until - .zero))
       if begin == end { return [(begin, "fault: \(what)")] }
       if begin < span.lowerBound, end >= span.lowerBound {
@@ -235,28 +237,30 @@ struct SpaceTimeDiagram {
   }
 
   /// Faults across all lines; those of one instant one below the other.
-  private var faultLines: String {
+  private var faultLines: Markup {
     let right = (lanes.last?.x ?? 0) + 80
     var before: [Instant: Int] = [:]
-    return faults.map { at, words in
+    return faults.map { at, words -> Markup in
       let y = scale.y(at.nanoseconds) + Double(before[at, default: 0]) * Self.line
       before[at, default: 0] += 1
-      return """
+      let line: Markup = """
         <line x1="10" y1="\(fixed(y, 1))" x2="\(right)" y2="\(fixed(y, 1))" stroke="#d08050" stroke-dasharray="6 4"/>
 
-        """ + Lanes.text(10, y - 3, words, "#a04a10")
+        """
+      return line + Lanes.text(10, y - 3, words, "#a04a10")
     }.joined()
   }
 
   private var footnotes: [String] {
-    var notes = ["Time runs down and is not to scale; it counts from the first operation."]
+    var notes = ["Time runs downwards, is not to scale, and counts from the first operation."]
     if !choice.leftOut.isEmpty {
       let kinds = choice.leftOut.prefix(5).map { "\(grouped($0.count)) \($0.kind)" }
       let more = choice.leftOut.count > 5 ? " and others" : ""
-      notes.append("Not shown, of other operations: \(kinds.joined(separator: ", "))\(more).")
+      notes.append(
+        "Messages of other operations are not shown: \(kinds.joined(separator: ", "))\(more).")
     }
     if !messages.isWhole {
-      notes.append("There were too many messages to keep: the last are missing.")
+      notes.append("The message limit was reached. The last messages are missing.")
     }
     return notes
   }

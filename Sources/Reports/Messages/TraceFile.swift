@@ -68,18 +68,18 @@ package struct TraceFile {
     isWhole = isWhole && messages.isWhole
     let title = run.variant.map { "\($0): " } ?? ""
     let faults = process(title + "faults")
-    for fault in run.faults {
+    for (index, fault) in run.faults.enumerated() {
       let from = run.start.nanoseconds
       let (begin, end) = (from + fault.at.nanoseconds, from + fault.until.nanoseconds)
       draw(
-        Timeline.what(fault.text), in: Thread(process: faults, name: "faults"), begin, end,
+        run.description(ofFault: index), in: Thread(process: faults, name: "faults"), begin, end,
         from: run.start, [("effect", .integer(Int64(fault.effect)))])
     }
     let operations = operations(of: run, messages, in: process(title + "clients"))
     let regions = run.topology.regions.map { process(title + $0) }
     for period in run.primaryPeriods(until: (messages.all.last?.sent ?? run.start) - run.start) {
       draw(
-        "takes itself for the primary",
+        "primary",
         in: Thread(process: regions[period.region.index], name: "primary"),
         (run.start + period.from).nanoseconds, (run.start + period.until).nanoseconds,
         from: run.start)
@@ -151,7 +151,7 @@ package struct TraceFile {
     let isLost = message.received.isEmpty
     let facts: [(String, JSON)] =
       isLost
-      ? [("fate", .string(message.loss?.rawValue ?? "still under way"))]
+      ? [("fate", .string(message.loss?.rawValue ?? "in flight"))]
       : message.received.count > 1 ? [("copies", .integer(Int64(message.received.count)))] : []
     return draw(
       isLost ? "LOST \(message.label)" : message.label,

@@ -1,0 +1,150 @@
+// The conclusions of a comparison: which design is best at what, and what limits that answer.
+
+import Analysis
+import Experiments
+import ScenarioFile
+
+extension Comparison {
+  /// The designs with the best and the worst median of one metric.
+  struct Standing {
+    let measure: Measure
+    let best: (names: [String], value: String)
+    let worst: (names: [String], value: String)
+    /// Designs without a value, or with an incomplete bill.
+    let unranked: [String]
+
+    /// Whether the best and the worst differ by less than 5 %. For availability, the downtimes are compared.
+    let isClose: Bool
+
+    /// "Lowest RTO: quorum (3.20 s)."
+    var sentence: String {
+      let names: String =
+        best.names.count > 3 ? "\(best.names.count) designs" : Phrase.list(best.names)
+      let least: String = measure.unit == .count ? "Fewest" : "Lowest"
+      let extreme: String = measure.isBetterHigher ? "Highest" : least
+      let known: String = unranked.isEmpty ? "" : "known "
+      return "\(extreme) \(known)\(MetricText.name(measure)): \(names) (\(best.value))."
+    }
+  }
+
+  /// "8 designs, seeds 1 to 10".
+  var scope: String {
+    "\(Phrase.count(candidates.count, "design")), \(Phrase.seeds(seeds))"
+  }
+
+  /// The p99 latency of all operations and of writes. With faults, only normal operation counts.
+  var latencyMetrics: (all: Measure, writes: Measure) {
+    candidates.contains { $0.samples.contains(where: \.hasFaults) } && isMeasured(.steadyP99)
+      ? (.steadyP99, .steadyWriteP99) : (.p99, .writeP99)
+  }
+
+  /// The main metrics and those that the scenario limits or adds, if some design has a value.
+  var keyMetrics: [Measure] {
+    let usual: [Measure] = [
+      .cost, .rto, .rpo, latencyMetrics.writes, latencyMetrics.all, .availability,
+      .lostAcknowledgedWrites, .discardedWrites, .lostUpdates, .staleReads, .conflicts, .throughput,
+    ]
+    return (usual + scenarioMetrics).distinct.filter(isMeasured)
+  }
+
+  /// The metrics that the scenario requires or expects something of, and custom metrics with a value.
+  var scenarioMetrics: [Measure] {
+    measures.filter { measure in
+      candidates.contains { $0.scenario.limits(measure) }
+        || measures.added.contains(measure) && isMeasured(measure)
+    }
+  }
+
+  func isMeasured(_ measure: Measure) -> Bool {
+    candidates.contains { $0.samples.contains { $0[measure] != nil } }
+  }
+
+  /// Returns the required limit of a metric, or nil if there is none or the designs have different limits.
+  func requiredLimit(of measure: Measure) -> Double? {
+    let limits = candidates.flatMap(\.scenario.requirements).compactMap { requirement -> Double? in
+      if case .figure(measure, let limit) = requirement.subject { limit } else { nil }
+    }.distinct
+    return limits.count == 1 ? limits[0] : nil
+  }
+
+  /// The key metrics in which the designs differ. Medians that are written alike are a tie.
+  var standings: [Standing] {
+    keyMetrics.compactMap { measure in
+      let values = candidates.compactMap { $0.comparableMedian(measure) }
+      guard let low = values.min().map({ measure.text($0) }),
+        let high = values.max().map({ measure.text($0) }), low != high
+      else { return nil }
+      func names(_ text: String?) -> [String] {
+        candidates.filter { $0.comparableMedian(measure).map { measure.text($0) } == text }.map(
+          \.name)
+      }
+      let (best, worst) = measure.isBetterHigher ? (high, low) : (low, high)
+      let isAvailability = measure.unit == .share && measure.isBetterHigher
+      let sizes: [Double] = isAvailability ? values.map { 1 - $0 } : values
+      let (least, most): (Double, Double) = (sizes.min() ?? 0, sizes.max() ?? 0)
+      return Standing(
+        measure: measure, best: (names(best), best), worst: (names(worst), worst),
+        unranked: names(nil), isClose: least > 0.95 * most)
+    }
+  }
+
+  /// The answer of a comparison without requirements, in a few sentences.
+  var strengths: [String] {
+    guard candidates.count > 1 else {
+      return ["There is nothing to compare with \(Phrase.count(candidates.count, "design"))."]
+    }
+    let standings = standings
+    guard !standings.isEmpty else {
+      return ["The designs have the same medians in the main metrics."]
+    }
+    let leaders = candidates.map(\.name).filter { name in
+      standings.allSatisfy { $0.best.names.contains(name) }
+    }
+    let verdict =
+      leaders.isEmpty
+      ? "No design is best at everything."
+      : "Best or tied in every main metric: \(Phrase.list(leaders))."
+    return [verdict] + standings.filter { !$0.isClose }.prefix(3).map(\.sentence)
+  }
+
+  /// One sentence for each design that failed a promise of its strategy or an expectation of the scenario.
+  var failedChecks: [String] {
+    candidates.compactMap { design in
+      design.samples.first { !$0.broken.isEmpty }.map {
+        "\(design.name) \(Self.failure(of: $0))."
+      }
+    }
+  }
+
+  /// "failed a promised or expected check on seed 4: linearizable".
+  static func failure(of run: Sample) -> String {
+    "failed a promised or expected check on seed \(run.seed): \(run.broken.joined(separator: ", "))"
+  }
+
+  /// Names the designs that lost acknowledged writes on some seed.
+  var dataLoss: [String] {
+    let names = candidates.filter { ($0.spread(.lostAcknowledgedWrites).values.last ?? 0) > 0 }
+      .map(\.name)
+    return names.isEmpty
+      ? [] : ["Designs that lost acknowledged writes: \(Phrase.list(names))."]
+  }
+
+  /// Reasons to distrust the metrics of some designs.
+  var caveats: [String] {
+    func caveat(_ text: String, if applies: (Sample) -> Bool) -> String? {
+      let names = candidates.filter { $0.samples.contains(where: applies) }.map(\.name)
+      guard !names.isEmpty else { return nil }
+      return
+        "\(text): \(names.count == candidates.count ? "all designs" : Phrase.list(names))."
+    }
+    return [
+      caveat("Overloaded, so the metrics cover only part of the load") {
+        Measures.isOverloaded($0.unasked)
+      },
+      caveat("Some runs are inconclusive") { $0.gap != nil || $0.outcome == .unknown },
+      caveat("Some items have no price, so the cost is a lower bound") {
+        $0.bill?.isWhole == false
+      },
+    ].compactMap { $0 }
+  }
+}

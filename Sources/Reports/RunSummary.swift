@@ -1,0 +1,79 @@
+// The sentence with which a report introduces a design: what it lost, what it violated, and whether it recovered.
+
+import Analysis
+import Checking
+import Histories
+
+extension Run {
+  /// The name of the design in reports.
+  var designName: String { variant ?? strategy }
+
+  /// The guarantees that were violated, whether or not the scenario expected it.
+  var violatedGuarantees: [Check] {
+    checks.filter { $0.subject == .guarantee && $0.verdict.validity == .violated }
+  }
+
+  /// Returns a sentence such as "CRDT discarded 51 conflicting writes and violated linearizable."
+  func summarySentence(subject: String) -> String {
+    let failed = requirementResults.count { $0.verdict == .violated }
+    let late = faults.first(where: \.isLate)
+    return "\(subject) \(Phrase.list(findings))\(serviceClause)"
+      + (failed == 0 ? "" : ", and failed \(Phrase.count(failed, "requirement"))")
+      + (late.map { ", but the load ended before \($0.kind) took effect" } ?? "") + "."
+  }
+
+  /// The reason why the run failed or is inconclusive; nil if it passed.
+  var failureSummary: String? {
+    guard isBelievable else { return "Inconclusive: a bug invalidated this run" }
+    guard verdict != .holds else { return nil }
+    let wrong = checks.filter { $0.outcome == verdict }
+    guard verdict == .violated else {
+      if let evidence = wrong.first(where: { $0.subject == .evidence }) {
+        return "Inconclusive: \(evidence.verdict.explanation)"
+      }
+      let names = Phrase.list(wrong.map(\.name))
+      return "Inconclusive: \(wrong.isEmpty ? "nothing was" : "\(names) could not be") checked"
+    }
+    let held = wrong.filter { $0.verdict.validity == .holds && $0.expectation == "violated" }
+      .map(\.name)
+    let failed = wrong.map(\.name).filter { !held.contains($0) }
+    let reasons = [
+      failed.isEmpty ? nil : "\(Phrase.list(failed)) failed",
+      held.isEmpty ? nil : "\(Phrase.list(held)) held, but the scenario expects a violation",
+    ]
+    return "NOT as expected: " + reasons.compactMap { $0 }.joined(separator: ", and ")
+  }
+
+  private var findings: [String] {
+    let lost = measures.lostAcknowledgedWrites
+    let (updates, discarded) = (measures.lostUpdates ?? 0, measures.discardedWrites ?? 0)
+    var findings: [String] = []
+    if lost > 0 { findings.append("lost \(Phrase.count(lost, "acknowledged write"))") }
+    if updates > 0 { findings.append("lost \(Phrase.count(updates, "update"))") }
+    if discarded > 0 {
+      findings.append("discarded \(Phrase.count(discarded, "conflicting write"))")
+    }
+    // Lost writes violate many guarantees at once, so their number says more than the list.
+    guard lost == 0 else { return findings }
+    let violated = violatedGuarantees.map(\.name)
+    if !violated.isEmpty { return findings + ["violated \(Phrase.list(violated, most: 3))"] }
+    guard checks.contains(where: { $0.subject == .guarantee && $0.verdict.validity == .holds })
+    else { return findings + ["was not checked"] }
+    if findings.isEmpty, tellsLostWrites { findings = ["lost no writes"] }
+    return findings + ["had no violations"]
+  }
+
+  /// A design that refuses requests loses nothing, so its downtime belongs beside that result.
+  private var serviceClause: String {
+    if let never = measures.recovery.times?.never, never > 0 {
+      let clients = measures.places.reduce(0) { $0 + $1.clients }
+      return never == clients
+        ? ", and never recovered"
+        : ", and \(grouped(never)) of \(grouped(clients)) clients never recovered"
+    }
+    guard measures.lostAcknowledgedWrites == 0, measures.amount(of: .availability) != nil,
+      measures.availability < 0.9
+    else { return "" }
+    return ", with \(percentText(measures.availability)) availability"
+  }
+}
