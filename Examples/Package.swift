@@ -19,6 +19,9 @@ let package = Package(
         "Boards", "ViewstampedReplication",
         .product(name: "SplitbrainCommand", package: "splitbrain"),
       ]),
+    .executableTarget(
+      name: "compare-designs",
+      dependencies: [.product(name: "Splitbrain", package: "splitbrain")]),
     .testTarget(
       name: "ExamplesTests",
       dependencies: [

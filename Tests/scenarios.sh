@@ -15,7 +15,7 @@ expect() { # NAME STATUS COMMAND...
   shift 2
   status=0
   output=$("$@" 2>&1) || status=$?
-  if [ "$status" = "$wanted" ] && ! echo "$output" | grep -q "witness is partial"; then
+  if [ "$status" = "$wanted" ] && ! echo "$output" | grep -q "counterexample is partial"; then
     echo "ok    $name"
   else
     printf 'WRONG %s: exit status %s, expected %s\n%s\n' "$name" "$status" "$wanted" \
@@ -81,6 +81,15 @@ formats() {
   expect "no history of theirs" 65 "$debug" check Examples/scenarios/boards.yaml --input board-log
 }
 
+# The library's example runs in a folder of its own, where it writes its page.
+library() {
+  example=$(realpath "$(dirname "$debug")/compare-designs")
+  folder=$(mktemp -d)
+  trap 'rm -rf "$folder"' EXIT
+  cd "$folder"
+  expect "the library's example" 0 sh -c '"$0" | grep -q "^Recommended: consensus" && test -s decision.html' "$example"
+}
+
 # CI must be able to go red: a scenario that expects what does not happen.
 canary() {
   canary=$(mktemp)
@@ -90,7 +99,7 @@ canary() {
 }
 
 tasks() {
-  printf '%s\n' catalogue defect formats canary
+  printf '%s\n' catalogue defect formats library canary
   # A pattern that finds nothing stays, and fails as a file.
   printf 'example %s\n' Examples/scenarios/*.yaml
   printf 'scenario %s\n' scenarios/*.yaml

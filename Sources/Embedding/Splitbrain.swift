@@ -8,3 +8,6 @@
 @_exported import Simulation
 @_exported import Storage
 @_exported import Traffic
+
+// An import by name takes precedence over Foundation's `Operation`.
+@_exported import enum Histories.Operation

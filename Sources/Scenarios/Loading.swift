@@ -17,12 +17,12 @@ extension Scenario {
       return ScenarioError(file: path, problems: [problem])
     }
     guard let file = FileHandle(forReadingAtPath: path) else {
-      throw failure("there is no such file, or it may not be read")
+      throw failure("the file does not exist or is not readable")
     }
     // One byte more than allowed shows that it is too long, however long it is.
     let data: Data?
     do { data = try file.read(upToCount: SettingParser.mostBytes + 1) } catch {
-      throw failure("it cannot be read; is it a folder?")
+      throw failure("the file cannot be read; check that it is not a directory")
     }
     return try load(
       data ?? Data(), file: path, catalog: catalog, overrides: overrides, to: variant,

@@ -20,7 +20,8 @@ public enum BoardLog: HistoryReader {
         words[2] == "read" || words[2] == "post" && posts.count == 1
       else {
         throw HistoryError(
-          line: number + 1, column: 1, message: "expected two times, then `post N` or `read N...`")
+          line: number + 1, column: 1,
+          message: "expected two timestamps, then `post N` or `read N...`")
       }
       let isRead = words[2] == "read"
       let (value, extra) = isRead ? history.store(posts) : (posts[0], 0)

@@ -5,7 +5,7 @@ import Splitbrain
 /// `kind: boards`.
 public struct BoardWorkload: Workload {
   public static let name = "boards"
-  public static let summary = "everybody posts to a board, then reads it"
+  public static let summary = "each client posts to a board, then reads the board"
   public static let guarantees: [Guarantee] = [.list, .noRollback, .converged]
 
   private var boards: KeyChooser

@@ -6,7 +6,7 @@ extension Measure {
   /// `longest-board`.
   public static let longestBoard = Measure(
     "longest-board", unit: .count, isBetterHigher: true,
-    definition: "The most posts that a read of a board returned."
+    definition: "Largest number of posts returned by one read of a board."
   ) { history, _ in
     let reads = (0..<history.count).filter { history.shapes[$0] == .list }
     return reads.map { Double(history.list(of: $0).count) }.max()

@@ -11,7 +11,7 @@ extension Guarantee {
 /// What was read once stays: for lists that only grow.
 public struct NoRollback: Checker {
   public static let name = "no-rollback"
-  public static let summary = "a list that only grows is never seen shorter than it was"
+  public static let summary = "no read of an append-only list is shorter than an earlier read"
 
   public init() {}
 
@@ -41,11 +41,12 @@ public struct NoRollback: Checker {
         Anomaly(
           "rollback", [earlier, read], of: history,
           because:
-            "row \(read) was called after row \(earlier) had returned, and saw \(now) elements, not \(before)"
+            "operation \(read) read \(now) elements, "
+            + "after operation \(earlier) had already returned \(before)"
         ))
     }
     return Verdict(
       checker: Self.name, judged: judged, anomalies: anomalies,
-      summary: "\(judged) reads not shorter than an earlier one")
+      summary: "\(judged) reads compared with an earlier read")
   }
 }

@@ -6,7 +6,7 @@ import Splitbrain
 /// `{at: 10s, for: 2s, stall: any}`.
 public struct Stall: Fault {
   public static let name = "stall"
-  public static let summary = "Holds up what a region sends; all of it arrives at the end"
+  public static let summary = "Delays a region's outgoing messages until the fault ends"
   public static let example = "{at: 10s, for: 2s, stall: any}"
 
   private let choice: RegionChoice

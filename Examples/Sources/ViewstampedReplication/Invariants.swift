@@ -23,12 +23,13 @@ extension Member {
   public static func brokenInvariant(
     from before: InvariantState, to now: InvariantState
   ) -> String? {
-    if now.view < before.view { return "view \(before.view) was followed by \(now.view)" }
+    if now.view < before.view { return "view decreased from \(before.view) to \(now.view)" }
     if now.lastNormal > now.view {
-      return "worked in view \(now.lastNormal), and is in \(now.view)"
+      return "last normal view \(now.lastNormal) is later than current view \(now.view)"
     }
     if now.committed < before.committed || now.committed > now.log.count {
-      return "\(before.committed) entries were committed, then \(now.committed) of \(now.log.count)"
+      return "commit number went from \(before.committed) to \(now.committed), "
+        + "with \(now.log.count) entries in the log"
     }
     let last = before.committed - 1
     return last < 0 || now.log[last] == before.log[last]
@@ -44,7 +45,7 @@ extension Member {
         }
         let last = min(one.committed, other.committed) - 1
         if last >= 0, one.log[last] != other.log[last] {
-          return "entry \(last + 1) is committed, and not the same everywhere"
+          return "committed entry \(last + 1) differs between replicas"
         }
       }
     }

@@ -25,7 +25,7 @@ extension Member {
   /// Stops working in the old view. What was confirmed there stays in the log.
   private mutating func begin(_ view: Int64, _ node: inout Node<Message>) {
     if !isNormal { node.reach(ViewstampedReplication.Mark.isOvertaken) }
-    node.note("gives up view \(self.view) for \(view)")
+    node.note("starts a view change from view \(self.view) to view \(view)")
     self.view = view
     heard = node.now
     waiting = [me]

@@ -26,7 +26,7 @@ import Splitbrain
 /// Viewstamped replication with a disk.
 public struct ViewstampedReplication: Strategy {
   public static let name = "viewstamped"
-  public static let summary = "one log, ordered by a primary; the next region takes over by views"
+  public static let summary = "Viewstamped Replication: a replicated log with view changes"
 
   /// When a region that hears of a later view gives up its own uncommitted entries.
   public enum Truncation: String, Sendable, CaseIterable {
@@ -42,14 +42,14 @@ public struct ViewstampedReplication: Strategy {
   public init(_ options: inout Options) {
     heartbeat = options.duration(
       "heartbeat", default: .milliseconds(200), in: .milliseconds(1)...(.seconds(60)),
-      "how often the primary says that it is there")
+      "interval between the primary's heartbeats")
     timeout = options.duration(
       "timeout", default: .seconds(1), in: .milliseconds(2)...(.seconds(600)),
-      "how long others wait for it, and half as long again at most")
+      "time without a heartbeat before a view change, plus up to 50 % of random jitter")
     truncation = options.choice(
       "truncate", default: .withNewState,
-      "when a region that hears of a later view cuts its log back; at-once loses writes")
-    flaw = options.choice("flaw", default: Flaw.none, "a bug that is planted, for searches to find")
+      "when a replica that learns of a later view truncates its log (at-once loses writes)")
+    flaw = options.choice("flaw", default: Flaw.none, "a bug to inject, for testing searches")
     if timeout <= heartbeat { options.reject("timeout", "timeout: must be longer than heartbeat") }
   }
 
@@ -65,9 +65,9 @@ public struct ViewstampedReplication: Strategy {
 
   /// What a sweep must have brought about in some run.
   enum Mark: String, CaseIterable {
-    case isOvertaken = "a view change is overtaken by the next"
-    case missesView = "a region hears of a later view than its own"
-    case replaces = "a region throws away entries that another primary replaced"
+    case isOvertaken = "a view change is superseded by the next"
+    case missesView = "a replica learns of a later view than its own"
+    case replaces = "a replica discards entries that another primary replaced"
   }
 
   public var marks: [String] { Mark.allCases.map(\.rawValue) }

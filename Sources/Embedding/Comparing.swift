@@ -1,0 +1,82 @@
+// Compares designs and decides between them from Swift, as `splitbrain compare` and `splitbrain decide` do.
+
+import Foundation
+
+extension Comparison {
+  /// Runs every design with every seed.
+  ///
+  /// - Parameters:
+  ///   - designs: Names and scenarios, in the order in which reports show them.
+  ///   - seeds: The same for every design, so that all get the same load and faults.
+  ///   - threads: The number of parallel runs. It does not affect the result.
+  /// - Throws: `ComparisonError`.
+  public init(
+    _ designs: KeyValuePairs<String, Scenario>, seeds: some Sequence<UInt64>,
+    threads: Int = ProcessInfo.processInfo.activeProcessorCount
+  ) throws {
+    try self.init(running: designs.map { Candidate($1, name: $0) }, seeds: seeds, threads: threads)
+  }
+
+  /// Runs a computed list of designs with every seed.
+  ///
+  /// For the variants of a file, pass `Scenario.load(path:).map { Candidate($0) }`.
+  public init(
+    running candidates: [Candidate], seeds: some Sequence<UInt64>,
+    threads: Int = ProcessInfo.processInfo.activeProcessorCount
+  ) throws {
+    let (seeds, names) = (Array(seeds), candidates.map(\.name))
+    guard let first = candidates.first, !seeds.isEmpty else {
+      throw ComparisonError("a comparison needs at least one design and one seed")
+    }
+    if let repeated = names.first(where: { name in names.count { $0 == name } > 1 }) {
+      throw ComparisonError("two designs are named '\(repeated)'")
+    }
+    let fresh = candidates.map { Candidate($0.scenario, name: $0.name) }
+    self.init(name: first.scenario.name, fresh, seeds: seeds)
+    var options = RunOptions()
+    options.store = .memory
+    run(options, threads: Swift.max(threads, 1))
+    guard complaints.isEmpty else { throw ComparisonError(complaints.joined(separator: "\n")) }
+  }
+
+  /// The design with a name.
+  public subscript(name: String) -> Candidate? { candidates.first { $0.name == name } }
+
+  /// Returns the same runs with other requirements, written as under `requirements:` in a scenario file.
+  ///
+  /// - Throws: The errors that the same file would have, located at the caller.
+  public func requiring(
+    _ requirements: Setting, file: String = #fileID, line: Int = #line, column: Int = #column
+  ) throws(ScenarioError) -> Comparison {
+    var changed: [Candidate] = []
+    for candidate in candidates {
+      let scenario = try candidate.scenario.setting(
+        "requirements", to: requirements, file: file, line: line, column: column)
+      changed.append(Candidate(scenario, name: candidate.name))
+      changed[changed.count - 1].samples = candidate.samples
+    }
+    return Comparison(name: name, changed, seeds: seeds)
+  }
+
+  /// The designs, ranked or ruled out by their requirements.
+  public var decision: Decision { Decision(candidates) }
+
+  /// A self-contained page: that of `decide` if there are requirements, otherwise that of `compare`.
+  public var html: String {
+    hasRequirements
+      ? report.html(command: "", about: about)
+      : ComparisonTable(self, file: "").html(command: "", about: about)
+  }
+
+  /// The same report as text.
+  public var text: String { hasRequirements ? report.text : ComparisonTable(self, file: "").text }
+
+  private var report: DecisionReport { DecisionReport(self, decision, [], file: "") }
+}
+
+/// Invalid arguments of a comparison, or bugs of a strategy or of Splitbrain that make its results unreliable.
+public struct ComparisonError: Error, CustomStringConvertible {
+  public let description: String
+
+  init(_ description: String) { self.description = description }
+}

@@ -1,0 +1,103 @@
+// Checks a history, for `splitbrain check` and for programs. Both get the same answer because they share this code.
+
+/// A check of a history. Each property is the option of `splitbrain check` with a similar name.
+///
+///     var check = HistoryCheck()
+///     check.models = ["serializable"]
+///     let report = try check.run(path: "history.edn")
+public struct HistoryCheck: Sendable {
+  /// The kind of history; inferred if nil.
+  public var workload: HistoryWorkload?
+  /// The models that must hold, or `["auto"]` for all that apply. If empty, the strongest that the history can show.
+  public var models: [String] = []
+  /// The name of a `HistoryFormat` or of a reader in the catalog; detected if nil.
+  public var format: String?
+  /// Functions whose operations are skipped while a file is read.
+  public var ignoredFunctions: Set<String> = []
+  /// The initial value of registers and counters, as the file would write it.
+  public var initial: String?
+  /// The limit of the model `bounded-staleness`, such as `5s` or `10 versions`.
+  public var maxStaleness: String?
+  /// The order in which the database ran the transactions, by operation number.
+  public var transactionOrder: [Int]?
+  /// Whether to ignore the order of versions that the history states.
+  public var isBlackBox = false
+  /// Assumptions about the system, such as a bank's total. `initial` and `maxStaleness` are set from the above.
+  public var facts = Facts()
+  /// Provides custom checkers and readers.
+  public var catalog: Catalog
+  /// Returns true when the search should stop.
+  package var deadline: (@Sendable () -> Bool)?
+
+  public init(catalog: Catalog = .standard) { self.catalog = catalog }
+
+  /// Reads and checks a history file.
+  public func run(path: String) throws -> CheckReport { try run(read(path), name: path) }
+
+  /// Checks a history.
+  ///
+  /// - Parameter name: Stands for the file in reports and errors.
+  /// - Throws: `HistoryCheckError`.
+  public func run(_ history: History, name: String = "history") throws -> CheckReport {
+    try run(prepared(history, name: name), name: name) { _ in }
+  }
+
+  /// Checks a history that `prepared` returned.
+  ///
+  /// - Parameter willSearch: Receives a function that makes the report of a search that ran out of time.
+  package func run(
+    _ history: History, name: String, willSearch: (@escaping @Sendable () -> CheckReport) -> Void
+  ) throws -> CheckReport {
+    let guess = workload == nil ? WorkloadGuess(history) : nil
+    let (kind, models) = try chosenModels(workload ?? guess?.workload ?? .register, history)
+    let facts = try completeFacts(history, models)
+    let began = Sweep.wallClock()
+    var budget = Budget(operations: history.count)
+    budget.deadline = deadline
+    // An order that the caller states is not second-guessed.
+    let noOrder = transactionOrder == nil ? ToldVersions.objection(history, facts, budget) : nil
+    @Sendable func report(_ result: HistoryVerdict) -> CheckReport {
+      CheckReport(
+        file: name, models: models, operations: history.count, result: result,
+        seconds: Sweep.wallClock() - began, isGuessed: guess != nil, leftOut: history.leftOut,
+        noOrder: noOrder)
+    }
+    willSearch { report(HistoryVerdict(tooLateFor: models, kind)) }
+    let believed = noOrder == nil ? history : history.blackBox
+    var checked = report(verdict(believed, kind, models, facts, budget, guess))
+    checked.warnings = CheckReport.blindSpots(of: checked.result, history)
+    return checked
+  }
+
+  /// An ambiguous workload gives no verdict. The default model has a weaker fallback, in case it cannot be decided.
+  private func verdict(
+    _ history: History, _ kind: HistoryWorkload, _ chosen: [String], _ facts: Facts,
+    _ budget: Budget, _ guess: WorkloadGuess?
+  ) -> HistoryVerdict {
+    let isGuessed = guess?.workload == kind
+    if isGuessed, let ambiguity = guess?.ambiguity {
+      return HistoryVerdict(unjudged: chosen, kind, because: ambiguity)
+    }
+    let weaker = models.isEmpty ? kind.weakerModel : nil
+    let result = HistoryVerdict(
+      history, kind, models: chosen + [weaker].compactMap { $0 }, facts, budget,
+      doubt: isGuessed ? guess?.doubt : nil, checkers: catalog.checkers
+    ).fallingBack(from: chosen.count)
+    return models == ["auto"] ? result.withoutIdle : result
+  }
+}
+
+/// The reason why a history could not be checked.
+public enum HistoryCheckError: Error, CustomStringConvertible {
+  /// An option is wrong, or does not fit the history.
+  case option(String)
+  /// The history is unreadable or malformed. Each line is `file:line:column: message`.
+  case input([String])
+
+  public var description: String {
+    switch self {
+    case .option(let message): message
+    case .input(let lines): lines.joined(separator: "\n")
+    }
+  }
+}
