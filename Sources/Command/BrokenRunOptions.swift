@@ -4,14 +4,14 @@ import ArgumentParser
 import Splitbrain
 
 struct BrokenRunOptions: ParsableArguments {
-  @Option(help: "The seed of the run that shows it; the scenario's own if not given.")
+  @Option(help: "The seed of the failing run. Default: the scenario's seed.")
   var seed: UInt64?
-  @Option(help: "The variant that shows it; the first in which a guarantee broke if not given.")
+  @Option(help: "The variant of the failing run. Default: the first with a violation.")
   var variant: String?
-  @Option(name: .customLong("set"), help: "Change a setting: path=value. May be repeated.")
+  @Option(name: .customLong("set"), help: "Override a scenario key: path=value. May be repeated.")
   var settings: [String] = []
   @Option(
-    help: "The check that it is about, such as linearizable; the first that broke if not given.")
+    help: "The violated check, such as linearizable. Default: the first violated check.")
   var check: String?
 
   /// What is made of the first variant in which something broke; exits with 2 if nothing did.
@@ -31,7 +31,7 @@ struct BrokenRunOptions: ParsableArguments {
     }
     // Another variant may have it.
     if unknown.count == candidates.count { throw ValidationError("--check: \(unknown[0])") }
-    let what = check.map { "\($0) did not break" } ?? "no guarantee broke"
+    let what = check.map { "\($0) was not violated" } ?? "no guarantee was violated"
     Terminal.error("\(path): \(what) with this seed")
     throw Status.unknown
   }

@@ -1,31 +1,39 @@
-// splitbrain catalogue: the known bugs, each with its safe twin, and the kill table.
+// splitbrain catalogue: runs the known bugs and their fixed configurations.
 
 import ArgumentParser
 import Splitbrain
 
 struct CatalogueCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "catalogue",
-    abstract: "Known bugs of real systems: is each found, and does its safe twin stay quiet?",
+    commandName: "catalogue", abstract: "Reproduce known bugs of real systems.",
     discussion: """
-      Runs every scenario of the catalogue and its safe twin with the same seeds, and prints the kill \
-      table. Exit status 0 if each bug was found and each twin was quiet.
+      Runs each bug and its fixed configuration (the `twin` variant) on the same seeds. Reports \
+      how often the bug was found, and whether the fixed configuration raised a false alarm.
+
+      Examples:
+        splitbrain catalogue B17 --seeds 20
+        splitbrain catalogue B01 B17 --seeds 20 --format json
+
+      Exit status: 0 if every bug was found and no fixed configuration failed.
       """)
 
-  @Argument(help: "Only bugs with these numbers, such as B17; all if none is given.")
-  var bugs: [String] = []
+  @Argument(help: "Bug IDs, such as B17. Default: all.") var bugs: [String] = []
   @OptionGroup var options: SeedOptions
-  @Option(help: "text or json.") var format = OutputFormat.text
-  @Option(help: "The folder with the catalogue's scenarios.", completion: .directory)
-  var directory = "scenarios/catalogue"
+  @Option(help: "Output format.") var format = OutputFormat.text
+  @Option(
+    help: "Folder of bug scenarios. Default: scenarios/catalogue, or else the built-in ones.",
+    completion: .directory)
+  var directory: String?
 
   func run() throws {
-    try FolderSweep(
-      bugs, of: try FolderSweep.entries(in: directory), in: directory, kind: "bug of the catalogue",
-      options
-    ) { $0.bug?.id }
-    .run(into: KillTable()) {
-      if format == .json { Terminal.out($0.json.text + "\n") } else { Terminal.tell($0.text) }
+    let folder = directory ?? "scenarios/catalogue"
+    var entries = try FolderSweep.entries(in: folder)
+    if directory == nil, entries.isEmpty {
+      entries = try FolderSweep.entries(of: ShippedScenario.all.filter { $0.group == "catalogue" })
     }
+    try FolderSweep(bugs, of: entries, in: folder, kind: "known bug", options) { $0.bug?.id }
+      .run(into: KillTable()) {
+        if format == .json { Terminal.out($0.json.text + "\n") } else { Terminal.tell($0.text) }
+      }
   }
 }

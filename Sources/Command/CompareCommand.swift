@@ -6,19 +6,19 @@ import Splitbrain
 /// What compare and decide have in common: which candidates, how many seeds.
 struct CandidateOptions: ParsableArguments {
   @Argument(
-    help: "The scenario file; its variants are the candidates.",
+    help: "The scenario file. Its variants are the designs.",
     completion: .file(extensions: ["yaml", "yml"]))
   var scenario: String
   @Option(
-    help: "Instead of variants: these kinds of strategy, with their defaults, such as raft,quorum.")
+    help: "Use these strategies with their defaults as the designs, such as raft,quorum.")
   var strategies: String?
   @Option(
-    help: "How many seeds for each, from the scenario's own on; 6 are the fewest for intervals.")
+    help: "Number of seeds for each design. Confidence intervals need at least 6.")
   var seeds = 10
   @OptionGroup var cores: CoreOptions
-  @Option(name: .customLong("set"), help: "Change a setting: path=value. May be repeated.")
+  @Option(name: .customLong("set"), help: "Override a setting: path=value. Repeatable.")
   var settings: [String] = []
-  @Option(help: "text or json.") var format = OutputFormat.text
+  @Option(help: "Output format.") var format = OutputFormat.text
 
   func validate() throws {
     try SeedOptions.validate(seeds)
@@ -27,7 +27,9 @@ struct CandidateOptions: ParsableArguments {
   /// The comparison, still without runs.
   func comparison() throws -> Comparison {
     let kinds = strategies.map { $0.split(separator: ",").map { String($0) } } ?? []
-    if strategies != nil, kinds.isEmpty { throw ValidationError("--strategies names none") }
+    if strategies != nil, kinds.isEmpty {
+      throw ValidationError("--strategies needs at least one strategy")
+    }
     let known = ScenarioInput.catalog.strategies.map { $0.name }
     for (place, kind) in kinds.enumerated() {
       if !known.contains(kind) {
@@ -35,7 +37,7 @@ struct CandidateOptions: ParsableArguments {
         throw Status.badInput
       }
       if kinds[..<place].contains(kind) {
-        throw ValidationError("--strategies names \(kind) twice")
+        throw ValidationError("--strategies lists \(kind) twice")
       }
     }
     return Comparison(
@@ -50,7 +52,8 @@ struct CandidateOptions: ParsableArguments {
     _ comparison: inout Comparison, _ run: RunOptions = RunOptions(), isTable: Bool = true
   ) throws {
     guard comparison.planned <= 1_000_000 else {
-      throw ValidationError("these are \(comparison.planned) runs; at most 1000000 at a time")
+      throw ValidationError(
+        "this needs \(comparison.planned) runs, and the limit is 1000000. Use fewer seeds")
     }
     var progress = Progress(total: comparison.planned)
     comparison.run(
@@ -90,22 +93,24 @@ struct CandidateOptions: ParsableArguments {
 struct CompareCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "compare",
-    abstract: "Candidate designs on equal seeds, in one table: what each keeps, and what it costs.",
+    abstract: "Compare designs side by side on the same seeds.",
     discussion: """
-      splitbrain compare scenarios/guides/ack-modes.yaml
-      splitbrain compare my.yaml --strategies async-primary,raft,crdt --seeds 20
+      splitbrain compare scenarios/guides/ack-modes.yaml --seeds 3
+      splitbrain compare scenarios/quickstart.yaml --seeds 6 --html compare.html
 
-      The candidates are the file's variants. Each seed gives all of them the same clients and the same \
-      faults. The table says in how many runs each guarantee held and how each figure spreads over the \
-      seeds, with 95 % intervals (shares: Wilson; medians: order statistics), and which seed shows what \
-      each candidate breaks. With cost: in the scenario also dollars a month, item by item in the JSON.
+      The designs are the scenario's variants. Each seed gives all designs the same clients and \
+      faults, starting with the scenario's own seed. The report says which design is best at what, \
+      or recommends one if the scenario has requirements. It lists each metric's median with its \
+      95 % confidence interval, each guarantee, and a seed to replay for each violation. If the \
+      scenario has a cost section, it includes the monthly cost.
 
-      Exit status as of run: 1 if a promise or an expectation of the file was broken.
+      Exit status: 0 if all promises and expectations hold, 1 if one fails, 2 if a run is inconclusive.
       """)
 
   @OptionGroup var options: CandidateOptions
   @Option(
-    help: "Write the table to this file, as one page.", completion: .file(extensions: ["html"]))
+    help: "Write a self-contained HTML report with charts to this file.",
+    completion: .file(extensions: ["html"]))
   var html: String?
 
   func run() throws {

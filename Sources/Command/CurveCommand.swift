@@ -6,41 +6,44 @@ import Splitbrain
 struct CurveCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "curve",
-    abstract: "Figures over any setting: where latency bends, what distance or lag costs.",
+    abstract: "Plot metrics against a setting, such as load or latency.",
     discussion: """
-      splitbrain curve scenarios/quickstart.yaml --vary workload.rate=100/s..3000/s
-      splitbrain curve my.yaml --vary network.scale=0.5..4 --vary strategy.r=1,2 --html curve.html
+      splitbrain curve scenarios/quickstart.yaml --vary network.scale=1,2 --seeds 2
+      splitbrain curve scenarios/bank.yaml --vary network.scale=1,4 --html curve.html
 
-      The designs are the file's variants. The first --vary is the way along; each further one makes a line \
-      of each of its values. What the file expects does not count, since it was written for the file as it \
-      is; what designs promise does, and so do requirements:, if there are any: the report says up to which \
-      value each design meets them, and what breaks first.
+      The designs are the scenario's variants. The first --vary is the x axis. Each further --vary \
+      adds a line for each of its values. The report says up to which value each design meets the \
+      requirements and its strategy's guarantees, and what fails first. The scenario's expect \
+      section is ignored, because it describes the unchanged scenario.
 
-      Simulated servers take simulated time (machine:), so curves do not depend on this one's speed.
+      Servers take simulated time (see the machine section), so the results do not depend on the \
+      speed of your computer.
 
-      Exit status: 0 if all runs were made, whatever designs break on the way; 65 if a value does not fit.
+      Exit status: 0 if all runs finished, even if designs fail. 65 if a value is invalid.
       """)
 
   @OptionGroup var options: CandidateOptions
-  @Option(help: "PATH=FROM..TO, or PATH=VALUE,VALUE,... as --set has them. May be repeated.")
+  @Option(help: "The setting to vary: PATH=FROM..TO or PATH=VALUE,VALUE,... Repeatable.")
   var vary: [String] = []
-  @Option(help: "How many values a range has, its ends included.") var points = 8
+  @Option(help: "Number of points in a range, including both ends.") var points = 8
   @Flag(
-    help: "Values of a range as far apart everywhere; otherwise each is so many times the last.")
+    help: "Space points linearly (default: geometrically).")
   var linear = false
-  @Option(help: "Figures to show, such as p99,throughput; otherwise the usual ones that change.")
+  @Option(help: "Metrics to show, such as p99,throughput (default: the main ones that change).")
   var figures: String?
-  @Option(help: "Write charts to this file, as one page.", completion: .file(extensions: ["html"]))
+  @Option(
+    help: "Write a self-contained HTML page with charts to this file.",
+    completion: .file(extensions: ["html"]))
   var html: String?
   @Option(
-    help: "Write all figures to this file, as a table.", completion: .file(extensions: ["csv"]))
+    help: "Write all metrics to this CSV file.", completion: .file(extensions: ["csv"]))
   var csv: String?
 
   func validate() throws {
     if vary.isEmpty {
-      throw ValidationError("--vary is missing, such as workload.rate=100/s..3000/s")
+      throw ValidationError("--vary is required, such as --vary workload.rate=100/s..3000/s")
     }
-    if points < 2 || points > 1_000 { throw ValidationError("--points must be 2 to 1000") }
+    if points < 2 || points > 1_000 { throw ValidationError("--points must be between 2 and 1000") }
     _ = try measures()
     _ = try axes()
   }
@@ -49,7 +52,7 @@ struct CurveCommand: ParsableCommand {
     try (figures ?? "").split(separator: ",").map { name in
       guard let measure = ScenarioInput.catalog.figure(named: String(name)) else {
         let names = ScenarioInput.catalog.figures.map(\.name)
-        throw ValidationError("--figures: " + unknownName(String(name), "figure", among: names))
+        throw ValidationError("--figures: " + unknownName(String(name), "metric", among: names))
       }
       return measure
     }
@@ -64,10 +67,10 @@ struct CurveCommand: ParsableCommand {
     }
     for (place, axis) in axes.enumerated()
     where axes[..<place].contains(where: { $0.path == axis.path }) {
-      throw ValidationError("--vary names \(axis.path) twice; give its values in one")
+      throw ValidationError("--vary lists \(axis.path) twice. Put all its values in one --vary")
     }
     if axes.contains(where: { $0.path == "seed" }) {
-      throw ValidationError("--vary seed: every point has the same seeds; see --seeds")
+      throw ValidationError("--vary cannot vary the seed. Use --seeds")
     }
     return axes
   }

@@ -7,26 +7,43 @@ import Splitbrain
 struct DecideCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "decide",
-    abstract: "Which design meets the scenario's requirements, and where that answer flips.",
+    abstract: "Recommend the design that best meets the requirements.",
     discussion: """
-      splitbrain decide scenarios/guides/active-passive-vs-active-active.yaml
+      splitbrain decide scenarios/architectures/aws.yaml --seeds 2 --flip-seeds 0
+      splitbrain decide scenarios/bank.yaml --set requirements.p99=1s --html d.html
 
-      Reads requirements: from the scenario: {rto: 5m, rpo: 10s, consistency: [no-lost-writes], p99: 300ms, \
-      write-p99: 1s, availability: 99%, cost: 2000, survive: region}. A candidate passes if it kept each \
-      with every seed; what was not measured is unknown, never a pass. Those that pass are ranked: the \
-      cheapest first, then by p99, then by p99 of writes. For each that does not, the requirement and the \
-      seed that show it. Then turns one thing at a time (latency between regions x0.5, x2, x4; a quarter \
-      and a sixteenth of the keys; twice and four times the rate; the time to live) and names the first \
-      value at which another candidate wins.
+      The designs are the scenario's variants. The scenario states the requirements:
 
-      Exit status: 0 if a candidate passes; 1 if none does; 2 if none does, but of some it cannot be said.
+        requirements:
+          rto: 5m
+          rpo: 10s
+          p99: 300ms
+          availability: 99%
+          cost: 2000
+          consistency: [no-lost-writes]
+          survive: region
+
+      A design passes if it meets every requirement on every seed. An unmeasured requirement is \
+      unknown, not a pass. Passing designs are ranked by monthly cost, then by p99 latency and \
+      write p99 before the first fault. Each failure comes with a seed to replay.
+
+      A sensitivity search then changes one setting at a time, and reports the nearest value at \
+      which the recommendation changes:
+
+        inter-region latency   0.5, 2 and 4 times
+        number of keys         1/4 and 1/16
+        request rate           2 and 4 times
+        DNS TTL                0.25, 4 and 16 times
+
+      Exit status: 0 if a design passes, 1 if all fail, 2 if none passes and some are inconclusive.
       """)
 
   @OptionGroup var options: CandidateOptions
-  @Option(help: "How many seeds for each value that is turned; 0 to leave that out.")
+  @Option(help: "Number of seeds for each value in the sensitivity search. 0 skips the search.")
   var flipSeeds = 3
   @Option(
-    help: "Write the decision to this file, as one page.", completion: .file(extensions: ["html"]))
+    help: "Write a self-contained HTML report with charts to this file.",
+    completion: .file(extensions: ["html"]))
   var html: String?
 
   func validate() throws {
@@ -39,8 +56,8 @@ struct DecideCommand: ParsableCommand {
     var comparison = try options.comparison()
     guard comparison.hasRequirements else {
       Terminal.error(
-        "\(options.scenario):1:1: there are no requirements: to decide by, such as "
-          + "requirements: {rto: 5m, consistency: [no-lost-writes]}")
+        "\(options.scenario):1:1: the scenario has no requirements. Use compare, or add a line "
+          + "such as:\n  requirements: {rto: 5m, consistency: [no-lost-writes]}")
       throw Status.badInput
     }
     for candidate in comparison.candidates {
@@ -63,7 +80,7 @@ struct DecideCommand: ParsableCommand {
   private func turn(_ comparison: Comparison) throws -> [Flip] {
     guard flipSeeds > 0 else { return [] }
     var search = FlipSearch(comparison, seeds: flipSeeds)
-    var progress = Progress(total: comparison.planned, "where the answer flips: ")
+    var progress = Progress(total: comparison.planned, "sensitivity search: ")
     try search.run(threads: options.cores.threads, isInterrupted: { Terminal.isInterrupted }) {
       progress.total = $0.planned
       progress.advance(isFailure: false)

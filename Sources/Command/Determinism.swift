@@ -54,7 +54,8 @@ enum Determinism {
       }
       if complaint != nil { throw Status.ourBug }
       guard output.contains("\"digest\":\"\(here.run.digest)\"") else {
-        Terminal.out("\(name): NOT deterministic: the events agree, history or databases do not\n")
+        Terminal.out(
+          "\(name): NOT deterministic: the events match, but the history or databases differ\n")
         throw Status.ourBug
       }
       let contents =
@@ -79,9 +80,9 @@ enum Determinism {
       let output = try child(arguments + ["--describe-event", "\(event)"])
       let there = output.split(separator: "\n").filter { !$0.hasPrefix("{") }.map(String.init)
       if there == here { continue }
-      return Terminal.out("  in another:\n" + there.map { "    \($0)\n" }.joined())
+      return Terminal.out("  in another process:\n" + there.map { "    \($0)\n" }.joined())
     }
-    Terminal.out("  five more processes told the same of these events\n")
+    Terminal.out("  five more processes produced the same events as this one\n")
   }
 
   /// The events that are told of one that differs.

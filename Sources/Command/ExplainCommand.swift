@@ -1,24 +1,37 @@
-// splitbrain explain: what a word of a report or a scenario means.
+// splitbrain explain: the meaning of a name in a report or a scenario.
 
 import ArgumentParser
 import Splitbrain
 
 struct ExplainCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "explain",
-    abstract: "Explain a figure, a consistency model, a strategy, a workload or a fault.")
+    commandName: "explain", abstract: "Explain a name from a report or a scenario file.",
+    discussion: """
+      Knows scenario sections and keys, strategies, workloads, faults, metrics, consistency \
+      models, anomalies, presets and traffic providers.
+
+      Examples:
+        splitbrain explain rto
+        splitbrain explain traffic
+        splitbrain explain traffic.ttl
+        splitbrain explain G2-item
+        splitbrain explain postgres-pgactive
+      """)
 
   @Argument(
-    help: "A name as reports and scenarios have it, such as rto or linearizable.",
-    completion: .list(Listing(ScenarioInput.catalog).names))
+    help: "The name to explain.", completion: .list(Listing(ScenarioInput.catalog).names))
   var name: String
 
   func run() throws {
-    let listing = Listing(ScenarioInput.catalog)
-    guard let text = listing.explanation(of: name) else {
-      throw ValidationError(
-        unknownName(name, "name that reports or scenarios use", among: listing.names))
+    let listing = Listing.forTerminal
+    let respelled = { listing.names.first { $0.lowercased() == name.lowercased() } }
+    guard let text = listing.explanation(of: name) ?? respelled().flatMap(listing.explanation)
+    else {
+      let hint =
+        nearest(name, among: listing.names).map { "did you mean '\($0)'?" }
+        ?? "see `splitbrain help list` for the lists of names"
+      throw ValidationError("'\(name)' is not a known name; \(hint)")
     }
-    Terminal.tell(text)
+    Terminal.out(text)
   }
 }

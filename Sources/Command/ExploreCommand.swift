@@ -7,55 +7,61 @@ import Splitbrain
 struct ExploreCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "explore",
-    abstract:
-      "Try every order of messages for a few operations, and show the shortest that breaks something.",
+    abstract: "Model-check a strategy: try every message order for a few operations.",
     discussion: """
-      splitbrain explore scenarios/catalogue/b28-reads-do-not-write-back.yaml
-      splitbrain explore my.yaml --operations 2 --timeouts 1 --crashes 1
+      Uses the scenario's regions, strategy and workload. Its faults, latencies and duration are \
+      ignored, because any message may be delayed or lost. The workload generates short client \
+      programs, and a breadth-first search visits every reachable state of each. The report shows \
+      the shortest schedule that violates a guarantee.
 
-      Takes regions, strategy and workload from the scenario; its faults, distances and duration do not matter, since messages \
-      may take any time or never arrive. The clients' operations are drawn by the workload, few first; for each such \
-      program all states that can be reached are looked at, the nearest first. Where there are too many, --walks follows random \
-      schedules, which go on from where none was yet, and reads every region at the end.
+      If there are too many states, --walks follows random schedules instead. They favor \
+      unvisited states, and end with a read in every region.
 
-      Exit status: 0 if all is as promised, or as the scenario expects; 1 if not; 2 if there were too many states, or \
-      if what the scenario expects to break did not.
+      Examples:
+        splitbrain explore b28-reads-do-not-write-back --variant unsafe
+        splitbrain explore scenario.yaml --set strategy.linearizable=true --walks 50
+
+      Exit status: 0 if all guarantees and expectations hold; 1 if one is violated; 2 if the \
+      state limit was reached, or an expected violation was not found.
       """)
 
-  @Argument(help: "The scenario file.", completion: .file(extensions: ["yaml", "yml"]))
+  @Argument(
+    help: "A scenario file, or the name of a built-in scenario.",
+    completion: .file(extensions: ["yaml", "yml"]))
   var scenario: String
-  @Option(help: "Only this variant.") var variant: String?
-  @Option(name: .customLong("set"), help: "Change a setting: path=value. May be repeated.")
+  @Option(help: "Run only this variant.") var variant: String?
+  @Option(name: .customLong("set"), help: "Override a scenario key: path=value. May be repeated.")
   var settings: [String] = []
   @Option(
-    help: "The guarantee to judge, such as linearizable; what is expected or promised if not given."
+    help: "The guarantee to check. Default: those that are expected or promised."
   )
   var check: String?
-  @Option(help: "How many clients, each in another region.") var clients = 2
-  @Option(help: "How many operations all clients have together.") var operations = 3
-  @Option(help: "Try so many different programs of each length.") var programs = 20
+  @Option(help: "Number of clients, each in a different region.") var clients = 2
+  @Option(help: "Total number of operations over all clients.") var operations = 3
+  @Option(help: "Number of client programs to try for each length.") var programs = 20
   @Option(
-    help: "How often regions' timers may go off in one schedule; 0 if not given, with --walks 40.")
+    help: "Maximum timer expiries in one schedule. Default: 0, or 40 with --walks.")
   var timeouts: Int?
-  @Option(help: "How often a region may crash and start again in one schedule.") var crashes = 0
-  @Option(help: "How many messages may come twice in one schedule.") var copies = 0
+  @Option(help: "Maximum crashes and restarts in one schedule.") var crashes = 0
+  @Option(help: "Maximum duplicated messages in one schedule.") var copies = 0
   @Flag(
     help: """
-      Let each region's clock go on for its own timers alone: far fewer states, and nothing that rests on leases holds.
+      Advance each region's clock only for its own timers. This leaves far fewer states, but \
+      guarantees that rely on leases no longer hold.
       """)
   var clocksDiffer = false
   @Option(
-    help: "Look at no more states than this, for each program; a million take up to a gigabyte.")
+    help: "Maximum states for each program. A million states need up to 1 GB of memory.")
   var states = 2_000_000
   @Option(
     help: """
-      Where there are too many states: follow so many random schedules with each program, going on from where nobody was yet.
+      Follow this many random schedules for each program instead of visiting every state.
       """)
   var walks: Int?
-  @Option(help: "Follow one schedule again, as the report of another time ends with it.")
+  @Option(help: "Replay the schedule that an earlier report printed.")
   var schedule: String?
   @Option(
-    help: "Draw the schedule that breaks something: clients, regions and messages, step by step.",
+    help: "Write a sequence diagram of the failing schedule to this SVG file.",
     completion: .file(extensions: ["svg"]))
   var svg: String?
   @OptionGroup var cores: CoreOptions
@@ -72,7 +78,7 @@ struct ExploreCommand: ParsableCommand {
     }
     if let schedule, ScheduleName(schedule) == nil || walks != nil {
       throw ValidationError(
-        "--schedule takes what explore has printed, such as 2.0.q0m1, and no --walks")
+        "--schedule needs a printed schedule, such as 2.0.q0m1, and cannot be used with --walks")
     }
     if !(1...10_000).contains(programs) || states < 1
       || !(1...1_000_000_000).contains(walks ?? 1)

@@ -7,14 +7,14 @@ import Splitbrain
 /// Which seeds, and how their worlds run.
 struct SeedOptions: ParsableArguments {
   @Option(help: "The first seed.") var seed: UInt64 = 1
-  @Option(help: "How many seeds for each, from the first on.") var seeds = 200
+  @Option(help: "Number of seeds for each scenario.") var seeds = 200
   @OptionGroup var worlds: WorldOptions
 
   func validate() throws { try Self.validate(seeds) }
 
   /// As many as can wait in memory.
   static func validate(_ seeds: Int) throws {
-    if seeds < 1 || seeds > 1_000_000 { throw ValidationError("--seeds must be 1 to 1000000") }
+    if seeds < 1 || seeds > 1_000_000 { throw ValidationError("--seeds must be from 1 to 1000000") }
   }
 }
 
@@ -30,8 +30,15 @@ struct FolderSweep {
   /// Every preset that the tool has, by name; of a folder, if there is one.
   static func presets(in folder: String?) throws -> [Entry] {
     if let folder { return try entries(in: folder) }
-    return try EmbeddedPreset.all.map {
-      Entry(path: $0.name, scenarios: try ScenarioInput.load($0.name, []))
+    return try entries(of: ShippedScenario.all.filter { $0.group == "presets" })
+  }
+
+  /// Loads built-in scenarios under the names that commands accept for them.
+  static func entries(of shipped: [ShippedScenario]) throws -> [Entry] {
+    try shipped.map {
+      // A file with the short name takes precedence over the built-in scenario.
+      let name = ScenarioInput.isFile($0.name) ? $0.path : $0.name
+      return Entry(path: name, scenarios: try ScenarioInput.load(name, []))
     }
   }
 
@@ -63,7 +70,7 @@ struct FolderSweep {
       name(entry.scenarios[0]).map { (name: $0, entry: entry) }
     }
     if all.isEmpty {
-      throw ValidationError("no \(kind) in \(folder): name the folder that has them by --directory")
+      throw ValidationError("found no \(kind) in \(folder). Pass the right folder with --directory")
     }
     for word in wanted where !all.contains(where: { $0.name == word }) {
       throw ValidationError(unknownName(word, kind, among: all.map(\.name)))

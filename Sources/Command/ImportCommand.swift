@@ -7,43 +7,47 @@ import Splitbrain
 struct ImportCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "import",
-    abstract: "Make a scenario of an architecture that is described elsewhere.",
+    abstract: "Generate a scenario from infrastructure code.",
     subcommands: [TerraformCommand.self])
 }
 
 struct TerraformCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "terraform", abstract: "Make a scenario of a Terraform plan or state.",
+    commandName: "terraform",
+    abstract: "Generate a scenario from a Terraform plan or state.",
     discussion: """
-      Reads what terraform show -json writes (format versions 0.x and 1.x): regions, a database and \
-      how it replicates, records, accelerators and load balancers with their policy, TTL and health \
-      checks. Resources of modules, count and for_each are read; a provider's region is found through \
-      aliases, modules and variables.
+      Reads the output of `terraform show -json` (format versions 0.x and 1.x). It imports the \
+      regions, one database with its replication, and one traffic router with its policy, TTL and \
+      health checks. Modules, count and for_each are supported. Provider regions are resolved \
+      through aliases, modules and variables.
 
-      Databases: DynamoDB global tables, Aurora, DocumentDB, Neptune and ElastiCache global clusters, \
-      read replicas of RDS, Cloud SQL and Azure, Cosmos DB, Azure SQL failover groups, Spanner, \
-      Bigtable, Firestore, Azure Redis, MongoDB Atlas, CockroachDB, S3 replication. Traffic: Route 53, \
-      Global Accelerator, Traffic Manager, Front Door, Cloud DNS, global load balancers. --list-types \
-      has them all.
+      Databases: DynamoDB global tables; Aurora, DocumentDB, Neptune and ElastiCache global \
+      clusters; read replicas of RDS, Cloud SQL and Azure; Cosmos DB, Azure SQL failover groups, \
+      Spanner, Bigtable, Firestore, Azure Redis, MongoDB Atlas, CockroachDB and S3 replication.
 
-      What was assumed and what is not mapped stands at the head of the scenario and on stderr. One \
-      database and one decision about traffic are taken: the first that spans regions, or the one \
-      that is asked for.
+      Traffic: Route 53, Global Accelerator, Traffic Manager, Front Door, Cloud DNS and global \
+      load balancers.
 
-      Try:  terraform plan -out=plan && terraform show -json plan > plan.json
-            splitbrain import terraform plan.json --out imported.yaml && splitbrain run imported.yaml
-            terraform show -json plan | splitbrain import terraform - > imported.yaml
+      The first database and router that span regions are used, unless you pass --database or \
+      --traffic. Assumptions and unsupported resources are listed at the top of the scenario and \
+      on stderr.
+
+      Examples, after `terraform show -json > plan.json`:
+        splitbrain import terraform plan.json --out imported.yaml
+        splitbrain run imported.yaml
+        splitbrain import terraform --list-types
       """)
 
-  @Argument(help: "The JSON file; - is stdin.", completion: .file(extensions: ["json"])) var plan:
-    String?
+  @Argument(
+    help: "The JSON file, or - for standard input.", completion: .file(extensions: ["json"]))
+  var plan: String?
   @Option(help: "Write the scenario to this file instead of stdout.") var out: String?
-  @Option(help: "The address of the database to take: aws_dynamodb_table.orders.")
+  @Option(help: "Address of the database to import, such as aws_dynamodb_table.orders.")
   var database: String?
-  @Option(help: "The address of the record, accelerator or profile to take.") var traffic: String?
-  @Option(help: "The region of providers that have theirs from the environment: us-east-1.")
+  @Option(help: "Address of the DNS record, accelerator or profile to import.") var traffic: String?
+  @Option(help: "Region for providers that take it from the environment, such as us-east-1.")
   var region: String?
-  @Flag(help: "List the types of resources that are read, and what becomes of them.")
+  @Flag(help: "List the supported resource types and how each is modeled.")
   var listTypes = false
 
   func validate() throws {
@@ -71,7 +75,7 @@ struct TerraformCommand: ParsableCommand {
     for remark in made.remarks { Terminal.error(remark) }
     guard let out else { return Terminal.out(made.scenario) }
     try WholeFile.write(made.scenario, to: out)
-    Terminal.out("wrote \(out); run it with: \(ReplayLine.text(out, []))\n")
+    Terminal.out("Wrote \(out). Next:\n  \(ReplayLine.text(out, []))\n")
   }
 }
 

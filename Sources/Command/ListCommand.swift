@@ -1,4 +1,4 @@
-// splitbrain list: what can be plugged into a scenario.
+// splitbrain list: the parts that a scenario can use, and the scenarios that can be run.
 
 import ArgumentParser
 import Foundation
@@ -6,19 +6,29 @@ import Splitbrain
 
 struct ListCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "list", abstract: "List what scenarios can be made of.")
+    commandName: "list", abstract: "List strategies, workloads, faults, scenarios and more.",
+    discussion: """
+      `scenarios` lists the files in ./scenarios, then the built-in scenarios. Every command that \
+      takes a scenario file also accepts the name of a built-in scenario. `models` are consistency \
+      models, and `providers` are DNS and anycast services. `figures` is the same as `metrics`.
+
+      Examples:
+        splitbrain list scenarios
+        splitbrain list strategies
+        splitbrain list metrics
+      """)
 
   enum Kind: String, CaseIterable {
-    case strategies, workloads, faults, models, figures, presets, providers, scenarios
+    case scenarios, strategies, workloads, faults, metrics, models, anomalies, presets, providers
+    case figures
   }
 
   @Argument(
-    help: "strategies, workloads, faults, models, figures, presets, providers or scenarios.",
+    help: "One of \(Kind.allCases.map(\.rawValue).joined(separator: ", ")).",
     completion: .list(Kind.allCases.map(\.rawValue)))
   var kind: String
   @Option(
-    help:
-      "With scenarios and presets: the folder to look in; otherwise scenarios, and the tool's own presets.",
+    help: "List only the scenarios in this folder, or the presets in its presets subfolder.",
     completion: .directory)
   var directory: String?
 
@@ -28,37 +38,49 @@ struct ListCommand: ParsableCommand {
   }
 
   func run() throws {
-    let listing = Listing(ScenarioInput.catalog)
+    let listing = Listing.forTerminal
     switch Kind(rawValue: kind) {
     case nil: break
-    case .strategies: Terminal.tell(listing.strategies)
-    case .workloads: Terminal.tell(listing.workloads)
-    case .faults: Terminal.tell(listing.faults)
-    case .models: Terminal.tell(listing.models)
-    case .figures: Terminal.tell(listing.figures)
-    case .providers: Terminal.tell(listing.providers)
+    case .strategies: Terminal.out(listing.strategies)
+    case .workloads: Terminal.out(listing.workloads)
+    case .faults: Terminal.out(listing.faults)
+    case .models: Terminal.out(listing.models)
+    case .anomalies: Terminal.out(listing.anomalies)
+    case .metrics, .figures: Terminal.out(listing.figures)
+    case .providers: Terminal.out(listing.providers)
     case .presets:
-      Terminal.tell(listing.networks)
-      for entry in try FolderSweep.presets(in: directory.map { "\($0)/presets" }) {
-        guard let preset = entry.scenarios[0].preset else { continue }
-        Terminal.tell(listing.entry(preset, path: entry.path))
+      let entries = try FolderSweep.presets(in: directory.map { "\($0)/presets" })
+      let databases = entries.compactMap { entry in
+        entry.scenarios[0].preset.map { listing.entry($0, path: entry.path) }
       }
-    case .scenarios: try scenarios()
+      let parts =
+        ["Managed databases, for `splitbrain run NAME` or strategy: {preset: NAME}\n"] + databases
+        + ["Networks, for network: {preset: NAME}\n", listing.networks]
+      Terminal.out(parts.joined(separator: "\n"))
+    case .scenarios:
+      let entries = try scenarios().map { listing.entry($0.scenarios[0], name: $0.path) }
+      Terminal.out(entries.joined(separator: "\n"))
     }
   }
 
-  private func scenarios() throws {
-    let directory = directory ?? "scenarios"
-    let all = try files(in: directory)
-    if all.isEmpty {
-      throw ValidationError(
-        "no scenarios in the folder \(directory); `splitbrain init` writes one")
+  private func scenarios() throws -> [FolderSweep.Entry] {
+    let files = try FolderSweep.entries(in: directory ?? "scenarios")
+    guard let directory else {
+      // In a checkout, the files are the built-in scenarios. They are listed once.
+      let paths = Set(files.map(\.path))
+      let others = ShippedScenario.all.filter { !paths.contains($0.path) }
+      return files + (try FolderSweep.entries(of: others.sorted { $0.group < $1.group }))
     }
-    for (path, scenario) in all { Terminal.tell("\(path)\n    \(scenario.about)\n") }
+    if files.isEmpty {
+      throw ValidationError("found no scenarios in \(directory). `splitbrain init` writes one")
+    }
+    return files
   }
+}
 
-  /// Every scenario file below a folder, and the first scenario in it.
-  private func files(in folder: String) throws -> [(String, Scenario)] {
-    try FolderSweep.entries(in: folder).map { ($0.path, $0.scenarios[0]) }
+extension Listing {
+  /// The current catalog's listing, wrapped at 80 columns or at a narrower terminal's width.
+  static var forTerminal: Listing {
+    Listing(ScenarioInput.catalog, width: min(Terminal.width ?? 80, 80))
   }
 }

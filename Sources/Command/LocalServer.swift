@@ -41,7 +41,7 @@ final class LocalServer: Sendable {
     guard isBound else {
       let reason = String(cString: strerror(errno))
       close(listener)
-      throw LocalServerError(text: "port \(port) cannot be had: \(reason)")
+      throw LocalServerError(text: "cannot listen on port \(port): \(reason)")
     }
     (self.listener, self.answer) = (listener, answer)
     self.port = UInt16(bigEndian: address.sin_port)

@@ -6,20 +6,26 @@ import Splitbrain
 
 struct MergeCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "merge", abstract: "Join the results of sweeps into one file.",
+    commandName: "merge",
+    abstract: "Merge the results files of a sharded sweep.",
     discussion: """
-      splitbrain merge part*.db --out all.db
+      The files may overlap, and a merged file can be merged again. All files must come from the \
+      same scenario, settings and build of the tool. Missing runs are reported, and \
+      `sweep --resume` completes them.
 
-      Parts may overlap, and may be merged again. They must be of the same scenario file and settings, and of the same build of \
-      the tool. Runs that are missing then are told: splitbrain sweep --resume does them.
+      Examples:
+        splitbrain sweep quickstart --seeds 100 --shard 1/2 --out part1.db
+        splitbrain sweep quickstart --seeds 100 --shard 2/2 --out part2.db
+        splitbrain merge part*.db --out all.db
 
-      Exit status: that of all runs, as splitbrain run has it, 2 while some are missing; 70 if a run came out in two ways.
+      Exit status: as for `run`, over all runs; 2 if runs are missing; 70 if two files disagree \
+      about the same run.
       """)
 
   @Argument(
-    help: "Files that splitbrain sweep has written.", completion: .file(extensions: ["db"]))
+    help: "Results files written by `sweep`.", completion: .file(extensions: ["db"]))
   var parts: [String]
-  @Option(name: .shortAndLong, help: "The file for all of them; what it has already stays.")
+  @Option(name: .shortAndLong, help: "The merged file. Runs that it already has are retained.")
   var out: String
 
   func run() throws {

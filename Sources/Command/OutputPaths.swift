@@ -10,7 +10,7 @@ struct OutputPaths {
 
   /// - Parameter inputs: Files that the command reads: they are not written over.
   init(reading inputs: [String]) {
-    taken = Dictionary(inputs.map { (Self.place($0), "which is read") }) { first, _ in first }
+    taken = Dictionary(inputs.map { (Self.place($0), "which is an input") }) { first, _ in first }
   }
 
   /// Finds out whether files can be written, and leaves what is there alone.
@@ -23,8 +23,8 @@ struct OutputPaths {
       let isDevice =
         WholeFile.stream(named: path) != nil
         || stat(place, &status) == 0 && status.st_mode & S_IFMT != S_IFREG
-      if !isDevice, let other = taken.updateValue("which \(option) writes, too", forKey: place) {
-        throw ValidationError("\(option) would write over \(path), \(other)")
+      if !isDevice, let other = taken.updateValue("which \(option) also writes", forKey: place) {
+        throw ValidationError("\(option) would overwrite \(path), \(other)")
       }
       try WholeFile.tryFile(path)
     }
@@ -38,9 +38,9 @@ struct OutputPaths {
   }
 
   private func named(_ option: String, _ path: String?) throws -> String? {
-    if path == "" { throw ValidationError("\(option) names nothing") }
+    if path == "" { throw ValidationError("\(option) needs a path") }
     if path == "-" {
-      throw ValidationError("\(option) takes a file; standard output is /dev/stdout")
+      throw ValidationError("\(option) needs a file. For standard output, pass /dev/stdout")
     }
     return path
   }

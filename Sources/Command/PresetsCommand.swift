@@ -6,21 +6,26 @@ import Splitbrain
 struct PresetsCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "presets",
-    abstract:
-      "Managed databases: what held within the vendor's fault model, what broke outside it.",
+    abstract: "Test models of managed databases against their vendors' claims.",
     discussion: """
-      Runs every preset with the same seeds, once with faults that the vendor says it survives and once \
-      with others. A preset is a model of the documented design, not the vendor's code. Exit status 0 if \
-      all came out as each preset says.
+      Runs each preset twice on the same seeds: with faults that the vendor says it tolerates \
+      (`within`), and with faults outside that fault model (`beyond`). A preset models the \
+      documented design. It does not run the vendor's code.
+
+      Examples:
+        splitbrain presets mongodb-w1 --seeds 10
+        splitbrain presets mongodb-w1 mongodb-majority --seeds 10 --format markdown
+
+      Exit status: 0 if every preset behaved as its file expects.
       """)
 
   enum Format: String, ExpressibleByArgument, CaseIterable { case text, markdown, json }
 
-  @Argument(help: "Only these presets, such as mongodb-w1; all if none is given.")
+  @Argument(help: "Preset names, such as mongodb-w1. Default: all.")
   var presets: [String] = []
   @OptionGroup var options: SeedOptions
-  @Option(help: "text, markdown or json.") var format = Format.text
-  @Option(help: "A folder with presets; otherwise those of the tool.", completion: .directory)
+  @Option(help: "Output format.") var format = Format.text
+  @Option(help: "Folder of presets. Default: the built-in presets.", completion: .directory)
   var directory: String?
 
   func run() throws {

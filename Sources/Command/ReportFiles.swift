@@ -7,38 +7,38 @@ import Splitbrain
 /// Which files are wanted.
 struct ReportFiles: ParsableArguments {
   @Option(
-    help: "One page with the story, charts and witnesses.",
+    help: "Write an HTML report with charts and counterexamples.",
     completion: .file(extensions: ["html"]))
   var html: String?
   @Option(
-    help: "What shows the first guarantee that was broken, drawn.",
+    help: "Draw a counterexample for the first violated guarantee.",
     completion: .file(extensions: ["svg"]))
   var svg: String?
   @Option(
-    help: "One page for the record: what was measured against which objective, to be signed.",
+    help: "Write an HTML test record for auditors, with objectives and results.",
     completion: .file(extensions: ["html"]))
   var evidence: String?
   @Option(
-    help: "Every operation and message, for ui.perfetto.dev.",
+    help: "Write a trace of every operation and message, for ui.perfetto.dev.",
     completion: .file(extensions: ["json"]))
   var trace: String?
   @Option(
-    help: "A test case a run, for CI (JUnit XML).", completion: .file(extensions: ["xml"]))
+    help: "Write JUnit XML with one test case per run.", completion: .file(extensions: ["xml"]))
   var junit: String?
   @Option(
-    help: "What did not come out, at its line of the scenario, for code scanning (SARIF).",
+    help: "Write failures with their scenario lines as SARIF, for code scanning.",
     completion: .file(extensions: ["sarif"]))
   var sarif: String?
   @Option(
-    help: "A summary in Markdown, such as for $GITHUB_STEP_SUMMARY.",
+    help: "Write a Markdown summary, for example to $GITHUB_STEP_SUMMARY.",
     completion: .file(extensions: ["md"]))
   var markdown: String?
   @Option(
-    help: "All figures and verdicts, a line a run, for spreadsheets.",
+    help: "Write all metrics and verdicts as CSV, one line per run.",
     completion: .file(extensions: ["csv"]))
   var csv: String?
   @Option(
-    help: "The figures over the seeds as OpenMetrics text, for Prometheus.",
+    help: "Write the metrics over all seeds as OpenMetrics text, for Prometheus.",
     completion: .file(extensions: ["prom", "txt"]))
   var metrics: String?
 
@@ -87,7 +87,7 @@ struct ReportWriter {
       if let drawing = shown.lazy.compactMap({ WitnessDrawing(of: $0.run) }).first {
         try WholeFile.write(drawing.svg, to: svg)
       } else {
-        Terminal.error("--svg: nothing was broken that operations show")
+        Terminal.error("--svg: no file was written, because there is no counterexample to draw")
       }
     }
     let date = ISO8601DateFormatter().string(from: Date())
@@ -113,8 +113,10 @@ struct ReportWriter {
         try RunMessages(of: $0, told.run, around: HTMLReport.rowsDrawn(told.run))
       }
     }
+    let series = try HTMLReport.series(
+      of: shown.compactMap { run, _ in source.scenario(run.variant).map { (run, $0) } })
     return HTMLReport(replay: source.replay).text(
-      shown, messages: messages, about: source.about)
+      shown, messages: messages, series: series, about: source.about)
   }
 
   private func trace(of runs: [Run]) throws -> String {
@@ -125,7 +127,7 @@ struct ReportWriter {
     }
     if !traced.isWhole {
       Terminal.error(
-        "--trace: there are more messages than a viewer can show; the last are missing")
+        "--trace: the message limit was reached, so the last messages are missing")
     }
     return traced.text(replay: source.command)
   }

@@ -5,43 +5,52 @@ import Splitbrain
 
 struct ResultsCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "results", abstract: "Say what the runs of a sweep came to, or ask them in SQL.",
+    commandName: "results", abstract: "Summarize, chart or query the results of a sweep.",
     discussion: """
+      splitbrain sweep scenarios/quickstart.yaml --seeds 10 --out q.db --resume
       splitbrain results q.db
-      splitbrain results q.db --since last-week.db
-      splitbrain results q.db --sql "SELECT variant, max(rto) FROM runs GROUP BY variant"
+      splitbrain results q.db --html results.html
+      splitbrain results q.db --sql "SELECT variant, max(rto) FROM runs GROUP BY 1"
+      splitbrain results --schema
 
-      --schema prints the tables with what their columns mean.
-
-      Exit status: that of all runs, as splitbrain run has it, 2 while some are missing.
+      Exit status: 0 if all runs are as expected, 1 if a run failed, 2 if a run is inconclusive or \
+      missing.
       """)
 
   @Argument(
-    help: "A file that splitbrain sweep or merge has written.",
+    help: "A results file from sweep or merge.",
     completion: .file(extensions: ["db"]))
   var file: String?
-  @Option(help: "An older file: which ways to break are new, known or gone.") var since: String?
-  @Option(help: "A SELECT over the runs, their checks and events.") var sql: String?
-  @Option(help: "What --sql gives: text, csv or json (an object a line).")
+  @Option(help: "An older results file. Marks each violation as new, known or gone.") var since:
+    String?
+  @Option(help: "Run an SQL SELECT over the runs, checks and events.") var sql: String?
+  @Option(help: "Output format of --sql. json prints one object per line.")
   var format = QueryTable.Format.text
-  @Flag(help: "Print the tables.") var schema = false
+  @Option(
+    help: "Write a self-contained HTML report with charts to this file.",
+    completion: .file(extensions: ["html"]))
+  var html: String?
+  @Flag(help: "Print the tables and the meaning of their columns.") var schema = false
   @Flag(help: "Print the scenario file that was swept.") var scenario = false
-  @Option(help: "Print what to type for the run with this seed.") var replay: UInt64?
+  @Option(help: "Print the command that replays this seed.") var replay: UInt64?
   @Option(
     help:
-      "Print which parts of so many lack runs, as sbatch --array takes them: 3,5. Nothing if none does."
+      "Given the number of shards, print the incomplete ones for sbatch --array, such as 3,5."
   )
   var missing: Int?
 
   func validate() throws {
-    if file == nil, !schema { throw ValidationError("it needs a file, or --schema") }
+    if file == nil, !schema { throw ValidationError("Give a results file, or --schema") }
     if let missing, missing < 1 { throw ValidationError("--missing must be at least 1") }
-    if format != .text, sql == nil { throw ValidationError("--format is of what --sql gives") }
+    if format != .text, sql == nil { throw ValidationError("--format applies only to --sql") }
     let asked = [
       ("--sql", sql != nil), ("--schema", schema), ("--scenario", scenario),
       ("--replay", replay != nil), ("--missing", missing != nil), ("--since", since != nil),
+      ("--html", html != nil),
     ].filter(\.1).map(\.0)
-    if asked.count > 1 { throw ValidationError("one at a time: \(asked.joined(separator: ", "))") }
+    if asked.count > 1 {
+      throw ValidationError("These options cannot be combined: \(asked.joined(separator: ", "))")
+    }
   }
 
   func run() throws {
@@ -70,7 +79,19 @@ struct ResultsCommand: ParsableCommand {
       }
       return table.end()
     }
+    if let html { try writePage(of: results, to: html) }
     try ResultsCommand.show(results, since: try since.map(ResultsInput.open))
+  }
+
+  private func writePage(of results: ResultsFile, to path: String) throws {
+    var outputs = OutputPaths(reading: [results.path, results.plan.file])
+    try outputs.tryFiles(["--html": path])
+    let page = try ResultsInput.carryOut(on: results.path) {
+      try ResultsReport(results).html(
+        command: ReplayLine.text("results", results.path, ["--html", "results.html"]),
+        metrics: ScenarioInput.catalog.figures)
+    }
+    try WholeFile.write(page, to: path)
   }
 
   /// Prints what all runs came to, and throws its status.

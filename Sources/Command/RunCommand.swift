@@ -6,54 +6,65 @@ import Splitbrain
 
 struct RunCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "run", abstract: "Run a scenario and say what held, what broke and what it cost.",
+    commandName: "run",
+    abstract: "Run a scenario and report violations, lost writes and metrics.",
     discussion: """
-      splitbrain run scenarios/quickstart.yaml
-      splitbrain run scenarios/quickstart.yaml --seeds 100
-      splitbrain run my.yaml --set workload.rate=500/s --set strategy.lease=1s
+      Runs every variant of the scenario with the same clients and faults. The examples use the \
+      built-in quickstart scenario and the file that `init` writes.
+
+      Examples:
+        splitbrain run quickstart
+        splitbrain run quickstart --seeds 20
+        splitbrain run quickstart --html report.html
+        splitbrain run scenario.yaml --set workload.rate=100/s --set strategy.r=1
+
+      Exit status: 0 if all guarantees and expectations hold; 1 if one is violated; 2 if a check \
+      is inconclusive.
       """)
 
-  @Argument(help: "The scenario file.", completion: .file(extensions: ["yaml", "yml"]))
+  @Argument(
+    help: "A scenario file, or the name of a built-in scenario.",
+    completion: .file(extensions: ["yaml", "yml"]))
   var scenario: String
-  @Option(help: "The seed; the scenario's own if not given.") var seed: UInt64?
+  @Option(help: "The seed. Default: the scenario's seed.") var seed: UInt64?
   @Option(help: "Number of seeds, starting at --seed.") var seeds: Int?
   @OptionGroup var worlds: WorldOptions
-  @Option(help: "What is printed; json is JSON Lines: one object a run, and a summary.")
+  @Option(help: "Output format. json prints one line for each run, then a summary line.")
   var format = RunFormat.text
-  @Flag(help: "All checks with their witnesses, and all figures, in place of the story.")
+  @Flag(help: "Print every check, counterexample and metric instead of the summary.")
   var details = false
   @Flag(
     name: .shortAndLong,
-    help: "Say nothing of what came out as expected, nor how far it is; the exit status tells.")
+    help: "Print only failures, and no progress.")
   var quiet = false
-  @Option(help: "Colours: on a terminal unless NO_COLOR is set (auto), always or never.")
+  @Option(help: "When to use color. auto uses it on a terminal, unless NO_COLOR is set.")
   var color = ColorChoice.auto
   @Option(
-    help: "Write history, report, JSON and lost writes of each run into this folder.")
+    help: "Write each run's history, report, JSON and lost writes to this folder.")
   var out: String?
   @Option(
-    help: "The format of the history in --out: jsonl (default), edn (for Elle and Knossos) or json."
+    help: "Format of the histories in --out. Elle and Knossos read edn. Default: jsonl."
   )
   var historyFormat: HistoryFormat?
   @Option(
     help: """
-      Write each region's database into this folder, as a SQLite file; of several variants or seeds, in \
-      a folder each.
+      Write each region's SQLite database to this folder, with a subfolder for each variant \
+      and seed if there are several.
       """)
   var keepDatabases: String?
-  @Option(name: .customLong("set"), help: "Change a setting: path=value. May be repeated.")
+  @Option(name: .customLong("set"), help: "Override a scenario key: path=value. May be repeated.")
   var settings: [String] = []
-  @Option(help: "Run only this variant of the scenario.") var variant: String?
-  @Flag(help: "Run twice, in two processes, and compare every event and what messages hold.")
+  @Option(help: "Run only this variant.") var variant: String?
+  @Flag(help: "Run in two processes and compare every event and message.")
   var verifyDeterminism = false
   @Option(
     help:
-      "With --verify-determinism: of how many messages the contents are compared, from the first on (100,000)."
+      "Number of messages that --verify-determinism compares. Default: 100,000."
   )
   var messages: Int?
-  @Flag(help: "Judge by what clients saw alone, without the true version order.")
+  @Flag(help: "Check only what clients saw, without the true version order.")
   var blackBox = false
-  @OptionGroup(title: "Files to write when all runs are done") var files: ReportFiles
+  @OptionGroup(title: "Report files") var files: ReportFiles
   @Option(
     help: .init(
       "Write the digest after every event to this file, and the messages beside it.",
@@ -69,24 +80,24 @@ struct RunCommand: ParsableCommand {
       throw ValidationError("--history-format must be one of \(names)")
     }
     if historyFormat != nil, out == nil {
-      throw ValidationError("--history-format is of the history in --out, which is missing")
+      throw ValidationError("--history-format requires --out")
     }
     for (option, path) in files.ofOneSeed where path != nil && (seeds ?? 1) > 1 {
-      throw ValidationError("\(option) takes one seed")
+      throw ValidationError("\(option) works with only one seed")
     }
     if (seeds ?? 1) > 1, verifyDeterminism || trail != nil {
-      throw ValidationError("--verify-determinism takes one seed")
+      throw ValidationError("--verify-determinism works with only one seed")
     }
     if let messages {
       guard messages >= 0 else { throw ValidationError("--messages must not be negative") }
       guard verifyDeterminism || trail != nil else {
-        throw ValidationError("--messages is of --verify-determinism")
+        throw ValidationError("--messages requires --verify-determinism")
       }
     }
     if verifyDeterminism,
       !format.isText || !files.isEmpty || out != nil || keepDatabases != nil
     {
-      throw ValidationError("--verify-determinism compares two runs and reports neither")
+      throw ValidationError("--verify-determinism cannot be combined with --format or output files")
     }
   }
 
@@ -135,7 +146,7 @@ struct RunCommand: ParsableCommand {
       scenarios.map { Job(scenario: $0, seed: first &+ offset) }
     }
     let source = Provenance(
-      file: scenario, isFile: FileManager.default.fileExists(atPath: scenario), settings: settings,
+      file: scenario, isFile: ScenarioInput.isFile(scenario), settings: settings,
       scenarios, seed: first, seeds: seeds ?? 1, replayOf: { replay($0) })
     try carryOut(jobList, options, folders, source)
   }

@@ -6,28 +6,31 @@ import Splitbrain
 struct RunbookCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "runbook",
-    abstract:
-      "Write a scenario's runbook, with each step's measured time and how often it verified.",
+    abstract: "Test a scenario's runbook and write it as Markdown.",
     discussion: """
-      splitbrain runbook scenarios/guides/failover-runbook.yaml --out failover.md
+      Runs the scenario on many seeds. The document says when to use the runbook. For each step it \
+      gives the command, the expected result, the fallback, the measured time (p50 and p95) and \
+      the number of runs that verified it. Text that the scenario omits (type, see, otherwise) is \
+      generated and marked.
 
-      Runs the scenario with many seeds and writes Markdown: when to use it, each step with what to type, what \
-      is then seen and what to do if it is not, its time (p50 and p95), in how many runs it was verified, and \
-      the evidence. What the scenario leaves out (type:, see:, otherwise:) is generated, and marked.
+      Example:
+        splitbrain runbook failover-runbook --seeds 5 --out failover.md
 
-      Exit status: 0 if every step was verified in every run and all expectations held; 1 if not; 2 if \
-      that could not be said; 65 if the scenario is wrong or has no runbook.
+      Exit status: 0 if every step was verified in every run and all expectations hold; 1 if not; \
+      2 if inconclusive; 65 if the scenario is invalid or has no runbook.
       """)
 
-  @Argument(help: "The scenario file.", completion: .file(extensions: ["yaml", "yml"]))
+  @Argument(
+    help: "A scenario file, or the name of a built-in scenario.",
+    completion: .file(extensions: ["yaml", "yml"]))
   var scenario: String
-  @Option(help: "The first seed; the scenario's own if not given.") var seed: UInt64?
-  @Option(help: "Run so many seeds.") var seeds = 20
-  @Option(help: "The variant to write it for; the first that has a runbook if not given.")
+  @Option(help: "The first seed. Default: the scenario's seed.") var seed: UInt64?
+  @Option(help: "Number of seeds.") var seeds = 20
+  @Option(help: "The variant to use. Default: the first that has a runbook.")
   var variant: String?
-  @Option(name: .customLong("set"), help: "Change a setting: path=value. May be repeated.")
+  @Option(name: .customLong("set"), help: "Override a scenario key: path=value. May be repeated.")
   var settings: [String] = []
-  @Option(help: "Write it into this file instead of printing it.") var out: String?
+  @Option(help: "Write the runbook to this file instead of stdout.") var out: String?
   @OptionGroup var worlds: WorldOptions
 
   func validate() throws {
@@ -47,7 +50,8 @@ struct RunbookCommand: ParsableCommand {
     }
     if variant == nil, all.count > 1, let name = chosen.variant {
       let names = all.filter { $0.runbook != nil }.compactMap(\.variant)
-      Terminal.error("for variant '\(name)' of \(names.joined(separator: ", ")): see --variant")
+      Terminal.error(
+        "Using variant '\(name)'. --variant selects one of: \(names.joined(separator: ", "))")
     }
     var outputs = OutputPaths(reading: [scenario])
     try outputs.tryFiles(["--out": out])

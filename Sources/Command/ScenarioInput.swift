@@ -9,7 +9,7 @@ enum ScenarioInput {
   @TaskLocal static var catalog = Catalog.standard
 
   /// - Parameters:
-  ///   - path: A file's, or the name of a preset.
+  ///   - path: The path of a file, or the name of a built-in scenario.
   ///   - variant: The only one that settings are for; otherwise all.
   ///   - complain: Told what is wrong with the file, besides the user.
   static func load(
@@ -17,19 +17,10 @@ enum ScenarioInput {
     complain: (ScenarioError) throws -> Void = { _ in }
   ) throws -> [Scenario] {
     do {
-      // A file goes before a preset of its name.
-      if !FileManager.default.fileExists(atPath: path) {
-        if let preset = EmbeddedPreset.named(path) {
-          return try Scenario.load(
-            preset.bytes, file: path, catalog: catalog, overrides: settings, to: variant,
-            strategies: strategies)
-        }
-        if !path.contains("/"), !path.contains(".") {
-          let problem = unknownName(
-            path, "preset, nor a file", among: EmbeddedPreset.all.map(\.name))
-          Terminal.error("\(path):1:1: \(problem)")
-          throw Status.badInput
-        }
+      if let shipped = try builtIn(path) {
+        return try Scenario.load(
+          shipped.bytes, file: path, catalog: catalog, overrides: settings, to: variant,
+          strategies: strategies)
       }
       return try Scenario.load(
         path: path, catalog: catalog, overrides: settings, to: variant,
@@ -40,6 +31,29 @@ enum ScenarioInput {
       try complain(error)
       throw Status.badInput
     }
+  }
+
+  /// Whether a path names a file. A folder, such as one of `run --out`, does not hide a built-in scenario.
+  static func isFile(_ path: String) -> Bool {
+    var isFolder: ObjCBool = false
+    return FileManager.default.fileExists(atPath: path, isDirectory: &isFolder)
+      && !isFolder.boolValue
+  }
+
+  /// Returns the built-in scenario that an argument names, or nil if it is to be read as a file.
+  private static func builtIn(_ path: String) throws -> ShippedScenario? {
+    guard !isFile(path) else { return nil }
+    if let shipped = ShippedScenario.named(path) {
+      if path == shipped.path { Terminal.error("\(path): no such file, using the built-in copy") }
+      return shipped
+    }
+    guard !path.contains("/"), !path.contains("."), !FileManager.default.fileExists(atPath: path)
+    else { return nil }
+    let hint =
+      nearest(path, among: ShippedScenario.all.map(\.name)).map { "did you mean '\($0)'?" }
+      ?? "see `splitbrain list scenarios`"
+    Terminal.error("\(path):1:1: '\(path)' is not a file or a built-in scenario; \(hint)")
+    throw Status.badInput
   }
 
   /// The variant of that name alone; all if none is named.

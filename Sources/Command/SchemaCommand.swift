@@ -6,9 +6,16 @@ import Splitbrain
 struct SchemaCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "schema",
-    abstract: "Print the JSON Schema of the scenario format, or of results.")
+    abstract: "Print the JSON Schema of scenario files or of JSON results.",
+    discussion: """
+      Editors use the scenario schema for completion and validation.
 
-  @Flag(help: "Of what --format json writes, instead of scenarios.") var results = false
+      Examples:
+        splitbrain schema > scenario.schema.json
+        splitbrain schema --results
+      """)
+
+  @Flag(help: "Print the schema of the output of --format json.") var results = false
 
   func run() {
     Terminal.out(results ? ResultSchema.text : ScenarioSchema(ScenarioInput.catalog).text)

@@ -7,23 +7,23 @@ import Splitbrain
 struct ServeCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "serve",
-    abstract: "Look at the runs of a folder in a browser, also while they come.",
+    abstract: "Browse a folder of saved runs in a web browser.",
     discussion: """
       splitbrain run my.yaml --seeds 100 --out results
       splitbrain serve results
 
-      Shows what `run --out` writes: search, sort, filter, two runs side by side, each run's report and history. \
-      It serves this machine alone, and changes nothing.
+      Lists the runs that `run --out` wrote, failures first, with a page for each run. You can search, sort, \
+      filter and compare two runs. New runs appear as they finish. The server is read-only and listens on 127.0.0.1 only.
       """)
 
-  @Argument(help: "The folder.", completion: .directory) var folder = "."
-  @Option(help: "The port; 0 for any that is free.") var port: UInt16 = 8_080
+  @Argument(help: "The folder that `run --out` wrote.", completion: .directory) var folder = "."
+  @Option(help: "The port to listen on. 0 selects a free port.") var port: UInt16 = 8_080
 
   func run() throws {
     var isFolder: ObjCBool = false
     guard FileManager.default.fileExists(atPath: folder, isDirectory: &isFolder), isFolder.boolValue
     else {
-      Terminal.error("\(folder):1:1: there is no such folder")
+      Terminal.error("\(folder):1:1: no such folder")
       throw Status.badInput
     }
     Terminal.catchInterrupt()
@@ -32,10 +32,10 @@ struct ServeCommand: ParsableCommand {
     do {
       server = try LocalServer(port: port) { runs.answer(to: $0) }
     } catch let error as LocalServerError {
-      Terminal.error("\(error.text); --port 0 takes any that is free")
+      Terminal.error("\(error.text). Use --port 0 to select a free port")
       throw Status.cannotMake
     }
-    Terminal.out("http://127.0.0.1:\(server.port)/  (Ctrl-C ends it)\n")
+    Terminal.out("http://127.0.0.1:\(server.port)/  (press Ctrl-C to stop)\n")
     server.run { Terminal.isInterrupted }
     throw Status.ended(by: Terminal.interrupts.load(ordering: .relaxed))
   }

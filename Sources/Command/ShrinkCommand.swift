@@ -6,24 +6,29 @@ import Splitbrain
 struct ShrinkCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "shrink",
-    abstract: "Make a scenario smaller, as long as it shows the same anomaly.",
+    abstract: "Reduce a failing scenario to a minimal one with the same anomaly.",
     discussion: """
-      splitbrain shrink scenarios/quickstart.yaml --seed 1 --out small.yaml && splitbrain run small.yaml
+      Removes faults, operations, regions and options one at a time, and retains each change that \
+      still shows the anomaly. The result is a scenario file that includes its seed. The same \
+      command always produces the same file.
 
-      Leaves out faults, operations, regions and options one after another, and runs what is left. The result is a \
-      scenario file with its seed. Equal calls give equal files.
+      The strategy's options stay unless you pass --simplify-strategy. A violation inside the \
+      strategy's fault model stays inside it, and a temporary outage never becomes permanent.
 
-      The strategy's options stay unless you pass --simplify-strategy. A violation inside the strategy's fault model \
-      stays inside it, and a temporary outage never becomes permanent.
+      Examples:
+        splitbrain shrink quickstart --seed 1 --runs 200 --out small.yaml
+        splitbrain run small.yaml
 
-      Exit status: 0 if there is a smaller one, or none to be had; 2 if no guarantee broke.
+      Exit status: 0 if a scenario was written; 2 if the run violates no guarantee.
       """)
 
-  @Argument(help: "The scenario file.", completion: .file(extensions: ["yaml", "yml"]))
+  @Argument(
+    help: "A scenario file, or the name of a built-in scenario.",
+    completion: .file(extensions: ["yaml", "yml"]))
   var scenario: String
   @OptionGroup var broken: BrokenRunOptions
-  @Option(help: "Stop after so many runs.") var runs = 10_000
-  @Option(help: "Write it into this file instead of printing it.") var out: String?
+  @Option(help: "Maximum number of runs.") var runs = 10_000
+  @Option(help: "Write the scenario to this file instead of stdout.") var out: String?
   @Flag(help: "Also remove and change the strategy's options.") var simplifyStrategy = false
   @OptionGroup var cores: CoreOptions
 
@@ -46,15 +51,15 @@ struct ShrinkCommand: ParsableCommand {
     let (first, best) = (shrinker.first, shrinker.best)
     let end =
       shrinker.isSmallest
-      ? "nothing that is simpler by one change shows it"
-      : "there may be smaller ones: "
-        + (Terminal.isInterrupted ? "interrupted" : "\(runs) runs were allowed, see --runs")
+      ? "no single further change preserves the anomaly"
+      : "a smaller scenario may exist: "
+        + (Terminal.isInterrupted ? "interrupted" : "reached --runs \(runs)")
     let text = """
-      # \(shrinker.signature), found in \(scenario) with seed \(first.seed), made smaller by splitbrain shrink.
+      # \(shrinker.signature), found in \(scenario) with seed \(first.seed), reduced by splitbrain shrink.
       \(best.document)
       """
     let summary =
-      "\(shrinker.signature): from \(first.size) to \(best.size), in \(shrinker.runs) runs; \(end)"
+      "\(shrinker.signature): reduced from \(first.size) to \(best.size) in \(shrinker.runs) runs; \(end)"
     if let out {
       try WholeFile.write(text, to: out)
       Terminal.tell(summary + "\n")

@@ -10,19 +10,31 @@ public struct SplitbrainCommand: ParsableCommand {
   /// Its name, help and subcommands.
   public static let configuration = CommandConfiguration(
     commandName: "splitbrain",
-    abstract: "What does a multi-region data design do when its regions disagree?",
+    abstract: "Test multi-region replication designs against partitions and outages.",
     // One line a paragraph: the terminal's width decides where it breaks.
     discussion: """
-      Runs regions in one process, each on its own SQLite database, joined by a simulated network \
-      with latency, loss and partitions. Checkers decide which guarantees held; measures say what \
-      they cost. The same scenario and seed give the same run, to the byte.
+      Simulates several regions in one process. Each region has its own SQLite database, and a \
+      simulated network adds latency, packet loss and partitions. Splitbrain checks consistency \
+      guarantees and measures availability, RTO, RPO, latency and cost. The same scenario and seed \
+      always produce the same run.
 
-      Start with:  splitbrain init my.yaml && splitbrain run my.yaml
+      Examples:
+        splitbrain run quickstart
+        splitbrain init decision.yaml --template decision
+        splitbrain decide decision.yaml --html decision.html
 
-      Exit status: 0 everything as expected; 1 a guarantee or expectation failed; 2 unknown; 64 bad \
-      usage; 65 bad scenario or history; 70 a bug of splitbrain's or of a strategy's code; 73 a file \
-      cannot be made; 74 writing failed, stdout and stderr too; 130, 143 and 129 ended by Ctrl-C, \
-      SIGTERM and SIGHUP.
+      Exit status:
+        0    All guarantees and expectations hold
+        1    A guarantee or expectation is violated
+        2    Inconclusive
+        64   Invalid command line
+        65   Invalid scenario, history or results file
+        70   A bug in Splitbrain or in a strategy
+        73   An output file cannot be created
+        74   A write to a file, stdout or stderr failed
+        129  Stopped by SIGHUP
+        130  Stopped by Ctrl-C (SIGINT)
+        143  Stopped by SIGTERM
       """,
     version: ToolVersion.text,
     subcommands: [
@@ -117,7 +129,7 @@ public struct SplitbrainCommand: ParsableCommand {
       Terminal.error(fullMessage(for: error))
       exit(withError: Status.badUsage)
     default:
-      Terminal.error("a bug of splitbrain's: \(error)")
+      Terminal.error("internal error in splitbrain: \(error)")
       exit(withError: Status.ourBug)
     }
     exit()

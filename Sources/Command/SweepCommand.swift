@@ -6,46 +6,54 @@ import Splitbrain
 
 struct SweepCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "sweep", abstract: "Run many seeds and keep every result in a file.",
+    commandName: "sweep",
+    abstract: "Run many seeds and store every result in a SQLite file.",
     discussion: """
-      splitbrain sweep scenarios/quickstart.yaml --seeds 10000 --out q.db
-      splitbrain sweep scenarios/quickstart.yaml --seeds 10000 --out q.db --resume
-      splitbrain sweep scenarios/quickstart.yaml --seeds 10000 --out part3.db --shard 3/8
-      splitbrain merge part*.db --out q.db && splitbrain results q.db
+      Results are written as runs finish. After an interruption, --resume continues the sweep and \
+      produces the same file as an uninterrupted one.
 
-      Results are written as they come: whatever ends it, --resume goes on, and the file is in the end that of an unbroken \
-      sweep. --shard auto takes the task's number from Slurm, AWS Batch, GitLab or CircleCI, --shard auto/8 that of a \
-      Kubernetes job or of a part of an array, too.
+      --shard splits a sweep over machines, and `merge` combines the files. --shard auto reads the \
+      shard number from Slurm, AWS Batch, GitLab or CircleCI. --shard auto/8 also works in a \
+      Kubernetes job or in part of a job array.
 
-      Exit status: that of all runs in the file, as splitbrain run has it; with --shard 0 once the part is done, since what came \
-      out is for merge to say.
+      Examples:
+        splitbrain sweep quickstart --seeds 100 --out results.db
+        splitbrain sweep quickstart --seeds 200 --out results.db --resume
+        splitbrain results results.db
+        splitbrain sweep scenario.yaml --seeds 20 --swarm --out swarm.db
+
+      Exit status: as for `run`, over all runs in the file. With --shard it is 0 once the shard is \
+      complete, and `merge` reports the outcome.
       """)
 
-  @Argument(help: "The scenario file.", completion: .file(extensions: ["yaml", "yml"]))
+  @Argument(
+    help: "A scenario file, or the name of a built-in scenario.",
+    completion: .file(extensions: ["yaml", "yml"]))
   var scenario: String
-  @Option(help: "The first seed; the scenario's own if not given.") var seed: UInt64?
+  @Option(help: "The first seed. Default: the scenario's seed.") var seed: UInt64?
   @Option(
     help:
-      "How many seeds, from the first on, of all parts together; 1,000 if not given, or with --resume the file's."
+      "Number of seeds over all shards. Default: 1,000, or the file's with --resume."
   )
   var seeds: Int?
-  @Option(name: .shortAndLong, help: "The file for the results, a SQLite database.")
+  @Option(name: .shortAndLong, help: "The SQLite file for the results.")
   var out: String
-  @Flag(help: "Go on with the file if it is there.") var resume = false
-  @Option(help: "Only part 3 of 8 (3/8), or what the batch system says (auto, auto/8).")
+  @Flag(help: "Continue the sweep if the file exists.") var resume = false
+  @Option(help: "Run one shard, such as 3/8. auto and auto/8 ask the batch system.")
   var shard: String?
   @Flag(
     help: """
-      Draw other faults, regions, distances, clients and tuning for each seed, in place of the file's: what strategies promise must hold.
+      Randomize faults, regions, latencies, clients and tuning for each seed, and check the \
+      strategy's guarantees.
       """)
   var swarm = false
   @Flag(
     help: """
-      As --swarm, but go on from runs in which the protocol did something rare, with more faults at that moment.
+      Like --swarm, but revisit runs that reached a rare protocol state and add faults there.
       """)
   var guided = false
-  @Option(help: "Only this variant.") var variant: String?
-  @Option(name: .customLong("set"), help: "Change a setting: path=value. May be repeated.")
+  @Option(help: "Run only this variant.") var variant: String?
+  @Option(name: .customLong("set"), help: "Override a scenario key: path=value. May be repeated.")
   var settings: [String] = []
   @OptionGroup var worlds: WorldOptions
 
@@ -53,7 +61,7 @@ struct SweepCommand: ParsableCommand {
     try SeedOptions.validate(seeds ?? 1)
     if guided, shard != nil {
       throw ValidationError(
-        "--guided learns from all runs before, so it has no parts: give each machine another --seed"
+        "--guided cannot be combined with --shard. Give each machine a different --seed"
       )
     }
   }
@@ -72,32 +80,35 @@ struct SweepCommand: ParsableCommand {
       for warning in scenario.warnings { Terminal.error("\(scenario.title): \(warning)") }
     }
     if swarm || guided, scenarios.contains(where: { $0.duration < .milliseconds(100) }) {
-      throw ValidationError("faults need a duration of 100ms or more to be drawn in")
+      throw ValidationError("--swarm and --guided need a duration of at least 100ms")
     }
     Terminal.catchInterrupt()
     let file = try open(scenarios)
     let campaign = try Campaign(scenarios, into: file, part: part ?? .whole)
     try carryOut(campaign, file)
     guard let part else { return try ResultsCommand.show(file) }
-    Terminal.tell("\(out): part \(part) is done, \(grouped(campaign.seedsLeft)) seeds of it now\n")
+    Terminal.tell(
+      "\(out): shard \(part) is complete, \(grouped(campaign.seedsLeft)) seeds were run now\n")
   }
 
   /// The file, with this sweep as its plan.
   private func open(_ scenarios: [Scenario]) throws -> ResultsFile {
     let isNew = try ResultsFile.isEmpty(out)
     guard isNew || resume else {
-      throw ValidationError("\(out) is there: --resume goes on with it")
+      throw ValidationError("\(out) already exists. Pass --resume to continue it")
     }
     let old = isNew ? nil : try ResultsInput.open(out)
     let first = seed ?? old?.plan.firstSeed ?? scenarios[0].seed
     let seeds =
       seeds ?? old.map { first < $0.plan.last ? Int($0.plan.last - first) + 1 : 1 } ?? 1_000
     guard first <= UInt64(Int64.max) - UInt64(seeds) + 1 else {
-      throw ValidationError("seeds must be below 2^63: a database has no larger numbers")
+      throw ValidationError("seeds must be below 2^63, the limit of SQLite integers")
     }
     // The version does not cover strategies and workloads from other packages. One run of each variant does.
+    var options = RunOptions.forDecisions
+    options.probesRecovery = false
     let digests = try scenarios.map {
-      try Runner.run($0, seed: $0.seed, .forDecisions, wallClock: Sweep.wallClock).run.digest
+      try Runner.run($0, seed: $0.seed, options, wallClock: Sweep.wallClock).run.digest
     }
     let plan = SweepPlan(
       scenarios, file: scenario, settings: settings,
@@ -127,7 +138,9 @@ struct SweepCommand: ParsableCommand {
       }
     }
     progress.end()
-    if Terminal.isInterrupted { Terminal.error("\(out) has what was finished; --resume goes on") }
+    if Terminal.isInterrupted {
+      Terminal.error("\(out) has the finished runs. Pass --resume to continue")
+    }
     try Terminal.endIfInterrupted(after: file.count(), of: file.plan.runs)
     if failure != nil { throw Status.ourBug }
   }

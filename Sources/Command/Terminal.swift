@@ -60,7 +60,7 @@ extension RunOptions.StoreKind: ExpressibleByArgument {}
 
 /// How many worlds run at a time.
 struct CoreOptions: ParsableArguments {
-  @Option(help: "Worlds at a time; all cores if not given.") var jobs: Int?
+  @Option(help: "Number of parallel runs. Default: one for each core.") var jobs: Int?
 
   func validate() throws {
     if let jobs, jobs < 1 { throw ValidationError("--jobs must be at least 1") }
@@ -72,7 +72,7 @@ struct CoreOptions: ParsableArguments {
 /// How worlds run. Nothing here changes what comes out.
 struct WorldOptions: ParsableArguments {
   @OptionGroup var cores: CoreOptions
-  @Option(help: "Each region's database: sqlite, or memory: the same results in less time.")
+  @Option(help: "Storage engine of the regions. memory is faster and gives the same results.")
   var store = RunOptions.StoreKind.sqlite
 
   var run: RunOptions {
@@ -179,7 +179,7 @@ enum Terminal {
   /// Says how far it came, if somebody ended it, and ends.
   static func endIfInterrupted(after finished: Int, of planned: Int) throws {
     guard isInterrupted else { return }
-    error("interrupted: \(finished) of \(planned) runs were finished")
+    error("interrupted: \(finished) of \(planned) runs finished")
     throw Status.ended(by: interrupts.load(ordering: .relaxed))
   }
 
@@ -189,14 +189,9 @@ enum Terminal {
       if path == "-" { return [UInt8](try FileHandle.standardInput.readToEnd() ?? Data()) }
       return [UInt8](try Data(contentsOf: URL(fileURLWithPath: path), options: .mappedIfSafe))
     } catch {
-      throw unreadable(path)
+      let exists = FileManager.default.fileExists(atPath: path)
+      Self.error("\(path):1:1: \(exists ? "cannot read the file" : "no such file")")
+      throw Status.badInput
     }
-  }
-
-  /// Says that a file cannot be read, and gives the status to exit with.
-  static func unreadable(_ path: String) -> ExitCode {
-    let isThere = FileManager.default.fileExists(atPath: path)
-    error("\(path):1:1: \(isThere ? "it cannot be read" : "there is no such file")")
-    return Status.badInput
   }
 }

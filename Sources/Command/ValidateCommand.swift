@@ -5,14 +5,24 @@ import Splitbrain
 
 struct ValidateCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "validate", abstract: "Say everything that is wrong with a scenario file.")
+    commandName: "validate",
+    abstract: "Report every error in a scenario file without running it.",
+    discussion: """
+      Examples:
+        splitbrain validate scenario.yaml
+        splitbrain validate scenario.yaml --set workload.rate=500/s
 
-  @Argument(help: "The scenario file.", completion: .file(extensions: ["yaml", "yml"]))
+      Exit status: 0 if the scenario is valid; 65 if not.
+      """)
+
+  @Argument(
+    help: "A scenario file, or the name of a built-in scenario.",
+    completion: .file(extensions: ["yaml", "yml"]))
   var scenario: String
-  @Option(name: .customLong("set"), help: "Change a setting: path=value. May be repeated.")
+  @Option(name: .customLong("set"), help: "Override a scenario key: path=value. May be repeated.")
   var settings: [String] = []
   @Option(
-    help: "Write what is wrong, at its lines, to this file, for code scanning (SARIF).",
+    help: "Write the errors and their line numbers to this SARIF file.",
     completion: .file(extensions: ["sarif"]))
   var sarif: String?
 

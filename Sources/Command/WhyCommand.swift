@@ -6,22 +6,24 @@ import Splitbrain
 struct WhyCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "why",
-    abstract: "Say which faults made a run break, and from when on it had to.",
+    abstract: "Find the faults that caused a failure, and when it became inevitable.",
     discussion: """
-      splitbrain why scenarios/quickstart.yaml --seed 1
+      splitbrain why scenarios/quickstart.yaml --seed 1 --seeds 5 --futures 10
+      splitbrain why scenarios/quickstart.yaml --variant CRDT --seeds 5 --futures 10
 
-      Runs it without each of its faults, with several seeds; and goes on with other chance from many instants of the run: the \
-      share of these futures that break in the same way is how certain it was by then. When faults come, and what operators and \
-      caches do, stays as it was. The same with all faults ended at each instant says when the harm was done.
+      The report begins with the cause of the violation. To find the faults that it needs, the \
+      scenario is rerun on several seeds without each fault. To find when it became inevitable, \
+      the run is forked at many points with different randomness, both with the faults as planned \
+      and with all faults ended. Forks do not change the schedule of faults, operators or caches.
 
-      Exit status: 0; 2 if no guarantee broke.
+      Exit status: 0 if a violation was analyzed, 2 if the run has no violation.
       """)
 
   @Argument(help: "The scenario file.", completion: .file(extensions: ["yaml", "yml"]))
   var scenario: String
   @OptionGroup var broken: BrokenRunOptions
-  @Option(help: "Runs without each fault, with as many seeds.") var seeds = 20
-  @Option(help: "Futures from each instant.") var futures = 50
+  @Option(help: "Number of seeds to run without each fault.") var seeds = 20
+  @Option(help: "Number of forks at each point in time.") var futures = 50
   @OptionGroup var cores: CoreOptions
 
   func validate() throws {

@@ -52,9 +52,13 @@ import Testing
     let bills = ranking.compactMap { $0.samples.first?.bill }
     #expect(bills.count == scenarios.count, "\(report.text)")
     #expect(bills.flatMap(\.unpriced).map(\.name) == [])
+    // Only items that the scenario adds fall outside the categories of the cost breakdown.
+    let added = scenarios.flatMap { $0.cost?.prices.map(\.item) ?? [] }
+    #expect(
+      bills.flatMap(CostCategory.other.items).map(\.name).filter { !added.contains($0) } == [])
     #expect(bills.map(\.monthly) == bills.map(\.monthly).sorted())
     #expect(ranking.map(\.name).starts(with: cheapest), "\(report.text)")
-    #expect(report.text.contains("They are ranked by monthly cost"))
+    #expect(report.text.contains("Designs are ranked by monthly cost"))
     #expect(try load(file, []).allSatisfy { !$0.requirements.isEmpty })
   }
 

@@ -350,26 +350,26 @@ import Traffic
   @Test(arguments: [
     ("{provider: awz}", "4:18: 'awz' is not a value of provider; did you mean 'aws'?"),
     ("{scale: 0}", "4:15: scale: 0 is out of range, 1 to 1000000000"),
-    ("{database: cosmosdb}", "4:18: cosmosdb is sold by azure"),
-    ("{request-units: 3}", "4:23: request-units: only with database: cosmosdb"),
-    ("{reads: strong}", "4:15: reads: only with database: dynamodb"),
+    ("{database: cosmosdb}", "4:18: cosmosdb is available only with provider: azure"),
+    ("{request-units: 3}", "4:23: request-units: applies only to database: cosmosdb"),
+    ("{reads: strong}", "4:15: reads: applies only to database: dynamodb"),
     ("{storage: 5}", "4:17: storage: expected a size such as 2kB, found '5'"),
     ("{prices: 5}", "4:16: prices: expected a list of prices, found '5'"),
     ("{prices: [{unit: GB, usd: 1, source: x, date: 2026-01-01}]}", "4:17: a price needs item:"),
     (
       "{prices: [{item: storge, unit: GB, usd: 1, source: x, date: 2026-01-01}]}",
-      "4:24: 'storge' is not a line of the bill; did you mean 'storage'? (what the testbed does "
-        + "not count needs a quantity:)"
+      "4:24: 'storge' is not a bill item; did you mean 'storage'? (add quantity: for an item "
+        + "that the simulation does not meter)"
     ),
     (
       "{prices: [{item: storage, unit: hour, usd: 1, source: x, date: 2026-01-01}]}",
-      "4:39: unit: storage is counted by the GB"
+      "4:39: unit: storage is priced per GB"
     ),
     (
       "{prices: [{item: storage, unit: GB, usd: 1, source: x, date: June}]}",
-      "4:68: date: expected a day such as 2026-06-17, found 'June'"
+      "4:68: date: expected a date such as 2026-06-17, found 'June'"
     ),
-    ("{compute: {price: 1}}", "4:17: how many instances? Add instances: {REGION: 3}"),
+    ("{compute: {price: 1}}", "4:17: instances is missing; add instances: {REGION: 3}"),
     (
       "{compute: {price: -1, instances: {us-east-1: 1}}}",
       "4:25: price: expected dollars such as 0.192, found '-1'"
@@ -397,6 +397,6 @@ import Traffic
   @Test func withoutAPresetOneMustSayWhosePrices() {
     #expect(
       complaints("regions: [a, b]\nstrategy: {kind: dummy}\ncost: {scale: 2}")
-        == ["3:7: whose prices? Add provider: aws, gcp or azure"])
+        == ["3:7: provider is missing; add provider: aws, gcp or azure"])
   }
 }

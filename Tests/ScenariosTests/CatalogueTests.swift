@@ -80,7 +80,7 @@ import Testing
     }
     #expect(problems(Self.text(twin: "{strateg: {}}")).contains("did you mean 'strategy'"))
     let both = Self.text(twin: Self.safe) + "\nvariants: [{name: x}]"
-    #expect(problems(both).contains("variants: do not go with twin:"))
+    #expect(problems(both).contains("variants: cannot be combined with `twin`"))
     let nameless = Self.text(twin: Self.safe).replacingOccurrences(of: "id: B17, ", with: "")
     #expect(problems(nameless).contains("a bug needs id:"))
   }

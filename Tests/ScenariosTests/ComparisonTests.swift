@@ -78,8 +78,9 @@ import Testing
     #expect(
       decision.entries[1].findings.first { $0.requirement.text == "survive region" }?.seed == 3)
     let text = ComparisonTable(comparison, file: "outage.yaml").text
-    #expect(text.hasPrefix("outage: 2 candidates, seeds 3 to 5 each\n"))
-    #expect(text.contains("Not priced, and not in the sums: egress a -> b"))
+    #expect(
+      text.hasPrefix(decision.headline) && text.contains("\noutage: 2 designs, seeds 3 to 5\n"))
+    #expect(text.contains("Not priced, and not in the totals: egress a -> b"))
   }
 
   @Test func aRunThatIsTurnedReplaysTheSame() throws {
@@ -107,7 +108,7 @@ import Testing
     let table = try CommandLineTests.run("compare", path, "--seeds", "1").output
     #expect(table.contains("\n  p95 ") && !table.contains("\n  rto "), "\(table)")
     #expect(
-      table.contains(/p95 +✗/) && table.contains(/consensus breaks .*p95\n +replay/), "\(table)")
+      table.contains(/p95 +✗/) && table.contains(/consensus, seed 3: .*p95\n +replay/), "\(table)")
     let run = try CommandLineTests.run(
       "run", path, "--variant", "one primary", "--set", "faults=[{at: 2s, outage: a}]", "--format",
       "json")
@@ -165,7 +166,7 @@ import Testing
     let result = try CommandLineTests.run(
       "compare", path, "--strategies", "crdt,raft", "--seeds", "1")
     #expect(result.status == 0, "\(result.errors)")
-    #expect(result.output.contains("2 candidates, seed 1 each"))
+    #expect(result.output.contains("2 designs, seed 1\n"))
     let wrong = try CommandLineTests.run("compare", path, "--strategies", "crdt,rift")
     #expect(wrong.status == 65)
     #expect(wrong.errors.contains("'rift' is not a strategy; did you mean 'raft'?"))

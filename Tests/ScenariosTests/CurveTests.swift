@@ -106,8 +106,8 @@ import Testing
       requirements: {throughput: 100/s}
       """, "workload.rate=50/s,200/s,400/s", points: 3)
     let text = CurveReport(curve, file: "later.yaml").text
-    #expect(text.contains("async-primary does not at 50/s: "), "\(text)")
-    #expect(text.contains(" It does at 200/s, 400/s."), "\(text)")
+    #expect(text.hasPrefix("async-primary fails at workload.rate=50/s (throughput >= "), "\(text)")
+    #expect(text.contains(" It passes at 200/s and 400/s."), "\(text)")
   }
 
   @Test func eachFurtherSettingMakesLines() throws {
@@ -137,7 +137,8 @@ import Testing
     )
     let page = report.html(command: "splitbrain curve further.yaml")
     #expect(
-      page.contains("<h2>read-p99</h2>") && page.components(separatedBy: "<circle").count == 7)
+      page.contains("<figcaption>Read p99 latency against network.scale</figcaption>")
+        && page.components(separatedBy: "<circle").count == 7)
   }
 
   @Test func aValueThatDoesNotFitIsToldWithItsPath() throws {

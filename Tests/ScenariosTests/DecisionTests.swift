@@ -88,13 +88,14 @@ import Testing
     #expect(
       report.text.contains(
         """
-          Ruled out:
-            quick to say: its own linearizable, set: not as expected with seed 8
-              replay: splitbrain run x.yaml --variant 'quick to say' --seed 8
+        Ruled out
+          quick to say
+            failed a promised or expected check on seed 8: linearizable, set
+            replay: splitbrain run x.yaml --variant 'quick to say' --seed 8
         """), "\(report.text)")
     let page = report.html(command: "splitbrain decide x.yaml")
     #expect(
-      page.contains("<p class=\"lead\">slow but true meets every requirement with every seed."))
+      page.contains("<p class=\"lead\">Recommended: slow but true. It is the only one of 2 "))
     #expect(page.contains("--variant 'quick to say' --seed 8</pre>"))
     let told = report.json.text.split(whereSeparator: \.isWhitespace).joined()
     #expect(told.contains(#""broken":{"checks":["linearizable","set"],"seed":8,"#), "\(told)")
@@ -136,7 +137,7 @@ import Testing
     #expect(decision.ruledOut.first?.findings.map(\.verdict) == [.violated, .unknown])
     #expect(decision.ruledOut.first?.findings[0].seed == 8)
     #expect(
-      decision.open.first?.findings[1].obstacle == "linearizable is not judged on this workload")
+      decision.open.first?.findings[1].obstacle == "linearizable is not tested by this workload")
   }
 
   @Test func whatIsNotPricedCannotBeCheapEnough() throws {
@@ -260,7 +261,7 @@ import Testing
     #expect(link.latency.base == near.base * 2 && link.latency.spread == near.spread * 2)
     #expect(
       complaints(text, set: ["network.scale=0"]) == [
-        "--set network.scale=0: scale: a factor lies between 0.001 and 100"
+        "--set network.scale=0: scale: must be between 0.001 and 100"
       ])
     #expect(complaints(text, set: ["network.scale=fast"]).count == 1)
   }

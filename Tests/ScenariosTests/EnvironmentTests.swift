@@ -183,7 +183,7 @@ import Testing
       let result = try CommandLineTests.shell("\"$tool\" \(command)")
       #expect(result.status == 73, "\(command): \(result)")
       #expect(result.output == "", "nothing was run: \(command)")
-      #expect(result.errors.split(separator: "\n").last?.contains("cannot be made: ") == true)
+      #expect(result.errors.split(separator: "\n").last?.contains("cannot be created: ") == true)
     }
     #expect(try String(contentsOfFile: file, encoding: .utf8) == Self.small)
   }
@@ -241,13 +241,13 @@ import Testing
     )
     #expect(result.output.hasSuffix("\n\(status)\n"), "\(result)")
     #expect(result.output.contains("as expected in all "))
-    #expect(result.errors.contains("of 1000 runs were finished"))
+    #expect(result.errors.contains("of 1000 runs finished"))
   }
 
   @Test func noRunAtAllIsNotAsExpected() throws {
     let report = SweepReport()
     #expect(report.verdict == .unknown)
-    #expect(report.text(replay: "x").contains("no run was finished: nothing was judged"))
+    #expect(report.text(replay: "x").contains("no run finished, so nothing was checked"))
     #expect(report.json(planned: 0).line.contains(#""runs":0,"#))
     #expect(report.json(planned: 0).line.contains(#""outcome":"unknown""#))
     #expect(PresetTable().verdict == .unknown)

@@ -60,7 +60,7 @@ import Testing
   /// A read may find a region behind; without a time-out no election fails.
   @Test func marksThatNoScheduleReachesAreTold() throws {
     let abd = try survey("{kind: quorum, linearizable: true}")
-    let repairs = "a read brings a region up to date"
+    let repairs = "a read repairs a stale replica"
     #expect(abd.explorer.scenario.strategy.strategy.marks.contains(repairs))
     #expect(!abd.unreached.contains(repairs))
     let raft = try survey("{kind: raft}", programs: 1)
@@ -148,7 +148,7 @@ import Testing
     let heard = steps.flatMap(\.answers).count
     let arrows = svg.components(separatedBy: "marker-end").count - 1
     #expect(arrows == steps.count + heard)
-    for words in ["client 0", "linearizable is violated", "hears nothing"] {
+    for words in ["client 0", "linearizable is violated", "receives no value"] {
       #expect(svg.contains(words), "\(svg)")
     }
     #expect(XMLParser(data: Data(svg.utf8)).parse())
@@ -169,8 +169,8 @@ import Testing
     #expect(find.broken?.guarantee == .noLostWrites && survey.outcome == .holds)
     #expect(find.violation.isAtRest)
     let text = survey.report
-    #expect(text.contains("none of which can be left out"))
-    #expect(text.contains("clients read in every region"))
+    #expect(text.contains("none of which can be removed"))
+    #expect(text.contains("a client reads in every region"))
   }
 
   /// What keeps its promises keeps them here, whatever is lost.
@@ -191,7 +191,7 @@ import Testing
       $0.limits.copies = 1
     }
     let text = survey.report
-    #expect(survey.outcome == .holds && text.contains("nothing broke it in 1,200"), "\(text)")
+    #expect(survey.outcome == .holds && text.contains("no violation in 1,200"), "\(text)")
     #expect(survey.read > 20, "what nobody read at the end was not judged")
   }
 
@@ -227,9 +227,9 @@ import Testing
 
   @Test(arguments: [
     ("{kind: commit-wait}", "{kind: register}", nil, "not Hashable"),
-    ("{kind: raft}", "{kind: set}", nil, "nothing that the strategy promises can be judged"),
+    ("{kind: raft}", "{kind: set}", nil, "cannot check any of the strategy's guarantees"),
     ("{kind: raft}", "{kind: register}", "linearisable", "linearizable"),
-    ("{kind: raft}", "{kind: register, mix: {read: 1}}", nil, "both changes and reads"),
+    ("{kind: raft}", "{kind: register, mix: {read: 1}}", nil, "both writes and reads"),
   ])
   func whatCannotBeExplored(strategy: String, workload: String, check: String?, why: String) throws
   {

@@ -91,7 +91,7 @@ import Testing
     #expect(run.faults.map(\.isLate) == [true] && run.faults.map(\.effect) == [0])
     let evidence = try #require(run.checks.first { $0.name == "evidence" })
     #expect(evidence.outcome == .holds)
-    #expect(evidence.verdict.explanation.hasSuffix("promote only after clients had stopped"))
+    #expect(evidence.verdict.explanation.hasSuffix("promote only after the clients had stopped"))
   }
 
   @Test func allKindsAreHere() {

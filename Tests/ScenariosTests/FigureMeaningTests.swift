@@ -121,7 +121,7 @@ import Testing
       duration: 20s
       faults: [{at: 10s, promote: b, takes: 10m}]
       """)
-    #expect(Story(replay: "x").text([(run, nil)]).contains("promote would have come only after"))
+    #expect(Story(replay: "x").text([(run, nil)]).contains("but the load ended before"))
   }
 
   // MARK: What clients asked
@@ -143,7 +143,7 @@ import Testing
     #expect(run.history.regions.allSatisfy { $0 != 2 })
     #expect(
       complaints(Array(text(", order: [us-east-1, us-east-2]").utf8), catalog: .standard) == [
-        "5:54: order: us-east-2 is a witness and serves nobody"
+        "5:54: order: us-east-2 is a witness and serves no clients; remove it"
       ])
   }
 
@@ -280,6 +280,6 @@ import Testing
       duration: 5s
       """)
     #expect(run.verdict == .unknown)
-    #expect(run.complaints.contains { $0.contains("messages waiting") }, "\(run.complaints)")
+    #expect(run.complaints.contains { $0.contains("queued messages") }, "\(run.complaints)")
   }
 }

@@ -33,7 +33,7 @@ import Testing
   @Test func tooLong() throws {
     #expect(
       complaints(Array(repeating: 0x61, count: 1_000_001))
-        == ["1:1: a scenario has at most 1 MB"])
+        == ["1:1: the file exceeds the limit of 1 MB"])
   }
 
   @Test func fiftyMegabytesAreNotRead() throws {
@@ -58,8 +58,8 @@ import Testing
     }
     #expect(
       message("/nowhere/x.yaml")
-        == "/nowhere/x.yaml:1:1: there is no such file, or it may not be read")
-    #expect(message("/") == "/:1:1: it cannot be read; is it a folder?")
+        == "/nowhere/x.yaml:1:1: the file does not exist or is not readable")
+    #expect(message("/") == "/:1:1: the file cannot be read; check that it is not a directory")
   }
 
   @Test(arguments: ["[", "{a: ", "- ", "? ", "a:\n"])
@@ -85,8 +85,8 @@ import Testing
       let aliases = Array(repeating: "*a\(level - 1)", count: 10).joined(separator: ", ")
       text += "a\(level): &a\(level) [\(aliases)]\n"
     }
-    #expect(complaints(text) == ["5:45: aliases stand for more than 100000 values"])
-    #expect(complaints("a: &a [*a]") == ["1:8: nothing before this is called '&a'"])
+    #expect(complaints(text) == ["5:45: aliases expand to more than 100000 values"])
+    #expect(complaints("a: &a [*a]") == ["1:8: the anchor '&a' is not defined before this alias"])
     #expect(complaints("a: &a x\n*a : y").contains("2:1: a key must be a word, not an alias"))
   }
 

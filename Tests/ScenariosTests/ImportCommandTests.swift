@@ -21,8 +21,8 @@ struct ImportCommandTests {
     let result = try CommandLineTests.run(
       "import", "terraform", plan, "--region", "us-east-1", "--out", scenario)
     #expect(result.status == 0)
-    #expect(result.output.contains("wrote \(scenario)"))
-    #expect(result.errors.contains("assumed: aws_dynamodb_table.t: in us-east-1, as --region says"))
+    #expect(result.output.contains("Wrote \(scenario)"))
+    #expect(result.errors.contains("assumed: aws_dynamodb_table.t: in us-east-1, from --region"))
     #expect(try CommandLineTests.run("validate", scenario).status == 0)
     let run = try CommandLineTests.run("run", scenario)
     #expect(run.status == 0, "\(run.output)")

@@ -46,12 +46,12 @@ import Testing
   @Test func aGuaranteeThatTheWorkloadCannotTellIsAnErrorAtItsPlace() {
     #expect(
       problems(scenario("set", "expect: {linearizable: violated}")) == [
-        "t.yaml:6:10: linearizable is not judged on workload set; it judges "
+        "t.yaml:6:10: linearizable is not checked by workload set, which checks "
           + "converged, no-lost-writes, set, set-full, no-dirty-reads"
       ])
     #expect(
       problems(scenario("set", "requirements: {rto: 5s, consistency: [set, serializable]}")) == [
-        "t.yaml:6:44: serializable is not judged on workload set; it judges "
+        "t.yaml:6:44: serializable is not checked by workload set, which checks "
           + "converged, no-lost-writes, set, set-full, no-dirty-reads"
       ])
     let variants = """
@@ -61,7 +61,7 @@ import Testing
       """
     #expect(
       problems(scenario("set", "expect: {set-full: holds}\n" + variants)) == [
-        "t.yaml:6:10: set-full is not judged on workload counter; it judges "
+        "t.yaml:6:10: set-full is not checked by workload counter, which checks "
           + "converged, counter, counter-bounds"
       ])
   }
@@ -117,7 +117,7 @@ import Testing
         let found = problems(
           scenario(workload, "expect: {\(name): \(value)}", strategy: strategy))
         // Some workloads need what this strategy does not offer.
-        if found.contains(where: { $0.contains("does not offer") }) { return false }
+        if found.contains(where: { $0.contains("does not support") }) { return false }
         if found.isEmpty {
           kept.append("\(name): \(value)")
         } else {
@@ -144,7 +144,7 @@ import Testing
     let run = try run(scenario("set", ""))
     #expect(run.unjudged.contains(.linearizable) && run.unjudged.contains(.strictSerializable))
     #expect(!run.unjudged.contains(.serializable), "it follows from a stronger one")
-    let line = "promised, not judged on workload set: linearizable, "
+    let line = "not tested by the set workload: linearizable, "
     #expect(TextReport(replay: "x").text(run).contains(line))
     var report = SweepReport()
     report.add(run)

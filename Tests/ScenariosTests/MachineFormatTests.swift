@@ -158,7 +158,7 @@ import Testing
   @Test func markdownKeepsItsTables() throws {
     let made = try Made()
     let text = made.report.markdown(made.source)
-    #expect(text.hasPrefix("## a\\|b\n\nOf 4 runs 2 not as expected.\n"))
+    #expect(text.hasPrefix("## a\\|b\n\n2 of 4 runs were not as expected.\n"))
     let rows = text.split(separator: "\n").filter {
       $0.hasPrefix("| one, two |") || $0.hasPrefix("| sets |")
     }
@@ -174,7 +174,7 @@ import Testing
     let made = try Made()
     let page = made.report.evidence(made.source, date: "today")
     #expect(page.contains("<td>availability &gt;= 99.9%</td><td>requirement</td>"))
-    #expect(page.contains("NOT kept"))
+    #expect(page.contains(">not met<"))
     #expect(page.contains(SHA256.text(Array(Self.text.utf8))))
     for group in made.report.groups {
       for sample in group.samples { #expect(page.contains(sample.digest)) }

@@ -56,7 +56,7 @@ import Testing
     options.store = .memory
     try file.add(RunRecord(try Runner.run(scenarios[0], seed: 1, options).run))
     let report = try ResultsReport(try ResultsFile(path: file.path)).text()
-    let first = "no run came to:\n  ·  an election ends without a leader\n"
+    let first = "no run reached:\n  ·  an election ends without a leader\n"
     #expect(report.contains(first), "\(report)")
   }
 }

@@ -93,7 +93,7 @@ import Testing
       let kinds = Set(shown.map(MessageChoice.kind))
       #expect(kinds.contains("query key") && !kinds.contains("store"), "\(kinds)")
     }
-    let drawing = SpaceTimeDiagram(run, messages, of: rows).svg
+    let drawing = SpaceTimeDiagram(run, messages, of: rows).markup.text
     #expect(drawing.contains("query key"))
     let parser = XMLWellFormedness()
     #expect(parser.accepts(drawing))
@@ -146,7 +146,7 @@ import Testing
     #expect(file.text(replay: "").contains("passes <3> on"))
     let rows = Array((0..<run.history.count).filter { run.history.regions[$0] == 1 }.prefix(4))
     let around = try #require(try RunMessages(of: scenario, run, around: rows))
-    let svg = SpaceTimeDiagram(run, around, of: rows).svg
+    let svg = SpaceTimeDiagram(run, around, of: rows).markup.text
     #expect(svg.contains("passes &lt;3&gt; on") && !svg.contains("passes &lt;9&gt; on"))
   }
 

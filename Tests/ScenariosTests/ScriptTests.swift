@@ -44,13 +44,13 @@ import Testing
   }
 
   @Test(arguments: [
-    ("script: []", "has no operation"), ("script: 3", "expected a list"),
-    ("script: [{at: 1s}]", "whose operation?"),
+    ("script: []", "script: is empty"), ("script: 3", "expected a list"),
+    ("script: [{at: 1s}]", "client is missing"),
     ("script: [{client: eu-0}]", "did you mean 'eu/0'"),
     ("script: [{client: us/5}]", "is not a client"),
     ("script: [{at: 2h, client: us/0}]", "after the end"),
     ("script: [{client: us/0, draw: -1}]", "out of range"),
-    ("script: [{client: us/0}]\nworkload: {rate: 5/s}", "rate means nothing with script"),
+    ("script: [{client: us/0}]\nworkload: {rate: 5/s}", "rate has no effect with script"),
   ])
   func whatIsWrong(_ text: String, _ complaint: String) {
     let error = #expect(throws: ScenarioError.self) {

@@ -85,7 +85,7 @@ import Testing
     #expect(replayed.jsonLines() == first.history.jsonLines())
 
     let document = shrinker.best.document
-    #expect(shrinker.best.scenario.script?.count == 1 && !document.contains("never begun"))
+    #expect(shrinker.best.scenario.script?.count == 1 && !document.contains("never started"))
     let again = try Scenario.load(Array(document.utf8), file: "small.yaml")[0]
     let run = try Runner.run(again, seed: again.seed, .forSearching).run
     #expect(run.shows(shrinker.signature))

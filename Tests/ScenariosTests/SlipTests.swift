@@ -26,22 +26,22 @@ import Testing
   }
 
   static let slips = [
-    ("twice", "message tell from a", "answers a request twice"),
-    ("stranger", "", "answers a request that nobody sent"),
-    ("invented", "", "answers a request that nobody sent"),
-    ("never", "message ask from b", "answers a request that went to b"),
-    ("unknown-region", "", "sends copy to region number 7 of 3"),
-    ("past", "", "asks to be woken after -1s"),
-    ("assertion", "", "breaks what must be so: fewer than 5 requests, not 5"),
-    ("invariant", "", "breaks an invariant: it handled 5"),
-    ("two-primaries", "its last batch", "breaks an invariant: there are two primaries"),
+    ("twice", "message tell from a", "replies to a request twice"),
+    ("stranger", "", "replies to a request that no client sent"),
+    ("invented", "", "replies to a request that no client sent"),
+    ("never", "message ask from b", "replies to a request that was sent to b"),
+    ("unknown-region", "", "sends copy to region number 7, but there are only 3 regions"),
+    ("past", "", "sets a timer with an out-of-range delay of -1s"),
+    ("assertion", "", "fails an assertion: fewer than 5 requests, not 5"),
+    ("invariant", "", "violates an invariant: it handled 5"),
+    ("two-primaries", "its last batch", "violates an invariant: there are two primaries"),
     (
       "short-row", "",
-      "writes a row of table data with 1 columns besides its key; it has 2"
+      "writes a row with 1 non-key columns to table data, which has 2"
     ),
-    ("wrong-table", "", "uses table missing with ordinal 3, which its schema does not have"),
-    ("long-key", "", "names a row of table data by 2 columns; its key has 1"),
-    ("shape", "a request of client ", "answers a request with done"),
+    ("wrong-table", "", "uses table missing with ordinal 3, which is not in its schema"),
+    ("long-key", "", "uses a key of 2 columns for table data, whose key has 1"),
+    ("shape", "a request of client ", "replies to a request with done"),
   ]
 
   @Test(arguments: slips)
@@ -54,27 +54,27 @@ import Testing
     #expect(input.isEmpty ? isOfRequest : found.input.hasPrefix(input), "\(found)")
     #expect(run.verdict == .unknown, "never a pass, and no verdict on the design")
     let complaint = try #require(run.complaints.first)
-    #expect(complaint.hasPrefix("a slip of strategy careless: slips, seed 7, region "))
+    #expect(complaint.hasPrefix("bug in strategy careless: slips, seed 7, region "))
     #expect(TextReport(replay: "x").text(run).contains(complaint))
-    #expect(JSONReport.object(run).line.contains(#""complaints":["a slip of strategy careless"#))
+    #expect(JSONReport.object(run).line.contains(#""complaints":["bug in strategy careless"#))
     #expect(run.defects.isEmpty, "\(run.defects)")
     let twin = try self.run(slip, .memory)
     #expect(twin.slips == run.slips && twin.digest == run.digest)
   }
 
   @Test(arguments: [
-    ("no-key", "its schema: table data has no key"), ("bad-view", "syntax error"),
+    ("no-key", "invalid schema: table data has no key"), ("bad-view", "syntax error"),
   ])
   func aSchemaThatIsNoneIsTheStrategys(_ slip: String, _ what: String) throws {
     do {
       _ = try run(slip)
       Issue.record("it ran")
     } catch let error as StrategyError {
-      #expect(error.description.hasPrefix("a slip of strategy careless: its schema: "))
+      #expect(error.description.hasPrefix("bug in strategy careless: invalid schema: "))
       #expect(error.description.contains(what), "\(error)")
       let job = Job(scenario: try Careless.scenario(slip), seed: 7)
       #expect(
-        job.complaint(error).hasPrefix("a slip of strategy careless: slips, seed 7: its schema"))
+        job.complaint(error).hasPrefix("bug in strategy careless: slips, seed 7: invalid schema"))
     }
   }
 
@@ -83,7 +83,7 @@ import Testing
       _ = try Runner.run(try Careless.scenario("out-of-range"), seed: 11)
     }
     let line =
-      "splitbrain: it trapped: strategy careless, slips, seed 11, region b at "
+      "splitbrain: crashed: strategy careless, slips, seed 11, region b at "
     let errors = String(decoding: result?.standardErrorContent ?? [], as: UTF8.self)
     #expect(errors.contains(line), "\(errors)")
     #expect(errors.contains("ms, on a client's request\n"))
@@ -100,7 +100,7 @@ import Testing
     let errors = String(decoding: result?.standardErrorContent ?? [], as: UTF8.self)
     #expect(errors.contains("this can not be"))
     #expect(
-      errors.contains("splitbrain: it trapped: strategy careless, slips, seed 12, region b at "),
+      errors.contains("splitbrain: crashed: strategy careless, slips, seed 12, region b at "),
       "\(errors)")
   }
 
@@ -110,6 +110,6 @@ import Testing
       fatalError("somebody else's")
     }
     let errors = String(decoding: result?.standardErrorContent ?? [], as: UTF8.self)
-    #expect(!errors.contains("it trapped"), "\(errors)")
+    #expect(!errors.contains("splitbrain: crashed"), "\(errors)")
   }
 }

@@ -42,7 +42,7 @@ import Testing
     }
     #expect(verdicts(run) == verdicts(seen), "as for who sees no versions at all")
     let text = TextReport(replay: "x").text(run)
-    #expect(text.contains("not used, being no order (\(anomaly)): judged by what clients "))
+    #expect(text.contains("the version order is invalid (\(anomaly)), so only "))
     #expect(JSONReport.object(run).line.contains(#""name":"versions","verdict":"violated""#))
   }
 

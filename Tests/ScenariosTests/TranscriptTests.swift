@@ -1,5 +1,10 @@
-// What README and docs/ show is what the tool prints: every command in them is run again, and compared to the letter.
-// `REWRITE_DOCS=1` puts in what it prints now.
+// Runs the examples in README.md and docs/*.md. Each page has its own scratch folder, and its fenced blocks run in page order:
+//
+// - A block that starts with `$ ` is a transcript. Its output must match, and so must every SVG file that the page writes.
+// - A block that starts with `# NAME.yaml` is saved as that file.
+// - In any other block, each `splitbrain` command must run and exit with a status below 64.
+//
+// `REWRITE_DOCS=1` replaces the transcripts and pictures with the current output.
 
 import Foundation
 import Testing
@@ -9,100 +14,192 @@ struct TranscriptTests {
   private static let root = URL(fileURLWithPath: #filePath).deletingLastPathComponent()
     .deletingLastPathComponent().deletingLastPathComponent().path
 
-  /// The pages that show commands, by their paths.
+  private static let isRewriting = ProcessInfo.processInfo.environment["REWRITE_DOCS"] != nil
+
+  /// The paths of the pages, relative to the repository.
   static let pages: [String] = {
     let docs = (try? FileManager.default.contentsOfDirectory(atPath: root + "/docs")) ?? []
     return ["README.md"] + docs.filter { $0.hasSuffix(".md") }.sorted().map { "docs/\($0)" }
   }()
 
-  /// A block of a page between fences that begins with `$ `: commands, each with what it printed.
-  private struct Transcript {
-    /// The lines within the fences.
-    let lines: Range<Int>
-    var commands: [(text: String, output: [String])] = []
-
-    static func all(in page: [String]) -> [Transcript] {
-      var found: [Transcript] = []
-      var start: Int?
-      for (place, line) in page.enumerated() where line.hasPrefix("```") {
-        if let begin = start {
-          if begin < place, page[begin].hasPrefix("$ ") {
-            found.append(Transcript(begin..<place, of: page))
-          }
-          start = nil
-        } else {
-          start = place + 1
-        }
-      }
-      return found
-    }
-
-    private init(_ lines: Range<Int>, of page: [String]) {
-      self.lines = lines
-      for line in page[lines] {
-        if line.hasPrefix("$ ") {
-          commands.append((String(line.dropFirst(2)), []))
-        } else if commands[commands.count - 1].text.hasSuffix("\\") {
-          commands[commands.count - 1].text += "\n" + line
-        } else {
-          commands[commands.count - 1].output.append(line)
-        }
-      }
-    }
-  }
-
   @Test(arguments: pages)
   func isWhatTheToolPrints(page: String) throws {
     let path = "\(Self.root)/\(page)"
-    var lines = try String(contentsOfFile: path, encoding: .utf8).components(separatedBy: "\n")
-    let folder = Scratch.path()
-    try FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: true)
+    let lines = try String(contentsOfFile: path, encoding: .utf8).components(separatedBy: "\n")
+    let folder = try Self.scratchFolder()
     defer { try? FileManager.default.removeItem(atPath: folder) }
-    for name in ["scenarios", "Examples", "docs"] {
-      try FileManager.default.createSymbolicLink(
-        atPath: "\(folder)/\(name)", withDestinationPath: "\(Self.root)/\(name)")
-    }
-    let isRewriting = ProcessInfo.processInfo.environment["REWRITE_DOCS"] != nil
-    for transcript in Transcript.all(in: lines).reversed() {
-      var printed: [String] = []
-      for command in transcript.commands {
-        let output = try Self.output(of: command.text, in: folder)
-        printed += ("$ " + command.text).components(separatedBy: "\n") + output
-        guard !isRewriting else { continue }
-        let isSame = Self.timeless(output) == Self.timeless(command.output)
-        #expect(isSame, "\(page): \(command.text)\n\(output.joined(separator: "\n"))")
+    var rewritten: [String] = []
+    var copied = 0
+    for range in Self.fencedBlocks(in: lines) {
+      let block = Array(lines[range])
+      if block[0].hasPrefix("$ ") {
+        let printed = try Self.checkTranscript(block, of: page, in: folder)
+        rewritten.append(contentsOf: lines[copied..<range.lowerBound])
+        rewritten.append(contentsOf: printed)
+        copied = range.upperBound
+      } else if block[0].hasPrefix("# "), block[0].hasSuffix(".yaml") {
+        let name = String(block[0].dropFirst(2))
+        let text = block.joined(separator: "\n") + "\n"
+        try text.write(toFile: "\(folder)/\(name)", atomically: true, encoding: .utf8)
+      } else {
+        for command in Self.examples(in: block) {
+          let failure = try Self.failure(of: command, in: folder)
+          #expect(failure == nil, "\(page): \(command)")
+        }
       }
-      lines.replaceSubrange(transcript.lines, with: printed)
     }
-    try comparePictures(in: folder, isRewriting)
-    if isRewriting {
-      try lines.joined(separator: "\n").write(toFile: path, atomically: true, encoding: .utf8)
+    try Self.comparePictures(in: folder)
+    if Self.isRewriting {
+      rewritten.append(contentsOf: lines[copied...])
+      try rewritten.joined(separator: "\n").write(toFile: path, atomically: true, encoding: .utf8)
     }
   }
 
-  /// Pictures that commands made are those in docs/.
-  private func comparePictures(in folder: String, _ isRewriting: Bool) throws {
+  @Test func findsExamplesInShellAndCIBlocks() {
+    let page = [
+      "splitbrain outside a block",
+      "```sh", "make install", "splitbrain run a \\", "  --seeds 2", "```",
+      "  ```yaml", "  - run: splitbrain run b", "  script: splitbrain run c", "  ```",
+    ]
+    let found = Self.fencedBlocks(in: page).flatMap { Self.examples(in: Array(page[$0])) }
+    #expect(found == ["splitbrain run a \\\n  --seeds 2", "splitbrain run b", "splitbrain run c"])
+  }
+
+  @Test(arguments: [
+    "splitbrain run missing.yaml", "splitbrain run --no-such-flag | cat", "splitbrain run <FILE>",
+    "splitbrain serve --no-such-flag",
+  ])
+  func reportsABrokenExample(command: String) throws {
+    let folder = try Self.scratchFolder()
+    defer { try? FileManager.default.removeItem(atPath: folder) }
+    let failure = try Self.failure(of: command, in: folder)
+    #expect(failure != nil)
+  }
+
+  /// Creates a folder with links to the parts of the repository that examples read.
+  private static func scratchFolder() throws -> String {
+    let folder = Scratch.path()
+    try FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: true)
+    for name in ["scenarios", "Examples", "docs", "Tests"] {
+      try FileManager.default.createSymbolicLink(
+        atPath: "\(folder)/\(name)", withDestinationPath: "\(root)/\(name)")
+    }
+    return folder
+  }
+
+  /// Returns the line ranges of the non-empty fenced blocks. A closing fence has the indentation of its opening fence.
+  private static func fencedBlocks(in page: [String]) -> [Range<Int>] {
+    var found: [Range<Int>] = []
+    var current: (start: Int, fence: String)?
+    for (number, line) in page.enumerated() {
+      if let block = current {
+        guard line.hasPrefix(block.fence) else { continue }
+        if block.start < number { found.append(block.start..<number) }
+        current = nil
+      } else {
+        let fence = String(line.prefix(while: { $0 == " " })) + "```"
+        if line.hasPrefix(fence) { current = (start: number + 1, fence: fence) }
+      }
+    }
+    return found
+  }
+
+  /// Runs the commands of a transcript and compares their output. Returns the transcript with the current output.
+  private static func checkTranscript(
+    _ block: [String], of page: String, in folder: String
+  ) throws -> [String] {
+    var commands: [(text: String, output: [String])] = []
+    for line in block {
+      if line.hasPrefix("$ ") {
+        commands.append((String(line.dropFirst(2)), []))
+      } else if commands[commands.count - 1].text.hasSuffix("\\") {
+        commands[commands.count - 1].text += "\n" + line
+      } else {
+        commands[commands.count - 1].output.append(line)
+      }
+    }
+    var printed: [String] = []
+    for command in commands {
+      let output = try Self.output(of: command.text, in: folder)
+      printed += ("$ " + command.text).components(separatedBy: "\n") + output
+      guard !isRewriting else { continue }
+      let isSame = timeless(output) == timeless(command.output)
+      #expect(isSame, "\(page): \(command.text)\n\(output.joined(separator: "\n"))")
+    }
+    return printed
+  }
+
+  /// Returns the `splitbrain` commands of a block, including the steps of a CI configuration.
+  private static func examples(in block: [String]) -> [String] {
+    var commands: [String] = []
+    for line in block {
+      if commands.last?.hasSuffix("\\") == true {
+        commands[commands.count - 1] += "\n" + line
+      } else if let match = line.wholeMatch(of: /\s*(?:- )?(?:run: |script: |\$ )?(splitbrain .*)/)
+      {
+        commands.append(String(match.1))
+      }
+    }
+    return commands
+  }
+
+  /// Runs an example. Returns nil if the tool ran and every exit status was below 64, and otherwise the statuses and stderr.
+  private static func failure(of command: String, in folder: String) throws -> String? {
+    let (statusFile, bannerFile) = (Scratch.path(), Scratch.path())
+    // Each status goes to a file, because a pipeline hides all but its last. `serve` runs until it
+    // has printed its address, and is then stopped with SIGTERM (status 143).
+    let script = """
+      GITHUB_STEP_SUMMARY=step-summary.md
+      splitbrain() {
+        if [ "$1" = serve ]; then
+          "$tool" "$@" > '\(bannerFile)' &
+          until [ -s '\(bannerFile)' ] || ! kill -0 $! 2> /dev/null; do sleep 0.1; done
+          kill $! 2> /dev/null
+          wait $!
+          status=$?
+          [ $status != 143 ] || status=0
+        else
+          "$tool" "$@"
+          status=$?
+        fi
+        echo $status >> '\(statusFile)'
+        return $status
+      }
+      {
+      \(command)
+      } > /dev/null
+      """
+    let result = try CommandLineTests.shell(script, in: URL(fileURLWithPath: folder))
+    let recorded = (try? String(contentsOfFile: statusFile, encoding: .utf8)) ?? ""
+    let statuses: [Int] = recorded.components(separatedBy: "\n").compactMap { Int($0) }
+    if let worst = statuses.max(), worst < 64, result.status < 64 { return nil }
+    return "exit statuses \(statuses)\n\(result.errors)"
+  }
+
+  /// Compares the SVG files that the commands wrote with those in docs/.
+  private static func comparePictures(in folder: String) throws {
     for name in try FileManager.default.contentsOfDirectory(atPath: folder)
     where name.hasSuffix(".svg") {
       let made = try String(contentsOfFile: "\(folder)/\(name)", encoding: .utf8)
-      let path = "\(Self.root)/docs/\(name)"
+      let path = "\(root)/docs/\(name)"
       if isRewriting { try made.write(toFile: path, atomically: true, encoding: .utf8) }
       #expect(try String(contentsOfFile: path, encoding: .utf8) == made, "docs/\(name)")
     }
   }
 
-  /// What a shell prints for a command in a folder, on both streams, without the newline at the end.
+  /// Returns the lines that a command prints on stdout and stderr.
   private static func output(of command: String, in folder: String) throws -> [String] {
     let line = "exec 2>&1; splitbrain() { \"$tool\" \"$@\"; }; \(command)"
     let result = try CommandLineTests.shell(line, in: URL(fileURLWithPath: folder))
     var lines = result.output.components(separatedBy: "\n")
     if lines.last == "" { lines.removeLast() }
-    // A slow machine has time to tell how far it is.
+    // Progress lines appear only on a slow machine.
     return lines.filter { $0.prefixMatch(of: /.*\d+ of \d+ runs, .* left/) == nil }
   }
 
-  /// The same without how long it took this machine.
+  /// Removes wall-clock times and rates, which differ from run to run.
   private static func timeless(_ lines: [String]) -> [String] {
-    lines.map { $0.replacing(/judged in [0-9.]+ s|\([0-9.]+ s wall time\)/, with: "") }
+    let timing = /(?:judged|checked) in [0-9.]+ s|\([0-9.]+ s wall time\)|.*\([0-9,]+\/s\)/
+    return lines.map { $0.replacing(timing, with: "") }
   }
 }

@@ -77,11 +77,11 @@ import Testing
       "workload.rat=5/s", "'rat' is not a known key here; did you mean 'rate'?"
     ),
     ("workload.rate=5", "rate: expected a rate such as 200/s, found '5'"),
-    ("faults.2.at=5s", "'2' is not a place in this list; known: 0 to 0"),
-    ("seed.x=5", "'x' is not known: above it is '4', not a map"),
+    ("faults.2.at=5s", "'2' is not an index of this list; known: 0 to 0"),
+    ("seed.x=5", "cannot set 'x': its parent is the value '4', not a map"),
     (
       "workload.mix={read",
-      "not YAML: did not find expected ',' or '}' while parsing a flow "
+      "invalid YAML: did not find expected ',' or '}' while parsing a flow "
         + "mapping that begins at 1:1"
     ),
     ("strategy.kind=dumy", "'dumy' is not a strategy; did you mean 'dummy'?"),
