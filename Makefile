@@ -10,6 +10,7 @@
 # make compat  fails if anything that a release offered is gone; COMPAT_BUILD=.build/debug checks an existing build
 # make reference  documentation of the library, as a site in .build/reference
 # make pages   the HTML pages in headless Chromium: errors, keys, phones, paper, what keeps people out
+# make pictures  retakes the screenshots in docs/; needs Chromium
 # make static  .build-static/splitbrain, which needs no Swift where it runs, but SQLite's library
 # make test-slurm  a sharded sweep on a real Slurm, on this machine alone; as root, installs it
 # make install the tool and its manual into PREFIX (/usr/local)
@@ -118,6 +119,10 @@ pages: build
 	  python3 -m venv $(PAGES) && $(PAGES)/bin/pip install -q selenium axe-playwright-python viztracer; then \
 	  $(PAGES)/bin/python Tests/pages.py $(TOOL) $(PAGES)/made; \
 	else echo "SKIPPED: the pages were not tested, as Chromium, its driver or selenium are not to be had"; fi
+
+.PHONY: pictures
+pictures: build
+	sh docs/pictures.sh $(TOOL)
 
 # The C library is the only thing that is not a Swift package. Install it if we may; else say how.
 sqlite:

@@ -1,0 +1,24 @@
+#!/bin/sh
+# Usage: pictures.sh TOOL
+# Retakes the screenshots in docs/ from the tool's pages. It needs Chromium. TranscriptTests writes the SVG pictures.
+set -eu
+tool=$(realpath "$1")
+docs=$(realpath "$(dirname "$0")")
+work=$(mktemp -d)
+trap 'rm -rf "$work"' EXIT
+cd "$work"
+
+screenshot() { # NAME HEIGHT
+  chromium --headless --no-sandbox --hide-scrollbars --window-size="1150,$2" \
+    --screenshot="$docs/$1.png" "file://$work/$1.html" 2>/dev/null
+}
+
+"$tool" init --template decision shop.yaml >/dev/null
+"$tool" decide shop.yaml --seeds 3 --flip-seeds 1 --html decision.html >/dev/null
+screenshot decision 1400
+
+"$tool" run quickstart --html run.html >/dev/null
+screenshot run 1800
+
+"$tool" curve ycsb-a --vary workload.rate=100/s..3200/s --points 6 --seeds 1 --html curve.html >/dev/null
+screenshot curve 1000
