@@ -147,10 +147,12 @@ public struct Conformance: Sendable {
   public func compareStores(seed: UInt64) throws {
     guard let workload = workloads.first else { return }
     let count = regions ?? 3
-    var inMemory = RunOptions()
-    inMemory.store = .memory
-    let digests = try [RunOptions(), RunOptions(), inMemory].map {
-      try Runner.run(scenario(workload, regions: count, seed: seed), seed: seed, $0).run.digest
+    let scenario = try scenario(workload, regions: count, seed: seed)
+    let digests = try [RunOptions.StoreKind.sqlite, .sqlite, .memory].map { store in
+      var options = RunOptions()
+      options.store = store
+      options.probesRecovery = false
+      return try Runner.run(scenario, seed: seed, options).run.digest
     }
     guard Set(digests).count > 1 else { return }
     throw ConformanceFailure(

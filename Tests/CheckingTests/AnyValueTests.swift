@@ -142,7 +142,7 @@ struct AnyValueTests {
     for text in texts { #expect(!text.contains("-92233720368547") && !text.isEmpty, "\(text)") }
     #expect(texts[0].contains("wrote :red to") && texts[0].contains("wrote [1 2] to"))
     #expect(texts[2].contains("inserted :b into"))
-    #expect(texts[4].contains("the initial value nil precedes 14"))
+    #expect(texts[4].contains("the initial value nil must precede 14"))
   }
 
   @Test("a list that is written as a whole beside appends is refused where it stands")

@@ -132,7 +132,7 @@ import Testing
         - {at: 8s, for: 1s, bit-rot: eu-west-1}
       expect: {converged: judged}
       """, seed: seed)
-    #expect(run.marks.keys.contains { $0.contains("has everything again") })
+    #expect(run.marks.keys.contains { $0.contains("rebuilds a damaged disk") })
     let converged = run.checks.first { $0.name == "converged" }?.verdict
     #expect(converged?.validity == .holds && run.unfinished.isEmpty, "\(run.unfinished)")
     let region = try #require(run.topology.ids.first { run.topology.name(of: $0) == "eu-west-1" })

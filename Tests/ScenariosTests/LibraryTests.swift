@@ -57,8 +57,11 @@ import Testing
   }
 
   @Test func textStaysText() throws {
-    let about = "a: [b] # \"c\"\n- d\u{1b}"
-    #expect(try Scenario(Self.settings).setting("about", to: "\(about)").about == about)
+    let about = "a: [b] # \"c\"\n- d"
+    let scenario = try Scenario(Self.settings)
+    #expect(try scenario.setting("about", to: "\(about)").about == about)
+    let error = #expect(throws: ScenarioError.self) { try scenario.setting("about", to: "\u{1b}") }
+    #expect(error?.description.contains("about: contains control characters") == true)
   }
 
   @Test func aComparisonHasTheMetricsOfItsRunsAndDecidesByThem() throws {

@@ -26,14 +26,13 @@ import Testing
       """
     let scenario = try #require(try Scenario.load(Array(text.utf8), file: "s.yaml").first)
     let swarm = Swarm(scenario)
-    var options = RunOptions()
-    options.store = .memory
+    var options = RunOptions.forSearching
+    options.judgesDemandsAlone = true
     let marks = Set(scenario.strategy.strategy.marks)
     var reached: Set<String> = []
     for seed in UInt64(1)...20 {
-      let run = try Runner.run(swarm.scenario(swarm.variation(seed)).scenario, seed: seed, options)
-        .run
-      reached.formUnion(run.marks.keys)
+      let drawn = swarm.scenario(swarm.variation(seed)).scenario
+      reached.formUnion(try Runner.run(drawn, seed: seed, options).run.marks.keys)
     }
     #expect(!marks.isEmpty && reached.isSubset(of: marks), "\(reached.subtracting(marks))")
     #expect(reached.count * 2 >= marks.count, "only \(reached) of \(marks)")

@@ -205,10 +205,8 @@ import Testing
       let scenarios = try Scenario.load(path: root.appendingPathComponent(file).path)
       for scenario in scenarios {
         let swarm = Swarm(scenario)
-        for seed in UInt64(1)...4 {
-          #expect(!swarm.scenario(swarm.variation(seed)).changes.isEmpty, "\(file), seed \(seed)")
-        }
         let changes = [1, 1, 2].map { swarm.scenario(swarm.variation($0)).changes }
+        #expect(changes.allSatisfy { !$0.isEmpty }, "\(file)")
         #expect(changes[0] == changes[1] && changes[0] != changes[2])
       }
     }

@@ -58,7 +58,8 @@ import Testing
     #expect(lags.allSatisfy { (0.040...0.045).contains($0) }, "\(lags)")
   }
 
-  @Test(arguments: ["{kind: async-primary}", "{kind: crdt}", "{kind: raft}"])
+  /// The isolated region is not the leader, so the others keep writing from the start of the partition.
+  @Test(arguments: ["{kind: async-primary}", "{kind: crdt}", "{kind: raft, preferred: a}"])
   func lagGrowsWithThePartitionAndRecovers(strategy: String) throws {
     let series = try series(strategy: strategy, faults: "[{at: 5s, for: 5s, isolate: c}]").series
     let peak = try #require(values(series.replicationLag, series.grid, in: 5...10).max())

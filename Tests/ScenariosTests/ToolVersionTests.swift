@@ -10,12 +10,14 @@ import Testing
     func read(_ path: String) throws -> [UInt8] {
       Array(try Data(contentsOf: CommandLineTests.root.appendingPathComponent(path)))
     }
-    let folder = CommandLineTests.root.appendingPathComponent("Sources").path
-    let sources = try FileManager.default.subpathsOfDirectory(atPath: folder).map {
-      "Sources/\($0)"
+    func files(in folder: String, matching pattern: Regex<Substring>) throws -> [String] {
+      let path = CommandLineTests.root.appendingPathComponent(folder).path
+      return try FileManager.default.subpathsOfDirectory(atPath: path).map { "\(folder)/\($0)" }
+        .filter { $0.contains(pattern) && !$0.contains("/.") }.sorted()
     }
-    .filter { $0.contains(/\.(swift|c|h|modulemap)$/) && !$0.contains("/.") }
-    let sums = try (["Package.swift"] + sources.sorted()).map {
+    let sources = try files(in: "Sources", matching: /\.(?:swift|c|h|modulemap)$/)
+    let presets = try files(in: "scenarios/presets", matching: /\.yaml$/)
+    let sums = try (["Package.swift"] + sources + presets).map {
       "\(SHA256.text(try read($0)))  \($0)\n"
     }
     let hash = SHA256.text(Array(sums.joined().utf8)).prefix(12)

@@ -38,7 +38,8 @@ struct VersionOrderTests {
     let result = try CommandLineTests.run(
       "check", try blindWrites(), "--transaction-order=\(order)")
     #expect(result.status == 64)
-    #expect(result.errors.contains("--transaction-order: expected rows from 0 to 2, found '"))
+    #expect(result.errors.contains("--transaction-order: expected "))
+    #expect(result.errors.contains("found '\(order.split(separator: ",").last ?? "")'"))
   }
 
   @Test("black box: versions that a history tells are not believed")

@@ -110,11 +110,11 @@ import Testing
         try Scenario.load(Array(text.utf8), file: "t.yaml", catalog: .standard)[0])
     }
     let drowned = try #require(try warning(5))
-    #expect(drowned.contains("b can serve 50.0 of 70.0 requests a second, a load of 140 %"))
+    #expect(drowned.contains("b can serve 50.0 of 70.0 requests per second, a load of 140 %"))
     #expect(try warning(8) == nil)
     #expect(try #require(try warning(5, ", autoscaler: {}")).hasSuffix("has added replicas"))
     // The larger region is the one that cannot be lost.
-    #expect(try #require(try warning(9, ", regions: {b: {replicas: 5}}")).contains("without a"))
+    #expect(try #require(try warning(9, ", regions: {b: {replicas: 5}}")).contains("if a fails"))
     #expect(try warning(5, traffic: "") == nil, "nobody goes to the others")
   }
 }

@@ -53,8 +53,8 @@ import Testing
     #expect(text.contains("### 2. fail-over eu-west-1\n\n✔ verified in 2 of 2. p50 0:0"))
     #expect(text.contains("failover-global-cluster --global-cluster-identifier <GLOBAL-CLUSTER>"))
     #expect(text.contains("| `<GLOBAL-CLUSTER>` | identifier of the global database |"))
-    #expect(text.contains("In 2 of 2 runs the region that should refuse the test write was down"))
-    #expect(text.contains("## Fail back\n\nOnly when all of this is so"))
+    #expect(text.contains("In 2 of 2 runs the test write failed only because the region"))
+    #expect(text.contains("## Fail back\n\nFailback is not urgent."))
     #expect(text.contains("| clients everywhere can write again (RTO) | 0:0"))
     #expect(text.contains("splitbrain runbook t.yaml --set duration=150s --seeds 2 --seed 1"))
     #expect(text.contains("Splitbrain 9.9, scenario `t.yaml`, 2 runs."))
@@ -62,9 +62,9 @@ import Testing
     let steps = text.components(separatedBy: "\n### ").dropFirst()
     #expect(steps.count == 6)
     for step in steps {
-      #expect(step.contains("**Type**†:"), "documented: \(step)")
-      #expect(step.contains("**You then see**† within "))
-      #expect(step.contains("**If you do not**†: "))
+      #expect(step.contains("**Run**†:"), "documented: \(step)")
+      #expect(step.contains("**Expected result**† within "))
+      #expect(step.contains("**If the check fails**†: "))
     }
     // Every name in angle brackets is to be filled in, and fences are even.
     #expect(text.components(separatedBy: "```").count % 2 == 1)
@@ -98,9 +98,9 @@ import Testing
             otherwise: Run away.
       """
     let (text, _) = try document(RunbookRunTests.text(steps), seeds: 1...1)
-    #expect(text.contains("**Type:**\n\n```text\nmake promote\nmake check\n```"))
-    #expect(text.contains("**You then see** within 1m:\n\nThe word `done`."))
-    #expect(text.contains("**If you do not:** Run away."))
+    #expect(text.contains("**Run:**\n\n```text\nmake promote\nmake check\n```"))
+    #expect(text.contains("**Expected result** within 1m:\n\nThe word `done`."))
+    #expect(text.contains("**If the check fails:** Run away."))
     #expect(!text.contains("aws rds"))
   }
 
@@ -118,11 +118,11 @@ import Testing
       """
     let (text, verdict) = try document(RunbookRunTests.text(steps))
     #expect(verdict == "violated")
-    #expect(text.contains("> **NOT VERIFIED: 2 of 2 steps in some run of 2. They are marked.**"))
+    #expect(text.contains("> **NOT VERIFIED: 2 of 2 steps failed in at least one of 2 runs."))
     #expect(
       text.contains("### 1. fence us-east-1\n\n✘ **NOT VERIFIED** in any run (0 of 2). p50 never"))
-    #expect(text.contains("You then see (verified in 2 of the 2 runs that needed it):"))
-    #expect(text.contains("A run in which \"fence us-east-1\" was not verified:"))
+    #expect(text.contains("Expected result (verified in 2 of the 2 runs that needed it):"))
+    #expect(text.contains("To replay a run in which \"fence us-east-1\" was not verified:"))
     // A step that was never reached has no time.
     #expect(text.contains("✘ **NOT VERIFIED** in any run (0 of 2). p50 -, p95 -."))
   }
@@ -140,7 +140,7 @@ import Testing
       RunbookRunTests.there, expect: "{runbook-time: \"< 1s\"}")
     let (body, verdict) = try document(text, seeds: 1...1)
     #expect(verdict == "violated")
-    #expect(body.contains("**Not as expected**: runbook-time, first with seed 1."))
+    #expect(body.contains("**Not as expected**: runbook-time, first on seed 1."))
   }
 
   /// An expectation on its steps may allow that some are not verified; the document does not.
@@ -167,9 +167,9 @@ import Testing
       "--capacity-scaler=0"
     ),
     (
-      "gcp", "us-east1", "europe-west1", "cloud-dns", "failover", "Take us-east1 out of the records"
+      "gcp", "us-east1", "europe-west1", "cloud-dns", "failover", "Remove us-east1 from the service"
     ),
-    ("none", "us", "eu", "custom", "latency", "Take us out of the records"),
+    ("none", "us", "eu", "custom", "latency", "Remove us from the service"),
   ])
   func everyCloudHasWords(
     _ cloud: String, _ from: String, _ to: String, _ provider: String, _ policy: String,
@@ -218,7 +218,7 @@ import Testing
       Array(text.utf8), file: "t.yaml", catalog: .standard)[0]
     #expect(RunbookDocument(scenario, file: "t", settings: [], version: "") == nil)
     let words = RunbookDocument.absence(scenario, file: "t.yaml")
-    #expect(words.hasPrefix("t.yaml:1:1: it has no runbook; add one, such as\n"))
+    #expect(words.hasPrefix("t.yaml:1:1: the scenario has no runbook. Add one, such as\n"))
     // What it shows is a runbook that loads.
     let added =
       text + "\n"
