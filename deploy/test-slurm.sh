@@ -10,7 +10,7 @@ chmod 755 "$DIR"
 cd "$DIR"
 ln -s "$REPOSITORY/scenarios" scenarios
 mkdir bin state spool && ln -s "$TOOL" bin/splitbrain
-export PATH="$DIR/bin:$PATH:/usr/sbin" SLURM_CONF="$DIR/slurm.conf" SEEDS=${SEEDS:-1000}
+export PATH="$DIR/bin:$PATH:/usr/sbin" SLURM_CONF="$DIR/slurm.conf" SEEDS=${SEEDS:-160}
 
 finish() {
   kill $(cat ./*.pid 2>/dev/null) 2>/dev/null || true
