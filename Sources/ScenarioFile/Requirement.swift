@@ -19,11 +19,18 @@ public struct Requirement: Sendable, Hashable {
   package let subject: Subject
   /// As reports name it: "rto <= 5m".
   public let text: String
+  /// The seconds that recovery may take. A run that ends sooner after a failure cannot show that recovery is too slow.
+  package private(set) var recoveryAllowance: Double?
 
   init(_ subject: Subject, _ text: String) {
     self.subject = subject
     self.text = text
+    if case .figure(let measure, let limit) = subject, Self.recoveryTimes.contains(measure.name) {
+      recoveryAllowance = limit
+    }
   }
+
+  private static let recoveryTimes: Set<String> = ["rto", "rto-first", "rto-p50", "rto-last"]
 
   /// What must survive.
   private enum Loss: String, CaseIterable { case region }
@@ -42,7 +49,11 @@ public struct Requirement: Sendable, Hashable {
     _ = options.choice(
       "survive", default: Loss.region,
       "the failure that a design must survive; the scenario's faults must include it")
-    if options.has("survive") { list.append(.init(.survivesRegion, "survive region")) }
+    if options.has("survive") {
+      var survival = Requirement(.survivesRegion, "survive region")
+      survival.recoveryAllowance = list.compactMap(\.recoveryAllowance).max()
+      list.append(survival)
+    }
     options.finish()
     return list
   }

@@ -26,6 +26,28 @@ import Testing
     #expect((30...30.1).contains(run["rto"]) && run["rto-first"] == run["rto-last"])
   }
 
+  /// The standby is promoted 30 s after the outage, if the run lasts that long.
+  @Test(arguments: [
+    (20, "1m", Validity.unknown), (20, "10s", .violated), (50, "1m", .holds),
+    (50, "10s", .violated),
+  ])
+  func aShortRunCannotFailALongLimit(seconds: Int, limit: String, expected: Validity) throws {
+    let decision = try decision(
+      """
+      regions: [a, b]
+      places: [{name: users, near: b, clients: 4}]
+      strategy: {kind: async-primary, failover: manual, fencing: false}
+      workload: {think: 500ms, timeout: 1s}
+      duration: \(5 + seconds)s
+      faults: [{at: 5s, outage: a}\(seconds > 30 ? ", {at: 35s, promote: b}" : "")]
+      requirements: {rto: \(limit), survive: region}
+      """)
+    let findings = decision.entries[0].findings
+    #expect(findings.map(\.verdict) == [expected, seconds > 30 ? .holds : expected])
+    #expect(
+      (findings[0].obstacle?.contains("ended 20.0 s into") ?? false) == (expected == .unknown))
+  }
+
   @Test func aSlowSuccessIsASuccess() throws {
     let run = try run(
       """

@@ -76,6 +76,8 @@ public struct Measures: Sendable {
   package let unknownLosses: String?
   /// Why recovery times are unknown; nil if they are known.
   package let unknownRecovery: String?
+  /// How long clients that never recovered had been waiting at the end of the run; nil if all recovered.
+  package let openOutage: Duration?
   /// Updates that started from the same value as another; nil if the workload has none.
   public let lostUpdates: Int?
   /// When clients could write again after a fault, and what was lost.
@@ -202,6 +204,7 @@ extension Measures {
       times: recoveries.summary(), slowestPlace: Self.slowest(places),
       rpoOperations: durability.losses.count, rpoSeconds: durability.rpo.seconds)
     unknownRecovery = recovery.times == nil ? recoveries.unknownReason : nil
+    openOutage = recoveries.longestOpenOutage
 
     lostUpdates = Self.lostUpdates(history, facts, scenario)
 

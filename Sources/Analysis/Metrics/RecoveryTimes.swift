@@ -61,6 +61,11 @@ struct RecoveryTimes {
     return undecided * 20 > times.count + undecided ? nil : ClientTimes(times)
   }
 
+  /// How long the longest outage that never ended had lasted at the end of the run.
+  var longestOpenOutage: Duration? {
+    clients.flatMap(\.outages).filter { $0.until == nil }.map { end - $0.from }.max()
+  }
+
   /// Why `summary()` is nil.
   var unknownReason: String {
     if faults.isEmpty { return "the scenario has no faults" }

@@ -4,10 +4,12 @@ import Analysis
 import Checking
 import Histories
 import ScenarioFile
+import Simulation
 
 extension Requirement {
   /// Whether a run kept it.
   package func judge(_ sample: Sample) -> Validity {
+    if cutShort(in: sample) != nil { return .unknown }
     switch subject {
     case .guarantee(let guarantee):
       guard gap(in: sample) == nil else { return .unknown }
@@ -28,6 +30,16 @@ extension Requirement {
     }
   }
 
+  /// How long clients had been waiting when the run ended, if they could still have recovered in time.
+  private func cutShort(in sample: Sample) -> Duration? {
+    guard let waited = sample.openOutage, let recoveryAllowance, waited.seconds < recoveryAllowance
+    else { return nil }
+    if case .figure(let measure, _) = subject {
+      return sample[measure] == .infinity ? waited : nil
+    }
+    return sample.outages.allSatisfy(\.isSurvived) ? nil : waited
+  }
+
   /// Why a run cannot show that it kept it, though nothing in it says otherwise; nil if it can.
   private func gap(in sample: Sample) -> String? {
     switch subject {
@@ -40,6 +52,11 @@ extension Requirement {
 
   /// Why nothing can be said of a run.
   package func obstacle(_ sample: Sample) -> String {
+    if let waited = cutShort(in: sample) {
+      return
+        "the run ended \(Measure.rto.text(waited.seconds)) into an outage, before the RTO limit. "
+        + "Raise duration"
+    }
     if let gap = gap(in: sample) { return "the run is inconclusive: \(gap)" }
     switch subject {
     case .figure where Measures.isOverloaded(sample.unasked):

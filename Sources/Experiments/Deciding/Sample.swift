@@ -45,6 +45,10 @@ package struct Sample: Sendable {
   private let figures: [Figure: Double]
   /// Why each metric without a value has none.
   package private(set) var unknownReasons: [Measure: String] = [:]
+  /// How long clients that never recovered had been waiting at the end of the run; nil if all recovered.
+  private(set) var openOutage: Duration?
+  /// Whether regions failed, but none that was ever a primary. False for a design without primaries.
+  package private(set) var sparedEveryPrimary = false
 
   /// A figure as `Measure.value` has it; nil if there was nothing to measure, infinite if it never came.
   package subscript(figure: Figure) -> Double? { figures[figure] }
@@ -107,6 +111,10 @@ package struct Sample: Sendable {
         .explanation,
       measures: measures.all, figures: figures)
     for measure in measures.all { unknownReasons[measure] = measures.unknownReason(of: measure) }
+    openOutage = measures.openOutage
+    let primaries = run.roles.filter(\.isPrimary).map { run.topology.name(of: $0.region) }
+    sparedEveryPrimary =
+      !primaries.isEmpty && !outages.isEmpty && !outages.contains { primaries.contains($0.region) }
   }
 
   /// Whether a check is of what a design keeps, not of a figure or of the run itself.
