@@ -145,6 +145,16 @@ extension Comparison {
       caveat("Some items have no price, so the cost is a lower bound") {
         $0.bill?.isWhole == false
       },
+      untestedFailover,
     ].compactMap { $0 }
+  }
+
+  private var untestedFailover: String? {
+    let names = candidates.filter {
+      !$0.samples.isEmpty && $0.samples.allSatisfy(\.sparedEveryPrimary)
+    }.map(\.name)
+    return names.isEmpty
+      ? nil
+      : "The failed region was never the primary, so failover is untested: \(Phrase.list(names))."
   }
 }

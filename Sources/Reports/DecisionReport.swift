@@ -27,7 +27,8 @@ package struct DecisionReport {
   /// The whole text, ending in a newline.
   package var text: String {
     let summary =
-      [decision.headline, decision.reason] + sensitivitySummary + comparison.caveats
+      [decision.headline, decision.reason] + decision.reservations + sensitivitySummary
+      + comparison.caveats
       + ["", "\(comparison.name): \(comparison.scope)"]
     return ComparisonTable.paragraphs([
       prose(summary), TextTable.lines(table, width: width), ranking,

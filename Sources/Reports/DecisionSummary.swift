@@ -46,6 +46,33 @@ extension Decision {
       + "\(extra) more."
   }
 
+  /// What the recommended design risks although it meets the requirements, and how close the ranking is.
+  var reservations: [String] {
+    guard let winner else { return [] }
+    var sentences: [String] = []
+    let lost: Double? = winner.spread(.lostAcknowledgedWrites).values.last
+    let scenario = winner.scenario
+    if let lost, lost > 0 {
+      sentences.append(
+        "\(winner.name) lost up to \(Phrase.count(Int(lost), "acknowledged write")) in a run, "
+          + "which the requirements allow.")
+    } else if lost == 0, winner.samples.contains(where: { !$0.outages.isEmpty }),
+      !scenario.strategy.strategy.survivesDiskLoss(in: scenario.topology)
+    {
+      sentences.append(
+        "\(winner.name) lost no writes in these runs. If it replicates asynchronously, a higher "
+          + "write rate will show an RPO above 0.")
+    }
+    if let measure = decidingMetric, let highest = winner.spread(measure).values.last,
+      ranking[1].candidate.comparableMedian(measure) != nil,
+      let lowest = ranking[1].candidate.spread(measure).values.first, lowest < highest
+    {
+      sentences.append(
+        "Its lead in \(MetricText.name(measure)) is smaller than the spread over seeds.")
+    }
+    return sentences
+  }
+
   /// The first ranking metric in which the two best designs differ.
   var decidingMetric: Measure? {
     guard ranking.count > 1 else { return nil }
@@ -85,12 +112,17 @@ extension Decision {
   }
 
   /// The requirements of all designs. A variant can have its own.
-  var requirements: [Requirement] { entries.flatMap { $0.findings.map(\.requirement) }.distinct }
+  var requirements: [Requirement] {
+    var seen: Set<Requirement.Subject> = []
+    return entries.flatMap { $0.findings.map(\.requirement) }.filter {
+      seen.insert($0.subject).inserted
+    }
+  }
 }
 
 extension Decision.Entry {
   func finding(for requirement: Requirement) -> Finding? {
-    findings.first { $0.requirement == requirement }
+    findings.first { $0.requirement.subject == requirement.subject }
   }
 
   /// The reasons why the design does not pass, each with a seed that shows it.

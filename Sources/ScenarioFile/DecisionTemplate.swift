@@ -30,6 +30,7 @@ package enum DecisionTemplate {
       steady-write-p99: 500ms    # p99 write latency before the outage
       consistency: [no-lost-updates]
       survive: region
+      # cost: 3000               # a monthly budget in US dollars
 
     # 2. Regions. The preset supplies measured round-trip times: aws, gcp or azure.
     regions: [us-east-1, us-west-2, eu-west-1]
@@ -137,7 +138,11 @@ package enum DecisionTemplate {
       # Active-active. Every region serves clients, and a majority of the regions
       # commits each write.
       - name: active-active Raft
-        strategy: {kind: raft, heartbeat: 1s, election-timeout: 5s}
+        strategy:
+          kind: raft
+          preferred: us-east-1   # the leader, so that the outage forces an election
+          heartbeat: 1s
+          election-timeout: 5s
 
     """
   }

@@ -4,6 +4,7 @@ import Checking
 import Foundation
 import Scenarios
 import Simulation
+import Splitbrain
 import Testing
 
 @testable import Analysis
@@ -43,6 +44,40 @@ import Testing
         figures: Dictionary(uniqueKeysWithValues: values.map { (Figure($0.key), $0.value) }))
     }
     return design
+  }
+
+  @Test func theRecommendationStatesWhatItRisks() throws {
+    func runs(_ costs: [Double], lost: Double) -> [[Measure: Double]] {
+      costs.map { [.cost: $0, .lostAcknowledgedWrites: lost] }
+    }
+    let other = try design("b", runs([110, 130, 150], lost: 0))
+    let close = try design("a", runs([90, 100, 120], lost: 2))
+    #expect(
+      Decision([close, other]).reservations == [
+        "a lost up to 2 acknowledged writes in a run, which the requirements allow.",
+        "Its lead in monthly cost is smaller than the spread over seeds.",
+      ])
+    let clear = try design("a", runs([90, 100, 105], lost: 0))
+    #expect(Decision([clear, other]).reservations == [])
+  }
+
+  @Test(arguments: ["1000", "$1000", "$1,000", "$1,000.00"])
+  func aBudgetIsReadAsReportsWriteIt(amount: String) throws {
+    let design = try design("a", [], requirements: "{cost: '\(amount)'}")
+    #expect(design.scenario.requirements.map(\.subject) == [.figure(.cost, limit: 1_000)])
+  }
+
+  @Test(arguments: [("a", false), ("b", true)])
+  func losingAReplicaDoesNotTestFailover(region: String, isUntested: Bool) throws {
+    let text = """
+      regions: [a, b]
+      strategy: {kind: async-primary}
+      duration: 2s
+      faults: [{at: 1s, outage: \(region)}]
+      """
+    let scenario = try Scenario.load(Array(text.utf8), file: "t.yaml")[0]
+    let caveats = try Comparison(["standby": scenario], seeds: 1...1).caveats
+    #expect(caveats.contains { $0.hasSuffix("failover is untested: standby.") } == isUntested)
   }
 
   private func comparison(_ designs: Candidate...) -> Comparison {

@@ -29,7 +29,9 @@ extension DecisionReport {
     let basis =
       "Simulated \(comparison.scope): \(Phrase.list(counts)). A design passes if it meets "
       + "every requirement on every seed."
-    let facts = [basis] + sensitivitySummary + comparison.failedChecks + comparison.caveats
+    let facts =
+      [basis] + decision.reservations + sensitivitySummary + comparison.failedChecks
+      + comparison.caveats
     let list = Markup.list(facts.map { Markup(text: $0) })
     guard let winner = decision.winner else { return .section("Summary", list) }
     let metrics: [Measure] = [.cost, .rto, .rpo, comparison.latencyMetrics.writes, .availability]
@@ -45,7 +47,11 @@ extension DecisionReport {
   }
 
   private static func tileTitle(_ measure: Measure) -> String {
-    measure == .steadyWriteP99 ? "Write p99 before faults" : MetricText.heading(measure)
+    switch measure {
+    case .steadyWriteP99: "Write p99 before faults"
+    case .availability: "Availability during the test"
+    default: MetricText.heading(measure)
+    }
   }
 
   private static func small(_ text: String?) -> Markup {
@@ -82,8 +88,14 @@ extension DecisionReport {
     switch entry.verdict {
     case .holds: .badge(rank == 0 ? "Recommended" : "Passes, rank \(rank + 1)", .holds)
     case .unknown: .badge("Inconclusive", .unknown)
-    case .violated: .badge(entry.broken == nil ? "Ruled out" : "Failed a check", .violated)
+    case .violated: .badge(entry.broken == nil ? failure(entry) : "Failed a check", .violated)
     }
+  }
+
+  /// Says how many requirements a design fails, because a phone shows only the first columns.
+  private func failure(_ entry: Decision.Entry) -> String {
+    let failed = entry.findings.count { $0.verdict == .violated }
+    return "Fails \(failed) of \(entry.findings.count)"
   }
 
   private func cell(_ entry: Decision.Entry, _ requirement: Requirement) -> Markup {

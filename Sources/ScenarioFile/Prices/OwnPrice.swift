@@ -93,7 +93,15 @@ package struct OwnPrice: Sendable {
 extension Options {
   /// An amount of dollars, such as 0.192; nil if it is not given.
   package mutating func dollars(_ name: String, _ about: String) -> Double? {
-    decimal(name, "dollars", "dollars such as 0.192", about)
+    guard var setting = setting(name, "dollars", about) else { return nil }
+    // Reports write amounts as $5,000.
+    if case .scalar(let text, let isQuoted) = setting.content,
+      text.wholeMatch(of: /\$(\d+|[1-9]\d{0,2}(,\d{3})+)(\.\d+)?/) != nil
+    {
+      let digits: String = text.filter { $0 != "$" && $0 != "," }
+      setting = Setting(.scalar(digits, quoted: isQuoted), mark: setting.mark)
+    }
+    return Quantity.decimal(setting, name, "dollars such as 0.192", problems)
   }
 
   /// A number that need not be whole, such as 2.5; nil if it is not given.
