@@ -15,10 +15,10 @@ screenshot() { # NAME HEIGHT
 
 "$tool" init --template decision shop.yaml >/dev/null
 "$tool" decide shop.yaml --seeds 3 --flip-seeds 1 --html decision.html >/dev/null
-screenshot decision 1400
+screenshot decision 1600
 
 "$tool" run quickstart --html run.html >/dev/null
-screenshot run 1800
+screenshot run 1990
 
 "$tool" curve ycsb-a --vary workload.rate=100/s..3200/s --points 6 --seeds 1 --html curve.html >/dev/null
 screenshot curve 1000

@@ -48,7 +48,8 @@ package struct ComparisonTable {
         let label = (row.isDetail ? "    " : "  ") + row.label
         let line = [label] + row.cells.map { ($0.isUnexpected ? "✗ " : "") + $0.text }
         let notes = row.cells.map { $0.note ?? "" }
-        return notes.allSatisfy(\.isEmpty) ? [line] : [line, ["    on"] + notes]
+        return notes.allSatisfy(\.isEmpty)
+          ? [line] : [line, [""] + notes.map { $0.isEmpty ? "" : "on \($0)" }]
       }
   }
 

@@ -188,7 +188,7 @@ package struct Listing {
     ModelDescription.all(in: catalog).map { model in
       let facts: KeyValuePairs<String, [String]> = [
         "Violated by": model.violatedBy.map { [$0] } ?? [],
-        "Needs": model.needs.map { [$0] } ?? [], "Workloads": model.workloads,
+        "Needs": model.needs.map { [$0] } ?? [], "Values of check --workload": model.workloads,
         "Implies": model.implies, "Aliases": model.aliases,
         "Source": model.source.map { [$0] } ?? [],
       ]

@@ -18,8 +18,8 @@ extension Run {
     let failed = requirementResults.count { $0.verdict == .violated }
     let late = faults.first(where: \.isLate)
     return "\(subject) \(Phrase.list(findings))\(serviceClause)"
-      + (failed == 0 ? "" : ", and failed \(Phrase.count(failed, "requirement"))")
       + (late.map { ", but the load ended before \($0.kind) took effect" } ?? "") + "."
+      + (failed == 0 ? "" : " It failed \(Phrase.count(failed, "requirement")).")
   }
 
   /// The reason why the run failed or is inconclusive; nil if it passed.
@@ -67,9 +67,10 @@ extension Run {
   private var serviceClause: String {
     if let never = measures.recovery.times?.never, never > 0 {
       let clients = measures.places.reduce(0) { $0 + $1.clients }
+      let word = measures.lostAcknowledgedWrites == 0 && violatedGuarantees.isEmpty ? "but" : "and"
       return never == clients
-        ? ", and never recovered"
-        : ", and \(grouped(never)) of \(grouped(clients)) clients never recovered"
+        ? ", \(word) never recovered"
+        : ", \(word) \(grouped(never)) of \(grouped(clients)) clients never recovered"
     }
     guard measures.lostAcknowledgedWrites == 0, measures.amount(of: .availability) != nil,
       measures.availability < 0.9

@@ -106,7 +106,7 @@ package struct Story {
     }
     if !run.unjudged.isEmpty {
       let names = Phrase.list(run.unjudged.map(\.rawValue), most: 3)
-      lines += wrapped("  Not tested by this workload: \(names)")
+      lines += wrapped("  Guarantees that this workload does not test: \(names)")
     }
     return lines
   }

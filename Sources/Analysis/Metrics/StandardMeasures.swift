@@ -196,7 +196,8 @@ extension Measure {
   public static let conflicts = Measure(
     "conflicts", in: .count, better: .lower,
     "Writes that conflicted with a concurrent write. Counted only by strategies that detect "
-      + "conflicts."
+      + "conflicts. The crdt strategy counts them in the first region, and so only while that "
+      + "region is up."
   ) { measures in
     measures.conflicts.map { Int64($0) }
   }

@@ -28,7 +28,7 @@ package struct ModelGuide: Sendable {
   /// What it needs, in words.
   package var needsText: String {
     if needs.contains(.realTime) { return "real time" }
-    return needs.contains(.sessions) ? "session order" : "no order"
+    return needs.contains(.sessions) ? "session order" : "no timestamps or session order"
   }
 
   /// The guide to a model or checker.

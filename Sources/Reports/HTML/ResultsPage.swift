@@ -21,7 +21,9 @@ extension ResultsReport {
     let lead = (incompleteness + (report.runs > 0 ? [report.lead] : [])).joined(separator: " ")
     let notes: [String?] = [
       plan.isSwarm
-        ? "Faults were drawn at random, so only each strategy's own guarantees were checked." : nil,
+        ? "Faults were drawn at random, so only each strategy's own guarantees were checked."
+        : "A run is as expected if its strategy's guarantees and the scenario's expect section hold. "
+          + "Requirements are checked by splitbrain decide.",
       designs.contains { $0.spreads[.cost]?.median != nil }
         ? "A results file does not record items without a price, so costs are lower bounds." : nil,
     ]

@@ -28,7 +28,7 @@ struct TradeOffCharts {
     guard !figures.isEmpty else { return "" }
     let key =
       "The lower left is best. The dashed line is the Pareto front: no other design beats a design "
-      + "on it in both metrics. Dots are medians, and whiskers span the seeds."
+      + "on it in both metrics. A front of one design has no line. Dots are medians, and whiskers span the seeds."
       + (decision == nil ? "" : " Filled dots meet every requirement, and rings do not.")
     return .section("Trade-offs", .paragraph(key) + .figures(figures))
   }
@@ -51,7 +51,12 @@ struct TradeOffCharts {
         hasLine: false, hasDots: true,
         isHollow: decision.map { $0.entries[index].verdict != .holds } ?? false)
     }
-    let (xLimit, yLimit) = (comparison.requiredLimit(of: x), comparison.requiredLimit(of: y))
+    // A limit far to the right of every design would squeeze the dots together.
+    let rightmost: Double = drawn.map(\.x).max() ?? 0
+    let xLimit: Double? = comparison.requiredLimit(of: x).flatMap {
+      $0 > rightmost * 1.25 ? nil : $0
+    }
+    let yLimit: Double? = comparison.requiredLimit(of: y)
     let ys = drawn.flatMap { [$0.range?.lowerBound, $0.range?.upperBound] } + [yLimit]
     let xs = drawn.map(\.x) + [xLimit].compactMap { $0 }
     let limits = [
