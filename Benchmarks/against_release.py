@@ -14,7 +14,7 @@ from pathlib import Path
 
 ROOT = Path(__file__).resolve().parent.parent
 SEEDS = 20
-PAIRS = 7
+PAIRS = 15
 
 
 def build_release(commit: str) -> Path:
