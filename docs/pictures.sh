@@ -21,4 +21,4 @@ screenshot decision 1600
 screenshot run 1990
 
 "$tool" curve ycsb-a --vary workload.rate=100/s..3200/s --points 6 --seeds 1 --html curve.html >/dev/null
-screenshot curve 1000
+screenshot curve 1900

@@ -42,7 +42,10 @@ import Testing
       "linearizable-set", "!insert 1; read [1]",
       "line 2 read 1, which line 1 inserted, but line 1 failed"
     ),
-    ("converged", "write 1; write 2; .read 1; .read 2", "line 3 and line 4 disagree on the final value of key 0"),
+    (
+      "converged", "write 1; write 2; .read 1; .read 2",
+      "line 3 and line 4 disagree on the final value of key 0"
+    ),
     ("stock", "add 1; add -2", "2 were sold by time 3,"),
     (
       "total-queue", "enqueue 1; dequeue 1; .read [1]",

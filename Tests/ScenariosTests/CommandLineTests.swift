@@ -291,7 +291,8 @@ import Testing
     #expect(try Self.run("runbook", idle, "--seeds", "1").status == 2, "nothing called for it")
     let without = try Self.run("runbook", try Self.file(small))
     #expect(without.status == 65 && without.output == "")
-    #expect(without.errors.contains(":1:1: the scenario has no runbook. Add one, such as\n  runbook:\n"))
+    #expect(
+      without.errors.contains(":1:1: the scenario has no runbook. Add one, such as\n  runbook:\n"))
     #expect(try Self.run("runbook", never, "--seeds", "0").status == 64)
     #expect(try Self.run("runbook", never, "--variant", "x").status == 64)
   }
@@ -305,7 +306,8 @@ import Testing
     let path = try Self.file(lines.joined(separator: "\n") + "\n")
     let result = try Self.run("check", path, "--model", "session-guarantees")
     #expect(result.status == 1)
-    #expect(result.output.contains("the versions in the file do not form an order and were ignored"))
+    #expect(
+      result.output.contains("the versions in the file do not form an order and were ignored"))
   }
 
   /// What `check` calls a model by, `expect:` takes, too.

@@ -75,9 +75,11 @@ import Testing
     #expect(complaints("{regions: {b: {replica: 2}}}").first?.contains("replicas") == true)
     #expect(complaints("{autoscaler: {min: 9, max: 5}}").first?.contains("more than max") == true)
     #expect(
-      complaints("{gitops: {commits: [{at: 5s}]}}").first?.contains("the commit changes nothing") == true)
+      complaints("{gitops: {commits: [{at: 5s}]}}").first?.contains("the commit changes nothing")
+        == true)
     #expect(
-      complaints("{}", workload: "{retries: {saves: 4}}").first?.contains("without a retry budget") == true)
+      complaints("{}", workload: "{retries: {saves: 4}}").first?.contains("without a retry budget")
+        == true)
     #expect(
       complaints("{}", workload: "{retries: {attempt: 4}}").first?.contains("attempts") == true)
     #expect(complaints("{replicas: 0, shed: none, pods: 3}").count == 2)

@@ -88,7 +88,8 @@ import Testing
       """
     let scenario = try Scenario.load(Array(text.utf8), file: "t.yaml", catalog: .standard)[0]
     let warning = try #require(CapacityReport.warning(scenario))
-    #expect(warning.contains("eu-west-1 can serve 20.0 of 32.0 requests per second, a load of 160 %"))
+    #expect(
+      warning.contains("eu-west-1 can serve 20.0 of 32.0 requests per second, a load of 160 %"))
   }
 
   /// An operator who takes a region out is no health check.

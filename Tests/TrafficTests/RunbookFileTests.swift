@@ -110,8 +110,14 @@ import Testing
       "  level: scriptd\n  when: {at: 1s}\n  steps: [{do: wait, for: 1s}]",
       "5:10: 'scriptd' is not a value of level; did you mean 'scripted'?"
     ),
-    ("  steps: [{do: wait, for: 1s}]", "5:3: when: is missing; add a trigger, such as when: {unhealthy: us}"),
-    ("  when: {at: 1s}", "5:3: steps: is missing; add a list, such as steps: [{do: promote, region: ...}]"),
+    (
+      "  steps: [{do: wait, for: 1s}]",
+      "5:3: when: is missing; add a trigger, such as when: {unhealthy: us}"
+    ),
+    (
+      "  when: {at: 1s}",
+      "5:3: steps: is missing; add a list, such as steps: [{do: promote, region: ...}]"
+    ),
     (
       "  when: {at: 1s, down: us}\n  steps: [{do: wait, for: 1s}]",
       "5:14: at: cannot be combined with another trigger; remove one of them"

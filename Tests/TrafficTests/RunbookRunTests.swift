@@ -151,7 +151,8 @@ import Testing
     let check = try check(run)
     #expect(check.outcome == .violated)
     #expect(
-      check.verdict.explanation.contains("the database in eu-west-1 reports that it is the primary"))
+      check.verdict.explanation.contains("the database in eu-west-1 reports that it is the primary")
+    )
     #expect(check.verdict.explanation.contains("tried 2 times; rolled back"))
     #expect(record.after(.failedOver) == nil && record.after(.executed) == nil)
   }
@@ -167,7 +168,9 @@ import Testing
     let (run, record) = try record(Self.text(steps))
     #expect(record.log.parts[0].steps[0].outcome == .blocked)
     let explanation = try check(run).verdict.explanation
-    #expect(explanation.contains("was blocked: precondition not met in time: the server in us-east-1 is running"))
+    #expect(
+      explanation.contains(
+        "was blocked: precondition not met in time: the server in us-east-1 is running"))
     #expect(run.verdict == .violated)
   }
 
