@@ -29,7 +29,7 @@ struct ExplainCommand: ParsableCommand {
     else {
       let hint =
         nearest(name, among: listing.names).map { "did you mean '\($0)'?" }
-        ?? "see `splitbrain help list` for the lists of names"
+        ?? "see `splitbrain help list` for the lists of names, and docs/glossary.md for terms"
       throw ValidationError("'\(name)' is not a known name; \(hint)")
     }
     Terminal.out(text)

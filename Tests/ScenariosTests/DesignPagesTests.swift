@@ -72,12 +72,14 @@ import Testing
     let text = """
       regions: [a, b]
       strategy: {kind: async-primary}
-      duration: 2s
+      workload: {think: 200ms, timeout: 1s}
+      duration: 4s
       faults: [{at: 1s, outage: \(region)}]
       """
     let scenario = try Scenario.load(Array(text.utf8), file: "t.yaml")[0]
     let caveats = try Comparison(["standby": scenario], seeds: 1...1).caveats
     #expect(caveats.contains { $0.hasSuffix("failover is untested: standby.") } == isUntested)
+    #expect(caveats.contains { $0.hasPrefix("No region took over") } == !isUntested)
   }
 
   private func comparison(_ designs: Candidate...) -> Comparison {

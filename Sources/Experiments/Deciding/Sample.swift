@@ -49,6 +49,8 @@ package struct Sample: Sendable {
   private(set) var openOutage: Duration?
   /// Whether regions failed, but none that was ever a primary. False for a design without primaries.
   package private(set) var sparedEveryPrimary = false
+  /// Whether clients never recovered, and every region that was ever a primary failed.
+  package private(set) var lacksPromotion = false
 
   /// A figure as `Measure.value` has it; nil if there was nothing to measure, infinite if it never came.
   package subscript(figure: Figure) -> Double? { figures[figure] }
@@ -113,8 +115,9 @@ package struct Sample: Sendable {
     for measure in measures.all { unknownReasons[measure] = measures.unknownReason(of: measure) }
     openOutage = measures.openOutage
     let primaries = run.roles.filter(\.isPrimary).map { run.topology.name(of: $0.region) }
-    sparedEveryPrimary =
-      !primaries.isEmpty && !outages.isEmpty && !outages.contains { primaries.contains($0.region) }
+    let failed: [String] = primaries.filter(outages.map(\.region).contains)
+    sparedEveryPrimary = !primaries.isEmpty && !outages.isEmpty && failed.isEmpty
+    lacksPromotion = !primaries.isEmpty && failed == primaries && openOutage != nil
   }
 
   /// Whether a check is of what a design keeps, not of a figure or of the run itself.
