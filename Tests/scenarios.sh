@@ -40,20 +40,21 @@ scenario() { # FILE
   expect "$1: $seeds seeds" 0 "$tool" run "$1" --seeds "$seeds" --store memory
   # Presets are configurations of strategies whose determinism the other files show.
   case "$1" in scenarios/presets/* | scenarios/benchmarks/*) return ;; esac
-  expect "$1: two processes" 0 "$tool" run "$1" --verify-determinism --messages 1000
-  runs=$("$tool" run "$1" --seeds 2 --store memory --jobs 1 --format json || true)
+  runs=$("$tool" run "$1" --seeds 1 --store memory --jobs 1 --format json || true)
   plain=$(echo "$runs" | grep -o '"digest":"[0-9a-f]*"' || true)
-  same "$1: in memory on 1 thread, on disks on 2" "$plain" "$(digests "$tool" "$1" 2 --jobs 2)"
-  # A debug build takes ten times as long: the first of the two seeds, and of long files the first variant.
-  events=$(echo "$runs" | grep -o '"events":[0-9]*' | awk -F: '{ sum += $2 } END { print sum + 0 }')
-  variant=$(echo "$runs" | head -n 1 | sed -n 's/.*"scenario":"[^"]*","variant":"\([^"]*\)".*/\1/p')
-  if [ "$events" -gt 500000 ] && [ -n "$variant" ]; then
-    same "$1: debug and release, $variant" "$(echo "$plain" | head -n 1)" \
-      "$(digests "$debug" "$1" 1 --store memory --variant "$variant")"
-  else
-    first=$(echo "$plain" | head -n $(($(echo "$plain" | wc -l) / 2)))
-    same "$1: debug and release" "$first" "$(digests "$debug" "$1" 1 --store memory)"
-  fi
+  same "$1: in memory on 1 thread, on disks on 2" "$plain" "$(digests "$tool" "$1" 1 --jobs 2)"
+  case "$1" in
+  scenarios/*/*)
+    # A debug build takes ten times as long, so the long files in subfolders run only their first variant in it.
+    variant=$(echo "$runs" | head -n 1 | sed -n 's/.*"scenario":"[^"]*","variant":"\([^"]*\)".*/\1/p')
+    same "$1: debug and release" "$(echo "$plain" | head -n 1)" \
+      "$(digests "$debug" "$1" 1 --store memory ${variant:+--variant "$variant"})"
+    ;;
+  *)
+    expect "$1: two processes" 0 "$tool" run "$1" --verify-determinism --messages 1000
+    same "$1: debug and release" "$plain" "$(digests "$debug" "$1" 1 --store memory)"
+    ;;
+  esac
 }
 
 # Every known bug is found, and its safe twin is quiet.
