@@ -17,9 +17,9 @@ extension Scenario {
       at: Mark(line: line, column: column))
   }
 
-  /// Returns the scenario with one setting replaced, as `--set` does.
+  /// Returns the scenario with one setting replaced, as `--set` does. The path is a key such as `strategy`,
+  /// `workload.rate` or `faults.0.at`.
   ///
-  /// - Parameter path: A key such as `strategy`, `workload.rate` or `faults.0.at`.
   /// - Throws: The errors that the same file would have, located at the caller.
   public func setting(
     _ path: String, to value: Setting,
