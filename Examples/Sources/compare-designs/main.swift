@@ -14,7 +14,7 @@ let comparison = try Comparison(
     "last writer wins": base.setting("strategy", to: ["kind": "crdt", "lag": "500ms"]),
     "consensus": base,
   ], seeds: 1...20
-).requiring(["rpo": "0s", "write-p99": "1s", "survive": "region"])
+).requiring(["rpo": "0s", "steady-write-p99": "1s", "survive": "region"])
 
 for design in comparison.candidates {
   print(design.name, "lost at most", design[.lostAcknowledgedWrites].values.last ?? .nan, "writes")
