@@ -33,7 +33,11 @@ struct CatalogueCommand: ParsableCommand {
     }
     try FolderSweep(bugs, of: entries, in: folder, kind: "known bug", options) { $0.bug?.id }
       .run(into: KillTable()) {
-        if format == .json { Terminal.out($0.json.text + "\n") } else { Terminal.tell($0.text) }
+        if format == .json {
+          Terminal.out($0.json.text + "\n")
+        } else {
+          Terminal.tell($0.text(width: Terminal.width))
+        }
       }
   }
 }

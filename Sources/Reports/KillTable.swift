@@ -97,13 +97,19 @@ package struct KillTable: RunTable {
   // MARK: Text and JSON
 
   /// The table.
-  package var text: String {
-    let head = ["bug", "title", "found", "median seeds", "found by", "fixed configuration", "time"]
+  package var text: String { text(width: nil) }
+
+  /// Returns the table, with the columns that do not fit in `width` characters below the others.
+  package func text(width: Int?) -> String {
+    let head = [
+      "  bug", "title", "found", "median seeds", "found by", "fixed configuration", "time",
+    ]
     let cells =
       [head]
       + rows.map { row in
         [
-          row.bug.id, row.bug.title, "\(row.timesFound) of \(row.found.count)",
+          (row.isKilled ? "✓ " : "✗ ") + row.bug.id, row.bug.title,
+          "\(row.timesFound) of \(row.found.count)",
           row.medianSeeds.map(String.init) ?? "-",
           row.checks.map(\.name).joined(separator: ", "), twin(row),
           "\(fixed(row.wallSeconds, 1)) s",
@@ -113,9 +119,7 @@ package struct KillTable: RunTable {
       "\(killed) of \(Phrase.count(rows.count, "known bug")) found, with no false alarm in the "
         + "fixed configuration", "",
     ]
-    lines += TextTable.lines(cells).enumerated().map { number, line in
-      (number == 0 ? "  " : rows[number - 1].isKilled ? "✓ " : "✗ ") + line
-    }
+    lines += TextTable.lines(cells, width: width)
     for row in rows {
       if let seed = row.falseAlarms.first ?? row.surprises.first {
         let side = row.falseAlarms.isEmpty ? "unsafe" : "twin"

@@ -44,6 +44,8 @@ import Testing
     #expect(table.killed == 1 && table.verdict == .holds, "\(table.text)")
     #expect(table.rows[0].timesFound > 0 && table.rows[0].medianSeeds != nil)
     #expect(table.text.contains("✓ B17  lost tail"))
+    let narrow = table.text(width: 60).split(separator: "\n").dropFirst()
+    #expect(narrow.allSatisfy { $0.count <= 60 } && narrow.count { $0.hasPrefix("✓ B17") } > 1)
   }
 
   @Test func aTwinThatBreaksIsAFalseAlarm() throws {
