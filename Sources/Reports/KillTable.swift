@@ -97,10 +97,8 @@ package struct KillTable: RunTable {
   // MARK: Text and JSON
 
   /// The table.
-  package var text: String { text(width: nil) }
-
   /// Returns the table, with the columns that do not fit in `width` characters below the others.
-  package func text(width: Int?) -> String {
+  package func text(width: Int? = nil) -> String {
     let head = [
       "  bug", "title", "found", "median seeds", "found by", "fixed configuration", "time",
     ]
