@@ -145,7 +145,7 @@ extension Comparison {
       caveat("Some items have no price, so the cost is a lower bound") {
         $0.bill?.isWhole == false
       },
-      caveat("No region took over from the primary. A manual failover needs a promote fault") {
+      caveat("No region took over from the primary (manual failover needs a promote fault)") {
         $0.lacksPromotion
       },
       untestedFailover,
