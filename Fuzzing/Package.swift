@@ -1,5 +1,5 @@
 // swift-tools-version:6.1
-// libFuzzer on the readers of history files and plans. Its own package, so that users of the library never build it.
+// libFuzzer on the readers of history files, plans and SQL schemas. Its own package, so that users of the library never build it.
 // `make fuzz` runs it.
 import PackageDescription
 
@@ -8,14 +8,17 @@ let package = Package(
   platforms: [.macOS(.v15)],
   dependencies: [.package(name: "splitbrain", path: "..")],
   targets: [
+    // A link to Sources/SchemaImport. Its `package` declarations are visible only inside the package that builds them.
+    .target(name: "FuzzedSchemaImport"),
     .executableTarget(
       name: "fuzz",
       dependencies: [
+        "FuzzedSchemaImport",
         .product(name: "Checking", package: "splitbrain"),
         .product(name: "Importing", package: "splitbrain"),
       ],
       // libFuzzer has the main function.
-      swiftSettings: [.unsafeFlags(["-parse-as-library"])])
+      swiftSettings: [.unsafeFlags(["-parse-as-library"])]),
   ],
   swiftLanguageModes: [.v6]
 )

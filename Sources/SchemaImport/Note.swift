@@ -30,5 +30,7 @@ struct Unsupported: Error, CustomStringConvertible {
 
   init(_ reason: String) { description = reason }
 
-  static var tooComplex: Unsupported { Unsupported("It is too long or too deeply nested.") }
+  static var tooComplex: Unsupported {
+    Unsupported("The definition is too long or too deeply nested.")
+  }
 }

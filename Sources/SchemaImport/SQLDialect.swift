@@ -36,13 +36,19 @@ private struct DialectDetector {
     }
     tokens.append(token)
     if token.key == "::" || token.key == "$" && key(1) == "$" { return .postgres }
-    if token.key == "." && key(1) == "public" { return .postgres }
+    if token.key == ".", tokens.dropLast().last?.text == "public" { return .postgres }
     if tokens.count <= 3, let dialect = statementOpening() { return dialect }
     switch (key(1), token.key) {
     case ("execute", "function"), ("execute", "procedure"), ("nulls", "not"), ("using", "gin"),
       ("using", "gist"), ("index", "concurrently"), ("index", "on"), (")", "include"):
       return .postgres
-    case ("using", "btree"): isForeign = true
+    case ("~", _) where token.kind == .string, ("ilike", _) where token.kind == .string,
+      ("array", _) where token.kind == .quotedName:
+      return .postgres
+    case ("row", "insert"), ("row", "update"), ("row", "delete"), ("row", "set"): return .mysql
+    case ("using", "btree"), ("char_length", "("), ("btrim", "("): isForeign = true
+    case (_, "cascade") where tokens[0].key == "drop" && tokens.count > 3 && key(1) != "exists":
+      isForeign = true
     default: break
     }
     guard tokens.prefix(3).contains(where: { $0.key == "table" }) else { return nil }
@@ -79,6 +85,8 @@ private struct DialectDetector {
   private mutating func alteration() -> SQLDialect? {
     if tokens.count == 4, key(0) == "modify" || key(0) == "change" { return .mysql }
     if tokens.count == 4, key(0) == "alter" { isForeign = true }
+    if key(1) == ",", ["add", "drop", "alter"].contains(key(0)) { isForeign = true }
+    if key(2) == "column", key(1) == "if" { isForeign = true }
     if key(1) == "add" || key(1) == "drop" {
       if key(0) == "index" { return .mysql }
       if ["constraint", "primary", "foreign", "unique", "check"].contains(key(0)) {
@@ -110,6 +118,8 @@ private struct DialectDetector {
       return .mysql
     case (_, "auto_increment") where !startsElement(0): return .mysql
     case ("enum", "("): return .mysql
+    case ("key", "(") where key(2) == ",", ("index", "(") where key(2) == ",": return .mysql
+    case ("check", "("): break
     case ("comment", _) where token.kind == .string && !startsElement(1): return .mysql
     case (")", "partition"): isForeign = true
     // SQLite requires parentheses around a function call in a default.

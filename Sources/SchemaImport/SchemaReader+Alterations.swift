@@ -55,7 +55,7 @@ extension SchemaReader {
         table.triggers[index].isEnabled = verb == "enable" && mode != "replica"
       }
       guard let mode else { return }
-      let reason = "ENABLE \(mode.uppercased()) is ignored. It fires the trigger on replicas."
+      let reason = "ENABLE \(mode.uppercased()) is ignored. PostgreSQL would fire it on replicas."
       table.notes.append(Note(clause.position, "trigger", name, reason))
     } else if Self.optionWords.contains(cursor.key), cursor.key(at: 1) != "unlogged" {
       readOptions(cursor, of: table)

@@ -4,7 +4,7 @@ extension SchemaReader {
   func createType(_ cursor: inout Cursor) throws {
     let path = try cursor.path()
     guard cursor.accept("as", "enum") else {
-      let reason = "Only enums and domains are translated. Columns of this type are listed apart."
+      let reason = "Only enums and domains are translated. Each column of this type is listed."
       return schema.notes.append(
         Note(start, "type", schema.name(path), reason, affectsBehavior: false))
     }
@@ -92,7 +92,7 @@ extension SchemaReader {
     let function = schema.functions[schema.key(path)] ?? Function()
     schema.functions.insert(function, as: schema.key(path))
     guard cursor.contains("returns", "trigger") else {
-      let reason = "Stored routines are not translated. Objects that call one are listed apart."
+      let reason = "Stored routines are not translated. Each object that calls one is listed."
       return schema.notes.append(
         Note(start, kind, schema.name(path), reason, affectsBehavior: false))
     }

@@ -107,6 +107,8 @@ final class SchemaReader {
     case "sequence":
       let name = schema.name(try cursor.path())
       schema.notes += sequenceNotes(cursor, name: name)
+    case "publication", "subscription":
+      throw Unsupported("Replication settings are not read from the schema.")
     case "rule", "policy":
       let name = try cursor.name()
       _ = cursor.take { $0.key == (object == "rule" ? "to" : "on") }

@@ -104,7 +104,7 @@ extension SchemaWriter {
     let isAcyclic = translator.columnsRead.allSatisfy { read in
       read.definition.generator == nil || earlier.contains { $0 === read }
     }
-    guard isAcyclic else { throw Unsupported("It reads a generated column that follows it.") }
+    guard isAcyclic else { throw Unsupported("The expression reads a later generated column.") }
     guard table.columns.contains(where: { $0.definition.generator == nil }) else {
       throw Unsupported("SQLite requires a column that is not generated.")
     }

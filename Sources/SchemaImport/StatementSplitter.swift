@@ -2,6 +2,8 @@
 struct StatementSplitter {
   private static let maximumNesting: Int = 200
   private var lexer: Lexer
+  /// The start of the next statement, if the last one had no terminator.
+  private var carried: [Token] = []
 
   init(_ text: String, dialect: SQLDialect) { lexer = Lexer(text, dialect: dialect) }
 
@@ -13,9 +15,11 @@ struct StatementSplitter {
 
   /// Returns the next statement without its terminator. A statement is never empty.
   mutating func next() throws(DDLError) -> [Token]? {
-    var tokens: [Token] = []
+    var tokens = carried
+    carried = []
     var open: [Int] = []
     var body = RoutineBody(dialect: lexer.dialect)
+    if tokens.count == 2 { body.observe(tokens[1], after: [tokens[0]]) }
     while let token = try lexer.next() {
       if token.kind == .terminator {
         if tokens.isEmpty { continue }
@@ -25,6 +29,9 @@ struct StatementSplitter {
         return [token]
       } else if token.kind == .symbol {
         try pair(token, in: &tokens, open: &open)
+      } else if open.isEmpty, !body.mayHoldStatements, Self.startsStatement(token, after: tokens) {
+        carried = [tokens.removeLast(), token]
+        return tokens
       }
       if tokens.first?.key == "create", open.isEmpty { body.observe(token, after: tokens) }
       tokens.append(token)
@@ -36,6 +43,20 @@ struct StatementSplitter {
       lexer.skipCopyData()
     }
     return tokens.isEmpty ? nil : tokens
+  }
+
+  /// Whether the last token and `token` open a new statement at the start of a line. A migration
+  /// file can end without a semicolon, and must not swallow the start of the next file.
+  private static func startsStatement(_ token: Token, after tokens: [Token]) -> Bool {
+    guard tokens.count > 2, let verb = tokens.last, verb.position.column == 1 else { return false }
+    if ["grant", "revoke"].contains(tokens[0].key) || tokens[1].key == "schema" { return false }
+    let isAlteration = tokens[0].key == "alter"
+    switch verb.key {
+    case "create": return token.kind == .word
+    case "alter", "drop":
+      return token.key == "table" || !isAlteration && ["type", "index"].contains(token.key)
+    default: return false
+    }
   }
 
   private func pair(_ token: Token, in tokens: inout [Token], open: inout [Int]) throws(DDLError) {
@@ -58,6 +79,9 @@ private struct RoutineBody {
   let dialect: SQLDialect
   var isRoutine: Bool?
   var depth: Int = 0
+
+  /// A MySQL routine can consist of one statement without BEGIN and END.
+  var mayHoldStatements: Bool { depth > 0 || isRoutine == true && dialect == .mysql }
 
   mutating func observe(_ token: Token, after tokens: [Token]) {
     let previous = tokens[tokens.count - 1].key

@@ -75,7 +75,7 @@ final class Table {
   /// Drops a column and the constraints on it. MySQL only shortens a key of several columns.
   func drop(_ column: Column) {
     columns.removeAll { $0 === column }
-    columnByKey[fold(column.name)] = nil
+    defer { columnByKey[fold(column.name)] = nil }
     constraints.removeAll { constraint in
       if dialect == .mysql, constraint.kind != .foreignKey, constraint.parts.count > 1 {
         constraint.parts.removeAll { $0.column === column }

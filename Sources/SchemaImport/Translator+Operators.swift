@@ -134,6 +134,9 @@ extension Translator {
   }
 
   func arithmetic(_ left: SQL, _ symbol: String, _ right: SQL) throws -> SQL {
+    if left.text == "CURRENT_TIMESTAMP", symbol == "+" || symbol == "-", let text = right.string {
+      return try shiftedClock(symbol, by: text)
+    }
     if symbol == "||" {
       guard ![left, right].contains(where: { [.array, .json, .opaque].contains($0.category) })
       else { throw Unsupported("Concatenation is translated for text only.") }

@@ -29,13 +29,13 @@ extension Translator {
     if cursor.rest.dropFirst().first?.kind == .string {
       // A character set such as _utf8mb4, or a type, precedes the string.
       if word.hasPrefix("_"), cursor.accept(word) { return try SQL(string: cursor.value()) }
-      if ["date", "time", "timestamp", "timestamptz"].contains(word) {
+      if ["date", "time", "timestamp", "timestamptz", "interval"].contains(word) {
         let type = try ColumnType(reading: &cursor, schema: schema)
         return try cast(SQL(string: cursor.value()), to: type)
       }
     }
     switch (word, cursor.key(at: 1)) {
-    case ("interval", _) where isMySQL || cursor.rest.dropFirst().first?.kind == .string:
+    case ("interval", _) where isMySQL:
       throw Unsupported("SQLite has no intervals.")
     case ("array", "["):
       cursor.skip()
@@ -117,7 +117,6 @@ extension Translator {
     if value.text == "NULL" { return value }
     if let string = value.string { return try cast(literal: string, value, to: target) }
     switch (value.category, target) {
-    case (.text, .text) where type.name != "TEXT": return value
     case (target, _), (.uuid, .text), (.text, .uuid), (.boolean, .integer), (.integer, .fraction),
       (.text, .json), (.json, .text), (.timestamp, .text), (.date, .text):
       return value.typed(target)
@@ -154,6 +153,19 @@ extension Translator {
     case .date where string == "now": return try call("current_date", [])
     default: return value.typed(target)
     }
+  }
+
+  /// Translates the current time plus or minus an interval of one unit, such as '7 days'.
+  /// Months are left out, because SQLite treats the end of a month differently.
+  func shiftedClock(_ sign: String, by interval: String) throws -> SQL {
+    let words = interval.lowercased().split(separator: " ")
+    let units = ["second", "minute", "hour", "day"].flatMap { [$0, $0 + "s"] }
+    let isCount = words.count == 2 && UInt32(words[0]) != nil && units.contains(String(words[1]))
+    guard isCount || interval.wholeMatch(of: /[01][0-9]:[0-5][0-9]:[0-5][0-9]/) != nil,
+      interval.utf8.first.map(Byte.isDigit) == true
+    else { throw Unsupported("The interval '\(interval)' has no SQLite equivalent.") }
+    return SQL(
+      text: "datetime(CURRENT_TIMESTAMP, '\(sign)\(words.joined(separator: " "))')", .timestamp)
   }
 
   /// The simulated clock is in UTC, so only a conversion to UTC is translated.

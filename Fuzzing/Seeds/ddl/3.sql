@@ -18,3 +18,5 @@ BEGIN
   RETURN NEW;
 END $f$;
 CREATE TRIGGER t AFTER INSERT OR UPDATE OF m OR DELETE ON "User" FOR EACH ROW EXECUTE FUNCTION f();
+CREATE TABLE e (at timestamp DEFAULT now() + interval '2 days')
+ALTER TABLE e ADD b date DEFAULT (now() - '12:00:00'::interval);

@@ -1,17 +1,19 @@
 // What libFuzzer calls with one input after another. The environment variable FUZZ_FORMAT says which reader
-// gets it: one of histories, or `terraform`. A history that can be read is also checked for defects, written,
+// gets it: one of histories, `terraform` or `ddl`. A history that can be read is also checked for defects, written,
 // and read again: a trap, a hang, or a history that comes back changed is a defect of ours.
 
 import Foundation
 import Histories
 import Importing
 
-/// Nil is a plan of Terraform.
+private let name: String = ProcessInfo.processInfo.environment["FUZZ_FORMAT"] ?? ""
+
+/// Nil for a Terraform plan or a SQL schema.
 private let format: HistoryFormat? = {
-  let name = ProcessInfo.processInfo.environment["FUZZ_FORMAT"] ?? ""
-  if name == "terraform" { return nil }
+  if name == "terraform" || name == "ddl" { return nil }
   guard let format = HistoryFormat(rawValue: name) else {
-    fatalError("FUZZ_FORMAT must be terraform or one of \(HistoryFormat.allCases.map(\.rawValue))")
+    fatalError(
+      "FUZZ_FORMAT must be terraform, ddl or one of \(HistoryFormat.allCases.map(\.rawValue))")
   }
   return format
 }()
@@ -19,6 +21,10 @@ private let format: HistoryFormat? = {
 @_cdecl("LLVMFuzzerTestOneInput")
 public func test(_ data: UnsafePointer<UInt8>?, _ size: Int) -> CInt {
   let bytes = Array(UnsafeBufferPointer(start: data, count: size))
+  if name == "ddl" {
+    fuzzDDL(bytes)
+    return 0
+  }
   guard let format else {
     _ = try? TerraformImport(bytes, named: "plan.json", networks: [])
     return 0
