@@ -34,48 +34,52 @@ let package = Package(
     .target(name: "Replication", dependencies: ["Histories", "Simulation"]),
     .target(name: "Traffic", dependencies: ["Simulation"]),
     .target(name: "Workloads", dependencies: ["Checking", "Histories", "Simulation"]),
+    .target(name: "SchemaImport"),
+    .target(
+      name: "Relational",
+      dependencies: [
+        "CSQLite", "Checking", "Histories", "SchemaImport", "Simulation", "Storage", "Workloads",
+      ]),
     .target(
       name: "ScenarioFile",
       dependencies: [
-        "Checking", "EmbeddedFiles", "Histories", "Simulation", "Storage", "Support", "Traffic",
-        "Workloads",
-        .product(name: "Yams", package: "Yams"),
+        "Checking", "EmbeddedFiles", "Histories", "Relational", "Simulation", "Storage", "Support",
+        "Traffic", "Workloads", .product(name: "Yams", package: "Yams"),
       ]),
     .target(
       name: "Recordings",
-      dependencies: ["Histories", "Simulation", "Support", "Traffic", "Workloads"]),
+      dependencies: ["Histories", "Relational", "Simulation", "Support", "Traffic", "Workloads"]),
     .target(
       name: "Running",
       dependencies: [
-        "Checking", "Histories", "Recordings", "ScenarioFile", "Simulation", "Storage", "Support",
-        "Traffic", "Workloads",
+        "Checking", "Histories", "Recordings", "Relational", "ScenarioFile", "Simulation",
+        "Storage", "Support", "Traffic", "Workloads",
       ]),
     .target(
       name: "Analysis",
       dependencies: [
-        "Checking", "Histories", "Recordings", "ScenarioFile", "Simulation", "Storage", "Support",
-        "Traffic", "Workloads",
+        "Checking", "Histories", "Recordings", "Relational", "ScenarioFile", "Simulation",
+        "Storage", "Support", "Traffic", "Workloads",
       ]),
     .target(
       name: "Experiments",
       dependencies: [
-        "Analysis", "Checking", "Histories", "Recordings", "Running", "ScenarioFile", "Simulation",
-        "Storage", "Support", "Traffic", "Workloads",
+        "Analysis", "Checking", "Histories", "Recordings", "Relational", "Running", "ScenarioFile",
+        "Simulation", "Storage", "Support", "Traffic", "Workloads",
       ]),
     // The standard catalog, and one import for the six modules above.
     .target(
       name: "Scenarios",
       dependencies: [
-        "Analysis", "Checking", "Experiments", "Histories", "Recordings", "Replication", "Running",
-        "ScenarioFile", "Simulation", "Workloads",
+        "Analysis", "Checking", "Experiments", "Histories", "Recordings", "Relational",
+        "Replication", "Running", "ScenarioFile", "Simulation", "Workloads",
       ]),
     .target(
       name: "Reports",
       dependencies: [
         "Analysis", "BuildIdentity", "Checking", "EmbeddedFiles", "Experiments", "Histories",
-        "Recordings",
-        "Running", "ScenarioFile",
-        "Simulation", "Support", "Traffic", "Workloads",
+        "Recordings", "Relational", "Running", "ScenarioFile", "Simulation", "Support", "Traffic",
+        "Workloads",
       ]),
     // What an embedder imports: one name for the parts of the library.
     .target(
@@ -94,7 +98,7 @@ let package = Package(
       name: "SplitbrainCommand",
       // The parts are named besides the umbrella: an incremental build looks at direct ones only.
       dependencies: [
-        "Analysis", "Checking", "Experiments", "Histories", "Importing", "Recordings",
+        "Analysis", "Checking", "Experiments", "Histories", "Importing", "Recordings", "Relational",
         "Replication", "Reports", "Running", "ScenarioFile", "Scenarios", "Simulation",
         "Splitbrain", "Storage", "Support", "Traffic", "Workloads",
         .product(name: "ArgumentParser", package: "swift-argument-parser"),
@@ -106,6 +110,7 @@ let package = Package(
     .testTarget(
       name: "CheckingTests", dependencies: ["Checking", "Histories"], exclude: ["Cases"]),
     .testTarget(name: "ImportingTests", dependencies: ["Importing"], exclude: ["Plans"]),
+    .testTarget(name: "SchemaImportTests", dependencies: ["CSQLite", "SchemaImport"]),
     .testTarget(name: "SimulationTests", dependencies: ["Simulation", "Histories"]),
     .testTarget(
       name: "TrafficTests",
@@ -136,9 +141,9 @@ let package = Package(
     .testTarget(
       name: "ScenariosTests",
       dependencies: [
-        "Analysis", "Checking", "Experiments", "Histories", "Recordings", "Replication", "Reports",
-        "Running", "ScenarioFile", "Scenarios", "Simulation", "Splitbrain", "Storage", "Traffic",
-        "Workloads",
+        "Analysis", "Checking", "Experiments", "Histories", "Recordings", "Relational",
+        "Replication", "Reports", "Running", "ScenarioFile", "Scenarios", "Simulation",
+        "Splitbrain", "Storage", "Traffic", "Workloads",
       ]),
   ],
   swiftLanguageModes: [.v6]
@@ -152,7 +157,8 @@ for target in package.targets where target.isTest && target.name != "CheckingTes
 // These modules parse, plan and print. No run spends measurable time in them, and optimizing them is a quarter of the build.
 // SwiftPM refuses unsafe flags in a versioned dependency, so a checkout made by SwiftPM optimizes everything.
 let unoptimized = [
-  "Importing", "ScenarioFile", "Experiments", "Reports", "Splitbrain", "SplitbrainCommand",
+  "Importing", "SchemaImport", "ScenarioFile", "Experiments", "Reports", "Splitbrain",
+  "SplitbrainCommand",
   "ViewstampedExample",
 ]
 if !Context.packageDirectory.contains("/checkouts/") {

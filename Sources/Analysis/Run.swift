@@ -66,6 +66,8 @@ public struct Run: Sendable {
   package let requirements: [Requirement]
   /// All figures.
   public let measures: Measures
+  /// Discarded changes, stopped links and the outcomes of transactions; nil unless the workload is SQL.
+  package let sql: SQLFindings?
   /// What was done to it.
   public let faults: [FaultReport]
   /// When the first operation came. Histories and changes of primary count from boot, people from here.

@@ -42,11 +42,12 @@ extension Run {
       : ToldVersions.objection(
         recording.clients.history, scenario.workload.workload.facts, options.budget)
     if noOrder != nil { recording.clients.forgetVersions() }
-    var measures = try Measures(recording, of: scenario)
+    let sql = SQLEvidence(recording, of: scenario)
+    var measures = try Measures(recording, of: scenario, sql: sql)
     measures.add(scenario.catalog.figures, of: recording.clients.history)
     let judge = Judge(
       scenario: scenario, options: options, recording: recording, measures: measures,
-      noOrder: noOrder)
+      noOrder: noOrder, sql: try sql.map { try SQLChecks($0, recording) })
     var defects: [String] = []
     let checks = try judge.checks(&defects)
     self.init(
@@ -56,7 +57,7 @@ extension Run {
       topology: scenario.topology,
       workload: scenario.workload.name, history: recording.clients.history, checks: checks,
       unjudged: judge.unjudged, requirements: scenario.requirements, measures: measures,
-      faults: recording.faults,
+      sql: sql.map { SQLFindings($0, recording.clients) }, faults: recording.faults,
       start: recording.load.lowerBound, loadEnded: recording.load.upperBound,
       roles: recording.roles, marks: simulation?.marks ?? [:],
       simulated: simulation?.duration ?? .zero, events: simulation?.events ?? 0,

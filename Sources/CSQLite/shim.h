@@ -2,6 +2,8 @@
 #ifndef SPLITBRAIN_CSQLITE_SHIM_H
 #define SPLITBRAIN_CSQLITE_SHIM_H
 
+// Declares the preupdate hook, which reports the rows that users' SQL changes.
+#define SQLITE_ENABLE_PREUPDATE_HOOK
 #include <sqlite3.h>
 #include <stdlib.h>
 #ifdef __GLIBC__
@@ -12,6 +14,11 @@
 // worlds of a sweep no longer wait for each other. Must be called before SQLite is initialised.
 static inline int splitbrain_sqlite3_disable_memory_statistics(void) {
   return sqlite3_config(SQLITE_CONFIG_MEMSTATUS, 0);
+}
+
+// Sets a boolean option of a connection, such as SQLITE_DBCONFIG_ENABLE_TRIGGER.
+static inline int splitbrain_sqlite3_set_option(sqlite3 *connection, int option, int isOn) {
+  return sqlite3_db_config(connection, option, isOn, (int *)0);
 }
 
 // Keeps freed memory for this process: glibc gives large blocks back to the kernel, which then clears new ones for the

@@ -13,6 +13,8 @@ public struct Anomaly: Sendable {
   package let reasons: [Reason]
   /// Whether the operations alone violate nothing: the argument rests on more than is shown.
   public internal(set) var isPartial = false
+  /// Whether the reasons introduce the operations themselves, so that `explanation` does not list them.
+  package var isSelfContained = false
   /// By which row the reasons know each operation: that of the history which the checker had, a part or a view of the whole.
   private let rowsInReasons: [Int]
 
@@ -61,6 +63,12 @@ public struct Anomaly: Sendable {
 
   package init(_ name: String, stating reasons: [String]) {
     self.init(name, [], of: History(), because: reasons.map(Reason.stated))
+  }
+
+  /// An anomaly whose sentences describe its operations too, as T1, T2, ... in the order of their rows.
+  package init(_ name: String, _ rows: [Int], of history: History, stating reasons: [String]) {
+    self.init(name, rows, of: history, because: reasons.map(Reason.stated))
+    isSelfContained = true
   }
 
   /// The rows of the operations in the history that was judged, each once.

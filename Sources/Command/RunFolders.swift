@@ -62,9 +62,11 @@ final class RunFolders {
     if !run.measures.losses.isEmpty {
       try WholeFile.write(LossLedger.text(run), to: path + ".losses.csv")
     }
+    if let csv = SQLReport(run).csv { try WholeFile.write(csv, to: path + ".discarded.csv") }
     let (history, historyPath) = (run.history.written(format), "\(path).history.\(format.rawValue)")
     try WholeFile.write(history, to: historyPath)
-    warnOfHiddenViolations(of: run, exportedAs: history, to: historyPath)
+    // A history has no tables, so it cannot show most violations of a SQL run.
+    if run.sql == nil { warnOfHiddenViolations(of: run, exportedAs: history, to: historyPath) }
   }
 
   /// Checks the exported history as `check` would, and warns of each violation that it does not show. A run also sees the

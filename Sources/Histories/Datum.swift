@@ -157,3 +157,24 @@ extension Datum: Codable {
     }
   }
 }
+
+extension Datum {
+  /// Returns `self + new - old`, or nil unless all three are numbers. Integers that overflow become reals, as in SQLite.
+  package func adding(_ new: Datum, minus old: Datum) -> Datum? {
+    if case .integer(let own) = self, case .integer(let new) = new, case .integer(let old) = old,
+      let sum = Int64(exactly: Int128(own) + Int128(new) - Int128(old))
+    {
+      return .integer(sum)
+    }
+    guard let own = number, let new = new.number, let old = old.number else { return nil }
+    return .real(own == old ? new : own + (new - old))
+  }
+
+  private var number: Double? {
+    switch self {
+    case .integer(let integer): Double(integer)
+    case .real(let real): real
+    default: nil
+    }
+  }
+}

@@ -33,6 +33,8 @@ package struct Recording: Sendable {
   package var roles: [RoleChange] = []
   /// Why the run did not quiesce; empty if it did.
   package var unfinished: [String] = []
+  /// What the calls of a SQL workload did.
+  package var sql: SQLRecord?
   /// What only a simulator can know; nil for a run on a real system.
   package var simulation: SimulationDetails?
 

@@ -9,7 +9,10 @@ package struct WriteRequest: Sendable {
   /// The history row of its operation; negative for the workload's initial state.
   package let row: Int
   package let id: Request.ID
-  package let operation: Operation
+  /// For a SQL call, this becomes the writes of its rows after the run.
+  package internal(set) var operation: Operation
+  /// The value that carried a SQL call, as logs store it.
+  package internal(set) var call: Datum?
   /// The region that it was sent to.
   package let region: Region.ID
   package let sent: Instant

@@ -80,7 +80,7 @@ public enum JSONReport {
         ])
       ),
     ]
-    return .object(ToolVersion.head(kind: "run") + fields + aftermath(run))
+    return .object(ToolVersion.head(kind: "run") + fields + SQLReport(run).json + aftermath(run))
   }
 
   /// All figures as `compare` and spreadsheets have them. What never came is no null, which scripts take for less than any limit.

@@ -99,6 +99,10 @@ package struct Listing {
     return [
       sectionEntries, metricEntries, checks, modelEntries, strategyEntries, workloadEntries,
       faultEntries, networkEntries, Provider.all.map(entry),
+      Guarantee.ofSQL.map {
+        Entry(
+          name: $0.guarantee.rawValue, kind: "check of SQL workloads", paragraphs: [$0.definition])
+      },
     ].flatMap { $0 }
   }
 
@@ -206,7 +210,10 @@ package struct Listing {
   }
 
   private func paragraphs(_ preset: Preset) -> [String] {
-    [preset.product, "Vendor's claim: \(preset.claim)", "Source: \(preset.source), \(preset.date)"]
+    [
+      preset.product, "Vendor's claim: \(preset.claim)", "Source: \(preset.source), \(preset.date)",
+      "The model is \(preset.basis).",
+    ]
   }
 
   private func presetEntry(_ name: String) -> Entry? {

@@ -155,7 +155,7 @@ extension PresetTable {
       let inside = row.sides.first
       let outside = row.sides.dropFirst()
       lines.append(
-        "| \(cell(row.preset.product)) (`\(row.strategy)`) "
+        "| \(cell(row.preset.product)) (`\(row.strategy)`, \(cell(row.preset.basis))) "
           + "| \(cell(row.preset.claim)) *\(cell(row.preset.source)), \(row.preset.date)* "
           + "| \(cell(line(inside?.held ?? []))) "
           + "| \(cell(outside.map { line($0.broke) }.joined(separator: "; "))) |")
@@ -191,6 +191,7 @@ extension PresetTable {
               .object([
                 ("product", .string(row.preset.product)), ("claim", .string(row.preset.claim)),
                 ("source", .string(row.preset.source)), ("date", .string(row.preset.date)),
+                ("basis", .string(row.preset.basis)),
                 ("scenario", .string(row.path)), ("strategy", .string(row.strategy)),
                 ("sides", .array(row.sides.map(side))),
               ])

@@ -2,6 +2,7 @@
 // not say it, meaning. A test holds every report to it, both ways: nothing more, nothing less.
 
 import Checking
+import Experiments
 import Histories
 import ScenarioFile
 
@@ -36,6 +37,7 @@ package enum ResultSchema {
     [
       "run": run, "summary": summary, "comparison": comparison, "decision": decision,
       "curve": curve, "presets": presets, "catalogue": catalogue, "check": check,
+      "audit": audit,
     ]
   }
 
@@ -62,6 +64,29 @@ package enum ResultSchema {
       .list(.object(["requirement": .text, "verdict": verdict, "detail": .maybe(.text)]))),
     "promisedNotJudged": .told(
       "Promised guarantees that this workload does not test.", .list(.text)),
+    "stoppedLinks": .told(
+      "With SQL, the replication links that are blocked at the end.",
+      .list(
+        .object([
+          "from": .text, "to": .text, "transaction": .text, "row": .text, "conflict": .text,
+          "reason": .text,
+        ]))),
+    "discardedChanges": .told(
+      "With SQL, every row change that a region dropped or overwrote, once for each such region.",
+      .list(
+        .object([
+          "seconds": .number, "region": .text, "operation": .whole, "transaction": .text,
+          "origin": .text,
+          "table": .text, "row": .text, "conflict": .text, "rule": .text, "reason": .text,
+          "discarded": .text, "kept": .text,
+        ]))),
+    "transactions": .told(
+      "With SQL, the outcomes of each transaction.",
+      .list(
+        .object([
+          "name": .text, "committed": .whole, "unknown": .whole,
+          "failures": .list(.object(["reason": .text, "count": .whole])),
+        ]))),
     "operations": .object(["ok": .whole, "fail": .whole, "info": .whole, "neverBegun": .whole]),
     "throughput": .object([
       "simulatedOperationsPerSecond": .number, "wallOperationsPerSecond": .number,
@@ -182,7 +207,8 @@ package enum ResultSchema {
     "outcome": outcome,
     "presets": .list(
       .object([
-        "product": .text, "claim": .text, "source": .text, "date": .text, "scenario": .text,
+        "product": .text, "claim": .text, "source": .text, "date": .text, "basis": .text,
+        "scenario": .text,
         "strategy": .text,
         "sides": .list(
           .object([
@@ -226,6 +252,39 @@ package enum ResultSchema {
     "counts": .map(.map(.whole)),
     "strongest": .told("The strongest model that is not ruled out.", .maybe(.text)),
     "explanation": .text, "seconds": .number, "not?": .list(.text), "alsoNot?": .list(.text),
+  ]
+
+  private static let auditOutcome = SchemaShape.words(AuditOutcome.allCases.map(\.rawValue))
+
+  private static let audit: Members = [
+    "file": .text, "dialect": .text, "tables": .whole,
+    "hazards": .told("The number of findings that demonstrate a hazard.", .whole),
+    "presets": .list(.object(["name": .text, "basis": .text])),
+    "findings": .told(
+      "One for each test and preset, with the worst outcome of its cases.",
+      .list(
+        .object([
+          "id": .text, "table": .text,
+          "constraint": .words(AuditTest.Kind.allCases.map(\.rawValue)), "subject": .text,
+          "preset": .text, "outcome": auditOutcome,
+          "cases": .list(
+            .object([
+              "race": .text, "outcome": auditOutcome, "transactions": .list(.text),
+              "evidence": .told(
+                "The counterexample, or the reason why the case was not tested.", .list(.text)),
+            ])),
+          "remedy": .maybe(.text),
+          "scenario": .told("For a hazard, the YAML that replays it.", .maybe(.text)),
+          "scenarioFile": .maybe(.text),
+        ]))),
+    "omissions": .told(
+      "The parts of the schema that are not modeled.",
+      .list(
+        .object([
+          "line": .whole, "column": .whole, "kind": .text, "name": .text, "reason": .text,
+          "affectsBehavior": .flag,
+        ]))),
+    "complaints": .list(.text),
   ]
 
   // MARK: Parts

@@ -10,7 +10,15 @@ extension Run {
 
   /// The guarantees that were violated, whether or not the scenario expected it.
   var violatedGuarantees: [Check] {
-    checks.filter { $0.subject == .guarantee && $0.verdict.validity == .violated }
+    let violated = checks.filter { $0.subject == .guarantee && $0.verdict.validity == .violated }
+    guard sql != nil else { return violated }
+    // The user's own invariants and constraints matter more than isolation models.
+    func rank(_ check: Check) -> Int {
+      let name = Guarantee(rawValue: check.name)
+      return Guarantee.isolation.contains(name)
+        ? 2 : [.noLostUpdates, .noLostWrites].contains(name) ? 1 : 0
+    }
+    return violated.sorted { rank($0) < rank($1) }
   }
 
   /// Returns a sentence such as "CRDT discarded 51 conflicting writes and violated linearizable."
@@ -54,7 +62,7 @@ extension Run {
       findings.append("discarded \(Phrase.count(discarded, "conflicting write"))")
     }
     // Lost writes violate many guarantees at once, so their number says more than the list.
-    guard lost == 0 else { return findings }
+    guard lost == 0 || sql != nil else { return findings }
     let violated = violatedGuarantees.map(\.name)
     if !violated.isEmpty { return findings + ["violated \(Phrase.list(violated, most: 3))"] }
     guard checks.contains(where: { $0.subject == .guarantee && $0.verdict.validity == .holds })

@@ -85,7 +85,7 @@ package struct Story {
     ]
     lines += timeline.flatMap { wrapped($0, indent: 11) }
     if designs == 1 { lines += wrapped(figures(run)) }
-    lines += run.requirementLines.flatMap { wrapped($0) }
+    lines += (SQLReport(run).lines(listsAll: false) + run.requirementLines).flatMap { wrapped($0) }
     if Measures.isOverloaded(run.measures.unasked) {
       lines += wrapped(
         "  Overloaded: \(percentText(run.measures.unasked)) of the requests had no free client or "
@@ -104,7 +104,7 @@ package struct Story {
     if let remedy {
       lines += wrapped("  " + fix(remedy, for: run)) + wrapped("  " + effect(of: remedy))
     }
-    if !run.unjudged.isEmpty {
+    if !run.unjudged.isEmpty, run.sql == nil {
       let names = Phrase.list(run.unjudged.map(\.rawValue), most: 3)
       lines += wrapped("  Guarantees that this workload does not test: \(names)")
     }
@@ -128,7 +128,10 @@ package struct Story {
     let sign = check.outcome == .violated ? "✗" : "?"
     let validity = check.verdict.validity.rawValue
     let head = "  \(sign) \(check.name): \(validity)\(wanted): \(check.verdict.explanation)"
-    return wrapped(head) + explanation(of: check.verdict.anomalies.first)
+    let anomaly = check.verdict.anomalies.first
+    // The last sentence of a self-contained counterexample is in the heading already.
+    return wrapped(head)
+      + explanation(of: anomaly, dropping: anomaly?.isSelfContained == true ? 1 : 0)
   }
 
   /// One event often violates several guarantees, so at most one counterexample is shown.
@@ -148,8 +151,8 @@ package struct Story {
   }
 
   /// Of a long one the beginning and the end, which has the reason.
-  private func explanation(of anomaly: Anomaly?) -> [String] {
-    let told = TextTable.ends(of: anomaly?.explanation ?? [], first: 5, last: 4) {
+  private func explanation(of anomaly: Anomaly?, dropping last: Int = 0) -> [String] {
+    let told = TextTable.ends(of: anomaly?.explanation.dropLast(last) ?? [], first: 5, last: 4) {
       "... \($0) more lines (see --details)"
     }
     return told.flatMap { wrapped("      " + $0) }

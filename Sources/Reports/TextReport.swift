@@ -20,7 +20,9 @@ public struct TextReport {
   /// The whole text, ending in a newline.
   public func text(_ run: Run) -> String {
     var lines = [heading(run), "", "  " + run.summarySentence(subject: run.designName), ""]
-    lines += checks(run) + witnesses(run) + FiguresReport.lines(run) + faults(run)
+    lines += checks(run) + witnesses(run)
+    if run.sql != nil { lines += SQLReport(run).lines(listsAll: true) + [""] }
+    lines += FiguresReport.lines(run) + faults(run)
     if !run.requirements.isEmpty { lines += run.requirementLines + [""] }
     if !run.unfinished.isEmpty {
       lines.append("  Did not quiesce: " + run.unfinished.joined(separator: "; "))

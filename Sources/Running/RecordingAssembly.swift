@@ -2,6 +2,7 @@
 
 import Histories
 import Recordings
+import Relational
 import Simulation
 import Storage
 
@@ -9,7 +10,12 @@ extension RunExecution {
   /// The recording of the run. Call it after `play`.
   func recording() -> Recording {
     clients.record.name(keys: driver.load.workload.keyNames)
+    let calls = sql.flatMap { run in
+      (driver.load.workload as? SQLWorkload).map { SQLRecord(run, $0) }
+    }
+    if let calls { clients.record.resolve(calls) }
     var recording = Recording(seed: seed, clients: clients.record, load: start..<end)
+    recording.sql = calls
     recording.isSetUp = driver.setup?.isDone == true
     recording.emulatesUpdates = driver.load.emulatesUpdates
     recording.retries = clients.retries

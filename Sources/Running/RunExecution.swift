@@ -3,6 +3,7 @@
 
 import Histories
 import Recordings
+import Relational
 import ScenarioFile
 import Simulation
 import Storage
@@ -15,6 +16,8 @@ struct RunExecution: ~Copyable {
   let strategy: any Strategy
   let schema: Schema
   let stores: [any DurableStore]
+  /// Nil unless the workload is SQL.
+  let sql: SQLRun?
   let driver: RunDriver
   let tiers: AppTiers?
   var world: World
@@ -44,20 +47,28 @@ struct RunExecution: ~Copyable {
 
   /// - Parameter probes: If given, the run is only made for these recovery probes, and records nothing else.
   init(_ scenario: Scenario, seed: UInt64, _ options: RunOptions, probes: ProbePlan? = nil) throws {
+    let (strategy, topology) = (scenario.strategy.strategy, scenario.topology)
+    let schema = strategy.schema(in: topology)
+    let stores = try RunExecution.stores(schema, topology, options, of: type(of: strategy).name)
+    if let observe = options.observeStore {
+      for (region, store) in zip(topology.regions, stores) { observe(region, store) }
+    }
+    let sql = scenario.sql.flatMap { workload in
+      let options = (strategy as? any SQLStrategy)?.sqlOptions ?? SQLOptions()
+      return workload.database.map { SQLRun($0, workload.transactions, options, seed: seed) }
+    }
+    let replicaStores = try zip(stores, topology.ids).map {
+      try sql?.store(over: $0, schema, region: $1, of: topology) ?? $0
+    }
     self.probes = probes
     self.scenario = scenario
     self.seed = seed
     self.options = options
-    coverage = options.recordsCoverage ? CoverageRecorder() : nil
-    let strategy = scenario.strategy.strategy
     self.strategy = strategy
-    let topology = scenario.topology
-    schema = strategy.schema(in: topology)
-    let schema = self.schema
-    stores = try RunExecution.stores(schema, topology, options, of: type(of: strategy).name)
-    if let observe = options.observeStore {
-      for (region, store) in zip(topology.regions, stores) { observe(region, store) }
-    }
+    self.schema = schema
+    self.stores = stores
+    self.sql = sql
+    coverage = options.recordsCoverage ? CoverageRecorder() : nil
     driver = RunDriver(scenario, seed: seed)
     tiers = scenario.capacity.map { [clients = driver.clients] in
       AppTiers($0, topology: topology, clients: clients, seed: seed)
@@ -66,7 +77,7 @@ struct RunExecution: ~Copyable {
       topology: topology,
       network: scenario.network.makeNetwork(
         seed: seed, places: scenario.traffic?.places.places ?? []),
-      clocks: scenario.clocks.makeClocks(for: topology, seed: seed), stores: stores,
+      clocks: scenario.clocks.makeClocks(for: topology, seed: seed), stores: replicaStores,
       machine: scenario.machine, cluster: strategy.makeCluster(), driver: driver, admission: tiers,
       journal: probes == nil ? RowJournal(schema) : nil, seed: seed)
     driver.clients.recordsHistory = probes == nil

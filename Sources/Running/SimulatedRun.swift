@@ -1,6 +1,7 @@
 // The entry point of this module: simulates a scenario with one seed and returns its recording.
 
 import Recordings
+import Relational
 import ScenarioFile
 import Simulation
 import Storage
@@ -35,7 +36,13 @@ package struct SimulatedRun: Sendable {
       try Self.export(recording, of: scenario, to: folder)
     }
     self.recording = recording
-    (trail, described, turns) = (execution.trail, execution.described, execution.driver.load.turns)
+    (trail, described) = (execution.trail, execution.described)
+    turns = execution.driver.load.turns.enumerated().map { row, turn in
+      guard let sql = recording.sql, turn.sql == nil, options.recordsTurns else { return turn }
+      var turn = turn
+      turn.sql = sql.transactions[sql.calls[row].transaction].literal(sql.calls[row].arguments)
+      return turn
+    }
     coverage = execution.coverage?.coverage(of: recording)
   }
 
@@ -78,8 +85,12 @@ package struct SimulatedRun: Sendable {
     let schema = scenario.strategy.strategy.schema(in: scenario.topology)
     let keys = recording.clients.history.keyNames
     for contents in recording.simulation?.databases ?? [] {
-      try SQLiteStore(schema, tables: contents.tables, keys: keys)
-        .export(to: "\(folder)/\(scenario.topology.name(of: contents.region)).sqlite")
+      let path = "\(folder)/\(scenario.topology.name(of: contents.region)).sqlite"
+      if let sql = recording.sql {
+        try FinalTables(sql.rows, registers: sql.registers(of: contents)).export(to: path)
+      } else {
+        try SQLiteStore(schema, tables: contents.tables, keys: keys).export(to: path)
+      }
     }
   }
 }

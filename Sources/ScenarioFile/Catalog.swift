@@ -53,7 +53,9 @@ public struct Catalog: Sendable {
   package func figure(named name: String) -> Measure? { figures.first { $0.name == name } }
 
   /// All that a scenario can expect to hold: the library's guarantees, then those of `checkers`.
-  public var guarantees: [Guarantee] { Guarantee.all + ownGuarantees }
+  public var guarantees: [Guarantee] {
+    Guarantee.all + Guarantee.ofSQL.map(\.guarantee) + ownGuarantees
+  }
 
   /// What is judged by `checkers` alone, on whatever workload.
   package var ownGuarantees: [Guarantee] {

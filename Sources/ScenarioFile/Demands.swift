@@ -16,6 +16,8 @@ struct Demands {
   let hasRunbook: Bool
   let hasFaults: Bool
   let hasCost: Bool
+  /// The scenario's own invariants, by name.
+  let invariants: [Guarantee]
   let problems: Problems
 
   /// Reports expectations and required guarantees that nobody would judge.
@@ -44,7 +46,7 @@ struct Demands {
 
   /// Why nothing can be said of a guarantee; nil if something can.
   private func obstacle(to guarantee: Guarantee) -> String? {
-    let judged = type(of: workload.workload).guarantees + catalog.ownGuarantees
+    let judged = type(of: workload.workload).guarantees + catalog.ownGuarantees + invariants
     let name = guarantee.rawValue
     guard judged.contains(guarantee) else {
       let names = judged.map(\.rawValue).joined(separator: ", ")

@@ -66,17 +66,19 @@ package struct Expectation: Sendable, Hashable {
 
   /// Reads `expect`.
   package static func list(
-    _ setting: Setting, _ catalog: Catalog, _ problems: Problems
+    _ setting: Setting, _ catalog: Catalog, invariants: [Guarantee] = [], _ problems: Problems
   ) -> [Expectation] {
     guard case .map(let entries) = setting.content else {
       problems.report(
         setting.mark, "expect: expected a map such as {converged: holds}, found \(setting.kind)")
       return []
     }
-    return entries.compactMap { Expectation($0, catalog, problems) }
+    return entries.compactMap { Expectation($0, catalog, invariants, problems) }
   }
 
-  private init?(_ entry: Setting.Entry, _ catalog: Catalog, _ problems: Problems) {
+  private init?(
+    _ entry: Setting.Entry, _ catalog: Catalog, _ invariants: [Guarantee], _ problems: Problems
+  ) {
     guard case .scalar(let text, _) = entry.value.content else {
       problems.report(
         entry.value.mark, "\(entry.name): expected one value, found \(entry.value.kind)")
@@ -85,7 +87,9 @@ package struct Expectation: Sendable, Hashable {
     name = entry.name
     self.text = text
     mark = entry.mark
-    if let guarantee = catalog.guarantee(named: entry.name) {
+    if let guarantee = catalog.guarantee(named: entry.name)
+      ?? invariants.first(where: { $0.rawValue == entry.name })
+    {
       guard let wanted = Wanted(rawValue: text) else {
         let names = Wanted.allCases.map(\.rawValue)
         problems.report(
@@ -100,7 +104,10 @@ package struct Expectation: Sendable, Hashable {
       subject = .measure(measure, comparison, limit: limit)
     } else {
       problems.report(
-        entry.mark, unknownName(entry.name, "guarantee or metric", among: Self.names(in: catalog)))
+        entry.mark,
+        unknownName(
+          entry.name, "guarantee or metric",
+          among: Self.names(in: catalog) + invariants.map(\.rawValue)))
       return nil
     }
   }

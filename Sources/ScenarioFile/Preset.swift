@@ -13,6 +13,11 @@ package struct Preset: Sendable, Hashable {
   package let source: String
   /// When it was read: "2026-11".
   package let date: String
+  /// The product version whose recorded behavior the model was compared with.
+  package let measured: String?
+
+  /// How the model's rules are known.
+  package var basis: String { measured.map { "measured against \($0)" } ?? "from documentation" }
 
   /// Reads `preset: {product: ..., claim: ..., source: ..., date: ...}`.
   init(_ options: inout Options) {
@@ -22,6 +27,10 @@ package struct Preset: Sendable, Hashable {
     date =
       options.text("date", default: nil, "the date on which the source was read, such as 2026-11")
       ?? ""
+    measured = options.text(
+      "measured", default: nil,
+      "the product version that the model was compared with; without it, the model is from documentation"
+    )
     options.finish()
     let all = [("product", product), ("claim", claim), ("source", source), ("date", date)]
     for (name, value) in all where value.isEmpty {

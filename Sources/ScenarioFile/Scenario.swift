@@ -1,6 +1,7 @@
 // A scenario: everything a run depends on but the program itself. Loading one gives it, or all that
 // is wrong with it at once.
 
+import Relational
 import Simulation
 
 /// What to run, under which conditions, and what should come out.
@@ -108,6 +109,11 @@ public struct Scenario: Sendable {
     {
       warnings.append("clients-per-region has no effect, because every place sets its own clients")
     }
+    let omitted = sql?.database?.omissions.filter(\.affectsBehavior) ?? []
+    warnings += omitted.map {
+      "schema, line \($0.line): \($0.kind) \($0.name) is left out: \($0.reason)"
+        .withoutControlCharacters
+    }
     return warnings + (traffic?.rareCaches ?? [])
   }
 
@@ -119,7 +125,7 @@ public struct Scenario: Sendable {
     _ bytes: [UInt8], file: String, catalog: Catalog, overrides: [String], to only: String?,
     strategies: [String]
   ) throws(ScenarioError) -> [Scenario] {
-    let problems = Problems()
+    let problems = Problems(source: bytes)
     var parsed = SettingParser.parse(bytes, problems)
     if !strategies.isEmpty {
       parsed = parsed.map { Variant.ofStrategies(strategies, $0, problems) }
@@ -139,7 +145,7 @@ public struct Scenario: Sendable {
         let tree =
           isMeant ? changes.reduce(variant.tree) { $1.apply(to: $0, problems) } : variant.tree
         let reader = ScenarioReader(catalog: catalog, problems: problems, stem: stem ?? "scenario")
-        if var scenario = reader.read(tree) {
+        if var scenario = SQLFile.inlined(tree, file: file, problems).flatMap(reader.read) {
           scenario.variant = variant.name
           scenario.text = bytes
           scenarios.append(scenario)

@@ -30,6 +30,7 @@ public struct ScenarioError: Error, CustomStringConvertible {
   }
 
   private func line(for problem: Problem) -> String {
+    if let origin = problem.origin { return "\(origin): \(problem.message)" }
     guard problem.mark.line == 0 else {
       return "\(file):\(problem.mark.line):\(problem.mark.column): \(problem.message)"
     }

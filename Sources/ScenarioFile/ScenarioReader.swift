@@ -2,6 +2,8 @@
 // that all mistakes are told; only where the regions are unknown it stops, since every other name
 // would then be wrong.
 
+import Histories
+import Relational
 import Simulation
 import Storage
 
@@ -78,7 +80,10 @@ package struct ScenarioReader {
     let invariants = sections.invariants.map {
       Invariant.list($0, topology: topology, problems)
     }
-    let expectations = sections.expect.map { Expectation.list($0, catalog, problems) }
+    let named = (invariants ?? []).map { Guarantee(rawValue: $0.name) }
+    let expectations = sections.expect.map {
+      Expectation.list($0, catalog, invariants: named, problems)
+    }
     if sections.strategy == nil {
       problems.report(
         tree.mark,
@@ -108,13 +113,15 @@ package struct ScenarioReader {
         "workload: \(strategy.name) does not support \(need.name); remove it from mix"
           + (option.map { ", or set \($0.replacing("=", with: ": "))" } ?? ""))
     }
-    for invariant in invariants ?? [] { examine(invariant, strategy, topology) }
+    for invariant in invariants ?? [] where !(workload.workload is SQLWorkload) {
+      examine(invariant, strategy, topology)
+    }
     Invariant.examine(invariants ?? [], catalog, problems)
     Demands(
       catalog: catalog, workload: workload, strategy: strategy, topology: topology,
       traffic: traffic,
       hasCapacity: capacity != nil, hasRunbook: runbook != nil, hasFaults: faults?.isEmpty == false,
-      hasCost: costPlan != nil, problems: problems
+      hasCost: costPlan != nil, invariants: named, problems: problems
     ).examine(expectations ?? [], requirements: sections.requirements)
     if let durability = strategy.durability {
       if machine.has("durability"), machinePlan.durability != durability.value {
@@ -133,6 +140,7 @@ package struct ScenarioReader {
       cost: costPlan, runbook: runbook, requirements: requirements ?? [], catalog: catalog,
       source: tree)
     scenario.script = sections.script.map { ClientTurn.list($0, of: scenario, problems) }
+    scenario.prepareSQL(problems)
     return scenario
   }
 
@@ -300,7 +308,7 @@ struct Sections {
     capacity = top.setting("capacity", "capacity", "the capacity of each region's app tier")
     script = top.setting(
       "script", "script",
-      "an explicit schedule of client operations, instead of a random load; written by shrink")
+      "an explicit schedule of client operations, instead of a random load; shrink writes one")
     faults = top.setting("faults", "faults", "the faults to inject, and their timing")
     invariants = top.setting(
       "invariants", "invariants", "SQL queries that are checked on every region's database")

@@ -4,6 +4,7 @@
 // validate`.
 
 import Histories
+import Relational
 import Simulation
 import Traffic
 import Workloads
@@ -177,7 +178,8 @@ package struct ScenarioSchema {
     let measures = catalog.figures.map { ($0.name, comparison) }
     return .object([
       ("type", .text("object")), ("properties", .object(guarantees + measures)),
-      ("additionalProperties", .flag(false)),
+      // The names of the scenario's invariants.
+      ("additionalProperties", verdicts),
     ])
   }
 
@@ -319,6 +321,19 @@ package struct ScenarioSchema {
     case "guarantees":
       return .list(
         of: SchemaText.words(catalog.guarantees.map(\.rawValue)).titled("model name"), from: 1)
+    case "list of words": return .list(of: .string)
+    case "sql": return .any([.string, .properties([("file", .string), ("sql", .string)])])
+    case "list of transactions":
+      return .list(
+        of: object(fields { _ = SQLWorkload.read(&$0, number: 1) }, required: ["sql"]), from: 1)
+    case "parameters":
+      let each = SchemaText.any([
+        .words(["uuid", "serial", "client"]), object(fields { _ = SQLParameter(&$0, nil) }),
+      ])
+      return .object([("type", .text("object")), ("additionalProperties", each)])
+    case "two integers": return .list(of: .object([("type", .text("integer"))]), from: 2, to: 2)
+    case "list of values": return .object([("type", .text("array"))])
+    case "text": return .string
     case "level": return .any([.string, .object([("type", .text("integer"))])])
     case "lists of regions": return .list(of: .list(of: .region, from: 1), from: 1)
     case "map" where name == OneWayCut.name:

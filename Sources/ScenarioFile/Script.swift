@@ -3,6 +3,7 @@
 // down, and what is left when turns are taken out is still something that this workload does (MacIver and Donaldson,
 // "Test-Case Reduction via Test-Case Generation", 2020, section 2).
 
+import Relational
 import Simulation
 
 /// One operation of one client.
@@ -15,6 +16,9 @@ package struct ClientTurn: Sendable, Hashable {
   package let draw: Int
   /// The number of the open-loop arrival whose random numbers it is made of instead, if it was one.
   package let arrival: Int?
+  /// With a SQL workload, the statements to run instead of a drawn transaction, and where the scenario has them.
+  package var sql: String?
+  var sqlMark = Mark(line: 1, column: 1)
 
   package init(at: Duration, client: Int, draw: Int = 0, arrival: Int? = nil) {
     (self.at, self.client, self.draw, self.arrival) = (at, client, draw, arrival)
@@ -33,6 +37,11 @@ extension ClientTurn {
     arrival = options.integer(
       "arrival", in: 0...Int.max,
       "instead of draw, selects the operation by its index in an open-loop load")
+    if let setting = options.setting(
+      "sql", "text", "with a SQL workload, the statements of the transaction")
+    {
+      (sql, sqlMark) = (SQLSource(setting, named: "sql", options.problems)?.text, setting.mark)
+    }
     options.finish()
     if arrival != nil, options.has("draw") {
       options.reject("arrival", "arrival and draw cannot be combined; remove one of them")
@@ -92,10 +101,14 @@ extension Scenario {
   package func scripted(_ turns: [ClientTurn], seed: UInt64) -> Setting {
     let clients = clientNames
     let entries = turns.map { turn in
-      Setting(.map([])).with("at", .word("\(turn.at)")).with("client", .word(clients[turn.client]))
-        .with(turn.arrival == nil ? "draw" : "arrival", .word("\(turn.arrival ?? turn.draw)"))
+      let entry = Setting(.map([])).with("at", .word("\(turn.at)")).with(
+        "client", .word(clients[turn.client]))
+      if let sql = turn.sql { return entry.with("sql", .word(sql)) }
+      return entry.with(
+        turn.arrival == nil ? "draw" : "arrival", .word("\(turn.arrival ?? turn.draw)"))
     }
-    let load = (source["workload"] ?? Setting(.map([]))).without(Load.pace)
+    let unused = turns.allSatisfy { $0.sql != nil } ? ["transactions"] : []
+    let load = (source["workload"] ?? Setting(.map([]))).without(Load.pace + unused)
       .with("seed", .word("\(workload.load.seed ?? seed)"))
     return source.with("workload", load).with("script", Setting(.list(entries)))
   }

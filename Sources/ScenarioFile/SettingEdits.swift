@@ -13,7 +13,7 @@ extension Setting {
 
   /// A map with a value under a name: where that was, or else last.
   package func with(_ name: String, _ value: Setting) -> Setting {
-    let entry = Entry(name: name, value: value)
+    let entry = Entry(name: name, mark: mark(of: name) ?? Mark(line: 1, column: 1), value: value)
     let all = self[name] == nil ? entries + [entry] : entries.map { $0.name == name ? entry : $0 }
     return Setting(.map(all), mark: mark)
   }

@@ -17,12 +17,37 @@ extension Setting {
   package var document: String {
     guard case .map(let entries) = content else { return flow + "\n" }
     return entries.map { entry in
+      if entry.value.hasLines { return entry.blockLines.map { $0 + "\n" }.joined() }
       guard case .list(let elements) = entry.value.content, elements.contains(where: \.isMap) else {
         return entry.flow + "\n"
       }
       let lines = elements.map { "  - \($0.flow)\n" }
       return Self.scalar(entry.name, quoted: false) + ":\n" + lines.joined()
     }.joined()
+  }
+
+  /// Whether it contains text of several lines that a YAML block can hold unchanged, such as SQL.
+  fileprivate var hasLines: Bool {
+    guard case .scalar(let text, _) = content else {
+      return elements.contains(where: \.hasLines) || entries.contains(where: \.value.hasLines)
+    }
+    let scalars = text.unicodeScalars
+    return scalars.contains("\n") && scalars.first?.properties.isWhitespace == false
+      && scalars.allSatisfy {
+        $0 == "\n" || $0 == "\t"
+          || !$0.isControl && ![0x2028, 0x2029, 0xfeff, 0xfffe, 0xffff].contains($0.value)
+      }
+  }
+
+  /// The lines of a list or a map in block style.
+  fileprivate var blockLines: [String] {
+    entries.flatMap(\.blockLines)
+      + elements.flatMap { element -> [String] in
+        guard element.isMap, element.hasLines else { return ["- " + element.flow] }
+        return element.blockLines.enumerated().map {
+          ($0 == 0 ? "- " : $1.isEmpty ? "" : "  ") + $1
+        }
+      }
   }
 
   private var isMap: Bool { if case .map = content { true } else { false } }
@@ -55,4 +80,15 @@ extension Setting {
 
 extension Setting.Entry {
   fileprivate var flow: String { Setting.scalar(name, quoted: false) + ": " + value.flow }
+
+  fileprivate var blockLines: [String] {
+    guard value.hasLines else { return [flow] }
+    var (head, lines) = (Setting.scalar(name, quoted: false) + ":", value.blockLines)
+    if case .scalar(let text, _) = value.content {
+      lines = text.split(separator: "\n", omittingEmptySubsequences: false).map(String.init)
+      head += text.hasSuffix("\n\n") ? " |+" : text.hasSuffix("\n") ? " |" : " |-"
+      if text.hasSuffix("\n") { lines.removeLast() }
+    }
+    return [head] + lines.map { $0.isEmpty ? "" : "  " + $0 }
+  }
 }

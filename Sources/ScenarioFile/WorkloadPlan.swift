@@ -10,7 +10,7 @@ package struct WorkloadPlan: Sendable {
   package let name: String
   package let load: Load
   /// What clients do.
-  package let workload: any Workload
+  package internal(set) var workload: any Workload
 
   /// Reads a scenario's `workload`; without one, registers. Nil, and a problem reported, if there
   /// is no such kind.

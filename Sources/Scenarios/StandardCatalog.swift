@@ -3,6 +3,7 @@
 
 import Checking
 import Histories
+import Relational
 import Replication
 import Simulation
 
@@ -21,7 +22,7 @@ extension Catalog {
   public static let standard = Catalog(
     strategies: [
       AsyncPrimary.self, CRDT.self, Quorum.self, Raft.self, Chain.self,
-      Certification.self, CommitWait.self,
+      Certification.self, CommitWait.self, MultiWriter.self,
     ],
     workloads: [
       RegisterWorkload.self, CounterWorkload.self, SetWorkload.self, SharedSetWorkload.self,
@@ -30,7 +31,7 @@ extension Catalog {
       UniquenessWorkload.self, StockWorkload.self, OrdersWorkload.self, IndexWorkload.self,
       CausalReverseWorkload.self, LongForkWorkload.self, MonotonicWorkload.self,
       PredicateSkewWorkload.self, QueueWorkload.self, LockWorkload.self, StateLockWorkload.self,
-      RetryWorkload.self, ProfilesWorkload.self,
+      RetryWorkload.self, ProfilesWorkload.self, SQLWorkload.self,
     ], checkers: Checkers.unassigned)
 
   /// The same with more in it. What has the name of something that is there takes its place; but a figure

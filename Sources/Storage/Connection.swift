@@ -13,6 +13,8 @@ package struct SQLiteError: Error, Sendable, CustomStringConvertible {
   package let message: String
   /// The statement, if it was one.
   package let sql: String?
+  /// The byte in the statement at which SQLite found the error, if it says.
+  package var offset: Int?
 
   package var description: String {
     let origin = sql.map { " in: \($0)" } ?? ""
@@ -22,19 +24,22 @@ package struct SQLiteError: Error, Sendable, CustomStringConvertible {
 
 /// An open database.
 package final class Connection {
-  let handle: OpaquePointer
+  package let handle: OpaquePointer
   private var cache: [String: Statement] = [:]
+  /// Retained until the connection is closed, such as the owner of its file system.
+  package var owner: AnyObject?
   /// A query without an end is told, after some ten seconds, not waited for.
   package static let mostSteps = 1_000_000_000
 
   /// Opens or creates a database; with `vfs` in that file system instead of the machine's.
-  package init(path: String, vfs: String? = nil) throws {
+  package init(
+    path: String, vfs: String? = nil, flags: Int32 = SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE
+  ) throws {
     guard SimulatedVFS.ready else {
       throw SQLiteError(code: SQLITE_ERROR, message: "SQLite failed to initialise", sql: nil)
     }
     var opened: OpaquePointer?
-    let flags = SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE | SQLITE_OPEN_NOMUTEX
-    let code = sqlite3_open_v2(path, &opened, flags, vfs)
+    let code = sqlite3_open_v2(path, &opened, flags | SQLITE_OPEN_NOMUTEX, vfs)
     guard let opened, code == SQLITE_OK else {
       let message = opened.map { String(cString: sqlite3_errmsg($0)) } ?? "out of memory"
       sqlite3_close_v2(opened)
@@ -54,7 +59,7 @@ package final class Connection {
   package func error(sql: String? = nil) -> SQLiteError {
     SQLiteError(
       code: sqlite3_extended_errcode(handle), message: String(cString: sqlite3_errmsg(handle)),
-      sql: sql)
+      sql: sql, offset: sqlite3_error_offset(handle) < 0 ? nil : Int(sqlite3_error_offset(handle)))
   }
 
   /// Runs statements that give no rows, separated by semicolons.
@@ -74,7 +79,7 @@ package final class Connection {
       let code = sqlite3_prepare_v3(handle, text, -1, flags, &prepared, &rest)
       guard code == SQLITE_OK else { throw error(sql: sql) }
       guard let prepared else { throw misuse("the SQL contains no statement") }
-      let statement = Statement(prepared)
+      let statement = Statement(prepared, owner: owner)
       if let rest, !String(cString: rest).allSatisfy({ $0.isWhitespace || $0 == ";" }) {
         throw misuse("the SQL contains more than one statement")
       }
@@ -145,9 +150,14 @@ package final class Connection {
 
 /// A prepared statement. Its places count from one, its columns from zero, as in SQLite.
 package final class Statement {
-  let handle: OpaquePointer
+  package let handle: OpaquePointer
 
-  init(_ handle: OpaquePointer) { self.handle = handle }
+  /// The connection's owner. SQLite closes a connection only after its last statement.
+  private let owner: AnyObject?
+
+  init(_ handle: OpaquePointer, owner: AnyObject? = nil) {
+    (self.handle, self.owner) = (handle, owner)
+  }
 
   deinit { sqlite3_finalize(handle) }
 
@@ -168,7 +178,7 @@ package final class Statement {
   }
 
   /// Binds a value with its own type.
-  func bind(_ datum: Datum, at place: Int32) {
+  package func bind(_ datum: Datum, at place: Int32) {
     switch datum {
     case .null: sqlite3_bind_null(handle, place)
     case .integer(let integer): bind(integer, at: place)
@@ -182,7 +192,7 @@ package final class Statement {
   }
 
   /// Binds values to the places from the first on.
-  func bind(_ data: [Datum]) {
+  package func bind(_ data: [Datum]) {
     for (place, datum) in data.enumerated() { bind(datum, at: Int32(place) + 1) }
   }
 
@@ -203,7 +213,7 @@ package final class Statement {
   @inline(__always) package func reset() { sqlite3_reset(handle) }
 
   /// Steps to the end and resets. SQLITE_OK, or the error.
-  @inline(__always) func run() -> Int32 {
+  @inline(__always) package func run() -> Int32 {
     var code = sqlite3_step(handle)
     while code == SQLITE_ROW { code = sqlite3_step(handle) }
     sqlite3_reset(handle)
@@ -235,6 +245,8 @@ package final class Statement {
     return row
   }
 
+  package var isReadOnly: Bool { sqlite3_stmt_readonly(handle) != 0 }
+
   /// The names of its columns.
   package var columns: [String] {
     (0..<sqlite3_column_count(handle)).map { column in
@@ -243,19 +255,9 @@ package final class Statement {
   }
 
   /// A column with its own type.
-  @inline(__always) private func datum(_ column: Int32) -> Datum {
+  @inline(__always) package func datum(_ column: Int32) -> Datum {
     // Cheaper than to ask the statement twice; a connection is one thread's.
-    let value = sqlite3_column_value(handle, column)
-    switch sqlite3_value_type(value) {
-    case SQLITE_INTEGER: return .integer(sqlite3_value_int64(value))
-    case SQLITE_FLOAT: return .real(sqlite3_value_double(value))
-    case SQLITE_TEXT: return .text(text(column))
-    case SQLITE_BLOB:
-      let start = sqlite3_value_blob(value)
-      return .blob(
-        Array(UnsafeRawBufferPointer(start: start, count: Int(sqlite3_value_bytes(value)))))
-    default: return .null
-    }
+    Datum(sqliteValue: sqlite3_column_value(handle, column))
   }
 
   /// At most `limit` rows as text.
@@ -300,5 +302,31 @@ package final class Statement {
       }
       guard goesOn() else { return }
     }
+  }
+}
+
+extension Datum {
+  /// Copies a `sqlite3_value`.
+  @inline(__always) package init(sqliteValue value: OpaquePointer?) {
+    switch sqlite3_value_type(value) {
+    case SQLITE_INTEGER: self = .integer(sqlite3_value_int64(value))
+    case SQLITE_FLOAT: self = .real(sqlite3_value_double(value))
+    case SQLITE_TEXT:
+      let start = sqlite3_value_text(value)
+      let bytes = UnsafeBufferPointer(start: start, count: Int(sqlite3_value_bytes(value)))
+      self = .text(String(decoding: bytes, as: UTF8.self))
+    case SQLITE_BLOB:
+      let start = sqlite3_value_blob(value)
+      self = .blob(
+        Array(UnsafeRawBufferPointer(start: start, count: Int(sqlite3_value_bytes(value)))))
+    default: self = .null
+    }
+  }
+}
+
+extension SQLiteError {
+  /// An error that a check of our own found in a statement.
+  package init(refusing message: String, at offset: Int?, code: Int32 = SQLITE_AUTH) {
+    self.init(code: code, message: message, sql: nil, offset: offset)
   }
 }

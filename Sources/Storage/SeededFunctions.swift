@@ -4,24 +4,24 @@
 import CSQLite
 import Simulation
 
-extension Connection {
-  private final class Generator {
-    var random: Random
-    init(_ random: Random) { self.random = random }
+/// The stream that a connection's random functions draw from.
+package final class Generator {
+  package var random: Random
+  package init(_ random: Random) { self.random = random }
 
-    static func of(_ context: OpaquePointer?) -> Generator {
-      Unmanaged<Generator>.fromOpaque(sqlite3_user_data(context)).takeUnretainedValue()
-    }
+  fileprivate static func of(_ context: OpaquePointer?) -> Generator {
+    Unmanaged<Generator>.fromOpaque(sqlite3_user_data(context)).takeUnretainedValue()
   }
+}
 
+extension Connection {
   private typealias Function =
     @convention(c) (
       OpaquePointer?, Int32, UnsafeMutablePointer<OpaquePointer?>?
     ) -> Void
 
   /// Makes `random()` and `randomblob()` draw from a stream.
-  func seedRandomFunctions(_ random: Random) {
-    let generator = Generator(random)
+  package func seedRandomFunctions(_ generator: Generator) {
     func define(_ name: String, arguments: Int32, _ body: Function) {
       sqlite3_create_function_v2(
         handle, name, arguments, SQLITE_UTF8, Unmanaged.passRetained(generator).toOpaque(), body,

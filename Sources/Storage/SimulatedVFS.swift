@@ -33,7 +33,7 @@ enum ResultCode {
 }
 
 /// The registration of the file system, and the names of its databases.
-enum SimulatedVFS {
+package enum SimulatedVFS {
   static let name = "splitbrain"
 
   /// A disk as the registry holds it. The store that owns the disk removes it before it goes.
@@ -88,7 +88,7 @@ enum SimulatedVFS {
   }
 
   /// Prepares this process for many databases, once: no memory statistics, memory that stays, and this file system.
-  static let ready: Bool = {
+  package static let ready: Bool = {
     splitbrain_keep_freed_memory()
     _ = splitbrain_sqlite3_disable_memory_statistics()
     guard sqlite3_initialize() == SQLITE_OK else { return false }

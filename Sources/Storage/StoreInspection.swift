@@ -59,7 +59,7 @@ extension SQLiteStore {
   package func query(
     _ sql: String, limit: Int = .max, steps: Int = Connection.mostSteps, seed: UInt64 = 0
   ) throws -> [[String]] {
-    connection?.seedRandomFunctions(Random(seed: seed, stream: "sql"))
+    connection?.seedRandomFunctions(Generator(Random(seed: seed, stream: "sql")))
     return try ask(sql, steps) { try $0.texts(limit: limit, $1) }
   }
 
@@ -96,13 +96,18 @@ extension SQLiteStore {
     guard let connection else {
       throw SQLiteError(code: SQLITE_MISUSE, message: "the database is closed", sql: nil)
     }
-    guard !connection.inTransaction else {
+    try connection.export(to: path)
+  }
+}
+
+extension Connection {
+  /// Writes the database to a new file.
+  package func export(to path: String) throws {
+    guard !inTransaction else {
       throw SQLiteError(code: SQLITE_BUSY, message: "a transaction is open", sql: nil)
     }
     var size: Int64 = 0
-    guard let bytes = sqlite3_serialize(connection.handle, "main", &size, 0) else {
-      throw connection.error()
-    }
+    guard let bytes = sqlite3_serialize(handle, "main", &size, 0) else { throw error() }
     defer { sqlite3_free(bytes) }
     // The pages already include the write-ahead log's, so the copy needs none: versions 1 and 1 in
     // the header say so (SQLite's file format, section 1.3.3).

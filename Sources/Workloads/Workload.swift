@@ -142,14 +142,18 @@ public struct KeyChooser: Sendable {
 
   /// Reads `keys` and `distribution`.
   public init(_ options: inout Options, default fallback: Int) {
-    count = options.integer("keys", default: fallback, in: 1...1_000_000, "number of keys")
-    changed = Array(repeating: false, count: count)
+    let count = options.integer("keys", default: fallback, in: 1...1_000_000, "number of keys")
     let distribution = options.choice(
       "distribution", default: Distribution.uniform, "distribution of requests over the keys")
-    isFromNewest = distribution == .latest
+    self.init(count: count, isZipf: distribution != .uniform, isFromNewest: distribution == .latest)
+  }
+
+  package init(count: Int, isZipf: Bool, isFromNewest: Bool = false) {
+    (self.count, self.isFromNewest) = (count, isFromNewest)
+    changed = Array(repeating: false, count: count)
     var sum = 0
     cumulative =
-      distribution == .uniform
+      !isZipf
       ? []
       : (1...count).map { rank in
         sum += 1_000_000_000 / rank

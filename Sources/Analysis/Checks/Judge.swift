@@ -4,9 +4,9 @@
 import Checking
 import Histories
 import Recordings
+import Relational
 import ScenarioFile
 import Simulation
-import Storage
 
 struct Judge {
   let scenario: Scenario
@@ -15,8 +15,10 @@ struct Judge {
   let measures: Measures
   /// What shows that the versions that were told are no order; they are not in the history then.
   let noOrder: Anomaly?
+  /// Nil unless the workload is SQL.
+  let sql: SQLChecks?
 
-  private var history: History { recording.clients.history }
+  var history: History { recording.clients.history }
   private var faults: [FaultReport] { recording.faults }
   private var unfinished: [String] { recording.unfinished }
   private var isSetUp: Bool { recording.isSetUp }
@@ -129,7 +131,8 @@ struct Judge {
       return
         (!(Guarantee.orders + [.boundedStaleness]).contains($0) || promised.contains($0) || isAsked)
         // Where nobody updates there is nothing to say of updates.
-        && ($0 != .noLostUpdates || isAsked || history.functions.contains(.compareAndSet))
+        && ($0 != .noLostUpdates || isAsked || sql != nil
+          || history.functions.contains(.compareAndSet))
         && (!options.judgesDemandsAlone || isAsked || isPromisedAlone($0))
     }
     guard isSetUp else {
@@ -150,6 +153,9 @@ struct Judge {
     var orders: [Verdict] = []
     return transactional
       + (try judgeable.filter { !isolation.contains($0) }.compactMap { guarantee in
+        if let verdict = try sql?.verdict(on: guarantee, measures) {
+          return check(guarantee, verdict)
+        }
         if Guarantee.orders.contains(guarantee),
           let verdict = RegisterModel.consequence(guarantee.rawValue, of: orders)
         {
@@ -237,9 +243,11 @@ struct Judge {
   }
 
   private func check(_ guarantee: Guarantee, _ verdict: Verdict) -> Check {
-    let wish = scenario.wanted(guarantee)
+    let wish = scenario.wanted(guarantee) ?? (isDemandedBySchema(guarantee) ? .holds : nil)
     // Stuck survivors may answer no final read, and then a promise has nothing to be checked against.
-    let isPromised = promised.contains(guarantee) && !(isStuck && verdict.validity == .unknown)
+    // Nor has it if SQL reads rows in ways that cannot be observed.
+    let isExcused = isStuck || sql != nil && Guarantee.isolation.contains(guarantee)
+    let isPromised = promised.contains(guarantee) && !(isExcused && verdict.validity == .unknown)
     let basis: Check.Basis = wish != nil ? .expected : isPromised ? .promised : .observed
     let wanted = wish ?? .holds
     return Check(
@@ -248,12 +256,25 @@ struct Judge {
       outcome: basis == .observed ? .holds : outcome(verdict.validity, wanted))
   }
 
+  /// A SQL schema demands its constraints and one copy of its rows, unless the scenario says otherwise.
+  private func isDemandedBySchema(_ guarantee: Guarantee) -> Bool {
+    sql != nil && SQLWorkload.ofSchema.contains(guarantee)
+      && !scenario.guaranteesAskedFor.contains(guarantee) && !(guarantee == .converged && isStuck)
+  }
+
   /// One analysis answers for all models of isolation. What the scenario expects is told, and what is
   /// promised unless it follows from a stronger promise that holds; of the others only the weakest
   /// that fail and the strongest that hold.
   private func isolationChecks(
     _ guarantees: [Guarantee], _ seen: History, _ facts: Facts, _ defects: inout [String]
   ) -> [Check] {
+    if sql?.evidence.options.mergesRows == true {
+      let reason = "merged rows have no single order of versions"
+      return guarantees.filter { isAsked($0) || $0 == .serializable }.map {
+        check($0, Verdict(checker: $0.rawValue, judged: 0, anomalies: [], unknown: reason))
+      }
+    }
+    let doubt = sql?.evidence.unobservedReads
     let analysis = IsolationAnalysis(seen, facts, options.budget)
     let blind =
       isCrossExamined ? IsolationAnalysis(seen.blackBox, facts, options.budget) : nil
@@ -274,7 +295,7 @@ struct Judge {
       var verdict = found
       verdict.checker = guarantee.rawValue
       if let blind = blind?.verdict(model) { compare(verdict, blind: blind, &defects) }
-      let check = check(guarantee, verdict)
+      let check = check(guarantee, doubt.map(verdict.doubted) ?? verdict)
       let follows = kept.contains { $0.implies(model) }
       if promised.contains(guarantee), verdict.validity == .holds { kept.append(model) }
       let isTold =
@@ -291,6 +312,7 @@ struct Judge {
   /// Whether the scenario expects or requires something of it.
   private func isAsked(_ guarantee: Guarantee) -> Bool {
     scenario.guaranteesAskedFor.contains(guarantee) || isRequired(guarantee)
+      || isDemandedBySchema(guarantee)
   }
 
   /// Whether a design must keep it to be chosen.
@@ -298,7 +320,7 @@ struct Judge {
     scenario.requirements.contains { $0.subject == .guarantee(guarantee) }
   }
 
-  private func outcome(_ found: Validity, _ wanted: Validity) -> Validity {
+  func outcome(_ found: Validity, _ wanted: Validity) -> Validity {
     if found == wanted { return .holds }
     return found == .unknown ? .unknown : .violated
   }
@@ -354,37 +376,6 @@ struct Judge {
         name: RunCheck.assumptions.rawValue, subject: .evidence, basis: .observed, expectation: "",
         verdict: verdict.explained(broken), outcome: .holds)
     ]
-  }
-
-  // MARK: SQL invariants
-
-  private func invariants() throws -> [Check] {
-    guard !scenario.invariants.isEmpty else { return [] }
-    let schema = scenario.strategy.strategy.schema(in: scenario.topology)
-    let databases = try (recording.simulation?.databases ?? []).map {
-      ($0.region, try SQLiteStore(schema, tables: $0.tables, keys: history.keyNames))
-    }
-    return try scenario.invariants.map { invariant in
-      var offending: [String] = []
-      var regions = 0
-      for (id, database) in databases where id != scenario.strategy.strategy.witness {
-        let region = scenario.topology.name(of: id)
-        let rows = try database.query(invariant.sql, limit: 3, seed: recording.seed)
-        regions += 1
-        if rows.isEmpty == (invariant.expect == .some) {
-          let found = rows.map { $0.joined(separator: ", ") }.joined(separator: "; ")
-          offending.append("\(region): \(rows.isEmpty ? "no rows" : found)")
-        }
-      }
-      let anomalies = offending.map { Anomaly("invariant", because: $0) }
-      let verdict = Verdict(
-        checker: invariant.name, judged: regions, anomalies: anomalies,
-        summary: "in \(regions) databases")
-      return Check(
-        name: invariant.name, subject: .guarantee, basis: .expected,
-        expectation: invariant.expect == .some ? "some rows" : "no rows", verdict: verdict,
-        outcome: outcome(verdict.validity, .holds))
-    }
   }
 
   // MARK: Figures
@@ -459,6 +450,7 @@ struct Judge {
     where faults.filter({ $0.kind == kind }).allSatisfy({ $0.effect == 0 && !$0.isLate }) {
       missing.append("fault \(kind) had no effect")
     }
+    if let limit = recording.sql?.exceededLimit { missing.append(limit) }
     if measures.ok == 0 { missing.append("no client request succeeded") }
     // What should break and does is shown, however little happened.
     let isShown = scenario.expectations.contains { expectation in

@@ -20,7 +20,7 @@ struct Durability {
   let unknownReason: String?
 
   /// - Throws: `StrategyError` if a view of the strategy cannot be read.
-  init(_ recording: Recording, of scenario: Scenario) throws {
+  init(_ recording: Recording, of scenario: Scenario, sql: SQLEvidence? = nil) throws {
     let (history, requests) = (recording.clients.history, recording.clients.writes)
     let regions = RegionStates(recording, scenario.topology)
     let survivors = SurvivorData(recording, of: scenario)
@@ -35,6 +35,7 @@ struct Durability {
       unknown = "a set has no final read, and the surviving databases do not show its contents"
     }
     Self.strandUnstored(&writes, requests, regions)
+    sql?.correct(&writes, of: requests)
     for place in writes.indices
     where writes[place].fate.isLost
       && survivors.holdsUnapplied(writes[place], of: requests[writes[place].request])
@@ -43,7 +44,7 @@ struct Durability {
     }
     // The final reads alone prove some losses. They also cover a strategy that answers from other rows than its views show.
     let hasRegisters = writes.contains { !$0.isOfElement }
-    let needsProof = hasRegisters || writes.contains(where: \.fate.isLost)
+    let needsProof = sql == nil && (hasRegisters || writes.contains(where: \.fate.isLost))
     let proven =
       needsProof ? Set(LostWrites.rows(in: history, scenario.workload.workload.facts)) : []
     for (place, write) in writes.enumerated()

@@ -34,10 +34,13 @@ final class SurvivorData {
   /// Whether a survivor has a write in a log or another table of its own, and cannot serve the key. This is the state of a follower
   /// that has lost its majority: the write has reached it, and it cannot know that the write is committed.
   func holdsUnapplied(_ write: KeyWrite, of request: WriteRequest) -> Bool {
-    guard !recording.lostRegions.isEmpty, recording.clients.finalValues[write.key] == nil else {
-      return false
-    }
+    // A SQL workload has one final read, which stands for all rows.
+    let finals = recording.clients.finalValues
+    guard !recording.lostRegions.isEmpty,
+      recording.sql == nil ? finals[write.key] == nil : finals.isEmpty
+    else { return false }
     if otherRows == nil { otherRows = indexOtherRows() }
+    if let call = request.call, otherRows?[call] != nil { return true }
     // Small values repeat, so the row must also name the request or its version.
     var names: [[Int64]] = [[request.id.number, Int64(request.id.client)]]
     if !write.isIncrement { names.append(request.version.map { [$0.stamp] } ?? []) }

@@ -110,7 +110,7 @@ public struct Measures: Sendable {
 }
 
 extension Measures {
-  init(_ recording: Recording, of scenario: Scenario) throws {
+  init(_ recording: Recording, of scenario: Scenario, sql: SQLEvidence? = nil) throws {
     let (clients, simulation) = (recording.clients, recording.simulation)
     let (start, end) = (recording.load.lowerBound, recording.load.upperBound)
     let (faults, losses) = (recording.faultTimes, recording.downtimes)
@@ -195,7 +195,7 @@ extension Measures {
     // Reads of the testbed's own, after the load, find what has settled.
     staleness = Staleness(history, facts, within: load)
     tallies = zip(Tally.allCases, simulation?.tallies ?? []).map { ($0.name, $1) }
-    let durability = try Durability(recording, of: scenario)
+    let durability = try Durability(recording, of: scenario, sql: sql)
     self.losses = durability.losses
     discardedWrites = durability.unknownReason == nil ? durability.discarded : nil
     isLostByFailure = durability.isLostByFailure
@@ -206,7 +206,7 @@ extension Measures {
     unknownRecovery = recovery.times == nil ? recoveries.unknownReason : nil
     openOutage = recoveries.longestOpenOutage
 
-    lostUpdates = Self.lostUpdates(history, facts, scenario)
+    lostUpdates = sql?.lostUpdates.count ?? Self.lostUpdates(history, facts, scenario)
 
     let links = simulation?.links ?? []
     messages = links.reduce(0) { $0 + $1.sent }

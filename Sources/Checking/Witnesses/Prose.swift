@@ -21,6 +21,7 @@ extension Anomaly {
   /// The whole finding, a sentence a line: the operations, in the manner of Elle with names where they are transactions,
   /// and why they contradict each other.
   public var explanation: [String] {
+    if isSelfContained { return sentences }
     var lines = told.map { place in
       let sentence = operations.sentence(place)
       return operations.hasTransactions ? "Let \(name(of: place)) = \(sentence)" : sentence

@@ -73,11 +73,14 @@ package final class ResultsFile {
     let rows = try? connection.rows("SELECT \(columns) FROM sweep")
     let designs = try? connection.rows(
       "SELECT variant, strategy, workload, marks FROM designs ORDER BY rowid")
-    guard let row = rows?.first, let designs, let plan = SweepPlan(row, designs),
+    guard let row = rows?.first, let designs, var plan = SweepPlan(row, designs),
       try ResultsMigration(connection).prepareForReading()
     else {
       throw Unfit(
         description: "this file was written by splitbrain \(tool), which uses different tables")
+    }
+    for file in try connection.rows("SELECT path, text FROM files") {
+      plan.files[file[0]] = file[1]
     }
     self.plan = plan
   }
@@ -172,6 +175,9 @@ package final class ResultsFile {
 
   private func insert(_ plan: SweepPlan) throws {
     try insert("sweep", plan.columns)
+    for (path, text) in plan.files.sorted(by: <) {
+      try insert("files", [("path", .text(path)), ("text", .text(text))])
+    }
     for design in plan.designs { try insert("designs", design.columns) }
   }
 

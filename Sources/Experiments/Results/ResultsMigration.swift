@@ -46,7 +46,8 @@ struct ResultsMigration {
   func copyRows(from database: String) throws {
     for (table, _) in schema {
       let source = try ResultsTable(table.name, in: database, of: connection)
-      if source.columns.isEmpty { continue }
+      // Both files have the same SQL, perhaps under other paths.
+      if source.columns.isEmpty || table.name == "files" { continue }
       try addMissingColumns(of: source)
       let (from, to) = ("\(database).\(table.name)", "main.\(table.name)")
       let key = table.columns.filter(\.isKey).map(\.sql)

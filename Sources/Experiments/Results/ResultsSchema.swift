@@ -23,6 +23,9 @@ package enum ResultsSchema {
       sample TEXT NOT NULL,         -- the digest of one run of each variant, one per line (version 0: first variant only)
       first_seed INTEGER NOT NULL, seeds INTEGER NOT NULL);
 
+    -- The SQL files that the scenario names.
+    CREATE TABLE files (path TEXT NOT NULL PRIMARY KEY, text TEXT NOT NULL);
+
     -- The scenario's variants, in order. A scenario without variants has one with an empty name.
     CREATE TABLE designs (
       variant TEXT NOT NULL PRIMARY KEY, strategy TEXT NOT NULL, workload TEXT NOT NULL,

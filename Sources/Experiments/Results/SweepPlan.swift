@@ -1,6 +1,7 @@
 // What a file of results is of. Runs of two sweeps stand in one file only if the same tool would give the same runs for both.
 
 import Histories
+import Relational
 import ScenarioFile
 
 /// A scenario and the seeds with which it is to be run.
@@ -11,6 +12,8 @@ package struct SweepPlan: Sendable, Equatable {
   /// The whole scenario file, and what was changed on the command line, a line each.
   package var text: String
   package var settings: String
+  /// The text of each SQL file that the scenario names, by path.
+  package var files: [String: String] = [:]
   package var search: Search
   /// The tool's version, which includes a hash of its sources.
   package var tool: String
@@ -67,6 +70,7 @@ package struct SweepPlan: Sendable, Equatable {
   ) {
     scenario = scenarios.first?.name ?? ""
     text = String(decoding: scenarios.first?.text ?? [], as: UTF8.self)
+    for source in scenarios.flatMap(\.sqlFiles) { files[source.file ?? ""] = source.text }
     designs = scenarios.map(Design.init)
     self.settings = settings.joined(separator: "\n")
     (self.file, self.search) = (file, search)
@@ -126,6 +130,9 @@ package struct SweepPlan: Sendable, Equatable {
       return "this file is for a different scenario: \(other.scenario)"
     }
     if other.text != text { return "the scenario file has changed since this file was written" }
+    if other.files.values.sorted() != files.values.sorted() {
+      return "a SQL file of the scenario has changed since this file was written"
+    }
     if other.settings != settings {
       return "this file was written with \(told(other.settings)), not \(told(settings))"
     }

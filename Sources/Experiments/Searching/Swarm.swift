@@ -3,6 +3,7 @@
 // by itself.
 
 import Histories
+import Relational
 import Running
 import ScenarioFile
 import Simulation
@@ -64,7 +65,12 @@ struct Swarm: Sendable {
     let others = (2...7).filter { $0 != own.count && $0 <= all.count }.map { Array(all.prefix($0)) }
     regions = [own] + others.filter { isOpen("regions") && allows(Swarm.setting(of: $0)) }
 
-    let judged = scenario.guaranteesAskedFor.map { "\($0.rawValue): judged" }
+    // A design that is expected to break its schema in one run may break it anywhere in another.
+    let isSafe = !scenario.guaranteesAskedFor.contains { scenario.wanted($0) == .violated }
+    let ofSchema = scenario.sql == nil || isSafe ? [] : SQLWorkload.ofSchema
+    let judged = (scenario.guaranteesAskedFor + ofSchema).distinct.map {
+      "\(Setting.word($0.rawValue).flow): judged"
+    }
     func expect(_ entries: [String]) -> String { "expect={\(entries.joined(separator: ", "))}" }
     workloads =
       [[expect(judged)]]

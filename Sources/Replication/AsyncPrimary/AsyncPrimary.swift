@@ -324,3 +324,9 @@ package struct AsyncPrimary: Strategy {
   /// Who is the first primary of a home.
   func firstPrimary(of home: Int) -> Region.ID { self.home == .one ? primary : Region.ID(home) }
 }
+
+extension AsyncPrimary: SQLStrategy {
+  package func validationErrors(for tables: [SQLTable]) -> [String] {
+    home == .one ? [] : ["home: per-key cannot run SQL, because a transaction can touch any row"]
+  }
+}

@@ -122,9 +122,8 @@ extension AsyncPrimary.Group {
     let now = node.now
     let store = plan.shows == .applied ? node.store : log.past(before: seen, node.store)
     var attempt = Attempt(rules.view(of: store, sight(now, node)))
-    if let answer = attempt.perform(request.operation) {
-      node.reply(to: request.id, .ok(answer, attempt.version))
-    }
+    let answer = attempt.perform(node.stamped(request.operation))
+    node.reply(to: request.id, answer.map { .ok($0, attempt.version) } ?? .fail(.conditionFailed))
   }
 
   /// What a variant may look at.

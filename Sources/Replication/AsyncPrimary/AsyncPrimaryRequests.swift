@@ -32,16 +32,18 @@ extension AsyncPrimary.Group {
       return
     }
     var attempt = Attempt(node.store)
-    guard let answer = rules.perform(request.operation, &attempt, sight(now, node)) else {
+    let answer = rules.perform(node.stamped(request.operation), &attempt, sight(now, node))
+    // SQL can read any row.
+    var position = attempt.sql == nil ? attempt.version?.minor ?? 0 : log.last
+    guard let answer else {
       // A refusal shows a value, too, which must be there to stay.
       wait(
         AsyncPrimary.Waiting(
-          position: attempt.version?.minor ?? 0, request: request.id, origin: origin,
+          position: position, request: request.id, origin: origin,
           outcome: .fail(.conditionFailed), isRead: true), &node)
       return
     }
     // What it shows must be there to stay, also a row that an earlier primary wrote.
-    var position = attempt.version?.minor ?? 0
     var version = attempt.version
     if !attempt.changes.isEmpty {
       record(

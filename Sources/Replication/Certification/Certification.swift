@@ -93,3 +93,12 @@ package struct Certification: Strategy {
     order.makeReplica(for: region, in: topology)
   }
 }
+
+extension Certification: SQLStrategy {
+  /// As with Galera's `wsrep_auto_increment_control`, so that inserts do not conflict on their sequence.
+  package var sqlOptions: SQLOptions {
+    var options = SQLOptions()
+    options.sequences = .interleaved
+    return options
+  }
+}

@@ -13,6 +13,9 @@ public struct Attempt {
   /// The newest version of what it read.
   public private(set) var version: Version?
 
+  /// The SQL call that it ran, and what that did.
+  private(set) var sql: (call: Call, execution: Execution)?
+
   /// An attempt on the data of a region.
   public init(_ store: any Store) { self.store = store }
 
@@ -25,6 +28,8 @@ public struct Attempt {
       return .values(list(of: Int64(key)))
     case .read(let key, .register), .read(let key, .counter):
       return .value(value(of: Int64(key)))
+    case .write where operation.isCall:
+      return Call(operation).flatMap { execute($0) }
     case .write(let key, let value):
       stage(.put, key, value)
     case .compareAndSet(let key, let expected, let new):
@@ -51,6 +56,17 @@ public struct Attempt {
       return .steps(answers)
     }
     return .done
+  }
+
+  /// Runs a SQL transaction. Each row that it changes is a register.
+  private mutating func execute(_ call: Call) -> Answer? {
+    guard let view = store as? any SQLStore, let engine = view.sql else { return nil }
+    let (execution, number) = engine.execute(call, on: view)
+    sql = (call, execution)
+    guard execution.failure == nil else { return nil }
+    for write in execution.writes { stage(.put, write.key, write.value) }
+    for (key, value) in execution.sequences { stage(.put, key, .integer(value)) }
+    return .value(.integer(Int64(number)))
   }
 
   private mutating func stage(_ kind: Change.Kind, _ key: Key, _ value: Datum) {

@@ -5,7 +5,7 @@ import Histories
 import Simulation
 
 /// A store seen through changes of its own.
-final class Overlay: Store {
+final class Overlay: SQLStore {
   private let base: any Store
   /// By table and key: the columns that a row has here, nil if it is not there.
   private var rows: [Place: Row?] = [:]
@@ -16,6 +16,13 @@ final class Overlay: Store {
   }
 
   init(_ base: any Store) { self.base = base }
+
+  var sql: (any SQLEngine)? { (base as? any SQLStore)?.sql }
+
+  var overriddenRegisters: [Key] {
+    let own = rows.keys.filter { $0.table == Objects.registers.ordinal }.map { Key($0.key[0]) }
+    return own.sorted() + ((base as? any SQLStore)?.overriddenRegisters ?? [])
+  }
 
   func get(_ table: Table, _ key: Row) -> Row? {
     if let own = rows[Place(table: table.ordinal, key: key)] { return own }

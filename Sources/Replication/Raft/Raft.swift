@@ -108,6 +108,10 @@ package struct Raft: Strategy {
   package let retain: Int
   /// Whether a region that has lost its disk is no member until it has everything again.
   package let rebuildsBeforeVoting: Bool
+  /// Whether a logged SQL call fixes the time and the random numbers that it sees.
+  let pinsFunctions: Bool
+  /// Whether the certification of a SQL transaction checks its foreign keys again.
+  let certifiesForeignKeys: Bool
   /// Who votes at the beginning.
   let members: Members
   package let variant: Variant
@@ -178,6 +182,18 @@ package struct Raft: Strategy {
         "rebuild-before-voting", default: true,
         "whether a region that lost its disk must catch up before it votes or counts towards a "
           + "majority")
+    pinsFunctions =
+      isGroup || certifies != nil
+      || options.flag(
+        "pin-functions", default: true,
+        "with SQL, whether now() and random() are fixed before a transaction is logged; false lets "
+          + "each region evaluate them")
+    certifiesForeignKeys =
+      certifies == nil
+      || options.flag(
+        "certify-foreign-keys", default: true,
+        "with SQL, whether certification aborts a transaction that breaks a foreign key together "
+          + "with a concurrent one")
     variant =
       isGroup
       ? .sound
@@ -260,5 +276,14 @@ package struct Raft: Strategy {
 
   package func makeReplica(for region: Region.ID, in topology: Topology) -> Member {
     Member(self, region, topology)
+  }
+}
+
+// The log carries the calls, and every region runs their statements.
+extension Raft: SQLStrategy {
+  package var sqlOptions: SQLOptions {
+    var options = SQLOptions()
+    options.sharesRandomness = pinsFunctions
+    return options
   }
 }

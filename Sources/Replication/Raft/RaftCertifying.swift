@@ -68,15 +68,19 @@ extension Raft.Member {
       node.reply(to: request.id, .fail(.conditionFailed))
       return false
     }
-    let observed =
-      plan.certifies == .reads
-      ? request.operation.readKeys.map(Int64.init) : attempt.changes.map(\.key)
-    let distinct = observed.enumerated().filter { place, key in
-      observed.firstIndex(of: key) == place
+    var changes = attempt.changes
+    var observed = changes.map(\.key)
+    if plan.certifies == .reads, let (call, execution) = attempt.sql,
+      let tables = (node.store as? any SQLStore)?.sql?.tableRegisters(of: call, execution)
+    {
+      // A read that cannot be observed conflicts with any change to its table.
+      observed += (execution.reads.map(\.key) + tables.read).map(Int64.init)
+      changes += tables.written.map { Change(.put, key: Int64($0)) }
+    } else if plan.certifies == .reads {
+      observed = request.operation.readKeys.map(Int64.init)
     }
     let writeSet = Raft.WriteSet(
-      id: request.id, snapshot: applied, observed: distinct.map(\.element),
-      changes: attempt.changes)
+      id: request.id, snapshot: applied, observed: observed.distinct, changes: changes)
     pending[request.id]?.ahead = Raft.Ahead(writeSet: writeSet, answer: answer)
     return true
   }
@@ -104,6 +108,14 @@ extension Raft.Member {
     if leaderState.proposed.insert(writeSet.id).inserted { add(.writeSet(writeSet), &node) }
   }
 
+  /// Two SQL transactions can write different rows and still break a constraint together.
+  private func violatesConstraints(_ writeSet: Raft.WriteSet, _ node: Node<Message>) -> Bool {
+    guard case .blob = writeSet.changes.first?.value, let sql = (node.store as? any SQLStore)?.sql
+    else { return false }
+    return sql.violatesConstraints(
+      writeSet.changes.map { (Key($0.key), $0.value) }, foreignKeys: plan.certifiesForeignKeys)
+  }
+
   /// The log has come to a write set: it is applied, or its transaction aborts.
   mutating func certify(
     _ writeSet: Raft.WriteSet, _ place: Raft.Place, _ node: inout Node<Message>
@@ -113,9 +125,10 @@ extension Raft.Member {
       pending[writeSet.id] = nil
       return
     }
-    let isUnchanged = writeSet.observed.allSatisfy {
-      Objects.lastChange(of: $0, in: node.store).minor <= writeSet.snapshot
-    }
+    let isUnchanged =
+      writeSet.observed.allSatisfy {
+        Objects.lastChange(of: $0, in: node.store).minor <= writeSet.snapshot
+      } && !violatesConstraints(writeSet, node)
     let version = Version(place.term, place.index)
     if isUnchanged {
       for change in writeSet.changes { Objects.apply(change, version, to: node.store) }

@@ -409,7 +409,7 @@ extension Raft.Member {
       return
     }
     var attempt = Attempt(node.store)
-    let answer = attempt.perform(request.operation)
+    let answer = attempt.perform(node.stamped(request.operation))
     let version = Version(place.term, place.index)
     if answer != nil {
       for change in attempt.changes { Objects.apply(change, version, to: node.store) }

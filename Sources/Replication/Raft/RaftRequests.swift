@@ -59,6 +59,9 @@ extension Raft.Member {
       return
     }
     guard pending[request.id] == nil, !isCarriedOut(request, node) else { return }
+    let request =
+      operation.isCall && plan.pinsFunctions
+      ? Request(id: request.id, operation: node.stamped(operation)) : request
     pending[request.id] = Raft.Pending(request: request, since: node.now)
     route(request, &node)
   }
@@ -241,9 +244,9 @@ extension Raft.Member {
 
   private func answer(_ request: Request, _ node: inout Node<Message>) {
     var attempt = Attempt(node.store)
-    if let answer = attempt.perform(request.operation) {
-      node.reply(to: request.id, .ok(answer, told(attempt.version)))
-    }
+    let answer = attempt.perform(node.stamped(request.operation))
+    node.reply(
+      to: request.id, answer.map { .ok($0, told(attempt.version)) } ?? .fail(.conditionFailed))
   }
 
   /// A write's place in the order of all, unless it may have happened twice: then it has two.

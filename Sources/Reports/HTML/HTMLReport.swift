@@ -88,6 +88,7 @@ package struct HTMLReport {
       <p>Strategy \(run.strategy), \(run.workload) workload, \(regions).</p>
       <ol class="events">\(events)</ol>
       \(notes.map(Markup.paragraph))
+      \(SQLReport(run).markup)
       \(OperationsChart(run).figure)
       \(drawings(run, messages))
       \(Markup.details("All checks", RunTables.checks(of: run)))
@@ -111,6 +112,9 @@ package struct HTMLReport {
   private func drawings(_ run: Run, _ messages: RunMessages?) -> [Markup] {
     Self.counterexamples(run).map { example in
       var figures = example.figure
+      if example.anomaly.isSelfContained {
+        figures = .list(example.anomaly.explanation.map { Markup(text: $0) })
+      }
       if let messages {
         figures += .drawing(
           SpaceTimeDiagram(run, messages, of: example.rows).markup,

@@ -83,7 +83,9 @@ package final class RowJournal {
   }
 }
 
-private final class JournaledStore: DurableStore {
+private final class JournaledStore: DurableStore, SQLStore {
+  let sql: (any SQLEngine)?
+  var overriddenRegisters: [Key] { [] }
   private let base: any DurableStore
   private let region: Region.ID
   private let journal: RowJournal
@@ -93,6 +95,7 @@ private final class JournaledStore: DurableStore {
 
   init(_ base: any DurableStore, of region: Region.ID, journal: RowJournal) {
     (self.base, self.region, self.journal) = (base, region, journal)
+    sql = (base as? any SQLStore)?.sql
   }
 
   func put(_ table: Table, _ key: Row, _ columns: Row) {

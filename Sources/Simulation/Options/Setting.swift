@@ -68,9 +68,12 @@ public struct Setting: Sendable {
 package struct Problem: Error, Hashable, Comparable, Sendable {
   package let mark: Mark
   package let message: String
-  package init(mark: Mark, message: String) {
+  /// `file:line:column`, if the problem is in a file that the setting at `mark` names.
+  package let origin: String?
+  package init(mark: Mark, message: String, origin: String? = nil) {
     self.mark = mark
     self.message = message
+    self.origin = origin
   }
   package static func < (left: Problem, right: Problem) -> Bool {
     left.mark != right.mark ? left.mark < right.mark : left.message < right.message
@@ -80,15 +83,17 @@ package struct Problem: Error, Hashable, Comparable, Sendable {
 /// Collects what is wrong, so that all of it is told at once.
 package final class Problems {
   package private(set) var all: [Problem] = []
-  package init() {}
+  /// The bytes of the file that is being read, to locate a problem inside a multi-line value.
+  package let source: [UInt8]
+  package init(source: [UInt8] = []) { self.source = source }
   /// Notes what is wrong, in one line whatever a file has in its names.
-  package func report(_ mark: Mark, _ message: String) {
+  package func report(_ mark: Mark, _ message: String, origin: String? = nil) {
     let line =
       message.unicodeScalars.contains(where: \.isControl)
       ? message.unicodeScalars.map { $0.isControl ? $0.escaped(asASCII: true) : String($0) }
         .joined()
       : message
-    all.append(Problem(mark: mark, message: line))
+    all.append(Problem(mark: mark, message: line, origin: origin))
   }
 }
 

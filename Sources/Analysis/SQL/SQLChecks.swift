@@ -1,0 +1,237 @@
+// The verdicts on the user's tables at the end of a run: convergence, constraints, links, lost updates and invariants.
+
+import Checking
+import Histories
+import Recordings
+import Relational
+import ScenarioFile
+import Simulation
+
+/// Checks the final tables of a SQL run.
+struct SQLChecks {
+  let evidence: SQLEvidence
+  private let unfinished: String?
+  private let seed: UInt64
+  /// The rows on which the regions disagree.
+  private let diverged: [Key]
+  /// One database for each region, or one for all if they agree.
+  private let databases: [(regions: String, tables: FinalTables)]
+  private var tables: [SQLTable] { evidence.record.rows.database.tables }
+
+  /// Counterexamples are built for this many violations of each check. The rest are only counted.
+  private static let mostExamples = 3
+
+  init(_ evidence: SQLEvidence, _ recording: Recording) throws {
+    (self.evidence, unfinished, seed) = (evidence, recording.unfinished.first, recording.seed)
+    let regions = evidence.regions
+    diverged = (0..<Key(evidence.record.rows.count)).filter { key in
+      regions.indices.dropFirst().contains {
+        regions[$0].registers[key] != regions[0].registers[key]
+          && evidence.row(key, in: $0).values != evidence.row(key, in: 0).values
+      }
+    }
+    let isShared = diverged.isEmpty && regions.count > 1
+    databases = try (isShared ? [regions[0]] : regions).map {
+      (
+        isShared ? "every region" : evidence.topology.name(of: $0.id),
+        try FinalTables(
+          evidence.record.rows, registers: $0.registers, now: recording.load.upperBound.nanoseconds)
+      )
+    }
+  }
+
+  /// Returns nil for a guarantee that the history decides.
+  func verdict(on guarantee: Guarantee, _ measures: Measures) throws -> Verdict? {
+    switch guarantee {
+    case .converged: convergence
+    case .uniqueConstraints:
+      try constraints(guarantee, "duplicate", tables.map(\.uniques.count), "UNIQUE constraints") {
+        try $0.uniqueViolations()
+      }
+    case .foreignKeys:
+      try constraints(guarantee, "orphan-row", tables.map(\.foreignKeys.count), "foreign keys") {
+        try $0.foreignKeyViolations()
+      }
+    case .checkConstraints:
+      try constraints(guarantee, "failed-check", tables.map(\.checks.count), "CHECK constraints") {
+        try $0.checkViolations()
+      }
+    case .noStoppedLinks: links
+    case .noLostUpdates: lostUpdates
+    case .noLostWrites: lostWrites(measures)
+    default: nil
+    }
+  }
+
+  private func verdict<Finding>(
+    _ name: String, _ findings: [Finding], judged: Int, unknown: String? = nil, summary: String,
+    _ anomaly: (Finding) -> Anomaly
+  ) -> Verdict {
+    Verdict(
+      checker: name, judged: judged, anomalies: findings.prefix(Self.mostExamples).map(anomaly),
+      anomalyCount: findings.count, unknown: unknown, summary: summary)
+  }
+
+  private var convergence: Verdict {
+    let doubt = unfinished.map { "the regions had not quiesced: \($0)" }
+    // A row with a logged conflict explains more than one that merely waits behind a stopped link.
+    let logged = Set((evidence.stopped + evidence.discarded).map(\.key))
+    let diverged = diverged.filter(logged.contains) + diverged.filter { !logged.contains($0) }
+    return verdict(
+      Guarantee.converged.rawValue, doubt == nil ? diverged : [], judged: evidence.regions.count,
+      unknown: doubt, summary: "every surviving region holds the same rows"
+    ) { key in
+      let held = evidence.regions.indices.map {
+        "\(evidence.topology.name(of: evidence.regions[$0].id)) has \(evidence.describe(evidence.row(key, in: $0)))"
+      }
+      let blocked = evidence.stopped.first.map {
+        ". Replication to \(evidence.topology.name(of: $0.region)) has stopped"
+      }
+      return evidence.anomaly(
+        "diverged", rows: [key],
+        "\(evidence.record.rows.name(of: key)) differs: \(held.joined(separator: ", "))\(blocked ?? "")"
+      )
+    }
+  }
+
+  private func constraints(
+    _ guarantee: Guarantee, _ anomaly: String, _ counts: [Int], _ noun: String,
+    _ find: (FinalTables) throws -> [FinalTables.Violation]
+  ) throws -> Verdict {
+    let found = try databases.flatMap { database in
+      try find(database.tables).map { (database.regions, $0) }
+    }
+    return verdict(
+      guarantee.rawValue, found, judged: databases.count,
+      summary: "\(noun) checked in each region: \(counts.reduce(0, +))"
+    ) { regions, violation in
+      evidence.anomaly(anomaly, rows: violation.keys, "in \(regions), \(violation.description)")
+    }
+  }
+
+  private var links: Verdict {
+    verdict(
+      Guarantee.noStoppedLinks.rawValue, evidence.stopped, judged: 1, summary: "no link is blocked"
+    ) {
+      let (from, to) = (
+        evidence.topology.name(of: $0.conflict.origin), evidence.topology.name(of: $0.region)
+      )
+      return evidence.anomaly(
+        "replication-stopped", rows: [$0.conflict.localKey, $0.key], calls: [$0.loser, $0.winner],
+        "\(to) applies nothing more from \(from), because of \($0.conflict.kind.rawValue) on "
+          + evidence.record.rows.name(of: $0.conflict.localKey))
+    }
+  }
+
+  private var lostUpdates: Verdict {
+    verdict(
+      Guarantee.noLostUpdates.rawValue, evidence.lostUpdates, judged: 1,
+      summary: "no update overwrote a concurrent one"
+    ) {
+      evidence.anomaly(
+        "lost-update", rows: [$0.key], calls: $0.calls,
+        "two transactions changed \(evidence.record.rows.name(of: $0.key)), and neither saw the other's change"
+      )
+    }
+  }
+
+  private func lostWrites(_ measures: Measures) -> Verdict {
+    verdict(
+      Guarantee.noLostWrites.rawValue, measures.losses, judged: measures.acknowledgedWrites,
+      unknown: measures.unknownLosses, summary: "no acknowledged transaction was lost"
+    ) { loss in
+      let call = Int64(loss.row + 1)
+      let entry = evidence.discarded.first { $0.loser == call }
+      let cause =
+        entry != nil
+        ? "lost to a transaction that had committed before it began"
+        : loss.takeover.map { "\(evidence.topology.name(of: $0.region)) was promoted without it" }
+          ?? "no surviving region has its changes"
+      return evidence.anomaly(
+        "lost-write", rows: entry.map { [$0.key] } ?? [], calls: [call, entry?.winner ?? 0],
+        "\(evidence.describe(call: call)) was acknowledged, but \(cause)")
+    }
+  }
+
+  func verdict(on invariant: Invariant) -> Verdict {
+    var offending: [(regions: String, result: FinalTables.QueryResult)] = []
+    var unknown: String?
+    for (regions, tables) in databases {
+      do {
+        let result = try tables.query(invariant.sql, limit: 3, seed: seed)
+        if result.rows.isEmpty == (invariant.expect == .some) {
+          offending.append((regions, result))
+        }
+      } catch { unknown = error.message }
+    }
+    return verdict(
+      invariant.name, offending, judged: evidence.regions.count, unknown: unknown,
+      summary: "in \(evidence.regions.count) databases"
+    ) { regions, result in
+      // A result without a table's columns, such as a sum, points to no row. A discarded change in its tables is the likely cause.
+      let suspect = evidence.discarded.first { result.tables.contains($0.conflict.local.table) }
+      let keys = result.keys.isEmpty ? suspect.map { [$0.key] } ?? [] : result.keys
+      let found =
+        result.rows.isEmpty ? "no rows" : result.rows.map { "(\($0))" }.joined(separator: ", ")
+      return evidence.anomaly("invariant", rows: keys, "in \(regions), the query returns \(found)")
+    }
+  }
+}
+
+extension SQLEvidence {
+  /// Acknowledged transactions that changed the same version of a row. Where rows are merged, only those whose change was dropped.
+  var lostUpdates: [(key: Key, calls: [Int64])] {
+    guard !options.mergesRows else {
+      var seen: Set<KeyAndValue> = []
+      return discarded.filter {
+        $0.conflict.kind == .updateOriginDiffers && isAcknowledged($0.loser)
+          && seen.insert(KeyAndValue(key: $0.key, value: .integer($0.loser))).inserted
+      }.map { ($0.key, [$0.loser, $0.winner]) }
+    }
+    var first: [KeyAndValue: (call: Int64, isDelete: Bool)] = [:]
+    var found: [(key: Key, calls: [Int64])] = []
+    for row in record.calls.indices where history.completions[row] == .ok {
+      for write in record.execution(of: row)?.writes ?? [] where write.before.exists {
+        let base = KeyAndValue(key: write.key, value: .integer(write.before.writer))
+        guard let other = first[base] else {
+          first[base] = (write.after.writer, !write.after.exists)
+          continue
+        }
+        if write.after.exists || !other.isDelete {
+          found.append((write.key, [other.call, write.after.writer]))
+        }
+      }
+    }
+    return found
+  }
+
+  /// Why the isolation checkers cannot say that a model holds, or nil if they can.
+  var unobservedReads: String? {
+    let used = Set(record.calls.map(\.transaction)).sorted().map { record.transactions[$0] }
+    guard let transaction = used.first(where: { !$0.unobservedTables.isEmpty }) else { return nil }
+    let table = record.rows.database.tables[transaction.unobservedTables[0]].name
+    return
+      "\(transaction.name) reads \(table) other than by its primary key, and such reads cannot be observed"
+  }
+
+  /// The conflict log knows of changes that reached a region and left no row there.
+  func correct(_ writes: inout [KeyWrite], of requests: [WriteRequest]) {
+    guard !discarded.isEmpty || !merged.isEmpty else { return }
+    let dropped = Set(discarded.map { KeyAndValue(key: $0.key, value: .integer($0.loser)) })
+    let arrived = Set(
+      (discarded + merged).filter { $0.conflict.outcome != .notSent }.map {
+        KeyAndValue(key: $0.conflict.remoteKey, value: .integer($0.conflict.remote.writer))
+      })
+    for place in writes.indices {
+      let write = KeyAndValue(
+        key: writes[place].key, value: .integer(Int64(requests[writes[place].request].row + 1)))
+      if writes[place].fate == .stranded, arrived.contains(write) { writes[place].fate = .survived }
+      if dropped.contains(write) {
+        writes[place].fate = max(writes[place].fate, .discarded)
+      } else if options.mergesRows, writes[place].fate <= .lostToEarlierWrite {
+        // A merged row replaces the versions that it contains.
+        writes[place].fate = .survived
+      }
+    }
+  }
+}

@@ -1,0 +1,223 @@
+// The final rows and the conflict logs of a SQL run's surviving regions, and the sentences that describe them.
+
+import Checking
+import Histories
+import Recordings
+import Relational
+import ScenarioFile
+import Simulation
+
+/// What the checks and reports of a SQL run rest on.
+struct SQLEvidence: Sendable {
+  /// A conflict in one region's log.
+  struct Entry: Sendable {
+    let region: Region.ID
+    let conflict: Conflict
+
+    /// The call whose change the region does not have, the row of that change, and the other call. Call 0 is the initial data.
+    var loser: Int64 { isOverwrite ? conflict.local.writer : conflict.remote.writer }
+    var key: Key { isOverwrite ? conflict.localKey : conflict.remoteKey }
+    var winner: Int64 { isOverwrite ? conflict.remote.writer : conflict.local.writer }
+    private var isOverwrite: Bool { conflict.outcome == .overwritten }
+  }
+
+  let record: SQLRecord
+  let history: History
+  let topology: Topology
+  let options: SQLOptions
+  /// The registers of each surviving region that has data.
+  let regions: [(id: Region.ID, registers: [Key: Datum])]
+  /// All in the order of time.
+  private(set) var discarded: [Entry] = []
+  private(set) var merged: [Entry] = []
+  private(set) var stopped: [Entry] = []
+
+  /// Nil unless the workload is SQL.
+  init?(_ recording: Recording, of scenario: Scenario) {
+    guard let record = recording.sql, let databases = recording.simulation?.databases else {
+      return nil
+    }
+    let strategy = scenario.strategy.strategy
+    (self.record, history, topology) = (record, recording.clients.history, scenario.topology)
+    options = (strategy as? any SQLStrategy)?.sqlOptions ?? SQLOptions()
+    regions = databases.filter { $0.region != strategy.witness && !$0.hasFailed }.map {
+      ($0.region, record.registers(of: $0))
+    }
+    guard strategy.schema(in: topology).tables.contains(Conflict.table) else { return }
+    let entries = databases.flatMap { database in
+      database.tables[Conflict.table.ordinal].compactMap(Conflict.init).map {
+        Entry(region: database.region, conflict: $0)
+      }
+    }.sorted { $0.conflict.at < $1.conflict.at }
+    guard !entries.isEmpty else { return }
+    let versions = VersionTree(record)
+    for entry in entries {
+      switch entry.conflict.outcome {
+      case .stopped: stopped.append(entry)
+      case .merged: merged.append(entry)
+      case .transactionSkipped, .notSent: discarded.append(entry)
+      case .overwritten, .skipped:
+        // A third region can receive two changes out of order. The earlier one is then superseded, and not discarded.
+        let isSuperseded =
+          entry.conflict.rule != .error
+          && versions.descends(entry.winner, from: entry.loser, at: entry.key)
+        if entry.loser != 0, !isSuperseded { discarded.append(entry) }
+      }
+    }
+  }
+
+  /// A region's final version of a row.
+  func row(_ key: Key, in region: Int) -> RowImage {
+    regions[region].registers[key].flatMap(RowImage.init) ?? record.rows.initial[Int(key)]
+  }
+
+  func isAcknowledged(_ call: Int64) -> Bool {
+    call > 0 && history.completions[Int(call) - 1] == .ok
+  }
+
+  // MARK: Sentences
+
+  func seconds(_ nanoseconds: Int64) -> Double { Double(nanoseconds - history.startsAt) / 1e9 }
+
+  /// `checkout(item=3, qty=2)`
+  func describe(call number: Int64) -> String {
+    guard number > 0 else { return "the initial data" }
+    let call = record.calls[Int(number) - 1]
+    return record.transactions[call.transaction].describe(call.arguments)
+  }
+
+  /// The columns outside the key, or only those that differ from another version.
+  func describe(_ row: RowImage, unlike other: RowImage? = nil) -> String {
+    guard row.exists else { return "no row" }
+    let table = record.rows.database.tables[row.table]
+    let own = table.columns.indices.filter { !table.key.contains($0) }
+    let differing = other.flatMap { other in
+      other.exists ? table.columns.indices.filter { row.values[$0] != other.values[$0] } : nil
+    }
+    let shown = differing?.isEmpty == false ? differing ?? [] : own.isEmpty ? table.key : own
+    let values = shown.map { column in
+      let text = row.values[column].literal
+      return "\(table.columns[column].name)=\(text.count > 60 ? text.prefix(57) + "..." : text)"
+    }
+    return "(\(values.joined(separator: ", ")))"
+  }
+
+  func describe(_ write: RowWrite) -> String {
+    let name = record.rows.name(of: write.key)
+    guard write.before.exists else { return "inserted \(name) \(describe(write.after))" }
+    guard write.after.exists else { return "deleted \(name) \(describe(write.before))" }
+    return "changed \(name) from \(describe(write.before, unlike: write.after)) to "
+      + describe(write.after, unlike: write.before)
+  }
+
+  /// The conflict, its rule and the effect.
+  func reason(_ entry: Entry) -> String {
+    let conflict = entry.conflict
+    let cause = conflict.message.isEmpty ? "" : " (\(conflict.message))"
+    let effect =
+      switch (conflict.outcome, conflict.kind, conflict.rule) {
+      case (_, .cascade, _): "a cascading delete removed a row that its origin had not seen"
+      case (.notSent, _, _): "only inserts replicate for a table without a primary key"
+      case (.merged, _, _): "both changes were merged"
+      case (.stopped, _, _): "replication stopped"
+      case (.transactionSkipped, _, _): "the whole transaction was dropped"
+      case (.overwritten, _, .latest):
+        "the remote change is the latest, and overwrote the local one"
+      case (.overwritten, _, _): "the remote change overwrote the local one"
+      case (.skipped, _, .latest): "the local change is the latest, and the remote one was dropped"
+      case (.skipped, _, _): "the remote change was dropped"
+      }
+    let hasRule = ![.cascade, .noPrimaryKey, .constraintViolation].contains(conflict.kind)
+    return
+      "\(conflict.kind.rawValue)\(cause)\(hasRule ? ", rule \(conflict.rule.rawValue)" : ""): \(effect)"
+  }
+
+  /// A counterexample: the transactions, their changes to some rows, and how each region resolved their conflicts.
+  ///
+  /// - Parameters:
+  ///   - name: The anomaly's name.
+  ///   - keys: The rows that show it.
+  ///   - known: The calls that caused it. By default, those of the rows' last conflict, or else their last writers.
+  ///   - conclusion: The last sentence.
+  func anomaly(_ name: String, rows keys: [Key], calls known: [Int64]? = nil, _ conclusion: String)
+    -> Anomaly
+  {
+    let logged = stopped + discarded
+    let last = logged.last {
+      keys.contains($0.conflict.localKey) || keys.contains($0.conflict.remoteKey)
+    }
+    let writers = keys.flatMap { key in regions.indices.map { row(key, in: $0).writer } }
+    let candidates =
+      known ?? (last.map { [$0.loser, $0.winner] } ?? [])
+      + (keys.count > 1 || last == nil ? writers : [])
+    let calls = candidates.filter { $0 > 0 }.distinct.prefix(3).sorted()
+    func label(_ call: Int64) -> String {
+      calls.firstIndex(of: call).map { "T\($0 + 1)" } ?? describe(call: call)
+    }
+    let own = logged.filter {
+      calls.contains($0.loser) && (calls.contains($0.winner) || keys.contains($0.key))
+    }
+    let conflicts = (own.filter { keys.contains($0.key) } + own.filter { !keys.contains($0.key) })
+      .prefix(max(2, regions.count))
+    let shown = Set(keys + conflicts.map(\.key))
+    var lines = calls.map { call in
+      let row = Int(call) - 1
+      let writes = record.execution(of: row)?.writes ?? []
+      let changes =
+        (writes.filter { shown.contains($0.key) } + writes.filter { !shown.contains($0.key) })
+        .prefix(3)
+      let more =
+        writes.count > changes.count
+        ? ["made \(grouped(writes.count - changes.count)) more changes"] : []
+      return "\(label(call)) = \(describe(call: call)), in \(history.regionName(of: row) ?? "") at "
+        + "\(fixed(seconds(history.calls[row]), 3)) s: \((changes.map(describe) + more).joined(separator: "; "))"
+    }
+    lines += conflicts.map { entry in
+      let conflict = entry.conflict
+      return "\(topology.name(of: entry.region)) held \(record.rows.name(of: conflict.localKey)) "
+        + "\(describe(conflict.local)) and received \(describe(conflict.remote)) from \(label(conflict.remote.writer)). "
+        + "\(reason(entry)). Result: \(describe(conflict.result))"
+    }
+    if conflicts.isEmpty, stopped.isEmpty, calls.count > 1, name != "lost-update" {
+      lines.append("No conflict was detected between these transactions")
+    }
+    return Anomaly(
+      name, calls.map { Int($0) - 1 }, of: history,
+      stating: (lines + [conclusion]).map(\.withoutControlCharacters))
+  }
+}
+
+/// Which version of a row each call replaced at its origin.
+private struct VersionTree {
+  private var nodes: [KeyAndValue: Int] = [:]
+  /// Each node's position in a depth-first order, and the size of its subtree.
+  private var (starts, sizes): ([Int], [Int]) = ([], [])
+
+  init(_ record: SQLRecord) {
+    var parents: [Int?] = []
+    for execution in record.chosen.filter({ $0 >= 0 }).sorted() {
+      for write in record.executions[execution].writes {
+        parents.append(nodes[KeyAndValue(key: write.key, value: .integer(write.before.writer))])
+        nodes[KeyAndValue(key: write.key, value: .integer(write.after.writer))] = parents.count - 1
+      }
+    }
+    sizes = parents.map { _ in 1 }
+    for (node, parent) in parents.enumerated().reversed() {
+      if let parent { sizes[parent] += sizes[node] }
+    }
+    var (free, nextRoot): ([Int], Int) = ([], 0)
+    for (node, parent) in parents.enumerated() {
+      starts.append(parent.map { free[$0] } ?? nextRoot)
+      free.append(starts[node] + 1)
+      if let parent { free[parent] += sizes[node] } else { nextRoot += sizes[node] }
+    }
+  }
+
+  /// Whether one call's version of a row is, or was made from, another's.
+  func descends(_ later: Int64, from earlier: Int64, at key: Key) -> Bool {
+    guard let later = nodes[KeyAndValue(key: key, value: .integer(later))],
+      let earlier = nodes[KeyAndValue(key: key, value: .integer(earlier))]
+    else { return false }
+    return (starts[earlier]..<starts[earlier] + sizes[earlier]).contains(starts[later])
+  }
+}

@@ -1,0 +1,67 @@
+// What the calls of a SQL workload did. The history and the write requests get the rows that each call read and wrote, so the
+// isolation checkers and the tracing of lost writes work on SQL as they do on registers.
+
+import Histories
+import Relational
+import Simulation
+
+/// The calls of a run, with their executions.
+package struct SQLRecord: Sendable {
+  package let rows: RowDirectory
+  package let transactions: [SQLTransaction]
+  /// Call N is at position N - 1, as is its operation in the history.
+  package let calls: [Call]
+  package let executions: [Execution]
+  /// For each call, the execution that its client was told of, or else its last one. It is -1 if no region ran the call.
+  package let chosen: [Int]
+  package let exceededLimit: String?
+
+  package init(_ run: SQLRun, _ workload: SQLWorkload) {
+    (rows, executions, exceededLimit) = (run.rows, run.executions, run.exceededLimit)
+    (transactions, calls) = (workload.transactions, workload.calls)
+    chosen = zip(calls, workload.answers).map { call, answer in
+      answer ?? (call.number < run.lastExecutions.count ? run.lastExecutions[Int(call.number)] : -1)
+    }
+  }
+
+  /// The execution of a history row's call.
+  package func execution(of row: Int) -> Execution? {
+    chosen.indices.contains(row) && chosen[row] >= 0 ? executions[chosen[row]] : nil
+  }
+
+  /// The steps of a call. A step's value is the number of the call that wrote the row, because column values repeat.
+  func steps(of row: Int, isAcknowledged: Bool) -> [Step] {
+    let own = ValueID(calls[row].number)
+    guard let execution = execution(of: row), isAcknowledged || !execution.writes.isEmpty else {
+      // An update that never wrote still counts as a write in the metrics.
+      let key = Key(rows.count + calls[row].transaction)
+      return calls[row].isReadOnly
+        ? [] : [Step(function: .write, key: key, shape: .scalar, value: own)]
+    }
+    var reads = execution.writes.map { (key: $0.key, writer: $0.before.writer) }
+    if execution.reads.count > 8 {
+      var seen = Set(reads.map(\.key))
+      reads += execution.reads.filter { seen.insert($0.key).inserted }
+    } else {
+      for read in execution.reads where !reads.contains(where: { $0.key == read.key }) {
+        reads.append(read)
+      }
+    }
+    return reads.map {
+      Step(
+        function: .read, key: $0.key, shape: $0.writer == 0 ? .none : .scalar,
+        value: ValueID($0.writer))
+    } + execution.writes.map { Step(function: .write, key: $0.key, shape: .scalar, value: own) }
+  }
+}
+
+extension SQLRecord {
+  /// The registers of a region that hold rows.
+  package func registers(of database: DatabaseContents) -> [Key: Datum] {
+    var registers = [Key: Datum](minimumCapacity: database.tables[0].count)
+    for row in database.tables[0] where rows.isRow(row[0]) {
+      registers[Key(row[0])] = row[datum: 1]
+    }
+    return registers
+  }
+}

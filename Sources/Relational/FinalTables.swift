@@ -1,0 +1,163 @@
+// A region's tables at the end of a run, in SQLite again: for the checks of its constraints, for invariants, and for export.
+
+import Histories
+import Simulation
+import Storage
+
+/// The final rows of one region.
+package final class FinalTables {
+  /// Rows that break a constraint.
+  package struct Violation: Sendable {
+    package let description: String
+    /// The rows involved, as far as transactions touched them.
+    package let keys: [Key]
+  }
+
+  private let cache: RowCache
+  private let run: SQLRun
+  private var tables: [SQLTable] { cache.tables }
+
+  /// - Parameters:
+  ///   - rows: The run's rows.
+  ///   - registers: The values of the region's registers.
+  ///   - now: The time that queries see, in simulated nanoseconds.
+  package init(_ rows: RowDirectory, registers: [Key: Datum], now: Int64 = 0) throws {
+    run = SQLRun(rows.database, [], SQLOptions(), seed: 0)
+    run.rows = rows
+    cache = try RowCache(run, registers: Table(0, "", key: [], columns: []))
+    cache.sandbox.vfs.now = now
+    cache.invalidateAll()
+    cache.refresh { registers[$0] }
+  }
+
+  /// A database with the initial rows.
+  package convenience init(_ database: UserDatabase) throws {
+    try self.init(RowDirectory(database), registers: [:])
+  }
+
+  private func values(_ sql: String, _ bindings: [Datum] = []) throws -> [[Datum]] {
+    cache.sandbox.allow(steps: .max)
+    return try cache.loader.values(sql, bindings)
+  }
+
+  private func name(_ row: [Datum], in table: Int) -> (key: Key, name: String) {
+    let key = run.rows.key(of: RowIdentity(row, in: table, tables[table]))
+    return (key, run.rows.name(of: key))
+  }
+
+  // MARK: Constraints
+
+  package func uniqueViolations() throws -> [Violation] {
+    try cache.rejected.map { key, row in
+      let table = tables[row.table]
+      let rivals = try table.uniques.filter { !$0.hasExpression }.flatMap { unique in
+        try values(
+          "\(table.select) WHERE \(table.matching(unique.columns))",
+          unique.columns.map { row.values[$0] })
+      }.map { name($0, in: row.table) }
+      let other = rivals.first?.name ?? "another row"
+      return Violation(
+        description: "\(run.rows.name(of: key)) has the same unique values as \(other)",
+        keys: [key] + rivals.map(\.key))
+    }
+  }
+
+  package func foreignKeyViolations() throws -> [Violation] {
+    try tables.enumerated().flatMap { index, table in
+      try table.foreignKeys.flatMap { key in
+        let parent = tables[key.parent]
+        let present = key.columns.map { "\(table.list([$0])) NOT NULL" }.joined(separator: " AND ")
+        let joined = zip(key.parentColumns, key.columns).map {
+          "p.\(parent.list([$0])) = c.\(table.list([$1]))"
+        }
+        let orphans = try values(
+          """
+          \(table.select) c WHERE \(present) AND NOT EXISTS (SELECT 1 FROM \(parent.name.quotedName) p \
+          WHERE \(joined.joined(separator: " AND ")))
+          """)
+        return orphans.map { row in
+          let (child, values) = (name(row, in: index), key.columns.map { row[$0] })
+          var missing = parent.columns.map { _ in Datum.null }
+          for (column, value) in zip(key.parentColumns, values) { missing[column] = value }
+          let reference = values.map(\.literal).joined(separator: ", ")
+          return Violation(
+            description:
+              "\(child.name) refers to \(parent.name)(\(reference)), which does not exist",
+            keys: [child.key] + [run.rows.key(of: missing, in: key.parent)].compactMap(\.self))
+        }
+      }
+    }
+  }
+
+  package func checkViolations() throws -> [Violation] {
+    try tables.enumerated().flatMap { index, table in
+      try table.checks.flatMap { check in
+        try values("\(table.select) WHERE NOT (\(check)\n)").map { row in
+          let row = name(row, in: index)
+          return Violation(description: "\(row.name) violates CHECK (\(check))", keys: [row.key])
+        }
+      }
+    }
+  }
+
+  // MARK: Invariants
+
+  /// The first rows of a query.
+  package struct QueryResult: Sendable {
+    /// Each as `column=value, ...`.
+    package var rows: [String] = []
+    /// The rows of tables that the first result row has values of.
+    package var keys: [Key] = []
+    /// The tables that the query reads.
+    package var tables: [Int] = []
+  }
+
+  package func query(_ sql: String, limit: Int, seed: UInt64 = 0) throws(SQLError) -> QueryResult {
+    do {
+      cache.sandbox.generator.random = Random(seed: seed, stream: "sql")
+      cache.sandbox.allow(steps: Sandbox.databaseSteps)
+      let guarded = try GuardedStatement(
+        sql, beginningWith: ["select", "with", "values"], on: cache.loader)
+      guard guarded.statement.isReadOnly else {
+        throw SQLiteError(refusing: "an invariant must not write", at: 0)
+      }
+      var rows: [[Datum]] = []
+      try guarded.statement.each(cache.loader) {
+        rows.append($0)
+        return rows.count < limit
+      }
+      var result = QueryResult()
+      let (names, origins) = (guarded.statement.columns, guarded.statement.origins(in: tables))
+      result.rows = rows.map {
+        zip(names, $0).map { "\($0)=\($1.literal)" }.joined(separator: ", ")
+      }
+      result.tables = tables.indices.filter { guarded.reads.contains(tables[$0].name.lowercased()) }
+      for table in result.tables {
+        let own = zip(origins, rows.first ?? []).compactMap { origin, value in
+          origin.flatMap { $0.table == table ? (column: $0.column, value: value) : nil }
+        }
+        guard !own.isEmpty else { continue }
+        let matches =
+          "\(tables[table].select) WHERE \(tables[table].matching(own.map(\.column))) LIMIT 8"
+        result.keys += try values(matches, own.map(\.value)).compactMap {
+          run.rows.key(of: $0, in: table)
+        }
+      }
+      return result
+    } catch {
+      let failure = error as? SQLiteError
+      throw SQLError(
+        at: failure?.offset ?? 0, in: sql, failure.map(cache.sandbox.message) ?? "\(error)")
+    }
+  }
+
+  // MARK: Export
+
+  /// Writes a SQLite file with the user's own DDL.
+  package func export(to path: String) throws {
+    let rows = try tables.map { try values($0.selectAll) }
+    try UserDatabase.copy(run.rows.database.objects, tables, rows, isForRegions: false) {
+      try $0.export(to: path)
+    }
+  }
+}

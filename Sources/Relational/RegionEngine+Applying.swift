@@ -1,0 +1,149 @@
+// Applies other regions' row changes as SQL statements, so that SQLite finds every violated constraint.
+
+import CSQLite
+import Histories
+import Simulation
+import Storage
+
+extension RegionEngine {
+  private enum Purpose: Int, CaseIterable { case insert, update, delete }
+
+  func beginApply(writer: Int64) {
+    refresh()
+    if applier == nil {
+      applier = try? Session(
+        cache, triggers: run.options.firesTriggersOnApply,
+        foreignKeys: run.options.enforcesForeignKeysOnApply)
+    }
+    // Rows that triggers insert here are not the rows that they inserted at the origin.
+    cache.begin(writer: writer, rowIDs: writer << 28 | Int64(region + 1) << 20)
+    _ = applier?.begin.run()
+  }
+
+  func row(_ key: Key) -> RowImage { cache.row(key) }
+
+  func firstMatch(of row: RowImage, includingPartialIndexes: Bool) -> Key? {
+    let table = tables[row.table]
+    for unique in table.uniques
+    where !unique.hasExpression && (unique.predicate == nil || includingPartialIndexes) {
+      let matches = zip(unique.columns, unique.collations).map {
+        "\(table.list([$0])) = ? COLLATE \($1.quotedName)"
+      }
+      let condition = (matches + [unique.predicate.map { "(\($0))" } ?? "1"]).joined(
+        separator: " AND ")
+      let values = unique.columns.map { row.values[$0] }
+      if let found = try? applier?.connection.values("\(table.select) WHERE \(condition)", values)
+        .first
+      {
+        return run.rows.key(of: RowIdentity(found, in: row.table, table))
+      }
+    }
+    return nil
+  }
+
+  func apply(_ values: [Datum], to key: Key?, table: Int) -> ApplyFailure? {
+    guard let applier else { return ApplyFailure(message: "SQLite is out of memory") }
+    let purpose: Purpose = key == nil ? .insert : values.isEmpty ? .delete : .update
+    let (start, old) = (cache.edits.count, key.map(row))
+    func run(_ statement: Statement) throws {
+      let next = purpose == .delete ? 1 : cache.bind(values, of: table, to: statement)
+      if let old { cache.bindKey(of: old, to: statement, from: next) }
+      cache.setsRowID = true
+      defer { cache.setsRowID = false }
+      try statement.execute(applier.connection)
+    }
+    func sql(or resolution: String) -> String {
+      switch purpose {
+      case .insert: tables[table].insert(or: resolution)
+      case .update: tables[table].update(or: resolution)
+      case .delete: tables[table].delete
+      }
+    }
+    do {
+      let slot = table * Purpose.allCases.count + purpose.rawValue
+      let statement = try applier.statements[slot] ?? applier.connection.prepare(sql(or: "ABORT"))
+      applier.statements[slot] = statement
+      try run(statement)
+      return nil
+    } catch {
+      cache.discardEdits(from: start)
+      let message = (error as? SQLiteError).map(cache.sandbox.message) ?? "\(error)"
+      let isOpen = applier.connection.inTransaction
+      guard isOpen, message.hasPrefix("UNIQUE") else {
+        return ApplyFailure(message: message, isRolledBack: !isOpen)
+      }
+      // The rows in the way are those that REPLACE would delete. That covers partial and expression indexes too.
+      try? applier.connection.execute("SAVEPOINT rivals")
+      try? run(applier.connection.cached(sql(or: "REPLACE")))
+      let rivals = cache.edits[start...].filter { $0.after.table == table && !$0.after.exists }.map(
+        \.key)
+      try? applier.connection.execute("ROLLBACK TO rivals; RELEASE rivals")
+      cache.discardEdits(from: start)
+      return ApplyFailure(message: message, rivals: rivals)
+    }
+  }
+
+  func commitApply() -> Result<[RowWrite], ApplyFailure> {
+    guard applier?.commit.run() != SQLITE_OK else { return .success(cache.commit()) }
+    let message = applier?.connection.error().message ?? ""
+    rollBackApply()
+    return .failure(ApplyFailure(message: message, isRolledBack: true))
+  }
+
+  func rollBackApply() {
+    cache.sandbox.allow(steps: Sandbox.transactionSteps)
+    applier?.rollBack()
+    cache.discardEdits()
+  }
+}
+
+// MARK: Certification
+
+extension RegionEngine {
+  func tableRegisters(of call: Call, _ execution: Execution) -> (read: [Key], written: [Key]) {
+    func key(_ table: Int) -> Key {
+      run.rows.key(of: RowIdentity(table: RowIdentity.wholeTables, key: .integer(Int64(table))))
+    }
+    return (
+      run.transactions[call.transaction].unobservedTables.map(key),
+      execution.writes.map(\.after.table).distinct.map(key)
+    )
+  }
+
+  func violatesConstraints(_ registers: [(key: Key, value: Datum)], foreignKeys: Bool) -> Bool {
+    refresh()
+    let rejected = cache.rejected.count
+    let keys = registers.map(\.key).filter { run.rows.isRow(Int64($0)) }
+    let (before, values) = (keys.map(row), Dictionary(registers) { $1 })
+    // The rows stay in SQLite if the strategy stores them, and are taken back otherwise.
+    for key in keys { cache.invalidate(key) }
+    cache.refresh { values[$0] ?? register($0) }
+    defer { for key in keys { cache.invalidate(key) } }
+    if cache.rejected.count > rejected { return true }
+    return foreignKeys && zip(before, keys.map(row)).contains { breaksForeignKey(from: $0, to: $1) }
+  }
+
+  private func breaksForeignKey(from before: RowImage, to after: RowImage) -> Bool {
+    func exists(in table: Int, _ columns: [Int], _ values: [Datum]) -> Bool {
+      let sql =
+        "SELECT 1 FROM \(tables[table].name.quotedName) WHERE \(tables[table].matching(columns)) LIMIT 1"
+      return (try? cache.loader.values(sql, values).isEmpty) == false
+    }
+    for key in tables[after.table].foreignKeys where after.exists {
+      let values = key.columns.map { after.values[$0] }
+      if !values.contains(.null), !exists(in: key.parent, key.parentColumns, values) { return true }
+    }
+    for child in tables.indices where before.exists {
+      for key in tables[child].foreignKeys where key.parent == before.table {
+        let values = key.parentColumns.map { before.values[$0] }
+        if after.exists, values == key.parentColumns.map({ after.values[$0] }) { continue }
+        if exists(in: child, key.columns, values),
+          !exists(in: key.parent, key.parentColumns, values)
+        {
+          return true
+        }
+      }
+    }
+    return false
+  }
+}

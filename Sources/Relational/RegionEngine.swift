@@ -1,0 +1,214 @@
+// Runs the user's transactions in one region, with the schema's constraints, triggers and cascades.
+
+import CSQLite
+import Histories
+import Simulation
+import Storage
+
+/// The SQL engine of one region.
+final class RegionEngine: SQLEngine {
+  /// A transaction that rolled back.
+  private struct Rollback: Error { let reason: String }
+
+  let cache: RowCache
+  let run: SQLRun
+  let region: Int
+  var tables: [SQLTable] { cache.tables }
+  private let regions: Int
+  private let base: any Store
+  private let front: Session
+  var applier: Session?
+  private var statements: [[Statement]]
+  /// Sequences that are not replicated. Like PostgreSQL's, they survive crashes and rollbacks.
+  private var localSequences: [String: Int64] = [:]
+  /// The replicated sequences that the open transaction advanced, and the store that it runs on.
+  private var advanced: [(key: Key, value: Int64)] = []
+  private unowned var view: any Store
+  /// The statement that ran last, for errors at validation.
+  private(set) var lastStatement = 0
+
+  /// A connection with its statements for transaction control.
+  final class Session {
+    let connection: Connection
+    let begin: Statement
+    let commit: Statement
+    /// Statements on single rows, by table and purpose.
+    var statements: [Int: Statement] = [:]
+
+    init(_ cache: RowCache, triggers: Bool, foreignKeys: Bool) throws {
+      connection = try cache.sandbox.open(triggers: triggers, foreignKeys: foreignKeys)
+      cache.observe(connection)
+      (begin, commit) = try (connection.prepare("BEGIN"), connection.prepare("COMMIT"))
+    }
+
+    func rollBack() { if connection.inTransaction { _ = try? connection.cached("ROLLBACK").run() } }
+  }
+
+  init(_ run: SQLRun, _ base: any Store, registers: Table, region: Int, of regions: Int) throws {
+    (self.run, self.base, view, self.region, self.regions) = (run, base, base, region, regions)
+    cache = try RowCache(run, registers: registers)
+    statements = run.transactions.map { _ in [] }
+    front = try Session(cache, triggers: true, foreignKeys: true)
+    cache.sandbox.nextValue = { [unowned self] in nextValue(of: $0) }
+  }
+
+  func refresh() { cache.refresh(register) }
+
+  func register(_ key: Key) -> Datum? { view.get(cache.registers, [Int64(key)])?[datum: 0] }
+
+  func execute(_ call: Call, on view: any SQLStore) -> (execution: Execution, number: Int) {
+    let overridden = view.overriddenRegisters
+    self.view = view
+    for key in overridden { cache.invalidate(key) }
+    refresh()
+    let execution = execute(call)
+    for key in overridden { cache.invalidate(key) }
+    self.view = base
+    return (execution, run.record(execution, of: call))
+  }
+
+  /// Runs a call on the rows that the cache holds.
+  func execute(_ call: Call) -> Execution {
+    var execution = Execution()
+    guard run.exceededLimit == nil else {
+      execution.failure = "not run, because a transaction exceeded a limit"
+      return execution
+    }
+    let transaction = run.transactions[call.transaction]
+    let salt = run.options.sharesRandomness ? 0 : UInt64(region + 1) << 56
+    cache.sandbox.generator.random = Random(
+      seed: run.seed &* 0x9e37_79b9 &+ UInt64(call.number) ^ salt)
+    cache.sandbox.vfs.now = call.now ?? 0
+    cache.begin(writer: call.number, rowIDs: call.number << 28)
+    sqlite3_set_last_insert_rowid(front.connection.handle, 0)
+    advanced = []
+    do {
+      try restoreAutoincrement(transaction)
+      _ = front.begin.run()
+      try runStatements(of: transaction, call, front.connection, &execution.reads)
+      guard cache.edits.count <= RowCache.mostEdits else {
+        throw SQLiteError(refusing: "", at: nil, code: SQLITE_INTERRUPT)
+      }
+      try front.commit.execute(front.connection)
+      execution.edits = cache.edits
+      execution.writes = cache.commit()
+      try saveAutoincrement(transaction)
+      execution.sequences = advanced
+    } catch {
+      execution.failure = reason(error, in: transaction)
+      cache.sandbox.allow(steps: Sandbox.transactionSteps)
+      front.rollBack()
+      cache.discardEdits()
+    }
+    return execution
+  }
+
+  private func reason(_ error: any Error, in transaction: SQLTransaction) -> String {
+    guard let error = error as? SQLiteError else {
+      return (error as? Rollback)?.reason ?? "\(error)"
+    }
+    guard var limit = cache.sandbox.exceededLimit(error) else { return error.message }
+    if cache.edits.count > RowCache.mostEdits {
+      limit = "the SQL changes more than \(grouped(RowCache.mostEdits)) rows"
+    }
+    run.exceededLimit = "\(transaction.name): \(limit)"
+    return limit
+  }
+
+  private func runStatements(
+    of transaction: SQLTransaction, _ call: Call, _ connection: Connection,
+    _ reads: inout [(key: Key, writer: Int64)]
+  ) throws {
+    if statements[call.transaction].isEmpty {
+      statements[call.transaction] = try transaction.statements.map {
+        try connection.prepare($0.sql)
+      }
+    }
+    var variables = call.arguments
+    variables += repeatElement(.null, count: transaction.variables.count - variables.count)
+    func read(_ identity: RowIdentity) {
+      let key = run.rows.key(of: identity)
+      if !cache.hasChanged(key) { reads.append((key, cache.row(key).writer)) }
+    }
+    for index in transaction.statements.indices {
+      let (plan, statement) = (transaction.statements[index], statements[call.transaction][index])
+      lastStatement = index
+      if run.options.refusesKeylessUpdates, let table = plan.updatedKeylessTable {
+        throw Rollback(reason: "cannot update or delete from \(table), which has no primary key")
+      }
+      for (place, variable) in plan.bindings.enumerated() {
+        statement.bind(variables[variable], at: Int32(place + 1))
+      }
+      for lookup in plan.reads.lookups { read(lookup.identity(variables, tables)) }
+      for (_, variable) in plan.results { variables[variable] = .null }
+      defer { statement.reset() }
+      var (code, isFirst) = (statement.step(), true)
+      while code == SQLITE_ROW {
+        if isFirst {
+          for (column, variable) in plan.results { variables[variable] = statement.datum(column) }
+        }
+        if let abortsIf = plan.abortsIf,
+          (sqlite3_column_double(statement.handle, 0) != 0) == abortsIf
+        {
+          throw Rollback(reason: plan.text)
+        }
+        for (table, columns) in plan.reads.keyColumns
+        where !columns.contains(where: { statement.datum($0) == .null }) {
+          read(RowIdentity(table, tables[table]) { statement.datum(columns[$0]) })
+        }
+        (code, isFirst) = (statement.step(), false)
+      }
+      guard code == SQLITE_DONE else { throw connection.error() }
+    }
+  }
+
+  // MARK: Sequences
+
+  private func nextValue(of name: String) -> Int64 {
+    let start = run.rows.database.sequences[name] ?? 0
+    guard run.options.sequences == .replicated else {
+      let count = localSequences[name, default: 0]
+      localSequences[name] = count + 1
+      let isInterleaved = run.options.sequences == .interleaved
+      return start + 1 + (isInterleaved ? count * Int64(regions) + Int64(region) : count)
+    }
+    let key = sequenceKey(name)
+    let value = (advanced.last { $0.key == key }?.value ?? register(key)?.integer ?? start) + 1
+    advanced.removeAll { $0.key == key }
+    advanced.append((key, value))
+    return value
+  }
+
+  private func sequenceKey(_ name: String) -> Key {
+    run.rows.key(of: RowIdentity(table: RowIdentity.sequences, key: .text(name)))
+  }
+
+  /// The AUTOINCREMENT tables whose counters must be replicated. The preupdate hook does not report `sqlite_sequence`.
+  private func counted(_ transaction: SQLTransaction) -> [String] {
+    guard run.options.sequences == .replicated, !transaction.isReadOnly else { return [] }
+    return tables.filter(\.isAutoincrement).map(\.name)
+  }
+
+  private func restoreAutoincrement(_ transaction: SQLTransaction) throws {
+    for name in counted(transaction) {
+      let last = tables.table(named: name).flatMap { table in
+        run.rows.database.rows[table].last?[tables[table].key[0]]
+      }
+      try cache.loader.run("DELETE FROM sqlite_sequence WHERE name = ?", [.text(name)])
+      try cache.loader.run(
+        "INSERT INTO sqlite_sequence (seq, name) VALUES (?, ?)",
+        [register(sequenceKey(name)) ?? last ?? 0, .text(name)])
+    }
+  }
+
+  private func saveAutoincrement(_ transaction: SQLTransaction) throws {
+    for name in counted(transaction) {
+      let rows = try cache.loader.values(
+        "SELECT seq FROM sqlite_sequence WHERE name = ?", [.text(name)])
+      let key = sequenceKey(name)
+      if let value = rows.first?[0].integer, value != register(key)?.integer {
+        advanced.append((key, value))
+      }
+    }
+  }
+}

@@ -1,0 +1,271 @@
+// Keeps a region's SQLite tables equal to the rows in its store, and records the rows that SQL changes.
+//
+// The store is the truth, and SQLite is a cache over it. A transaction really commits in SQLite, so that deferred constraints are
+// checked. The rows that it changed are then stale until the strategy stores the same values. Before the next statement, every
+// stale row is deleted and loaded again, with triggers and constraints off. That also undoes aborted transactions and crashes.
+
+import CSQLite
+import Histories
+import Simulation
+import Storage
+
+/// The rows of one region, in SQLite.
+final class RowCache {
+  private struct Entry {
+    /// The row in SQLite and the value of its register, or nil and null while it has its initial value.
+    var row: RowImage?
+    var value = Datum.null
+    var isStale = false
+  }
+
+  /// The table of registers, which every strategy that runs SQL has first.
+  let registers: Table
+  let sandbox = Sandbox()
+  let loader: Connection
+  let tables: [SQLTable]
+  private let run: SQLRun
+  private let storedColumns: [[Int]]
+  @exclusivity(unchecked) private var entries: [Entry] = []
+  @exclusivity(unchecked) private var stale: [Key] = []
+  private var loads: [(insert: Statement, delete: Statement)?]
+  /// The rows of the store that a UNIQUE constraint keeps out of SQLite.
+  private(set) var rejected: [(key: Key, row: RowImage)] = []
+
+  // The open transaction.
+  @exclusivity(unchecked) private(set) var edits: [RowEdit] = []
+  @exclusivity(unchecked) private var changed: [Key: RowImage] = [:]
+  private var writer: Int64 = 0
+  /// The next rowid for a table without a primary key, and the rowids that SQLite chose instead.
+  private var nextRowID: Int64 = 0
+  private var temporaryRowIDs: [RowIdentity: Int64] = [:]
+  /// Whether the statement that runs sets the rowid of the row that it inserts.
+  var setsRowID = false
+  private var tableNames: [(name: UnsafePointer<CChar>, table: Int?)] = []
+
+  init(_ run: SQLRun, registers: Table) throws {
+    (self.run, self.registers, tables) = (run, registers, run.rows.database.tables)
+    storedColumns = tables.map(\.storedColumns)
+    loads = tables.map { _ in nil }
+    loader = try sandbox.open(triggers: false, foreignKeys: false, checks: false)
+    try loader.restore(run.rows.database.template)
+  }
+
+  // MARK: Following the store
+
+  /// Notes that a register has a new value.
+  func note(_ key: Int64, _ value: Datum?) {
+    guard run.rows.isRow(key) else { return }
+    grow()
+    if let value, value == entries[Int(key)].value {
+      entries[Int(key)].isStale = false
+    } else {
+      invalidate(Key(key))
+    }
+  }
+
+  func invalidate(_ key: Key) {
+    guard run.rows.isRow(Int64(key)) else { return }
+    grow()
+    if !entries[Int(key)].isStale { stale.append(key) }
+    entries[Int(key)].isStale = true
+  }
+
+  func invalidateAll() { for key in 0..<run.rows.count { invalidate(Key(key)) } }
+
+  private func grow() {
+    if entries.count < run.rows.count {
+      entries += repeatElement(Entry(), count: run.rows.count - entries.count)
+    }
+  }
+
+  /// Loads the stale rows.
+  ///
+  /// - Parameter value: Returns the value of a register, or nil if the row has its initial value.
+  func refresh(_ value: (Key) -> Datum?) {
+    for (key, _) in rejected { invalidate(key) }
+    rejected = []
+    var incoming: [(key: Key, value: Datum)] = []
+    for key in stale where entries[Int(key)].isStale {
+      entries[Int(key)].isStale = false
+      let value = value(key) ?? .null
+      if value != entries[Int(key)].value { incoming.append((key, value)) }
+    }
+    stale.removeAll(keepingCapacity: true)
+    guard !incoming.isEmpty else { return }
+    sandbox.allow(steps: .max)
+    _ = try? loader.cached("BEGIN").run()
+    // All deletes come first, because rows can have swapped their unique values.
+    for (key, _) in incoming { remove(row(key)) }
+    for (key, value) in incoming {
+      var image = RowImage(packed: value) ?? run.rows.initial[Int(key)]
+      var value = value
+      if image.exists, !insert(image) {
+        rejected.append((key, image))
+        (image.values, value) = ([], .integer(0))
+      }
+      (entries[Int(key)].row, entries[Int(key)].value) = (image, value)
+    }
+    _ = try? loader.cached("COMMIT").run()
+  }
+
+  private func statements(of table: Int) -> (insert: Statement, delete: Statement)? {
+    if loads[table] == nil {
+      loads[table] = try? (
+        loader.prepare(tables[table].insert()), loader.prepare(tables[table].delete)
+      )
+    }
+    return loads[table]
+  }
+
+  private func insert(_ row: RowImage) -> Bool {
+    guard let statement = statements(of: row.table)?.insert else { return false }
+    bind(row.values, of: row.table, to: statement)
+    return statement.run() == SQLITE_OK
+  }
+
+  private func remove(_ row: RowImage) {
+    guard row.exists, let statement = statements(of: row.table)?.delete else { return }
+    bindKey(of: row, to: statement, from: 1)
+    _ = statement.run()
+  }
+
+  /// Binds the columns that an INSERT sets, and returns the next place.
+  @discardableResult func bind(_ values: [Datum], of table: Int, to statement: Statement) -> Int32 {
+    for (place, column) in storedColumns[table].enumerated() {
+      statement.bind(values[column], at: Int32(place + 1))
+    }
+    return Int32(storedColumns[table].count + 1)
+  }
+
+  func bindKey(of row: RowImage, to statement: Statement, from first: Int32) {
+    for (place, column) in tables[row.table].key.enumerated() {
+      statement.bind(row.values[column], at: first + Int32(place))
+    }
+  }
+
+  // MARK: Transactions
+
+  /// A row as the open transaction sees it.
+  func row(_ key: Key) -> RowImage {
+    if !changed.isEmpty, let own = changed[key] { return own }
+    return (Int(key) < entries.count ? entries[Int(key)].row : nil) ?? run.rows.initial[Int(key)]
+  }
+
+  func hasChanged(_ key: Key) -> Bool { changed[key] != nil }
+
+  /// - Parameter rowIDs: The first rowid for new rows of tables without a primary key. It must be the same in every region that
+  ///   runs the same call.
+  func begin(writer: Int64, rowIDs: Int64) {
+    (self.writer, nextRowID) = (writer, rowIDs)
+    sandbox.allow(steps: Sandbox.transactionSteps)
+  }
+
+  /// Forgets the edits from a position on, which SQLite has rolled back.
+  func discardEdits(from start: Int = 0) {
+    edits.removeSubrange(start...)
+    changed.removeAll(keepingCapacity: changed.count < 64)
+    for edit in edits { remember(edit) }
+    if start == 0, !temporaryRowIDs.isEmpty { temporaryRowIDs = [:] }
+  }
+
+  /// Call this after SQLite has committed. Returns the net writes, in the order of their first edit.
+  func commit() -> [RowWrite] {
+    var writes: [RowWrite] = []
+    writes.reserveCapacity(changed.count)
+    func add(_ key: Key) {
+      guard let after = changed.removeValue(forKey: key) else { return }
+      let write = RowWrite(key: key, before: row(key), after: after)
+      invalidate(key)
+      (entries[Int(key)].row, entries[Int(key)].value) = (after, write.value)
+      writes.append(write)
+    }
+    for edit in edits {
+      if edit.oldKey != edit.key { add(edit.oldKey) }
+      add(edit.key)
+    }
+    for (identity, rowID) in temporaryRowIDs {
+      let name = tables[identity.table].name.quotedName
+      try? loader.run(
+        "UPDATE \(name) SET _rowid_ = ? WHERE _rowid_ = ?", [.integer(rowID), identity.key])
+    }
+    discardEdits()
+    return writes
+  }
+
+  /// Records the changes that a connection makes.
+  func observe(_ connection: Connection) {
+    sqlite3_preupdate_hook(
+      connection.handle,
+      { context, handle, operation, _, name, oldRowID, newRowID in
+        let cache = unsafeBitCast(context, to: Unmanaged<RowCache>.self).takeUnretainedValue()
+        if let name { cache.record(operation, on: handle, table: name, oldRowID, newRowID) }
+      }, Unmanaged.passUnretained(self).toOpaque())
+  }
+
+  private func record(
+    _ operation: Int32, on handle: OpaquePointer?, table name: UnsafePointer<CChar>,
+    _ oldRowID: Int64, _ newRowID: Int64
+  ) {
+    // The schema never changes, so a table's name stays at one address.
+    if !tableNames.contains(where: { $0.name == name }) {
+      tableNames.append((name, tables.table(named: String(cString: name))))
+    }
+    guard let index = tableNames.first(where: { $0.name == name })?.table else { return }
+    let table = tables[index]
+    var value: OpaquePointer?
+    var rowID = Datum.null
+    if !table.hasPrimaryKey {
+      rowID = .integer(logicalRowID(operation, index, oldRowID, newRowID, handle))
+    }
+    var after = RowImage(table: index, writer: writer, values: [])
+    if operation != SQLITE_DELETE {
+      after.values = table.columns.indices.map { column in
+        if !table.hasPrimaryKey, column == table.key[0] { return rowID }
+        sqlite3_preupdate_new(handle, Int32(column), &value)
+        let datum = Datum(sqliteValue: value)
+        // SQLite stores a whole real as an integer.
+        guard table.columns[column].affinity == .real, case .integer(let whole) = datum else {
+          return datum
+        }
+        return .real(Double(whole))
+      }
+    }
+    let newKey = after.exists ? run.rows.key(of: RowIdentity(after.values, in: index, table)) : nil
+    var oldKey = newKey ?? 0
+    if operation != SQLITE_INSERT {
+      let identity = RowIdentity(index, table) { place in
+        guard table.hasPrimaryKey else { return rowID }
+        sqlite3_preupdate_old(handle, Int32(table.key[place]), &value)
+        return Datum(sqliteValue: value)
+      }
+      oldKey = run.rows.key(of: identity)
+    }
+    let edit = RowEdit(oldKey: oldKey, key: newKey ?? oldKey, before: row(oldKey), after: after)
+    edits.append(edit)
+    remember(edit)
+    if edits.count > Self.mostEdits { sandbox.allow(steps: 0) }
+  }
+
+  /// A transaction that changes more rows is interrupted.
+  static let mostEdits = 500_000
+
+  private func remember(_ edit: RowEdit) {
+    if edit.oldKey != edit.key {
+      changed[edit.oldKey] = RowImage(table: edit.after.table, writer: writer, values: [])
+    }
+    changed[edit.key] = edit.after
+  }
+
+  /// SQLite would give rows of different regions the same rowid, so a new row gets one that contains its call's number.
+  private func logicalRowID(
+    _ operation: Int32, _ table: Int, _ old: Int64, _ new: Int64, _ handle: OpaquePointer?
+  ) -> Int64 {
+    let identity = RowIdentity(table: table, key: .integer(operation == SQLITE_INSERT ? new : old))
+    if operation == SQLITE_DELETE { return temporaryRowIDs.removeValue(forKey: identity) ?? old }
+    if operation == SQLITE_UPDATE { return temporaryRowIDs[identity] ?? old }
+    if setsRowID, sqlite3_preupdate_depth(handle) == 0 { return new }
+    nextRowID += 1
+    temporaryRowIDs[identity] = nextRowID
+    return nextRowID
+  }
+}

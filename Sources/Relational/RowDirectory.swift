@@ -1,0 +1,129 @@
+// Numbers the rows that a run touches. The number of a row is the key of its register in every region, and its key in the history.
+
+import Histories
+import Simulation
+
+/// A table and a primary key.
+struct RowIdentity: Hashable, Sendable {
+  /// The pseudo-tables of sequences, by name, and of whole tables, by position.
+  static let sequences = -1
+  static let wholeTables = -2
+
+  let table: Int
+  /// The key's value, or its packed values if it has several columns.
+  let key: Datum
+
+  init(table: Int, key: Datum) { (self.table, self.key) = (table, key) }
+
+  /// The identity of a whole row.
+  init(_ row: [Datum], in table: Int, _ description: SQLTable) {
+    self.init(table, description) { row[description.key[$0]] }
+  }
+
+  /// - Parameter value: Returns the value of a column of the key, by its position in the key.
+  @inline(__always) init(_ table: Int, _ description: SQLTable, value: (Int) -> Datum) {
+    func folded(_ place: Int) -> Datum {
+      let value = value(place)
+      guard case .text(let text) = value else { return value.canonical }
+      switch place < description.keyCollations.count ? description.keyCollations[place] : "" {
+      case "NOCASE":
+        return .text(
+          String(decoding: text.utf8.map { $0 &- 65 < 26 ? $0 | 32 : $0 }, as: UTF8.self))
+      case "RTRIM": return .text(String(text.reversed().drop { $0 == " " }.reversed()))
+      default: return value
+      }
+    }
+    self.table = table
+    key =
+      description.key.count == 1
+      ? folded(0) : Datum(packing: 0, 0, description.key.indices.map(folded))
+  }
+
+  func hash(into hasher: inout Hasher) {
+    hasher.combine(table)
+    switch key {
+    case .text(var text): text.withUTF8 { hasher.combine(bytes: UnsafeRawBufferPointer($0)) }
+    case .blob(let bytes): bytes.withUnsafeBytes { hasher.combine(bytes: $0) }
+    default: hasher.combine(key)
+    }
+  }
+}
+
+/// The rows, sequences and tables that have a register.
+package struct RowDirectory: Sendable {
+  package let database: UserDatabase
+  private var keys: [RowIdentity: Key] = [:]
+  private var identities: [RowIdentity] = []
+  /// For each key, the row before any transaction. Its table is negative for a register that is no row.
+  package private(set) var initial: [RowImage] = []
+
+  init(_ database: UserDatabase) { self.database = database }
+
+  package var count: Int { identities.count }
+
+  mutating func key(of identity: RowIdentity) -> Key {
+    if let key = keys[identity] { return key }
+    let key = Key(count)
+    keys[identity] = key
+    identities.append(identity)
+    initial.append(
+      RowImage(table: identity.table, writer: 0, values: database.initial[identity] ?? []))
+    return key
+  }
+
+  /// The key of a whole row, or nil if no transaction touched it.
+  package func key(of row: [Datum], in table: Int) -> Key? {
+    keys[RowIdentity(row, in: table, database.tables[table])]
+  }
+
+  /// Whether a register holds a row.
+  package func isRow(_ key: Int64) -> Bool {
+    key >= 0 && key < count && initial[Int(key)].table >= 0
+  }
+
+  /// A name such as `stock(3)`.
+  package func name(of key: Key) -> String {
+    let identity = identities[Int(key)]
+    guard identity.table >= 0 else { return "sequence \(identity.key.literal)" }
+    let table = database.tables[identity.table]
+    guard table.hasPrimaryKey else {
+      let (call, number) = (identity.key.integer ?? 0).quotientAndRemainder(dividingBy: 1 << 28)
+      return "\(table.name)(row \(call == 0 ? "" : "\(call).")\(number))"
+    }
+    let values = table.key.count == 1 ? [identity.key] : identity.key.unpacked?.values ?? []
+    return "\(table.name)(\(values.map(\.literal).joined(separator: ", ")))"
+  }
+}
+
+extension SQLTable {
+  /// The columns that an INSERT can set.
+  var storedColumns: [Int] { columns.indices.filter { !columns[$0].isGenerated } }
+
+  func stored(_ row: [Datum]) -> [Datum] { storedColumns.map { row[$0] } }
+
+  func list(_ positions: some Sequence<Int>) -> String {
+    positions.map { columns[$0].name.quotedName }.joined(separator: ", ")
+  }
+
+  /// `"a" = ? AND "b" = ?`
+  func matching(_ positions: [Int]) -> String {
+    positions.map { "\(columns[$0].name.quotedName) = ?" }.joined(separator: " AND ")
+  }
+
+  var select: String { "SELECT \(list(columns.indices)) FROM \(name.quotedName)" }
+  var selectAll: String { "\(select) ORDER BY \(list(key))" }
+  var delete: String { "DELETE FROM \(name.quotedName) WHERE \(matching(key))" }
+
+  /// The explicit conflict clause overrides one that the table declares.
+  func insert(or resolution: String = "ABORT") -> String {
+    let places = storedColumns.map { _ in "?" }.joined(separator: ", ")
+    return
+      "INSERT OR \(resolution) INTO \(name.quotedName) (\(list(storedColumns))) VALUES (\(places))"
+  }
+
+  /// Takes the new row, then the old key.
+  func update(or resolution: String = "ABORT") -> String {
+    let sets = storedColumns.map { "\(columns[$0].name.quotedName) = ?" }.joined(separator: ", ")
+    return "UPDATE OR \(resolution) \(name.quotedName) SET \(sets) WHERE \(matching(key))"
+  }
+}

@@ -1,0 +1,132 @@
+// How the value of a transaction's parameter is drawn. Values come from the client's random stream and the initial data, never
+// from a region's database, so every design gets the same calls.
+
+import Histories
+import Simulation
+import Workloads
+
+/// One entry of `params`.
+package struct SQLParameter: Sendable {
+  private enum Source: Sendable {
+    case uuid, serial, client
+    case range(first: Int64, KeyChooser)
+    case wideRange(ClosedRange<Int64>)
+    case values([Datum], KeyChooser)
+  }
+
+  private static let words: KeyValuePairs<String, Source> = [
+    "uuid": .uuid, "serial": .serial, "client": .client,
+  ]
+  /// `serial` starts above the keys that initial data usually has.
+  private static let firstSerial: Int64 = 1_000_000
+  private static let largestSkewedRange: Int64 = 1_000_000
+
+  private var source = Source.serial
+  /// A text in which `{}` stands for the value.
+  private var format: String?
+
+  private init() {}
+
+  init(_ setting: Setting, _ database: UserDatabase?, topology: Topology, _ problems: Problems) {
+    guard case .scalar(let word, _) = setting.content else {
+      var options = Options(setting, topology: topology, problems: problems)
+      self = SQLParameter(&options, database)
+      return
+    }
+    self.init()
+    guard let known = Self.words.first(where: { $0.key == word }) else {
+      let hint = "; for a constant, write {choice: [\(word)]}"
+      problems.report(
+        setting.mark, unknownName(word, "kind of parameter", among: Self.words.map(\.key)) + hint)
+      return
+    }
+    source = known.value
+  }
+
+  package init(_ options: inout Options, _ database: UserDatabase?) {
+    let range = options.setting("range", "two integers", "the smallest and the largest integer")
+    let from = options.text(
+      "from", default: nil, "a column, as table.column, whose initial values are drawn")
+    let choice = options.setting("choice", "list of values", "the values to draw from")
+    let isZipf =
+      options.choice("distribution", default: Distribution.uniform, "how often each value is drawn")
+      == .zipf
+    format = options.text(
+      "format", default: nil,
+      "a text in which {} stands for the value; alone, the value is a serial number")
+    options.finish()
+    if ["range", "from", "choice"].count(where: options.has) > 1
+      || ["range", "from", "choice", "format"].allSatisfy({ !options.has($0) })
+    {
+      options.reject("", "a parameter needs exactly one of range, from and choice")
+    } else if let range {
+      let ends = Self.values(range).compactMap(\.integer)
+      guard ends.count == 2, Self.values(range).count == 2, ends[0] <= ends[1],
+        let span = Int64(exactly: Int128(ends[1]) - Int128(ends[0]) + 1)
+      else {
+        options.reject("range", "range: expected two integers, the smaller first, such as [1, 3]")
+        return
+      }
+      if isZipf, span > Self.largestSkewedRange {
+        options.reject(
+          "range", "range: zipf allows at most \(grouped(Int(Self.largestSkewedRange))) values")
+      } else {
+        source =
+          isZipf
+          ? .range(first: ends[0], KeyChooser(count: Int(span), isZipf: true))
+          : .wideRange(ends[0]...ends[1])
+      }
+    } else if let values = choice.map(Self.values)
+      ?? from.flatMap({ Self.column($0, database, options) })
+    {
+      if values.isEmpty {
+        options.reject(
+          from == nil ? "choice" : "from",
+          from.map { "from: \($0) has no values; add rows to data:" }
+            ?? "choice: expected a list of values")
+      } else {
+        source = .values(values, KeyChooser(count: values.count, isZipf: isZipf))
+      }
+    }
+  }
+
+  private enum Distribution: String, CaseIterable { case uniform, zipf }
+
+  private static func values(_ list: Setting) -> [Datum] {
+    guard case .list(let elements) = list.content else { return [] }
+    return elements.compactMap { element in
+      guard case .scalar(let text, let isQuoted) = element.content else { return nil }
+      if isQuoted { return .text(text) }
+      let real = text.contains(where: \.isNumber) ? Double(text).map(Datum.real) : nil
+      let words: [String: Datum] = ["null": .null, "true": 1, "false": 0]
+      return Int64(text).map(Datum.integer) ?? real ?? words[text] ?? .text(text)
+    }
+  }
+
+  private static func column(_ name: String, _ database: UserDatabase?, _ options: Options)
+    -> [Datum]?
+  {
+    guard let database else { return nil }
+    guard let (table, column) = database.tables.column(named: name) else {
+      options.reject("from", unknownName(name, "column", among: database.tables.columnNames))
+      return nil
+    }
+    return database.rows[table].map { $0[column] }.filter { $0 != .null }.distinct
+  }
+
+  /// - Parameter serial: A number that no other parameter of the run gets.
+  func draw(client: Int, serial: Int64, _ random: inout Random) -> Datum {
+    let value: Datum =
+      switch source {
+      case .uuid: .text(random.uuid())
+      case .serial: .integer(Self.firstSerial + serial)
+      case .client: .integer(Int64(client))
+      case .range(let first, let chooser): .integer(first + Int64(chooser.draw(&random)))
+      case .wideRange(let range): .integer(random.within(range))
+      case .values(let values, let chooser): values[Int(chooser.draw(&random))]
+      }
+    guard let format else { return value }
+    let text = if case .text(let text) = value { text } else { value.literal }
+    return .text(format.replacing("{}", with: text))
+  }
+}

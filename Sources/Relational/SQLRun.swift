@@ -1,0 +1,103 @@
+// What the regions of one run share: the numbers of the rows, and a record of what each call did. No region learns another's data
+// through it.
+
+import Histories
+import Simulation
+
+/// The SQL side of one run.
+package final class SQLRun {
+  let transactions: [SQLTransaction]
+  let options: SQLOptions
+  let seed: UInt64
+  @exclusivity(unchecked) package var rows: RowDirectory
+  /// Every execution, in the order of time.
+  @exclusivity(unchecked) package private(set) var executions: [Execution] = []
+  /// For each call, by its number, the position of its last execution, or -1.
+  @exclusivity(unchecked) package private(set) var lastExecutions: [Int] = []
+  /// The first limit that a transaction exceeded. All later calls fail, so that an endless query is not repeated.
+  package internal(set) var exceededLimit: String?
+
+  package init(
+    _ database: UserDatabase, _ transactions: [SQLTransaction], _ options: SQLOptions, seed: UInt64
+  ) {
+    (self.transactions, self.options, self.seed) = (transactions, options, seed)
+    rows = RowDirectory(database)
+  }
+
+  /// Returns a store that can run SQL on the registers of `base`.
+  package func store(
+    over base: any DurableStore, _ schema: Schema, region: Region.ID, of topology: Topology
+  ) throws -> any DurableStore {
+    let engine = try RegionEngine(
+      self, base, registers: schema.tables[0], region: region.index, of: topology.count)
+    return RelationalStore(base, engine)
+  }
+
+  /// Returns the number of an execution. Regions that run the same call with the same result share one.
+  func record(_ execution: Execution, of call: Call) -> Int {
+    let number = Int(call.number)
+    if lastExecutions.count <= number {
+      lastExecutions += repeatElement(-1, count: number + 1 - lastExecutions.count)
+    }
+    let last = lastExecutions[number]
+    if last >= 0, executions[last].failure == execution.failure,
+      executions[last].reads.elementsEqual(execution.reads, by: ==),
+      executions[last].edits == execution.edits
+    {
+      return last
+    }
+    executions.append(execution)
+    lastExecutions[number] = executions.count - 1
+    return executions.count - 1
+  }
+}
+
+/// A region's store, which tells its SQL engine about every change to a register.
+private final class RelationalStore: DurableStore, SQLStore {
+  private let base: any DurableStore
+  private let engine: RegionEngine
+
+  init(_ base: any DurableStore, _ engine: RegionEngine) {
+    (self.base, self.engine) = (base, engine)
+  }
+
+  var sql: (any SQLEngine)? { engine }
+  var overriddenRegisters: [Key] { [] }
+
+  func put(_ table: Table, _ key: Row, _ columns: Row) {
+    base.put(table, key, columns)
+    if table.ordinal == 0 { engine.cache.note(key[0], columns[datum: 0]) }
+  }
+
+  func delete(_ table: Table, _ key: Row) {
+    base.delete(table, key)
+    if table.ordinal == 0 { engine.cache.note(key[0], nil) }
+  }
+
+  func crash(surviving: Int, _ random: inout Random) {
+    base.crash(surviving: surviving, &random)
+    engine.cache.invalidateAll()
+  }
+
+  func replaceDisk() throws {
+    try base.replaceDisk()
+    engine.cache.invalidateAll()
+  }
+
+  func get(_ table: Table, _ key: Row) -> Row? { base.get(table, key) }
+  func rows(_ table: Table, prefix: Row, from: Datum, limit: Int, backwards: Bool) -> [Row] {
+    base.rows(table, prefix: prefix, from: from, limit: limit, backwards: backwards)
+  }
+  func columns(of table: Table, prefix: Row) -> Row { base.columns(of: table, prefix: prefix) }
+  func begin() { base.begin() }
+  func commit() -> Bool { base.commit() }
+  func synced() { base.synced() }
+  func damage(_ kind: DiskDamage, _ random: inout Random) { base.damage(kind, &random) }
+  func reopen() throws { try base.reopen() }
+  var unsynced: Int { base.unsynced }
+  var failure: String? { base.failure }
+  var misuse: String? {
+    get { base.misuse }
+    set { base.misuse = newValue }
+  }
+}

@@ -1,0 +1,71 @@
+// SQL that a user wrote, and errors that point into it.
+
+import Simulation
+
+/// An error at a line and column of some SQL, both counted from 1.
+package struct SQLError: Error, Sendable {
+  package let line: Int
+  package let column: Int
+  package let message: String
+
+  package init(line: Int = 1, column: Int = 1, _ message: String) {
+    (self.line, self.column, self.message) = (line, column, message)
+  }
+
+  /// An error at a byte of `sql`, which itself begins at `line` and `column`.
+  init(at offset: Int, in sql: String, line: Int = 1, column: Int = 1, _ message: String) {
+    let before = sql[bytes: 0..<offset].unicodeScalars
+    let lines = before.split(separator: "\n", omittingEmptySubsequences: false)
+    self.init(
+      line: line + lines.count - 1,
+      column: (lines.count > 1 ? 1 : column) + (lines.last?.count ?? 0),
+      message)
+  }
+}
+
+/// The SQL of a setting.
+package struct SQLSource: Sendable {
+  package let text: String
+  /// The file that it was read from, or nil if the scenario has the SQL itself.
+  package let file: String?
+  package let mark: Mark
+
+  package init(_ text: String, file: String? = nil, mark: Mark) {
+    (self.text, self.file, self.mark) = (text, file, mark)
+  }
+
+  /// Reads SQL, or `{file: PATH, sql: TEXT}`, which loading a scenario makes of a path.
+  package init?(_ setting: Setting, named name: String, _ problems: Problems) {
+    guard case .scalar(let text, _) = (setting["sql"] ?? setting).content else {
+      problems.report(setting.mark, "\(name): expected SQL, found \(setting.kind)")
+      return nil
+    }
+    let file: String? =
+      if case .scalar(let path, _) = setting["file"]?.content { path } else { nil }
+    self.init(text, file: file, mark: setting.mark)
+  }
+
+  /// Reports an error at its position in the SQL file, or else in the scenario.
+  package func report(_ error: SQLError, _ problems: Problems) {
+    let origin = file.map { "\($0):\(error.line):\(error.column)" }
+    problems.report(
+      file == nil ? position(of: error, in: problems.source) : mark, error.message, origin: origin)
+  }
+
+  /// YAML removes indentation and quotes, so the line of the error is searched for in the scenario's text.
+  private func position(of error: SQLError, in scenario: [UInt8]) -> Mark {
+    let own = text.utf8.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false)
+    let lines = scenario.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false)
+    guard mark.line > 0, mark.line <= lines.count, error.line <= own.count else { return mark }
+    let isBlock =
+      String(decoding: lines[mark.line - 1], as: UTF8.self).unicodeScalars
+      .dropFirst(mark.column - 1).first == "|"
+    let line = isBlock ? mark.line + error.line : mark.line
+    let wanted = own[error.line - 1]
+    guard line <= lines.count, !wanted.isEmpty,
+      let found = lines[line - 1].firstRange(of: Array(wanted))
+    else { return mark }
+    let before = String(decoding: lines[line - 1][..<found.lowerBound], as: UTF8.self)
+    return Mark(line: line, column: before.unicodeScalars.count + error.column)
+  }
+}

@@ -1,0 +1,128 @@
+// One of the user's transactions, split into statements and checked against the schema.
+//
+// A statement's result columns become parameters of later statements, with the values of the first row, or NULL without a row.
+// `ABORT IF condition` and `ABORT UNLESS condition` roll the transaction back.
+
+import Histories
+import Simulation
+import Storage
+
+/// A transaction that is ready to run.
+package struct SQLTransaction: Sendable {
+  struct Step: Sendable {
+    /// As the user wrote it, on one line.
+    let text: String
+    let sql: String
+    /// Its first byte in the transaction's text.
+    let offset: Int
+    /// The variable of each of its parameters.
+    var bindings: [Int] = []
+    /// The result columns that later statements use.
+    var results: [(column: Int32, variable: Int)] = []
+    /// For ABORT, the value of the condition that aborts.
+    var abortsIf: Bool?
+    var reads = ObservedReads()
+    var updatedKeylessTable: String?
+  }
+
+  package let name: String
+  package let source: SQLSource
+  package let parameters: [String]
+  package private(set) var isReadOnly = true
+  /// The parameters, and then the results that later statements use.
+  private(set) var variables: [String]
+  private(set) var statements: [Step] = []
+
+  /// The tables that it reads by a range, an aggregate, a view or a trigger.
+  package var unobservedTables: [Int] { statements.flatMap(\.reads.unobservedTables).distinct }
+
+  /// - Parameter checker: A connection to the schema with triggers on and foreign keys off, whose checks are not reads.
+  init(
+    name: String, _ source: SQLSource, parameters: [String], _ tables: [SQLTable],
+    _ checker: Connection
+  ) throws(SQLError) {
+    (self.name, self.source, self.parameters, variables) = (name, source, parameters, parameters)
+    var parts = SQLToken.all(in: source.text).split { $0.key == ";" }[...]
+    if ["begin", "start"].contains(parts.first?.first?.key) { parts.removeFirst() }
+    if ["commit", "end"].contains(parts.last?.first?.key) { parts.removeLast() }
+    guard !parts.isEmpty else { throw SQLError("sql: the transaction has no statement") }
+    var produced: [(name: String, statement: Int, column: Int32)] = []
+    for tokens in parts {
+      let (offset, text) = (tokens[tokens.startIndex].range.lowerBound, source.text[tokens])
+      let keys = tokens.prefix(2).map(\.key)
+      let isAbort = keys == ["abort", "if"] || keys == ["abort", "unless"]
+      // The replacement has the same length, so that positions in errors stay right.
+      let length = isAbort ? source.text[tokens.prefix(2)].utf8.count : 0
+      let prefix = isAbort ? "SELECT" + String(repeating: " ", count: length - 6) : ""
+      var step = Step(
+        text: text.split(whereSeparator: \.isWhitespace).joined(separator: " "),
+        sql: prefix + text[bytes: length..<text.utf8.count], offset: offset)
+      step.abortsIf = isAbort ? keys[1] == "if" : nil
+      let guarded: GuardedStatement
+      do {
+        guarded = try GuardedStatement(
+          step.sql, beginningWith: GuardedStatement.dataKeywords, on: checker)
+      } catch {
+        let error = error as? SQLiteError
+        throw SQLError(at: offset + (error?.offset ?? 0), in: source.text, error?.message ?? "")
+      }
+      for token in tokens where token.kind == .parameter {
+        let variable = try variable(for: token, produced)
+        if !step.bindings.contains(variable) { step.bindings.append(variable) }
+      }
+      step.reads = ObservedReads(guarded, SQLToken.all(in: step.sql), variables, tables)
+      step.updatedKeylessTable =
+        tables.first { !$0.hasPrimaryKey && guarded.updates.contains($0.name.lowercased()) }?.name
+      isReadOnly = isReadOnly && guarded.statement.isReadOnly
+      for (column, name) in guarded.statement.columns.enumerated() where !isAbort {
+        produced.append((name, statements.count, Int32(column)))
+      }
+      statements.append(step)
+    }
+  }
+
+  /// A declared parameter hides a result column of the same name.
+  private mutating func variable(
+    for token: SQLToken, _ produced: [(name: String, statement: Int, column: Int32)]
+  ) throws(SQLError) -> Int {
+    let name = String(token.text.dropFirst())
+    guard token.text.hasPrefix(":") else {
+      throw SQLError(at: token.range.lowerBound, in: source.text, "write a parameter as :name")
+    }
+    if let declared = parameters.firstIndex(of: name) { return declared }
+    guard let result = produced.last(where: { $0.name == name }) else {
+      let known = (parameters + produced.map(\.name)).distinct
+      let message =
+        known.isEmpty
+        ? ":\(name) is not defined; add it to params, or select it in an earlier statement"
+        : unknownName(name, "parameter or an earlier result column", among: known)
+      throw SQLError(at: token.range.lowerBound, in: source.text, message)
+    }
+    if !variables.contains(name) { variables.append(name) }
+    let variable = variables.firstIndex(of: name) ?? 0
+    statements[result.statement].results.append((result.column, variable))
+    return variable
+  }
+
+  /// The SQL with the parameters replaced by their values.
+  package func literal(_ arguments: [Datum]) -> String {
+    var text = source.text
+    for token in SQLToken.all(in: text).reversed() where token.kind == .parameter {
+      guard let index = parameters.firstIndex(of: String(token.text.dropFirst())) else { continue }
+      let value = arguments[index].literal
+      text =
+        text[bytes: 0..<token.range.lowerBound] + (value.hasPrefix("-") ? "(\(value))" : value)
+        + text[bytes: token.range.upperBound..<text.utf8.count]
+    }
+    return text
+  }
+
+  /// `checkout(item=3, qty=2)`, or the SQL of a scripted transaction.
+  package func describe(_ arguments: [Datum]) -> String {
+    guard name != SQLWorkload.scriptName else {
+      return statements.map(\.text).joined(separator: "; ")
+    }
+    return
+      "\(name)(\(zip(parameters, arguments).map { "\($0)=\($1.literal)" }.joined(separator: ", ")))"
+  }
+}

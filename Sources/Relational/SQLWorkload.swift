@@ -1,0 +1,216 @@
+// `kind: sql`: clients run the user's own transactions on the user's own schema.
+
+import Checking
+import Histories
+import Simulation
+import Storage
+import Synchronization
+import Workloads
+
+/// The user's schema, data and transactions.
+package struct SQLWorkload: Workload {
+  package static let name = "sql"
+  package static let summary =
+    "your own transactions on your own schema, with its constraints and triggers"
+  package static let guarantees: [Guarantee] =
+    ofSchema + [.noLostUpdates, .noLostWrites] + Guarantee.isolation
+  /// These must hold unless the scenario expects otherwise, because the schema itself demands them.
+  package static let ofSchema: [Guarantee] = [.converged] + Guarantee.ofSQL.map(\.guarantee)
+  /// The name of the transactions of a script.
+  package static let scriptName = "script"
+  /// A register that no row has. Reading it at the end shows whether a region still serves.
+  private static let finalKey: Key = 999_999_999
+
+  /// Nil only if the scenario has an error.
+  package private(set) var database: UserDatabase?
+  package private(set) var transactions: [SQLTransaction] = []
+  /// Every call so far. Call N is operation N - 1 of the history.
+  package private(set) var calls: [Call] = []
+  /// For each call, the execution that its client was told of.
+  package private(set) var answers: [Int?] = []
+  private var lastCalls: [Int: Int] = [:]
+  private var parameters: [[SQLParameter]] = []
+  private var weights: [Int] = []
+  private var serial: Int64 = 0
+  /// For each client, the transactions that its script has left. Nil stands for a drawn one.
+  private var script: [Int: ArraySlice<Int?>] = [:]
+
+  package init(_ options: inout Options) {
+    let schema = options.setting(
+      "schema", "sql",
+      "a file with the schema, relative to the scenario, or the DDL itself: SQLite, PostgreSQL or MySQL"
+    )
+    let data = options.setting(
+      "data", "sql", "a file of INSERT statements with the initial rows, or the SQL itself")
+    let list = options.setting(
+      "transactions", "list of transactions",
+      "the transactions that clients draw from; not needed with script")
+    let problems = options.problems
+    guard let schema else {
+      options.reject("schema", "schema: is missing; add the path of a SQL file")
+      return
+    }
+    guard let schema = SQLSource(schema, named: "schema", problems) else { return }
+    let rows = data.flatMap { SQLSource($0, named: "data", problems) }
+    do { database = try Self.load(schema.text, rows?.text ?? "") } catch {
+      (error.isInData ? rows ?? schema : schema).report(error.error, problems)
+    }
+    guard let list else { return }
+    guard case .list(let entries) = list.content, !entries.isEmpty else {
+      options.reject(
+        "transactions", "transactions: expected a list of transactions, found \(list.kind)")
+      return
+    }
+    var sources: [(name: String, source: SQLSource, parameters: [String])] = []
+    for entry in entries {
+      var own = Options(entry, topology: options.topology, problems: problems)
+      let (name, weight, declared, sql) = Self.read(&own, number: sources.count + 1)
+      if name == Self.scriptName || sources.contains(where: { $0.name == name }) {
+        own.reject("name", "the name '\(name)' is taken; rename the transaction")
+      }
+      guard let source = sql.flatMap({ SQLSource($0, named: "sql", problems) }) else { continue }
+      weights.append(weight)
+      parameters.append(
+        declared.map { SQLParameter($0.value, database, topology: options.topology, problems) })
+      sources.append((name, source, declared.map(\.name)))
+    }
+    if !weights.isEmpty, weights.allSatisfy({ $0 == 0 }) {
+      options.reject("transactions", "transactions: at least one needs a weight above 0")
+    }
+    add(sources, problems)
+  }
+
+  /// Reads one entry of `transactions`.
+  package static func read(_ options: inout Options, number: Int)
+    -> (name: String, weight: Int, parameters: [Setting.Entry], sql: Setting?)
+  {
+    let name = options.text("name", default: nil, "the transaction's name in reports")
+    let weight = options.integer(
+      "weight", default: 1, in: 0...1_000_000, "how often it is drawn, relative to the others")
+    let declared = options.setting(
+      "params", "parameters", "how each :parameter is drawn: uuid, serial, client, or a map")
+    let sql = options.setting("sql", "text", "the statements, separated by semicolons")
+    options.finish()
+    if sql == nil { options.reject("sql", "sql: is missing; a transaction needs its statements") }
+    var parameters: [Setting.Entry] = []
+    if case .map(let entries) = declared?.content {
+      parameters = entries
+    } else if let declared {
+      options.reject("params", "params: expected a map, found \(declared.kind)")
+    }
+    return (name ?? "transaction \(number)", weight, parameters, sql)
+  }
+
+  /// Variants, sweeps and shrinking read the same schema and data many times.
+  private static let lastLoaded = Mutex<(schema: String, data: String, database: UserDatabase)?>(
+    nil)
+
+  private static func load(_ schema: String, _ data: String) throws(UserDatabase.Failure)
+    -> UserDatabase
+  {
+    if let last = lastLoaded.withLock({ $0 }), last.schema.utf8.elementsEqual(schema.utf8),
+      last.data.utf8.elementsEqual(data.utf8)
+    {
+      return last.database
+    }
+    let database = try UserDatabase(schema: schema, data: data)
+    lastLoaded.withLock { $0 = (schema, data, database) }
+    return database
+  }
+
+  /// Makes clients run the SQL of a script.
+  ///
+  /// - Parameters:
+  ///   - turns: In the order of time. A turn without SQL draws one of `transactions`.
+  ///   - problems: Receives the errors.
+  package mutating func follow(_ turns: [(client: Int, sql: SQLSource?)], _ problems: Problems) {
+    var sources: [(name: String, source: SQLSource, parameters: [String])] = []
+    for (client, sql) in turns {
+      script[client, default: []].append(sql == nil ? nil : transactions.count + sources.count)
+      if let sql { sources.append((Self.scriptName, sql, [])) }
+    }
+    parameters += sources.map { _ in [] }
+    add(sources, problems)
+  }
+
+  /// Checks transactions, and runs each once on the initial data to find those that exceed a limit.
+  private mutating func add(
+    _ sources: [(name: String, source: SQLSource, parameters: [String])], _ problems: Problems
+  ) {
+    guard let database, !sources.isEmpty else { return }
+    let first = transactions.count
+    do {
+      let sandbox = Sandbox()
+      let checker = try sandbox.open(triggers: true, foreignKeys: false)
+      try checker.restore(database.template)
+      for (name, source, parameters) in sources {
+        do throws(SQLError) {
+          transactions.append(
+            try SQLTransaction(name: name, source, parameters: parameters, database.tables, checker)
+          )
+        } catch { source.report(error, problems) }
+      }
+      guard problems.all.isEmpty else { return }
+      let run = SQLRun(database, transactions, SQLOptions(), seed: 0)
+      let registers = Table(0, "registers", key: ["key"], columns: [Column("value", .any)])
+      let store = MemoryStore(Schema(tables: [registers], views: []))
+      let engine = try RegionEngine(run, store, registers: registers, region: 0, of: 1)
+      var (trial, random) = (self, Random(seed: 0))
+      for (index, transaction) in transactions.enumerated().dropFirst(first) {
+        engine.refresh()
+        let failure = engine.execute(trial.call(index, client: 0, &random)).failure ?? ""
+        // A foreign key that SQLite cannot use fails every statement on its table.
+        let isSchemaError =
+          failure.hasPrefix("foreign key mismatch") || failure.hasPrefix("no such table")
+        guard run.exceededLimit != nil || isSchemaError else { continue }
+        let offset = isSchemaError ? 0 : transaction.statements[engine.lastStatement].offset
+        return transaction.source.report(
+          SQLError(at: offset, in: transaction.source.text, failure), problems)
+      }
+    } catch {
+      problems.report(sources[0].source.mark, "sql: \(error)")
+    }
+  }
+
+  private mutating func call(_ transaction: Int, client: Int, _ random: inout Random) -> Call {
+    var arguments: [Datum] = []
+    arguments.reserveCapacity(parameters[transaction].count + 1)
+    for parameter in parameters[transaction] {
+      serial += 1
+      arguments.append(parameter.draw(client: client, serial: serial, &random))
+    }
+    let call = Call(
+      number: Int64(calls.count + 1), transaction: transaction, arguments: arguments,
+      isReadOnly: transactions[transaction].isReadOnly)
+    lastCalls[client] = calls.count
+    calls.append(call)
+    answers.append(nil)
+    return call
+  }
+
+  package var facts: Facts { Facts(versionAssumptions: .writesFollowReads) }
+
+  /// The history gets the transaction's real reads and writes after the run.
+  package mutating func next(
+    for client: Int, _ supports: (Operation) -> Bool, _ random: inout Random
+  ) -> Intent {
+    let scripted = script.isEmpty ? nil : script[client]?.popFirst()?.flatMap(\.self)
+    let call = call(scripted ?? random.place(weighted: weights), client: client, &random)
+    return Intent(
+      function: .transaction, key: 0,
+      steps: call.isReadOnly ? [] : [.write(0, .integer(call.number))],
+      procedure: Procedure(.single(call.operation)))
+  }
+
+  package mutating func heard(_ answer: Answer, to intent: Intent, by client: Int) {
+    if let call = lastCalls[client] { answers[call] = answer.integer.map(Int.init) }
+  }
+
+  package func finalReads(_ supports: (Operation) -> Bool) -> [Intent] {
+    [
+      Intent(
+        function: .read, key: Self.finalKey,
+        procedure: Procedure(.single(.read(Self.finalKey, .register))))
+    ]
+  }
+}

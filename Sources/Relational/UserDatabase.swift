@@ -1,0 +1,179 @@
+// The user's schema and initial data, loaded once and shared by every region of every run.
+
+import CSQLite
+import Histories
+import SchemaImport
+import Simulation
+import Storage
+
+/// A schema with its initial rows.
+package final class UserDatabase: Sendable {
+  /// A table, index, view or trigger, as SQLite stores it.
+  package struct Object: Sendable {
+    package let kind: String
+    package let name: String
+    package let table: String
+    package let sql: String
+  }
+
+  /// A part of the schema that is not modeled.
+  package struct Omission: Sendable {
+    package let line: Int
+    package let column: Int
+    package let kind: String
+    package let name: String
+    package let reason: String
+    /// False for privileges, comments, storage options and the like.
+    package let affectsBehavior: Bool
+  }
+
+  /// An error in the schema or in the data.
+  package struct Failure: Error, Sendable {
+    package let error: SQLError
+    package var isInData = false
+  }
+
+  package let dialect: SQLDialect
+  package let tables: [SQLTable]
+  /// In the order of their creation.
+  package let objects: [Object]
+  package let omissions: [Omission]
+  /// The initial rows of each table, in key order.
+  package let rows: [[[Datum]]]
+  /// The same by identity.
+  let initial: [RowIdentity: [Datum]]
+  /// The last value of each sequence that the data used.
+  let sequences: [String: Int64]
+  /// The database file from which each region starts.
+  let template: [UInt8]
+
+  /// - Parameters:
+  ///   - schema: DDL for SQLite, PostgreSQL or MySQL.
+  ///   - data: SQLite statements that insert the initial rows.
+  ///   - isLenient: Whether a statement that is refused or unsupported becomes an omission instead of an error.
+  package init(schema: String, data: String = "", isLenient: Bool = false) throws(Failure) {
+    var isInData = false
+    do {
+      let sandbox = Sandbox()
+      var sequences: [String: Int64] = [:]
+      sandbox.nextValue = { name in
+        sequences[name, default: 0] += 1
+        return sequences[name, default: 0]
+      }
+      let connection = try sandbox.open(triggers: true, foreignKeys: false)
+      let translated = try TranslatedSchema(schema)
+      dialect = translated.dialect
+      omissions = try Self.run(
+        translated, ["create", "alter", "drop"], on: connection, sandbox, isLenient: isLenient)
+      objects = try connection.rows(
+        "SELECT type, name, tbl_name, sql FROM sqlite_schema WHERE sql NOT NULL AND name NOT LIKE 'sqlite\\_%' ESCAPE '\\'"
+      ).map { Object(kind: $0[0], name: $0[1], table: $0[2], sql: $0[3]) }
+      let tables = try SchemaInspector(connection, objects).tables()
+      guard !tables.isEmpty else { throw SQLError("the schema creates no table") }
+      isInData = true
+      try connection.execute("PRAGMA foreign_keys = ON; BEGIN; PRAGMA defer_foreign_keys = ON")
+      _ = try Self.run(TranslatedSchema(data, dialect: .sqlite), [], on: connection, sandbox)
+      try connection.execute("COMMIT")
+      let rows = try tables.map { try connection.values($0.selectAll) }
+      var initial: [RowIdentity: [Datum]] = [:]
+      for (table, rows) in rows.enumerated() {
+        for row in rows { initial[RowIdentity(row, in: table, tables[table])] = row }
+      }
+      (self.tables, self.rows, self.initial, self.sequences) = (tables, rows, initial, sequences)
+      template = try Self.copy(objects, tables, rows, isForRegions: true) { try $0.serialized() }
+    } catch let error as SQLError {
+      throw Failure(error: error, isInData: isInData)
+    } catch let error as DDLError {
+      throw Failure(
+        error: SQLError(line: error.line, column: error.column, error.message), isInData: isInData)
+    } catch {
+      let message = (error as? SQLiteError)?.message ?? "\(error)"
+      throw Failure(error: SQLError(message), isInData: isInData)
+    }
+  }
+
+  /// Runs statements, and returns what was left out.
+  private static func run(
+    _ text: TranslatedSchema, _ keywords: [String], on connection: Connection, _ sandbox: Sandbox,
+    isLenient: Bool = false
+  ) throws -> [Omission] {
+    var omissions = text.omissions.map {
+      Omission(
+        line: $0.line, column: $0.column, kind: $0.kind, name: $0.name, reason: $0.reason,
+        affectsBehavior: $0.affectsBehavior)
+    }
+    // Dumps and migrations turn foreign keys off. That is ignored, and other settings are refused.
+    for omission in omissions where text.dialect == .sqlite && !isLenient {
+      let name = omission.name.lowercased()
+      guard name.hasPrefix("pragma"), !name.contains("foreign_key") else { continue }
+      throw SQLError(
+        line: omission.line, column: omission.column,
+        "PRAGMA is not allowed: SQL cannot change SQLite's settings")
+    }
+    for source in text.statements {
+      do {
+        try GuardedStatement(
+          source.sql, beginningWith: keywords + GuardedStatement.dataKeywords, on: connection
+        ).statement.execute(connection)
+      } catch let error as SQLiteError {
+        let (message, isOwnText) = (sandbox.message(error), text.dialect == .sqlite)
+        let isUnsupported =
+          !isOwnText || error.code == SQLITE_AUTH || message.hasPrefix("no such function")
+          || message.hasPrefix("no such collation") || message.contains("reserved for internal use")
+        guard isLenient, isUnsupported else {
+          throw SQLError(
+            at: isOwnText ? error.offset ?? 0 : 0, in: source.sql, line: source.line,
+            column: source.column, message)
+        }
+        let name = SQLToken.all(in: source.sql).prefix(4)
+        omissions.append(
+          Omission(
+            line: source.line, column: source.column, kind: "statement", name: source.sql[name],
+            reason: message, affectsBehavior: true))
+      }
+    }
+    return omissions
+  }
+
+  /// Lends a new database with the given rows.
+  ///
+  /// - Parameter isForRegions: Whether to store the tables as `SchemaInspector.normalized` describes.
+  static func copy<Result>(
+    _ objects: [Object], _ tables: [SQLTable], _ rows: [[[Datum]]], isForRegions: Bool,
+    _ body: (Connection) throws -> Result
+  ) throws -> Result {
+    let sandbox = Sandbox()
+    let connection = try sandbox.open(triggers: false, foreignKeys: false, checks: false)
+    try connection.execute("BEGIN")
+    for object in objects {
+      let table = object.kind == "table" && isForRegions ? tables.table(named: object.name) : nil
+      try connection.execute(
+        table.map { SchemaInspector.normalized(object.sql, tables[$0]) } ?? object.sql)
+    }
+    for (table, rows) in zip(tables, rows) {
+      for row in rows { try connection.run(table.insert(), table.stored(row)) }
+    }
+    try connection.execute("COMMIT")
+    return try body(connection)
+  }
+
+  /// Returns the DDL of a SQLite database file, without changing the file.
+  package static func schema(ofFile bytes: [UInt8]) throws(SQLError) -> String {
+    do {
+      var bytes = bytes
+      // A file in WAL mode can only be read from memory as one with a rollback journal.
+      if bytes.count > 19 { (bytes[18], bytes[19]) = (1, 1) }
+      let connection = try Connection(path: ":memory:")
+      return try bytes.withUnsafeMutableBufferPointer { bytes in
+        let (size, flags) = (Int64(bytes.count), UInt32(SQLITE_DESERIALIZE_READONLY))
+        sqlite3_deserialize(connection.handle, "main", bytes.baseAddress, size, size, flags)
+        return try connection.rows(
+          "SELECT sql FROM sqlite_schema WHERE sql NOT NULL AND name NOT LIKE 'sqlite\\_%' ESCAPE '\\'"
+        ).map { $0[0] + "\n;\n" }.joined()
+      }
+    } catch {
+      throw SQLError(
+        "cannot read the SQLite database: \((error as? SQLiteError)?.message ?? "\(error)")")
+    }
+  }
+}

@@ -1,0 +1,292 @@
+// Applies one remote transaction, row by row, and decides each conflict.
+//
+// The lookups follow PostgreSQL's and pglogical's apply workers. An update or a delete finds its row by the old primary key alone.
+// An insert also searches the indexes of `insert-match`. An update or a delete of a row that the same origin wrote last is no
+// conflict.
+
+import Histories
+import Simulation
+
+/// The apply of one transaction in one region.
+struct Applier {
+  /// A change that cannot be applied.
+  private struct Failure: Error {
+    let kind: Conflict.Kind
+    /// The local row that is in the way.
+    let key: Key
+    var message = ""
+    var isRolledBack = false
+  }
+
+  private let plan: MultiWriter
+  private var policy: ConflictPolicy { plan.policy }
+  private let sql: (any SQLEngine)?
+  private let origin: Region.ID
+  private let deltas: [[Int]]
+  private let tombstonesExpireUntil: Int64
+  private var stamps: RowStamps
+  /// Rows whose stamps change although their values do not, such as the tombstone of a delete that found no row.
+  private var restamped: [(key: Key, row: RowImage)] = []
+  /// The rows that a change or its resolution named. Any other row that changes was changed by a trigger or a cascade.
+  private var named: Set<Key> = []
+  private(set) var conflicts: [Conflict] = []
+
+  init(
+    _ plan: MultiWriter, _ sql: (any SQLEngine)?, _ store: any Store, from origin: Region.ID,
+    deltas: [[Int]], tombstonesExpireUntil: Int64
+  ) {
+    (self.plan, self.sql, self.origin) = (plan, sql, origin)
+    (self.deltas, self.tombstonesExpireUntil) = (deltas, tombstonesExpireUntil)
+    stamps = RowStamps(store, plan.policy)
+  }
+
+  /// Returns false if the transaction blocks its link.
+  mutating func apply(_ transaction: MultiWriter.Transaction) -> Bool {
+    guard let first = transaction.changes.first else { return true }
+    guard let sql, !first.edit.isOfRegister else {
+      applyRegister(first)
+      return true
+    }
+    sql.beginApply(writer: first.edit.after.writer)
+    for change in transaction.changes {
+      do throws(Failure) {
+        try apply(change, sql)
+      } catch  where policy.onError == .skipRow && !error.isRolledBack {
+        record(error, change, .skipped, sql)
+      } catch {
+        sql.rollBackApply()
+        return fail(transaction, at: change, error, sql)
+      }
+    }
+    switch sql.commitApply() {
+    case .failure(let error):
+      let failure = Failure(kind: .constraintViolation, key: first.edit.key, message: error.message)
+      return fail(transaction, at: first, failure, sql)
+    case .success(let writes):
+      let fallback = stamp(of: first)
+      for (key, row) in restamped { stamps.store(row.packed, at: key, fallback: fallback) }
+      for write in writes { stamps.store(write.value, at: write.key, fallback: fallback) }
+      if plan.sqlOptions.enforcesForeignKeysOnApply { recordCascades(writes, of: transaction) }
+      return true
+    }
+  }
+
+  private mutating func applyRegister(_ change: MultiWriter.Change) {
+    let (local, remote) = (stamps.stamp(of: change.edit.key, exists: true), stamp(of: change))
+    let rule = policy.rule(for: .updateOriginDiffers)
+    guard [-1, origin.index].contains(local.origin) || rule.prefers(remote, over: local) else {
+      return
+    }
+    stamps.store(change.edit.after.values[0], at: change.edit.key, fallback: remote)
+  }
+
+  private mutating func fail(
+    _ transaction: MultiWriter.Transaction, at culprit: MultiWriter.Change, _ failure: Failure,
+    _ sql: any SQLEngine
+  ) -> Bool {
+    conflicts = []
+    let stops = policy.onError == .stop
+    for change in stops ? [culprit] : transaction.changes {
+      let key = change == culprit ? failure.key : change.edit.oldKey
+      let failure = Failure(kind: failure.kind, key: key, message: failure.message)
+      record(failure, change, stops ? .stopped : .transactionSkipped, sql)
+    }
+    return !stops
+  }
+
+  // MARK: One change
+
+  private mutating func apply(_ change: MultiWriter.Change, _ sql: any SQLEngine) throws(Failure) {
+    let edit = change.edit
+    guard edit.before.exists else { return try insert(change, sql) }
+    let local = sql.row(edit.oldKey)
+    let hasKey = sql.tables[local.table].hasPrimaryKey
+    let isFound = local.exists && (hasKey || local.values == edit.before.values)
+    switch (edit.after.exists, isFound) {
+    case (true, true): try overwrite(edit.oldKey, change, .updateOriginDiffers, sql)
+    case (false, true): try overwrite(edit.oldKey, change, .deleteOriginDiffers, sql)
+    case (true, false):
+      let tombstone = tombstone(of: edit.oldKey, local)
+      let kind: Conflict.Kind = tombstone == nil ? .updateMissing : .updateDeleted
+      if try wins(change, kind, over: tombstone, at: edit.oldKey), !local.exists {
+        guard try write(edit.after.values, to: nil, change, sql) else { return }
+        if tombstone != nil { record(kind, .overwritten, (edit.oldKey, local), change, sql) }
+      } else {
+        record(kind, .skipped, (edit.oldKey, local), change, sql)
+      }
+    case (false, false):
+      _ = try wins(change, .deleteMissing, over: nil, at: edit.key)
+      if local.exists {
+        record(.deleteMissing, .skipped, (edit.key, local), change, sql)
+      } else if policy.tombstoneLifetime != .zero,
+        stamp(of: change) > stamps.stamp(of: edit.key, exists: false)
+      {
+        stamps.set(edit.key, to: stamp(of: change))
+        restamped.append((edit.key, edit.after))
+      }
+    }
+  }
+
+  private mutating func insert(_ change: MultiWriter.Change, _ sql: any SQLEngine) throws(Failure) {
+    let edit = change.edit
+    let local = sql.row(edit.key)
+    if let tombstone = tombstone(of: edit.key, local), tombstone.origin != origin.index,
+      tombstone > stamp(of: change)
+    {
+      return record(.insertExists, .skipped, (edit.key, local), change, sql)
+    }
+    // With the rule `error`, the database finds the conflict, and names all rows that are in the way.
+    if policy.rule(for: .insertExists) != .error {
+      var match = local.exists ? edit.key : nil
+      if match == nil, [.unique, .uniqueAndPartial].contains(policy.insertMatch) {
+        match = sql.firstMatch(
+          of: edit.after, includingPartialIndexes: policy.insertMatch != .unique)
+      }
+      if let match { return try overwrite(match, change, .insertExists, sql) }
+    }
+    _ = try write(edit.after.values, to: nil, change, sql)
+  }
+
+  /// Applies a change to the local row that it meets, as far as the rule allows.
+  private mutating func overwrite(
+    _ key: Key, _ change: MultiWriter.Change, _ kind: Conflict.Kind, _ sql: any SQLEngine
+  ) throws(Failure) {
+    let (edit, local) = (change.edit, sql.row(key))
+    let localStamp = stamps.stamp(of: key, exists: true)
+    let isOwnRow = kind != .insertExists && localStamp.origin == origin.index
+    let isConcurrent = kind == .insertExists || local.writer != edit.before.writer
+    let isWinner = isOwnRow ? true : try wins(change, kind, over: localStamp, at: key)
+    let isMergeable = edit.after.exists && key == edit.oldKey
+    guard isMergeable, !change.cells.isEmpty || edit.before.exists && !deltas[local.table].isEmpty
+    else {
+      if isWinner, try !write(edit.after.values, to: key, change, sql) { return }
+      guard isConcurrent || !isWinner else { return }
+      return record(kind, isWinner ? .overwritten : .skipped, (key, local), change, sql)
+    }
+    let merge = RowMerge(
+      change, into: local, of: sql.tables[local.table], deltas: deltas[local.table],
+      cells: change.cells.isEmpty ? [] : stamps.cells(of: key, count: local.values.count),
+      rule: policy.rule(for: kind), isRowWinner: isWinner, breaksTiesByValue: policy.clock == .count
+    )
+    let newStamp = isWinner ? stamp(of: change) : localStamp
+    if merge.values != local.values || isWinner {
+      guard try write(merge.values, to: key, change, sql) else { return }
+    } else if !merge.cells.isEmpty {
+      // The values are equal, but the stamps of their columns may be newer.
+      restamped.append((key, local))
+    }
+    stamps.set(isWinner ? edit.key : key, to: newStamp, cells: merge.cells)
+    if merge.dropsRemote { record(kind, .skipped, (key, local), change, sql) }
+    if merge.dropsLocal { record(kind, .overwritten, (key, local), change, sql) }
+    if isConcurrent, !merge.dropsRemote, !merge.dropsLocal {
+      record(kind, .merged, (key, local), change, sql)
+    }
+  }
+
+  /// Writes a row, and resolves its conflicts with other rows in unique indexes. Returns false if the change loses.
+  private mutating func write(
+    _ values: [Datum], to key: Key?, _ change: MultiWriter.Change, _ sql: any SQLEngine
+  ) throws(Failure) -> Bool {
+    let (edit, table) = (change.edit, change.edit.after.table)
+    var failure = sql.apply(values, to: key, table: table)
+    if let violation = failure, let first = violation.rivals.first {
+      let isInsert = !edit.before.exists
+      let kind: Conflict.Kind =
+        violation.rivals.count > 1 || isInsert && key != nil
+        ? .multipleUniqueConflicts : isInsert ? .insertExists : .updateExists
+      let isUnmatched = kind == .insertExists && policy.insertMatch != .any
+      guard !isUnmatched, policy.rule(for: kind) != .error else {
+        throw Failure(kind: kind, key: first, message: violation.message)
+      }
+      let rivals = violation.rivals.map { (key: $0, row: sql.row($0)) }
+      for rival in rivals
+      where try !wins(change, kind, over: stamps.stamp(of: rival.key, exists: true), at: rival.key)
+      {
+        record(kind, .skipped, rival, change, sql)
+        return false
+      }
+      for rival in rivals where sql.apply([], to: rival.key, table: table) == nil {
+        stamps.set(rival.key, to: stamp(of: change))
+        record(kind, .overwritten, rival, change, sql)
+      }
+      failure = sql.apply(values, to: key, table: table)
+    }
+    if let failure {
+      throw Failure(
+        kind: .constraintViolation, key: key ?? edit.key, message: failure.message,
+        isRolledBack: failure.isRolledBack)
+    }
+    if let key { stamps.set(key, to: stamp(of: change)) }
+    stamps.set(edit.key, to: stamp(of: change), cells: change.cells)
+    return true
+  }
+
+  // MARK: Rules
+
+  private func stamp(of change: MultiWriter.Change) -> Stamp {
+    Stamp(time: change.time, origin: origin.index)
+  }
+
+  /// The stamp of a row's deletion, if the region remembers it.
+  private func tombstone(of key: Key, _ row: RowImage) -> Stamp? {
+    guard !row.exists, row.writer != 0 else { return nil }
+    let stamp = stamps.stamp(of: key, exists: false)
+    return stamp.time > tombstonesExpireUntil ? stamp : nil
+  }
+
+  private func wins(
+    _ change: MultiWriter.Change, _ kind: Conflict.Kind, over local: Stamp?, at key: Key
+  ) throws(Failure) -> Bool {
+    let rule = policy.rule(for: kind)
+    guard rule != .error else { throw Failure(kind: kind, key: key) }
+    return rule.prefers(stamp(of: change), over: local)
+  }
+
+  // MARK: The conflict log
+
+  private mutating func record(
+    _ kind: Conflict.Kind, _ outcome: Conflict.Outcome, _ local: (key: Key, row: RowImage),
+    _ change: MultiWriter.Change, _ sql: any SQLEngine
+  ) {
+    named.insert(local.key)
+    let result = sql.row(outcome == .skipped ? local.key : change.edit.key)
+    // Only an insert can lose to a tombstone without a rule that says so.
+    let rule = kind == .insertExists && !local.row.exists ? .latest : policy.rule(for: kind)
+    conflicts.append(
+      Conflict(
+        kind, rule, outcome, from: origin, local: local,
+        remote: (change.edit.key, change.edit.after), result: result))
+  }
+
+  private mutating func record(
+    _ failure: Failure, _ change: MultiWriter.Change, _ outcome: Conflict.Outcome,
+    _ sql: any SQLEngine
+  ) {
+    let local = sql.row(failure.key)
+    conflicts.append(
+      Conflict(
+        failure.kind, .error, outcome, from: origin, local: (failure.key, local),
+        remote: (change.edit.key, change.edit.after), result: local, message: failure.message))
+  }
+
+  /// A cascade during apply can delete rows that the origin never saw.
+  private mutating func recordCascades(
+    _ writes: [RowWrite], of transaction: MultiWriter.Transaction
+  ) {
+    named.formUnion(transaction.changes.flatMap { [$0.edit.oldKey, $0.edit.key] })
+    for write in writes
+    where write.before.exists && !write.after.exists && !named.contains(write.key) {
+      conflicts.append(
+        Conflict(
+          .cascade, .apply, .overwritten, from: origin, local: (write.key, write.before),
+          remote: (write.key, write.after), result: write.after))
+    }
+  }
+}
+
+extension Conflict.Rule {
+  /// Whether the remote change wins. Equal stamps come from one transaction, whose later change wins.
+  func prefers(_ remote: Stamp, over local: Stamp?) -> Bool {
+    self == .apply || self == .latest && remote >= local ?? remote
+  }
+}

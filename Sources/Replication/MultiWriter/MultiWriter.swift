@@ -1,0 +1,157 @@
+// Asynchronous multi-writer replication of row changes, as in PostgreSQL logical replication in both directions, pglogical,
+// pgactive, Spock and cr-sqlite. Every region commits locally and then sends each transaction's row changes to every other region.
+// No region forwards another's changes. The receiver applies them in commit order, row by row, in one transaction, and resolves
+// conflicts by `ConflictPolicy`.
+//
+// The rules are the products' own, and many of them do not converge. That is why this is not a `CRDT`.
+//
+// | message      | from, when                                           | durable before it is sent |
+// |--------------|------------------------------------------------------|---------------------------|
+// | transactions | origin: after a commit, and again after `retransmit` | the transactions          |
+// | applied      | receiver: its position, and whether it is blocked    | the rows and the position |
+//
+// With `on-error: stop`, a transaction that fails blocks its link. The origin keeps offering it, and it succeeds if another
+// change removes the obstacle, as when PostgreSQL restarts its apply worker.
+//
+// Plain registers are supported too, for recovery probes and runbooks. `update_origin_differs` resolves their conflicts.
+
+import Histories
+import Simulation
+
+/// Every region takes writes and replicates its row changes.
+package struct MultiWriter: Strategy {
+  package static let name = "multi-writer"
+  package static let summary =
+    "every region commits SQL locally and replicates row changes; rules resolve the conflicts"
+
+  /// What happens to a table without a primary key.
+  enum Keyless: String, Sendable, CaseIterable {
+    case fullRow = "full-row"
+    case insertsOnly = "inserts-only"
+    case refuseUpdates = "refuse-updates"
+  }
+  enum Sequences: String, Sendable, CaseIterable { case local, interleaved }
+  /// A schema feature that a product refuses.
+  enum Feature: String, Sendable, CaseIterable {
+    case unique
+    case foreignKeys = "foreign-keys"
+    case noPrimaryKey = "no-primary-key"
+  }
+
+  let policy: ConflictPolicy
+  let keyless: Keyless
+  let unsupported: [Feature]
+  let lag: Latency?
+  let retransmit: Duration
+  package private(set) var sqlOptions = SQLOptions()
+
+  package init(_ options: inout Options) {
+    policy = ConflictPolicy(&options)
+    sqlOptions.firesTriggersOnApply = options.flag(
+      "triggers-on-apply", default: false, "whether triggers fire for replicated changes")
+    sqlOptions.enforcesForeignKeysOnApply = options.flag(
+      "foreign-keys-on-apply", default: false,
+      "whether replicated changes are checked against foreign keys, and cascade")
+    keyless = options.choice(
+      "no-primary-key", default: .fullRow,
+      """
+      how a table without a primary key replicates. full-row: a change applies to an equal row. \
+      inserts-only: updates and deletes stay local. refuse-updates: they fail at the origin
+      """)
+    let sequences = options.choice(
+      "sequences", default: Sequences.local,
+      "whether serial columns count alike in every region, or in interleaved steps")
+    unsupported = options.names(
+      "unsupported",
+      "schema features that the product refuses: unique, foreign-keys, no-primary-key"
+    ).compactMap { name, mark in
+      if let feature = Feature(rawValue: name) { return feature }
+      let names = Feature.allCases.map(\.rawValue)
+      options.problems.report(mark, unknownName(name, "schema feature", among: names))
+      return nil
+    }
+    lag = options.shippingLag()
+    retransmit = options.duration(
+      "retransmit", default: .seconds(1), in: .milliseconds(10)...Duration.seconds(600),
+      "how long an origin waits for an acknowledgement before it sends a transaction again")
+    sqlOptions.sequences = sequences == .local ? .local : .interleaved
+    sqlOptions.refusesKeylessUpdates = keyless == .refuseUpdates
+    sqlOptions.mergesRows = policy.granularity == .column || !policy.deltaColumns.isEmpty
+  }
+
+  package func schema(in topology: Topology) -> Schema { Tables.schema }
+
+  /// Only registers are promised to converge. A SQL workload checks convergence whatever the strategy promises.
+  package func promises(in topology: Topology) -> Set<Guarantee> {
+    policy.rule(for: .updateOriginDiffers) == .latest && policy.clock != .wall ? [.converged] : []
+  }
+
+  package var shippingLag: Duration? { lag?.base ?? .zero }
+
+  package func supports(_ operation: Operation) -> Bool {
+    switch operation {
+    case .read(_, .register), .write: true
+    default: false
+    }
+  }
+
+  package func makeReplica(for region: Region.ID, in topology: Topology) -> Member {
+    Member(self, region, topology)
+  }
+}
+
+extension MultiWriter: SQLStrategy {
+  package func validationErrors(for tables: [SQLTable]) -> [String] {
+    let refused = unsupported.compactMap { feature -> String? in
+      let (what, offenders) =
+        switch feature {
+        case .unique: ("a UNIQUE constraint", tables.filter { !$0.uniques.isEmpty })
+        case .foreignKeys: ("a foreign key", tables.filter { !$0.foreignKeys.isEmpty })
+        case .noPrimaryKey: ("no primary key", tables.filter { !$0.hasPrimaryKey })
+        }
+      let names = offenders.map(\.name).joined(separator: ", ")
+      return offenders.isEmpty ? nil : "this product refuses a table with \(what): \(names)"
+    }
+    return refused
+      + policy.deltaColumns.compactMap { name in
+        guard let (table, column) = tables.column(named: name) else {
+          return "delta-columns: " + unknownName(name, "column", among: tables.columnNames)
+        }
+        let declared = tables[table].columns[column]
+        let isNumber = declared.affinity != .text && !declared.isGenerated
+        return isNumber && !tables[table].key.contains(column)
+          ? nil : "delta-columns: \(name) must be a number that is neither a key nor generated"
+      }
+  }
+}
+
+extension MultiWriter {
+  enum Tables {
+    /// With `granularity: column`, the stamps of a row's columns.
+    static let cells = Table(5, "cells", key: ["key"], columns: [Column("stamps", .blob)])
+    /// This region's transactions that some region has not applied yet.
+    static let outbox = Table(6, "outbox", key: ["sequence"], columns: [Column("changes", .blob)])
+    /// For each origin, the last transaction that was applied here. This region's own row is its last trimmed transaction.
+    static let positions = Table(7, "positions", key: ["origin"], columns: ["sequence"])
+
+    static let schema = Schema(
+      tables: Objects.tables + [Conflict.table, cells, outbox, positions],
+      views: [Objects.views[0]])
+  }
+}
+
+extension Options {
+  /// Reads a list of names, each with its position.
+  mutating func names(_ option: String, _ about: String) -> [(name: String, mark: Mark)] {
+    guard let setting = setting(option, "list of words", about) else { return [] }
+    guard case .list(let elements) = setting.content else {
+      reject(option, "\(option): expected a list, found \(setting.kind)")
+      return []
+    }
+    return elements.compactMap { element in
+      if case .scalar(let name, _) = element.content { return (name, element.mark) }
+      problems.report(element.mark, "\(option): expected a name, found \(element.kind)")
+      return nil
+    }
+  }
+}

@@ -1,0 +1,206 @@
+// A multi-writer region: it commits its clients' transactions, and applies those of the other regions in their order.
+
+import Histories
+import Simulation
+
+extension MultiWriter {
+  /// One region.
+  package struct Member: Replica {
+    /// What this region has of one origin's transactions.
+    struct Subscription {
+      var applied: Int64 = 0
+      /// Transactions that arrived ahead of their turn.
+      var waiting: [Int64: Transaction] = [:]
+      /// The value of `changeCount` when the next transaction last failed, or nil if the link runs.
+      var blockedAt: Int?
+      var owesAcknowledgement = false
+    }
+
+    let plan: MultiWriter
+    let me: Region.ID
+    var outbox: Outbox
+    var isTimerSet = false
+    var subscriptions: [Subscription]
+    private var sql: (any SQLEngine)?
+    /// The delta columns of each table.
+    private var deltas: [[Int]] = []
+    /// The largest time given or seen, for the hybrid clock.
+    private var latestTime = Int64.min
+    /// Counts the transactions that changed rows here. A blocked transaction is tried again only after one of them.
+    private var changeCount = 0
+
+    init(_ plan: MultiWriter, _ me: Region.ID, _ topology: Topology) {
+      (self.plan, self.me) = (plan, me)
+      outbox = Outbox(me, topology)
+      subscriptions = topology.ids.map { _ in Subscription() }
+    }
+
+    package mutating func start(_ node: inout Node<Message>) {
+      sql = (node.store as? any SQLStore)?.sql
+      if let tables = sql?.tables {
+        let columns = plan.policy.deltaColumns.compactMap(tables.column)
+        deltas = tables.indices.map { table in columns.filter { $0.table == table }.map(\.column) }
+      }
+      for row in node.store.rows(Tables.positions) { subscriptions[Int(row[0])].applied = row[1] }
+      latestTime = node.store.rows(Objects.registers).map { $0[2] }.max() ?? .min
+      outbox.restore(from: node.store, disksReplaced: node.disksReplaced)
+      node.tally(.conflicts, 0)
+      ship(&node)
+    }
+
+    // MARK: Clients
+
+    package mutating func handle(_ request: Request, _ node: inout Node<Message>) {
+      guard plan.supports(request.operation) else {
+        return node.reply(to: request.id, .fail(.unsupported))
+      }
+      // A duplicated request must not commit twice. Clients of SQL databases use TCP, so memory is enough.
+      guard request.operation.isReadOnly || outbox.admits(request.id) else { return }
+      var attempt = Attempt(node.store)
+      guard let answer = attempt.perform(node.stamped(request.operation)) else {
+        return node.reply(to: request.id, .fail(.conditionFailed))
+      }
+      if let execution = attempt.sql?.execution {
+        commit(execution.edits, attempt.changes, &node)
+      } else if let change = attempt.changes.first {
+        let row = RowImage(table: RowEdit.registerTable, writer: 0, values: [change.value])
+        let key = Key(change.key)
+        commit([RowEdit(oldKey: key, key: key, before: row, after: row)], [change], &node)
+      }
+      node.reply(to: request.id, .ok(answer, nil))
+    }
+
+    private mutating func commit(
+      _ edits: [RowEdit], _ writes: [Replication.Change], _ node: inout Node<Message>
+    ) {
+      guard !edits.isEmpty else { return }
+      let wall = node.wallClock.nanoseconds
+      latestTime = plan.policy.clock == .hybrid ? max(wall, latestTime + 1) : wall
+      var stamps = RowStamps(node.store, plan.policy)
+      var (changes, unsent): ([Change], [Conflict]) = ([], [])
+      for edit in plan.policy.granularity == .column ? edits.flatMap(\.withoutKeyChange) : edits {
+        let change = stamp(edit, &stamps)
+        if plan.keyless == .insertsOnly, edit.before.exists, !edit.isOfRegister,
+          sql?.tables[edit.after.table].hasPrimaryKey == false
+        {
+          unsent.append(
+            Conflict(
+              .noPrimaryKey, .skip, .notSent, from: me, local: (edit.oldKey, edit.before),
+              remote: (edit.key, edit.after), result: edit.after))
+        } else {
+          changes.append(change)
+        }
+      }
+      let fallback = Stamp(time: latestTime, origin: me.index)
+      for write in writes { stamps.store(write.value, at: Key(write.key), fallback: fallback) }
+      changeCount += 1
+      outbox.append(Transaction(changes: changes), node.store)
+      node.log(unsent, sequence: outbox.last)
+      holdBack(&node)
+      ship(&node)
+    }
+
+    /// Gives a local change its stamps.
+    private func stamp(_ edit: RowEdit, _ stamps: inout RowStamps) -> Change {
+      func next(after previous: @autoclosure () -> Stamp, _ edit: RowEdit) -> Stamp {
+        let previous = plan.policy.clock == .count ? previous().time : 0
+        return Stamp(
+          time: plan.policy.time(of: edit, after: previous, commitTime: latestTime),
+          origin: me.index)
+      }
+      if edit.key != edit.oldKey {
+        let removal = edit.withoutKeyChange[0]
+        stamps.set(
+          edit.oldKey, to: next(after: stamps.stamp(of: edit.oldKey, exists: true), removal))
+      }
+      let existed = edit.before.exists && edit.key == edit.oldKey
+      let stamp = next(after: stamps.stamp(of: edit.key, exists: existed), edit)
+      var change = Change(edit: edit, time: stamp.time)
+      if plan.policy.granularity == .column, !edit.isOfRegister {
+        let after = edit.after.values
+        let old = existed ? stamps.cells(of: edit.key, count: after.count) : []
+        change.cells = after.indices.map { column in
+          guard existed else { return stamp }
+          let isChanged = after[column] != edit.before.values[column]
+          return isChanged ? next(after: old[column], edit) : old[column]
+        }
+      }
+      stamps.set(edit.key, to: stamp, cells: change.cells)
+      return change
+    }
+
+    // MARK: Other regions
+
+    package mutating func receive(
+      _ message: Message, from sender: Region.ID, _ node: inout Node<Message>
+    ) {
+      switch message.content {
+      case .applied(let sequence, let isBlocked):
+        outbox.acknowledge(sequence, isBlocked: isBlocked, by: sender, at: node.now, node.store)
+        ship(&node)
+      case .transactions(let transactions, let first, let trimmed):
+        let before = subscriptions[sender.index].applied
+        // This happens only after one of the two regions has lost its disk.
+        if trimmed > before { subscriptions[sender.index] = Subscription(applied: trimmed) }
+        for (sequence, transaction) in zip(first..., transactions)
+        where sequence > subscriptions[sender.index].applied {
+          subscriptions[sender.index].waiting[sequence] = transaction
+        }
+        applyWaiting(from: sender, &node)
+        let applied = subscriptions[sender.index].applied
+        if applied > before { node.store.put(Tables.positions, [Int64(sender.index)], [applied]) }
+        subscriptions[sender.index].owesAcknowledgement = true
+        // Steady traffic is acknowledged by the timer.
+        if transactions.count > 1 { acknowledge(sender, &node) } else { setTimer(&node) }
+      }
+    }
+
+    private mutating func applyWaiting(from origin: Region.ID, _ node: inout Node<Message>) {
+      while subscriptions[origin.index].blockedAt != changeCount {
+        let sequence = subscriptions[origin.index].applied + 1
+        guard let transaction = subscriptions[origin.index].waiting[sequence] else { return }
+        // The record of an earlier failure, which a restart does not remember.
+        let stale: Row = [Int64(origin.index), sequence, 0]
+        let isRetry = node.store.get(Conflict.table, stale) != nil
+        if isRetry { node.store.delete(Conflict.table, stale) }
+        let expiry = plan.policy.tombstoneLifetime.map {
+          $0 == .zero ? Int64.max : node.wallClock.nanoseconds - $0.nanoseconds
+        }
+        var applier = Applier(
+          plan, sql, node.store, from: origin, deltas: deltas, tombstonesExpireUntil: expiry ?? .min
+        )
+        let isApplied = applier.apply(transaction)
+        node.log(applier.conflicts, sequence: sequence)
+        if isApplied || !isRetry { node.tally(.conflicts, applier.conflicts.count) }
+        guard isApplied else { return subscriptions[origin.index].blockedAt = changeCount }
+        if plan.policy.clock == .hybrid {
+          latestTime = transaction.changes.reduce(latestTime) { max($0, $1.time) }
+        }
+        changeCount += 1
+        subscriptions[origin.index].applied = sequence
+        subscriptions[origin.index].waiting[sequence] = nil
+        subscriptions[origin.index].blockedAt = nil
+      }
+    }
+
+    /// A blocked link has nothing to do until a row changes.
+    package var unfinished: String? {
+      if subscriptions.contains(where: { $0.blockedAt ?? changeCount != changeCount }) {
+        return "has to retry a blocked transaction"
+      }
+      return outbox.unfinished
+    }
+  }
+}
+
+extension RowEdit {
+  /// A change of the primary key as a delete and an insert.
+  fileprivate var withoutKeyChange: [RowEdit] {
+    guard key != oldKey else { return [self] }
+    let nothing = RowImage(table: after.table, writer: after.writer, values: [])
+    return [
+      RowEdit(oldKey: oldKey, key: oldKey, before: before, after: nothing),
+      RowEdit(oldKey: key, key: key, before: nothing, after: after),
+    ]
+  }
+}

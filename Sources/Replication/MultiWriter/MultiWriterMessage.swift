@@ -1,0 +1,99 @@
+// What multi-writer regions send each other, and the form in which an origin stores its unsent transactions.
+
+import Histories
+import Simulation
+
+extension MultiWriter {
+  /// One row change on its way.
+  struct Change: Sendable, Hashable, Codable {
+    let edit: RowEdit
+    /// The time of the row's new stamp.
+    let time: Int64
+    /// With `granularity: column`, the stamps of all its columns.
+    var cells: [Stamp] = []
+  }
+
+  /// The changes of one commit, in the order of execution.
+  struct Transaction: Sendable, Hashable, Codable {
+    let changes: [Change]
+  }
+
+  package struct Message: Payload {
+    enum Content: Sendable, Hashable, Codable {
+      /// Consecutive transactions. The origin no longer has those up to `trimmed`.
+      case transactions([Transaction], first: Int64, trimmed: Int64)
+      case applied(Int64, isBlocked: Bool)
+    }
+
+    let content: Content
+
+    package var label: String { if case .applied = content { "applied" } else { "transactions" } }
+    package var bytes: Int { 64 + 40 * changeCount }
+    package var records: Int? { changeCount }
+
+    private var changeCount: Int {
+      guard case .transactions(let transactions, _, _) = content else { return 0 }
+      return transactions.reduce(0) { $0 + $1.changes.count }
+    }
+  }
+}
+
+extension RowEdit {
+  /// The table of a plain register, which is replicated as a row of one column.
+  static let registerTable = -1
+
+  var isOfRegister: Bool { after.table == Self.registerTable }
+}
+
+extension [Stamp] {
+  var values: [Datum] { flatMap { [.integer($0.time), .integer(Int64($0.origin))] } }
+
+  init(values: some Collection<Datum>) {
+    let integers = values.compactMap(\.integer)
+    self = stride(from: 1, to: integers.count, by: 2).map {
+      Stamp(time: integers[$0 - 1], origin: Int(integers[$0]))
+    }
+  }
+}
+
+extension MultiWriter.Transaction {
+  private static let headerWidth = 9
+
+  /// For each change: a header of integers, the row before, the row after, and the stamps of its columns.
+  var packed: Datum {
+    var values: [Datum] = []
+    values.reserveCapacity(changes.count * 24)
+    for change in changes {
+      let (before, after) = (change.edit.before, change.edit.after)
+      let header = [
+        Int64(change.edit.oldKey), Int64(change.edit.key), change.time, Int64(after.table),
+        before.writer, after.writer, Int64(before.values.count), Int64(after.values.count),
+        Int64(2 * change.cells.count),
+      ]
+      for integer in header { values.append(.integer(integer)) }
+      values += before.values
+      values += after.values
+      if !change.cells.isEmpty { values += change.cells.values }
+    }
+    return Datum(packing: 0, 0, values)
+  }
+
+  init(packed: Datum) {
+    var rest = (packed.unpacked?.values ?? [])[...]
+    func take(_ count: Int64) -> [Datum] {
+      defer { rest = rest.dropFirst(Int(count)) }
+      return Array(rest.prefix(Int(count)))
+    }
+    var changes: [MultiWriter.Change] = []
+    while rest.count >= Self.headerWidth {
+      let header = take(Int64(Self.headerWidth)).map { $0.integer ?? 0 }
+      let edit = RowEdit(
+        oldKey: Key(header[0]), key: Key(header[1]),
+        before: RowImage(table: Int(header[3]), writer: header[4], values: take(header[6])),
+        after: RowImage(table: Int(header[3]), writer: header[5], values: take(header[7])))
+      changes.append(
+        MultiWriter.Change(edit: edit, time: header[2], cells: [Stamp](values: take(header[8]))))
+    }
+    self.init(changes: changes)
+  }
+}

@@ -1,0 +1,167 @@
+// Reliable, ordered delivery of a region's transactions to every other region: pipelined sending, cumulative acknowledgements,
+// and retransmission from the last acknowledged transaction.
+
+import Histories
+import Simulation
+
+extension MultiWriter {
+  /// A region's own transactions that not every region has applied.
+  struct Outbox {
+    struct Peer {
+      var acknowledged: Int64 = 0
+      var sent: Int64 = 0
+      /// When it last acknowledged something new, or was sent something while it owed nothing.
+      var progressAt = Instant.zero
+      /// Whether it cannot apply the transaction after `acknowledged`.
+      var isBlocked = false
+      /// Whether a retransmission is unanswered. Nothing more is sent until the answer.
+      var isProbed = false
+    }
+
+    private let me: Region.ID
+    private let names: [String]
+    /// The last transaction that is no longer stored.
+    private(set) var trimmed: Int64 = 0
+    private var transactions: ArraySlice<Transaction> = []
+    private var lastRequests: [UInt32: Int64] = [:]
+    var peers: [Peer]
+    var held = HeldBack<Int64>()
+
+    init(_ me: Region.ID, _ topology: Topology) {
+      (self.me, names) = (me, topology.regions)
+      peers = topology.ids.map { _ in Peer() }
+    }
+
+    var last: Int64 { trimmed + Int64(transactions.count) }
+    /// The last transaction that may leave the region.
+    var shippable: Int64 { held.first.map { $0.element - 1 } ?? last }
+
+    /// Each new disk starts a new range of sequence numbers, so that the other regions do not take its transactions for old ones.
+    mutating func restore(from store: any Store, disksReplaced: Int) {
+      trimmed = store.get(Tables.positions, [Int64(me.index)])?[0] ?? Int64(disksReplaced) << 40
+      transactions = store.rows(Tables.outbox).map { Transaction(packed: $0[datum: 1]) }[...]
+      peers = peers.map { _ in Peer(acknowledged: trimmed, sent: trimmed) }
+    }
+
+    /// Whether a request is newer than its client's last one.
+    mutating func admits(_ request: Request.ID) -> Bool {
+      guard request.number > lastRequests[request.client] ?? 0 else { return false }
+      lastRequests[request.client] = request.number
+      return true
+    }
+
+    mutating func append(_ transaction: Transaction, _ store: any Store) {
+      transactions.append(transaction)
+      store.put(Tables.outbox, [last], Row(transaction.packed))
+      if peers.count == 1 { trim(through: last, store) }
+    }
+
+    /// The next message for a region, with at most `most` transactions.
+    mutating func nextMessage(for peer: Int, most: Int, at now: Instant) -> Message {
+      let first = peers[peer].sent + 1
+      let count = min(most, Int(shippable - peers[peer].sent))
+      let batch = transactions.dropFirst(Int(first - trimmed - 1)).prefix(count)
+      if peers[peer].sent == peers[peer].acknowledged { peers[peer].progressAt = now }
+      peers[peer].sent += Int64(count)
+      return Message(
+        content: .transactions(Array(batch), first: first, trimmed: peers[peer].acknowledged))
+    }
+
+    mutating func acknowledge(
+      _ sequence: Int64, isBlocked: Bool, by region: Region.ID, at now: Instant, _ store: any Store
+    ) {
+      var peer = peers[region.index]
+      let sequence = min(sequence, last)
+      guard sequence > peer.acknowledged || sequence == peer.acknowledged && isBlocked else {
+        return
+      }
+      if sequence > peer.acknowledged { peer.progressAt = now }
+      (peer.acknowledged, peer.sent) = (sequence, max(peer.sent, sequence))
+      (peer.isBlocked, peer.isProbed) = (isBlocked, false)
+      peers[region.index] = peer
+      let others = peers.indices.filter { $0 != me.index }
+      trim(through: others.map { peers[$0].acknowledged }.min() ?? last, store)
+    }
+
+    private mutating func trim(through sequence: Int64, _ store: any Store) {
+      guard sequence > trimmed else { return }
+      for old in trimmed + 1...sequence { store.delete(Tables.outbox, [old]) }
+      transactions.removeFirst(Int(sequence - trimmed))
+      trimmed = sequence
+      store.put(Tables.positions, [Int64(me.index)], [trimmed])
+    }
+
+    var unfinished: String? {
+      peers.indices.first {
+        $0 != me.index && !peers[$0].isBlocked && peers[$0].acknowledged < last
+      }.map { "has \(last - peers[$0].acknowledged) transactions for \(names[$0])" }
+    }
+  }
+}
+
+extension MultiWriter.Member {
+  private static let tick = TimerID(0)
+  private static let release = TimerID(1)
+  /// The most transactions in one message, and the most that may be unacknowledged.
+  private static let batch = 100
+  private static let window: Int64 = 10_000
+
+  /// With `lag`, delays the newest transaction.
+  mutating func holdBack(_ node: inout Node<Message>) {
+    guard let lag = plan.lag, node.topology.count > 1 else { return }
+    let (isFirst, delay) = (outbox.held.first == nil, lag.draw(&node.random))
+    outbox.held.append(outbox.last, until: node.now + delay)
+    if isFirst { node.wake(Self.release, after: delay) }
+  }
+
+  /// Sends every region what it may have.
+  mutating func ship(_ node: inout Node<Message>) {
+    let now = node.now
+    for peer in outbox.peers.indices where peer != me.index {
+      let state = outbox.peers[peer]
+      guard !state.isBlocked, !state.isProbed else { continue }
+      while outbox.peers[peer].sent < min(outbox.shippable, state.acknowledged + Self.window) {
+        node.send(outbox.nextMessage(for: peer, most: Self.batch, at: now), to: Region.ID(peer))
+      }
+    }
+    if outbox.trimmed < outbox.last { setTimer(&node) }
+  }
+
+  mutating func acknowledge(_ origin: Region.ID, _ node: inout Node<Message>) {
+    subscriptions[origin.index].owesAcknowledgement = false
+    let state = subscriptions[origin.index]
+    node.send(
+      Message(content: .applied(state.applied, isBlocked: state.blockedAt != nil)), to: origin)
+  }
+
+  mutating func setTimer(_ node: inout Node<Message>) {
+    guard !isTimerSet else { return }
+    isTimerSet = true
+    node.wake(Self.tick, after: plan.retransmit / 10)
+  }
+
+  package mutating func wake(_ timer: TimerID, _ node: inout Node<Message>) {
+    let now = node.now
+    if timer == Self.release {
+      outbox.held.release(at: now)
+      if let next = outbox.held.first {
+        node.wake(Self.release, after: max(.nanoseconds(1), next.until - now))
+      }
+      return ship(&node)
+    }
+    isTimerSet = false
+    for region in node.peers {
+      if subscriptions[region.index].owesAcknowledgement { acknowledge(region, &node) }
+      let peer = outbox.peers[region.index]
+      guard peer.acknowledged < outbox.shippable, now - peer.progressAt >= plan.retransmit else {
+        continue
+      }
+      outbox.peers[region.index].sent = peer.acknowledged
+      outbox.peers[region.index].isProbed = true
+      let most = peer.isBlocked ? 1 : Self.batch
+      node.send(outbox.nextMessage(for: region.index, most: most, at: now), to: region)
+      node.tally(.retransmissions)
+    }
+    ship(&node)
+  }
+}

@@ -1,0 +1,45 @@
+// The stamps of rows and columns during one transaction. They reach the store together with the rows, or not at all.
+
+import Histories
+import Simulation
+
+/// A region's stamps, with the changes of an open transaction.
+struct RowStamps {
+  private let store: any Store
+  private let policy: ConflictPolicy
+  private var rows: [Key: Stamp] = [:]
+  private var columns: [Key: [Stamp]] = [:]
+
+  init(_ store: any Store, _ policy: ConflictPolicy) { (self.store, self.policy) = (store, policy) }
+
+  /// The stamp of the last change of a row, which is a tombstone if the row was deleted.
+  func stamp(of key: Key, exists: Bool) -> Stamp {
+    rows[key] ?? store.get(Objects.registers, [Int64(key)]).map {
+      Stamp(time: $0[1], origin: Int($0[2]))
+    } ?? policy.initialStamp(exists: exists)
+  }
+
+  /// The stamps of the columns of an existing row.
+  func cells(of key: Key, count: Int) -> [Stamp] {
+    let stored = store.get(MultiWriter.Tables.cells, [Int64(key)])?[datum: 0].unpacked?.values
+    return columns[key] ?? stored.map { [Stamp](values: $0) }
+      ?? Array(repeating: policy.initialStamp(exists: true), count: count)
+  }
+
+  mutating func set(_ key: Key, to stamp: Stamp, cells: [Stamp] = []) {
+    rows[key] = stamp
+    if !cells.isEmpty { columns[key] = cells }
+  }
+
+  /// Stores a register with its stamps.
+  ///
+  /// - Parameter fallback: The stamp of a row that a trigger or a cascade changed.
+  func store(_ value: Datum, at key: Key, fallback: Stamp) {
+    let stamp = rows[key] ?? fallback
+    store.put(
+      Objects.registers, [Int64(key)],
+      Row(data: [value, .integer(stamp.time), .integer(Int64(stamp.origin))]))
+    guard let cells = columns[key] else { return }
+    store.put(MultiWriter.Tables.cells, [Int64(key)], Row(Datum(packing: 0, 0, cells.values)))
+  }
+}

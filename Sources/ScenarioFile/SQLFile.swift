@@ -1,0 +1,122 @@
+// Reads the SQL files that a scenario names, and puts their text into the scenario's settings. Everything that is derived from a
+// scenario, such as a shrunk one, is then complete without the files.
+
+import EmbeddedFiles
+import Foundation
+import Histories
+import Relational
+import Simulation
+
+/// A file with a schema or with data.
+package enum SQLFile {
+  private static let mostBytes = 256 << 20
+
+  /// Returns the text of a file, or the DDL of a SQLite database. A file of the `scenarios` folder needs no checkout.
+  package static func read(_ path: String) throws(SQLError) -> String {
+    guard let file = FileHandle(forReadingAtPath: path) else {
+      if let text = EmbeddedFiles.text(of: path) { return text }
+      throw SQLError("the file does not exist or is not readable")
+    }
+    var bytes: [UInt8]
+    do { bytes = Array(try file.read(upToCount: mostBytes + 1) ?? Data()) } catch {
+      throw SQLError("the file cannot be read; check that it is not a directory")
+    }
+    guard bytes.count <= mostBytes else { throw SQLError("the file exceeds the limit of 256 MB") }
+    if bytes.starts(with: "SQLite format 3\0".utf8) {
+      let log = FileManager.default.contents(atPath: path + "-wal") ?? Data()
+      guard log.isEmpty else {
+        throw SQLError(
+          "the database is in use, and \(path)-wal has changes; pass the output of `sqlite3 FILE .schema`"
+        )
+      }
+      return try UserDatabase.schema(ofFile: bytes)
+    }
+    bytes = UTF16Text.decoded(bytes) ?? bytes
+    if bytes.starts(with: [0xef, 0xbb, 0xbf]) { bytes.removeFirst(3) }
+    guard !bytes.contains(0), let text = String(validating: bytes, as: UTF8.self) else {
+      throw SQLError("the file is not SQL text in UTF-8 or UTF-16; save it as UTF-8")
+    }
+    return text
+  }
+
+  /// Replaces the paths under `workload.schema` and `workload.data` with `{file: PATH, sql: TEXT}`.
+  ///
+  /// - Returns: Nil if a file cannot be read.
+  static func inlined(_ tree: Setting, file: String, _ problems: Problems) -> Setting? {
+    guard var workload = tree["workload"], workload["kind"]?.flow.contains(SQLWorkload.name) == true
+    else { return tree }
+    let shipped = ShippedScenario.named(file).flatMap {
+      $0.bytes == problems.source ? $0.path : nil
+    }
+    let folder = (shipped ?? file).reversed().drop { $0 != "/" }.reversed()
+    var isComplete = true
+    for key in ["schema", "data"] {
+      guard let setting = workload[key], case .scalar(let name, _) = setting.content, !isSQL(name)
+      else { continue }
+      let path = name.hasPrefix("/") ? name : String(folder) + name
+      do {
+        let both = Setting(.map([]), mark: setting.mark).with("file", .word(path))
+        workload = workload.with(key, both.with("sql", .word(try read(path))))
+      } catch {
+        problems.report(setting.mark, "\(key): \(path): \(error.message)")
+        isComplete = false
+      }
+    }
+    return isComplete ? tree.with("workload", workload) : nil
+  }
+
+  private static func isSQL(_ text: String) -> Bool {
+    text.isEmpty || text.utf8.contains(UInt8(ascii: "\n"))
+      || ["create ", "insert ", "with "].contains(where: text.lowercased().hasPrefix)
+  }
+}
+
+extension Scenario {
+  /// The workload, if it is SQL.
+  package var sql: SQLWorkload? { workload.workload as? SQLWorkload }
+
+  /// The SQL files that it was read from.
+  package var sqlFiles: [SQLSource] {
+    ["schema", "data"].compactMap { key in
+      source["workload"]?[key].flatMap { SQLSource($0, named: key, Problems()) }
+    }.filter { $0.file != nil }
+  }
+
+  /// Checks that the strategy can run a SQL workload, and gives the workload its script.
+  mutating func prepareSQL(_ problems: Problems) {
+    let entries = source["script"]?.elements ?? []
+    guard var sql else {
+      for mark in entries.compactMap({ $0.mark(of: "sql") }) {
+        problems.report(mark, "sql: needs a workload with kind: sql")
+      }
+      return
+    }
+    let mark = source["strategy"]?.mark ?? source.mark
+    guard let strategy = strategy.strategy as? any SQLStrategy else {
+      let names = catalog.strategies.filter { $0 is any SQLStrategy.Type }.map { $0.name }
+      return problems.report(
+        mark,
+        "strategy: \(self.strategy.name) cannot run SQL; use one of \(names.joined(separator: ", "))"
+      )
+    }
+    guard let database = sql.database else { return }
+    for error in strategy.validationErrors(for: database.tables) { problems.report(mark, error) }
+    if source["workload"]?["transactions"] == nil, script?.allSatisfy({ $0.sql != nil }) != true {
+      problems.report(
+        source["workload"]?.mark ?? mark,
+        "transactions: is missing; add it, or add a script in which every entry has sql:")
+    }
+    let turns = (script ?? []).map { turn in
+      (turn.client, turn.sql.map { SQLSource($0, mark: turn.sqlMark) })
+    }
+    sql.follow(turns, problems)
+    workload.workload = sql
+    guard !invariants.isEmpty, let tables = try? FinalTables(database) else { return }
+    for (invariant, entry) in zip(invariants, source["invariants"]?.elements ?? [])
+    where !invariant.sql.isEmpty {
+      do { _ = try tables.query(invariant.sql, limit: 1) } catch {
+        SQLSource(invariant.sql, mark: entry["sql"]?.mark ?? invariant.mark).report(error, problems)
+      }
+    }
+  }
+}

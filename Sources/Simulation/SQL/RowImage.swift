@@ -1,0 +1,70 @@
+// The user's rows as strategies store and replicate them.
+//
+// Each row is a register: its key is a number for the table and the primary key, and its value is the packed row. A row without a
+// register has its initial value. Logs, undo, snapshots and certification therefore work on SQL as they do on registers.
+
+import Histories
+
+/// One version of a row.
+package struct RowImage: Sendable, Hashable, Codable {
+  /// A position among the user's tables.
+  package let table: Int
+  /// The number of the call that wrote it, or 0 for the initial state.
+  package var writer: Int64
+  /// Empty if the row does not exist.
+  package var values: [Datum]
+
+  package var exists: Bool { !values.isEmpty }
+  /// The value of its register.
+  package var packed: Datum { Datum(packing: Int64(table), writer, values) }
+
+  package init(table: Int, writer: Int64, values: [Datum]) {
+    (self.table, self.writer, self.values) = (table, writer, values)
+  }
+
+  package init?(packed: Datum) {
+    guard let (table, writer, values) = packed.unpacked else { return nil }
+    self.init(table: Int(table), writer: writer, values: values)
+  }
+}
+
+/// One insert, update or delete of one row.
+package struct RowEdit: Sendable, Hashable, Codable {
+  /// The registers of the row before and after. They differ if an update changes the primary key.
+  package let oldKey: Key
+  package let key: Key
+  package let before: RowImage
+  package let after: RowImage
+
+  package init(oldKey: Key, key: Key, before: RowImage, after: RowImage) {
+    (self.oldKey, self.key, self.before, self.after) = (oldKey, key, before, after)
+  }
+}
+
+/// The net effect of a transaction on one register.
+package struct RowWrite: Sendable {
+  package let key: Key
+  package let before: RowImage
+  package let after: RowImage
+  /// `after.packed`.
+  package let value: Datum
+
+  package init(key: Key, before: RowImage, after: RowImage) {
+    (self.key, self.before, self.after, value) = (key, before, after, after.packed)
+  }
+}
+
+/// What a call did in one region.
+package struct Execution: Sendable {
+  /// The rows that it is known to have read, each with the call that had written it.
+  package var reads: [(key: Key, writer: Int64)] = []
+  /// In the order of execution, including those of triggers and cascades.
+  package var edits: [RowEdit] = []
+  package var writes: [RowWrite] = []
+  /// The registers of sequences that it advanced.
+  package var sequences: [(key: Key, value: Int64)] = []
+  /// Why it rolled back, or nil if it committed.
+  package var failure: String?
+
+  package init() {}
+}

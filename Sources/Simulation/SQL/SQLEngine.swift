@@ -1,0 +1,99 @@
+// What strategies see of the SQL database of a region. The module Relational implements it, so Replication needs no SQLite.
+
+import Histories
+
+/// A store whose registers may hold the user's rows.
+package protocol SQLStore: Store {
+  /// Nil unless the workload is SQL.
+  var sql: (any SQLEngine)? { get }
+  /// The registers that this view of the store shows differently from the store itself.
+  var overriddenRegisters: [Key] { get }
+}
+
+/// Runs SQL on the rows in a region's store. It never changes the store: the strategy stores the writes that it returns.
+package protocol SQLEngine: AnyObject {
+  var tables: [SQLTable] { get }
+
+  /// Runs a call on a view of the region's store.
+  ///
+  /// - Returns: The execution, and the number by which the answer to the client identifies it.
+  func execute(_ call: Call, on view: any SQLStore) -> (execution: Execution, number: Int)
+  /// The registers that stand for whole tables: of those that a call reads in ways that cannot be observed, and of those that
+  /// an execution changed.
+  func tableRegisters(of call: Call, _ execution: Execution) -> (read: [Key], written: [Key])
+  /// Whether storing some registers would violate a UNIQUE constraint or, if they are checked, a foreign key.
+  func violatesConstraints(_ registers: [(key: Key, value: Datum)], foreignKeys: Bool) -> Bool
+
+  // MARK: Applying another region's row changes
+
+  /// Opens a transaction. The rows that it changes get `writer`.
+  func beginApply(writer: Int64)
+  /// The row as the open transaction sees it.
+  func row(_ key: Key) -> RowImage
+  /// The first row that has the values of `row` in the columns of a unique index. Indexes on expressions are not searched.
+  func firstMatch(of row: RowImage, includingPartialIndexes: Bool) -> Key?
+  /// Inserts a row if `key` is nil, deletes it if `values` is empty, and otherwise updates it. A failure changes nothing.
+  func apply(_ values: [Datum], to key: Key?, table: Int) -> ApplyFailure?
+  /// Returns the net writes of the transaction, including those of triggers and cascades.
+  func commitApply() -> Result<[RowWrite], ApplyFailure>
+  func rollBackApply()
+}
+
+/// A constraint that a replicated change violates.
+package struct ApplyFailure: Error, Sendable {
+  package let message: String
+  /// The rows that hold the same unique values. Empty for other constraints.
+  package let rivals: [Key]
+  /// Whether the failure rolled back the whole transaction.
+  package let isRolledBack: Bool
+
+  package init(message: String, rivals: [Key] = [], isRolledBack: Bool = false) {
+    (self.message, self.rivals, self.isRolledBack) = (message, rivals, isRolledBack)
+  }
+}
+
+/// A strategy that can run SQL workloads.
+package protocol SQLStrategy: Strategy {
+  var sqlOptions: SQLOptions { get }
+  /// The reasons why it cannot run a schema with its options.
+  func validationErrors(for tables: [SQLTable]) -> [String]
+}
+
+extension SQLStrategy {
+  package var sqlOptions: SQLOptions { SQLOptions() }
+  package func validationErrors(for tables: [SQLTable]) -> [String] { [] }
+}
+
+/// How a strategy wants its regions' SQL engines to behave.
+package struct SQLOptions: Sendable {
+  /// Where `nextval()` takes its values from.
+  package enum Sequences: Sendable {
+    /// One sequence, which is replicated with the rows.
+    case replicated
+    /// Each region counts by itself.
+    case local
+    /// Each region counts by itself, in steps of the number of regions.
+    case interleaved
+  }
+
+  package var sequences = Sequences.replicated
+  /// Whether every region that executes a call draws the same random numbers.
+  package var sharesRandomness = true
+  package var firesTriggersOnApply = false
+  package var enforcesForeignKeysOnApply = false
+  /// Whether UPDATE and DELETE fail on a table without a primary key.
+  package var refusesKeylessUpdates = false
+  /// Whether concurrent versions of a row are combined, so that its versions have no single order.
+  package var mergesRows = false
+
+  package init() {}
+}
+
+extension Node {
+  /// Gives a call this region's time, unless it has a time already. Other operations stay as they are.
+  package mutating func stamped(_ operation: Operation) -> Operation {
+    guard operation.isCall, var call = Call(operation), call.now == nil else { return operation }
+    call.now = wallClock.nanoseconds
+    return call.operation
+  }
+}

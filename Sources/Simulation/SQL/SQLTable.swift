@@ -1,0 +1,104 @@
+// The description of one of the user's tables: its columns and its constraints.
+
+/// A table of the user's schema. Columns are referred to by their position.
+package struct SQLTable: Sendable {
+  /// The storage class that SQLite prefers for a column ("Datatypes In SQLite", section 3).
+  package enum Affinity: Sendable { case integer, text, blob, real, numeric }
+
+  package struct Column: Sendable {
+    package let name: String
+    /// The declared type, in upper case.
+    package let type: String
+    package var isNotNull = false
+    package var isGenerated = false
+    /// The SQL of its default value.
+    package var defaultValue: String?
+    package let affinity: Affinity
+
+    package init(name: String, type: String) {
+      let type = type.uppercased()
+      (self.name, self.type) = (name, type)
+      func has(_ words: String...) -> Bool { words.contains { type.contains($0) } }
+      affinity =
+        if has("INT") { .integer } else if has("CHAR", "CLOB", "TEXT") {
+          .text
+        } else if type.isEmpty || type == "ANY" || has("BLOB") {
+          .blob
+        } else { has("REAL", "FLOA", "DOUB") ? .real : .numeric }
+    }
+  }
+
+  /// A UNIQUE constraint or index other than the primary key.
+  package struct Unique: Sendable {
+    /// The indexed columns. An expression has none.
+    package var columns: [Int] = []
+    package var collations: [String] = []
+    /// The indexed columns and expressions, as SQL.
+    package var terms: [String] = []
+    /// The WHERE clause of a partial index.
+    package var predicate: String?
+
+    package var hasExpression: Bool { columns.count < terms.count }
+
+    package init() {}
+  }
+
+  package struct ForeignKey: Sendable {
+    package var columns: [Int] = []
+    /// The position of the parent table.
+    package let parent: Int
+    package var parentColumns: [Int] = []
+    /// The ON DELETE action, such as CASCADE.
+    package let onDelete: String
+
+    package init(parent: Int, onDelete: String) {
+      (self.parent, self.onDelete) = (parent, onDelete)
+    }
+  }
+
+  package let name: String
+  /// A table without a primary key has SQLite's rowid as an extra last column.
+  package var columns: [Column] = []
+  /// The columns that identify a row: the primary key, or else the rowid.
+  package var key: [Int] = []
+  package var keyCollations: [String] = []
+  package var hasPrimaryKey = true
+  /// Whether its primary key is declared AUTOINCREMENT.
+  package var isAutoincrement = false
+  /// In the order of their creation.
+  package var uniques: [Unique] = []
+  package var foreignKeys: [ForeignKey] = []
+  /// The expressions of its CHECK constraints.
+  package var checks: [String] = []
+
+  package init(name: String) { self.name = name }
+
+  /// The columns that the user declared.
+  package var declaredColumns: ArraySlice<Column> { columns.dropLast(hasPrimaryKey ? 0 : 1) }
+
+  /// Returns the position of a column. SQL names ignore case.
+  package func column(named name: some StringProtocol) -> Int? {
+    let name = name.lowercased()
+    return columns.firstIndex { $0.name.lowercased() == name }
+  }
+}
+
+extension [SQLTable] {
+  package func table(named name: some StringProtocol) -> Int? {
+    let name = name.lowercased()
+    return firstIndex { $0.name.lowercased() == name }
+  }
+
+  /// Returns the positions of a column that is written `table.column`.
+  package func column(named name: String) -> (table: Int, column: Int)? {
+    guard let dot = name.lastIndex(of: "."), let table = table(named: name[..<dot]),
+      let column = self[table].column(named: name[dot...].dropFirst())
+    else { return nil }
+    return (table, column)
+  }
+
+  /// Every column, as `table.column`.
+  package var columnNames: [String] {
+    flatMap { table in table.declaredColumns.map { "\(table.name).\($0.name)" } }
+  }
+}

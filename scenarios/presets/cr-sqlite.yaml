@@ -1,0 +1,46 @@
+name: cr-sqlite
+preset:
+  product: "cr-sqlite"
+  claim: >-
+    databases converge after they exchange their changes; concurrent updates to different columns of
+    a row are merged
+  source: >-
+    vlcn-io/cr-sqlite at 891fe9e, changes_vtab_write.rs and tableinfo.rs
+  date: 2026-12
+about: >-
+  cr-sqlite converges column by column, but discards one of two concurrent updates to the same
+  column. The region that wrote the column more often wins, whatever the time. The product refuses
+  UNIQUE constraints, foreign keys and tables without a primary key. The preset does not model
+  forwarding through other nodes, triggers on merge, or the refusal of AUTOINCREMENT and of NOT NULL
+  without a default.
+seed: 1
+regions: [us-east-1, eu-west-1]
+network: {preset: aws}
+strategy:
+  kind: multi-writer
+  granularity: column
+  clock: count
+  unsupported: [unique, foreign-keys, no-primary-key]
+workload:
+  kind: sql
+  clients-per-region: 1
+  schema: |
+    CREATE TABLE users (id INTEGER PRIMARY KEY, email TEXT, credit INTEGER);
+    CREATE TABLE posts (id TEXT PRIMARY KEY, author INTEGER);
+  data: |
+    INSERT INTO users VALUES (1, 'ada@example.com', 100), (2, 'bob@example.com', 100);
+  transactions:
+    - name: post
+      params: {post: uuid, author: {from: users.id}}
+      sql: INSERT INTO posts VALUES (:post, :author)
+duration: 5s
+variants:
+  - name: within
+    faults: [{at: 1s, for: 2s, isolate: any}]
+    expect: {converged: holds, no-lost-writes: holds, availability: "== 100%"}
+  - name: beyond
+    faults: [{at: 1s, for: 2s, isolate: eu-west-1}]
+    script:
+      - {at: 1500ms, client: us-east-1/0, sql: "UPDATE users SET credit = credit - 10 WHERE id = 1"}
+      - {at: 2s, client: eu-west-1/0, sql: "UPDATE users SET credit = credit - 20 WHERE id = 1"}
+    expect: {no-lost-updates: violated, converged: holds}

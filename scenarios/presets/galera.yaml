@@ -1,0 +1,51 @@
+name: galera
+preset:
+  product: "Galera Cluster"
+  claim: >-
+    no committed transaction is lost while a majority survives; when two transactions write a row
+    concurrently, the first in the total order commits
+  source: >-
+    Galera Cluster documentation (codership/documentation), mysql-wsrep-options.rst and
+    differences.rst
+  date: 2026-12
+about: >-
+  Galera loses no writes, but allows write skew. Every node accepts transactions, and all nodes
+  certify their write sets in the same order. Read sets are not certified. The preset orders write
+  sets with Raft. It does not model Galera's group communication, flow control, state transfer,
+  inconsistency voting or InnoDB's locks.
+seed: 1
+regions: [us-east-1, eu-west-1, ap-southeast-1]
+network: {preset: aws}
+strategy:
+  kind: certification
+  certify: writes
+workload:
+  kind: sql
+  clients-per-region: 1
+  schema: |
+    CREATE TABLE users (id INTEGER PRIMARY KEY, email TEXT UNIQUE, credit INTEGER);
+    CREATE TABLE posts (id TEXT PRIMARY KEY, author INTEGER);
+  data: |
+    INSERT INTO users VALUES (1, 'ada@example.com', 100), (2, 'bob@example.com', 100);
+  transactions:
+    - name: post
+      params: {post: uuid, author: {from: users.id}}
+      sql: INSERT INTO posts VALUES (:post, :author)
+duration: 8s
+variants:
+  - name: within
+    faults: [{at: 1s, for: 2s, isolate: any}]
+    expect: {converged: holds, no-lost-writes: holds}
+  - name: beyond
+    script:
+      - at: 3s
+        client: us-east-1/0
+        sql: |
+          SELECT credit FROM users WHERE id = 2;
+          UPDATE users SET credit = credit - :credit - 100 WHERE id = 1;
+      - at: 3s
+        client: eu-west-1/0
+        sql: |
+          SELECT credit FROM users WHERE id = 1;
+          UPDATE users SET credit = credit - :credit - 100 WHERE id = 2;
+    expect: {serializable: violated, no-lost-updates: holds}

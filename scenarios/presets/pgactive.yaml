@@ -1,0 +1,49 @@
+name: pgactive
+preset:
+  product: "PostgreSQL with pgactive, on SQL tables"
+  claim: >-
+    a conflicting insert or update is resolved in favor of the later commit timestamp; conflicts are
+    logged
+  source: >-
+    aws/pgactive at de3f9b7, docs/referenceguide.md and src/pgactive_apply.c
+  date: 2026-12
+about: >-
+  pgactive stays available during a partition, but discards one of two inserts with the same unique
+  value. The later commit wins the whole row, and a delete always wins. The preset does not model
+  DDL, snowflake sequences, custom conflict handlers or equal commit timestamps. It checks CHECK
+  constraints on apply, and the product does not. The preset postgres-pgactive models the same
+  product for workloads other than SQL.
+seed: 1
+regions: [us-east-1, eu-west-1]
+network: {preset: aws}
+strategy:
+  kind: multi-writer
+  clock: wall
+  tombstones: false
+  update_missing: skip
+  delete_origin_differs: apply
+  insert-match: unique-and-partial
+  no-primary-key: refuse-updates
+workload:
+  kind: sql
+  clients-per-region: 1
+  schema: |
+    CREATE TABLE users (id INTEGER PRIMARY KEY, email TEXT UNIQUE, credit INTEGER);
+    CREATE TABLE posts (id TEXT PRIMARY KEY, author INTEGER);
+  data: |
+    INSERT INTO users VALUES (1, 'ada@example.com', 100), (2, 'bob@example.com', 100);
+  transactions:
+    - name: post
+      params: {post: uuid, author: {from: users.id}}
+      sql: INSERT INTO posts VALUES (:post, :author)
+duration: 5s
+variants:
+  - name: within
+    faults: [{at: 1s, for: 2s, isolate: any}]
+    expect: {converged: holds, no-lost-writes: holds, availability: "== 100%"}
+  - name: beyond
+    faults: [{at: 1s, for: 2s, isolate: eu-west-1}]
+    script:
+      - {at: 1500ms, client: us-east-1/0, sql: "INSERT INTO users VALUES (3, 'cy@example.com', 0)"}
+      - {at: 2s, client: eu-west-1/0, sql: "INSERT INTO users VALUES (4, 'cy@example.com', 0)"}
+    expect: {discarded-writes: "> 0", converged: holds}

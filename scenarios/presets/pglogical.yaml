@@ -1,0 +1,48 @@
+name: pglogical
+preset:
+  product: "PostgreSQL with pglogical, last_update_wins"
+  claim: >-
+    a conflicting insert or update is resolved in favor of the later commit timestamp
+  source: >-
+    pglogical 2.4 source, pglogical_conflict.c and pglogical_apply_heap.c
+  date: 2026-12
+  measured: "pglogical 2.4.2, last_update_wins"
+about: >-
+  pglogical with last_update_wins stays available during a partition, but discards concurrent
+  updates to the same row. The later commit wins the whole row, and a delete always wins. The
+  product's default rule is apply_remote, which this preset does not use. The preset does not model
+  DDL, sequence synchronization or equal commit timestamps.
+seed: 1
+regions: [us-east-1, eu-west-1]
+network: {preset: aws}
+strategy:
+  kind: multi-writer
+  clock: wall
+  tombstones: false
+  update_missing: skip
+  delete_origin_differs: apply
+  insert-match: unique
+  no-primary-key: inserts-only
+workload:
+  kind: sql
+  clients-per-region: 1
+  schema: |
+    CREATE TABLE users (id INTEGER PRIMARY KEY, email TEXT UNIQUE, credit INTEGER);
+    CREATE TABLE posts (id TEXT PRIMARY KEY, author INTEGER);
+  data: |
+    INSERT INTO users VALUES (1, 'ada@example.com', 100), (2, 'bob@example.com', 100);
+  transactions:
+    - name: post
+      params: {post: uuid, author: {from: users.id}}
+      sql: INSERT INTO posts VALUES (:post, :author)
+duration: 5s
+variants:
+  - name: within
+    faults: [{at: 1s, for: 2s, isolate: any}]
+    expect: {converged: holds, no-lost-writes: holds, availability: "== 100%"}
+  - name: beyond
+    faults: [{at: 1s, for: 2s, isolate: eu-west-1}]
+    script:
+      - {at: 1500ms, client: us-east-1/0, sql: "UPDATE users SET credit = credit - 10 WHERE id = 1"}
+      - {at: 2s, client: eu-west-1/0, sql: "UPDATE users SET credit = credit - 20 WHERE id = 1"}
+    expect: {no-lost-updates: violated, converged: holds}

@@ -1,0 +1,54 @@
+name: postgres-logical
+preset:
+  product: "PostgreSQL logical replication in both directions"
+  claim: >-
+    transactions are applied in commit order; a change that violates a constraint stops replication,
+    and other conflicts are only logged
+  source: >-
+    PostgreSQL 18 documentation, "Logical Replication", section "Conflicts", and the apply worker's
+    source
+  date: 2026-12
+  measured: "PostgreSQL 18.6"
+about: >-
+  Two PostgreSQL nodes that subscribe to each other converge only if they never write the same row.
+  The arriving row replaces the local row, so concurrent updates swap. A unique violation stops the
+  link. The preset does not model DDL, TRUNCATE, row filters, REPLICA IDENTITY FULL or deferrable
+  constraints.
+seed: 1
+regions: [us-east-1, eu-west-1]
+network: {preset: aws}
+strategy:
+  kind: multi-writer
+  clock: wall
+  tombstones: false
+  insert_exists: error
+  update_origin_differs: apply
+  update_missing: skip
+  delete_origin_differs: apply
+  insert-match: primary-key
+  no-primary-key: refuse-updates
+workload:
+  kind: sql
+  clients-per-region: 1
+  schema: |
+    CREATE TABLE users (id INTEGER PRIMARY KEY, email TEXT UNIQUE, credit INTEGER);
+    CREATE TABLE posts (id TEXT PRIMARY KEY, author INTEGER);
+  data: |
+    INSERT INTO users VALUES (1, 'ada@example.com', 100), (2, 'bob@example.com', 100);
+  transactions:
+    - name: post
+      params: {post: uuid, author: {from: users.id}}
+      sql: INSERT INTO posts VALUES (:post, :author)
+duration: 5s
+variants:
+  - name: within
+    faults: [{at: 1s, for: 2s, isolate: any}]
+    expect: {converged: holds, no-lost-writes: holds, availability: "== 100%"}
+  - name: beyond
+    faults: [{at: 1s, for: 2s, isolate: eu-west-1}]
+    script:
+      - {at: 1500ms, client: us-east-1/0, sql: "UPDATE users SET credit = credit - 10 WHERE id = 1"}
+      - {at: 2s, client: eu-west-1/0, sql: "UPDATE users SET credit = credit - 20 WHERE id = 1"}
+      - {at: 2200ms, client: us-east-1/0, sql: "INSERT INTO users VALUES (3, 'cy@example.com', 0)"}
+      - {at: 2400ms, client: eu-west-1/0, sql: "INSERT INTO users VALUES (4, 'cy@example.com', 0)"}
+    expect: {converged: violated, no-stopped-links: violated}

@@ -1,0 +1,49 @@
+name: spock
+preset:
+  product: "pgEdge Spock 5"
+  claim: >-
+    the later commit wins a conflict on the primary key; a transaction that cannot be applied is
+    logged and discarded, and replication continues
+  source: >-
+    pgEdge/spock v5.0.9, docs/conflicts.md and src/spock_apply_heap.c
+  date: 2026-12
+about: >-
+  Spock keeps replicating after an apply error, but discards the whole transaction, so the nodes
+  diverge. The later commit wins a conflict on the primary key. A conflict in another unique index
+  is an error, and so is an update of a missing row. The preset does not model DDL, Snowflake
+  sequences, repeated lookups of a missing row or frozen rows that have lost their timestamp.
+seed: 1
+regions: [us-east-1, eu-west-1]
+network: {preset: aws}
+strategy:
+  kind: multi-writer
+  clock: wall
+  tombstones: false
+  update_missing: error
+  delete_origin_differs: apply
+  insert-match: primary-key
+  on-error: skip-transaction
+  no-primary-key: inserts-only
+workload:
+  kind: sql
+  clients-per-region: 1
+  schema: |
+    CREATE TABLE users (id INTEGER PRIMARY KEY, email TEXT UNIQUE, credit INTEGER);
+    CREATE TABLE posts (id TEXT PRIMARY KEY, author INTEGER);
+  data: |
+    INSERT INTO users VALUES (1, 'ada@example.com', 100), (2, 'bob@example.com', 100);
+  transactions:
+    - name: post
+      params: {post: uuid, author: {from: users.id}}
+      sql: INSERT INTO posts VALUES (:post, :author)
+duration: 5s
+variants:
+  - name: within
+    faults: [{at: 1s, for: 2s, isolate: any}]
+    expect: {converged: holds, no-lost-writes: holds, availability: "== 100%"}
+  - name: beyond
+    faults: [{at: 1s, for: 2s, isolate: eu-west-1}]
+    script:
+      - {at: 1500ms, client: us-east-1/0, sql: "INSERT INTO users VALUES (3, 'cy@example.com', 0)"}
+      - {at: 2s, client: eu-west-1/0, sql: "INSERT INTO users VALUES (4, 'cy@example.com', 0)"}
+    expect: {converged: violated, no-stopped-links: holds}
