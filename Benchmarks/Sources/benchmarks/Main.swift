@@ -1,10 +1,12 @@
-// `benchmarks [engine|storage|end-to-end|sweep|read|check]...`: each with its baseline in the same run. All by default.
+// `benchmarks [sql|engine|storage|end-to-end|sweep|read|check]...`: each with its baseline in the same run. All by default.
 
 @main
 enum Main {
   static func main() throws {
     let chosen = CommandLine.arguments.dropFirst()
     func wants(_ name: String) -> Bool { chosen.isEmpty || chosen.contains(name) }
+    // First, because it reports the peak memory of the process.
+    if wants("sql") { try SQLCost.run() }
     if wants("engine") { WorkloadW.run() }
     if wants("storage") { try StorageCost.run() }
     if wants("end-to-end") { try EndToEnd.run() }

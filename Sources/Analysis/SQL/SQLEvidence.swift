@@ -154,9 +154,9 @@ struct SQLEvidence: Sendable {
     func label(_ call: Int64) -> String {
       calls.firstIndex(of: call).map { "T\($0 + 1)" } ?? describe(call: call)
     }
-    let own = logged.filter {
-      calls.contains($0.loser) && (calls.contains($0.winner) || keys.contains($0.key))
-    }
+    let lost = logged.filter { calls.contains($0.loser) }
+    let mutual = lost.filter { calls.contains($0.winner) }
+    let own = mutual.isEmpty ? lost.filter { keys.contains($0.key) } : mutual
     let conflicts = (own.filter { keys.contains($0.key) } + own.filter { !keys.contains($0.key) })
       .prefix(max(2, regions.count))
     let shown = Set(keys + conflicts.map(\.key))
