@@ -2,6 +2,7 @@
 
 import ArgumentParser
 import Foundation
+import Relational
 import Splitbrain
 
 struct InitCommand: ParsableCommand {
@@ -10,19 +11,31 @@ struct InitCommand: ParsableCommand {
     discussion: """
       The starter template runs one strategy through a network partition. The decision template \
       compares active-passive and active-active designs. It has clients, routing, costs and \
-      requirements. An existing file is never overwritten.
+      requirements. With --from-schema, the scenario has generated rows and transactions for your \
+      own tables. An existing file is never overwritten.
 
       Examples:
         splitbrain init
         splitbrain run scenario.yaml
         splitbrain init decision.yaml --template decision
         splitbrain decide decision.yaml --html decision.html
+        splitbrain init shop.yaml --from-schema schema.sql
       """)
 
   enum Template: String, ExpressibleByArgument, CaseIterable { case starter, decision }
 
   @Argument(help: "The file to write.") var name = "scenario.yaml"
   @Option(help: "The kind of scenario to write.") var template = Template.starter
+  @Option(
+    help: ArgumentHelp("Propose a scenario for this SQL schema.", valueName: "file"),
+    completion: .file())
+  var fromSchema: String?
+
+  func validate() throws {
+    if fromSchema != nil, template != .starter {
+      throw ValidationError("--from-schema cannot be combined with --template")
+    }
+  }
 
   func run() throws {
     let last = name.split(separator: "/", omittingEmptySubsequences: false).last ?? ""
@@ -35,10 +48,12 @@ struct InitCommand: ParsableCommand {
     }
     let title = URL(fileURLWithPath: path).deletingPathExtension().lastPathComponent
     let (text, next) =
-      switch template {
-      case .starter:
+      switch (fromSchema, template) {
+      case (let schema?, _):
+        (try Self.proposal(for: schema, name: title, at: path), ReplayLine.text(path, []))
+      case (nil, .starter):
         (StarterScenario.text(name: title, strategy: Quorum.name), ReplayLine.text(path, []))
-      case .decision:
+      case (nil, .decision):
         (
           DecisionTemplate.text(name: title),
           ReplayLine.text("decide", path, ["--html", "decision.html"])
@@ -46,5 +61,27 @@ struct InitCommand: ParsableCommand {
       }
     try WholeFile.write(text, to: path)
     Terminal.out("Wrote \(path). Next:\n  \(next)\n")
+  }
+
+  private static func proposal(for schema: String, name: String, at path: String) throws -> String {
+    let (text, database): (String, UserDatabase) = try AuditCommand.read(schema)
+    let isAccepted: Bool = ScenarioInput.isFile(schema) && (try? UserDatabase(schema: text)) != nil
+    let reference: String? = isAccepted ? relativePath(of: schema, from: path) : nil
+    do { return try ProposedScenario(database).text(name: name, schemaPath: reference) } catch {
+      throw AuditCommand.report(error, in: schema)
+    }
+  }
+
+  /// The path of a file as seen from the folder of a scenario.
+  private static func relativePath(of file: String, from scenario: String) -> String {
+    func folder(_ path: String) -> [String] {
+      URL(fileURLWithPath: path).deletingLastPathComponent().resolvingSymlinksInPath()
+        .pathComponents
+    }
+    let (target, origin): ([String], [String]) = (folder(file), folder(scenario))
+    let shared: Int = zip(target, origin).prefix { $0 == $1 }.count
+    let up: [String] = Array(repeating: "..", count: origin.count - shared)
+    return (up + target.dropFirst(shared) + [URL(fileURLWithPath: file).lastPathComponent])
+      .joined(separator: "/")
   }
 }

@@ -39,6 +39,7 @@ public struct SplitbrainCommand: ParsableCommand {
     version: ToolVersion.text,
     subcommands: [
       RunCommand.self, CompareCommand.self, DecideCommand.self, CurveCommand.self,
+      AuditCommand.self,
       CheckCommand.self, ShrinkCommand.self, WhyCommand.self, ExploreCommand.self,
       SweepCommand.self, MergeCommand.self, ResultsCommand.self,
       RunbookCommand.self, ServeCommand.self, CatalogueCommand.self, PresetsCommand.self,

@@ -1,0 +1,142 @@
+// The initial rows of one test, with the parents that their foreign keys need.
+
+import Histories
+import Relational
+import Simulation
+
+/// Initial rows, and the means to try transactions on them.
+struct Fixture {
+  private static let mostRows: Int = 400
+
+  let solver: RowSolver
+  private let trial: TrialDatabase
+  /// SQL whose columns get a value in every row, such as the body of a trigger.
+  var focus: String = ""
+  /// Whether numbers that other tables' triggers use start high, so that a stock does not run out.
+  var hasReserves: Bool = false
+  /// In the order in which they were requested.
+  private var rows: [(table: Int, number: Int, values: SampleRow)] = []
+  /// The INSERT statements, parents first.
+  private(set) var data: [String] = []
+
+  var schema: AuditSchema { solver.schema }
+
+  init(_ schema: AuditSchema) throws(SQLError) {
+    solver = try RowSolver(schema)
+    trial = try TrialDatabase(schema.database, isEnforcing: true)
+  }
+
+  /// Returns a row for a transaction to insert, and stores its parents.
+  mutating func prepare(_ request: RowRequest) throws(Untestable) -> SampleRow {
+    let row: SampleRow = try solver.row(focused(request))
+    try storeParents(of: row, in: request.table)
+    return row
+  }
+
+  /// Adds a row and its parents to the initial data.
+  @discardableResult mutating func store(_ request: RowRequest) throws(Untestable) -> SampleRow {
+    let table: SQLTable = schema.tables[request.table]
+    let row: SampleRow = try solver.row(focused(request))
+    if let known = rows.first(where: { $0.table == request.table && $0.values == row }) {
+      return known.values
+    }
+    guard rows.count < Self.mostRows else {
+      throw Untestable("the foreign keys of \(table.name) need more than \(Self.mostRows) rows")
+    }
+    rows.append((request.table, request.number, row))
+    try storeParents(of: row, in: request.table)
+    data.append(table.insertion(of: row))
+    return row
+  }
+
+  mutating func storeParents(of row: SampleRow, in table: Int) throws(Untestable) {
+    for key in schema.tables[table].foreignKeys {
+      let values: [Datum] = key.columns.map { row[$0] ?? .null }
+      guard !values.contains(.null) else { continue }
+      let wanted: SampleRow = SampleRow(zip(key.parentColumns, values)) { first, _ in first }
+      let present = rows.filter { $0.table == key.parent }
+      if present.contains(where: { $0.values.only(key.parentColumns) == wanted }) { continue }
+      let free: [Int] = (1...present.count + 8).filter { number in
+        !present.contains { $0.number == number }
+      }
+      let matching: Int? = free.first { number in
+        let request: RowRequest = RowRequest(table: key.parent, number: number)
+        return (try? solver.row(request))?.only(key.parentColumns) == wanted
+      }
+      let number: Int = matching ?? free[free.count - 1]
+      try store(
+        RowRequest(table: key.parent, number: number, fixed: matching == nil ? wanted : [:]))
+    }
+  }
+
+  private func focused(_ request: RowRequest) -> RowRequest {
+    let table: SQLTable = schema.tables[request.table]
+    var request: RowRequest = request
+    if !focus.isEmpty { request.filled.formUnion(schema.columns(in: focus, of: request.table)) }
+    for trigger in hasReserves ? schema.triggers : []
+    where trigger.table != table.name && schema.tables(in: trigger.sql).contains(request.table) {
+      for column in schema.columns(in: trigger.sql, of: request.table)
+      where table.columns[column].isNumber && !table.isReference(column)
+        && !schema.identifying[request.table].contains(column) && request.fixed[column] == nil
+      { request.fixed[column] = .integer(100) }
+    }
+    return request
+  }
+
+  /// Runs transactions one after another on the initial rows, and rolls everything back.
+  ///
+  /// - Returns: The number of rows that the last one changed.
+  @discardableResult func attempt(_ transactions: [String]) throws(Untestable) -> Int {
+    defer { trial.rollBack() }
+    var context: String = "the generated rows are refused"
+    do {
+      try trial.begin()
+      var changes: Int = 0
+      for sql in [data.joined(separator: ";\n")] + transactions {
+        changes = try trial.execute(sql)
+        try trial.checkForeignKeys()
+        context = "a generated transaction fails by itself"
+      }
+      return changes
+    } catch { throw Untestable("\(context): \(error.message)") }
+  }
+
+  /// Returns a plan, after checking that each transaction alone commits and changes a row.
+  func plan(_ first: String, _ second: String, on table: Int, invariant: String? = nil)
+    throws(Untestable) -> AuditPlan
+  {
+    for sql in [first, second] where try attempt([sql]) == 0 {
+      throw Untestable("a generated transaction changes no row")
+    }
+    return AuditPlan(
+      schema: schema.slice(rows.map(\.table) + [table]), data: data, transactions: [first, second],
+      invariant: invariant)
+  }
+
+  /// Finds a column outside the key, and one or two new values for it that the CHECKs accept.
+  func change(of row: SampleRow, in index: Int) -> (column: Int, values: [Datum])? {
+    let table: SQLTable = schema.tables[index]
+    let free: [Int] = table.declaredColumns.indices.filter {
+      !table.columns[$0].isGenerated && !table.key.contains($0)
+        && !schema.referenced[index].contains($0)
+    }
+    func cost(_ column: Int) -> Int {
+      (table.isReference(column) ? 4 : 0) + (schema.identifying[index].contains(column) ? 2 : 0)
+        + (table.columns[column].isBoolean ? 1 : 0)
+    }
+    var single: (column: Int, values: [Datum])?
+    for column in free.sorted(by: { (cost($0), $0) < (cost($1), $1) }).prefix(8) {
+      let own: SQLTable.Column = table.columns[column]
+      let checks: String = table.checks.filter { $0.contains(own.name) }.joined(separator: "\n")
+      var values: [Datum] = []
+      for value in solver.candidates(column, of: index, for: checks, number: 5)
+      where values.count < 2 && !value.isNull && value != row[column]
+        && (row[column] != nil || value.literal != own.defaultValue)
+        && solver.isValid(row.setting(column, to: value), in: index)
+      { values.append(value) }
+      if values.count == 2 { return (column, values) }
+      if single == nil, !values.isEmpty { single = (column, values) }
+    }
+    return single
+  }
+}

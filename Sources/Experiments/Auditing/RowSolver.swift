@@ -1,0 +1,200 @@
+// Finds rows that satisfy a table's types, CHECK constraints and further conditions. It tries
+// candidate values, and SQLite evaluates the expressions.
+
+import Histories
+import Relational
+import Simulation
+
+/// Values by column. A column without a value gets its default.
+typealias SampleRow = [Int: Datum]
+
+/// The description of a wanted row.
+struct RowRequest: Hashable {
+  let table: Int
+  /// Rows with different numbers differ in their keys and unique columns.
+  var number: Int
+  var fixed: SampleRow = [:]
+  /// Columns that start with a value, even if they accept NULL or have a default.
+  var filled: Set<Int> = []
+  /// Expressions that must be true.
+  var conditions: [String] = []
+}
+
+/// Searches for valid rows. Used by one thread.
+final class RowSolver {
+  /// The number of rows that are tried for each failing condition.
+  private static let mostAttempts: Int = 800
+
+  let schema: AuditSchema
+  private let scratch: TrialDatabase
+  private var solved: [RowRequest: Result<SampleRow, Untestable>] = [:]
+  /// The tables whose rows are being solved, so that cyclic foreign keys end.
+  private var open: Set<Int> = []
+
+  init(_ schema: AuditSchema) throws(SQLError) {
+    self.schema = schema
+    scratch = try TrialDatabase(schema.database, isEnforcing: false)
+  }
+
+  func row(_ request: RowRequest) throws(Untestable) -> SampleRow {
+    if let known = solved[request] { return try known.get() }
+    let isOutermost: Bool = open.insert(request.table).inserted
+    defer { if isOutermost { open.remove(request.table) } }
+    let result: Result<SampleRow, Untestable> = Result { () throws(Untestable) in try solve(request)
+    }
+    solved[request] = result
+    return try result.get()
+  }
+
+  /// The CHECK constraints that a row violates, and the conditions that are not true of it.
+  func failures(of row: SampleRow, in table: Int, _ conditions: [String] = []) throws(Untestable)
+    -> [String]
+  {
+    let own: SQLTable = schema.tables[table]
+    let terms: [String] =
+      own.checks.map { "(\($0)\n) IS NOT FALSE" } + conditions.map { "(\($0)\n) IS TRUE" }
+    guard !terms.isEmpty else { return [] }
+    do {
+      try scratch.execute("DELETE FROM \(own.name.quotedName); \(own.insertion(of: row))")
+      let query: String = "SELECT \(terms.joined(separator: ", ")) FROM \(own.name.quotedName)"
+      let results: [Datum] = try scratch.values(query).first ?? []
+      return zip(own.checks + conditions, results).filter { $0.1 != .integer(1) }.map(\.0)
+    } catch { throw Untestable("no valid row of \(own.name) was found: \(error.message)") }
+  }
+
+  func isValid(_ row: SampleRow, in table: Int) -> Bool {
+    (try? failures(of: row, in: table))?.isEmpty ?? false
+  }
+
+  /// Values to try in a column that some SQL tests. A foreign key gets the keys of possible parents.
+  func candidates(_ column: Int, of table: Int, for sql: String, number: Int) -> [Datum] {
+    let own: SQLTable.Column = schema.tables[table].columns[column]
+    if schema.tables[table].isReference(column) {
+      let keys: [Datum] = [number, number + 1, number + 2].map { sample(column, of: table, $0) }
+      return keys + (own.isNotNull ? [] : [.null])
+    }
+    return own.candidates(
+      for: SQLToken.all(in: sql), number: number,
+      isUnique: schema.identifying[table].contains(column))
+  }
+
+  private func sample(_ column: Int, of table: Int, _ number: Int) -> Datum {
+    let own: SQLTable = schema.tables[table]
+    for key in own.foreignKeys {
+      guard let place = key.columns.firstIndex(of: column) else { continue }
+      let target: Int = key.parentColumns[place]
+      let parent: SampleRow? =
+        open.contains(key.parent) ? nil : try? row(RowRequest(table: key.parent, number: number))
+      return parent?[target]
+        ?? schema.tables[key.parent].columns[target].sample(number, isKey: true)
+    }
+    return own.columns[column].sample(number, isKey: own.key.contains(column))
+  }
+
+  private func solve(_ request: RowRequest) throws(Untestable) -> SampleRow {
+    let (index, table): (Int, SQLTable) = (request.table, schema.tables[request.table])
+    var row: SampleRow = request.fixed
+    for (place, column) in table.declaredColumns.enumerated()
+    where !column.isGenerated && row[place] == nil {
+      let isIdentifying: Bool = schema.identifying[index].contains(place)
+      let isWanted: Bool =
+        request.filled.contains(place) || schema.referenced[index].contains(place)
+      if table.isReference(place) {
+        guard isWanted || column.isNotNull || column.defaultValue != nil else { continue }
+        row[place] = sample(place, of: index, isIdentifying ? request.number : 1)
+      } else if isWanted || isIdentifying || (column.isNotNull && column.defaultValue == nil) {
+        row[place] = sample(place, of: index, request.number)
+      }
+    }
+    var failing: [String] = try failures(of: row, in: index, request.conditions)
+    while let condition = failing.first {
+      guard let better = improve(row, condition, failing.count, request) else {
+        throw Untestable("no row of \(table.name) was found that satisfies \(condition)")
+      }
+      (row, failing) = better
+    }
+    return row
+  }
+
+  /// Changes as few columns of a condition as possible, so that fewer conditions fail.
+  private func improve(_ row: SampleRow, _ condition: String, _ count: Int, _ request: RowRequest)
+    -> (SampleRow, [String])?
+  {
+    let table: SQLTable = schema.tables[request.table]
+    let columns: [Int] = schema.columns(in: condition, of: request.table)
+      .filter { request.fixed[$0] == nil }
+    let values: [[Datum]] = columns.map { column in
+      let related: [String] = table.checks.filter { $0.contains(table.columns[column].name) }
+      let sql: String = ([condition] + related).joined(separator: "\n")
+      return candidates(column, of: request.table, for: sql, number: request.number)
+    }
+    var attempts: Int = 0
+    func search(_ row: SampleRow, from first: Int, changes: Int, width: Int) -> (
+      SampleRow, [String]
+    )? {
+      guard changes > 0 else {
+        attempts += 1
+        guard let failing = try? failures(of: row, in: request.table, request.conditions),
+          failing.count < count
+        else { return nil }
+        return (row, failing)
+      }
+      for place in first..<columns.count {
+        // NULL is the last candidate, and is always tried.
+        for value in values[place].prefix(width) + values[place].dropFirst(width).suffix(1) {
+          guard attempts < Self.mostAttempts else { return nil }
+          let changed: SampleRow = row.setting(columns[place], to: value)
+          if let found = search(changed, from: place + 1, changes: changes - 1, width: width) {
+            return found
+          }
+        }
+      }
+      return nil
+    }
+    for (changes, width) in [(1, 30), (2, 5), (3, 2), (4, 1), (2, 30)] {
+      if let found = search(row, from: 0, changes: changes, width: width) { return found }
+    }
+    return nil
+  }
+}
+
+extension SampleRow {
+  func setting(_ column: Int, to value: Datum) -> SampleRow { merging([column: value]) { $1 } }
+
+  func only(_ columns: some Collection<Int>) -> SampleRow { filter { columns.contains($0.key) } }
+}
+
+extension SQLTable {
+  func isReference(_ column: Int) -> Bool { foreignKeys.contains { $0.columns.contains(column) } }
+
+  func names(_ positions: [Int]) -> String {
+    positions.map { columns[$0].name }.joined(separator: ", ")
+  }
+
+  func insertion(of row: SampleRow) -> String { insertion(ofSQL: row.mapValues(\.literal)) }
+
+  func insertion(ofSQL row: [Int: String]) -> String {
+    guard !row.isEmpty else { return "INSERT INTO \(name.quotedName) DEFAULT VALUES" }
+    let sorted: [(key: Int, value: String)] = row.sorted { $0.key < $1.key }
+    let names: String = sorted.map { columns[$0.key].name.quotedName }.joined(separator: ", ")
+    return
+      "INSERT INTO \(name.quotedName) (\(names)) VALUES (\(sorted.map(\.value).joined(separator: ", ")))"
+  }
+
+  /// The condition that selects a row: by its key, or else by all its known values.
+  func selection(of row: SampleRow) -> String {
+    let terms: [String] = (hasPrimaryKey ? key : row.keys.sorted()).map { column in
+      let value: Datum = row[column] ?? .null
+      return "\(columns[column].name.quotedName) \(value.isNull ? "IS" : "=") \(value.literal)"
+    }
+    return terms.isEmpty ? "1" : terms.joined(separator: " AND ")
+  }
+
+  func update(of row: SampleRow, _ column: Int, to sql: String) -> String {
+    "UPDATE \(name.quotedName) SET \(columns[column].name.quotedName) = \(sql) WHERE \(selection(of: row))"
+  }
+
+  func deletion(of row: SampleRow) -> String {
+    "DELETE FROM \(name.quotedName) WHERE \(selection(of: row))"
+  }
+}

@@ -1,0 +1,98 @@
+// Values to try in a column: one that fits its type, and others taken from the SQL that tests it.
+
+import Histories
+import Relational
+import Simulation
+
+extension SQLTable.Column {
+  var isBoolean: Bool { type.contains("BOOL") }
+  var isTemporal: Bool { type.contains("DATE") || type.contains("TIME") }
+  var isNumber: Bool { affinity != .text && affinity != .blob && !isBoolean && !isTemporal }
+
+  /// A value of this column's type that differs for each `number`, as far as the type allows.
+  ///
+  /// - Parameters:
+  ///   - number: From 1.
+  ///   - isKey: Whether an integer should stay clear of the first values of a sequence.
+  func sample(_ number: Int, isKey: Bool = false) -> Datum {
+    let digits: String = (number < 10 ? "0" : "") + "\(number % 100)"
+    if isBoolean { return .integer(Int64(number % 2)) }
+    if type.contains("UUID") { return .text("00000000-0000-4000-8000-0000000000\(digits)") }
+    if type.contains("TIMESTAMP") || type.contains("DATETIME") {
+      return .text("20\(digits)-01-01 00:00:00")
+    }
+    if type.contains("DATE") { return .text("20\(digits)-01-01") }
+    if type.contains("TIME") { return .text("00:\(digits):00") }
+    if type.contains("JSON") || type.contains("ARRAY") { return .text("[\(number)]") }
+    if type.contains("BLOB") { return .blob([UInt8(truncatingIfNeeded: number)]) }
+    guard affinity == .text else { return .integer(Int64(number + (isKey ? 100 : 0))) }
+    let length: Int = Int(type.filter(\.isNumber)) ?? 40
+    return .text(String("\(name.prefix(20))-\(number)".suffix(max(1, length))))
+  }
+
+  /// Values that might satisfy or break some SQL, the likeliest first.
+  func candidates(for tokens: [SQLToken], number: Int, isUnique: Bool = false) -> [Datum] {
+    let numbers: [Double] = tokens.filter { $0.kind == .number }.compactMap { Double($0.text) }
+      .filter { abs($0) < 1e15 }.distinct
+    var literals: [Datum] = []
+    var others: [Datum] = [sample(number), sample(number + 10), sample(number + 20)]
+    let step: Double = Double(number)
+    if isBoolean {
+      others = [.integer(0), .integer(1)]
+    } else if isNumber || type.isEmpty {
+      literals = numbers.map { Datum.real($0).canonical }
+      let near: [Double] = numbers.flatMap { [$0 + step, $0 - step, $0 + 1, $0 - 1, -$0] }
+      others += (near + [0, 1, 2, 100, -1]).map { Datum.real($0).canonical }
+      if affinity == .integer {
+        others.removeAll { $0.integer == nil }
+        literals.removeAll { $0.integer == nil }
+      } else {
+        others.append(.real(0.5))
+      }
+    }
+    if !isNumber, !isBoolean {
+      let letter: String = String(Unicode.Scalar(UInt8(97 + number % 26)))
+      for (index, token) in tokens.enumerated() where token.kind == .string {
+        let isPattern: Bool = index > 0 && ["like", "glob"].contains(tokens[index - 1].key)
+        literals.append(.text(isPattern ? Self.match(token.text, letter) : token.text))
+      }
+      let lengths: [Int] = numbers.flatMap { [Int($0), Int($0) + 1] }.filter {
+        (1...256).contains($0)
+      }
+      for length in lengths.prefix(6) where !isTemporal {
+        if type.contains("BLOB") {
+          others.append(.blob(Array(repeating: UInt8(truncatingIfNeeded: number), count: length)))
+          continue
+        }
+        for unit in [letter, letter.uppercased(), "\(number % 10)"] {
+          others.append(.text(String(repeating: unit, count: length)))
+        }
+      }
+      if affinity == .text, !isTemporal, !tokens.isEmpty {
+        others += [letter + "@example.com", letter.uppercased(), "{\"n\":\(number)}"].map(
+          Datum.text)
+      }
+    }
+    if isUnique, !literals.isEmpty {
+      let first: Int = (number - 1) % literals.count
+      literals = Array(literals[first...] + literals[..<first])
+    }
+    let isListed: Bool = !isUnique || !isNumber || tokens.contains { $0.key == "in" }
+    let all: [Datum] = isListed ? literals.prefix(12) + others : others + literals.prefix(12)
+    return Array(all.distinct.prefix(30)) + (isNotNull ? [] : [.null])
+  }
+
+  /// A text that matches a LIKE or GLOB pattern.
+  private static func match(_ pattern: String, _ letter: String) -> String {
+    var (text, rest): (String, Substring) = ("", pattern[...])
+    while let character = rest.popFirst() {
+      if character == "[", let close = rest.firstIndex(of: "]") {
+        text += rest.first == "^" ? letter : String(rest.prefix(1))
+        rest = rest[close...].dropFirst()
+      } else {
+        text += "%_*?".contains(character) ? letter : String(character)
+      }
+    }
+    return text
+  }
+}
