@@ -109,7 +109,9 @@ extension Datum {
   package var literal: String {
     switch self {
     case .null: "NULL"
-    case .text(let text): "'" + text.replacing("'", with: "''") + "'"
+    case .text(let text) where !text.utf8.contains(UInt8(ascii: "'")): "'" + text + "'"
+    case .text(let text):
+      "'" + text.unicodeScalars.map { $0 == "'" ? "''" : String($0) }.joined() + "'"
     case .real(let real) where real.isInfinite: real < 0 ? "-9e999" : "9e999"
     case .integer, .real, .blob: description
     }

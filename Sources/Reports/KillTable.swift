@@ -88,7 +88,9 @@ package struct KillTable: RunTable {
     let expected = run.checks.filter { $0.basis == .expected }
     rows[place].found.append(!expected.isEmpty && expected.allSatisfy { $0.outcome == .holds })
     for check in expected where check.outcome == .holds {
-      rows[place].count(check.name)
+      // A SQL workload expects all its constraints to hold, and those that do have found nothing.
+      let isIdle = run.sql != nil && check.subject == .guarantee && check.verdict.validity == .holds
+      if !isIdle { rows[place].count(check.name) }
     }
     let isSurprise = run.checks.contains { $0.basis == .promised && $0.outcome == .violated }
     if isSurprise { rows[place].surprises.append(run.seed) }

@@ -41,7 +41,8 @@ package struct SQLReport {
       let counts = groups.distinct.map { group in
         "\(grouped(groups.count { $0 == group })) \(group)"
       }
-      lines.append("  Row changes that a region discarded: \(Phrase.list(counts, most: 4))")
+      lines.append(
+        "  Discarded row changes, counted in each region: \(Phrase.list(counts, most: 4))")
     }
     return lines.map(\.withoutControlCharacters)
   }

@@ -9,7 +9,7 @@ import Testing
 
 @Suite("Presets by name") struct EmbeddedPresetTests {
   @Test("each is run by the name that it has") func areNamed() throws {
-    #expect(EmbeddedPreset.all.count >= 24)
+    #expect(EmbeddedPreset.all.count >= 30)
     for preset in EmbeddedPreset.all {
       let scenario = try Scenario.load(
         preset.bytes, file: preset.name, catalog: .standard)[0]

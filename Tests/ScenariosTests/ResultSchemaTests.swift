@@ -77,6 +77,7 @@ import Testing
     "decide scenarios/quickstart.yaml --seeds 1 --flip-seeds 1 --set requirements.rpo=0s --set requirements.steady-write-p99=900ms --set requirements.discarded-writes=0",
     "curve scenarios/quickstart.yaml --vary workload.keys=1,2 --seeds 1",
     "presets mongodb-w1 --seeds 1", "catalogue B17 --seeds 1",
+    "run scenarios/sql/directory.yaml", "audit scenarios/sql/shop.sql",
   ])
   func everyReportIsAsTheSchemaSays(_ command: String) throws {
     let words = command.split(separator: " ").map(String.init) + ["--format", "json"]

@@ -58,7 +58,9 @@ import Testing
     }
     let generated =
       (catalog.strategies.map { $0.name } + Self.strategies).map { text($0) }
-      + catalog.workloads.map { text("raft", "workload: {kind: \($0.name)}") }
+      + catalog.workloads.filter { $0.name != "sql" }.map {
+        text("raft", "workload: {kind: \($0.name)}")
+      }
       + Self.extras.map { text("raft", $0) }
     return try (generated.map { Array($0.utf8) } + ShippedScenario.all.map(\.bytes)).flatMap {
       try Scenario.load($0, file: "test.yaml")

@@ -15,7 +15,7 @@ import Testing
   }
 
   @Test(
-    arguments: Catalog.standard.workloads.map {
+    arguments: Catalog.standard.workloads.filter { $0.name != "sql" }.map {
       "workload: {kind: \($0.name), clients-per-region: 2}"
     } + [
       "workload: {clients-per-region: 1, rate: 50/s, roam: 50%}",

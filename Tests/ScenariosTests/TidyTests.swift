@@ -27,6 +27,7 @@ import Testing
   @Test(arguments: [
     "Sources/Histories", "Sources/Simulation", "Sources/Storage", "Sources/Replication",
     "Sources/Checking", "Sources/Importing", "Sources/Workloads", "Sources/Traffic",
+    "Sources/Relational", "Sources/SchemaImport",
   ])
   func noHiddenInputs(folder: String) {
     let forbidden = [

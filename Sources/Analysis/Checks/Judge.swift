@@ -274,8 +274,12 @@ struct Judge {
         check($0, Verdict(checker: $0.rawValue, judged: 0, anomalies: [], unknown: reason))
       }
     }
-    let doubt = sql?.evidence.unobservedReads
-    let analysis = IsolationAnalysis(seen, facts, options.budget)
+    let (unobserved, ofConstraints) = (sql?.evidence.unobservedReads, sql?.evidence.constraintReads)
+    // Concurrent SQL updates leave the order of versions open, and the search for one is quadratic. It is worth its time only for a
+    // model that is promised or asked for. The others are unknown in a long run, unless an anomaly shows without a search.
+    let isDemanded = sql == nil || guarantees.contains { promised.contains($0) || isAsked($0) }
+    let budget = isDemanded ? options.budget : Budget(steps: 20_000, bytes: 1 << 16)
+    let analysis = IsolationAnalysis(seen, facts, budget)
     let blind =
       isCrossExamined ? IsolationAnalysis(seen.blackBox, facts, options.budget) : nil
     var judged: [(guarantee: Guarantee, model: IsolationModel, verdict: Verdict)] = []
@@ -284,7 +288,7 @@ struct Judge {
         defects.append("no isolation model for \(guarantee.rawValue)")
         continue
       }
-      judged.append((guarantee, model, analysis.verdict(model, on: seen, facts, options.budget)))
+      judged.append((guarantee, model, analysis.verdict(model, on: seen, facts, budget)))
     }
     // Of the models that scenarios know: a weaker one without a name there would hide what fails.
     let boundary = IsolationBoundary(judged.map(\.verdict), among: judged.map(\.model))
@@ -295,6 +299,8 @@ struct Judge {
       var verdict = found
       verdict.checker = guarantee.rawValue
       if let blind = blind?.verdict(model) { compare(verdict, blind: blind, &defects) }
+      // A design that promises a model checks its constraints in the same order as its other reads.
+      let doubt = unobserved ?? (promised.contains(guarantee) ? nil : ofConstraints)
       let check = check(guarantee, doubt.map(verdict.doubted) ?? verdict)
       let follows = kept.contains { $0.implies(model) }
       if promised.contains(guarantee), verdict.validity == .holds { kept.append(model) }

@@ -214,6 +214,19 @@ extension SQLEvidence {
       "\(transaction.name) reads \(table) other than by its primary key, and such reads cannot be observed"
   }
 
+  /// The same for the rows that SQLite reads to check a UNIQUE constraint or a foreign key.
+  var constraintReads: String? {
+    let tables = record.rows.database.tables
+    let written = Set(record.executions.lazy.flatMap(\.writes).map(\.after.table))
+    let checked = tables.indices.first { table in
+      written.contains(table)
+        && !(tables[table].uniques.isEmpty && tables[table].foreignKeys.isEmpty)
+    }
+    return checked.map {
+      "the constraints of \(tables[$0].name) read other rows, and such reads cannot be observed"
+    }
+  }
+
   /// The conflict log knows of changes that reached a region and left no row there.
   func correct(_ writes: inout [KeyWrite], of requests: [WriteRequest]) {
     guard !discarded.isEmpty || !merged.isEmpty else { return }

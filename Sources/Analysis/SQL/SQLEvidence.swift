@@ -174,8 +174,11 @@ struct SQLEvidence: Sendable {
     }
     lines += conflicts.map { entry in
       let conflict = entry.conflict
+      let other =
+        conflict.remoteKey == conflict.localKey
+        ? "" : record.rows.name(of: conflict.remoteKey) + " "
       return "\(topology.name(of: entry.region)) held \(record.rows.name(of: conflict.localKey)) "
-        + "\(describe(conflict.local)) and received \(describe(conflict.remote)) from \(label(conflict.remote.writer)). "
+        + "\(describe(conflict.local)) and received \(other)\(describe(conflict.remote)) from \(label(conflict.remote.writer)). "
         + "\(reason(entry)). Result: \(describe(conflict.result))"
     }
     if conflicts.isEmpty, stopped.isEmpty, calls.count > 1, name != "lost-update" {

@@ -25,6 +25,10 @@ struct CaseAnalysis {
   /// How many more contradictions may be looked for.
   private var patience = 400
   private static let mostCases = 40
+  /// Bounds the searches for paths, because a counterexample that could not be reduced can have hundreds of transactions.
+  private let work = Work()
+
+  private final class Work { var edgesLeft = 50_000_000 }
 
   init(_ instance: OrderInstance, _ question: OrderQuery, _ shown: [Term]) {
     self.instance = instance
@@ -36,14 +40,14 @@ struct CaseAnalysis {
   /// One reason for each case.
   mutating func reasons() -> [Reason] {
     let cases = proof([]).cases
-    let hasMore = cases.count > CaseAnalysis.mostCases || patience <= 0
+    let hasMore = cases.count > CaseAnalysis.mostCases || patience <= 0 || work.edgesLeft <= 0
     return cases.prefix(CaseAnalysis.mostCases) + (hasMore ? [.otherCases] : [])
   }
 
   /// The contradiction that some assumptions lead to.
   private mutating func proof(_ assumed: [OrderLiteral]) -> Proof {
     patience -= 1
-    guard patience > 0 else { return Proof(used: Set(assumed)) }
+    guard patience > 0, work.edgesLeft > 0 else { return Proof(used: Set(assumed)) }
     if let cycle = contradiction(assumed) { return proof(cycle, assumed) }
     let open = pairs.indices.map { Int32(2 * $0) }.filter { literal in
       !assumed.contains(literal) && !assumed.contains(literal + 1)
@@ -90,6 +94,7 @@ struct CaseAnalysis {
 
   /// The shortest cycle that the condition forbids.
   private func contradiction(_ assumed: [OrderLiteral]) -> [Edge]? {
+    guard work.edgesLeft > 0 else { return nil }
     let all = edges(assumed)
     let condition = question.condition
     var steps: [(source: Int, target: Int, edge: Int)] = []
@@ -103,7 +108,7 @@ struct CaseAnalysis {
       best = path
     }
     for step in steps {
-      let back = CaseAnalysis.path(from: step.target, to: step.source, steps)
+      let back = path(from: step.target, to: step.source, steps)
       consider(back.map { [step.edge] + $0 })
     }
     if condition.watchesOverwrites {
@@ -112,7 +117,7 @@ struct CaseAnalysis {
           let kind = all[step.edge].kind
           return condition == .parallelSnapshot || kind == .wr || kind == .pass
         }
-        let back = CaseAnalysis.path(from: edge.target, to: edge.source, seen)
+        let back = path(from: edge.target, to: edge.source, seen)
         let reads = back?.count { all[$0].kind == .wr } ?? 0
         if condition != .atomic || reads == 1 { consider(back.map { [place] + $0 }) }
       }
@@ -121,13 +126,14 @@ struct CaseAnalysis {
   }
 
   /// The edges of a shortest path.
-  private static func path(
+  private func path(
     from start: Int, to end: Int, _ steps: [(source: Int, target: Int, edge: Int)]
   ) -> [Int]? {
     var arrivals = [start: -1]
     var open = [start]
     var next = 0
-    while next < open.count {
+    while next < open.count, work.edgesLeft > 0 {
+      work.edgesLeft -= steps.count
       let node = open[next]
       next += 1
       if node == end {
