@@ -130,6 +130,8 @@ struct RunCommand: ParsableCommand {
       try Repository.write($0.annotations, to: files.sarif)
     }
     let scenarios = try ScenarioInput.only(variant, of: all)
+    outputs = OutputPaths(reading: all.flatMap(\.sqlFiles).compactMap(\.file))
+    try outputs.tryFiles(files.named)
     for scenario in scenarios {
       for warning in scenario.warnings { Terminal.error("\(scenario.title): \(warning)") }
     }

@@ -167,8 +167,13 @@ package final class UserDatabase: Sendable {
       return try bytes.withUnsafeMutableBufferPointer { bytes in
         let (size, flags) = (Int64(bytes.count), UInt32(SQLITE_DESERIALIZE_READONLY))
         sqlite3_deserialize(connection.handle, "main", bytes.baseAddress, size, size, flags)
+        // A virtual table, such as a full-text index, stores its data in shadow tables.
         return try connection.rows(
-          "SELECT sql FROM sqlite_schema WHERE sql NOT NULL AND name NOT LIKE 'sqlite\\_%' ESCAPE '\\'"
+          """
+          SELECT sql FROM sqlite_schema s WHERE sql NOT NULL AND name NOT LIKE 'sqlite\\_%' ESCAPE '\\'
+          AND NOT EXISTS (SELECT 1 FROM sqlite_schema v WHERE v.sql LIKE 'CREATE VIRTUAL%'
+            AND s.sql LIKE 'CREATE TABLE ''' || v.name || '_%')
+          """
         ).map { $0[0] + "\n;\n" }.joined()
       }
     } catch {

@@ -65,6 +65,9 @@ struct OrderProblem {
   private mutating func answer() -> Answer {
     guard arrange() else { return .violated }
     if agreesWithOrder() { return .holds }
+    guard min(Reachability.bytes(graph.nodeCount), OrderProblem.mostBytes) <= budget.bytes else {
+      return .unknown(OrderProblem.exhausted)
+    }
     if !question.condition.watchesOverwrites, let reach = chainReach() {
       guard gather(reach) else {
         return .unknown(
