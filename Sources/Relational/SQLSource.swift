@@ -13,7 +13,7 @@ package struct SQLError: Error, Sendable {
   }
 
   /// An error at a byte of `sql`, which itself begins at `line` and `column`.
-  init(at offset: Int, in sql: String, line: Int = 1, column: Int = 1, _ message: String) {
+  package init(at offset: Int, in sql: String, line: Int = 1, column: Int = 1, _ message: String) {
     let before = sql[bytes: 0..<offset].unicodeScalars
     let lines = before.split(separator: "\n", omittingEmptySubsequences: false)
     self.init(

@@ -33,8 +33,19 @@ package enum SQLFile {
     }
     bytes = UTF16Text.decoded(bytes) ?? bytes
     if bytes.starts(with: [0xef, 0xbb, 0xbf]) { bytes.removeFirst(3) }
+    if !bytes.contains(10) { bytes = bytes.map { $0 == 13 ? 10 : $0 } }
     guard !bytes.contains(0), let text = String(validating: bytes, as: UTF8.self) else {
       throw SQLError("the file is not SQL text in UTF-8 or UTF-16; save it as UTF-8")
+    }
+    // Databases take a no-break space for a part of a name, and would silently lose the words around it.
+    if bytes.contains(0xa0),
+      let word = SQLToken.all(in: text).first(where: {
+        $0.kind == .word && $0.text.contains("\u{a0}")
+      })
+    {
+      throw SQLError(
+        at: word.range.lowerBound, in: text,
+        "this word contains a no-break space (U+00A0); replace it with a space")
     }
     return text
   }
@@ -60,7 +71,8 @@ package enum SQLFile {
         let both = Setting(.map([]), mark: setting.mark).with("file", .word(path))
         workload = workload.with(key, both.with("sql", .word(try read(path))))
       } catch {
-        problems.report(setting.mark, "\(key): \(path): \(error.message)")
+        let position = (error.line, error.column) == (1, 1) ? "" : ":\(error.line):\(error.column)"
+        problems.report(setting.mark, "\(key): \(path)\(position): \(error.message)")
         isComplete = false
       }
     }

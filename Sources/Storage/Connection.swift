@@ -178,7 +178,7 @@ package final class Statement {
   }
 
   /// Binds a value with its own type.
-  package func bind(_ datum: Datum, at place: Int32) {
+  @_disfavoredOverload package func bind(_ datum: Datum, at place: Int32) {
     switch datum {
     case .null: sqlite3_bind_null(handle, place)
     case .integer(let integer): bind(integer, at: place)
