@@ -175,6 +175,11 @@ package struct AnomalyGuide: Sendable {
   private static var runs: Entries {
     [
       "invariant": "A query in the scenario's invariants section had an unexpected result.",
+      "replication-stopped":
+        "A region cannot apply a transaction, which blocks all later ones from its origin.",
+      "duplicate-row": "Two rows of a table have the same values in a UNIQUE constraint.",
+      "orphan-row": "A row's foreign key refers to a row that does not exist.",
+      "failed-check": "A row violates a CHECK constraint of its table.",
       "broken-assumption": "A fault broke an assumption of the strategy, such as a clock bound.",
       "still-busy": "Replicas still had pending work when the settle time ended.",
       "failed-step": "A runbook step did not reach its expected result in any attempt.",

@@ -1,3 +1,5 @@
+// Detects which database a schema was written for.
+
 package enum SQLDialect: String, Sendable, CaseIterable {
   case sqlite, postgres, mysql
 

@@ -36,6 +36,7 @@ import Testing
     "decide GUIDE --seeds 1 --flip-seeds 0 --html DIR/decide.html",
     "curve FILE --vary workload.keys=1,2 --seeds 1",
     "curve FILE --vary workload.keys=1..2 --seeds 1 --html DIR/curve.html --csv DIR/curve.csv",
+    "audit scenarios/sql/shop.sql --preset galera --html DIR/audit.html",
     "validate FILE", "list strategies", "list workloads", "list faults",
     "list models", "list figures", "list presets", "list providers", "list scenarios", "schema",
     "schema --results",

@@ -39,6 +39,7 @@ struct HelpPage {
           kill $server
           wait $server
           [ $? = 143 ] ;;
+        " audit "*) "$tool" "$@"; [ $? -le 1 ] ;;
         " decide "*) "$tool" "$@" --seeds 1 --flip-seeds 0 ;;
         " curve "*) "$tool" "$@" --seeds 1 --points 2 ;;
         " compare "*) "$tool" "$@" --seeds 1 ;;
@@ -58,6 +59,9 @@ struct HelpPage {
       let plan = "Tests/ImportingTests/Plans/aurora-global-accelerator.json"
       return "cp '\(CommandLineTests.root.path)/\(plan)' plan.json"
     }
+    if file == "schema.sql" {
+      return "cp '\(CommandLineTests.root.path)/scenarios/sql/shop.sql' schema.sql"
+    }
     let isResults = file.hasSuffix(".db") && !file.contains("*")
     return isResults ? "splitbrain sweep quickstart --out \(file)" : nil
   }
@@ -75,7 +79,9 @@ struct HelpPage {
     for example in try #require(HelpPage.all.first { $0.command == command }).examples {
       let words = example.split(separator: " ").map(String.init)
       let outputs = zip(words, words.dropFirst()).filter { $0.0 == "--out" }.map(\.1)
-      let inputs = words[1] == "init" ? [] : words.filter { !outputs.contains($0) }
+      let inputs = words.filter {
+        words[1] == "init" ? $0.hasSuffix(".sql") : !outputs.contains($0)
+      }
       let setup = inputs.compactMap { file in
         Self.setup(for: file).map { "[ -e \(file) ] || \($0)" }
       }

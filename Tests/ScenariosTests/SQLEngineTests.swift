@@ -142,7 +142,8 @@ import Testing
   }
 
   @Test(arguments: [
-    ("SELECT n FROM t WHERE id = 1", "holds"), ("SELECT n FROM t WHERE id = 7", "holds"),
+    ("SELECT n FROM t WHERE id = 1", "holds"),
+    ("SELECT n FROM t WHERE id = 7; SELECT n FROM t WHERE id = 1", "holds"),
     ("SELECT sum(n) FROM t", "unknown"), ("SELECT * FROM t WHERE id = 1 OR n = 0", "unknown"),
     ("SELECT n FROM t WHERE id = 1 AND n < (SELECT max(n) FROM t)", "unknown"),
   ])

@@ -62,9 +62,8 @@ import Testing
         text("raft", "workload: {kind: \($0.name)}")
       }
       + Self.extras.map { text("raft", $0) }
-    return try (generated.map { Array($0.utf8) } + ShippedScenario.all.map(\.bytes)).flatMap {
-      try Scenario.load($0, file: "test.yaml")
-    }
+    return try generated.flatMap { try Scenario.load(Array($0.utf8), file: "test.yaml") }
+      + ShippedScenario.all.flatMap { try Scenario.load($0.bytes, file: $0.path) }
   }
 
   private func resolved(_ shape: Shape) -> Shape {

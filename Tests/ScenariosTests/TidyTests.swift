@@ -201,6 +201,7 @@ import Testing
     // Azure's product, the globe's, and an element of SVG.
     let theirs = [
       "Front Door", "GreatCircle", "great circle", "<circle", "</circle>", ".design circle",
+      "\"circle\"",
     ]
     for (path, code) in Self.sources("Sources") {
       for line in code.split(separator: "\n")

@@ -6,7 +6,7 @@ import Splitbrain
 
 enum SQLCost {
   static func run() throws {
-    let scenario = try shop(seconds: 20, rows: 1_000)
+    let scenario = try shop(seconds: 5, rows: 500)
     guard let record = try SimulatedRun(scenario, seed: 2).recording.sql else { return }
     var rounds = Rounds()
     for _ in 0..<Rounds.count {
@@ -22,7 +22,7 @@ enum SQLCost {
     let digests = try RunOptions.StoreKind.allCases.map { try result(scenario, $0).digest }
     expect(digests[0], digests[1], "digest in both stores")
     let smallPeak = peakMegabytes
-    let large = try time(try shop(seconds: 200, rows: 10_000), .memory)
+    let large = try time(try shop(seconds: 50, rows: 5_000), .memory)
     print(
       "  10 times the duration and the rows: \(fixed(large / rounds.seconds[1], 1)) times the CPU")
     print("  peak memory of the process: \(smallPeak) MB, then \(peakMegabytes) MB")

@@ -45,7 +45,8 @@ struct SQLChecks {
     switch guarantee {
     case .converged: convergence
     case .uniqueConstraints:
-      try constraints(guarantee, "duplicate", tables.map(\.uniques.count), "UNIQUE constraints") {
+      try constraints(guarantee, "duplicate-row", tables.map(\.uniques.count), "UNIQUE constraints")
+      {
         try $0.uniqueViolations()
       }
     case .foreignKeys:
