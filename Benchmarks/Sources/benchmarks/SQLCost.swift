@@ -46,7 +46,7 @@ enum SQLCost {
       """
     let workload = shop.source["workload"]?.with("data", .word(data)) ?? shop.source
     return try shop.changed(
-      to: shop.source.with("workload", workload).without(["faults", "expect"]),
+      to: shop.source.with("workload", workload).without(["faults", "expect", "requirements"]),
       by: ["duration=\(seconds)s", "workload.think=10ms"])
   }
 

@@ -298,6 +298,7 @@ struct Judge {
     for (guarantee, model, found) in judged {
       var verdict = found
       verdict.checker = guarantee.rawValue
+      if let sql { verdict.anomalies = verdict.anomalies.map(sql.evidence.restated) }
       if let blind = blind?.verdict(model) { compare(verdict, blind: blind, &defects) }
       // A design that promises a model checks its constraints in the same order as its other reads.
       let doubt = unobserved ?? (promised.contains(guarantee) ? nil : ofConstraints)

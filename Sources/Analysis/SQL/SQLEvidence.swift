@@ -132,6 +132,31 @@ struct SQLEvidence: Sendable {
       "\(conflict.kind.rawValue)\(cause)\(hasRule ? ", rule \(conflict.rule.rawValue)" : ""): \(effect)"
   }
 
+  /// A call with its region, its time and its first changes, beginning with those to some rows.
+  private func introduce(call: Int64, showing keys: Set<Key> = []) -> String {
+    let row = Int(call) - 1
+    let writes = record.execution(of: row)?.writes ?? []
+    let ordered = writes.filter { keys.contains($0.key) } + writes.filter { !keys.contains($0.key) }
+    let more = writes.count > 3 ? ["made \(grouped(writes.count - 3)) more changes"] : []
+    let changes = writes.isEmpty ? ["changed nothing"] : ordered.prefix(3).map(describe) + more
+    return "\(describe(call: call)), in \(history.regionName(of: row) ?? "") at "
+      + "\(fixed(seconds(history.calls[row]), 3)) s: \(changes.joined(separator: "; "))"
+  }
+
+  /// An isolation anomaly with its transactions as SQL calls. Its argument names each version of a row by the call that wrote it.
+  func restated(_ anomaly: Anomaly) -> Anomaly {
+    let rows = anomaly.told.map(anomaly.operations.origin)
+    guard !anomaly.isPartial, rows.count == anomaly.operations.count,
+      rows.allSatisfy(record.calls.indices.contains)
+    else { return anomaly }
+    let lines = rows.enumerated().map {
+      "T\($0 + 1) = call \($1 + 1), \(introduce(call: Int64($1 + 1)))"
+    }
+    return Anomaly(
+      anomaly.name, rows, of: history,
+      stating: (lines + anomaly.sentences).map(\.withoutControlCharacters))
+  }
+
   /// A counterexample: the transactions, their changes to some rows, and how each region resolved their conflicts.
   ///
   /// - Parameters:
@@ -160,18 +185,7 @@ struct SQLEvidence: Sendable {
     let conflicts = (own.filter { keys.contains($0.key) } + own.filter { !keys.contains($0.key) })
       .prefix(max(2, regions.count))
     let shown = Set(keys + conflicts.map(\.key))
-    var lines = calls.map { call in
-      let row = Int(call) - 1
-      let writes = record.execution(of: row)?.writes ?? []
-      let changes =
-        (writes.filter { shown.contains($0.key) } + writes.filter { !shown.contains($0.key) })
-        .prefix(3)
-      let more =
-        writes.count > changes.count
-        ? ["made \(grouped(writes.count - changes.count)) more changes"] : []
-      return "\(label(call)) = \(describe(call: call)), in \(history.regionName(of: row) ?? "") at "
-        + "\(fixed(seconds(history.calls[row]), 3)) s: \((changes.map(describe) + more).joined(separator: "; "))"
-    }
+    var lines = calls.map { "\(label($0)) = \(introduce(call: $0, showing: shown))" }
     lines += conflicts.map { entry in
       let conflict = entry.conflict
       let other =

@@ -106,7 +106,8 @@ package struct HTMLReport {
   }
 
   private static func counterexamples(_ run: Run) -> [Counterexample] {
-    Counterexample.all(in: run.checks.map { ($0.name, $0.verdict) })
+    Counterexample.all(
+      in: (run.sql == nil ? run.checks : run.violatedGuarantees).map { ($0.name, $0.verdict) })
   }
 
   private func drawings(_ run: Run, _ messages: RunMessages?) -> [Markup] {
