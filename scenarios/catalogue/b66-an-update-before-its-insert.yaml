@@ -23,7 +23,7 @@ script:
   - {at: 1s, client: us-east-1/0, sql: "INSERT INTO orders VALUES (1, 'new')"}
   - {at: 1500ms, client: eu-west-1/0, sql: "UPDATE orders SET status = 'paid' WHERE id = 1"}
 faults:
-  - {at: 500ms, for: 2s, delay: 2s, between: [us-east-1, ap-southeast-1]}
+  - {at: 500ms, for: 2s, delay: 2s, share: 100%, between: [us-east-1, ap-southeast-1]}
 expect: {converged: violated}
 twin:
   strategy: {preset: pgactive, update_missing: apply}
