@@ -1,0 +1,114 @@
+// Checks whether a run is conclusive: its version order, the strategy's assumptions, quiescence and the effect of its faults.
+
+import Checking
+import Histories
+import Recordings
+import Relational
+import ScenarioFile
+import Simulation
+
+extension Judge {
+  /// A word on versions that are no order: all was judged by what clients saw alone.
+  func versions() -> [Check] {
+    guard let noOrder else { return [] }
+    let verdict = Verdict(checker: RunCheck.versions.rawValue, judged: 1, anomalies: [noOrder])
+    return [
+      Check(
+        name: RunCheck.versions.rawValue, subject: .evidence, basis: .observed, expectation: "",
+        verdict: verdict.explained(
+          "the version order is invalid (\(noOrder.name)), so only the client history was checked"),
+        outcome: .holds)
+    ]
+  }
+
+  /// What the strategy takes for granted and this run did not keep: so nobody wonders why less is promised.
+  func assumptions() -> [Check] {
+    let broken =
+      waiver.map { "no guarantees apply: \($0)" }
+      ?? (wasForced ? "most guarantees do not apply: an operator forced a failover" : nil)
+      ?? (clockWaiver.isEmpty
+        ? nil : "a clock was off by \(clockError), more than the strategy assumes")
+    guard let broken else { return [] }
+    let verdict = Verdict(
+      checker: RunCheck.assumptions.rawValue, judged: 1,
+      anomalies: [Anomaly("broken-assumption", because: broken)])
+    return [
+      Check(
+        name: RunCheck.assumptions.rawValue, subject: .evidence, basis: .observed, expectation: "",
+        verdict: verdict.explained(broken), outcome: .holds)
+    ]
+  }
+
+  /// Not quiescing is a finding with a reason. It decides only where convergence was promised.
+  func quiescence() -> Check {
+    let verdict = Verdict(
+      checker: RunCheck.quiesced.rawValue, judged: 1,
+      anomalies: unfinished.isEmpty
+        ? [] : [Anomaly("still-busy", stating: unfinished)],
+      summary: "no pending work after healing")
+    let promised = self.promised.contains(.converged)
+    return Check(
+      name: RunCheck.quiesced.rawValue, subject: .evidence, basis: promised ? .promised : .observed,
+      expectation: promised ? "holds" : "", verdict: verdict,
+      outcome: promised ? verdict.validity : .holds)
+  }
+
+  /// A run in which a fault did nothing, or no two operations overlapped, proves nothing.
+  func evidence() -> Check {
+    var missing: [String] = []
+    if !isSetUp { missing.append("the workload's initial state could not be set up") }
+    let kinds = faults.map(\.kind).reduce(into: [String]()) { kinds, kind in
+      if !kinds.contains(kind) { kinds.append(kind) }
+    }
+    for kind in kinds
+    where faults.filter({ $0.kind == kind }).allSatisfy({ $0.effect == 0 && !$0.isLate }) {
+      missing.append("fault \(kind) had no effect")
+    }
+    if let limit = recording.sql?.exceededLimit { missing.append(limit) }
+    if measures.ok == 0 { missing.append("no client request succeeded") }
+    // What should break and does is shown, however little happened.
+    let isShown = scenario.expectations.contains { expectation in
+      if case .guarantee(_, .violated) = expectation.subject { true } else { false }
+    }
+    if !isShown, !hasConcurrency { missing.append("no two operations overlapped") }
+    let late = kinds.filter { kind in faults.contains { $0.kind == kind && $0.isLate } }
+    let took =
+      "every kind of fault took effect"
+      + (late.isEmpty ? "" : "; \(late.joined(separator: ", ")) only after the clients had stopped")
+    let verdict = Verdict(
+      checker: RunCheck.evidence.rawValue, judged: faults.count + 1, anomalies: [],
+      unknown: missing.isEmpty ? nil : missing.joined(separator: "; "),
+      summary: faults.isEmpty
+        ? "client requests succeeded" : "client requests succeeded, and \(took)")
+    return Check(
+      name: RunCheck.evidence.rawValue, subject: .evidence, basis: .promised, expectation: "holds",
+      verdict: verdict,
+      outcome: verdict.validity)
+  }
+
+  /// Operations are also concurrent if one ran before the other had been replicated: a conflict, a lost write or a stale read shows
+  /// that, and so do operations during a fault that had an effect.
+  private var hasConcurrency: Bool {
+    let anomalies = [
+      measures.conflicts ?? 0, measures.discardedWrites ?? 0, measures.lostAcknowledgedWrites,
+      measures.staleness.stale,
+    ]
+    let windows = zip(scenario.faults, faults).filter { $1.effect > 0 }.flatMap(\.0.windows)
+    let start = recording.load.lowerBound.nanoseconds
+    let isDuringFault = windows.contains { window in
+      let (from, until) = (window.lowerBound.nanoseconds, window.upperBound.nanoseconds)
+      return history.calls.partition { $0 >= start + until }
+        - history.calls.partition { $0 >= start + from } > 1
+    }
+    return isDuringFault || anomalies.contains { $0 > 0 } || hasOverlap
+  }
+
+  private var hasOverlap: Bool {
+    var latest = Int64.min
+    for row in 0..<history.count where history.calls[row] < recording.load.upperBound.nanoseconds {
+      if history.calls[row] < latest { return true }
+      latest = max(latest, history.returns[row])
+    }
+    return false
+  }
+}

@@ -1,0 +1,65 @@
+// Checks all isolation models with one analysis, and selects the ones to report.
+
+import Checking
+import Histories
+import Recordings
+import Relational
+import ScenarioFile
+import Simulation
+
+extension Judge {
+  /// One analysis answers for all models of isolation. What the scenario expects is told, and what is
+  /// promised unless it follows from a stronger promise that holds; of the others only the weakest
+  /// that fail and the strongest that hold.
+  func isolationChecks(
+    _ guarantees: [Guarantee], _ seen: History, _ facts: Facts, _ defects: inout [String]
+  ) -> [Check] {
+    if sql?.evidence.options.mergesRows == true {
+      let reason = "merged rows have no single order of versions"
+      return guarantees.filter { isAsked($0) || $0 == .serializable }.map {
+        check($0, Verdict(checker: $0.rawValue, judged: 0, anomalies: [], unknown: reason))
+      }
+    }
+    let (unobserved, ofConstraints) = (sql?.evidence.unobservedReads, sql?.evidence.constraintReads)
+    // Concurrent SQL updates leave the order of versions open, and the search for one is quadratic. It is worth its time only for a
+    // model that is promised or asked for. The others are unknown in a long run, unless an anomaly shows without a search.
+    let isDemanded = sql == nil || guarantees.contains { promised.contains($0) || isAsked($0) }
+    let budget = isDemanded ? options.budget : Budget(steps: 20_000, bytes: 1 << 16)
+    let analysis = IsolationAnalysis(seen, facts, budget)
+    let blind =
+      isCrossExamined ? IsolationAnalysis(seen.blackBox, facts, options.budget) : nil
+    var judged: [(guarantee: Guarantee, model: IsolationModel, verdict: Verdict)] = []
+    for guarantee in guarantees {
+      guard let model = IsolationModel.named(guarantee.rawValue) else {
+        defects.append("no isolation model for \(guarantee.rawValue)")
+        continue
+      }
+      judged.append((guarantee, model, analysis.verdict(model, on: seen, facts, budget)))
+    }
+    // Of the models that scenarios know: a weaker one without a name there would hide what fails.
+    let boundary = IsolationBoundary(judged.map(\.verdict), among: judged.map(\.model))
+    let telling = boundary.not + boundary.strongest
+    var checks: [Check] = []
+    var kept: [IsolationModel] = []
+    for (guarantee, model, found) in judged {
+      var verdict = found
+      verdict.checker = guarantee.rawValue
+      if let sql { verdict.anomalies = verdict.anomalies.map(sql.evidence.restated) }
+      if let blind = blind?.verdict(model) { compare(verdict, blind: blind, &defects) }
+      // A design that promises a model checks its constraints in the same order as its other reads.
+      let doubt = unobserved ?? (promised.contains(guarantee) ? nil : ofConstraints)
+      let check = check(guarantee, doubt.map(verdict.doubted) ?? verdict)
+      let follows = kept.contains { $0.implies(model) }
+      if promised.contains(guarantee), verdict.validity == .holds { kept.append(model) }
+      let isTold =
+        switch check.basis {
+        case .expected: true
+        case .promised: !follows || isAsked(guarantee)
+        case .observed: telling.contains(model.name) || isAsked(guarantee)
+        }
+      if isTold { checks.append(check) }
+    }
+    return checks
+  }
+
+}

@@ -1,0 +1,51 @@
+// Checks the scenario's limits on metrics, and the steps of its runbook.
+
+import Checking
+import Histories
+import Recordings
+import ScenarioFile
+import Simulation
+
+extension Judge {
+  func figures() -> [Check] {
+    scenario.expectations.compactMap { expectation in
+      guard case .measure(let measure, let comparison, let limit) = expectation.subject else {
+        return nil
+      }
+      let amount = measures.amount(of: measure)
+      let explanation =
+        amount.map { measure.text($0, besides: limit) } ?? measures.unknownReason(of: measure) ?? ""
+      let isMet = amount.map { comparison.holds($0, limit) }
+      // What has no price would only add to a bill.
+      let unpriced =
+        measure.unit == .money && comparison != .more && comparison != .atLeast
+        ? measures.bill?.unpriced.map(\.name) ?? [] : []
+      let verdict = Verdict(
+        checker: expectation.name, judged: amount == nil ? 0 : 1,
+        anomalies: isMet == false
+          ? [Anomaly(expectation.name, because: explanation)] : [],
+        unknown: unpriced.isEmpty ? nil : "not priced: \(unpriced.joined(separator: ", "))",
+        summary: explanation)
+      return Check(
+        name: expectation.name, subject: .figure, basis: .expected, expectation: expectation.text,
+        verdict: verdict,
+        outcome: verdict.validity)
+    }
+  }
+
+  /// A scenario that has a runbook says that its steps work, unless it expects otherwise.
+  func runbook() -> [Check] {
+    let isExpected = scenario.expectations.contains { expectation in
+      if case .measure(Measure.unverifiedSteps, _, _) = expectation.subject { true } else { false }
+    }
+    guard let record = measures.runbook, !isExpected else { return [] }
+    let verdict = record.verdict(in: scenario.topology)
+    return [
+      Check(
+        name: verdict.checker, subject: .figure, basis: .expected,
+        expectation: "every step verified",
+        verdict: verdict, outcome: verdict.validity)
+    ]
+  }
+
+}
