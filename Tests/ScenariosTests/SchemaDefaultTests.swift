@@ -121,8 +121,7 @@ import Testing
     }
     // The delay of reordered packets has no effect on a link that reorders none.
     let unused = (left as? Link)?.reordering == .never ? ["reorderBy"] : []
-    // The unused bytes in the pages of a SQLite file are arbitrary.
-    let ignored = ["source", "text", "mark", "catalog", "template"] + unused
+    let ignored = ["source", "text", "mark", "catalog"] + unused
     return zip(one.children, other.children).allSatisfy { left, right in
       ignored.contains(left.label ?? "")
         || left.label == right.label && isSame(left.value, right.value)
