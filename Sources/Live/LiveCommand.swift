@@ -128,7 +128,7 @@ struct LiveRunCommand: ParsableCommand {
   private func compare(_ plan: LivePlan) throws -> LiveComparison {
     let scenario = plan.scenario
     var options = RunOptions()
-    (options.store, options.checksInvariants) = (.memory, false)
+    (options.store, options.checksInvariants, options.isProxied) = (.memory, false, true)
     let prediction = try SimulatedRun(scenario, seed: seed ?? scenario.seed, options).recording
     let began = Date()
     var live = try LiveRun(plan, like: prediction, programs: Programs(given: binDir))

@@ -73,10 +73,11 @@ struct RunExecution: ~Copyable {
     tiers = scenario.capacity.map { [clients = driver.clients] in
       AppTiers($0, topology: topology, clients: clients, seed: seed)
     }
+    var network = scenario.network.makeNetwork(
+      seed: seed, places: scenario.traffic?.places.places ?? [])
+    network.isProxied = options.isProxied
     world = World(
-      topology: topology,
-      network: scenario.network.makeNetwork(
-        seed: seed, places: scenario.traffic?.places.places ?? []),
+      topology: topology, network: network,
       clocks: scenario.clocks.makeClocks(for: topology, seed: seed), stores: replicaStores,
       machine: scenario.machine, cluster: strategy.makeCluster(), driver: driver, admission: tiers,
       journal: probes == nil ? RowJournal(schema) : nil, seed: seed)

@@ -4,7 +4,7 @@ import Checking
 import ScenarioFile
 import Simulation
 
-/// How to carry out a run; nothing here changes what happens in it.
+/// How to carry out a run. No public option changes what happens in it.
 public struct RunOptions: Sendable {
   /// Which store each region has.
   public enum StoreKind: String, CaseIterable, Sendable { case sqlite, memory }
@@ -28,6 +28,8 @@ public struct RunOptions: Sendable {
   package var branch: Branch?
   /// Whether to measure recovery times even if no verdict depends on them. That takes a second run with probes.
   package var probesRecovery = true
+  /// Predict a run on real servers, whose connections end at a proxy on loopback. This changes when TCP retransmits.
+  package var isProxied = false
   /// Keep the load as a script; not together with `branch`.
   package var recordsTurns = false
   /// Keep what the protocol has been through.

@@ -124,9 +124,9 @@ extension Lab {
     "acknowledge": "one", "transport": "tcp", "heartbeat": "600s", "lease": "1200s",
   ]
 
-  /// The timeout is 80 + 200 ms, so retransmission k is at 280 × (2^k - 1) ms, until the wait reaches 120 s after the ninth.
+  /// The timeout is 80 + 200 ms, so retransmissions leave at 280 × 2^k ms, until the wait reaches 120 s at 143.36 s.
   @Test(
-    arguments: [(100, 280), (1_900, 1_960), (2_000, 4_200), (8_000, 8_680), (300_000, 383_080)]
+    arguments: [(100, 280), (2_200, 2_240), (2_300, 4_480), (8_000, 8_960), (300_000, 383_360)]
       as [(Int64, Int64)])
   func resumesAtTheFirstRetransmissionAfterAPartition(partition: Int64, resumes: Int64) throws {
     let lab = try lab(AsyncPrimary.self, Self.quiet, regions: 2)
@@ -159,7 +159,7 @@ extension Lab {
     lab.expectLatencies(of: [lost, later], [170, 160])
   }
 
-  /// After 5 s the connection is closed, and a SYN leaves every second. The back-off alone would wait until 35.56 s.
+  /// After 5 s the connection is closed, and a SYN leaves every second. The back-off alone would wait until 35.84 s.
   @Test func aConnectionTimeoutBoundsTheBackOff() throws {
     let lab = try lab(
       AsyncPrimary.self,
@@ -175,6 +175,29 @@ extension Lab {
     #expect(lab.clients.conversations[write].outcome == nil)
     lab.run(for: .milliseconds(550))
     #expect(lab.clients.conversations[write].outcome?.isOK == true)
+  }
+
+  /// Replication is still backing off after the heal. The client whose request was lost pays for a new connection, and no other does.
+  @Test(arguments: [1, 3] as [Int64])
+  func aClientReconnectsAfterALostRequest(roundTrips: Int64) throws {
+    let lab = try lab(
+      AsyncPrimary.self,
+      [
+        "transport": "tcp", "failover": "manual", "fencing": "false",
+        "tcp-connect-round-trips": "\(roundTrips)",
+      ],
+      regions: 2)
+    lab.cutOneWay(1, 0)
+    let lost = lab.ask(.write(1, 1), at: 1, as: 7)
+    lab.run(for: .seconds(10))
+    lab.act(.remove(tag: 1))
+    let again = lab.ask(.write(1, 2), at: 1, as: 7)
+    let other = lab.ask(.write(2, 2), at: 1, as: 8)
+    lab.run(for: .seconds(1))
+    let later = lab.ask(.write(1, 3), at: 1, as: 7)
+    lab.run(for: .seconds(30))
+    lab.expectLatencies(of: [again, other, later], [80 * (roundTrips + 1), 80, 80])
+    #expect(lab.clients.conversations[lost].outcome == nil)
   }
 
   @Test(arguments: 1...5 as ClosedRange<UInt64>)

@@ -48,8 +48,8 @@ import Testing
     #expect(
       try members(["$defs", "network", "properties"]).keys.sorted() == [
         "bandwidth", "clients", "duplicate", "latency", "links", "loss", "ordered", "preset",
-        "reorder", "reorder-by", "scale", "spikes", "tcp-connect-timeout", "tcp-timeout",
-        "transport",
+        "reorder", "reorder-by", "scale", "spikes", "tcp-connect-round-trips",
+        "tcp-connect-timeout", "tcp-timeout", "transport",
       ])
     #expect(
       try members(["$defs", "machine", "properties"]).keys.sorted()

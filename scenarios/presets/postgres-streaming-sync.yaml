@@ -13,8 +13,8 @@ preset:
   limits: >-
     replay delay, WAL retention, max_connections, TCP congestion control, or the anomalies of READ
     COMMITTED, because transactions run one at a time. After a promotion, the other standbys follow
-    the new primary at once. A remote client's write waits for the back-off of the replication
-    connection, so recovery after a partition is predicted seconds too late
+    the new primary at once. Reconnecting takes three round trips, as with md5 passwords
+    and without TLS
 about: >-
   Synchronous streaming replication loses no acknowledged writes, unless the operator promotes a
   standby that lags. While a commit waits for a standby, it holds its row locks and reads on the
@@ -34,6 +34,7 @@ strategy:
   commit-visibility: acknowledged
   transport: tcp
   tcp-timeout: 60s
+  tcp-connect-round-trips: 3
 workload: {kind: set, keys: 2, clients-per-region: 2, think: 200ms, mix: {insert: 70, read: 30}}
 duration: 12s
 variants:

@@ -85,7 +85,11 @@ final class Relay: @unchecked Sendable {
     let (line, links) = line(direction)
     let now = proxy.clock.now
     // In lockstep, the messages of one transaction are sent at one instant, and arrive together.
-    let delay = now == line.lastSent ? .zero : proxy.delay(over: links, isOfClient: isOfClient)
+    var delay = now == line.lastSent ? .zero : proxy.delay(over: links, isOfClient: isOfClient)
+    // The kernel has answered the SYN at once, so the first bytes wait for the round trip of TCP's handshake.
+    if direction == .out, line.lastSent == nil, proxy.mode == .timed {
+      delay = delay + proxy.delay(over: links + self.line(.back).links, isOfClient: isOfClient)
+    }
     line.queue.append((max(now + delay, line.queue.last?.due ?? now), bytes))
     line.lastSent = now
     if let fault = line.heldBy { proxy.count(1, for: fault) }

@@ -36,12 +36,20 @@ extension AsyncPrimary {
   package enum Ballot: Int64, Sendable, Codable { case poll, vote }
 
   /// What travels: a message about the log of one home.
-  package struct Envelope: Payload {
+  package struct Envelope: ClientPayload {
     package let home: Int
     package let message: Message
 
     package var label: String { home == 0 ? message.label : "\(message.label) [\(home)]" }
     package var bytes: Int { message.bytes }
+
+    package var clientTraffic: ClientTraffic? {
+      switch message {
+      case .forward(let request): .request(request.id)
+      case .answer(let request, _, _): .response(request)
+      default: nil
+      }
+    }
   }
 
   /// What it says.

@@ -108,8 +108,9 @@ public struct World: ~Copyable {
   var crashRandom: [Random]
   var debrisRandom: [Random]
   var faults = FaultState()
-  /// By link between regions. Empty without TCP.
+  /// One for each link between regions, then those of `sessions`. Empty without TCP.
   var connections: [Connection] = []
+  var sessions: [ClientSession.ID: ClientSession] = [:]
   let seed: UInt64
   /// Every request so far, in the order of their numbers.
   var entrusted = UniqueArray<Entrusted>()
@@ -146,7 +147,7 @@ public struct World: ~Copyable {
     isMonitored = cluster.environment?.needsMonitoring ?? false
     self.network.tcp = network.tcp ?? cluster.environment?.tcp
     if self.network.tcp != nil {
-      connections = Array(repeating: Connection(), count: topology.count * topology.count)
+      connections = (0..<topology.count * topology.count).map { Connection(link: Link.ID($0)) }
     }
   }
 
@@ -398,8 +399,7 @@ public struct World: ~Copyable {
     case .check: what = "health check -> \(place)"
     case .checked: what = "\(place) -> health check: answer"
     case .admission: what = "\(place): app tier alarm \(event.payload)"
-    case .segment:
-      what = "\(topology.regions[Int(event.peer)]) -> \(place): TCP segment \(event.payload)"
+    case .segment: what = "\(topology.regions[Int(event.peer)]) -> \(place): TCP segment"
     case .connectionTimer: what = "\(topology.regions[Int(event.peer)]) -> \(place): TCP timer"
     }
     trace?(now, what)

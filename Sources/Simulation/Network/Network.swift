@@ -136,6 +136,8 @@ package struct Network: Sendable {
   package var links: [Link]
   /// Set if messages between regions travel over TCP.
   package var tcp: TCP?
+  /// Whether every connection ends at a proxy on the sender's machine, which hides the round-trip time from TCP.
+  package var isProxied = false
   private var installed: [Installed] = []
   private var random: Random
   private var nextRule = 0

@@ -7,9 +7,13 @@ package struct TCP: Sendable, Hashable {
   package let timeout: Duration
   /// An attempt to connect is abandoned after this long, and the next attempt starts without back-off.
   package let connectTimeout: Duration
+  /// The round trips that a new connection needs before its first message: TCP's handshake, TLS and the login.
+  package let connectRoundTrips: Int
 
   /// The least that the retransmission timeout adds to the round-trip time.
   static let minimumMargin = Duration.milliseconds(200)
+  /// The retransmission timeout on a loopback: that minimum and two ticks of the kernel's clock.
+  static let loopbackWait = Duration.milliseconds(208)
   static let maximumWait = Duration.seconds(120)
   /// The first retransmission timeout of a SYN.
   static let initialWait = Duration.seconds(1)
@@ -33,14 +37,18 @@ extension Options {
         "with transport: tcp, how long a connection may stall before it is closed and reopened"),
       connectTimeout: duration(
         "tcp-connect-timeout", default: .seconds(127), in: range,
-        "with transport: tcp, how long one attempt to reconnect lasts"))
-    needs("tcp-timeout", has("transport"), "transport: tcp")
-    needs("tcp-connect-timeout", has("transport"), "transport: tcp")
+        "with transport: tcp, how long one attempt to reconnect lasts"),
+      connectRoundTrips: integer(
+        "tcp-connect-round-trips", default: 1, in: 1...10,
+        "with transport: tcp, the round trips to reconnect, including TLS and the login"))
+    for name in ["tcp-timeout", "tcp-connect-timeout", "tcp-connect-round-trips"] {
+      needs(name, has("transport"), "transport: tcp")
+    }
     return transport == .tcp ? tcp : nil
   }
 }
 
-/// One direction of the connection between two regions.
+/// One direction of a connection between two regions.
 struct Connection: Sendable {
   /// A message that the receiver's application has not read yet, or a SYN.
   struct Segment: Sendable {
@@ -61,6 +69,7 @@ struct Connection: Sendable {
   enum Phase { case open, backingOff, connecting }
   enum Timer { case retransmission, acknowledgement }
 
+  let link: Link.ID
   var phase = Phase.open
   var segments: ArraySlice<Segment> = []
   /// The sequence number of the first of `segments`.
@@ -116,6 +125,7 @@ extension Network {
 
   /// The round-trip time plus its variation, or plus 200 ms if that is more.
   func retransmissionTimeout(over link: Link.ID) -> Duration {
+    if isProxied { return TCP.loopbackWait }
     let (out, back) = (links[link.index].latency, links[reverse(of: link).index].latency)
     return out.base + back.base + max(TCP.minimumMargin, out.spread + back.spread)
   }

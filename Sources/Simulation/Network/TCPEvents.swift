@@ -1,81 +1,91 @@
 // Messages between regions over TCP. The receiver reads them once and in order, so a lost segment delays all later ones.
 //
 // A segment that arrives behind a gap makes the sender retransmit one trip later (fast retransmit). If nothing arrives, the
-// sender retransmits only its oldest segment, and doubles the timeout each time. Replication therefore resumes at the first
-// retransmission after a partition heals, not at the heal. Congestion windows are not modelled, and acknowledgements are
-// lost only in a partition.
+// sender retransmits only its oldest segment: as a tail loss probe after one timeout, then after another, and from then on it
+// doubles the timeout. Replication therefore resumes at the first retransmission after a partition heals, not at the heal.
+// Congestion windows are not modelled, and acknowledgements are lost only in a partition.
+//
+// `id` is a position in `World.connections`.
 
 extension World {
   /// Queues a message on its connection. Returns false if the message is dropped because there is no connection.
   @inline(never) mutating func stream(_ slot: Int, from: Int, to: Int, bytes: Int) -> Bool {
     let link = network.link(from: from, to: to)
-    let phase = connections[link.index].phase
+    let found: Int? =
+      if let traffic = (cluster.payload(slot) as? any ClientPayload)?.clientTraffic {
+        connection(for: traffic, over: link)
+      } else {
+        connections[link.index].phase == .connecting ? nil : link.index
+      }
     if isTraced {
       traceSending(
         .message, from: .region(Region.ID(from)), to: .region(Region.ID(to)),
-        isLost: phase == .connecting, over: link)
+        isLost: found == nil, over: link)
     }
-    guard phase != .connecting else { return false }
-    let number = connections[link.index].append(
+    guard let id = found else { return false }
+    let number = connections[id].append(
       Connection.Segment(
         slot: slot, bytes: bytes, label: network.label, traced: messageTrace?.lastSent))
-    if phase == .open { send(segment: number, over: link) }
+    if connections[id].phase == .open { send(segment: number, on: id) }
     return true
   }
 
-  private mutating func send(segment number: Int, over link: Link.ID) {
-    connections[link.index][number].sentAt = now
-    connections[link.index][number].state = .inFlight
-    let segment = connections[link.index][number]
+  private mutating func send(segment number: Int, on id: Int) {
+    connections[id][number].sentAt = now
+    connections[id][number].state = .inFlight
+    let segment = connections[id][number]
     network.label = segment.label
-    let arrivals = network.send(segment.bytes, over: link, at: now)
-    guard let arrival = arrivals.first else { return lose(segment: number, over: link) }
+    let arrivals = network.send(segment.bytes, over: connections[id].link, at: now)
+    guard let arrival = arrivals.first else { return lose(segment: number, on: id) }
     queue.schedule(
-      event(.segment, over: link, token: arrivals.number, payload: Int64(number)),
+      event(.segment, on: id, token: arrivals.number, payload: Self.pack(id, Int64(number))),
       at: arrival.nanoseconds)
   }
 
-  private mutating func lose(segment number: Int, over link: Link.ID) {
-    let segment = connections[link.index][number]
-    connections[link.index][number].state = segment.canRetransmit ? .unsent : .abandoned
+  private mutating func lose(segment number: Int, on id: Int) {
+    let segment = connections[id][number]
+    connections[id][number].state = segment.canRetransmit ? .unsent : .abandoned
     if segment.canRetransmit {
-      awaitTimeout(of: segment, over: link)
+      awaitTimeout(of: segment, on: id)
     } else {
-      deliver(over: link)
+      deliver(on: id)
     }
   }
 
   /// A segment reaches the far end of its link.
   @inline(never) mutating func arrive(segment event: Event) {
-    let link = network.link(from: Int(event.peer), to: Int(event.node))
-    let number = Int(event.payload)
-    guard connections[link.index].numbers.contains(number),
-      connections[link.index][number].state == .inFlight
+    let (id, number) = Self.unpack(event.payload)
+    let link = connections[id].link
+    guard connections[id].numbers.contains(number),
+      connections[id][number].state == .inFlight
     else { return }
     if network.neverLeft(event.token, over: link) || network.loses(arrivingOver: link, at: now) {
-      return lose(segment: number, over: link)
+      return lose(segment: number, on: id)
     }
-    connections[link.index][number].state = .arrived
-    let segment = connections[link.index][number]
-    deliver(over: link)
+    connections[id][number].state = .arrived
+    let segment = connections[id][number]
+    deliver(on: id)
     let reverse = network.reverse(of: link)
     guard !network.isCut(reverse) else {
-      if segment.canRetransmit { awaitTimeout(of: segment, over: link) }
+      if segment.canRetransmit { awaitTimeout(of: segment, on: id) }
       return
     }
-    let connection = connections[link.index]
+    let connection = connections[id]
     let isBehindGap = connection.first < number && connection.segments.first?.state == .unsent
     if isBehindGap || connection.phase != .open, connection.timer != .acknowledgement {
-      set(.acknowledgement, at: now + network.links[reverse.index].latency.base, over: link)
+      let back = network.links[reverse.index].latency.base
+      let login = connection.phase == .connecting ? (network.tcp?.connectRoundTrips ?? 1) - 1 : 0
+      let roundTrip = back + network.links[link.index].latency.base
+      set(.acknowledgement, at: now + back + roundTrip * login, on: id)
     }
   }
 
   /// Passes the messages before the first gap to the receiver.
-  private mutating func deliver(over link: Link.ID) {
-    while let segment = connections[link.index].removeFinished() {
+  private mutating func deliver(on id: Int) {
+    while let segment = connections[id].removeFinished() {
       guard let slot = segment.slot else { continue }
       if segment.state == .arrived {
-        let event = event(.message, over: link, payload: Int64(slot))
+        let event = event(.message, on: id, payload: Int64(slot))
         queue.schedule(event, at: now.nanoseconds)
         messageTrace?.expect(event, at: now, bringing: segment.traced)
       } else {
@@ -88,103 +98,122 @@ extension World {
   // MARK: Timers
 
   /// Starts the retransmission timer for a segment that will not be acknowledged, unless a timer is running.
-  private mutating func awaitTimeout(of segment: Connection.Segment, over link: Link.ID) {
-    guard connections[link.index].timer == nil else { return }
-    let wait = network.retransmissionTimeout(over: link)
-    connections[link.index].wait = wait
-    connections[link.index].since = segment.sentAt
-    set(.retransmission, at: max(now, segment.sentAt + wait), over: link)
+  private mutating func awaitTimeout(of segment: Connection.Segment, on id: Int) {
+    guard connections[id].timer == nil else { return }
+    let wait = network.retransmissionTimeout(over: connections[id].link)
+    connections[id].wait = wait
+    connections[id].since = segment.sentAt
+    set(.retransmission, at: max(now, segment.sentAt + wait), on: id)
   }
 
-  private mutating func set(_ timer: Connection.Timer, at due: Instant, over link: Link.ID) {
-    connections[link.index].timer = timer
-    connections[link.index].generation += 1
+  private mutating func set(_ timer: Connection.Timer, at due: Instant, on id: Int) {
+    connections[id].timer = timer
+    connections[id].generation += 1
     queue.schedule(
-      event(.connectionTimer, over: link, payload: connections[link.index].generation),
+      event(.connectionTimer, on: id, payload: Self.pack(id, connections[id].generation)),
       at: due.nanoseconds)
   }
 
   @inline(never) mutating func fire(connectionTimer event: Event) {
-    let link = network.link(from: Int(event.peer), to: Int(event.node))
-    guard let tcp = network.tcp, event.payload == connections[link.index].generation,
-      let timer = connections[link.index].timer
+    let (id, generation) = Self.unpack(event.payload)
+    guard let tcp = network.tcp, generation == connections[id].generation,
+      let timer = connections[id].timer
     else { return }
     if timer == .acknowledgement {
-      recover(link)
-    } else if connections[link.index].phase == .connecting {
-      sendSYN(over: link, isFirst: now - connections[link.index].since >= tcp.connectTimeout, tcp)
-    } else if now - connections[link.index].since >= tcp.timeout {
-      close(link)
-      connections[link.index].phase = .connecting
-      sendSYN(over: link, isFirst: true, tcp)
+      recover(id)
+    } else if connections[id].phase == .connecting {
+      sendSYN(on: id, isFirst: now - connections[id].since >= tcp.connectTimeout, tcp)
+    } else if now - connections[id].since >= tcp.timeout {
+      reconnect(id)
     } else {
-      retransmit(over: link, tcp)
+      retransmit(on: id, tcp)
     }
   }
 
-  private mutating func retransmit(over link: Link.ID, _ tcp: TCP) {
-    let oldest = connections[link.index].numbers.first {
-      connections[link.index][$0].state == .unsent
+  private mutating func retransmit(on id: Int, _ tcp: TCP) {
+    let oldest = connections[id].numbers.first {
+      connections[id][$0].state == .unsent
     }
     // While acknowledgements are lost, the sender only repeats a segment that the receiver already has.
-    let isDeaf = network.isCut(network.reverse(of: link))
-    guard oldest != nil || isDeaf else { return recover(link) }
-    connections[link.index].phase = .backingOff
-    backOff(connections[link.index].wait * 2, limit: tcp.timeout, over: link)
-    if let oldest, !isDeaf { send(segment: oldest, over: link) }
+    let isDeaf = network.isCut(network.reverse(of: connections[id].link))
+    guard oldest != nil || isDeaf else { return recover(id) }
+    let isProbe = connections[id].phase == .open
+    connections[id].phase = .backingOff
+    backOff(connections[id].wait * (isProbe ? 1 : 2), limit: tcp.timeout, on: id)
+    if let oldest, !isDeaf { send(segment: oldest, on: id) }
   }
 
-  private mutating func sendSYN(over link: Link.ID, isFirst: Bool, _ tcp: TCP) {
-    if isFirst { connections[link.index].since = now }
+  /// Closes a connection and opens another.
+  mutating func reconnect(_ id: Int) {
+    guard let tcp = network.tcp else { return }
+    close(id)
+    connections[id].phase = .connecting
+    sendSYN(on: id, isFirst: true, tcp)
+  }
+
+  private mutating func sendSYN(on id: Int, isFirst: Bool, _ tcp: TCP) {
+    if isFirst { connections[id].since = now }
     backOff(
-      isFirst ? TCP.initialWait : connections[link.index].wait * 2, limit: tcp.connectTimeout,
-      over: link)
+      isFirst ? TCP.initialWait : connections[id].wait * 2, limit: tcp.connectTimeout,
+      on: id)
     let syn = Connection.Segment(slot: nil, bytes: TCP.synBytes, canRetransmit: false)
-    send(segment: connections[link.index].append(syn), over: link)
+    send(segment: connections[id].append(syn), on: id)
   }
 
   /// Sets the next timeout, which is no later than `limit` after the stall began.
-  private mutating func backOff(_ wait: Duration, limit: Duration, over link: Link.ID) {
+  private mutating func backOff(_ wait: Duration, limit: Duration, on id: Int) {
     let wait = min(wait, TCP.maximumWait)
-    connections[link.index].wait = wait
-    set(.retransmission, at: min(now + wait, connections[link.index].since + limit), over: link)
+    connections[id].wait = wait
+    set(.retransmission, at: min(now + wait, connections[id].since + limit), on: id)
   }
 
   /// The sender learns that the link works, and sends everything that the receiver lacks.
-  private mutating func recover(_ link: Link.ID) {
-    connections[link.index].phase = .open
-    connections[link.index].timer = nil
-    for number in connections[link.index].numbers
-    where connections[link.index][number].state == .unsent {
-      send(segment: number, over: link)
+  private mutating func recover(_ id: Int) {
+    connections[id].phase = .open
+    connections[id].timer = nil
+    for number in connections[id].numbers
+    where connections[id][number].state == .unsent {
+      send(segment: number, on: id)
     }
   }
 
   // MARK: Crashes and healing
 
-  private mutating func close(_ link: Link.ID) {
-    connections[link.index].close()
-    deliver(over: link)
+  mutating func close(_ id: Int) {
+    connections[id].close()
+    deliver(on: id)
   }
 
   /// Closes a region's connections when it crashes or boots. New connections have no back-off.
   mutating func closeConnections(of region: Int) {
-    guard network.tcp != nil else { return }
-    for peer in 0..<topology.count {
-      close(network.link(from: region, to: peer))
-      close(network.link(from: peer, to: region))
+    for id in connections.indices {
+      let (from, to) = ends(of: id)
+      if from == region || to == region { close(id) }
     }
   }
 
   /// Ends every back-off, so that the verdicts do not depend on how long the harness waits after the load.
   mutating func resumeConnections() {
-    for link in connections.indices { recover(Link.ID(link)) }
+    for id in connections.indices { recover(id) }
   }
 
-  private func event(_ kind: Event.Kind, over link: Link.ID, token: UInt32 = 0, payload: Int64)
+  // MARK: Events
+
+  private func ends(of id: Int) -> (from: Int, to: Int) {
+    (connections[id].link.index / topology.count, connections[id].link.index % topology.count)
+  }
+
+  /// A connection and a sequence number or a timer's generation, as the payload of an event.
+  private static func pack(_ id: Int, _ number: Int64) -> Int64 { Int64(id) << 40 | number }
+
+  private static func unpack(_ payload: Int64) -> (id: Int, number: Int) {
+    (Int(payload >> 40), Int(payload & (1 << 40 - 1)))
+  }
+
+  private func event(_ kind: Event.Kind, on id: Int, token: UInt32 = 0, payload: Int64)
     -> Event
   {
-    let (from, to) = link.index.quotientAndRemainder(dividingBy: topology.count)
+    let (from, to) = ends(of: id)
     return Event(kind, node: UInt8(to), peer: UInt8(from), token: token, payload: payload)
   }
 }
