@@ -138,6 +138,16 @@ class Presets(LiveTest):
         self.assertIn("cannot be replayed", (self.folder / "r.html").read_text())
         self.assertTrue((self.folder / "out/conflicts-1.history.jsonl").exists())
 
+    def test_an_insert_after_a_delete_loses_no_write(self) -> None:
+        turns = """\
+  - {at: 1100ms, client: b/0, sql: "DELETE FROM t"}
+  - {at: 1200ms, client: a/0, sql: "INSERT INTO t VALUES (1, 2)"}
+duration"""
+        scenario = SQL.replace("duration", turns) + "network: {latency: 10ms}\n"
+        report = self.confirm(self.write(scenario))
+        self.assertEqual(report["checks"]["no-lost-writes"]["real"], "holds")
+        self.assertEqual(report["real"]["rows"]["b"], {"t": [[1, 2]]})
+
     def test_postgres_logical_swaps_updates_and_stops(self) -> None:
         report = self.confirm("postgres-logical", "--variant", "beyond")
         us, eu = "us-east-1", "eu-west-1"

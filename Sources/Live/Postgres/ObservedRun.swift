@@ -50,12 +50,15 @@ struct ObservedRun {
       contents.calls.filter { $0.origin == contents.region || !product.isMultiWriter }
     }
     let entries = Dictionary(journaled.map { ($0.number, $0.entries) }) { first, _ in first }
+    let deleters = (regions + destroyed).map(deleters).reduce([:]) {
+      $0.merging($1) { own, _ in own }
+    }
     for call in workload.calls {
       var execution = Execution()
       switch results[call.number] ?? entries[call.number].map({ .committed($0) }) {
       case .committed(let entries):
         execution.edits = entries.compactMap { edit($0, of: call.number) }
-        execution.writes = netWrites(execution.edits)
+        execution.writes = netWrites(execution.edits, deleters: deleters[call.number] ?? [:])
       case .failed(let reason): execution.failure = reason
       case nil: continue
       }
@@ -93,13 +96,29 @@ struct ObservedRun {
     return (edit.key == edit.oldKey ? [] : [(edit.oldKey, removed)]) + [(edit.key, edit.after)]
   }
 
-  private func netWrites(_ edits: [RowEdit]) -> [RowWrite] {
+  /// For each call that a server executed: the calls that had deleted the keys that it inserted.
+  private func deleters(in contents: RegionContents) -> [Int64: [Key: Int64]] {
+    var (found, deleted): ([Int64: [Key: Int64]], [Key: Int64]) = ([:], [:])
+    for call in contents.calls {
+      let isOwn = call.origin == contents.region || !product.isMultiWriter
+      for (key, row) in call.entries.compactMap({ edit($0, of: call.number) }).flatMap(versions) {
+        if isOwn, let deleter = deleted[key], deleter != call.number {
+          found[call.number, default: [:]][key] = deleter
+        }
+        deleted[key] = row.exists ? nil : call.number
+      }
+    }
+    return found
+  }
+
+  private func netWrites(_ edits: [RowEdit], deleters: [Key: Int64]) -> [RowWrite] {
     var (order, rows): ([Key], [Key: (before: RowImage, after: RowImage)]) = ([], [:])
     for edit in edits {
       for (key, row) in versions(after: edit) {
-        let absent = RowImage(table: row.table, writer: 0, values: [])
+        let absent = RowImage(table: row.table, writer: deleters[key] ?? 0, values: [])
+        let before = key == edit.oldKey && edit.before.exists ? edit.before : absent
         if rows[key] == nil { order.append(key) }
-        rows[key] = (rows[key]?.before ?? (key == edit.oldKey ? edit.before : absent), row)
+        rows[key] = (rows[key]?.before ?? before, row)
       }
     }
     return order.compactMap { key in rows[key].map { RowWrite(key: key, before: $0, after: $1) } }
