@@ -13,6 +13,7 @@ extension History {
         message: "no header names the columns process, call, return, f, key, value and ok; "
           + "add one, or translate other names with --map, such as --map start=call,end=return")
     }
+    try table.requireUngroupedTimes()
     let json = try table.jsonLines()
     do {
       self = try json.withUnsafeBufferPointer {
@@ -34,6 +35,7 @@ struct CSVTable {
   /// The names as the file spells them, and their standard spellings.
   private let header: [String]
   private let fields: [String]
+  private let options: ReadOptions
 
   /// Finds the header, which may follow titles, comments or Excel's `sep=` line.
   init?(_ bytes: ByteView, _ options: ReadOptions) {
@@ -45,7 +47,7 @@ struct CSVTable {
         let fields = names.map { options.field($0.hasPrefix(":") ? String($0.dropFirst()) : $0) }
         guard Set(fields).intersection(ReadOptions.fieldNames).count >= 2 else { continue }
         records = CSVRecords(ByteScanner(bytes, from: line.scanner.position), separator: separator)
-        (header, self.fields) = (names, fields)
+        (header, self.fields, self.options) = (names, fields, options)
         return
       }
       while !scanner.isAtEnd, !scanner.accept(0x0A) { scanner.position += 1 }
@@ -62,9 +64,56 @@ struct CSVTable {
     try forEachRecord { cells, line in
       json += repeatElement(0x0A, count: line - written)
       written = line
+      try requireOutcomeOfRead(cells)
       try append(cells, to: &json)
     }
     return json
+  }
+
+  private static let timeFields = ["call", "return", "time"]
+
+  /// Refuses times such as 990 and 1.040, whose order depends on whether the point or comma separates thousands. One time such as
+  /// 0.500, 1.5 or 1040 shows that it does not.
+  func requireUngroupedTimes() throws {
+    // With commas between cells, the decimal sign is a point.
+    guard records.separator != UInt8(ascii: ",") else { return }
+    let columns = fields.indices.filter { Self.timeFields.contains(fields[$0]) }
+    var grouped: (cell: CSVRecords.Cell, field: String)?
+    var (hasInteger, isSettled) = (false, false)
+    try forEachRecord { cells, _ in
+      for column in columns where column < cells.count && !isSettled {
+        let groups = cells[column].bytes.split { ".,".utf8.contains($0) }
+        guard let first = groups.first, first[first.startIndex] &- 0x30 < 10,
+          cells[column].text != "0"
+        else {
+          continue
+        }
+        isSettled =
+          first.count > 3 || first.first == 0x30 || groups.dropFirst().contains { $0.count != 3 }
+        if groups.count == 1 {
+          hasInteger = true
+        } else {
+          grouped = grouped ?? (cells[column], fields[column])
+        }
+      }
+    }
+    guard let (cell, field) = grouped, hasInteger, !isSettled else { return }
+    throw records.scanner.fail(
+      at: cell.offset,
+      "`\(field)` is \(cell.text), which may have thousands or decimals; "
+        + "remove thousands separators, or give every time the same number of decimals")
+  }
+
+  /// An empty `ok` means an unknown outcome, which would leave the value of a read unchecked.
+  private func requireOutcomeOfRead(_ cells: [CSVRecords.Cell]) throws {
+    func cell(_ field: String) -> CSVRecords.Cell? { zip(fields, cells).first { $0.0 == field }?.1 }
+    guard let ok = cell("ok"), ok.bytes.isEmpty, let name = cell("f")?.text,
+      FunctionName(options.renamed(function: name))?.function == .read,
+      let result = cell("value"), !Self.nulls.contains(result.text)
+    else { return }
+    throw records.scanner.fail(
+      at: ok.offset,
+      "`ok` is empty, but this read has a value; write true, or unknown to leave it unchecked")
   }
 
   /// Returns the column of the file from which a column of the translation came.
@@ -103,6 +152,8 @@ struct CSVTable {
   /// Fields in which an empty cell means null. In other fields it means that the field is absent.
   private static let nullable: Set = ["value", "return", "ok", "old", "new"]
 
+  private static let nulls: Set = ["", "null", "NULL", "None", "nil", "NaN", "\\N"]
+
   /// - Parameter willAppend: Receives each cell, and the offset of its translation.
   private func append(
     _ cells: [CSVRecords.Cell], to json: inout [UInt8],
@@ -127,10 +178,8 @@ struct CSVTable {
   private func value(of cell: CSVRecords.Cell, in field: String) throws -> [UInt8] {
     let text = cell.text
     let isName = ["key", "process", "region", "from", "to", "client"].contains(field)
-    if ["", "null", "NULL", "None", "nil", "NaN", "\\N"].contains(text) {
-      return Array("null".utf8)
-    }
-    if ["call", "return", "time"].contains(field) { return try time(cell, in: field) }
+    if Self.nulls.contains(text) { return Array("null".utf8) }
+    if Self.timeFields.contains(field) { return try time(cell, in: field) }
     if ["f", "type"].contains(field) {
       return Self.string(Array(cell.bytes.drop { $0 == UInt8(ascii: ":") }))
     }

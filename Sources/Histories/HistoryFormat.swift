@@ -58,10 +58,10 @@ public enum HistoryFormat: String, Sendable, CaseIterable {
     }
   }
 
-  /// Returns the names in a JSON object on the first line.
+  /// Returns the names in a JSON object on the first line that is not a comment.
   private static func firstFields(_ bytes: ByteView) -> [String] {
     var reader = JSONReader(ByteScanner(bytes, to: min(bytes.count, 1 << 20)))
-    reader.skipSpace()
+    _ = reader.scanner.skipCommentLines()
     guard reader.accept("{") else { return [] }
     var names: [String] = []
     while (try? reader.another(isFirst: names.isEmpty, close: UInt8(ascii: "}"), opened: 0))
@@ -154,7 +154,7 @@ extension History {
 
   private static func isCSV(_ bytes: ByteView, _ options: ReadOptions) -> Bool {
     var scanner = ByteScanner(bytes)
-    scanner.skipBlanks(andLines: true)
+    _ = scanner.skipCommentLines()
     return !scanner.isAtCollection
       && (HistoryFormat.beginsTable(bytes[0..<bytes.count]) || CSVTable(bytes, options) != nil)
   }

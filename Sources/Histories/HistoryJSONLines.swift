@@ -126,15 +126,10 @@ private struct JSONLinesReader {
     return lines > 0 ? bytes.count / (sample.count / lines) * 9 / 8 : 1
   }
 
-  /// Reads the next line that is not blank; false at the end.
+  /// Reads the next line that is not blank or a comment; false at the end.
   mutating func readLine(into history: inout History) throws -> Bool {
     scanner.release()
-    scanner.skipBlanks(andLines: false)
-    line += 1
-    while scanner.accept(0x0A) {
-      line += 1
-      scanner.skipBlanks(andLines: false)
-    }
+    line += 1 + scanner.skipCommentLines()
     guard !scanner.isAtEnd else { return false }
     let start = scanner.position
     entry = Entry(
@@ -545,7 +540,11 @@ private struct JSONLinesReader {
   }
 
   private func missing(_ field: String, _ detail: String = "") -> HistoryError {
-    scanner.fail("`\(field)` is missing\(detail)\(leftOut.hint(for: field))")
+    // `client` is a known field, the owner of a lock.
+    let isClient = field == "process" && seen.contains(.owner)
+    let hint =
+      isClient ? "; if `client` holds it, pass --map client=process" : leftOut.hint(for: field)
+    return scanner.fail("`\(field)` is missing\(detail)\(hint)")
   }
 
   /// Appends a dequeue for each element of a drain. The drain itself remains, as a dequeue that found the queue empty.

@@ -68,7 +68,14 @@ package struct LeftOut: Sendable {
 
   /// Returns the end of an error about a missing field, which names the unknown fields that may hold it.
   func hint(for field: String) -> String {
-    let names = strangers.prefix(8).map { "`\($0.part.name)`" }.joined(separator: ", ")
+    func isDuration(_ name: String) -> Bool {
+      ["duration", "elapsed", "latency", "took"].contains { name.lowercased().hasPrefix($0) }
+    }
+    let all = strangers.map(\.part.name)
+    if field == "return", let duration = all.first(where: isDuration) {
+      return "; it is the time of the response, so add `\(duration)` to `call` or map another field"
+    }
+    let names = all.prefix(8).map { "`\($0)`" }.joined(separator: ", ")
     return names.isEmpty
       ? "" : "; if an unknown field (\(names)) holds it, pass --map NAME=\(field)"
   }

@@ -41,6 +41,45 @@ import Testing
     #expect(try check(types).warnings.contains { $0.contains("differ only in type") })
   }
 
+  @Test(arguments: [";", "\t"])
+  func timesThatMayHaveThousandsSeparatorsAreRefused(separator: String) throws {
+    func file(_ times: String...) -> String {
+      """
+      process;call;return;f;key;value;ok
+      a;\(times[0]);\(times[1]);write;x;1;true
+      b;\(times[2]);\(times[3]);read;x;;true
+      """.replacing(";", with: separator)
+    }
+    #expect(error(file("980", "990", "1.040", "1.050")).contains("may have thousands or decimals"))
+    // Both readings give the same order, or only one is possible.
+    #expect(try validity(file("1.010", "1.020", "1.040", "1.050")) == .violated)
+    #expect(try validity(file("0.980", "1", "1.040", "1.050")) == .violated)
+    #expect(try validity(file("980", "990", "1.040", "1.05")) == .holds)
+  }
+
+  @Test func aReadWithAValueNeedsAnOutcome() throws {
+    let start = "process,call,return,f,key,value,ok\na,0,10,write,x,1,true\n"
+    #expect(error(start + "b,20,30,read,x,2,\n").contains("`ok` is empty"))
+    #expect(try validity(start + "b,20,30,read,x,2,true\n") == .violated)
+    for unchecked in ["b,20,30,read,x,2,unknown", "b,20,,read,x,,", "b,20,30,write,x,2,"] {
+      #expect(try validity(start + "b,11,12,read,x,1,true\n" + unchecked) == .holds)
+    }
+  }
+
+  @Test(arguments: ["# exported on Monday, from a, b, c, d", "// exported", "\n  #"])
+  func commentsInJSONLinesAreSkipped(comment: String) throws {
+    let write = #"{"process": 0, "call": 0, "return": 1, "f": "write", "value": 1, "ok": true}"#
+    let read = #"{"process": 1, "call": 2, "return": 3, "f": "read", "value": null, "ok": true}"#
+    #expect(try validity([comment, write, comment, read].joined(separator: "\n")) == .violated)
+  }
+
+  @Test func hintsNameTheFieldThatHelps() {
+    let client = #"{"client": 0, "call": 0, "return": 1, "f": "write", "value": 1, "ok": true}"#
+    #expect(error(client).contains("--map client=process"))
+    let took = #"{"process": 0, "call": 0, "duration_ms": 1, "f": "read", "value": 1, "ok": true}"#
+    #expect(error(took).contains("add `duration_ms` to `call`"))
+  }
+
   /// Serial EDN events. Each operation is `f invoked-value -> type completed-value`.
   private func events(_ operations: String...) -> String {
     operations.enumerated().map { process, operation in

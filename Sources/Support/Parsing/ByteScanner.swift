@@ -91,6 +91,19 @@
     }
   }
 
+  /// Skips blank lines, and lines that begin with `#` or `//`. Returns the number of line ends that it passed.
+  @inlinable package mutating func skipCommentLines() -> Int {
+    var lines = 0
+    while true {
+      skipBlanks(andLines: false)
+      if accept(UInt8(ascii: "#")) || byte == UInt8(ascii: "/") && acceptWord("//") {
+        while position < end, bytes[position] != 0x0A { position += 1 }
+      }
+      guard accept(0x0A) else { return lines }
+      lines += 1
+    }
+  }
+
   /// An integer that fits in 64 bits.
   @inlinable package mutating func integer() throws -> Int64 {
     if let integer = acceptInteger() { return integer }
