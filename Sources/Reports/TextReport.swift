@@ -132,12 +132,12 @@ public struct TextReport {
 }
 
 func padded(_ text: String, _ width: Int) -> String {
-  text + String(repeating: " ", count: max(0, width - text.count))
+  text + String(repeating: " ", count: max(0, width - text.terminalWidth))
 }
 
 /// A text with spaces before it, as figures stand under each other.
 func aligned(_ text: String, _ width: Int) -> String {
-  String(repeating: " ", count: max(0, width - text.count)) + text
+  String(repeating: " ", count: max(0, width - text.terminalWidth)) + text
 }
 
 func milliseconds(_ value: Double) -> String { timeText(value / 1_000) }

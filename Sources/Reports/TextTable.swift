@@ -14,7 +14,7 @@ package enum TextTable {
   static func lines(_ rows: [[String]], width: Int? = nil) -> [String] {
     let columns = rows.map(\.count).max() ?? 0
     let widths = (0..<columns).map { column in
-      rows.map { column < $0.count ? $0[column].count : 0 }.max() ?? 0
+      rows.map { column < $0.count ? $0[column].terminalWidth : 0 }.max() ?? 0
     }
     let room = width.map { $0 - (widths.first ?? 0) } ?? .max
     let split =
@@ -62,14 +62,14 @@ package enum TextTable {
   /// A line of prose as several, the later ones further in. What is to be copied stays whole.
   /// - Parameter further: Where later lines begin; by default four further in than the first.
   static func wrapped(_ line: String, width: Int?, indent further: Int? = nil) -> [String] {
-    guard let width, line.count > width, !line.contains("replay: ") else { return [line] }
+    guard let width, line.terminalWidth > width, !line.contains("replay: ") else { return [line] }
     let indent = String(line.prefix { $0 == " " })
     let later = further.map { String(repeating: " ", count: $0) } ?? indent + "    "
     var lines: [String] = []
     var current = indent
     for word in words(of: line.dropFirst(indent.count)) {
       let isFirst = current.allSatisfy { $0 == " " }
-      if !isFirst, current.count + 1 + word.count > width {
+      if !isFirst, current.terminalWidth + 1 + word.terminalWidth > width {
         lines.append(current)
         current = later + word
       } else {
@@ -92,5 +92,24 @@ package enum TextTable {
       }
     }
     return words
+  }
+}
+
+extension String {
+  /// The code points that take two columns: Hangul, Chinese and Japanese characters, and full-width forms.
+  private static let wide: [ClosedRange<UInt32>] = [
+    0x1100...0x115F, 0x2E80...0xA4CF, 0xAC00...0xD7A3, 0xF900...0xFAFF, 0xFE30...0xFE6F,
+    0xFF00...0xFF60, 0xFFE0...0xFFE6, 0x20000...0x3FFFD,
+  ]
+
+  /// How many columns of a terminal it takes.
+  var terminalWidth: Int {
+    guard utf8.contains(where: { $0 >= 0xE1 }) else { return count }
+    return count
+      + count { character in
+        character.unicodeScalars.contains { scalar in
+          scalar.properties.isEmojiPresentation || Self.wide.contains { $0.contains(scalar.value) }
+        }
+      }
   }
 }
