@@ -18,12 +18,21 @@ struct Components {
   var hasCycle: Bool { sizes.contains { $0 > 1 } }
 
   init(_ graph: DependencyGraph, _ mask: EdgeKinds) {
-    let count = graph.nodeCount
+    self.init(starts: graph.starts, targets: graph.targets) {
+      !mask.isDisjoint(with: graph.kinds[$0])
+    }
+  }
+
+  /// - Parameters:
+  ///   - starts: Where the edges of each node begin in `targets`, and where the last ones end.
+  ///   - isIncluded: Whether the edge at a position counts.
+  init(starts: [Int32], targets: [Int32], isIncluded: (Int) -> Bool = { _ in true }) {
+    let count = starts.count - 1
     number = [Int32](repeating: -1, count: count)
     order.reserveCapacity(count)
     var visit = [Int32](repeating: -1, count: count)
     var low = visit
-    var next = graph.starts
+    var next = starts
     var open: [Int32] = []
     var path: [Int32] = []
     var clock: Int32 = 0
@@ -37,10 +46,10 @@ struct Components {
         let node = Int(top)
         var child: Int32 = -1
         var place = Int(next[node])
-        let end = Int(graph.starts[node + 1])
+        let end = Int(starts[node + 1])
         while place < end {
-          let target = graph.targets[place]
-          let counts = !mask.isDisjoint(with: graph.kinds[place])
+          let target = targets[place]
+          let counts = isIncluded(place)
           place += 1
           guard counts, number[Int(target)] < 0 else { continue }
           if visit[Int(target)] < 0 {

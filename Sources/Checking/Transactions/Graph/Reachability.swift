@@ -2,18 +2,26 @@
 // in which every edge leads forward (Kahn, "Topological Sorting of Large Networks", 1962), the lowest rank
 // first where there is a choice.
 
-/// Who leads to whom.
+/// Who leads to whom. A row is stored in blocks of 512 bits, and blocks without a bit take no room.
 struct Reachability {
+  private typealias Block = SIMD8<UInt64>
+
   private let words: Int
-  private var rows: [UInt64]
+  private let blocksPerRow: Int
+  /// For each block of each row, its position in `blocks`. Block 0 stays empty.
+  private var positions: [Int32]
+  private var blocks = [Block()]
   /// How many words were joined.
   private(set) var work = 0
 
+  private init(nodes: Int) {
+    (words, blocksPerRow) = ((nodes + 63) / 64, (nodes + 511) / 512)
+    positions = [Int32](repeating: 0, count: nodes * blocksPerRow)
+  }
+
   /// The nodes that a path of edges of some kinds leads to. The order must be topological.
   init(_ graph: DependencyGraph, _ order: [Int32], _ mask: EdgeKinds = .all) {
-    let count = graph.nodeCount
-    words = (count + 63) / 64
-    rows = [UInt64](repeating: 0, count: count * words)
+    self.init(nodes: graph.nodeCount)
     for node in order.reversed().lazy.map(Int.init) {
       for edge in graph.edges(of: node) where !mask.isDisjoint(with: graph.kinds[edge]) {
         join(node, Int(graph.targets[edge]), isPass: false)
@@ -24,9 +32,7 @@ struct Reachability {
   /// The nodes that one edge of kind wr leads to; nodes between many and many have those of all that they
   /// stand for. With `closed`, paths of such edges.
   init(reads graph: DependencyGraph, _ order: [Int32], closed: Bool) {
-    let count = graph.nodeCount
-    words = (count + 63) / 64
-    rows = [UInt64](repeating: 0, count: count * words)
+    self.init(nodes: graph.nodeCount)
     for node in order.reversed().lazy.map(Int.init) {
       for edge in graph.edges(of: node) {
         let target = Int(graph.targets[edge])
@@ -41,14 +47,25 @@ struct Reachability {
 
   /// Whether one node leads to another.
   func leads(_ node: Int, _ other: Int) -> Bool {
-    rows[node * words + other / 64] >> UInt64(other % 64) & 1 == 1
+    blocks[Int(positions[node * blocksPerRow + other / 512])][other / 64 % 8] >> UInt64(other % 64)
+      & 1 == 1
   }
 
-  /// How many bytes it takes for so many nodes.
+  /// The most bytes that its bits take for so many nodes.
   static func bytes(_ nodes: Int) -> Int { nodes * ((nodes + 63) / 64) * 8 }
 
   private mutating func mark(_ node: Int, _ target: Int) {
-    rows[node * words + target / 64] |= 1 << UInt64(target % 64)
+    blocks[position(node, target / 512)][target / 64 % 8] |= 1 << UInt64(target % 64)
+  }
+
+  /// Where a block of a row is. Adds it if it is empty.
+  @inline(__always) private mutating func position(_ node: Int, _ block: Int) -> Int {
+    let place = node * blocksPerRow + block
+    if positions[place] == 0 {
+      positions[place] = Int32(blocks.count)
+      blocks.append(Block())
+    }
+    return Int(positions[place])
   }
 
   private mutating func join(_ node: Int, _ target: Int, isPass: Bool) {
@@ -57,9 +74,11 @@ struct Reachability {
       mark(node, target)
     }
     work += words
-    let (into, from) = (node * words, target * words)
-    rows.withUnsafeMutableBufferPointer { rows in
-      for word in 0..<words { rows[into + word] |= rows[from + word] }
+    for block in 0..<blocksPerRow {
+      let from = Int(positions[target * blocksPerRow + block])
+      guard from > 0 else { continue }
+      let bits = blocks[from]
+      blocks[position(node, block)] |= bits
     }
   }
 }

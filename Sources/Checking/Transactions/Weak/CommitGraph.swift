@@ -1,8 +1,9 @@
 // Whether session order, reads-from and a model's edges have a cycle, and the one with the fewest
 // transactions. Acyclicity is one pass that removes transactions with nothing before them (Kahn,
-// "Topological Sorting of Large Networks", 1962); what stays holds all cycles. There the shortest is
-// looked for breadth first, from each transaction in turn, with walks along one session counted as one
-// step. The search has a budget; when it ends, the shortest cycle so far is the answer.
+// "Topological Sorting of Large Networks", 1962); if some stay, there is a cycle. The shortest is
+// looked for within each strongly connected component, breadth first, from each transaction in turn, with walks
+// along one session counted as one step. The search has a budget; when it ends, the shortest
+// cycle so far is the answer.
 
 import Histories
 
@@ -28,6 +29,8 @@ struct CommitStep: Equatable {
 
 /// The graph of a model.
 struct CommitGraph {
+  private typealias Edges = (starts: [Int32], targets: [Int32])
+
   private let table: TransactionTable
   private var readerStarts: [Int32]
   private var readers: [Int32]
@@ -113,9 +116,12 @@ struct CommitGraph {
     var best: [CommitStep] = []
     // Twice a transaction: entered by a read or a model's edge, or along its session.
     var arrival = [Int32](repeating: -1, count: 2 * table.count)
+    let (all, direct) = (edges(withSessions: true), edges(withSessions: false))
+    let component = Components(starts: all.starts, targets: all.targets).number
     for start in 0..<table.count where waiting[start] > 0 {
       var touched: [Int] = []
-      let cycle = cycle(through: start, below: best.isEmpty ? .max : best.count, &arrival, &touched)
+      let limit = best.isEmpty ? .max : best.count
+      let cycle = cycle(through: start, below: limit, direct, component, &arrival, &touched)
       if let cycle { best = cycle }
       for place in touched { arrival[place] = -1 }
       visits -= touched.count
@@ -124,11 +130,25 @@ struct CommitGraph {
     return best
   }
 
+  /// The edges of all transactions, as `Components` takes them.
+  private func edges(withSessions: Bool) -> Edges {
+    var (starts, targets): Edges = ([0], [])
+    for node in 0..<table.count {
+      if withSessions, let after = successor(node) { targets.append(Int32(after)) }
+      targets += readers[Int(readerStarts[node])..<Int(readerStarts[node + 1])]
+      targets += edgeTargets[Int(edgeStarts[node])..<Int(edgeStarts[node + 1])]
+      starts.append(Int32(targets.count))
+    }
+    return (starts, targets)
+  }
+
   /// The shortest cycle that enters a transaction other than along its session, if below a length. Steps
   /// along a session after the first are free: they go on in the same round.
   private func cycle(
-    through start: Int, below limit: Int, _ arrival: inout [Int32], _ touched: inout [Int]
+    through start: Int, below limit: Int, _ edges: Edges, _ component: [Int32],
+    _ arrival: inout [Int32], _ touched: inout [Int]
   ) -> [CommitStep]? {
+    let (starts, targets) = edges
     var round = [2 * start]
     var length = 0
     while !round.isEmpty, length + 1 < limit {
@@ -139,18 +159,17 @@ struct CommitGraph {
         if place % 2 == 0 {
           var from = place
           var at = node
-          while let after = successor(at), waiting[after] > 0, arrival[2 * after + 1] < 0 {
+          while let after = successor(at), component[after] == component[start],
+            arrival[2 * after + 1] < 0
+          {
             arrival[2 * after + 1] = Int32(from)
             touched.append(2 * after + 1)
             next.append(2 * after + 1)
             (from, at) = (2 * after + 1, after)
           }
         }
-        let targets = [
-          readers[Int(readerStarts[node])..<Int(readerStarts[node + 1])],
-          edgeTargets[Int(edgeStarts[node])..<Int(edgeStarts[node + 1])],
-        ]
-        for target in targets.joined().lazy.map(Int.init) where waiting[target] > 0 {
+        for target in targets[Int(starts[node])..<Int(starts[node + 1])].lazy.map(Int.init)
+        where component[target] == component[start] {
           guard arrival[2 * target] < 0 else { continue }
           arrival[2 * target] = Int32(place)
           touched.append(2 * target)
