@@ -12,6 +12,8 @@ public struct Budget: Sendable {
   public var bytes: Int
   /// Asked every few thousand steps whether to give up: for people who wait, not for CI.
   public var deadline: (@Sendable () -> Bool)?
+  /// Whether to check that each counterexample is a violation by itself. A sweep stores none, and does not.
+  package var triesWitnesses = true
 
   /// The defaults suit runs of our own.
   public init(

@@ -108,7 +108,7 @@ struct SweepCommand: ParsableCommand {
     }
     // The version does not cover strategies and workloads from other packages. One run of each variant does.
     var options = RunOptions.forDecisions
-    options.probesRecovery = false
+    (options.probesRecovery, options.budget.triesWitnesses) = (false, false)
     let digests = try scenarios.map {
       try Runner.run($0, seed: $0.seed, options, wallClock: Sweep.wallClock).run.digest
     }

@@ -206,6 +206,8 @@ struct RowBlocks<Stored: StoredColumn>: Sendable, Hashable {
   ) -> Int {
     // Offsets are within the rows, and far from overflowing. A division of 32 bits is the faster one.
     var (low, high) = (0, Int(UInt32(rows.count) / UInt32(width)))
+    // Logs and growing sets are mostly used at their end.
+    if high > 4, order(rows, (high &- 2) &* width, prefix) < 0 { low = high &- 1 }
     while low < high {
       let middle = (low &+ high) &>> 1
       let isBefore = order(rows, middle &* width, prefix) < (isBehind ? 1 : 0)

@@ -1,7 +1,7 @@
 // A region's SQLite database behind a row cache, with group commit.
 //
-// Reads are answered from memory. Writes wait in a queue, and SQLite executes all of them in order. A crash cannot separate
-// commits that are already synced, so those share one SQLite transaction. When the machine crashes, each unsynced commit first
+// Reads are answered from memory. Writes wait in a queue. A crash cannot separate commits that are already synced, so those share
+// one SQLite transaction, which has the last write of each row. When the machine crashes, each unsynced commit first
 // becomes a transaction of its own in the write-ahead log, which the crash then tears.
 //
 // After a crash the rows are what SQLite recovers. Digests, views and a scenario's own SQL also read from SQLite, so nothing that a
@@ -125,7 +125,7 @@ package final class CachedStore: DurableStore {
   /// Has SQLite execute all committed writes.
   private func flush() {
     if syncedEnd > 0 {
-      execute(0..<syncedEnd)
+      execute(lastWrites(before: syncedEnd))
       sqlite.synced()
     }
     for (start, end) in zip([syncedEnd] + commitEnds, commitEnds) { execute(start..<end) }
@@ -133,10 +133,32 @@ package final class CachedStore: DurableStore {
     (syncedEnd, commitEnds) = (0, [])
   }
 
-  /// Executes a part of the queue as one transaction.
-  private func execute(_ range: Range<Int>) {
+  /// The positions in the queue of the writes that no later write to the same row replaces.
+  private func lastWrites(before end: Int) -> [Int] {
+    let keyWidths = schema.tables.map(\.key.count)
+    // By a hash of the row's key, the position of a later write. A collision only keeps a write that could have been dropped.
+    var later = [Int](repeating: -1, count: 1_024)
+    var kept: [Int] = []
+    queue.withUnsafeBufferPointer { queue in
+      for place in (0..<end).reversed() {
+        let table = queue[place].table
+        let key = queue[place].row[..<keyWidths[table]]
+        var hash = Digest()
+        hash.mix(key)
+        let slot = Int((hash.short &+ UInt64(table)) % 1_024)
+        let other = later[slot]
+        if other >= 0, queue[other].table == table, queue[other].row.starts(with: key) { continue }
+        later[slot] = place
+        kept.append(place)
+      }
+    }
+    return kept.reversed()
+  }
+
+  /// Executes writes from the queue as one transaction.
+  private func execute(_ places: some Sequence<Int>) {
     sqlite.begin()
-    for place in range {
+    for place in places {
       sqlite.execute(onTable: queue[place].table, queue[place].row, isDelete: queue[place].isDelete)
     }
     _ = sqlite.commit()

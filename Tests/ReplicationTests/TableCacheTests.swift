@@ -77,11 +77,13 @@ import Testing
       0, "cells", conflicts, tracksPasts: conflicts == .siblings, in: Topology(["a", "b", "c"]))
     var replies: [CellList] = []
     var sawChunks = false
-    try play([table.table], seed: 2, steps: 900) { number, cached, plain, random in
+    try play([table.table], seed: 2, steps: 1_500) { number, cached, plain, random in
       let name = CellName(type: .element, key: 0, element: .integer(Int64(random.below(2_000))))
       var cell = Cell(name: name, value: random.below(5) == 0 ? 0 : 1, version: Version(number, 0))
       if conflicts == .siblings, random.below(2) == 0 { cell.seen[Region.ID(0)] = number - 1 }
       table.keep(cell, in: cached)
+      // A read finds several changes at once.
+      guard random.below(3) == 0 else { return }
       let cache = cached.cache(CellCache.self, of: table.table)
       let reply = cache.cells(of: 0, table, in: cached)
       #expect(reply.list == table.cells(.element, 0, nil, in: plain))

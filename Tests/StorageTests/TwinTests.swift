@@ -59,7 +59,7 @@ import Testing
     for key in 0..<Int64(2_000) {
       for store: any DurableStore in [memory, cached] {
         store.begin()
-        store.put(schema.tables[0], [key % 700], [key, 0])
+        store.put(schema.tables[0], [key % (key < 1_000 ? 700 : 7)], [key, 0])
         _ = store.commit()
         store.synced()
       }

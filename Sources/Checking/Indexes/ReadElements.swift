@@ -27,6 +27,8 @@ struct ReadElements {
   private var places = ValueIndex()
   private var elements: [Element] = []
   private var watched: [Int] = []
+  /// The elements that the last move counted.
+  private var touched: [Int] = []
   /// How many different values the current read has.
   private(set) var distinctCount = 0
 
@@ -39,45 +41,55 @@ struct ReadElements {
   @discardableResult mutating func move(to read: Int) -> [Change] {
     let (removed, added) = history.difference(from: current, to: read)
     current = read
-    var touched: [Int] = []
-    touched.reserveCapacity(added.count + removed.count)
-    for (values, step) in [(added, 1), (removed, -1)] {
-      for value in values {
-        let place = place(of: value)
-        elements[place].times += step
-        touched.append(place)
-      }
+    touched.removeAll(keepingCapacity: true)
+    // Reads in the same order have most values in step, and those have not changed.
+    var next = removed.startIndex
+    for value in added {
+      if next < removed.endIndex, removed[next] == value { next += 1 } else { count(value, 1) }
     }
+    for value in removed[next...] { count(value, -1) }
     var changes: [Change] = []
     for place in touched where elements[place].times != elements[place].reported {
       let element = elements[place]
       changes.append(Change(value: element.value, before: element.reported, after: element.times))
       distinctCount += min(1, element.times) - min(1, element.reported)
       elements[place].reported = element.times
-      watch(element.value)
+      watch(at: place)
     }
     return changes
   }
 
   /// Includes a value in the next review.
   mutating func watch(_ value: ValueID) {
-    guard let place = places[value], !elements[place].isWatched else { return }
+    if let place = places[value] { watch(at: place) }
+  }
+
+  private mutating func watch(at place: Int) {
+    guard !elements[place].isWatched else { return }
     elements[place].isWatched = true
     watched.append(place)
   }
 
   /// Shows each watched value of the current read to `body`, which returns whether to show it again for the next read.
   mutating func review(_ body: (_ value: ValueID, _ times: Int, _ read: ReadElements) -> Bool) {
-    var kept: [Int] = []
-    for place in watched {
+    var kept = 0
+    for index in 0..<watched.count {
+      let place = watched[index]
       let element = elements[place]
       if element.times > 0, body(element.value, element.times, self) {
-        kept.append(place)
+        watched[kept] = place
+        kept += 1
       } else {
         elements[place].isWatched = false
       }
     }
-    watched = kept
+    watched.removeLast(watched.count - kept)
+  }
+
+  private mutating func count(_ value: ValueID, _ step: Int) {
+    let place = place(of: value)
+    elements[place].times += step
+    touched.append(place)
   }
 
   private mutating func place(of value: ValueID) -> Int {

@@ -35,7 +35,7 @@ extension Verdict {
     _ history: History, _ budget: Budget, _ judge: (History) -> Verdict
   ) -> Verdict {
     // Rows of a part have other names.
-    guard history.origins.isEmpty, !anomalies.isEmpty else { return self }
+    guard budget.triesWitnesses, history.origins.isEmpty, !anomalies.isEmpty else { return self }
     var tried = self
     for place in anomalies.indices where !anomalies[place].rows.isEmpty && !budget.isLate {
       let rows = Set(anomalies[place].rows).sorted()

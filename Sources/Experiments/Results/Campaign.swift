@@ -3,6 +3,7 @@
 // A guide learns between generations of seeds, whose sizes are fixed, and from nothing but what the file keeps: so results
 // depend neither on the number of threads nor on where a sweep was ended.
 
+import Checking
 import Running
 import ScenarioFile
 import Simulation
@@ -44,6 +45,7 @@ package struct Campaign {
     var guides = search == .guided ? swarms.map(Guide.init) : []
     var options = options
     options.recordsCoverage = search == .guided
+    options.budget.triesWitnesses = false
     var rest = seeds[...]
     while !rest.isEmpty, !isInterrupted() {
       // While little is known, every run tells much.

@@ -81,10 +81,36 @@ final class CellCache: TableCache {
     var chunks: [CellChunk]
     var count: Int
     let chunkLength: UInt64
+    /// The elements that were written since the last read.
+    var changed: [Datum] = []
 
     init(_ cells: [Cell]) {
       (count, chunkLength) = (cells.count, Self.chunkLength(for: cells.count))
       chunks = CellChunk.chunks(of: cells, length: chunkLength)
+    }
+
+    /// Rebuilds the chunks of the changed elements, each once.
+    mutating func refresh(_ load: (_ element: Datum) -> [Cell]) {
+      changed.sort()
+      var rest = changed[...]
+      while let lowest = rest.first {
+        // A chunk that loses its first element joins the one before it.
+        let start = max(0, chunks.partition { $0.first >= lowest } - 1)
+        let end = max(min(1, chunks.count), chunks.partition { $0.first > lowest })
+        var cells: [Cell] = []
+        cells.reserveCapacity((start..<end).reduce(8) { $0 + chunks[$1].cells.count })
+        for place in start..<end { cells += chunks[place].cells }
+        count -= cells.count
+        while let element = rest.first, end == chunks.count || element < chunks[end].first {
+          rest = rest.drop { $0 == element }
+          let first = cells.partition { $0.name.element >= element }
+          cells.replaceSubrange(
+            first..<cells.partition { $0.name.element > element }, with: load(element))
+        }
+        count += cells.count
+        chunks.replaceSubrange(start..<end, with: CellChunk.chunks(of: cells, length: chunkLength))
+      }
+      changed = []
     }
 
     /// A write copies one chunk and a read visits all of them, so chunks grow with the set.
@@ -93,14 +119,18 @@ final class CellCache: TableCache {
     }
   }
 
-  private var table: CellTable?
   private var sets: [Key: ChunkedSet] = [:]
   private var answers: [Key: LastAnswer] = [:]
 
   /// All cells of a set.
   func cells(of key: Key, _ table: CellTable, in store: any Store) -> CellList {
-    self.table = table
-    if let set = sets[key] { return CellList(chunks: set.chunks) }
+    if var set = sets.removeValue(forKey: key) {
+      set.refresh { table.cells(.element, key, $0, in: store) }
+      if ChunkedSet.chunkLength(for: set.count) <= set.chunkLength {
+        sets[key] = set
+        return CellList(chunks: set.chunks)
+      }
+    }
     let cells = table.cells(.element, key, nil, in: store)
     guard cells.count >= 32 else { return CellList(cells) }
     let set = ChunkedSet(cells)
@@ -109,22 +139,11 @@ final class CellCache: TableCache {
   }
 
   func update(_: Table, _ row: Row, _: Row?, in store: any Store) {
-    let (key, element) = (Key(truncatingIfNeeded: row[1]), row[datum: 2])
-    guard row[0] == CellType.element.rawValue, let table, var set = sets.removeValue(forKey: key)
+    guard row[0] == CellType.element.rawValue,
+      let place = sets.index(forKey: Key(truncatingIfNeeded: row[1]))
     else { return }
-    // A chunk that loses its first element joins the one before it.
-    let start = max(0, set.chunks.partition { $0.first >= element } - 1)
-    let touched = start..<max(min(1, set.chunks.count), set.chunks.partition { $0.first > element })
-    var cells: [Cell] = []
-    cells.reserveCapacity(touched.reduce(1) { $0 + set.chunks[$1].cells.count })
-    for place in touched { cells += set.chunks[place].cells }
-    let old =
-      cells.partition { $0.name.element >= element }..<cells.partition { $0.name.element > element }
-    let new = table.cells(.element, key, element, in: store)
-    cells.replaceSubrange(old, with: new)
-    set.chunks.replaceSubrange(touched, with: CellChunk.chunks(of: cells, length: set.chunkLength))
-    set.count += new.count - old.count
-    if ChunkedSet.chunkLength(for: set.count) <= set.chunkLength { sets[key] = set }
+    sets.values[place].changed.append(row[datum: 2])
+    if sets.values[place].changed.count > sets.values[place].count { sets.remove(at: place) }
   }
 
   /// The elements that a read of a set has found, in ascending order.
