@@ -128,7 +128,7 @@ struct LiveRunCommand: ParsableCommand {
   private func compare(_ plan: LivePlan) throws -> LiveComparison {
     let scenario = plan.scenario
     var options = RunOptions()
-    (options.store, options.checksInvariants, options.isProxied) = (.memory, false, true)
+    (options.store, options.checksInvariants, options.predictsLiveRun) = (.memory, false, true)
     let prediction = try SimulatedRun(scenario, seed: seed ?? scenario.seed, options).recording
     let began = Date()
     var live = try LiveRun(plan, like: prediction, programs: Programs(given: binDir))
@@ -140,6 +140,7 @@ struct LiveRunCommand: ParsableCommand {
       } else if live.lateness > limit {
         "1 % of the timers fired \(timeText(live.lateness.seconds)) late or more, and the limit is "
           + timeText(limit.seconds)
+          + ". Use an idle machine or fewer clients, or raise --max-lateness"
       } else { nil }
     live.recording.clients.withholdsLatencies = withheld != nil
     return LiveComparison(

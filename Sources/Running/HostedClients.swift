@@ -9,7 +9,7 @@ import Simulation
 /// The clients of one run on a real system. The host calls it from one thread.
 package final class HostedClients {
   /// A probe that times out costs a real server a connection, so probes are sparser than in a simulation.
-  private static let probeTicks = Duration.milliseconds(100)...Duration.seconds(1)
+  static let probeTicks = Duration.milliseconds(100)...Duration.seconds(1)
 
   private let scenario: Scenario
   private let seed: UInt64

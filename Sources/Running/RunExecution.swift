@@ -75,7 +75,7 @@ struct RunExecution: ~Copyable {
     }
     var network = scenario.network.makeNetwork(
       seed: seed, places: scenario.traffic?.places.places ?? [])
-    network.isProxied = options.isProxied
+    network.isProxied = options.predictsLiveRun
     world = World(
       topology: topology, network: network,
       clocks: scenario.clocks.makeClocks(for: topology, seed: seed), stores: replicaStores,
@@ -243,6 +243,7 @@ struct RunExecution: ~Copyable {
     driver.prober = probes.map {
       RecoveryProber($0, scenario, clients, actions: instants, until: end, &world)
     }
+    if options.predictsLiveRun { driver.prober?.ticks = HostedClients.probeTicks }
   }
 
   /// Whether an action can destroy acknowledged writes. The analysis then needs to know which of them had been sent elsewhere.

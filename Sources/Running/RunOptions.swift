@@ -28,8 +28,8 @@ public struct RunOptions: Sendable {
   package var branch: Branch?
   /// Whether to measure recovery times even if no verdict depends on them. That takes a second run with probes.
   package var probesRecovery = true
-  /// Predict a run on real servers, whose connections end at a proxy on loopback. This changes when TCP retransmits.
-  package var isProxied = false
+  /// Predict a run on real servers: TCP connections end at a proxy on loopback, and recovery probes are sparser.
+  package var predictsLiveRun = false
   /// Keep the load as a script; not together with `branch`.
   package var recordsTurns = false
   /// Keep what the protocol has been through.

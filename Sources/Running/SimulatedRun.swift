@@ -62,7 +62,7 @@ package struct SimulatedRun: Sendable {
     var options = RunOptions()
     options.store = .memory
     options.branch = measuredOptions.branch
-    options.isProxied = measuredOptions.isProxied
+    options.predictsLiveRun = measuredOptions.predictsLiveRun
     options.progress = measuredOptions.progress
     var execution = try RunExecution(scenario, seed: measured.seed, options, probes: plan)
     execution.world.checksInvariants = false

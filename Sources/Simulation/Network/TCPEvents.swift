@@ -137,6 +137,8 @@ extension World {
     // While acknowledgements are lost, the sender only repeats a segment that the receiver already has.
     let isDeaf = network.isCut(network.reverse(of: connections[id].link))
     guard oldest != nil || isDeaf else { return recover(id) }
+    // A proxy acknowledges at once.
+    if network.isProxied, !isDeaf, !network.isCut(connections[id].link) { return recover(id) }
     let isProbe = connections[id].phase == .open
     connections[id].phase = .backingOff
     backOff(connections[id].wait * (isProbe ? 1 : 2), limit: tcp.timeout, on: id)
