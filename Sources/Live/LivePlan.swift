@@ -23,10 +23,10 @@ enum Product: String, CaseIterable {
       ["primary": nil, "acknowledge": nil, "reads": ["primary", "local"], "forwarding": nil]
     case .logical, .pglogical: ["sequences": nil]
     case .etcd:
-      // `drop-early-reads` only tells the model which version of etcd is installed.
+      // `drop-early-reads` and `backtrack-by-entry` only tell the model which version of etcd is installed.
       [
         "heartbeat": nil, "election-timeout": nil, "pre-vote": nil, "reads": ["index", "local"],
-        "drop-early-reads": nil,
+        "drop-early-reads": nil, "backtrack-by-entry": nil,
       ]
     }
   }

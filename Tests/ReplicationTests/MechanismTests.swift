@@ -248,6 +248,41 @@ extension Lab {
     #expect(read?.isOK == !drops)
   }
 
+  /// The old leader has 20 entries that conflict with those of its successor.
+  @Test(arguments: [("true", 20), ("false", 1)])
+  func anOldLeaderRejoinsEntryByEntry(byEntry: String, mismatches: Int) throws {
+    let lab = try lab(Raft.self, ["backtrack-by-entry": byEntry, "resend-requests": "false"])
+    let old = try #require(lab.primary)
+    lab.node(old).isolate()
+    for key in 0..<Key(20) { lab.ask(.write(key, 1), at: old) }
+    lab.run(for: .seconds(5))
+    let new = try #require(lab.primary)
+    for key in 0..<Key(30) { lab.write(key, 2, at: new) }
+    // A leader starts its search at the end of the log that it was elected with.
+    lab.node(new).crash()
+    lab.node(new).restart()
+    lab.run(for: .seconds(5))
+    lab.heal()
+    let labels = lab.deliveries { lab.expectConverged(["registers"], within: .seconds(10)) }.map(
+      \.label)
+    let distinct = Set(labels.filter { $0.hasPrefix("mismatch") }).count
+    #expect((mismatches...mismatches + 1).contains(distinct), "\(distinct)")
+  }
+
+  /// Isolations at ten phases of the leader's check, which comes once a second.
+  @Test(arguments: [("true", 1_500), ("false", 1_000)] as [(String, Int64)])
+  func aLeaderStepsDownAtItsNextQuorumCheck(periodic: String, mean: Int64) throws {
+    let times = try (0..<10).map { phase in
+      let lab = try lab(Raft.self, ["etcd-timers": periodic])
+      lab.run(for: .milliseconds(100) * phase)
+      let (leader, start) = (try #require(lab.primary), lab.world.now)
+      lab.node(leader).isolate()
+      while lab.primary == leader { lab.run(for: .milliseconds(10)) }
+      return (lab.world.now - start).nanoseconds / 1_000_000
+    }
+    #expect(abs(times.reduce(0, +) / 10 - mean) <= 200, "\(times)")
+  }
+
   @Test(arguments: [true, false], ["true", "false"])
   func requestsInFlightDoNotReachTheNextLeader(resends: Bool, batches: String) throws {
     let lab = try lab(

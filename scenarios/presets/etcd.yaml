@@ -12,14 +12,14 @@ preset:
   measured: "etcd 3.4.16"
   limits: >-
     leases, watches, compaction, learners, or clients that move to another member. The model
-    deduplicates a client's retries, and etcd does not. An old leader that returns recovers about
-    4 s sooner than a real one
+    deduplicates a client's retries, and etcd does not. Recovery probes are writes too, so
+    an isolated leader logs them and takes a round trip longer to recover for each
 about: >-
   etcd stays linearizable when its leader is isolated, and elects a new leader in about 2 s.
   Requests in flight fail or time out. The preset follows etcd 3.4.16, where pre-vote is off by
   default, so a member that rejoins forces another election. Set drop-early-reads: false for 3.4.20
-  and later, and also pre-vote: true for 3.5 and later. Serializable reads (reads: local) can be
-  stale.
+  and later, and also pre-vote: true and backtrack-by-entry: false for 3.5 and later. Serializable
+  reads (reads: local) can be stale.
 seed: 1
 regions: [us-east-1, eu-west-1, ap-southeast-1]
 network: {preset: aws}
@@ -32,6 +32,8 @@ strategy:
   batch-reads: true
   resend-requests: false
   drop-early-reads: true
+  backtrack-by-entry: true
+  etcd-timers: true
   transport: tcp
   tcp-timeout: 5s
   tcp-connect-timeout: 2s

@@ -114,6 +114,10 @@ package struct Raft: Strategy {
   package let batchesReads: Bool
   /// Whether a new leader ignores ReadIndex requests until it has committed an entry of its term.
   package let dropsEarlyReads: Bool
+  /// Whether a leader looks for the end of a follower's conflicting entries one entry at a time.
+  let backtracksByEntry: Bool
+  /// Whether a leader checks its quorum only once in each election timeout, and a later term restarts the election timer.
+  let hasEtcdTimers: Bool
   package let tcp: TCP?
   package let batch: Int
   package let snapshotRows: Int
@@ -230,6 +234,18 @@ package struct Raft: Strategy {
         "drop-early-reads", default: false,
         "whether a new leader drops ReadIndex requests until its first commit, instead of "
           + "postponing them")
+    backtracksByEntry =
+      isPlain
+      && options.flag(
+        "backtrack-by-entry", default: false,
+        "whether a leader needs a round trip for each conflicting entry of a follower, instead "
+          + "of one for each term")
+    hasEtcdTimers =
+      isPlain
+      && options.flag(
+        "etcd-timers", default: false,
+        "whether a leader checks its quorum only once in each election timeout, and any later "
+          + "term restarts a region's election timer")
     tcp = isPlain ? options.transport() : nil
     variant =
       isGroup

@@ -21,6 +21,7 @@ extension Raft {
       "retain": ["2", "20"], "batch": ["10"], "snapshot-rows": ["100"],
       "batch-reads": ["false", "true"], "resend-requests": ["true", "false"],
       "drop-early-reads": ["false", "true"], "transport": ["datagram", "tcp"],
+      "etcd-timers": ["false", "true"],
     ]
   }
 

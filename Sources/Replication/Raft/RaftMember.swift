@@ -148,6 +148,7 @@ extension Raft {
         enter(other, voting: nil, node)
         self.leader = nil
         incoming = StateTransfer.Incoming()
+        if plan.hasEtcdTimers { standsAt = node.now + electionTimeout(&node) }
       }
       if role == .leader {
         leaderState = LeaderState()

@@ -147,7 +147,10 @@ extension Raft.Member {
   /// down if a majority has been silent for an election timeout (6.2: a leader that is cut off must
   /// not keep its clients).
   mutating func beat(_ now: Instant, _ node: inout Node<Message>) {
-    if plan.checkQuorum, now - max(confirmedAt(now), leaderState.began) > plan.electionTimeout {
+    let sinceCheck = (now - leaderState.began).nanoseconds % plan.electionTimeout.nanoseconds
+    let checks =
+      plan.checkQuorum && (!plan.hasEtcdTimers || sinceCheck < plan.heartbeat.nanoseconds)
+    if checks, now - max(confirmedAt(now), leaderState.began) > plan.electionTimeout {
       node.reach(Raft.Mark.losesMajority)
       follow(term, nil, &node)
       return
@@ -293,7 +296,10 @@ extension Raft.Member {
         return
       }
       // What is committed here the leader has, too.
-      let hint = max(log.hint(after: append.previous), min(commit, append.previous.index - 1))
+      let before = append.previous.index - 1
+      let hint = max(
+        plan.backtracksByEntry ? min(log.last, before) : log.hint(after: append.previous),
+        min(commit, before))
       node.send(
         .mismatch(
           term: term, rejected: append.previous.index, hint: hint, echo: echo(append.stamp)),
