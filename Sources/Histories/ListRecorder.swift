@@ -82,23 +82,21 @@ package struct ListRecorder: Sendable {
     return isEqual ? start + leaf.count : nil
   }
 
-  /// The only pass over a whole answer, so it avoids the reference counting of `==`. Two overlapping words cover a `Datum`
-  /// without its padding.
+  /// The only pass over a whole answer, so it compares each `Datum` as one vector and avoids the reference counting of `==`.
   private static func haveEqualBits(
     _ one: UnsafeBufferPointer<Datum>, _ other: UnsafeBufferPointer<Datum>
   ) -> Bool {
     guard let left = UnsafeRawPointer(one.baseAddress),
-      let right = UnsafeRawPointer(other.baseAddress), (8...16).contains(MemoryLayout<Datum>.size)
+      let right = UnsafeRawPointer(other.baseAddress), MemoryLayout<Datum>.size == 9,
+      MemoryLayout<Datum>.stride == 16
     else { return false }
-    func difference(at offset: Int) -> UInt64 {
-      left.loadUnaligned(fromByteOffset: offset, as: UInt64.self)
-        ^ right.loadUnaligned(fromByteOffset: offset, as: UInt64.self)
-    }
-    var bits: UInt64 = 0
+    var bits = SIMD2<UInt64>()
     for place in 0..<one.count {
-      let offset = place &* MemoryLayout<Datum>.stride
-      bits |= difference(at: offset) | difference(at: offset &+ MemoryLayout<Datum>.size &- 8)
+      bits |=
+        left.loadUnaligned(fromByteOffset: place &* 16, as: SIMD2<UInt64>.self)
+        ^ right.loadUnaligned(fromByteOffset: place &* 16, as: SIMD2<UInt64>.self)
     }
-    return bits == 0
+    // The last seven bytes are padding.
+    return bits[0] == 0 && bits[1].littleEndian & 0xff == 0
   }
 }

@@ -39,9 +39,8 @@ package struct SetWorkload: Workload {
     case "read":
       return read(keys.draw(&random))
     case "remove":
-      guard var own = present[client], !own.isEmpty else { return read(keys.draw(&random)) }
-      let (key, element) = own.remove(at: random.below(own.count))
-      present[client] = own
+      guard let count = present[client]?.count, count > 0 else { return read(keys.draw(&random)) }
+      let (key, element) = present[client, default: []].remove(at: random.below(count))
       return Intent(
         function: .remove, key: key, value: element,
         procedure: Procedure(.single(.remove(key, element))))

@@ -94,11 +94,32 @@ import Testing
         chunked.note(reply: reply, from: region)
         whole.note(reply.list, from: region)
       }
-      sawChunks = sawChunks || !chunked.agreed.isEmpty
+      sawChunks = sawChunks || chunked.agreed.contains { $0.level > 0 }
       #expect(cache.elements(of: 0, chunked) == CellCache().elements(of: 0, whole))
       #expect(Set(chunked.cells { $0 & 1 == 0 }) == Set(whole.cells { $0 & 1 == 0 }))
       #expect(chunked.cells { $0 == 7 }.count == whole.cells { $0 == 7 }.count)
     }
     #expect(sawChunks)
+  }
+
+  @Test func oneWriteToALargeSetChangesFewChunks() {
+    func cell(_ element: Int) -> Cell {
+      let name = CellName(type: .element, key: 0, element: .integer(Int64(element)))
+      return Cell(name: name, value: 1, version: Version(1, 0))
+    }
+    var cells = (0..<20_000).map { cell(2 * $0) }
+    var tree = CellChunk.roots(over: CellChunk.leaves(of: cells))
+    #expect(tree[0].level >= 2)
+    for new in stride(from: -1, to: 41_000, by: 202).map(cell) {
+      let next = CellChunk.reloading([new.name.element], in: tree) { _ in [new] }
+      let (common, before, after) = CellChunk.compare(tree, next)
+      #expect(Set(before).symmetricDifference(after) == [new])
+      #expect(common.reduce(before.count) { $0 + $1.count } == cells.count)
+      #expect(common.count + after.count < 250)
+      cells.append(new)
+      tree = next
+    }
+    cells.sort { $0.name.element < $1.name.element }
+    #expect(CellChunk.roots(over: tree) == CellChunk.roots(over: CellChunk.leaves(of: cells)))
   }
 }

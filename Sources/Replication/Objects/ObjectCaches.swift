@@ -22,7 +22,8 @@ final class MemberCache: ElementCache {
   }
 
   func update(_ table: Table, _ key: Row, _ columns: Row?, in store: any Store) {
-    sets[key[0]]?.set(key[datum: 1], isPresent: columns != nil)
+    guard let place = sets.index(forKey: key[0]) else { return }
+    sets.values[place].set(key[datum: 1], isPresent: columns != nil)
   }
 }
 

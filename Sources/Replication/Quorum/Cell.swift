@@ -91,12 +91,14 @@ package struct CellList: Sendable, CustomStringConvertible, Hashable, Codable {
   /// The cells are either here or in `chunks`.
   let unchunked: [Cell]
   let chunks: [CellChunk]
+  let count: Int
 
-  init(_ list: [Cell]) { (unchunked, chunks) = (list, []) }
-  init(chunks: [CellChunk]) { (unchunked, self.chunks) = ([], chunks) }
+  init(_ list: [Cell]) { (unchunked, chunks, count) = (list, [], list.count) }
+  init(chunks: [CellChunk]) {
+    (unchunked, self.chunks, count) = ([], chunks, chunks.reduce(0) { $0 + $1.count })
+  }
 
   var list: [Cell] { chunks.isEmpty ? unchunked : chunks.flatMap(\.cells) }
-  var count: Int { chunks.reduce(unchunked.count) { $0 + $1.cells.count } }
   var bytes: Int { 40 * count }
 
   package var description: String {

@@ -1,16 +1,24 @@
 // A large set is read in chunks, so that the simulator compares replies and builds answers in time that depends on their
 // differences. The modelled protocol is the same: a reply carries every cell, and costs as many bytes.
 //
-// A chunk begins at an element whose hash says so. Replicas that agree on a range of elements therefore have equal chunks there.
+// Chunks form a tree, in which a chunk begins at an element whose hash says so. Replicas that agree on a range of elements
+// therefore have equal chunks there, and a write replaces one chunk on each level.
 
 import Histories
 import Simulation
 
 /// Consecutive cells of one set.
 final class CellChunk: Sendable, Hashable {
-  let cells: [Cell]
-  let first: Datum
+  /// A leaf has level 0 and cells. Any other chunk has children of the next lower level.
+  let level: Int
+  private let ownCells: [Cell]
+  private let children: [CellChunk]
+  /// The number of cells, including those of the children.
+  let count: Int
   let newest: Version
+  private let first: Datum
+  /// The `height(of:)` the first element.
+  private let height: Int
   /// Equal for equal cells, and otherwise hardly ever, as in the Merkle trees.
   private let digest: Digest
 
@@ -23,161 +31,121 @@ final class CellChunk: Sendable, Hashable {
       digest.mix(cells[place].version.minor)
       newest = max(newest, cells[place].version)
     }
-    (self.cells, first, self.newest, self.digest) = (cells, cells[0].name.element, newest, digest)
+    (level, ownCells, children, count) = (0, cells, [], cells.count)
+    (first, height) = (cells[0].name.element, Self.height(of: cells[0].name.element))
+    (self.newest, self.digest) = (newest, digest)
   }
+
+  private init(children: [CellChunk]) {
+    var (digest, newest, count) = (Digest(), Version.initial, 0)
+    for child in children {
+      digest.mix(Int64(bitPattern: child.digest.short))
+      newest = max(newest, child.newest)
+      count += child.count
+    }
+    (level, ownCells, self.children, self.count) = (children[0].level + 1, [], children, count)
+    (first, height) = (children[0].first, children[0].height)
+    (self.newest, self.digest) = (newest, digest)
+  }
+
+  var cells: [Cell] { level == 0 ? ownCells : children.flatMap(\.cells) }
 
   static func == (left: CellChunk, right: CellChunk) -> Bool { left.digest == right.digest }
   func hash(into hasher: inout Hasher) { hasher.combine(digest) }
 
-  /// Cuts cells, which are in the order of their elements, into chunks of `length` cells on average.
-  static func chunks(of cells: [Cell], length: UInt64) -> [CellChunk] {
-    var (chunks, start): ([CellChunk], Int) = ([], 0)
-    cells.withUnsafeBufferPointer { all in
-      for end in all.indices.dropFirst() {
-        var digest = Digest()
-        all[end].name.element.eachWord { digest.mix($0) }
-        guard digest.short & (length - 1) == 0, all[end].name.element != all[end - 1].name.element
-        else { continue }
-        chunks.append(CellChunk(Array(all[start..<end])))
-        start = end
-      }
+  // MARK: Building
+
+  /// The number of levels on which an element begins a chunk. A chunk has 8 cells or children on average.
+  private static func height(of element: Datum) -> Int {
+    var digest = Digest()
+    element.eachWord { digest.mix($0) }
+    return digest.short.trailingZeroBitCount / 3
+  }
+
+  /// Splits cells, which are in the order of their elements. Siblings stay in one leaf.
+  static func leaves(of cells: [Cell]) -> [CellChunk] {
+    chunks(of: cells, make: { CellChunk($0) }) {
+      height(of: cells[$0].name.element) > 0 && cells[$0].name.element != cells[$0 - 1].name.element
     }
-    if start < cells.count { chunks.append(CellChunk(start == 0 ? cells : Array(cells[start...]))) }
+  }
+
+  /// Adds levels until few chunks are left.
+  static func roots(over chunks: [CellChunk]) -> [CellChunk] {
+    chunks.count <= 24 ? chunks : roots(over: parents(of: chunks))
+  }
+
+  private static func parents(of children: [CellChunk]) -> [CellChunk] {
+    chunks(of: children, make: { CellChunk(children: $0) }) {
+      children[$0].height > children[$0].level + 1
+    }
+  }
+
+  private static func chunks<Item>(
+    of items: [Item], make: ([Item]) -> CellChunk, beginningAt isStart: (Int) -> Bool
+  ) -> [CellChunk] {
+    var (chunks, start): ([CellChunk], Int) = ([], 0)
+    for end in items.indices.dropFirst() where isStart(end) {
+      chunks.append(make(Array(items[start..<end])))
+      start = end
+    }
+    if start < items.count { chunks.append(make(start == 0 ? items : Array(items[start...]))) }
     return chunks
   }
 
-  /// Compares the chunks of two copies of a set.
+  /// Returns the chunks with new cells for some elements, which are in ascending order.
+  static func reloading(
+    _ elements: ArraySlice<Datum>, in chunks: [CellChunk], _ load: (Datum) -> [Cell]
+  ) -> [CellChunk] {
+    var (result, rest) = (chunks, elements)
+    while let highest = rest.last {
+      let place = max(0, chunks.partition { $0.first > highest } - 1)
+      let lower = place == 0 ? nil : rest.lastIndex { $0 < chunks[place].first }
+      let own = lower.map { rest[($0 + 1)...] } ?? rest
+      result.replaceSubrange(place...place, with: chunks[place].reloading(own, load))
+      rest = rest.dropLast(own.count)
+    }
+    return result
+  }
+
+  private func reloading(_ elements: ArraySlice<Datum>, _ load: (Datum) -> [Cell]) -> [CellChunk] {
+    guard level == 0 else { return Self.parents(of: Self.reloading(elements, in: children, load)) }
+    var cells = ownCells
+    for element in elements {
+      let start = cells.partition { $0.name.element >= element }
+      let end = cells.partition { $0.name.element > element }
+      cells.replaceSubrange(start..<end, with: load(element))
+    }
+    return Self.leaves(of: cells)
+  }
+
+  // MARK: Comparing
+
+  /// Compares two copies of a set, and descends only into the chunks that differ.
   static func compare(_ one: [CellChunk], _ other: [CellChunk]) -> (
     common: [CellChunk], onlyInOne: [Cell], onlyInOther: [Cell]
   ) {
+    if one == other { return (one, [], []) }
     var (common, onlyInOne, onlyInOther): ([CellChunk], [Cell], [Cell]) = ([], [], [])
-    common.reserveCapacity(one.count)
-    var (left, right) = (0, 0)
-    while left < one.count || right < other.count {
-      if left < one.count, right < other.count, one[left] == other[right] {
-        common.append(one[left])
-        (left, right) = (left + 1, right + 1)
-      } else if right == other.count || left < one.count && one[left].first <= other[right].first {
-        onlyInOne += one[left].cells
-        left += 1
+    common.reserveCapacity(one.count + 16)
+    // Stacks with the lowest elements on top.
+    var (left, right) = (Array(one.reversed()), Array(other.reversed()))
+    func open(_ stack: inout [CellChunk], into cells: inout [Cell]) {
+      let chunk = stack.removeLast()
+      if chunk.level == 0 { cells += chunk.ownCells } else { stack += chunk.children.reversed() }
+    }
+    while let mine = left.last, let theirs = right.last {
+      if mine == theirs {
+        common.append(left.removeLast())
+        right.removeLast()
+      } else if mine.first == theirs.first ? mine.level >= theirs.level : mine.first < theirs.first
+      {
+        open(&left, into: &onlyInOne)
       } else {
-        onlyInOther += other[right].cells
-        right += 1
+        open(&right, into: &onlyInOther)
       }
     }
+    while !left.isEmpty { open(&left, into: &onlyInOne) }
+    while !right.isEmpty { open(&right, into: &onlyInOther) }
     return (common, onlyInOne, onlyInOther)
-  }
-}
-
-/// The cache of a region's `cells`: its copy of each set, and its last answer as a coordinator.
-final class CellCache: TableCache {
-  private struct LastAnswer {
-    var agreed: [CellChunk] = []
-    var others: [Cell] = []
-    var elements = SharedElements()
-  }
-
-  private struct ChunkedSet {
-    var chunks: [CellChunk]
-    var count: Int
-    let chunkLength: UInt64
-    /// The elements that were written since the last read.
-    var changed: [Datum] = []
-
-    init(_ cells: [Cell]) {
-      (count, chunkLength) = (cells.count, Self.chunkLength(for: cells.count))
-      chunks = CellChunk.chunks(of: cells, length: chunkLength)
-    }
-
-    /// Rebuilds the chunks of the changed elements, each once.
-    mutating func refresh(_ load: (_ element: Datum) -> [Cell]) {
-      changed.sort()
-      var rest = changed[...]
-      while let lowest = rest.first {
-        // A chunk that loses its first element joins the one before it.
-        let start = max(0, chunks.partition { $0.first >= lowest } - 1)
-        let end = max(min(1, chunks.count), chunks.partition { $0.first > lowest })
-        var cells: [Cell] = []
-        cells.reserveCapacity((start..<end).reduce(8) { $0 + chunks[$1].cells.count })
-        for place in start..<end { cells += chunks[place].cells }
-        count -= cells.count
-        while let element = rest.first, end == chunks.count || element < chunks[end].first {
-          rest = rest.drop { $0 == element }
-          let first = cells.partition { $0.name.element >= element }
-          cells.replaceSubrange(
-            first..<cells.partition { $0.name.element > element }, with: load(element))
-        }
-        count += cells.count
-        chunks.replaceSubrange(start..<end, with: CellChunk.chunks(of: cells, length: chunkLength))
-      }
-      changed = []
-    }
-
-    /// A write copies one chunk and a read visits all of them, so chunks grow with the set.
-    static func chunkLength(for count: Int) -> UInt64 {
-      count < 2_048 ? 16 : count < 16_384 ? 64 : 128
-    }
-  }
-
-  private var sets: [Key: ChunkedSet] = [:]
-  private var answers: [Key: LastAnswer] = [:]
-
-  /// All cells of a set.
-  func cells(of key: Key, _ table: CellTable, in store: any Store) -> CellList {
-    if var set = sets.removeValue(forKey: key) {
-      set.refresh { table.cells(.element, key, $0, in: store) }
-      if ChunkedSet.chunkLength(for: set.count) <= set.chunkLength {
-        sets[key] = set
-        return CellList(chunks: set.chunks)
-      }
-    }
-    let cells = table.cells(.element, key, nil, in: store)
-    guard cells.count >= 32 else { return CellList(cells) }
-    let set = ChunkedSet(cells)
-    sets[key] = set
-    return CellList(chunks: set.chunks)
-  }
-
-  func update(_: Table, _ row: Row, _: Row?, in store: any Store) {
-    guard row[0] == CellType.element.rawValue,
-      let place = sets.index(forKey: Key(truncatingIfNeeded: row[1]))
-    else { return }
-    sets.values[place].changed.append(row[datum: 2])
-    if sets.values[place].changed.count > sets.values[place].count { sets.remove(at: place) }
-  }
-
-  /// The elements that a read of a set has found, in ascending order.
-  func elements(of key: Key, _ gathering: Gathering) -> [Datum] {
-    guard !gathering.agreed.isEmpty else { return Self.elements(gathering.cells) }
-    var answer = answers.removeValue(forKey: key) ?? LastAnswer()
-    let (_, gone, new) = CellChunk.compare(answer.agreed, gathering.agreed)
-    let before = (Self.elements(gone) + Self.elements(answer.others)).sorted()
-    let after = (Self.elements(new) + Self.elements(gathering.cells)).sorted()
-    var (left, right) = (0, 0)
-    while left < before.count || right < after.count {
-      if left < before.count, right < after.count, before[left] == after[right] {
-        (left, right) = (left + 1, right + 1)
-      } else if right == after.count || left < before.count && before[left] < after[right] {
-        answer.elements.set(before[left], isPresent: false)
-        left += 1
-      } else {
-        answer.elements.set(after[right], isPresent: true)
-        right += 1
-      }
-    }
-    (answer.agreed, answer.others) = (gathering.agreed, gathering.cells)
-    defer { answers[key] = answer }
-    return answer.elements.snapshot()
-  }
-
-  /// Of siblings, one that says that an element is in the set is enough.
-  private static func elements(_ cells: [Cell]) -> [Datum] {
-    var elements: [Datum] = []
-    elements.reserveCapacity(cells.count)
-    for index in cells.indices
-    where cells[index].value == 1 && elements.last != cells[index].name.element {
-      elements.append(cells[index].name.element)
-    }
-    return elements
   }
 }

@@ -13,8 +13,8 @@ package final class ObservedStore: DurableStore, SQLStore {
   /// By table.
   @exclusivity(unchecked) private var caches: [(any TableCache)?] = []
   /// The journal positions of changes that are not synced, and how many of them each unsynced commit ends after.
-  @exclusivity(unchecked) private var pending: [Int32] = []
-  @exclusivity(unchecked) private var commitEnds: [Int] = []
+  @exclusivity(unchecked) private var pending = UniqueArray<Int32>()
+  @exclusivity(unchecked) private var commitEnds = UniqueArray<Int>()
 
   /// - Parameter base: If it is observed already, this store replaces it and keeps its SQL engine.
   package init(
@@ -74,18 +74,21 @@ package final class ObservedStore: DurableStore, SQLStore {
 
   package func synced() {
     base.synced()
-    pending.removeAll(keepingCapacity: true)
-    commitEnds.removeAll(keepingCapacity: true)
+    pending.removeAll()
+    commitEnds.removeAll()
   }
 
   package func crash(surviving: Int, _ random: inout Random) {
     base.crash(surviving: surviving, &random)
     dropCaches()
     guard let journal else { return }
-    for position in pending.dropFirst(commitEnds.prefix(max(0, surviving)).last ?? 0).reversed() {
+    let commits = min(surviving, commitEnds.count)
+    while pending.count > (commits > 0 ? commitEnds[commits - 1] : 0) {
+      let position = pending.removeLast()
       journal.changes.append(RowChange(kind: .undo(position), region: region, at: journal.now))
     }
-    (pending, commitEnds) = ([], [])
+    pending.removeAll()
+    commitEnds.removeAll()
   }
 
   package func replaceDisk() throws {

@@ -1,0 +1,83 @@
+// Keeps each large set of a region in chunks, and builds a coordinator's answer from the changes since its last answer.
+
+import Histories
+import Simulation
+
+/// The cache of a region's `cells`: its copy of each set, and its last answer as a coordinator.
+final class CellCache: TableCache {
+  private struct LastAnswer {
+    var agreed: [CellChunk] = []
+    var others: [Cell] = []
+    var elements = SharedElements()
+  }
+
+  private struct ChunkedSet {
+    let cells: CellList
+    /// The elements that were written since the last read.
+    var changed: [Datum] = []
+  }
+
+  private var sets: [Key: ChunkedSet] = [:]
+  private var answers: [Key: LastAnswer] = [:]
+
+  /// All cells of a set.
+  func cells(of key: Key, _ table: CellTable, in store: any Store) -> CellList {
+    let chunks: [CellChunk]
+    if let set = sets[key] {
+      if set.changed.isEmpty { return set.cells }
+      chunks = CellChunk.reloading(set.changed.sorted()[...], in: set.cells.chunks) {
+        table.cells(.element, key, $0, in: store)
+      }
+    } else {
+      let cells = table.cells(.element, key, nil, in: store)
+      guard cells.count >= 32 else { return CellList(cells) }
+      chunks = CellChunk.leaves(of: cells)
+    }
+    let cells = CellList(chunks: CellChunk.roots(over: chunks))
+    sets[key] = ChunkedSet(cells: cells)
+    return cells
+  }
+
+  func update(_: Table, _ row: Row, _: Row?, in store: any Store) {
+    guard row[0] == CellType.element.rawValue,
+      let place = sets.index(forKey: Key(truncatingIfNeeded: row[1]))
+    else { return }
+    sets.values[place].changed.append(row[datum: 2])
+    if sets.values[place].changed.count > sets.values[place].cells.count { sets.remove(at: place) }
+  }
+
+  /// The elements that a read of a set has found, in ascending order.
+  func elements(of key: Key, _ gathering: Gathering) -> [Datum] {
+    guard !gathering.agreed.isEmpty else { return Self.elements(gathering.cells) }
+    var answer = answers.removeValue(forKey: key) ?? LastAnswer()
+    let (_, gone, new) = CellChunk.compare(answer.agreed, gathering.agreed)
+    let before = (Self.elements(gone) + Self.elements(answer.others)).sorted()
+    let after = (Self.elements(new) + Self.elements(gathering.cells)).sorted()
+    var (left, right) = (0, 0)
+    while left < before.count || right < after.count {
+      if left < before.count, right < after.count, before[left] == after[right] {
+        (left, right) = (left + 1, right + 1)
+      } else if right == after.count || left < before.count && before[left] < after[right] {
+        answer.elements.set(before[left], isPresent: false)
+        left += 1
+      } else {
+        answer.elements.set(after[right], isPresent: true)
+        right += 1
+      }
+    }
+    (answer.agreed, answer.others) = (gathering.agreed, gathering.cells)
+    defer { answers[key] = answer }
+    return answer.elements.snapshot()
+  }
+
+  /// Of siblings, one that says that an element is in the set is enough.
+  private static func elements(_ cells: [Cell]) -> [Datum] {
+    var elements: [Datum] = []
+    elements.reserveCapacity(cells.count)
+    for index in cells.indices
+    where cells[index].value == 1 && elements.last != cells[index].name.element {
+      elements.append(cells[index].name.element)
+    }
+    return elements
+  }
+}
