@@ -36,6 +36,17 @@ import Testing
     #expect(measures.amount(of: .rto) != 0)
   }
 
+  /// Two of three regions cannot write for 2 of 10 s. Their blocked requests time out only after the promotion.
+  @Test(arguments: 1...4 as ClosedRange<UInt64>)
+  func aLaterFaultDoesNotHideAnOutage(seed: UInt64) throws {
+    let measures = try run(
+      "[{at: 2s, for: 4s, isolate: a}, {at: 4s, promote: b}]",
+      strategy: "{preset: postgres-streaming}",
+      load: "clients-per-region: 3, think: 100ms, timeout: 2s, mix: {write: 1}", duration: "10s",
+      seed: seed)
+    #expect(abs(measures.availability - (1 - 0.2 * 2 / 3)) < 0.02, "\(measures.availability)")
+  }
+
   /// What is under way when the load ends is no failure.
   @Test func whoIsServedIsServedToTheEnd() throws {
     for seed in 1...10 {

@@ -118,6 +118,10 @@ struct ServiceTime {
       let isServed = end.isServed(row)
       let turn =
         isServed ? setting.ending(from: call, to: back) : setting.beginning(from: call, to: back)
+      // Either fault may be the cause. If all clients are blocked, nothing else shows the outage before the second one.
+      if !isServed, turn != nil, setting.hasFault(at: call) {
+        tests[number].append(ServiceTimeline.Test(at: call, isServed: false))
+      }
       let at = turn ?? call
       if at < load.upperBound {
         tests[number].append(ServiceTimeline.Test(at: at, isServed: isServed))
@@ -165,6 +169,10 @@ extension ServiceTime.Setting {
       return ServiceTimeline.Part(
         range: begin..<end, faults: faults.indices.filter { faults[$0].contains(instant) })
     }
+  }
+
+  fileprivate func hasFault(at instant: Int64) -> Bool {
+    faults.contains { $0.contains(Instant(nanoseconds: instant)) }
   }
 
   /// When the last fault ended while a request waited for its answer.
