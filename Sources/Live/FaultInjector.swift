@@ -177,6 +177,6 @@ final class FaultInjector: @unchecked Sendable {
         region: $0.region, window: min($0.from, end)..<min($0.until ?? end, end), hadEffect: true)
     }
     recording.lostRegions = testbed.topology.ids.filter { system.servers[$0.index].isLost }
-    recording.roles = roles
+    (recording.roles, recording.promotedPrimary) = (roles, system.promotedPrimary)
   }
 }

@@ -34,6 +34,8 @@ protocol LiveSystem: Sendable {
   /// The product and its version.
   var name: String { get }
   var servers: [Server] { get }
+  /// The primary that was promoted last. Nil if the system has no promotions.
+  var promotedPrimary: Region.ID? { get }
 
   /// Starts the servers, and waits until they replicate.
   func launch() throws
@@ -54,6 +56,7 @@ protocol LiveSystem: Sendable {
 }
 
 extension LiveSystem {
+  var promotedPrimary: Region.ID? { nil }
   func server(for operation: Operation, from region: Region.ID) -> Region.ID { region }
   func obey(_ command: Command, in region: Region.ID) throws {
     throw LiveError.failed("\(name) has no promotion")

@@ -16,7 +16,7 @@ package struct ClientRecord: Sendable {
   /// Every request that may have changed data, in the order of sending. An operation can have several.
   package var writes = WriteRequests()
   /// The responses to the final reads, by key.
-  package private(set) var finalValues: [Key: [Answer]] = [:]
+  package private(set) var finalValues: [Key: [(region: Region.ID, answer: Answer)]] = [:]
   /// The keys that a final read asked for and got no response about.
   package var unreadableKeys: Set<Key> = []
   /// When the open-loop arrivals were due that had found no free client when the load stopped.
@@ -70,11 +70,13 @@ package struct ClientRecord: Sendable {
   package mutating func noteCondition(_ row: Int) { if row >= 0 { refusedByCondition[row] = true } }
 
   /// Records the response to one request of the final reads.
-  package mutating func noteFinalRead(_ operation: Operation, _ answer: Answer) {
+  package mutating func noteFinalRead(
+    _ operation: Operation, _ answer: Answer, in region: Region.ID
+  ) {
     switch (operation, answer) {
-    case (.read(let key, _), _): finalValues[key, default: []].append(answer)
+    case (.read(let key, _), _): finalValues[key, default: []].append((region, answer))
     case (.transaction(let steps), .steps(let answers)):
-      for (step, answer) in zip(steps, answers) { noteFinalRead(step, answer) }
+      for (step, answer) in zip(steps, answers) { noteFinalRead(step, answer, in: region) }
     default: break
     }
   }

@@ -10,6 +10,8 @@ package struct ObservedRegion: Sendable {
   package var registers: [Key: Datum] = [:]
   /// The replicated changes that overwrote a concurrent change, were skipped, or stopped their link.
   package var conflicts: [Conflict] = []
+  /// Each row version that a replicated change replaced here, with the calls that wrote the old and the new version.
+  package var replacements: [(key: Key, old: Int64, new: Int64)] = []
   /// The numbers of the calls that committed in the region or were replicated to it.
   package var calls: Set<Int64> = []
 

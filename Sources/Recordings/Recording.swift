@@ -31,6 +31,8 @@ package struct Recording: Sendable {
   package var probes: ProbeRecord?
   /// Changes of the regions that consider themselves primary.
   package var roles: [RoleChange] = []
+  /// On a real system, the primary that an operator promoted last. A simulation has its takeovers instead.
+  package var promotedPrimary: Region.ID?
   /// Why the run did not quiesce; empty if it did.
   package var unfinished: [String] = []
   /// What the calls of a SQL workload did.

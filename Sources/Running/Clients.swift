@@ -218,7 +218,7 @@ final class Clients {
     // The version of the last of several requests says nothing about the others.
     let isWhole = clients[client].intent?.procedure.isOneRequest == true
     if clients[client].role == .reader(isFinal: true), let asked = clients[client].asked {
-      record.noteFinalRead(asked, answer)
+      record.noteFinalRead(asked, answer, in: clients[client].region)
     }
     switch clients[client].intent?.procedure.advance(answer) {
     case .ask(let operation): ask(operation, client, &world)

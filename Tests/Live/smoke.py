@@ -148,6 +148,20 @@ duration"""
         self.assertEqual(report["checks"]["no-lost-writes"]["real"], "holds")
         self.assertEqual(report["real"]["rows"]["b"], {"t": [[1, 2]]})
 
+    def test_a_write_that_loses_to_a_later_one_is_not_lost(self) -> None:
+        """The link to a stops, so a retains an earlier row that b's insert never met."""
+        turns = """\
+  - {at: 1100ms, client: b/0, sql: "INSERT INTO t VALUES (1, 2)"}
+  - {at: 1200ms, client: a/0, sql: "INSERT INTO t VALUES (2, 2)"}
+faults: [{at: 500ms, for: 1s, isolate: b}]
+duration"""
+        scenario = SQL.replace("duration", turns).replace("x INTEGER", "x INTEGER UNIQUE")
+        report = self.confirm(self.write(scenario))
+        self.assertEqual(report["checks"]["no-lost-writes"]["real"], "holds")
+        self.assertEqual(
+            report["real"]["rows"], {"a": {"t": [[1, 1], [2, 2]]}, "b": {"t": [[2, 2]]}}
+        )
+
     def test_postgres_logical_swaps_updates_and_stops(self) -> None:
         report = self.confirm("postgres-logical", "--variant", "beyond")
         us, eu = "us-east-1", "eu-west-1"
@@ -173,6 +187,34 @@ expect: {no-lost-writes: violated}
         self.assertGreater(report["metrics"]["lost-acknowledged-writes"]["real"], 0)
         roles = [(role["region"], role["isPrimary"]) for role in report["real"]["run"]["roles"]]
         self.assertEqual(roles, [("a", True), ("a", False), ("b", True)])
+
+    def test_inserts_that_only_the_old_primary_has_are_lost(self) -> None:
+        scenario = self.write("""\
+name: split
+seed: 1
+regions: [a, b]
+strategy: {preset: postgres-streaming}
+workload: {kind: set, keys: 1, clients-per-region: 2, mix: {insert: 1}}
+duration: 4s
+faults: [{at: 1s, for: 2s, isolate: a}, {at: 2s, promote: b}]
+expect: {no-lost-writes: violated, converged: violated}
+""")
+        report = self.confirm(scenario, "--out", str(self.folder / "out"))
+        lines = (self.folder / "out/split-1.history.jsonl").read_text().splitlines()
+        history = [json.loads(line) for line in lines]
+        acknowledged = {each["value"] for each in history if each["f"] == "insert" and each["ok"]}
+        final = [each for each in history if each.get("final") and each.get("region") == 1]
+        missing = acknowledged - set(final[-1]["value"])
+        self.assertGreater(len(missing), 0)
+        self.assertEqual(report["metrics"]["lost-acknowledged-writes"]["real"], len(missing))
+
+    def test_calls_that_only_the_old_primary_has_are_lost(self) -> None:
+        rest = """\
+faults: [{at: 1s, for: 2s, isolate: a}, {at: 2s, promote: b}]
+expect: {no-lost-writes: violated, converged: violated}
+"""
+        report = self.confirm(self.write(COUNTER + rest))
+        self.assertGreater(report["metrics"]["lost-acknowledged-writes"]["real"], 0)
 
     def test_postgres_streaming_sync_loses_none(self) -> None:
         scenario = self.write("""\

@@ -31,7 +31,7 @@ struct Durability {
     var writes = KeyWrite.all(of: requests)
     var unknown: String?
     if let sql, sql.record.observed != nil {
-      sql.traceObserved(&writes, of: requests, hasPrimaries: regions.hasPrimaries)
+      sql.traceObserved(&writes, of: requests, regions)
     } else {
       unknown = Self.traceRegisters(&writes, recording, scenario, regions)
     }
@@ -167,7 +167,7 @@ struct Durability {
       }
     }
     let wrong = sums.filter { key, sum in
-      let finals = (recording.clients.finalValues[key] ?? []).compactMap { answer in
+      let finals = (recording.clients.finalValues[key] ?? []).compactMap { _, answer in
         if case .value(let value) = answer { (value ?? 0).integer } else { nil }
       }
       return !overwritten.contains(key) && !finals.isEmpty && !finals.contains(where: sum.contains)

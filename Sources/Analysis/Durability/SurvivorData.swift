@@ -25,11 +25,12 @@ final class SurvivorData {
   /// The elements of a set or list that any survivor has.
   func elements(of key: Key) throws -> Set<Datum> {
     var elements: Set<Datum>?
-    for case .values(let values) in recording.clients.finalValues[key] ?? [] {
+    for case (let region, .values(let values)) in recording.clients.finalValues[key] ?? []
+    where !replacedPrimaries.contains(region) {
       elements = (elements.take() ?? []).union(values)
     }
-    // Final reads do not say which region answered.
-    if let elements, replacedPrimaries.isEmpty { return elements }
+    // A simulated follower can forward its final read to a replaced primary.
+    if let elements, replacedPrimaries.isEmpty || recording.simulation == nil { return elements }
     if storedElements == nil { storedElements = try readElements() }
     return storedElements?[key] ?? []
   }

@@ -132,14 +132,19 @@ struct ObservedRun {
     for call in contents.calls {
       observed.calls.insert(call.number)
       let applied = call.entries.compactMap { edit($0, of: call.number) }
-      if product.isMultiWriter, call.origin != contents.region {
+      let isRemote = product.isMultiWriter && call.origin != contents.region
+      if isRemote {
         observed.conflicts += conflicts(of: call.number, from: call.origin, applied, rows).map {
           var conflict = $0
           conflict.at = clock.instant(at: call.date)
           return conflict
         }
       }
-      for (key, row) in applied.flatMap(versions) { rows[key] = row }
+      for (key, row) in applied.flatMap(versions) {
+        if let old = rows.updateValue(row, forKey: key), isRemote {
+          observed.replacements.append((key, old.writer, row.writer))
+        }
+      }
     }
     // The tables have the last word. The journal only adds which call deleted a row.
     for key in rows.keys { rows[key]?.values = [] }

@@ -30,6 +30,7 @@ final class StreamingReplication: LiveSystem {
 
   var name: String { "PostgreSQL \(cluster.version)" }
   var servers: [Server] { cluster.servers }
+  var promotedPrimary: Region.ID? { newest }
   private var testbed: Testbed { cluster.testbed }
   private var newest: Region.ID { roles.withLock(\.newest) }
   private func upstream(of region: Region.ID) -> Region.ID {
