@@ -74,9 +74,10 @@ enum FiguresReport {
       let latency = phase.latency.map {
         "p50 \(milliseconds($0.service.p50))  p99 \(milliseconds($0.service.p99))"
       }
+      let missing = phase.operationsPerSecond > 0 ? "latency unknown" : "no responses"
       return "  \(padded(name, 13)) \(timeText((phase.until - phase.from).seconds)): "
         + "\(fixed(phase.operationsPerSecond, 1)) operations/s, "
-        + "\(percentText(phase.availability)) available, \(latency ?? "no responses")"
+        + "\(percentText(phase.availability)) available, \(latency ?? missing)"
     }
   }
 
