@@ -4,6 +4,7 @@ The model was developed against other delays, key counts and partition lengths. 
 scenario to make a row pass.
 """
 
+import math
 from collections.abc import Callable
 from dataclasses import dataclass, field
 from typing import Any
@@ -11,16 +12,18 @@ from typing import Any
 from live import Report
 
 LINKS = [
-    {"between": ["a", "b"], "latency": "60ms"},
-    {"between": ["a", "c"], "latency": "125ms"},
-    {"between": ["b", "c"], "latency": "85ms"},
+    {"between": ["a", "b"], "latency": "45ms"},
+    {"between": ["a", "c"], "latency": "110ms"},
+    {"between": ["b", "c"], "latency": "75ms"},
 ]
 LOAD = {"clients-per-region": 3, "think": "150ms", "timeout": "2s"}
-REGISTERS = {"kind": "register", "keys": 8, "mix": {"read": 1, "write": 1}, **LOAD}
-INSERTS = {"kind": "set", "keys": 3, "mix": {"insert": 1}, **LOAD}
+REGISTERS = {"kind": "register", "keys": 6, "mix": {"read": 1, "write": 1}, **LOAD}
+INSERTS = {"kind": "set", "keys": 4, "mix": {"insert": 1}, **LOAD}
 # The preset follows etcd 3.4.16. Debian's build is later than 3.4.20.
 ETCD = {"preset": "etcd", "drop-early-reads": False}
-GROUPS = WRITES, LOSS, RECOVERY = "write latency", "lost writes", "recovery time"
+MEDIAN, TAIL = "median write latency", "p99 write latency"
+LOSS, RECOVERY = "lost writes", "recovery time"
+GROUPS = MEDIAN, TAIL, LOSS, RECOVERY
 
 
 @dataclass(frozen=True)
@@ -38,6 +41,9 @@ class Metric:
 def reported(name: str, minus: float = 0) -> Callable[[Report, str], float | None]:
     def read(report: Report, side: str) -> float | None:
         value = report["metrics"].get(name, {}).get(side)
+        # A trial that does not recover must still count towards the median.
+        if value == "never":
+            return math.inf
         return value - minus if isinstance(value, int | float) else None
 
     return read
@@ -54,8 +60,8 @@ def after_heal(seconds: int) -> Metric:
 
 
 LATENCIES = [
-    Metric("write p50", reported("write-p50"), is_median=True, group=WRITES),
-    Metric("write p99", reported("write-p99"), group=WRITES),
+    Metric("write p50", reported("write-p50"), is_median=True, group=MEDIAN),
+    Metric("write p99", reported("write-p99"), group=TAIL),
     Metric("read p50", reported("read-p50"), is_median=True),
     Metric("read p99", reported("read-p99")),
 ]
@@ -109,8 +115,8 @@ def streaming(preset: str) -> list[Experiment]:
     return [
         Experiment("steady", strategy, REGISTERS, 30, 3, LATENCIES),
         Experiment("promotion", strategy, INSERTS, 10, 3, [LOST], promotion),
-        partition(5),
-        partition(10),
+        partition(4),
+        partition(9),
     ]
 
 
@@ -135,9 +141,9 @@ EXPERIMENTS = [
         15,
         [
             Metric("longest outage of the majority", reported("rto-first"), group=RECOVERY),
-            after_heal(7),
+            after_heal(6),
             UNSUCCESSFUL,
         ],
-        [{"at": "2s", "for": "7s", "isolate": "primary"}],
+        [{"at": "2s", "for": "6s", "isolate": "primary"}],
     ),
 ]

@@ -1,5 +1,6 @@
 """Runs the timing experiments, and compares the real trials with their predictions."""
 
+import math
 import os
 import sys
 from collections import Counter
@@ -33,8 +34,8 @@ class Comparison:
         if not self.real or not self.predicted:
             return None
         real, predicted = median(self.real), median(self.predicted)
-        if real == 0:
-            return 0 if predicted == 0 else None
+        if real == 0 or math.inf in (real, predicted):
+            return 0 if predicted == real else None
         return (predicted - real) / abs(real)
 
     @property
@@ -55,9 +56,12 @@ class Comparison:
             scale, unit = (1, " s") if max(self.real + self.predicted) >= 2 else (1000, " ms")
         digits = {"": 0, " s": 2, " ms": 0 if median(values) >= 0.1 else 1}[unit]
         middle, low, high = (
-            f"{value * scale:.{digits}f}" for value in (median(values), min(values), max(values))
+            "never" if value == math.inf else f"{value * scale:.{digits}f}"
+            for value in (median(values), min(values), max(values))
         )
-        return middle + unit + ("" if low == high else f" ({low} to {high})")
+        if middle != "never":
+            middle += unit
+        return middle + ("" if low == high else f" ({low} to {high})")
 
     def cells(self, trials: int) -> list[str]:
         known = min(len(self.real), len(self.predicted))
@@ -103,9 +107,9 @@ def headline(comparisons: list[Comparison]) -> str:
         is_complete = len(known) == len(errors)
         return f"{f'{100 * max(known):,.0f} %' if is_complete else 'unknown'} for {group}"
 
-    first, second, third = map(worst, GROUPS)
+    *others, last = map(worst, GROUPS)
     return (
-        f"Against real PostgreSQL and etcd, the largest error is {first}, {second} and {third}; "
+        f"Against real PostgreSQL and etcd, the largest error is {', '.join(others)} and {last}; "
         f"{met} of {len(comparisons)} predictions meet their target."
     )
 
