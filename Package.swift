@@ -158,8 +158,8 @@ let package = Package(
     .testTarget(
       name: "MetricsTests",
       dependencies: [
-        "CSQLite", "Histories", "Reports", "Scenarios", "Simulation", "Splitbrain",
-        "ViewstampedExample",
+        "Analysis", "CSQLite", "Experiments", "Histories", "Recordings", "Reports", "Running",
+        "ScenarioFile", "Scenarios", "Simulation", "Splitbrain", "ViewstampedExample",
       ]),
     .testTarget(
       name: "ScenariosTests",
