@@ -142,11 +142,12 @@ class Presets(LiveTest):
         turns = """\
   - {at: 1100ms, client: b/0, sql: "DELETE FROM t"}
   - {at: 1200ms, client: a/0, sql: "INSERT INTO t VALUES (1, 2)"}
+  - {at: 1200ms, client: b/0, sql: "INSERT INTO t VALUES (2, 2)"}
 duration"""
         scenario = SQL.replace("duration", turns) + "network: {latency: 10ms}\n"
         report = self.confirm(self.write(scenario))
         self.assertEqual(report["checks"]["no-lost-writes"]["real"], "holds")
-        self.assertEqual(report["real"]["rows"]["b"], {"t": [[1, 2]]})
+        self.assertEqual(report["real"]["rows"]["b"], {"t": [[1, 2], [2, 2]]})
 
     def test_a_write_that_loses_to_a_later_one_is_not_lost(self) -> None:
         """The link to a stops, so a retains an earlier row that b's insert never met."""
@@ -154,6 +155,7 @@ duration"""
   - {at: 1100ms, client: b/0, sql: "INSERT INTO t VALUES (1, 2)"}
   - {at: 1200ms, client: a/0, sql: "INSERT INTO t VALUES (2, 2)"}
 faults: [{at: 500ms, for: 1s, isolate: b}]
+expect: {converged: violated, no-stopped-links: violated}
 duration"""
         scenario = SQL.replace("duration", turns).replace("x INTEGER", "x INTEGER UNIQUE")
         report = self.confirm(self.write(scenario))
