@@ -234,7 +234,8 @@ expect: {no-lost-writes: holds}
     def test_sql_survives_a_switch_over(self) -> None:
         report = self.confirm(self.write(COUNTER + "faults: [{at: 1s, switch-over: b}]"), *PATIENT)
         self.assert_verdicts(report, {"converged": "holds", "no-lost-writes": "holds"})
-        self.assertEqual(report["real"]["run"]["roles"][-1]["region"], "b")
+        roles = {role["region"]: role["isPrimary"] for role in report["real"]["run"]["roles"]}
+        self.assertEqual(roles, {"a": False, "b": True})
         operations = report["real"]["run"]["operations"]
         count = report["real"]["rows"]["a"]["counter"][0][1]
         self.assertTrue(0 < count <= operations["ok"] + operations["info"], (count, operations))
