@@ -80,7 +80,9 @@ struct MutationTests {
   func deep(format: HistoryFormat) {
     for opening in ["[", "{\"a\":", "#{", "#_ ", "#_[", "#a ", "[[{\"events\":[", "("] {
       let log = format == .etcdLog ? "jepsen.util - 0 :invoke :read " : ""
-      let text = log + String(repeating: opening, count: 100_000)
+      // In JSON Lines, a line that begins with # is a comment.
+      let field = format == .jsonLines && opening.hasPrefix("#") ? "{\"value\":" : ""
+      let text = log + field + String(repeating: opening, count: 100_000)
       #expect(throws: HistoryError.self) { try History(Array(text.utf8), format: format) }
     }
   }
