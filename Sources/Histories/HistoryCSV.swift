@@ -22,6 +22,7 @@ extension History {
           : try History(jsonLines: ByteView($0), options)
       }
     } catch var error as HistoryError {
+      if let field = error.missingField { try table.requireCell(field, line: error.line) }
       error.column = try table.column(ofJSONColumn: error.column, line: error.line)
       throw error
     }
@@ -61,11 +62,19 @@ struct CSVTable {
   func jsonLines() throws -> [UInt8] {
     var json: [UInt8] = []
     var written = 1
+    var spellings = NumberSpellings()
     try forEachRecord { cells, line in
       json += repeatElement(0x0A, count: line - written)
       written = line
       try requireOutcomeOfRead(cells)
       try append(cells, to: &json)
+      for (field, cell) in zip(fields, cells) { spellings.note(cell, in: field) }
+    }
+    guard !spellings.isEmpty else { return json }
+    try forEachRecord { cells, line in
+      for (field, cell) in zip(fields, cells) {
+        try spellings.requireNoTwin(of: cell, in: field, line: line, records.scanner)
+      }
     }
     return json
   }
@@ -114,6 +123,17 @@ struct CSVTable {
     throw records.scanner.fail(
       at: ok.offset,
       "`ok` is empty, but this read has a value; write true, or unknown to leave it unchecked")
+  }
+
+  /// Throws if the header names a field and a record leaves it empty.
+  func requireCell(_ field: String, line wanted: Int) throws {
+    guard let column = fields.firstIndex(of: field) else { return }
+    try forEachRecord { cells, line in
+      guard line == wanted, column >= cells.count || cells[column].bytes.isEmpty else { return }
+      throw records.scanner.fail(
+        at: cells[min(column, cells.count - 1)].offset,
+        "`\(header[column])` is missing in this record; fill in the cell, or remove the record")
+    }
   }
 
   /// Returns the column of the file from which a column of the translation came.

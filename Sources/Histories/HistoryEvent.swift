@@ -351,7 +351,10 @@ struct MapEvents<Notation: NotationReader>: EventSource {
   }
 
   private func lacks(_ field: String, _ event: HistoryEvent) -> HistoryError {
-    scanner.fail(at: event.offset, "this operation has no :\(field)\(leftOut.hint(for: field))")
+    var error = scanner.fail(
+      at: event.offset, "this operation has no :\(field)\(leftOut.hint(for: field))")
+    error.missingField = field
+    return error
   }
 
   private func setFunction(_ event: inout HistoryEvent) throws {
@@ -397,6 +400,9 @@ extension ByteScanner {
   /// - Parameter sign: What stands before names in this notation.
   func unknownFunction(_ name: Range<Int>, at offset: Int, sign: String = "") -> HistoryError {
     let name = bytes.text(name)
+    if name.isEmpty {
+      return fail(at: offset, "`f` is empty; name the function, such as read or write")
+    }
     let nearest = FunctionNames.nearest(to: name)
     let hint =
       FunctionNames.distance(name, nearest) <= 2 ? "; did you mean `\(sign)\(nearest)`?" : ""

@@ -544,7 +544,9 @@ private struct JSONLinesReader {
     let isClient = field == "process" && seen.contains(.owner)
     let hint =
       isClient ? "; if `client` holds it, pass --map client=process" : leftOut.hint(for: field)
-    return scanner.fail("`\(field)` is missing\(detail)\(hint)")
+    var error = scanner.fail("`\(field)` is missing\(detail)\(hint)")
+    error.missingField = field
+    return error
   }
 
   /// Appends a dequeue for each element of a drain. The drain itself remains, as a dequeue that found the queue empty.

@@ -208,12 +208,28 @@ import Testing
 
   private static let header = "process,call,return,f,key,value,ok\n"
 
+  @Test(arguments: ["１０", "\"1,000\"", "1 2"]) func oneSpellingOfANumberIsAccepted(value: String)
+    throws
+  {
+    let rows = "a,0,1,write,10,12,true\na,2,3,write,10,\(value),true\nb,4,5,read,10,\(value),true"
+    #expect(try validity(Self.header + rows) == .holds)
+  }
+
   @Test(arguments: [
     ("HEADER\na,0,soon,write,x,1,true", ":2:5: `return` is \"soon\", which is not a time"),
     ("HEADER\na,0,1,write,x,1,maybe", ":2:17: `ok`: expected true, false, or null"),
     ("HEADER\na,0,1,write,x,1,5,true", ":2:19: this record has more cells"),
     ("HEADER\na,0,1,write,x,\"1,true", ":2:15: this quoted cell has no closing quote"),
     ("HEADER\na,0,1,read,x,['a'],true", "`value` has brackets but is not JSON"),
+    ("HEADER\na,0,1,write,x,１０,true\na,2,3,read,x,10,true", ":2:15: `value` is the text"),
+    ("HEADER\na,0,1,insert,x,٧,true\na,2,3,read,x,[7],true", "line 3 has the number 7"),
+    ("HEADER\na,0,1,write,x,1000,true\na,2,3,read,x,\"1,000\",true", "the number 1000"),
+    ("HEADER\na,0,1,write,x,\"1,5\",true\na,2,3,read,x,1.5,true", "the number 1.5"),
+    ("HEADER\na,0,1,write,x,\u{2212}5,true\na,2,3,read,x,-5,true", "the number -5"),
+    ("HEADER\na,0,1,write,7\u{A0},1,true\na,2,3,read,7,1,true", "`key` is the text"),
+    ("HEADER,trace\na,,1,write,x,1,true,t", ":2:3: `call` is missing in this record"),
+    ("HEADER,trace\n,0,1,write,x,1,true,t", ":2:1: `process` is missing in this record"),
+    (#"{"process": 0, "call": 0, "return": 1, "f": "", "ok": true}"#, "`f` is empty"),
     ("HEADER\na,1.76726E+12,1,read,x,1,true", "which a spreadsheet has rounded"),
     ("HEADER\na,\"1,040\",1,read,x,1,true", "may separate thousands or decimals"),
     ("HEADER\na,01/02/2026 10:00,1,read,x,1,true", "or a date such as"),

@@ -10,6 +10,8 @@ public struct HistoryError: Error, Sendable, Equatable, CustomStringConvertible 
   public var message: String
   /// The function that nobody knows, if that is what is wrong: a history can be read without it.
   public package(set) var unknownFunction: String?
+  /// The required field that an operation lacks, if that is the error.
+  package var missingField: String?
   /// The name of the format in which the file was read, if that was a guess.
   package var assumedFormat: String?
 
