@@ -1,4 +1,6 @@
 // Replicas make, read and write millions of short rows, nearly all of integers. As arrays each was an allocation.
+//
+// Keep what is always inlined short. Swift stops inlining into a function that has grown too large, and its literals then allocate.
 
 import Histories
 
@@ -25,7 +27,13 @@ public struct Row: Sendable {
   @inlinable package init() {}
 
   /// One column.
-  @inlinable @inline(__always) public init(_ datum: Datum) { append(datum) }
+  @inlinable @inline(__always) public init(_ datum: Datum) {
+    if case .integer(let integer) = datum {
+      (inline.0, width) = (Pair(integer, 0), 1)
+    } else {
+      append(other: datum)
+    }
+  }
 
   /// Columns of integers.
   @inlinable public init(_ integers: some Sequence<Int64>) {
@@ -34,7 +42,7 @@ public struct Row: Sendable {
   }
 
   /// The same without a copy, for very many.
-  package init(taking integers: [Int64]) {
+  @usableFromInline @inline(never) package init(taking integers: [Int64]) {
     if integers.count > Self.inlineCapacity {
       (spilled, width) = (.integers(integers), integers.count)
     } else {
@@ -59,17 +67,14 @@ public struct Row: Sendable {
   /// An integer column, counted from 0. It is a fault to ask so for another type.
   @inlinable public subscript(column: Int) -> Int64 {
     @inline(__always) get {
-      precondition(column >= 0 && column < width, "the row has no such column")
-      return isIntegral ? withIntegers { $0[column] } : integer(amongData: column)
+      isInline(column) ? inlineInteger(column) : spilledInteger(column)
     }
   }
 
   /// A column of any type, counted from 0.
   @inlinable public subscript(datum column: Int) -> Datum {
     @inline(__always) get {
-      precondition(column >= 0 && column < width, "the row has no such column")
-      if case .data(let data) = spilled { return data[column] }
-      return .integer(withIntegers { $0[column] })
+      isInline(column) ? .integer(inlineInteger(column)) : spilledDatum(column)
     }
   }
 
@@ -125,8 +130,24 @@ public struct Row: Sendable {
     return integers
   }
 
-  @usableFromInline func integer(amongData column: Int) -> Int64 {
-    guard let integer = self[datum: column].integer else {
+  @inlinable @inline(__always) func isInline(_ column: Int) -> Bool {
+    spilled == nil && UInt(bitPattern: column) < UInt(bitPattern: width)
+  }
+
+  @inlinable @inline(__always) func inlineInteger(_ column: Int) -> Int64 {
+    withUnsafePointer(to: inline) {
+      UnsafeRawPointer($0).assumingMemoryBound(to: Int64.self)[column]
+    }
+  }
+
+  @usableFromInline @inline(never) func spilledDatum(_ column: Int) -> Datum {
+    precondition(column >= 0 && column < width, "the row has no such column")
+    if case .data(let data) = spilled { return data[column] }
+    return .integer(spilledIntegers[column])
+  }
+
+  @usableFromInline @inline(never) func spilledInteger(_ column: Int) -> Int64 {
+    guard let integer = spilledDatum(column).integer else {
       fatalError("column \(column) of \(self) is no integer: ask for it as [datum: \(column)]")
     }
     return integer
@@ -136,31 +157,31 @@ public struct Row: Sendable {
     if case .data(let data) = spilled {
       Row(data: data[range])
     } else {
-      Row(spilledIntegers[range])
+      spilledIntegers.withUnsafeBufferPointer { Row(UnsafeBufferPointer(rebasing: $0[range])) }
     }
   }
 
   // MARK: Joining
 
   /// The columns of one, then those of the other.
-  @inlinable @inline(__always) public static func + (left: Row, right: Row) -> Row {
+  public static func + (left: Row, right: Row) -> Row {
     var row = left
     row += right
     return row
   }
 
-  @inlinable @inline(__always) package static func += (left: inout Row, right: Row) {
+  @usableFromInline package static func += (left: inout Row, right: Row) {
     guard right.spilled == nil else { return left.append(spilled: right) }
     // One column is mostly a client's value, and not worth a call of memmove.
     if right.width == 1 { return left.append(right.inline.0[0]) }
     right.withInline { left.append(integers: $0) }
   }
 
-  @inlinable @inline(__always) package mutating func append(_ integer: Int64) {
+  @inlinable package mutating func append(_ integer: Int64) {
     withUnsafePointer(to: integer) { append(integers: UnsafeBufferPointer(start: $0, count: 1)) }
   }
 
-  @inlinable @inline(__always) package mutating func append(_ datum: Datum) {
+  @inlinable package mutating func append(_ datum: Datum) {
     if case .integer(let integer) = datum { append(integer) } else { append(other: datum) }
   }
 
@@ -205,19 +226,26 @@ public struct Row: Sendable {
 }
 
 extension Row: ExpressibleByArrayLiteral, Hashable, Comparable, CustomStringConvertible {
-  /// The compiler removes the literal's array only if every element is read at a constant index.
-  @inlinable @inline(__always) public init(arrayLiteral integers: Int64...) {
-    let count = integers.count
-    guard count <= Self.inlineCapacity else {
-      self.init(integers)
+  /// The compiler removes the literal's array only if every element is read at a constant index. Transparent, so that the
+  /// conditions are folded before they count towards the size of the caller.
+  @_transparent public init(arrayLiteral all: Int64...) {
+    let count = all.count
+    guard count <= 8 else {
+      self.init(taking: all)
       return
     }
-    @inline(__always) func pair(_ first: Int) -> Pair {
-      Pair(first < count ? integers[first] : 0, first + 1 < count ? integers[first + 1] : 0)
-    }
-    self.init()
-    inline = (pair(0), pair(2), pair(4), pair(6), pair(8), pair(10), pair(12))
-    width = count
+    self.init(
+      width: count,
+      Pair(count > 0 ? all[0] : 0, count > 1 ? all[1] : 0),
+      Pair(count > 2 ? all[2] : 0, count > 3 ? all[3] : 0),
+      Pair(count > 4 ? all[4] : 0, count > 5 ? all[5] : 0),
+      Pair(count > 6 ? all[6] : 0, count > 7 ? all[7] : 0))
+  }
+
+  @inlinable @inline(__always) init(
+    width: Int, _ first: Pair, _ second: Pair, _ third: Pair, _ fourth: Pair
+  ) {
+    (inline.0, inline.1, inline.2, inline.3, self.width) = (first, second, third, fourth, width)
   }
 
   public static func == (left: Row, right: Row) -> Bool {
