@@ -22,10 +22,10 @@ static inline int splitbrain_sqlite3_set_option(sqlite3 *connection, int option,
 }
 
 // Keeps freed memory for this process: glibc gives large blocks back to the kernel, which then clears new ones for the
-// disks of the next run.
+// disks of the next run. Blocks above 4 MB are still given back, or a long run would keep every array that it outgrew.
 static inline void splitbrain_keep_freed_memory(void) {
 #ifdef __GLIBC__
-  mallopt(M_MMAP_THRESHOLD, 32 << 20);
+  mallopt(M_MMAP_THRESHOLD, 4 << 20);
   mallopt(M_TRIM_THRESHOLD, 256 << 20);
 #endif
 }

@@ -52,13 +52,13 @@ package struct SimulationDetails: Sendable {
 package struct DatabaseContents: Sendable {
   package let region: Region.ID
   /// The rows of each table, in key order.
-  package let tables: [[Row]]
+  package let tables: [FlatRows]
   /// Whether the database had failed, so that its rows could not be read.
   package let hasFailed: Bool
 
   package init(_ store: any DurableStore, _ schema: Schema, of region: Region.ID) {
     self.region = region
-    tables = schema.tables.map { store.rows($0) }
+    tables = schema.tables.map { FlatRows($0, in: store) }
     hasFailed = store.failure != nil
   }
 }

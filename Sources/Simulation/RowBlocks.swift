@@ -51,7 +51,7 @@ extension Datum: StoredColumn {
 struct RowBlocks<Stored: StoredColumn>: Sendable, Hashable {
   private typealias Columns = UnsafeBufferPointer<Stored>
 
-  /// The most rows of a block.
+  /// A block is split when it reaches this many rows.
   private static var limit: Int { 64 }
 
   /// None is empty, but for the one of an empty table.
@@ -105,9 +105,12 @@ struct RowBlocks<Stored: StoredColumn>: Sendable, Hashable {
       }
       return
     }
-    Stored.lend(key + columns) { blocks[place.block].insert(contentsOf: $0, at: place.offset) }
+    Stored.lend(key + columns) { row in
+      if place.offset == blocks[place.block].count { return blocks[place.block] += row }
+      blocks[place.block].insert(contentsOf: row, at: place.offset)
+    }
     count += 1
-    if blocks[place.block].count > Self.limit * width { split(place.block) }
+    if blocks[place.block].count == Self.limit * width { split(place.block) }
   }
 
   /// Removes the row with this key and returns its other columns.
@@ -140,7 +143,9 @@ struct RowBlocks<Stored: StoredColumn>: Sendable, Hashable {
         let low = block == start.block ? start.offset : 0
         let high = block == end.block ? end.offset : columns.count
         let count = min(left, (high - low) / width)
-        if result.isEmpty { result.reserveCapacity(count) }
+        if step == 0 {
+          result.reserveCapacity(min(limit, count + (end.block - start.block) * Self.limit / 2))
+        }
         for row in 0..<count {
           let offset = backwards ? high &- (row &+ 1) &* width : low &+ row &* width
           result.append(Self.row(columns, from: offset, count: width))
@@ -178,8 +183,9 @@ struct RowBlocks<Stored: StoredColumn>: Sendable, Hashable {
     let half = Self.limit / 2 * width
     let lastKey = Array(blocks[block][half - width..<half - width + keyWidth])
     separators.insert(contentsOf: lastKey, at: block * keyWidth)
-    blocks.insert(Array(blocks[block][half...]), at: block + 1)
-    blocks[block].removeSubrange(half...)
+    // The upper half keeps the spare capacity, because tables mostly grow at their end.
+    blocks.insert(Array(blocks[block][..<half]), at: block)
+    blocks[block + 1].removeSubrange(..<half)
   }
 
   // MARK: Search
@@ -188,41 +194,37 @@ struct RowBlocks<Stored: StoredColumn>: Sendable, Hashable {
   private func find(_ prefix: Row, isBehind: Bool = false) -> Place {
     precondition(prefix.count <= keyWidth)
     return Stored.lend(prefix) { prefix in
-      let block = separators.withUnsafeBufferPointer {
-        Self.bisect($0, keyWidth, prefix, isBehind)
+      let block =
+        separators.isEmpty
+        ? 0 : separators.withUnsafeBufferPointer { Self.bisect($0, keyWidth, prefix, isBehind).row }
+      let (row, isMatch) = blocks[block].withUnsafeBufferPointer {
+        Self.bisect($0, width, prefix, isBehind)
       }
-      return blocks[block].withUnsafeBufferPointer { rows in
-        let offset = Self.bisect(rows, width, prefix, isBehind) * width
-        return Place(
-          block: block, offset: offset,
-          isMatch: offset < rows.count && Self.order(rows, offset, prefix) == 0)
-      }
+      return Place(block: block, offset: row &* width, isMatch: isMatch)
     }
   }
 
-  /// How many of these rows come before that place.
+  /// How many of these rows come before that place, and whether the next one begins with the prefix.
   @inline(__always) private static func bisect(
     _ rows: Columns, _ width: Int, _ prefix: Columns, _ isBehind: Bool
-  ) -> Int {
+  ) -> (row: Int, isMatch: Bool) {
     // Offsets are within the rows, and far from overflowing. A division of 32 bits is the faster one.
-    var (low, high) = (0, Int(UInt32(rows.count) / UInt32(width)))
-    // Logs and growing sets are mostly used at their end.
-    if high > 4, order(rows, (high &- 2) &* width, prefix) < 0 { low = high &- 1 }
+    var low = 0
+    var high = Int(UInt32(truncatingIfNeeded: rows.count) / UInt32(truncatingIfNeeded: width))
+    var isMatch = false
+    // Logs and growing sets are mostly used at their end, so the last row is tried first.
+    var middle = high &- 1
     while low < high {
-      let middle = (low &+ high) &>> 1
-      let isBefore = order(rows, middle &* width, prefix) < (isBehind ? 1 : 0)
-      if isBefore { low = middle &+ 1 } else { high = middle }
+      let offset = middle &* width
+      var column = 0
+      while column < prefix.count, rows[offset &+ column] == prefix[column] { column &+= 1 }
+      if column < prefix.count ? rows[offset &+ column] < prefix[column] : isBehind {
+        low = middle &+ 1
+      } else {
+        (high, isMatch) = (middle, column == prefix.count)
+      }
+      middle = (low &+ high) &>> 1
     }
-    return low
-  }
-
-  /// How the row at an offset stands to a prefix: -1, 0 or 1.
-  @inline(__always) private static func order(_ rows: Columns, _ offset: Int, _ prefix: Columns)
-    -> Int
-  {
-    for column in prefix.indices where rows[offset &+ column] != prefix[column] {
-      return rows[offset &+ column] < prefix[column] ? -1 : 1
-    }
-    return 0
+    return (low, isMatch)
   }
 }

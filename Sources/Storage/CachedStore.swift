@@ -12,15 +12,21 @@ import Simulation
 
 /// A `SQLiteStore` whose rows are read from memory.
 package final class CachedStore: DurableStore {
-  /// A put, or a delete if the row is only a key.
+  /// A put, or a delete if it has no columns.
   private struct Write {
     let table: Int
-    let isDelete: Bool
-    let row: Row
+    let key: Row
+    let columns: Row?
+  }
+
+  /// The net effect of the synced writes to one table. SQLite inserts rows fastest in key order.
+  private struct Changes {
+    var deleted: [Row] = []
+    var stored: SortedRows
   }
 
   /// How many synced writes share a transaction.
-  private static let groupSize = 512
+  private static let groupSize = 4_096
 
   /// Sends every call straight to SQLite, to record what it costs there. Set it before the first call.
   @exclusivity(unchecked) package var isBypassed = false
@@ -29,10 +35,11 @@ package final class CachedStore: DurableStore {
   private let schema: Schema
   private let shapes: TableShapes
   @exclusivity(unchecked) private var tables: [SortedRows]
-  /// The writes that SQLite has not executed: the synced ones, those of unsynced commits, and those of the open transaction.
+  /// By table, the synced writes that SQLite has not executed, and how many there were in all.
+  @exclusivity(unchecked) private var group: [Changes]
+  @exclusivity(unchecked) private var groupedWrites = 0
+  /// The writes of unsynced commits and of the open transaction, and where each commit ends among them.
   @exclusivity(unchecked) private var queue: [Write] = []
-  /// Where in the queue the synced writes end, and where each unsynced commit ends.
-  @exclusivity(unchecked) private var syncedEnd = 0
   @exclusivity(unchecked) private var commitEnds: [Int] = []
   @exclusivity(unchecked) private var inBatch = false
 
@@ -42,6 +49,7 @@ package final class CachedStore: DurableStore {
     self.schema = schema
     shapes = TableShapes(schema)
     tables = schema.tables.map(SortedRows.init)
+    group = tables.map { Changes(stored: $0) }
   }
 
   /// The database, with everything that has been committed so far.
@@ -87,7 +95,7 @@ package final class CachedStore: DurableStore {
     if isBypassed { return sqlite.put(table, key, columns) }
     guard admits(shapes.objection(table, key: key, columns: columns)), isWritable() else { return }
     tables[table.ordinal].put(key, columns)
-    queue.append(Write(table: table.ordinal, isDelete: false, row: key + columns))
+    queue.append(Write(table: table.ordinal, key: key, columns: columns))
   }
 
   package func delete(_ table: Table, _ key: Row) {
@@ -95,7 +103,7 @@ package final class CachedStore: DurableStore {
     guard admits(shapes.objection(table, key: key)), isWritable(),
       tables[table.ordinal].remove(key) != nil
     else { return }
-    queue.append(Write(table: table.ordinal, isDelete: true, row: key))
+    queue.append(Write(table: table.ordinal, key: key, columns: nil))
   }
 
   private func isWritable() -> Bool {
@@ -111,57 +119,52 @@ package final class CachedStore: DurableStore {
   package func commit() -> Bool {
     if isBypassed { return sqlite.commit() }
     inBatch = false
-    guard queue.count > commitEnds.last ?? syncedEnd else { return false }
+    guard queue.count > commitEnds.last ?? 0 else { return false }
     commitEnds.append(queue.count)
     return true
   }
 
   package func synced() {
     if isBypassed || sqlite.unsynced > 0 { sqlite.synced() }
-    while let end = commitEnds.popLast() { syncedEnd = max(syncedEnd, end) }
-    if syncedEnd >= Self.groupSize { flush() }
+    guard let end = commitEnds.popLast() else { return }
+    if !commitEnds.isEmpty { commitEnds = [] }
+    for place in 0..<end { addToGroup(&queue[place]) }
+    queue.removeFirst(end)
+    groupedWrites += end
+    if groupedWrites >= Self.groupSize { flush() }
+  }
+
+  /// - Parameter write: `inout` only to avoid a copy.
+  private func addToGroup(_ write: inout Write) {
+    if let columns = write.columns { return group[write.table].stored.put(write.key, columns) }
+    group[write.table].stored.remove(write.key)
+    group[write.table].deleted.append(write.key)
   }
 
   /// Has SQLite execute all committed writes.
   private func flush() {
-    if syncedEnd > 0 {
-      execute(lastWrites(before: syncedEnd))
-      sqlite.synced()
-    }
-    for (start, end) in zip([syncedEnd] + commitEnds, commitEnds) { execute(start..<end) }
-    queue.removeFirst(commitEnds.last ?? syncedEnd)
-    (syncedEnd, commitEnds) = (0, [])
-  }
-
-  /// The positions in the queue of the writes that no later write to the same row replaces.
-  private func lastWrites(before end: Int) -> [Int] {
-    let keyWidths = schema.tables.map(\.key.count)
-    // By a hash of the row's key, the position of a later write. A collision only keeps a write that could have been dropped.
-    var later = [Int](repeating: -1, count: 1_024)
-    var kept: [Int] = []
-    queue.withUnsafeBufferPointer { queue in
-      for place in (0..<end).reversed() {
-        let table = queue[place].table
-        let key = queue[place].row[..<keyWidths[table]]
-        var hash = Digest()
-        hash.mix(key)
-        let slot = Int((hash.short &+ UInt64(table)) % 1_024)
-        let other = later[slot]
-        if other >= 0, queue[other].table == table, queue[other].row.starts(with: key) { continue }
-        later[slot] = place
-        kept.append(place)
+    if groupedWrites > 0 { flushGroup() }
+    for (start, end) in zip([0] + commitEnds, commitEnds) {
+      sqlite.begin()
+      for write in queue[start..<end] {
+        sqlite.execute(
+          onTable: write.table, write.key + (write.columns ?? []), isDelete: write.columns == nil)
       }
+      _ = sqlite.commit()
     }
-    return kept.reversed()
+    queue.removeFirst(commitEnds.last ?? 0)
+    commitEnds = []
   }
 
-  /// Executes writes from the queue as one transaction.
-  private func execute(_ places: some Sequence<Int>) {
+  private func flushGroup() {
     sqlite.begin()
-    for place in places {
-      sqlite.execute(onTable: queue[place].table, queue[place].row, isDelete: queue[place].isDelete)
+    for (table, changes) in zip(schema.tables, group) {
+      for key in changes.deleted { sqlite.delete(table, key) }
+      sqlite.put(FlatRows(changes.stored.columns(prefix: []), of: table), into: table)
     }
     _ = sqlite.commit()
+    sqlite.synced()
+    (group, groupedWrites) = (schema.tables.map { Changes(stored: SortedRows($0)) }, 0)
   }
 
   // MARK: Crash and recovery
@@ -188,7 +191,7 @@ package final class CachedStore: DurableStore {
   private func recall() {
     for table in schema.tables {
       tables[table.ordinal].removeAll()
-      for row in sqlite.rows(table) {
+      for row in FlatRows(table, in: sqlite) {
         tables[table.ordinal].put(table.key(of: row), table.columns(of: row))
       }
     }

@@ -131,7 +131,21 @@ package final class SQLiteStore: DurableStore {
 
   /// Inserts or replaces a whole row, or deletes the row with a key. The row must fit the table.
   func execute(onTable ordinal: Int, _ row: Row, isDelete: Bool) {
-    let number = isDelete ? texts.delete(ordinal) : texts.upsert(ordinal)
+    execute(isDelete ? texts.delete(ordinal) : texts.upsert(ordinal), row, isDelete: isDelete)
+  }
+
+  /// Inserts or replaces many rows, which must fit the table.
+  func put(_ rows: FlatRows, into table: Table) {
+    let size = StatementTexts.bulkRows
+    // For few rows, preparing the long statement costs more than it saves.
+    let bulkEnd = rows.count < 4 * size ? 0 : rows.count - rows.count % size
+    for start in stride(from: 0, to: bulkEnd, by: size) {
+      execute(texts.bulkUpsert(table.ordinal), rows.joined(start..<start + size), isDelete: false)
+    }
+    for row in rows[bulkEnd...] { execute(onTable: table.ordinal, row, isDelete: false) }
+  }
+
+  private func execute(_ number: Int, _ row: Row, isDelete: Bool) {
     guard openTransaction(), let statement = statement(number) else { return }
     recorder?.executed(number, row)
     statement.bind(row)
@@ -142,9 +156,37 @@ package final class SQLiteStore: DurableStore {
   package func rows(
     _ table: Table, prefix: Row, from: Datum, limit: Int, backwards: Bool
   ) -> [Row] {
-    guard admits(shapes.objection(table, prefix: prefix, from: from)) else { return [] }
+    var result: [Row] = []
+    let isComplete = scan(table, prefix: prefix, from: from, limit: limit, backwards: backwards) {
+      result.append($0.row(table.width))
+    }
+    return isComplete ? result : []
+  }
+
+  package func columns(of table: Table, prefix: Row) -> Row {
+    // The columns before the first one that is not an integer, and the rest.
+    var (integers, rest): ([Int64], [Datum]) = ([], [])
+    let width = Int32(table.width)
+    let isComplete = scan(table, prefix: prefix, from: .null, limit: .max, backwards: false) {
+      for column in 0..<width {
+        switch $0.datum(column) {
+        case .integer(let integer) where rest.isEmpty: integers.append(integer)
+        case let datum: rest.append(datum)
+        }
+      }
+    }
+    guard isComplete else { return [] }
+    return rest.isEmpty ? Row(taking: integers) : Row(data: integers.map(Datum.integer) + rest)
+  }
+
+  /// Calls `body` with the statement on each row. Returns whether the scan reached its end.
+  @inline(__always) private func scan(
+    _ table: Table, prefix: Row, from: Datum, limit: Int, backwards: Bool,
+    _ body: (Statement) -> Void
+  ) -> Bool {
+    guard admits(shapes.objection(table, prefix: prefix, from: from)) else { return false }
     let number = texts.scan(table, prefix: prefix.count, backwards: backwards)
-    guard limit > 0, let statement = statement(number) else { return [] }
+    guard limit > 0, let statement = statement(number) else { return false }
     var bindings = prefix
     if prefix.count < table.key.count {
       bindings += Row(from.isNull ? table.key[prefix.count].kind.least : from)
@@ -152,18 +194,14 @@ package final class SQLiteStore: DurableStore {
     bindings.append(Int64(limit))
     statement.bind(bindings)
     recorder?.executed(number, bindings)
-    var result: [Row] = []
     var code = statement.step()
     while code == SQLITE_ROW {
-      result.append(statement.row(table.width))
+      body(statement)
       code = statement.step()
     }
     statement.reset()
-    guard code == SQLITE_DONE else {
-      fail()
-      return []
-    }
-    return result
+    if code != SQLITE_DONE { fail() }
+    return code == SQLITE_DONE
   }
 
   // MARK: Transactions

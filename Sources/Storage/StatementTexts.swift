@@ -8,11 +8,13 @@ struct StatementTexts {
   static let begin = 0
   static let commit = 1
   static let rollback = 2
+  /// The number of rows in a bulk upsert.
+  static let bulkRows = 16
 
   /// What creates the tables and views.
   let setup: [String]
   private(set) var texts = ["BEGIN", "COMMIT", "ROLLBACK"]
-  /// The number of each table's first statement: get, upsert, delete, then the scans.
+  /// The number of each table's first statement: get, upsert, delete, bulk upsert, then the scans.
   private(set) var bases: [Int] = []
 
   init(_ schema: Schema) {
@@ -26,8 +28,11 @@ struct StatementTexts {
       let columns = table.columns.isEmpty ? "1" : Self.list(table.columns)
       let places = Array(repeating: "?", count: table.key.count + table.columns.count)
       texts.append("SELECT \(columns) FROM \(name) WHERE \(matches)")
-      texts.append("INSERT OR REPLACE INTO \(name) VALUES (\(places.joined(separator: ", ")))")
+      let row = "(\(places.joined(separator: ", ")))"
+      let upsert = "INSERT OR REPLACE INTO \(name) VALUES \(row)"
+      texts.append(upsert)
       texts.append("DELETE FROM \(name) WHERE \(matches)")
+      texts.append(upsert + String(repeating: ", \(row)", count: Self.bulkRows - 1))
       let select = "SELECT \(Self.list(table.key + table.columns)) FROM \(name)"
       texts += Self.scans(select, key: table.key.map { Self.quoted($0.name) })
     }
@@ -36,8 +41,9 @@ struct StatementTexts {
   func get(_ table: Table) -> Int { bases[table.ordinal] }
   func upsert(_ ordinal: Int) -> Int { bases[ordinal] + 1 }
   func delete(_ ordinal: Int) -> Int { bases[ordinal] + 2 }
+  func bulkUpsert(_ ordinal: Int) -> Int { bases[ordinal] + 3 }
   func scan(_ table: Table, prefix: Int, backwards: Bool) -> Int {
-    bases[table.ordinal] + 3 + 2 * prefix + (backwards ? 1 : 0)
+    bases[table.ordinal] + 4 + 2 * prefix + (backwards ? 1 : 0)
   }
 
   /// A table whose key is one integer is SQLite's own row tree; others are trees over their key.

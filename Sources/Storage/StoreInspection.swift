@@ -8,20 +8,16 @@ import Simulation
 extension SQLiteStore {
   /// A database with the rows of a store that has no SQL.
   package convenience init(copying store: any DurableStore, _ schema: Schema) throws {
-    try self.init(schema) { store.rows($0) }
+    try self.init(schema) { FlatRows($0, in: store) }
   }
 
   /// - Parameter rows: What each table has.
-  convenience init(_ schema: Schema, rows: (Table) -> [Row]) throws {
+  convenience init(_ schema: Schema, rows: (Table) -> FlatRows) throws {
     var options = Options()
     options.isCopy = true
     try self.init(schema, options: options)
     begin()
-    for table in schema.tables {
-      for row in rows(table) {
-        put(table, table.key(of: row), table.columns(of: row))
-      }
-    }
+    for table in schema.tables { put(rows(table), into: table) }
     if commit() { synced() }
   }
 
@@ -30,7 +26,7 @@ extension SQLiteStore {
   /// - Parameters:
   ///   - tables: The rows of each table.
   ///   - keys: The names of keys, in their order, which views show instead of their numbers.
-  package convenience init(_ schema: Schema, tables: [[Row]], keys: [String] = []) throws {
+  package convenience init(_ schema: Schema, tables: [FlatRows], keys: [String] = []) throws {
     try self.init(schema) { tables[$0.ordinal] }
     guard let connection, !keys.isEmpty else { return }
     try connection.execute("CREATE TABLE key_names (number INTEGER PRIMARY KEY, name)")

@@ -56,10 +56,11 @@ import Testing
     }
     // Enough synced commits to fill several groups.
     let syncs = cached.database.disk.effects.syncs
-    for key in 0..<Int64(2_000) {
+    for key in 0..<Int64(16_000) {
       for store: any DurableStore in [memory, cached] {
         store.begin()
-        store.put(schema.tables[0], [key % (key < 1_000 ? 700 : 7)], [key, 0])
+        store.put(schema.tables[0], [key % (key < 9_000 ? 700 : 7)], [key, 0])
+        if key % 11 == 0 { store.delete(schema.tables[0], [key * 13 % 700]) }
         _ = store.commit()
         store.synced()
       }

@@ -52,10 +52,10 @@ package struct RegionViews {
   {
     let shown = schema.tables(behind: names)
     let tables = contents.map { database in
-      schema.tables.map { shown.contains($0) ? database.tables[$0.ordinal] : [] }
+      schema.tables.map { shown.contains($0) ? database.tables[$0.ordinal] : FlatRows(of: $0) }
     }
     if tables.allSatisfy({ $0 == tables[0] }) {
-      return [try SQLiteStore(schema, tables: schema.tables.map { _ in [] })]
+      return [try SQLiteStore(schema)]
     }
     return try tables.map { try SQLiteStore(schema, tables: $0) }
   }
