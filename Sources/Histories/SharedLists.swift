@@ -39,10 +39,11 @@ package struct SharedLists: Sendable {
   }
 
   /// The items of some nodes, one after another.
-  func children(of nodes: some Sequence<ValueID>) -> [ValueID] {
+  func children(of nodes: ArraySlice<ValueID>) -> ArraySlice<ValueID> {
+    if nodes.count == 1 { return self[nodes[nodes.startIndex]] }
     var all: [ValueID] = []
     for node in nodes { all += self[node] }
-    return all
+    return all[...]
   }
 
   static func scrambled(_ value: ValueID, salt: UInt64) -> UInt64 {
@@ -59,7 +60,7 @@ extension History {
 
   @usableFromInline func sharedList(of row: Int) -> ArraySlice<ValueID> {
     let lists = sharedLists
-    return lists.children(of: lists.children(of: lists[ValueID(~values[row].code)]))[...]
+    return lists.children(of: lists.children(of: lists[ValueID(~values[row].code)]))
   }
 
   /// The length of `list(of:)`, without building the list.
@@ -82,7 +83,7 @@ extension History {
     var (removed, added) = (lists[oldRoot], lists[newRoot])
     for _ in 0..<2 {
       let nodes = Self.withoutCommonNodes(removed, added)
-      (removed, added) = (lists.children(of: nodes.0)[...], lists.children(of: nodes.1)[...])
+      (removed, added) = (lists.children(of: nodes.0), lists.children(of: nodes.1))
     }
     return Self.withoutCommonEnds(removed, added)
   }
@@ -104,9 +105,10 @@ extension History {
   }
 
   private static func withoutCommonNodes(_ one: ArraySlice<ValueID>, _ other: ArraySlice<ValueID>)
-    -> ([ValueID], [ValueID])
+    -> (ArraySlice<ValueID>, ArraySlice<ValueID>)
   {
     let (one, other) = withoutCommonEnds(one, other)
+    if one.count <= 2, other.count <= 2 { return (one, other) }
     var (onlyInOne, onlyInOther): ([ValueID], [ValueID]) = ([], [])
     var next = other.startIndex
     for node in one {
@@ -117,6 +119,6 @@ extension History {
         onlyInOne.append(node)
       }
     }
-    return (onlyInOne, onlyInOther + other[next...])
+    return (onlyInOne[...], onlyInOther[...] + other[next...])
   }
 }

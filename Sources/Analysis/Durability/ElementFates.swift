@@ -20,25 +20,26 @@ struct ElementFates {
   /// - Parameter elements: The elements that the survivors hold under a key in the end.
   func decide(_ writes: inout [KeyWrite], elements: (Key) throws -> Set<Datum>) rethrows {
     guard writes.contains(where: \.isOfElement) else { return }
-    var byElement = [KeyAndValue: [Int]](minimumCapacity: writes.count)
+    let byElement = WritesByElement(writes)
     var final: [Key: Set<Datum>] = [:]
-    for (place, write) in writes.enumerated() where write.isOfElement {
-      byElement[KeyAndValue(key: write.key, value: write.value), default: []].append(place)
-      if final[write.key] == nil { final[write.key] = try elements(write.key) }
-    }
     var evidence = [Evidence?](repeating: nil, count: writes.count)
-    for (element, places) in byElement {
-      let isPresent = final[element.key]?.contains(element.value) == true
+    for places in byElement {
+      let first = places[places.startIndex]
+      let key = writes[first].key
+      if !final.keys.contains(key) { final[key] = try elements(key) }
+      let isPresent = final[key]?.contains(writes[first].value) == true
       // An insert and a remove cancel out: the final state is the same whether both survived or neither did.
-      let lastOpposite = places.lazy.filter { [writes] in writes[$0].isRemove != isPresent }
-        .map { [writes] in requests[writes[$0].request].returned }.max()
+      var lastOpposite = Instant.zero
+      for place in places where writes[place].isRemove != isPresent {
+        lastOpposite = max(lastOpposite, requests[writes[place].request].returned)
+      }
       for place in places where requests[writes[place].request].completion == .ok {
         let isInEffect = writes[place].isRemove != isPresent
         let sent = requests[writes[place].request].sent
         evidence[place] =
           isInEffect
           ? (isPresent ? .visible : .cancelled)
-          : lastOpposite ?? .zero >= sent ? .cancelled : .missing
+          : lastOpposite >= sent ? .cancelled : .missing
       }
     }
     let dataLosses = lastDataLosses
@@ -46,7 +47,7 @@ struct ElementFates {
     let mayHide = !changes.isEmpty && (regions.hasFailure || !dataLosses.isEmpty)
     guard mayHide || evidence.contains(.missing) else { return }
     let holders = findOrigins(&writes, byElement)
-    for places in byElement.values where mayHide && places.count == 2 {
+    for places in byElement.lazy.filter({ mayHide && $0.count == 2 }).map(Array.init) {
       let (insert, remove) = (writes[places[0]], writes[places[1]])
       guard evidence[places[0]] == .cancelled, !insert.isRemove, remove.isRemove,
         !removes(remove, insertHeldBy: holders[places[0]]),
@@ -92,7 +93,7 @@ struct ElementFates {
   }
 
   /// Sets where each write was stored first. Returns the regions that stored each, a bit each.
-  private func findOrigins(_ writes: inout [KeyWrite], _ byElement: [KeyAndValue: [Int]])
+  private func findOrigins(_ writes: inout [KeyWrite], _ byElement: WritesByElement)
     -> [UInt64]
   {
     // By content. There are no more contents than changes.
@@ -104,7 +105,8 @@ struct ElementFates {
     {
       // A replica that installs a snapshot deletes rows without an author. A remove can delete them again later.
       if authors[change.content] < 0 {
-        let author = byElement[KeyAndValue(key: change.key, value: change.detail)]?.first {
+        let author = byElement.places(of: KeyAndValue(key: change.key, value: change.detail))?.first
+        {
           writes[$0].origin == nil && requests[writes[$0].request].sent <= change.at
             && (change.kind == .put || writes[$0].isRemove)
         }

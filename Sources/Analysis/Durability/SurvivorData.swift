@@ -25,9 +25,11 @@ final class SurvivorData {
   /// The elements of a set or list that any survivor has.
   func elements(of key: Key) throws -> Set<Datum> {
     var elements: Set<Datum>?
+    var previous: [Datum]?
     for case (let region, .values(let values)) in recording.clients.finalValues[key] ?? []
-    where !replacedPrimaries.contains(region) {
-      elements = (elements.take() ?? []).union(values)
+    where !replacedPrimaries.contains(region) && values != previous {
+      elements = elements.take()?.union(values) ?? Set(values)
+      previous = values
     }
     // A simulated follower can forward its final read to a replaced primary.
     if let elements, replacedPrimaries.isEmpty || recording.simulation == nil { return elements }

@@ -51,8 +51,11 @@ extension PhaseFigures {
     operationsPerSecond = Double(rows.count { history.completions[$0] == .ok }) / seconds
     availability = service.availability(within: bounds)
     // Whoever was still waiting when the first fault began met the fault.
-    let untouched = rows.lazy.filter { phase != .before || history.returns[$0] < bounds.upperBound }
-    latency = LatencyFigures(clients, untouched)
-    writes = LatencyFigures(clients, untouched.filter { !history.isReadOnly($0) })
+    func isUntouched(_ row: Int) -> Bool {
+      phase != .before || history.returns[row] < bounds.upperBound
+    }
+    latency = LatencyFigures(clients, rows.lazy.filter(isUntouched))
+    writes = LatencyFigures(
+      clients, rows.lazy.filter { isUntouched($0) && !history.isReadOnly($0) })
   }
 }

@@ -32,8 +32,8 @@ struct FinalReads {
 /// What is known of one element of a set: the operations on it, in the order of their calls.
 struct ElementLife {
   /// Inserts and removes that may have happened.
-  var inserts: [Int32] = []
-  var removes: [Int32] = []
+  var inserts = ShortRowList()
+  var removes = ShortRowList()
   /// An insert that failed.
   var failedInsert = -1
   /// Whether an insert was acknowledged.
@@ -46,7 +46,7 @@ struct ElementLife {
 
   /// The last of some operations that was acknowledged, was over before a read, and came after all of others.
   private func last(
-    of rows: [Int32], after others: [Int32], before read: Int, _ history: History
+    of rows: ShortRowList, after others: ShortRowList, before read: Int, _ history: History
   ) -> Int? {
     // Backwards, since the latest of the others is the one that may come later.
     rows.lazy.map(Int.init).last { row in
@@ -88,6 +88,11 @@ struct SetElements {
   }
 
   subscript(value: ValueID) -> ElementLife? { places[value].map { lives[$0] } }
+
+  /// Whether an insert of a value may have happened.
+  func mayBeInserted(_ value: ValueID) -> Bool {
+    places[value].map { !lives[$0].inserts.isEmpty } ?? false
+  }
 
   /// Whether an insert of a value may have happened by the time when a read was over.
   func mayBeSeen(_ value: ValueID, by read: Int, _ history: History) -> Bool {

@@ -1,7 +1,7 @@
 // Groups the positions of an array by their labels, such as keys or processes, with a counting sort.
 
 /// The positions that have each label, in ascending order of labels and of positions.
-struct Groups: Sendable {
+package struct Groups: Sendable {
   /// The distinct labels, ascending.
   let labels: [Int32]
   /// The positions of one group after another.
@@ -9,7 +9,7 @@ struct Groups: Sendable {
   /// Where each group begins in `positions`, and where the last one ends.
   let starts: [Int]
 
-  init(_ all: [Int32]) {
+  package init(_ all: [Int32]) {
     let (labels, ranks) = Self.ranks(of: all)
     var starts = [Int](repeating: 0, count: labels.count + 1)
     for rank in ranks { starts[Int(rank) + 1] += 1 }
@@ -24,7 +24,9 @@ struct Groups: Sendable {
     (self.labels, self.positions, self.starts) = (labels, positions, starts)
   }
 
-  subscript(group: Int) -> ArraySlice<Int32> { positions[starts[group]..<starts[group + 1]] }
+  package subscript(group: Int) -> ArraySlice<Int32> {
+    positions[starts[group]..<starts[group + 1]]
+  }
 
   /// The distinct labels in ascending order, and which of them each position has.
   static func ranks(of all: [Int32]) -> (labels: [Int32], ranks: [Int32]) {

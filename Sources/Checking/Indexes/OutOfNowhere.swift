@@ -60,7 +60,7 @@ extension History {
     _ rows: ArraySlice<Int32>, _ facts: Facts, _ startsAnywhere: Bool
   ) -> (row: Int, value: ValueID)? {
     // How many put a value there: a compare-and-set does not read what it writes itself.
-    var writers = ValueIndex()
+    var writers = ValueIndex(capacity: rows.count { functions[Int($0)] != .read })
     var isLock = false
     var isChanged = false
     var isCollection = false
@@ -77,7 +77,8 @@ extension History {
       }
       isChanged = true
       guard !isLock || functions[row] == .acquire else { continue }
-      for value in plainValues(of: row) { writers[value] = (writers[value] ?? 0) + 1 }
+      func count(_ value: ValueID) { writers[value] = (writers[value] ?? 0) + 1 }
+      if shapes[row] == .scalar { count(values[row]) } else { plainValues(of: row).forEach(count) }
     }
     // What was there at first counts as much as any number of writes; a collection was empty.
     if !isCollection { writers[facts.initial] = 2 }
@@ -92,6 +93,7 @@ extension History {
     // Of a collection, only what the previous read did not have needs a look-up.
     var previous: Int?
     for row in rows.lazy.map(Int.init) where completions[row] == .ok {
+      if functions[row] == .read, shapes[row] == .scalar, writers.contains(values[row]) { continue }
       let seen: ArraySlice<ValueID> =
         switch functions[row] {
         case .read where shapes[row] == .list: difference(from: previous, to: row).added

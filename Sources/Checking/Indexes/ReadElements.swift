@@ -49,6 +49,7 @@ struct ReadElements {
     }
     for value in removed[next...] { count(value, -1) }
     var changes: [Change] = []
+    changes.reserveCapacity(touched.count)
     for place in touched where elements[place].times != elements[place].reported {
       let element = elements[place]
       changes.append(Change(value: element.value, before: element.reported, after: element.times))

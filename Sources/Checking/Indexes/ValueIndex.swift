@@ -59,7 +59,7 @@ struct ValueIndex {
 
   private mutating func grow() {
     let old = slots
-    slots = [Slot](repeating: Slot(), count: max(16, old.count * 2))
+    slots = [Slot](repeating: Slot(), count: max(16, old.count * (old.count < 4_096 ? 4 : 2)))
     for entry in old where entry.number >= 0 { slots[slot(of: entry.value)] = entry }
   }
 }

@@ -92,13 +92,13 @@ package struct Converged: Checker {
     let rows = groups[group]
     let register = WriteIndex(history, rows)
     let failed = WriteIndex(history, rows, failed: true)
-    let elements = kind == .set ? SetElements(history, rows) : nil
+    let elements = SetElements(history, kind == .set ? rows : [])
     for read in final {
       let values = history.shapes[read] == .scalar ? [history.values[read]] : history.list(of: read)
       for value in values where value != facts.initial {
         let write: Int?
-        if let elements {
-          if elements[value]?.inserts.isEmpty == false { continue }
+        if kind == .set {
+          if elements.mayBeInserted(value) { continue }
           write = elements[value].flatMap { $0.failedInsert >= 0 ? $0.failedInsert : nil }
         } else {
           if register.row(of: value) != nil { continue }

@@ -75,13 +75,13 @@ struct ElementTimeline {
   let insert: Int
   /// When it was known, and the rows that say so.
   var known = Int64.max
-  var witnesses: [Int32] = []
+  var witnesses = ShortRowList()
   /// The reads called last with it and without it; -1: none.
   var lastPresent = -1
   var lastAbsent = -1
 
   mutating func learn(at time: Int64, by row: Int) {
-    if time < known { (known, witnesses) = (time, []) }
+    if time < known { (known, witnesses) = (time, ShortRowList()) }
     if time == known { witnesses.append(Int32(row)) }
   }
 

@@ -118,13 +118,9 @@ package struct RunRecord: Sendable {
 extension Anomaly {
   /// From when the first of its operations was asked until the last was answered; nil if no operation shows it.
   fileprivate var span: (Instant, Instant)? {
-    let rows = 0..<operations.count
-    guard let begin = rows.map({ operations[$0].call }).min() else { return nil }
-    let end = rows.map { row in
-      operations[row].return == History.never ? operations[row].call : operations[row].return
-    }
-    .max()
-    return (Instant(nanoseconds: begin), Instant(nanoseconds: end ?? begin))
+    guard let begin = operations.calls.min(), var end = operations.calls.max() else { return nil }
+    for time in operations.returns where time != History.never { end = max(end, time) }
+    return (Instant(nanoseconds: begin), Instant(nanoseconds: end))
   }
 }
 
