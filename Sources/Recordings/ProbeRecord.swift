@@ -24,6 +24,10 @@ package struct ProbeRecord: Sendable {
     package init(location: Int, region: Region.ID?) {
       (self.location, self.region) = (location, region)
     }
+
+    package func hash(into hasher: inout Hasher) {
+      hasher.combine(UInt32(truncatingIfNeeded: location << 8 | (region?.index ?? 255)))
+    }
   }
 
   /// The probes of one path and one shard, in the order of sending.

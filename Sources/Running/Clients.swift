@@ -30,7 +30,7 @@ final class Clients {
   /// By region, when it last acknowledged a write of the workload.
   @exclusivity(unchecked) private(set) var lastAcknowledged: [Instant?]
   /// False in a run that is only made for its recovery probes.
-  var recordsHistory = true
+  @exclusivity(unchecked) var recordsHistory = true
   /// How many clients make the load; they come first.
   let workers: Int
 
@@ -65,6 +65,8 @@ final class Clients {
     let role: Role
     var process: Int32
     var intent: Intent?
+    /// Whether the intent takes one request. Asking the intent would copy it.
+    var isOneRequest = false
     var row = -1
     /// Counts what this client has waited for: tells an old timeout from a new one.
     var operation: Int64 = 0
@@ -142,10 +144,11 @@ final class Clients {
   ///   - away: The region to ask, if not its own.
   ///   - intendedAt: When it was due, if before now.
   func begin(
-    _ intent: Intent, for client: Int, at away: Region.ID? = nil, intendedAt: Int64? = nil,
+    _ intent: consuming Intent, for client: Int, at away: Region.ID? = nil,
+    intendedAt: Int64? = nil,
     _ world: inout some ClientHost & ~Copyable
   ) {
-    clients[client].intent = intent
+    clients[client].isOneRequest = intent.procedure.isOneRequest
     clients[client].firstAttempt = nil
     clients[client].region = away ?? clients[client].home
     clients[client].operation += 1
@@ -161,7 +164,9 @@ final class Clients {
         isFinal: role == .reader(isFinal: true))
     }
     setTimeout(client, &world)
-    ask(intent.procedure.begin(), client, at: region, &world)
+    let first = intent.procedure.begin()
+    clients[client].intent = consume intent
+    ask(first, client, at: region, &world)
   }
 
   /// An alarm of an operation goes off; gives its ending, if that is it.
@@ -216,8 +221,8 @@ final class Clients {
   {
     clients[client].firstAttempt = nil
     // The version of the last of several requests says nothing about the others.
-    let isWhole = clients[client].intent?.procedure.isOneRequest == true
-    if clients[client].role == .reader(isFinal: true), let asked = clients[client].asked {
+    let isWhole = clients[client].isOneRequest
+    if case .reader(isFinal: true) = role(of: client), let asked = clients[client].asked {
       record.noteFinalRead(asked, answer, in: clients[client].region)
     }
     switch clients[client].intent?.procedure.advance(answer) {

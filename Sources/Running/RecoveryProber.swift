@@ -72,7 +72,7 @@ struct RecoveryProber {
   private let end: Instant
   private let timeout: Duration
   private var lanes: [ProbeRecord.Path: [Lane]] = [:]
-  private var flights: [Int: Flight] = [:]
+  private var flights: [IntegerKey: Flight] = [:]
   /// Probing clients without a request in flight, by location.
   private var idle: [Int: [Int]] = [:]
   private var firstShadow: Int?
@@ -140,7 +140,7 @@ struct RecoveryProber {
 
   /// A probe succeeded, was refused or timed out.
   mutating func ended(_ ending: Clients.Ending, at now: Instant) {
-    guard let flight = flights.removeValue(forKey: ending.client) else { return }
+    guard let flight = flights.removeValue(forKey: IntegerKey(ending.client)) else { return }
     idle[flight.path.location, default: []].append(ending.client)
     finish(flight, succeeded: ending.completion == .ok, at: now)
   }
@@ -235,7 +235,8 @@ struct RecoveryProber {
     let client =
       idle[path.location]?.popLast()
       ?? clients.add(.recoveryProbe, at: region, living: hasPlaces ? path.location : nil)
-    flights[client] = Flight(path: path, shard: shard, isRead: isRead, index: index, number: number)
+    flights[IntegerKey(client)] = Flight(
+      path: path, shard: shard, isRead: isRead, index: index, number: number)
     let intent = Intent(
       function: isRead ? .read : .write, key: 0, procedure: Procedure(.single(operation)))
     clients.begin(intent, for: client, at: region, &world)

@@ -20,7 +20,7 @@ final class RunDriver: Driver {
   var setup: Setup?
   var finalReads: FinalReads
   var runbook: RunbookDriver?
-  var prober: RecoveryProber?
+  @exclusivity(unchecked) var prober: RecoveryProber?
 
   init(_ scenario: Scenario, seed: UInt64) {
     load = LoadGenerator(scenario, seed: seed)

@@ -46,7 +46,7 @@ public struct Node<Message: Payload> {
     @usableFromInline var message: Message
     /// The receivers, a bit each.
     @usableFromInline var to: UInt64
-    @usableFromInline init(_ message: Message, _ to: UInt64) {
+    @inlinable init(_ message: Message, _ to: UInt64) {
       self.message = message
       self.to = to
     }
@@ -87,7 +87,8 @@ public struct Node<Message: Payload> {
 
   /// Sends a message to one region. To itself it is delivered at once, as the batch's next effect
   /// that costs nothing: strategies should rather call themselves.
-  @inlinable public mutating func send(_ message: Message, to receiver: Region.ID) {
+  @inlinable @inline(__always) public mutating func send(_ message: Message, to receiver: Region.ID)
+  {
     guard receiver.index < topology.count else { return refuse(message.label, to: receiver) }
     outgoing.append(Outgoing(message, 1 << UInt64(receiver.raw)))
   }

@@ -20,7 +20,7 @@ package struct SetWorkload: Workload {
   private let values: ValueType
   private var lastElement: Int64 = 0
   /// Each client's acknowledged inserts that it has not removed: what its removes choose from.
-  private var present: [Int: [(key: Key, element: Datum)]] = [:]
+  private var present: [IntegerKey: [(key: Key, element: Datum)]] = [:]
 
   package init(_ options: inout Options) {
     keys = KeyChooser(&options, default: 3)
@@ -39,8 +39,10 @@ package struct SetWorkload: Workload {
     case "read":
       return read(keys.draw(&random))
     case "remove":
-      guard let count = present[client]?.count, count > 0 else { return read(keys.draw(&random)) }
-      let (key, element) = present[client, default: []].remove(at: random.below(count))
+      guard let count = present[IntegerKey(client)]?.count, count > 0 else {
+        return read(keys.draw(&random))
+      }
+      let (key, element) = present[IntegerKey(client), default: []].remove(at: random.below(count))
       return Intent(
         function: .remove, key: key, value: element,
         procedure: Procedure(.single(.remove(key, element))))
@@ -56,7 +58,7 @@ package struct SetWorkload: Workload {
 
   package mutating func heard(_ answer: Answer, to intent: Intent, by client: Int) {
     guard intent.function == .insert else { return }
-    present[client, default: []].append((intent.key, intent.value))
+    present[IntegerKey(client), default: []].append((intent.key, intent.value))
   }
 
   package func finalReads(_ supports: (Operation) -> Bool) -> [Intent] {

@@ -128,7 +128,7 @@ import Testing
     #expect(!network.isCut(link))
     let stillLost = network.loses(arrivingOver: link, at: .zero)
     #expect(!stillLost)
-    #expect(network.effects[7] == 2)
+    #expect(network.effects[.init(7)] == 2)
   }
 
   @Test func theFirstRuleThatSpeaksWins() {

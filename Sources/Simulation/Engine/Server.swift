@@ -45,6 +45,8 @@ struct Server: ~Copyable {
   var isPaused = false
   /// A batch has been computed and is on its way to the disk.
   var isBusy = false
+  /// Whether that batch wrote anything.
+  var batchWrote = false
   /// The batch reached the disk while the server was paused.
   var holdsRelease = false
   var flushIsScheduled = false
@@ -258,6 +260,7 @@ extension World {
       return true
     }
     servers[region].isBusy = true
+    servers[region].batchWrote = wrote
     queue.schedule(
       Event(.release, node: UInt8(region), token: servers[region].incarnation),
       at: (now + takes).nanoseconds)
@@ -271,7 +274,8 @@ extension World {
       return
     }
     servers[region].isBusy = false
-    if machine.durability == .afterSync, !sync(region) { return }
+    let needsSync = servers[region].batchWrote || !faults.disks.isEmpty
+    if needsSync, machine.durability == .afterSync, !sync(region) { return }
     cluster.release(region, &self)
     if !servers[region].inbox.isEmpty, !servers[region].isBusy { cluster.work(region, &self) }
   }

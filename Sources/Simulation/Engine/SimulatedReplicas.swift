@@ -119,16 +119,16 @@ extension ReplicaHost {
   }
 
   @inlinable @inline(__always) static func send(
-    _ outgoing: Node<Member.Message>.Outgoing, from region: Int,
+    _ outgoing: __owned Node<Member.Message>.Outgoing, from region: Int,
     _ messages: inout Slab<Member.Message>, _ world: inout World
   ) {
     if world.isTraced { world.traceEffect(.message, outgoing.message.label, of: region) }
     if world.readsLabels { world.announce(outgoing.message.label) }
     var bytes = outgoing.message.bytes
     if world.recordBytes > 0 { bytes += world.bytes(ofRecords: outgoing.message.records) }
-    guard outgoing.to != 0 else { return }
-    let slot = messages.insert(outgoing.message, uses: outgoing.to.nonzeroBitCount)
     var rest = outgoing.to
+    guard rest != 0 else { return }
+    let slot = messages.insert(outgoing.message, uses: rest.nonzeroBitCount)
     while rest != 0 {
       let copies = world.transmit(
         slot, from: region, to: rest.trailingZeroBitCount, bytes: bytes)
@@ -226,12 +226,9 @@ extension ReplicaHost {
 }
 
 extension Array {
-  /// Hands over the elements in order, and keeps the room that they took. Most batches leave one effect of a kind, which
-  /// is quicker to take off than `removeAll` is.
-  @inlinable @inline(__always) mutating func drain(_ body: (Element) -> Void) {
-    if isEmpty { return }
-    if count == 1 { return body(removeLast()) }
-    forEach(body)
-    removeAll(keepingCapacity: true)
+  /// Moves the elements out in order, without copying them, and keeps the capacity.
+  @inlinable @inline(__always) mutating func drain(_ body: (__owned Element) -> Void) {
+    if count > 1 { withUnsafeMutableBufferPointer { $0.reverse() } }
+    while !isEmpty { body(removeLast()) }
   }
 }

@@ -14,7 +14,8 @@
   {
     if !free.isEmpty {
       let slot = free.removeLast()
-      elements[Int(slot)] = element
+      // A free slot holds nil, which needs no release.
+      elements.address(of: Int(slot)).initialize(to: element)
       uses[Int(slot)] = Int32(count)
       return Int(slot)
     }

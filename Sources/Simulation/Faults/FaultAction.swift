@@ -194,7 +194,7 @@ extension World {
   /// What a fault has done so far: packets hit, requests caught, inputs held up, clock readings
   /// made wrong, orders given, damaged disks found.
   package func effect(ofFault fault: Int) -> Int {
-    var sum = (network.effects[fault] ?? 0) + (faults.effects[fault] ?? 0)
+    var sum = (network.effects[IntegerKey(fault)] ?? 0) + (faults.effects[fault] ?? 0)
     if !ignoresOrders { sum += faults.orders[fault] ?? 0 }
     for region in 0..<topology.count {
       guard let skew = faults.skewed[region], skew.fault == fault else { continue }

@@ -5,6 +5,8 @@
 // before it have left, then travels. Links are datagrams: they lose, duplicate and reorder as they
 // are told to. Nothing here knows what a packet means. TCP.swift builds connections on top of them.
 
+import Histories
+
 /// A directed link's properties and state.
 public struct Link: Sendable {
   /// A link's number in its network.
@@ -155,7 +157,7 @@ package struct Network: Sendable {
   }
 
   /// Packets that each fault's rules dropped, delayed or duplicated, by fault number.
-  package private(set) var effects: [Int: Int] = [:]
+  package private(set) var effects: [IntegerKey: Int] = [:]
 
   /// A full mesh: one-way delays between regions, between each region and the clients beside it, and
   /// between each place and every region.
@@ -285,7 +287,7 @@ package struct Network: Sendable {
     guard links[id.index].cuts > 0 else { return false }
     links[id.index].dropped += 1
     for rule in installed where rule.rule.isCut && rule.links[id.index] {
-      effects[rule.fault, default: 0] += 1
+      effects[IntegerKey(rule.fault), default: 0] += 1
       break
     }
     return true
@@ -300,7 +302,7 @@ package struct Network: Sendable {
       let fate = installed[place].rule.judge(packet, &random)
       installed[place].random = random
       guard fate != .pass else { continue }
-      effects[installed[place].fault, default: 0] += 1
+      effects[IntegerKey(installed[place].fault), default: 0] += 1
       return fate
     }
     return .pass
