@@ -356,6 +356,7 @@ package struct AsyncPrimary: Strategy {
 
   /// The one home of all keys of an operation; `any` if it has none, nil if there are several.
   func home(of operation: Operation, orIfAny any: Int) -> Int? {
+    if homes == 1 { return 0 }
     let keys = operation.keys
     guard let first = keys.first else { return any }
     let home = home(of: Int64(first))

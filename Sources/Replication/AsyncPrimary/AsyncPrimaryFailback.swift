@@ -106,7 +106,7 @@ extension AsyncPrimary.Group {
         refused.append(orphan.place)
       }
     }
-    for peer in followers(node) { push(to: peer, &node) }
+    for peer in followers { push(to: peer, &node) }
     tell(done, taken: true, region, &node)
     tell(refused, taken: false, region, &node)
   }

@@ -74,11 +74,10 @@ extension AsyncPrimary.Group {
     learnAcknowledged(node)
     noteFreshness(append)
     if !plan.promotion.allowsEmpty { noteCompleteCopy(node) }
-    send(
-      .appended(
-        Message.Appended(
-          epoch: epoch, position: position, shown: plan.shows == .applied ? position : acknowledged,
-          stamp: append.stamp, clock: now, standbyList: standbyList?.version)), to: sender, &node)
+    let answer = Message.Appended(
+      epoch: epoch, position: position, shown: plan.shows == .applied ? position : acknowledged,
+      stamp: append.stamp, clock: now, standbyList: standbyList?.version)
+    send(.appended(answer), to: sender, &node)
     compact(&node)
     serveReaders(&node)
   }

@@ -16,6 +16,9 @@ extension AsyncPrimary {
     let home: Int
     @Constant var me: Region.ID
     @Constant var topology: Topology
+    @Constant var isWitness: Bool
+    /// The other regions that have a log.
+    @Constant var followers: [Region.ID]
     @AnyPrimaryRules var rules: any AsyncPrimaryRules
 
     var log: Log
@@ -75,6 +78,8 @@ extension AsyncPrimary {
       _plan = Constant(wrappedValue: plan)
       self.home = home
       _me = Constant(wrappedValue: me)
+      _isWitness = Constant(wrappedValue: plan.witness == me)
+      _followers = Constant(wrappedValue: topology.ids.filter { $0 != me && $0 != plan.witness })
       _topology = Constant(wrappedValue: topology)
       _rules = AnyPrimaryRules(wrappedValue: plan.variant.rules)
       log = Log(home: Int64(home))
@@ -217,11 +222,6 @@ extension AsyncPrimary {
     // MARK: Small things
 
     /// Whether this region only votes.
-    var isWitness: Bool { plan.witness == me }
-
-    /// The other regions that have a log.
-    func followers(_ node: Host) -> [Region.ID] { node.peers.filter { $0 != plan.witness } }
-
     /// How long a voter honours a primary that it heard: the lease and what clocks may be off.
     var patience: Duration { plan.lease + plan.lease / 100 }
 

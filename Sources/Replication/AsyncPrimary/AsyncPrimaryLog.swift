@@ -17,6 +17,8 @@ extension AsyncPrimary {
     /// Where each epoch began, ascending, from the very first.
     private(set) var reigns: [Place] = []
 
+    private var cache = EntryCache()
+
     init(home: Int64) { self.home = home }
 
     /// The log as the store has it.
@@ -84,6 +86,7 @@ extension AsyncPrimary {
         store.put(Tables.reigns, [home, place.position], [place.epoch])
       }
       last = place.position
+      cache.newest = entry.changes.isEmpty ? nil : entry
       let version = Version(place.epoch, place.position)
       for (number, change) in entry.changes.enumerated() {
         let before = Objects.apply(change, version, to: store)
@@ -107,6 +110,7 @@ extension AsyncPrimary {
     mutating func undo(
       after position: Int64, _ store: any Store, keep: (Logged) -> Void
     ) -> Int {
+      cache = EntryCache()
       var undone = 0
       while last > max(position, base) {
         for logged in rows(at: last, store).reversed() {
@@ -136,6 +140,7 @@ extension AsyncPrimary {
         store.delete(Tables.log, [home, row[1], row[2]])
       }
       base = position
+      cache = EntryCache()
       store.put(Tables.meta, [home, Meta.base.rawValue], [base])
     }
 
@@ -151,20 +156,27 @@ extension AsyncPrimary {
         store.put(Tables.reigns, [home, opening.position], [opening.epoch])
       }
       self.reigns = reigns
+      cache = EntryCache()
       base = place.position
       last = place.position
       store.put(Tables.meta, [home, Meta.base.rawValue], [base])
     }
 
     /// Entries from a position on: as many as `limit` rows hold, but at least one if there is one.
-    func entries(from position: Int64, limit: Int, _ store: any Store) -> [Entry] {
+    mutating func entries(from position: Int64, limit: Int, _ store: any Store) -> [Entry] {
+      if position == last, let newest = cache.newest { return [newest] }
+      if let batch = cache.batches.first(where: { $0.position == position && $0.limit == limit }) {
+        return batch.entries
+      }
       var rows = store.rows(Tables.log, prefix: [home], from: position, limit: limit + 1)
-      if rows.count > limit, let cut = rows.last?[1] {
+      let isFull = rows.count > limit
+      if isFull, let cut = rows.last?[1] {
         // The extra row belongs to the first entry that does not fit.
         rows.removeAll { $0[1] == cut }
         if rows.isEmpty { rows = store.rows(Tables.log, prefix: [home, position]) }
       }
       var entries: [Entry] = []
+      entries.reserveCapacity(rows.count)
       for row in rows {
         guard let logged = Logged(row) else { continue }
         if let open = entries.indices.last, entries[open].place == logged.place {
@@ -176,6 +188,7 @@ extension AsyncPrimary {
               origin: logged.origin, changes: [logged.change]))
         }
       }
+      if isFull { cache.batches = cache.batches.suffix(3) + [(position, limit, entries)] }
       return entries
     }
 
@@ -214,6 +227,17 @@ extension AsyncPrimary {
       }
       Objects.revert(logged.change, before, in: store)
     }
+  }
+
+  /// Entries that a primary sends several times. They repeat rows of the log, so they are no part of a replica's state.
+  private struct EntryCache: Hashable {
+    /// The last entry, which goes to every follower.
+    var newest: Entry?
+    /// The last few full batches. A silent follower gets the same one with each heartbeat.
+    var batches: [(position: Int64, limit: Int, entries: [Entry])] = []
+
+    static func == (left: EntryCache, right: EntryCache) -> Bool { true }
+    func hash(into hasher: inout Hasher) {}
   }
 
   /// One change as the log has it, with what it displaced.

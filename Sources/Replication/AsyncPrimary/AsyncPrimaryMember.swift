@@ -23,9 +23,8 @@ extension AsyncPrimary {
     }
 
     package mutating func handle(_ request: Request, _ node: inout Node<Envelope>) {
-      let own = plan.homes == 1 ? 0 : me.index
       guard plan.supports(request.operation),
-        let home = plan.home(of: request.operation, orIfAny: own)
+        let home = plan.home(of: request.operation, orIfAny: me.index)
       else {
         node.reply(to: request.id, .fail(.unsupported))
         return

@@ -37,14 +37,14 @@ extension AsyncPrimary.Group {
 
   /// The last position that every follower has stored whose lease may still be valid.
   func heldByLeaseHolders(_ now: Instant, _ node: Host) -> Int64 {
-    followers(node).map { leaderState.followers[$0.index] }
+    followers.map { leaderState.followers[$0.index] }
       .filter { now < $0.leasedUntil ?? leaderState.openedAt + plan.lease }
       .map(\.matched).min() ?? .max
   }
 
   /// Reports the acknowledged position without waiting for a heartbeat, because the followers' reads wait for it.
   mutating func announceAcknowledged(_ node: inout Host) {
-    for peer in followers(node) where !leaderState.followers[peer.index].isProbing {
+    for peer in followers where !leaderState.followers[peer.index].isProbing {
       send([], after: leaderState.followers[peer.index].matched, to: peer, &node)
     }
   }

@@ -103,7 +103,7 @@ extension AsyncPrimary.Group {
     if plan.promotion.onlySynchronous || plan.reads == .leased { advance(&node) }
     let end = shippable
     if let witness = plan.witness { probe(witness, &node) }
-    for peer in followers(node) {
+    for peer in followers {
       let follower = leaderState.followers[peer.index]
       let overdue = now - follower.movedAt >= max(plan.heartbeat, follower.roundTrip * 2)
       if overdue, follower.isProbing || follower.matched < end {
@@ -202,7 +202,7 @@ extension AsyncPrimary.Group {
     if plan.promotion.onlySynchronous {
       held = reviewSynchronousStandbys(&node)
     } else if plan.copies > 0 {
-      let others = followers(node).map { leaderState.followers[$0.index].matched }.sorted(by: >)
+      let others = followers.map { leaderState.followers[$0.index].matched }.sorted(by: >)
       held = others[plan.copies - 1]
       if leaderState.isAlone { leaderState.isAlone = held < log.last }
     }
@@ -252,7 +252,7 @@ extension AsyncPrimary.Group {
   /// Whether some region is so far behind that reads there are about to break the bound.
   mutating func isThrottled(_ now: Instant, _ node: Host) -> Bool {
     guard plan.reads == .bounded, topology.count > 1 else { return false }
-    let slowest = followers(node).map { leaderState.followers[$0.index].shown }.min() ?? log.last
+    let slowest = followers.map { leaderState.followers[$0.index].shown }.min() ?? log.last
     leaderState.loggedAt.removeFirst(leaderState.loggedAt.prefix { $0.position <= slowest }.count)
     if log.last - slowest >= Int64(plan.maxLag) { return true }
     return leaderState.loggedAt.first.map { now - $0.at >= plan.maxAge } ?? false

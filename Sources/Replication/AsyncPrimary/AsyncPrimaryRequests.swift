@@ -68,7 +68,7 @@ extension AsyncPrimary.Group {
         position: position, request: request.id, origin: origin, outcome: .ok(answer, version),
         isRead: attempt.changes.isEmpty), &node)
     guard !attempt.changes.isEmpty else { return }
-    for peer in followers(node) { push(to: peer, &node) }
+    for peer in followers { push(to: peer, &node) }
   }
 
   /// Whether it is the primary, sure of it, and not about to hand over.

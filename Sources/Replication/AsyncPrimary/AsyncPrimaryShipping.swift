@@ -22,7 +22,7 @@ extension AsyncPrimary.Group {
   mutating func shipAll(_ node: inout Host) {
     guard leaderState.held.first != nil else { return }
     leaderState.held = HeldBack()
-    for peer in followers(node) { push(to: peer, &node) }
+    for peer in followers { push(to: peer, &node) }
   }
 
   /// Sends what has waited for long enough.
@@ -31,7 +31,7 @@ extension AsyncPrimary.Group {
     guard role == .primary, let first = leaderState.held.first else { return }
     if first.until <= now {
       leaderState.held.release(at: now)
-      for peer in followers(node) { push(to: peer, &node) }
+      for peer in followers { push(to: peer, &node) }
     }
     // A clock that was set back since has the rest wait longer.
     awaitShipping(now, &node)

@@ -60,7 +60,7 @@ extension AsyncPrimary.Group {
   private func chooseStandbys(_ node: inout Host) -> [Region.ID] {
     let (now, progress) = (node.now, leaderState.followers)
     let timeout = max(plan.fallback ?? plan.lease, plan.heartbeat * 2)
-    let responding = followers(node).filter {
+    let responding = followers.filter {
       now - (progress[$0.index].stamp ?? now - timeout) < timeout
     }
     let current = leaderState.synchronous.chosen

@@ -15,14 +15,15 @@ protocol ElementView: Store {
 
 /// The cache of `Objects.members`.
 final class MemberCache: ElementCache {
-  private var sets: [Int64: SharedElements] = [:]
+  @exclusivity(unchecked) private var sets: [IntegerKey: SharedElements] = [:]
 
   func elements(of key: Int64, in store: any Store) -> [Datum] {
-    sets[key, default: SharedElements(store.column(1, of: Objects.members, key: key))].snapshot()
+    sets[IntegerKey(key), default: SharedElements(store.column(1, of: Objects.members, key: key))]
+      .snapshot()
   }
 
   func update(_ table: Table, _ key: Row, _ columns: Row?, in store: any Store) {
-    guard let place = sets.index(forKey: key[0]) else { return }
+    guard let place = sets.index(forKey: IntegerKey(key[0])) else { return }
     sets.values[place].set(key[datum: 1], isPresent: columns != nil)
   }
 }

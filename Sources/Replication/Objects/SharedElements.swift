@@ -13,7 +13,11 @@ struct SharedElements {
     let inserted: Datum?
 
     func apply(to values: inout [Datum]) {
-      if let inserted { values.insert(inserted, at: place) } else { values.remove(at: place) }
+      switch inserted {
+      case let value? where place == values.count: values.append(value)
+      case let value?: values.insert(value, at: place)
+      case nil: values.remove(at: place)
+      }
     }
   }
 
@@ -43,7 +47,8 @@ struct SharedElements {
 
   /// Adds or removes an element of an array that is in ascending order.
   mutating func set(_ element: Datum, isPresent: Bool) {
-    let place = values.partition { $0 >= element }
+    let isHighest = values.last.map { $0 < element } ?? true
+    let place = isHighest ? values.count : values.partition { $0 >= element }
     guard isPresent != (place < values.count && values[place] == element) else { return }
     if isPresent { insert(element, at: place) } else { remove(at: place) }
   }

@@ -15,15 +15,22 @@ final class CellCache: TableCache {
     let cells: CellList
     /// The elements that were written since the last read.
     var changed: [Datum] = []
+
+    /// Returns false once loading the whole set is cheaper than applying the changes.
+    mutating func noteChange(of element: Datum) -> Bool {
+      if changed.isEmpty { changed.reserveCapacity(8) }
+      changed.append(element)
+      return changed.count <= cells.count
+    }
   }
 
-  private var sets: [Key: ChunkedSet] = [:]
+  @exclusivity(unchecked) private var sets: [IntegerKey: ChunkedSet] = [:]
   private var answers: [Key: LastAnswer] = [:]
 
   /// All cells of a set.
   func cells(of key: Key, _ table: CellTable, in store: any Store) -> CellList {
     let chunks: [CellChunk]
-    if let set = sets[key] {
+    if let set = sets[IntegerKey(Int64(key))] {
       if set.changed.isEmpty { return set.cells }
       chunks = CellChunk.reloading(set.changed.sorted()[...], in: set.cells.chunks) {
         table.cells(.element, key, $0, in: store)
@@ -34,16 +41,15 @@ final class CellCache: TableCache {
       chunks = CellChunk.leaves(of: cells)
     }
     let cells = CellList(chunks: CellChunk.roots(over: chunks))
-    sets[key] = ChunkedSet(cells: cells)
+    sets[IntegerKey(Int64(key))] = ChunkedSet(cells: cells)
     return cells
   }
 
   func update(_: Table, _ row: Row, _: Row?, in store: any Store) {
     guard row[0] == CellType.element.rawValue,
-      let place = sets.index(forKey: Key(truncatingIfNeeded: row[1]))
+      let place = sets.index(forKey: IntegerKey(row[1]))
     else { return }
-    sets.values[place].changed.append(row[datum: 2])
-    if sets.values[place].changed.count > sets.values[place].cells.count { sets.remove(at: place) }
+    if !sets.values[place].noteChange(of: row[datum: 2]) { sets.remove(at: place) }
   }
 
   /// The elements that a read of a set has found, in ascending order.

@@ -109,12 +109,18 @@ final class CellChunk: Sendable, Hashable {
 
   private func reloading(_ elements: ArraySlice<Datum>, _ load: (Datum) -> [Cell]) -> [CellChunk] {
     guard level == 0 else { return Self.parents(of: Self.reloading(elements, in: children, load)) }
-    var cells = ownCells
-    for element in elements {
-      let start = cells.partition { $0.name.element >= element }
-      let end = cells.partition { $0.name.element > element }
-      cells.replaceSubrange(start..<end, with: load(element))
+    var (cells, next): ([Cell], Int) = ([], 0)
+    cells.reserveCapacity(count + elements.count)
+    var previous: Datum?
+    for element in elements where element != previous {
+      while next < count, ownCells[next].name.element <= element {
+        if ownCells[next].name.element != element { cells.append(ownCells[next]) }
+        next += 1
+      }
+      for cell in load(element) { cells.append(cell) }
+      previous = element
     }
+    if next < count { cells += ownCells[next...] }
     return Self.leaves(of: cells)
   }
 
@@ -127,8 +133,11 @@ final class CellChunk: Sendable, Hashable {
     if one == other { return (one, [], []) }
     var (common, onlyInOne, onlyInOther): ([CellChunk], [Cell], [Cell]) = ([], [], [])
     common.reserveCapacity(one.count + 16)
+    let shorter = min(one.count, other.count)
+    let equal = (0..<shorter).first { one[$0].digest != other[$0].digest } ?? shorter
+    common += one[..<equal]
     // Stacks with the lowest elements on top.
-    var (left, right) = (Array(one.reversed()), Array(other.reversed()))
+    var (left, right) = (Array(one[equal...].reversed()), Array(other[equal...].reversed()))
     func open(_ stack: inout [CellChunk], into cells: inout [Cell]) {
       let chunk = stack.removeLast()
       if chunk.level == 0 { cells += chunk.ownCells } else { stack += chunk.children.reversed() }

@@ -40,6 +40,7 @@ struct Gathering: Sendable, Hashable {
 
   /// Writes mostly come in the order of their elements, and are merged in one pass then.
   private mutating func note(_ writes: [Cell], heldBy regions: UInt64) {
+    if writes.isEmpty { return }
     if cells.isEmpty,
       writes.indices.dropFirst().allSatisfy({
         writes[$0 - 1].name.element < writes[$0].name.element

@@ -7,76 +7,6 @@
 import Histories
 import Simulation
 
-/// A read or write that a region coordinates.
-struct Pending: Sendable, Hashable {
-  enum Phase: Sendable { case reading, writing }
-
-  struct StandIn: Sendable, Hashable {
-    let region: Region.ID
-    let home: Region.ID
-  }
-
-  let request: Request
-  let question: QuorumMessage.Question
-  @Constant var plan: Plan
-  let giveUpAt: Instant
-  var phase = Phase.reading
-  /// The value to write once the reading is over; nil for a read.
-  var value: Datum?
-  /// What the client hears once enough regions have stored the cells.
-  var outcome = Outcome.ok(.done, nil)
-  /// Whether what is written is new; else it is what a read found, written back.
-  var isUpdate = false
-  /// Whether this is a blocking read repair, which needs the read level and not the write level.
-  var isRepair = false
-  var answered = false
-  /// Homes that have answered in this phase, or somebody in their stead.
-  var heard: UInt64 = 0
-  /// Homes that have replied themselves in this phase, not through a stand-in.
-  var responded: UInt64 = 0
-  /// Who stands in for whom.
-  var standIns: [StandIn] = []
-  var gathering: Gathering
-
-  /// Mutating, so that a dictionary lends the operation and does not copy it.
-  mutating func isIn(_ phase: Phase) -> Bool { self.phase == phase }
-
-  /// A home, or somebody in its stead, has answered.
-  mutating func hear(_ region: Region.ID) {
-    responded |= region.bit & plan.all
-    heard |= responded
-    for stand in standIns where stand.region == region { heard |= stand.home.bit }
-  }
-
-  /// Takes what a region has found; true if the read can be answered now, or is over.
-  mutating func gather(_ cells: CellList, from region: Region.ID) -> Bool {
-    hear(region)
-    gathering.note(reply: cells, from: region)
-    return answered ? responded == plan.all : plan.read.isMet(by: heard)
-  }
-
-  /// What the client hears, once: when enough regions have stored the cells.
-  mutating func answerIfStored() -> (Request.ID, Outcome)? {
-    guard !answered, (isRepair ? plan.read : plan.write).isMet(by: heard) else { return nil }
-    answered = true
-    return (request.id, outcome)
-  }
-
-  /// An update goes on until all homes have it; what a read writes back need reach no more than a quorum.
-  var isOver: Bool { mutating get { heard == plan.all || answered && !isUpdate } }
-
-  /// From now on these cells are stored.
-  mutating func startWriting(_ cells: [Cell], then outcome: Outcome, isUpdate: Bool) {
-    phase = .writing
-    heard = 0
-    responded = 0
-    value = nil
-    self.outcome = outcome
-    self.isUpdate = isUpdate
-    gathering = Gathering(gathering.conflicts, cells)
-  }
-}
-
 extension QuorumReplica {
   /// A client asks for something that needs no consensus.
   mutating func coordinate(_ request: Request, _ node: inout Node<QuorumMessage>) {
@@ -95,18 +25,18 @@ extension QuorumReplica {
       plan: plan(for: key), giveUpAt: node.now + strategy.patience, value: value,
       gathering: Gathering(strategy.conflicts))
     if let value, !strategy.isLinearizable { startWriting(value, &operation, &node) }
-    begin(operation, &node)
+    begin(consume operation, &node)
   }
 
   func plan(for key: Key) -> Plan { plans[strategy.placement.range(of: key)] }
 
   /// Asks for the first time, and wakes to ask again.
-  mutating func begin(_ operation: Pending, _ node: inout Node<QuorumMessage>) {
+  mutating func begin(_ operation: consuming Pending, _ node: inout Node<QuorumMessage>) {
     let id = number()
-    pending[id] = operation
+    pending[IntegerKey(id)] = consume operation
     if strategy.isSloppy { findStandIns(id, suspects, &node) }
     ask(id, &node)
-    if pending.keys.contains(id) { node.wake(TimerID(id), after: strategy.retryEvery) }
+    if pending.keys.contains(IntegerKey(id)) { node.wake(TimerID(id), after: strategy.retryEvery) }
   }
 
   /// Gives a write its version.
@@ -132,37 +62,14 @@ extension QuorumReplica {
   /// Sends what the phase asks to every home that has not answered, and to those in their stead; this
   /// region's own part it does at once.
   private mutating func ask(_ id: Int64, _ node: inout Node<QuorumMessage>) {
-    guard let operation = pending[id] else { return }
-    func message(standingIn home: Region.ID?) -> QuorumMessage {
-      switch operation.phase {
-      case .reading: .init(.query(id: id, operation.question, standingIn: home))
-      case .writing: .init(.store(id: id, CellList(operation.gathering.cells), standingIn: home))
-      }
-    }
-    var own: (standingIn: Region.ID?, isAsked: Bool) = (nil, false)
-    // Read repair needs each home's own reply. A write reaches a replaced home as a hint.
-    let done = operation.phase == .reading ? operation.responded : operation.heard
-    for home in operation.plan.homes where done & home.bit == 0 {
-      if home == region {
-        own.isAsked = true
-      } else {
-        node.send(message(standingIn: nil), to: home)
-      }
-    }
-    for stand in operation.standIns where operation.heard & stand.home.bit == 0 {
-      if stand.region == region {
-        own = (stand.home, true)
-      } else {
-        node.send(message(standingIn: stand.home), to: stand.region)
-      }
-    }
-    guard own.isAsked else { return }
-    switch operation.phase {
-    case .reading:
-      let cells = lookUp(operation.question, standingIn: own.standingIn, node.store)
-      found(id, cells, from: region, &node)
-    case .writing:
-      keep(operation.gathering.cells, standingIn: own.standingIn, &node)
+    guard let place = pending.index(forKey: IntegerKey(id)),
+      let (task, home) = pending.values[place].askOthers(id, &node)
+    else { return }
+    switch task {
+    case .lookUp(let question):
+      found(id, lookUp(question, standingIn: home, node.store), from: region, &node)
+    case .keep(let cells):
+      keep(cells, standingIn: home, &node)
       stored(id, from: region, &node)
     }
   }
@@ -171,18 +78,18 @@ extension QuorumReplica {
   mutating func found(
     _ id: Int64, _ cells: CellList, from sender: Region.ID, _ node: inout Node<QuorumMessage>
   ) {
-    guard let place = pending.index(forKey: id), pending.values[place].isIn(.reading) else {
+    guard let place = pending.index(forKey: IntegerKey(id)), pending.values[place].isIn(.reading)
+    else {
       return
     }
     for index in cells.unchunked.indices { notice(cells.unchunked[index].version) }
     for chunk in cells.chunks { notice(chunk.newest) }
     guard pending.values[place].gather(cells, from: sender) else { return }
-    let operation = pending.values[place]
+    var operation = pending.remove(at: place).value
     if let value = operation.value {
       // Phase two of a linearizable write: a version above all that a quorum has seen.
-      var writing = operation
-      startWriting(value, &writing, &node)
-      pending[id] = writing
+      startWriting(value, &operation, &node)
+      pending[IntegerKey(id)] = consume operation
       ask(id, &node)
       return
     }
@@ -191,13 +98,14 @@ extension QuorumReplica {
       return
     }
     if !operation.answered {
-      pending.values[place].answered = true
       remember(operation)
       reply(to: operation, &node)
+      operation.answered = true
     }
     if operation.responded == operation.plan.all {
       repair(operation, &node)
-      pending[id] = nil
+    } else {
+      pending[IntegerKey(id)] = consume operation
     }
   }
 
@@ -229,13 +137,12 @@ extension QuorumReplica {
     repair(operation, where: operation.plan.write.isMet, &node)
     if short.isEmpty {
       node.reply(to: operation.request.id, answer(to: operation, node.store))
-      pending[id] = nil
     } else {
       node.tally(.readRepairs)
       node.reach(Quorum.Mark.repairs)
       var writing = operation
       writing.startWriting(short, then: answer(to: operation, node.store), isUpdate: false)
-      pending[id] = writing
+      pending[IntegerKey(id)] = writing
       ask(id, &node)
     }
   }
@@ -244,7 +151,8 @@ extension QuorumReplica {
   mutating func stored(
     _ id: Int64, from sender: Region.ID, _ node: inout Node<QuorumMessage>
   ) {
-    guard let place = pending.index(forKey: id), pending.values[place].isIn(.writing) else {
+    guard let place = pending.index(forKey: IntegerKey(id)), pending.values[place].isIn(.writing)
+    else {
       return
     }
     pending.values[place].hear(sender)
@@ -298,20 +206,16 @@ extension QuorumReplica {
 
   /// Time has passed: asks again, finds somebody to stand in, or gives up.
   mutating func remind(_ id: Int64, _ node: inout Node<QuorumMessage>) {
-    guard let operation = pending[id] else { return }
-    if node.now >= operation.giveUpAt {
-      giveUp(id, operation, &node)
-      return
+    guard let place = pending.index(forKey: IntegerKey(id)) else { return }
+    if pending.values[place].isOverdue(at: node.now) {
+      return giveUp(pending.remove(at: place).value, &node)
     }
-    let silent = operation.plan.all & ~operation.heard & ~region.bit
-    suspects |= silent
-    for stand in operation.standIns where stand.home.bit & silent != 0 {
-      suspects |= stand.region.bit & ~region.bit
-    }
-    if strategy.isSloppy { findStandIns(id, silent, &node) }
+    let silent = pending.values[place].silentRegions(besides: region)
+    suspects |= silent.homes | silent.standIns
+    if strategy.isSloppy { findStandIns(id, silent.homes, &node) }
     node.tally(.retransmissions)
     ask(id, &node)
-    if pending.keys.contains(id) { node.wake(TimerID(id), after: strategy.retryEvery) }
+    if pending.keys.contains(IntegerKey(id)) { node.wake(TimerID(id), after: strategy.retryEvery) }
   }
 
   /// Sloppy quorums: assigns a stand-in to each home that is down and has no responsive stand-in.
@@ -319,7 +223,7 @@ extension QuorumReplica {
   private mutating func findStandIns(
     _ id: Int64, _ down: UInt64, _ node: inout Node<QuorumMessage>
   ) {
-    guard var operation = pending[id] else { return }
+    guard var operation = pending[IntegerKey(id)] else { return }
     var (assigned, covered, busy): (UInt64, UInt64, UInt64) = (0, 0, 0)
     for stand in operation.standIns {
       assigned |= stand.home.bit
@@ -333,15 +237,12 @@ extension QuorumReplica {
       operation.standIns.append(Pending.StandIn(region: candidate, home: home))
       node.reach(Quorum.Mark.standsIn)
     }
-    pending[id] = operation
+    pending[IntegerKey(id)] = operation
   }
 
   /// The level was not reached in time, or it was and some homes never answered. A read, and a write
   /// that was not begun, certainly did nothing; what a write has spread stays, and hints carry it on.
-  private mutating func giveUp(
-    _ id: Int64, _ operation: Pending, _ node: inout Node<QuorumMessage>
-  ) {
-    pending[id] = nil
+  private mutating func giveUp(_ operation: Pending, _ node: inout Node<QuorumMessage>) {
     if operation.isUpdate {
       if !operation.answered {
         node.reply(to: operation.request.id, strategy.outcomeOfTimeout)

@@ -14,22 +14,22 @@ struct HintIndex: Sendable, Hashable {
     let name: CellName
   }
 
-  private var places: [Int64: Place] = [:]
+  private var places: [IntegerKey: Place] = [:]
   private var numbers: [Place: Int64] = [:]
 
   var count: Int { places.count }
 
-  func isHint(_ number: Int64) -> Bool { places[number] != nil }
-  func place(of number: Int64) -> Place? { places[number] }
+  func isHint(_ number: Int64) -> Bool { places[IntegerKey(number)] != nil }
+  func place(of number: Int64) -> Place? { places[IntegerKey(number)] }
 
   /// A hint got a number, and lost the one it had.
   mutating func set(_ place: Place, _ number: Int64) {
-    if let old = numbers.updateValue(number, forKey: place) { places[old] = nil }
-    places[number] = place
+    if let old = numbers.updateValue(number, forKey: place) { places[IntegerKey(old)] = nil }
+    places[IntegerKey(number)] = place
   }
 
   mutating func remove(_ number: Int64) {
-    if let place = places.removeValue(forKey: number) { numbers[place] = nil }
+    if let place = places.removeValue(forKey: IntegerKey(number)) { numbers[place] = nil }
   }
 }
 
@@ -61,7 +61,7 @@ extension QuorumReplica {
     let old = tables.hints.cells(name.type, name.key, name.element, prefix: prefix, in: store)
     var merged = Gathering(strategy.conflicts)
     merged.note(old + cells, from: home)
-    guard Set(merged.cells) != Set(old) else { return }
+    guard old.isEmpty || Set(merged.cells) != Set(old) else { return }
     for cell in old { store.delete(tables.hints.table, tables.hints.key(cell, prefix)) }
     let number = self.number()
     let extra: Row = [number, node.wallClock.nanoseconds]

@@ -22,7 +22,7 @@ package struct QuorumReplica: Replica, Hashable {
   var lastMajor: Int64 = .min
 
   /// Reads and writes in hand, by number.
-  var pending: [Int64: Pending] = [:]
+  var pending: [IntegerKey: Pending] = [:]
   /// Bit mask of the homes and stand-ins whose last request timed out. A suspected home gets a stand-in at once.
   var suspects: UInt64 = 0
   /// What each client last saw of each register: the context of its next write.
@@ -132,7 +132,7 @@ package struct QuorumReplica: Replica, Hashable {
     case Timer.antiEntropy: compareWithNext(&node)
     case ..<0: tryAgain(-timer.number, &node)
     default:
-      if pending.keys.contains(timer.number) {
+      if pending.keys.contains(IntegerKey(timer.number)) {
         remind(timer.number, &node)
       } else {
         remindAcceptors(timer.number, &node)

@@ -1,0 +1,111 @@
+// A coordinator's state for one read or write: its phase, and who has replied with what.
+
+import Histories
+import Simulation
+
+/// A read or write that a region coordinates. Its queries are mutating, so that a dictionary lends it and does not copy it.
+struct Pending: Sendable, Hashable {
+  enum Phase: Sendable { case reading, writing }
+
+  /// What a phase asks of each replica.
+  enum Task {
+    case lookUp(QuorumMessage.Question)
+    case keep([Cell])
+  }
+
+  struct StandIn: Sendable, Hashable {
+    let region: Region.ID
+    let home: Region.ID
+  }
+
+  let request: Request
+  let question: QuorumMessage.Question
+  @Constant var plan: Plan
+  let giveUpAt: Instant
+  var phase = Phase.reading
+  /// The value to write once the reading is over; nil for a read.
+  var value: Datum?
+  /// What the client hears once enough regions have stored the cells.
+  var outcome = Outcome.ok(.done, nil)
+  /// Whether what is written is new; else it is what a read found, written back.
+  var isUpdate = false
+  /// Whether this is a blocking read repair, which needs the read level and not the write level.
+  var isRepair = false
+  var answered = false
+  /// Homes that have answered in this phase, or somebody in their stead.
+  var heard: UInt64 = 0
+  /// Homes that have replied themselves in this phase, not through a stand-in.
+  var responded: UInt64 = 0
+  /// Who stands in for whom.
+  var standIns: [StandIn] = []
+  var gathering: Gathering
+
+  mutating func isIn(_ phase: Phase) -> Bool { self.phase == phase }
+  mutating func isOverdue(at now: Instant) -> Bool { now >= giveUpAt }
+
+  /// Sends the phase's request to the other regions that have not replied. Returns this region's own task, if it has one.
+  mutating func askOthers(_ id: Int64, _ node: inout Node<QuorumMessage>) -> (
+    Task, standingIn: Region.ID?
+  )? {
+    var own: Region.ID??
+    func ask(_ region: Region.ID, standingIn home: Region.ID?) {
+      if region == node.region {
+        own = .some(home)
+      } else if phase == .reading {
+        node.send(.init(.query(id: id, question, standingIn: home)), to: region)
+      } else {
+        node.send(.init(.store(id: id, CellList(gathering.cells), standingIn: home)), to: region)
+      }
+    }
+    // Read repair needs each home's own reply. A write reaches a replaced home as a hint.
+    let done = phase == .reading ? responded : heard
+    for home in plan.homes where done & home.bit == 0 { ask(home, standingIn: nil) }
+    for stand in standIns where heard & stand.home.bit == 0 {
+      ask(stand.region, standingIn: stand.home)
+    }
+    guard let own else { return nil }
+    return (phase == .reading ? .lookUp(question) : .keep(gathering.cells), own)
+  }
+
+  /// The other homes that have not replied, and their stand-ins.
+  mutating func silentRegions(besides region: Region.ID) -> (homes: UInt64, standIns: UInt64) {
+    let homes = plan.all & ~heard & ~region.bit
+    let others = standIns.reduce(0) { $1.home.bit & homes == 0 ? $0 : $0 | $1.region.bit }
+    return (homes, others & ~region.bit)
+  }
+
+  /// A home, or somebody in its stead, has answered.
+  mutating func hear(_ region: Region.ID) {
+    responded |= region.bit & plan.all
+    heard |= responded
+    for stand in standIns where stand.region == region { heard |= stand.home.bit }
+  }
+
+  /// Takes what a region has found; true if the read can be answered now, or is over.
+  mutating func gather(_ cells: CellList, from region: Region.ID) -> Bool {
+    hear(region)
+    gathering.note(reply: cells, from: region)
+    return answered ? responded == plan.all : plan.read.isMet(by: heard)
+  }
+
+  /// What the client hears, once: when enough regions have stored the cells.
+  mutating func answerIfStored() -> (Request.ID, Outcome)? {
+    guard !answered, (isRepair ? plan.read : plan.write).isMet(by: heard) else { return nil }
+    answered = true
+    return (request.id, outcome)
+  }
+
+  /// An update goes on until all homes have it; what a read writes back need reach no more than a quorum.
+  var isOver: Bool { mutating get { heard == plan.all || answered && !isUpdate } }
+
+  /// From now on these cells are stored.
+  mutating func startWriting(_ cells: [Cell], then outcome: Outcome, isUpdate: Bool) {
+    phase = .writing
+    heard = 0
+    responded = 0
+    value = nil
+    self.outcome = outcome
+    self.isUpdate = isUpdate
+    gathering = Gathering(gathering.conflicts, cells)
+  }
+}
