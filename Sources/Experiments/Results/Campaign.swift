@@ -32,9 +32,12 @@ package struct Campaign {
     let variation: Variation?
   }
 
+  /// A commit syncs the disk, which can take longer than a run.
+  private static let secondsBetweenCommits = 0.25
+
   /// Does them all, or those until somebody interrupts it.
   ///
-  /// - Parameter each: Told of every run once the file has it, or why there is none.
+  /// - Parameter each: Told of every finished run, or why there is none. The file has them all when this method returns.
   package func run(
     _ options: RunOptions, threads: Int, isInterrupted: () -> Bool = { false },
     each: (Job, Result<RunRecord, any Error>) -> Void = { _, _ in }
@@ -63,15 +66,22 @@ package struct Campaign {
       }
       rest = rest.dropFirst(size)
       let pieces = generation.filter { !known[$0.design].contains($0.seed) }
+      var unsaved: [RunRecord] = []
+      var savedAt = -Double.infinity
       try Workers.run(
         pieces.count, threads: threads, isInterrupted: isInterrupted,
         work: { [scenarios, options] place, _ in
           Result { try Self.record(pieces[place], scenarios, swarms, options) }
         },
         each: { place, result in
-          if case .success(let record) = result { try file.add(record) }
+          if case .success(let record) = result { unsaved.append(record) }
+          if Sweep.wallClock() - savedAt >= Self.secondsBetweenCommits {
+            try file.add(unsaved)
+            (unsaved, savedAt) = ([], Sweep.wallClock())
+          }
           each(Job(scenario: scenarios[pieces[place].design], seed: pieces[place].seed), result)
         })
+      try file.add(unsaved)
       for piece in generation where search == .guided {
         let coverage = try file.coverage(of: file.plan.designs[piece.design].variant, piece.seed)
         guides[piece.design].learn(coverage, of: piece.seed)

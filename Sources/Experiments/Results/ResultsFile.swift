@@ -1,5 +1,5 @@
-// The results of a sweep, in one SQLite file, a run at a time: whatever ends the process, no more is lost than the runs that
-// were under way. People ask it in SQL, with this tool or any other.
+// The results of a sweep, in one SQLite file. A run is stored whole or not at all, whatever ends the process. People query the
+// file in SQL, with this tool or any other.
 //
 // A run is known by its variant and seed, and gives the same digest wherever it is run. So a sweep can go on where it was
 // ended, and parts that ran elsewhere can be joined in any order, any of them twice.
@@ -148,29 +148,34 @@ package final class ResultsFile {
   }
 
   /// Keeps a run, unless it is there.
-  package func add(_ run: RunRecord) throws {
+  package func add(_ run: RunRecord) throws { try add([run]) }
+
+  /// Keeps several runs in one transaction.
+  func add(_ runs: [RunRecord]) throws {
+    if !runs.isEmpty { try writing { for run in runs { try insert(run) } } }
+  }
+
+  private func insert(_ run: RunRecord) throws {
     let (variant, seed) = (Datum.text(run.variant), Datum.integer(Int64(run.seed)))
-    try writing {
-      let known = try connection.rows(
-        "SELECT digest FROM runs WHERE variant = ? AND seed = ?", [variant, seed])
-      guard known.isEmpty else {
-        if known[0][0] == run.digest { return }
-        throw Contradiction(run.variant, "\(run.seed)", [known[0][0], run.digest])
-      }
-      let key: NamedValues = [("variant", variant), ("seed", seed)]
-      try insert("runs", key + run.columns)
-      for (name, value) in run.ownFigures {
-        try insert("figures", key + [("name", .text(name)), ("value", .real(value))])
-      }
-      if let coverage = run.coverage {
-        try insert("coverage", key + [("features", .text(coverage.text))])
-      }
-      for (number, check) in run.checks.enumerated() {
-        try insert("checks", key + [("number", .integer(Int64(number)))] + check.columns)
-      }
-      for (number, event) in run.events.enumerated() {
-        try insert("events", key + [("number", .integer(Int64(number)))] + event.columns)
-      }
+    let known = try connection.rows(
+      "SELECT digest FROM runs WHERE variant = ? AND seed = ?", [variant, seed])
+    guard known.isEmpty else {
+      if known[0][0] == run.digest { return }
+      throw Contradiction(run.variant, "\(run.seed)", [known[0][0], run.digest])
+    }
+    let key: NamedValues = [("variant", variant), ("seed", seed)]
+    try insert("runs", key + run.columns)
+    for (name, value) in run.ownFigures {
+      try insert("figures", key + [("name", .text(name)), ("value", .real(value))])
+    }
+    if let coverage = run.coverage {
+      try insert("coverage", key + [("features", .text(coverage.text))])
+    }
+    for (number, check) in run.checks.enumerated() {
+      try insert("checks", key + [("number", .integer(Int64(number)))] + check.columns)
+    }
+    for (number, event) in run.events.enumerated() {
+      try insert("events", key + [("number", .integer(Int64(number)))] + event.columns)
     }
   }
 
