@@ -80,14 +80,15 @@ public struct Row: Sendable {
 
   /// Some columns, which count from 0 again.
   @inlinable public subscript(columns: some RangeExpression<Int>) -> Row {
-    @inline(__always) get {
-      let range = columns.relative(to: 0..<width)
-      precondition(range.lowerBound >= 0 && range.upperBound <= width, "the row has no such column")
-      guard spilled == nil else { return spilledColumns(range) }
-      var part = Row()
-      withInline { part.append(integers: UnsafeBufferPointer(rebasing: $0[range])) }
-      return part
-    }
+    part(columns.relative(to: 0..<width))
+  }
+
+  @usableFromInline func part(_ range: Range<Int>) -> Row {
+    precondition(range.lowerBound >= 0 && range.upperBound <= width, "the row has no such column")
+    if case .data(let data) = spilled { return Row(data: data[range]) }
+    var part = Row()
+    withIntegers { part.append(integers: UnsafeBufferPointer(rebasing: $0[range])) }
+    return part
   }
 
   /// All columns.
@@ -151,14 +152,6 @@ public struct Row: Sendable {
       fatalError("column \(column) of \(self) is no integer: ask for it as [datum: \(column)]")
     }
     return integer
-  }
-
-  @usableFromInline func spilledColumns(_ range: Range<Int>) -> Row {
-    if case .data(let data) = spilled {
-      Row(data: data[range])
-    } else {
-      spilledIntegers.withUnsafeBufferPointer { Row(UnsafeBufferPointer(rebasing: $0[range])) }
-    }
   }
 
   // MARK: Joining
@@ -226,26 +219,23 @@ public struct Row: Sendable {
 }
 
 extension Row: ExpressibleByArrayLiteral, Hashable, Comparable, CustomStringConvertible {
-  /// The compiler removes the literal's array only if every element is read at a constant index. Transparent, so that the
-  /// conditions are folded before they count towards the size of the caller.
+  /// The compiler removes the literal's array only if every element is read at a constant index.
   @_transparent public init(arrayLiteral all: Int64...) {
     let count = all.count
-    guard count <= 8 else {
-      self.init(taking: all)
+    guard count > 0, count <= 14 else {
+      self = count == 0 ? Row() : Row(taking: all)
       return
     }
-    self.init(
-      width: count,
-      Pair(count > 0 ? all[0] : 0, count > 1 ? all[1] : 0),
-      Pair(count > 2 ? all[2] : 0, count > 3 ? all[3] : 0),
-      Pair(count > 4 ? all[4] : 0, count > 5 ? all[5] : 0),
-      Pair(count > 6 ? all[6] : 0, count > 7 ? all[7] : 0))
+    // Unused columns repeat the first one. A branch for each column would make callers too large to optimize.
+    @_transparent func column(_ place: Int) -> Int64 { all[(place &- count) &>> 63 & place] }
+    @_transparent func pair(_ first: Int) -> Pair { Pair(column(first), column(first &+ 1)) }
+    let pairs = (pair(0), pair(2), pair(4), pair(6), pair(8), pair(10), pair(12))
+    self.init(pairs, width: count)
   }
 
-  @inlinable @inline(__always) init(
-    width: Int, _ first: Pair, _ second: Pair, _ third: Pair, _ fourth: Pair
-  ) {
-    (inline.0, inline.1, inline.2, inline.3, self.width) = (first, second, third, fourth, width)
+  @inlinable @inline(__always) init(_ pairs: (Pair, Pair, Pair, Pair, Pair, Pair, Pair), width: Int)
+  {
+    (inline, self.width) = (pairs, width)
   }
 
   public static func == (left: Row, right: Row) -> Bool {

@@ -63,6 +63,9 @@ struct RowBlocks<Stored: StoredColumn>: Sendable, Hashable {
   /// How many rows there are.
   private(set) var count = 0
 
+  /// Where the last search for a key ended. The next one is often for the same key. Equality and hashing ignore it.
+  private var hint = Constant(wrappedValue: Place(block: 0, offset: 0, isMatch: false))
+
   init(keyWidth: Int, width: Int) { (self.keyWidth, self.width) = (keyWidth, width) }
 
   /// The same rows, to which others than integers can be added.
@@ -81,17 +84,17 @@ struct RowBlocks<Stored: StoredColumn>: Sendable, Hashable {
   }
 
   /// The columns that follow this key.
-  @inline(__always) func get(_ key: Row) -> Row? {
-    let place = find(key)
+  @inline(__always) mutating func get(_ key: Row) -> Row? {
+    let place = find(key: key)
     return place.isMatch ? columns(at: place) : nil
   }
 
   /// Inserts a row, or replaces the columns of the one with its key.
-  mutating func put(_ key: Row, _ columns: Row) { put(key, columns, at: find(key)) }
+  mutating func put(_ key: Row, _ columns: Row) { put(key, columns, at: find(key: key)) }
 
   /// The same; returns the columns that it replaced.
   @inline(__always) mutating func exchange(_ key: Row, _ columns: Row) -> Row? {
-    let place = find(key)
+    let place = find(key: key)
     defer { put(key, columns, at: place) }
     return place.isMatch ? self.columns(at: place) : nil
   }
@@ -105,17 +108,31 @@ struct RowBlocks<Stored: StoredColumn>: Sendable, Hashable {
       }
       return
     }
-    Stored.lend(key + columns) { row in
-      if place.offset == blocks[place.block].count { return blocks[place.block] += row }
-      blocks[place.block].insert(contentsOf: row, at: place.offset)
+    Stored.lend(key) { key in
+      Stored.lend(columns) { Self.insert(key, $0, into: &blocks[place.block], at: place.offset) }
     }
     count += 1
     if blocks[place.block].count == Self.limit * width { split(place.block) }
   }
 
+  private static func insert(
+    _ key: Columns, _ columns: Columns, into block: inout [Stored], at offset: Int
+  ) {
+    let width = key.count + columns.count
+    withUnsafeTemporaryAllocation(of: Stored.self, capacity: width) { space in
+      let row = UnsafeMutableBufferPointer(rebasing: space[..<width])
+      for column in 0..<width {
+        row.initializeElement(
+          at: column, to: column < key.count ? key[column] : columns[column &- key.count])
+      }
+      if offset == block.count { block += row } else { block.insert(contentsOf: row, at: offset) }
+      row.deinitialize()
+    }
+  }
+
   /// Removes the row with this key and returns its other columns.
   @discardableResult mutating func remove(_ key: Row) -> Row? {
-    let place = find(key)
+    let place = find(key: key)
     guard place.isMatch else { return nil }
     let old = columns(at: place)
     blocks[place.block].removeSubrange(place.offset..<place.offset + width)
@@ -190,6 +207,33 @@ struct RowBlocks<Stored: StoredColumn>: Sendable, Hashable {
 
   // MARK: Search
 
+  /// The place of the row with a key, or where it belongs.
+  private mutating func find(key: Row) -> Place {
+    var place = hint.wrappedValue
+    if place.block < blocks.count, let isMatch = match(key, at: place) {
+      place.isMatch = isMatch
+    } else {
+      place = find(key)
+      hint = Constant(wrappedValue: place)
+    }
+    return place
+  }
+
+  /// True if a key's row is at a place, false if it belongs between that row and the previous one, and otherwise nil.
+  @inline(__always) private func match(_ key: Row, at place: Place) -> Bool? {
+    precondition(key.count == keyWidth)
+    return Stored.lend(key) { key in
+      blocks[place.block].withUnsafeBufferPointer { rows in
+        guard place.offset < rows.count else { return nil }
+        let order = Self.order(rows, place.offset, key)
+        if order == 0 { return true }
+        let isBetween =
+          order > 0 && place.offset > 0 && Self.order(rows, place.offset &- width, key) < 0
+        return isBetween ? false : nil
+      }
+    }
+  }
+
   /// The place before all rows that begin with these columns, or behind them.
   private func find(_ prefix: Row, isBehind: Bool = false) -> Place {
     precondition(prefix.count <= keyWidth)
@@ -215,16 +259,24 @@ struct RowBlocks<Stored: StoredColumn>: Sendable, Hashable {
     // Logs and growing sets are mostly used at their end, so the last row is tried first.
     var middle = high &- 1
     while low < high {
-      let offset = middle &* width
-      var column = 0
-      while column < prefix.count, rows[offset &+ column] == prefix[column] { column &+= 1 }
-      if column < prefix.count ? rows[offset &+ column] < prefix[column] : isBehind {
+      let order = order(rows, middle &* width, prefix)
+      if order < (isBehind ? 1 : 0) {
         low = middle &+ 1
       } else {
-        (high, isMatch) = (middle, column == prefix.count)
+        (high, isMatch) = (middle, order == 0)
       }
       middle = (low &+ high) &>> 1
     }
     return (low, isMatch)
+  }
+
+  /// How the row at an offset stands to a prefix: -1, 0 or 1.
+  @inline(__always) private static func order(_ rows: Columns, _ offset: Int, _ prefix: Columns)
+    -> Int
+  {
+    for column in prefix.indices where rows[offset &+ column] != prefix[column] {
+      return rows[offset &+ column] < prefix[column] ? -1 : 1
+    }
+    return 0
   }
 }

@@ -16,7 +16,7 @@ import Histories
   /// How many rows there are.
   @usableFromInline var count: Int { data?.count ?? integers.count }
 
-  /// The columns that follow this key. Mutating, so that an array lends the table and does not copy it.
+  /// The columns that follow this key.
   @inline(__always) package mutating func get(_ key: Row) -> Row? {
     if data != nil { return data?.get(key) }
     return key.isIntegral ? integers.get(key) : nil

@@ -1,7 +1,7 @@
 // A region's SQLite database behind a row cache, with group commit.
 //
 // Reads are answered from memory. Writes wait in a queue. A crash cannot separate commits that are already synced, so those share
-// one SQLite transaction, which has the last write of each row. When the machine crashes, each unsynced commit first
+// one SQLite transaction, which has the last write of each row in key order. When the machine crashes, each unsynced commit first
 // becomes a transaction of its own in the write-ahead log, which the crash then tears.
 //
 // After a crash the rows are what SQLite recovers. Digests, views and a scenario's own SQL also read from SQLite, so nothing that a

@@ -6,6 +6,18 @@ import Testing
 @testable import Simulation
 
 @Suite struct RowTests {
+  @Test func literalsOfEveryKindOfWidth() {
+    let rows: [Row] = [
+      [], [1], [1, 2], [1, 2, 3], [1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13],
+      [1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14],
+      [1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15],
+    ]
+    for (row, width) in zip(rows, [0, 1, 2, 3, 13, 14, 15] as [Int64]) {
+      let columns = (0..<width).map { Datum.integer($0 + 1) }
+      #expect((row + [0]).data == columns + [0] && Set([row, Row(data: columns)]).count == 1)
+    }
+  }
+
   /// On both sides of the width at which a row is allocated, and across it; of integers, and with other types now and then.
   @Test(arguments: [false, true]) func sameAsAnArray(isMixed: Bool) {
     var random = Random(seed: 1, stream: "row")

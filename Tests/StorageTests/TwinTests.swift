@@ -69,6 +69,20 @@ import Testing
     #expect(contents(cached.database) == contents(memory) && cached.database.integrityCheck() == [])
   }
 
+  /// On both sides of the sizes at which rows are inserted in bulk, with integers first and other types later.
+  @Test(arguments: [0, 1, 63, 64, 65, 80, 1_001]) func bulkInsertsKeepEveryRow(count: Int64) throws
+  {
+    let (table, cached) = (schema.tables[4], try CachedStore(schema))
+    let others: [Datum] = [.null, 0.5, "text", .blob([0]), 7]
+    let rows: [Row] = (0..<count).map { [$0, -$0] + Row($0 < 40 ? 1 : others[Int($0) % 5]) }
+    cached.begin()
+    for row in rows.reversed() { cached.put(table, row[..<2], row[2...]) }
+    _ = cached.commit()
+    cached.synced()
+    #expect(try cached.database.rows(of: "SELECT * FROM anything") == rows)
+    #expect(Array(FlatRows(table, in: cached.database)) == rows)
+  }
+
   /// Something changes on a disk: both find it damaged, and both begin again with nothing.
   @Test(arguments: DiskDamage.allCases, 1...20) func damage(_ damage: DiskDamage, seed: UInt64)
     throws

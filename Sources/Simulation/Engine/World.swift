@@ -354,7 +354,7 @@ public struct World: ~Copyable {
       driver.hear(outcome, to: request, &self)
     case .timer:
       guard event.token == servers[region].incarnation else { return }
-      accept(Input(.timer, payload: event.payload), at: region)
+      accept(Input(.timer, payload: event.payload), at: region, work)
     case .release: releaseBatch(region, incarnation: event.token)
     case .flush: flush(region, incarnation: event.token)
     case .alarm: driver.alarm(event.token, event.payload, &self)
