@@ -158,7 +158,8 @@ struct LoadGenerator {
     if intent.function == .compareAndSet, !emulatesUpdates, !intent.procedure.isOneRequest {
       emulatesUpdates = !supports(.compareAndSet(intent.key, expected: 0, new: 1))
     }
-    clients.begin(intent, for: client, at: roam(client), intendedAt: intendedAt, &world)
+    let away = roam(client)
+    clients.begin(consume intent, for: client, at: away, intendedAt: intendedAt, &world)
   }
 
   /// Another region than its own for a client's next operation, now and then. Draws nothing if nobody roams.

@@ -74,7 +74,7 @@ struct RecoveryProber {
   private var lanes: [ProbeRecord.Path: [Lane]] = [:]
   private var flights: [IntegerKey: Flight] = [:]
   /// Probing clients without a request in flight, by location.
-  private var idle: [Int: [Int]] = [:]
+  private var idle: [IntegerKey: [Int]] = [:]
   private var firstShadow: Int?
   /// The region of each client that no router directs.
   private var regions: [Region.ID]
@@ -141,7 +141,7 @@ struct RecoveryProber {
   /// A probe succeeded, was refused or timed out.
   mutating func ended(_ ending: Clients.Ending, at now: Instant) {
     guard let flight = flights.removeValue(forKey: IntegerKey(ending.client)) else { return }
-    idle[flight.path.location, default: []].append(ending.client)
+    idle[IntegerKey(flight.path.location), default: []].append(ending.client)
     finish(flight, succeeded: ending.completion == .ok, at: now)
   }
 
@@ -233,7 +233,7 @@ struct RecoveryProber {
       : append(to: &record.series.values[place][shard].writes)
     guard let region = path.region else { return }
     let client =
-      idle[path.location]?.popLast()
+      idle[IntegerKey(path.location)]?.popLast()
       ?? clients.add(.recoveryProbe, at: region, living: hasPlaces ? path.location : nil)
     flights[IntegerKey(client)] = Flight(
       path: path, shard: shard, isRead: isRead, index: index, number: number)

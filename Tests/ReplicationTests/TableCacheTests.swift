@@ -7,6 +7,34 @@ import Testing
 @testable import Replication
 
 @Suite struct TableCacheTests {
+  @Test(arguments: 1...3) func aPrimarysLogGivesTheEntriesOfItsRows(seed: UInt64) {
+    var random = Random(seed: seed)
+    let store = MemoryStore(AsyncPrimary.Tables.schema)
+    var log = AsyncPrimary.Log(home: 0)
+    store.begin()
+    for step in 1...Int64(1_500) {
+      let position = log.base + Int64(random.below(Int(log.last - log.base) + 1))
+      switch random.below(12) {
+      case 0: _ = log.undo(after: position, store) { _ in }
+      case 1: log.compact(through: position, store)
+      case 2: log.restart(after: log.place(at: position), log.reigns, store)
+      default:
+        let changes = (0...random.below(2)).map {
+          Change(.put, key: Int64($0), value: .integer(step))
+        }
+        let place = AsyncPrimary.Place(epoch: 1, position: log.last + 1)
+        log.append(
+          .init(place: place, client: 1, request: step, origin: .start, changes: changes), store)
+      }
+      for from in [log.base, log.base + 1, log.last] {
+        var fresh = AsyncPrimary.Log(home: 0, store)
+        let limit = 1 + random.below(2)
+        let cached = log.entries(from: from, limit: limit, store)
+        #expect(cached == fresh.entries(from: from, limit: limit, store), "step \(step)")
+      }
+    }
+  }
+
   /// Calls `step` in one transaction after another, and crashes now and then.
   private func play(
     _ tables: [Table], seed: UInt64, steps: Int,
@@ -111,7 +139,7 @@ import Testing
     var tree = CellChunk.roots(over: CellChunk.leaves(of: cells))
     #expect(tree[0].level >= 2)
     for new in stride(from: -1, to: 41_000, by: 202).map(cell) {
-      let next = CellChunk.reloading([new.name.element], in: tree) { _ in [new] }
+      let next = CellChunk.reloading([new.name.element], in: tree) { $1.append(new) }
       let (common, before, after) = CellChunk.compare(tree, next)
       #expect(Set(before).symmetricDifference(after) == [new])
       #expect(common.reduce(before.count) { $0 + $1.count } == cells.count)

@@ -91,7 +91,7 @@ package struct Converged: Checker {
     guard kind == .register || kind == .set else { return }
     let rows = groups[group]
     let register = WriteIndex(history, rows)
-    let failed = WriteIndex(history, rows, failed: true)
+    lazy var failed = WriteIndex(history, rows, failed: true)
     let elements = SetElements(history, kind == .set ? rows : [])
     for read in final {
       let values = history.shapes[read] == .scalar ? [history.values[read]] : history.list(of: read)

@@ -248,7 +248,7 @@ extension AsyncPrimary {
       node.store.put(Tables.meta, [log.home, name.rawValue], [value])
     }
 
-    func send(_ message: Message, to receiver: Region.ID, _ node: inout Host) {
+    @inline(__always) func send(_ message: Message, to receiver: Region.ID, _ node: inout Host) {
       node.send(Envelope(home: home, message: message), to: receiver)
     }
 

@@ -36,7 +36,7 @@ extension AsyncPrimary.Group {
   }
 
   /// The last position that every follower has stored whose lease may still be valid.
-  func heldByLeaseHolders(_ now: Instant, _ node: Host) -> Int64 {
+  func heldByLeaseHolders(_ now: Instant) -> Int64 {
     followers.map { leaderState.followers[$0.index] }
       .filter { now < $0.leasedUntil ?? leaderState.openedAt + plan.lease }
       .map(\.matched).min() ?? .max

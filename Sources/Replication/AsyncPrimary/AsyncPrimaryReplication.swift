@@ -206,7 +206,7 @@ extension AsyncPrimary.Group {
       held = others[plan.copies - 1]
       if leaderState.isAlone { leaderState.isAlone = held < log.last }
     }
-    if plan.reads == .leased { held = min(held, heldByLeaseHolders(node.now, node)) }
+    if plan.reads == .leased { held = min(held, heldByLeaseHolders(node.now)) }
     // Nothing counts before this epoch's own opening entry does: see the header.
     guard held >= leaderState.opening,
       held > leaderState.acknowledged || !leaderState.pending.isEmpty
@@ -250,7 +250,7 @@ extension AsyncPrimary.Group {
   }
 
   /// Whether some region is so far behind that reads there are about to break the bound.
-  mutating func isThrottled(_ now: Instant, _ node: Host) -> Bool {
+  mutating func isThrottled(_ now: Instant) -> Bool {
     guard plan.reads == .bounded, topology.count > 1 else { return false }
     let slowest = followers.map { leaderState.followers[$0.index].shown }.min() ?? log.last
     leaderState.loggedAt.removeFirst(leaderState.loggedAt.prefix { $0.position <= slowest }.count)

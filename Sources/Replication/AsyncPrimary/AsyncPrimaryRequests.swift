@@ -11,8 +11,7 @@ extension AsyncPrimary.Group {
       execute(request, for: nil, &node)
       return
     }
-    guard isNew(request, node) else { return }
-    note(request, node)
+    guard noteIfNew(request, node) else { return }
     guard plan.forwarding || request.operation.isReadOnly else {
       node.reply(to: request.id, .fail(.notServing))
       return
@@ -23,8 +22,7 @@ extension AsyncPrimary.Group {
 
   /// Executes a request if it may, for a client here or of the region that forwarded it.
   mutating func execute(_ request: Request, for origin: Region.ID?, _ node: inout Host) {
-    guard isNew(request, node) else { return }
-    note(request, node)
+    guard noteIfNew(request, node) else { return }
     perform(request, for: origin, &node)
   }
 
@@ -32,7 +30,7 @@ extension AsyncPrimary.Group {
   mutating func perform(_ request: Request, for origin: Region.ID?, _ node: inout Host) {
     let now = node.now
     let isRead = request.operation.isReadOnly
-    guard serves(now), isRead || !isThrottled(now, node) else {
+    guard serves(now), isRead || !isThrottled(now) else {
       respond(to: request.id, .fail(.notServing), origin, &node)
       return
     }
@@ -119,16 +117,13 @@ extension AsyncPrimary.Group {
 
   // MARK: What is noted of clients
 
-  /// Whether this is not the second copy of a write. Reads may as well be answered twice.
-  private func isNew(_ request: Request, _ node: Host) -> Bool {
-    request.operation.isReadOnly || request.id.number > client(request.id.client, node)[0]
-  }
-
-  private func note(_ request: Request, _ node: Host) {
-    guard !request.operation.isReadOnly else { return }
+  /// Records a write's number. Returns false for a second copy of it. Reads may be answered twice.
+  private func noteIfNew(_ request: Request, _ node: Host) -> Bool {
+    guard !request.operation.isReadOnly else { return true }
     let old = client(request.id.client, node)
-    let row = [max(old[0], request.id.number)] + old[1...]
-    node.store.put(AsyncPrimary.Tables.clients, [log.home, Int64(request.id.client)], row)
+    guard request.id.number > old[0] else { return false }
+    store(request.id.number, Place(epoch: old[1], position: old[2]), of: request.id.client, node)
+    return true
   }
 
   /// Where the newest write is that a client made through this region.
@@ -139,7 +134,10 @@ extension AsyncPrimary.Group {
 
   private func noteSession(_ client: UInt32, _ place: Place, _ node: Host) {
     guard place > session(client, node) else { return }
-    let number = self.client(client, node)[0]
+    store(self.client(client, node)[0], place, of: client, node)
+  }
+
+  private func store(_ number: Int64, _ place: Place, of client: UInt32, _ node: Host) {
     node.store.put(
       AsyncPrimary.Tables.clients, [log.home, Int64(client)],
       [number, place.epoch, place.position])

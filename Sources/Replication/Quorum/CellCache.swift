@@ -33,7 +33,7 @@ final class CellCache: TableCache {
     if let set = sets[IntegerKey(Int64(key))] {
       if set.changed.isEmpty { return set.cells }
       chunks = CellChunk.reloading(set.changed.sorted()[...], in: set.cells.chunks) {
-        table.cells(.element, key, $0, in: store)
+        table.appendCells(of: CellName(type: .element, key: key, element: $0), to: &$1, in: store)
       }
     } else {
       let cells = table.cells(.element, key, nil, in: store)
@@ -57,8 +57,8 @@ final class CellCache: TableCache {
     guard !gathering.agreed.isEmpty else { return Self.elements(gathering.cells) }
     var answer = answers.removeValue(forKey: key) ?? LastAnswer()
     let (_, gone, new) = CellChunk.compare(answer.agreed, gathering.agreed)
-    let before = (Self.elements(gone) + Self.elements(answer.others)).sorted()
-    let after = (Self.elements(new) + Self.elements(gathering.cells)).sorted()
+    let before = Self.elements(gone, answer.others)
+    let after = Self.elements(new, gathering.cells)
     var (left, right) = (0, 0)
     while left < before.count || right < after.count {
       if left < before.count, right < after.count, before[left] == after[right] {
@@ -76,14 +76,25 @@ final class CellCache: TableCache {
     return answer.elements.snapshot()
   }
 
-  /// Of siblings, one that says that an element is in the set is enough.
-  private static func elements(_ cells: [Cell]) -> [Datum] {
+  /// Merges the elements of two ascending lists of cells. Of siblings, one that says that an element is in the set is enough.
+  private static func elements(_ one: [Cell], _ other: [Cell] = []) -> [Datum] {
     var elements: [Datum] = []
-    elements.reserveCapacity(cells.count)
-    for index in cells.indices
-    where cells[index].value == 1 && elements.last != cells[index].name.element {
-      elements.append(cells[index].name.element)
+    elements.reserveCapacity(one.count + other.count)
+    func take(_ cells: [Cell], _ next: inout Int) {
+      if cells[next].value == 1, elements.last != cells[next].name.element {
+        elements.append(cells[next].name.element)
+      }
+      next += 1
     }
+    var (left, right) = (0, 0)
+    while left < one.count {
+      if right < other.count, other[right].name.element < one[left].name.element {
+        take(other, &right)
+      } else {
+        take(one, &left)
+      }
+    }
+    while right < other.count { take(other, &right) }
     return elements
   }
 }

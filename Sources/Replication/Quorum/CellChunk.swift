@@ -80,7 +80,7 @@ final class CellChunk: Sendable, Hashable {
     }
   }
 
-  private static func chunks<Item>(
+  @inline(__always) private static func chunks<Item>(
     of items: [Item], make: ([Item]) -> CellChunk, beginningAt isStart: (Int) -> Bool
   ) -> [CellChunk] {
     var (chunks, start): ([CellChunk], Int) = ([], 0)
@@ -92,9 +92,9 @@ final class CellChunk: Sendable, Hashable {
     return chunks
   }
 
-  /// Returns the chunks with new cells for some elements, which are in ascending order.
+  /// Returns the chunks with new cells for some elements, which are in ascending order. `load` appends an element's cells.
   static func reloading(
-    _ elements: ArraySlice<Datum>, in chunks: [CellChunk], _ load: (Datum) -> [Cell]
+    _ elements: ArraySlice<Datum>, in chunks: [CellChunk], _ load: (Datum, inout [Cell]) -> Void
   ) -> [CellChunk] {
     var (result, rest) = (chunks, elements)
     while let highest = rest.last {
@@ -107,7 +107,9 @@ final class CellChunk: Sendable, Hashable {
     return result
   }
 
-  private func reloading(_ elements: ArraySlice<Datum>, _ load: (Datum) -> [Cell]) -> [CellChunk] {
+  private func reloading(_ elements: ArraySlice<Datum>, _ load: (Datum, inout [Cell]) -> Void)
+    -> [CellChunk]
+  {
     guard level == 0 else { return Self.parents(of: Self.reloading(elements, in: children, load)) }
     var (cells, next): ([Cell], Int) = ([], 0)
     cells.reserveCapacity(count + elements.count)
@@ -117,7 +119,7 @@ final class CellChunk: Sendable, Hashable {
         if ownCells[next].name.element != element { cells.append(ownCells[next]) }
         next += 1
       }
-      for cell in load(element) { cells.append(cell) }
+      load(element, &cells)
       previous = element
     }
     if next < count { cells += ownCells[next...] }

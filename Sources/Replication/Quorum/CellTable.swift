@@ -66,6 +66,12 @@ final class CellTable: Sendable {
     }
   }
 
+  /// Appends the writes of one cell, without an array in between where the last writer wins.
+  func appendCells(of name: CellName, to list: inout [Cell], in store: any Store) {
+    if conflicts == .siblings { return list += cells(name.type, name.key, name.element, in: store) }
+    if let cell = winner(name, prefix: [], in: store) { list.append(cell) }
+  }
+
   /// The one write of a cell where the last writer wins.
   private func winner(_ name: CellName, prefix: Row, in store: any Store) -> Cell? {
     store.get(table, key(name, prefix)).map { own in

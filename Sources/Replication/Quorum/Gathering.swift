@@ -83,8 +83,13 @@ struct Gathering: Sendable, Hashable {
         place += 1
       }
     }
-    cells.insert(cell, at: place)
-    holders.insert(regions, at: place)
+    if place == cells.count {
+      cells.append(cell)
+      holders.append(regions)
+    } else {
+      cells.insert(cell, at: place)
+      holders.insert(regions, at: place)
+    }
   }
 
   /// The cells for whose holders a condition holds.
