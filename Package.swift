@@ -187,4 +187,13 @@ if !Context.packageDirectory.contains("/checkouts/") {
   for target in package.targets where unoptimized.contains(target.name) {
     target.swiftSettings = [.unsafeFlags(["-Onone"])]
   }
+  // Copies rows and messages directly instead of through value witnesses. Other compilers may not know this flag.
+  #if compiler(>=6.3) && compiler(<6.4)
+    let simulating = [
+      "Simulation", "Storage", "Replication", "Workloads", "Recordings", "Running", "Analysis",
+    ]
+    for target in package.targets where simulating.contains(target.name) {
+      target.swiftSettings = [.unsafeFlags(["-Xfrontend", "-disable-type-layout"])]
+    }
+  #endif
 }
