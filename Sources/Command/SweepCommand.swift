@@ -9,7 +9,7 @@ struct SweepCommand: ParsableCommand {
     commandName: "sweep",
     abstract: "Run many seeds and store every result in a SQLite file.",
     discussion: """
-      Results are written as runs finish. After an interruption, --resume continues the sweep and \
+      Results are saved in small groups. After an interruption, --resume continues the sweep and \
       produces the same file as an uninterrupted one.
 
       --shard splits a sweep over machines, and `merge` combines the files. --shard auto reads the \

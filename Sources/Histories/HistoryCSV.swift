@@ -62,18 +62,22 @@ struct CSVTable {
   func jsonLines() throws -> [UInt8] {
     var json: [UInt8] = []
     var written = 1
-    var spellings = NumberSpellings()
+    var spellings = CellSpellings(records)
     try forEachRecord { cells, line in
       json += repeatElement(0x0A, count: line - written)
       written = line
       try requireOutcomeOfRead(cells)
+      try requireElement(cells)
       try append(cells, to: &json)
-      for (field, cell) in zip(fields, cells) { spellings.note(cell, in: field) }
+      for (field, cell) in zip(fields, cells) { try spellings.note(cell, in: field) }
     }
-    guard !spellings.isEmpty else { return json }
+    guard spellings.needsCheck else { return json }
     try forEachRecord { cells, line in
       for (field, cell) in zip(fields, cells) {
-        try spellings.requireNoTwin(of: cell, in: field, line: line, records.scanner)
+        try spellings.check(cell, in: field, line: line)
+      }
+      if let name = function(of: cells), name.isAdd || name.function == .increment {
+        try spellings.requirePlainNumbers()
       }
     }
     return json
@@ -113,12 +117,27 @@ struct CSVTable {
         + "remove thousands separators, or give every time the same number of decimals")
   }
 
+  private func cell(_ field: String, _ cells: [CSVRecords.Cell]) -> CSVRecords.Cell? {
+    zip(fields, cells).first { $0.0 == field }?.1
+  }
+
+  private func function(of cells: [CSVRecords.Cell]) -> FunctionName? {
+    cell("f", cells).flatMap { FunctionName(options.renamed(function: $0.text)) }
+  }
+
+  /// An empty `value` would add null to a collection, and a read of the real element would be an anomaly.
+  private func requireElement(_ cells: [CSVRecords.Cell]) throws {
+    guard !hasEvents, let value = cell("value", cells), value.bytes.isEmpty,
+      let function = function(of: cells)?.function, [.insert, .append, .enqueue].contains(function)
+    else { return }
+    throw records.scanner.fail(
+      at: value.offset, "`value` is empty; write what was added, or null if it was null")
+  }
+
   /// An empty `ok` means an unknown outcome, which would leave the value of a read unchecked.
   private func requireOutcomeOfRead(_ cells: [CSVRecords.Cell]) throws {
-    func cell(_ field: String) -> CSVRecords.Cell? { zip(fields, cells).first { $0.0 == field }?.1 }
-    guard let ok = cell("ok"), ok.bytes.isEmpty, let name = cell("f")?.text,
-      FunctionName(options.renamed(function: name))?.function == .read,
-      let result = cell("value"), !Self.nulls.contains(result.text)
+    guard let ok = cell("ok", cells), ok.bytes.isEmpty, function(of: cells)?.function == .read,
+      let result = cell("value", cells), !Self.nulls.contains(result.text)
     else { return }
     throw records.scanner.fail(
       at: ok.offset,
@@ -132,7 +151,8 @@ struct CSVTable {
       guard line == wanted, column >= cells.count || cells[column].bytes.isEmpty else { return }
       throw records.scanner.fail(
         at: cells[min(column, cells.count - 1)].offset,
-        "`\(header[column])` is missing in this record; fill in the cell, or remove the record")
+        "`\(header[column])` is missing in this record; fill in the cell"
+          + (field == "return" ? ", or leave `ok` empty if there was no response" : ""))
     }
   }
 
@@ -198,6 +218,10 @@ struct CSVTable {
   private func value(of cell: CSVRecords.Cell, in field: String) throws -> [UInt8] {
     let text = cell.text
     let isName = ["key", "process", "region", "from", "to", "client"].contains(field)
+    if Self.nulls.contains(text), field == "process" {
+      throw records.scanner.fail(
+        at: cell.offset, "`process` is \(text), which means null; give the process another name")
+    }
     if Self.nulls.contains(text) { return Array("null".utf8) }
     if Self.timeFields.contains(field) { return try time(cell, in: field) }
     if ["f", "type"].contains(field) {

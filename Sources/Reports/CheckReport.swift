@@ -48,7 +48,7 @@ public struct CheckReport {
         "if \(skipped.joined(separator: " or ")) changes data, --ignore may have caused this violation. Use --map instead."
       ]
     }
-    let ofKeys = holds.isEmpty ? [] : lookAlikeKeys(in: history)
+    let ofKeys = lookAlikeKeys(in: history)
     guard holds.contains(Guarantee.noLostWrites.rawValue), history.replacesWrites else {
       return ofKeys
     }
@@ -58,15 +58,15 @@ public struct CheckReport {
     ]
   }
 
-  /// Warns of the first two keys that differ only in their type or in spaces around them.
+  /// Warns of the first two keys that differ only in their type, in spaces around them or in their Unicode form.
   private static func lookAlikeKeys(in history: History) -> [String] {
     var names: [Substring: String] = [:]
     for name in history.keyNames {
-      var bare = name.drop { $0 == "\"" || $0.isWhitespace }
+      var bare = name.appearance.drop { $0 == "\"" || $0.isWhitespace }
       while let last = bare.last, last == "\"" || last.isWhitespace { bare.removeLast() }
       guard let other = names.updateValue(name, forKey: bare) else { continue }
       return [
-        "the keys `\(other)` and `\(name)` differ only in type or spaces, and were checked as two objects."
+        "the keys `\(other)` and `\(name)` differ only in type, spaces or Unicode form, and were checked as two objects."
       ]
     }
     return []

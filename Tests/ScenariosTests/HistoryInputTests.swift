@@ -208,10 +208,26 @@ import Testing
 
   private static let header = "process,call,return,f,key,value,ok\n"
 
+  @Test(
+    arguments: [
+      ["1000", "1,000"], ["1000", "1,000.00"], ["1000", "1000,00"], ["1000", "1.000"],
+      ["1.5", "1,5"], ["1000", "'1000"],
+      ["100000", "1,00,000"], ["1,000", "１０００"], ["-5", "\u{2212}5"], ["k1", "k１"],
+      ["pear", "pear\u{A0}"], ["7", "\u{200B}7"], ["\u{E9}", "e\u{301}"],
+    ], ["CELL;0;1;write;x;1;true", "a;0;1;write;CELL;1;true", "a;0;1;write;x;CELL;true"])
+  func cellsThatLookEqualAreRefused(cells: [String], record: String) {
+    for cells in [cells, cells.reversed()] {
+      let records = cells.map { record.replacing("CELL", with: $0) }.joined(separator: "\n")
+      let message = error(Self.header.replacing(",", with: ";") + records)
+      #expect(message.contains("spell both the same way"), "\(message)")
+    }
+  }
+
   @Test(arguments: ["１０", "\"1,000\"", "1 2"]) func oneSpellingOfANumberIsAccepted(value: String)
     throws
   {
-    let rows = "a,0,1,write,10,12,true\na,2,3,write,10,\(value),true\nb,4,5,read,10,\(value),true"
+    let rows =
+      "10.1.11.100,0,1,write,10,1,true\n10.11.1.100,2,3,write,10,\(value),true\nb,4,5,read,10,\(value),true"
     #expect(try validity(Self.header + rows) == .holds)
   }
 
@@ -221,14 +237,17 @@ import Testing
     ("HEADER\na,0,1,write,x,1,5,true", ":2:19: this record has more cells"),
     ("HEADER\na,0,1,write,x,\"1,true", ":2:15: this quoted cell has no closing quote"),
     ("HEADER\na,0,1,read,x,['a'],true", "`value` has brackets but is not JSON"),
-    ("HEADER\na,0,1,write,x,１０,true\na,2,3,read,x,10,true", ":2:15: `value` is the text"),
-    ("HEADER\na,0,1,insert,x,٧,true\na,2,3,read,x,[7],true", "line 3 has the number 7"),
-    ("HEADER\na,0,1,write,x,1000,true\na,2,3,read,x,\"1,000\",true", "the number 1000"),
-    ("HEADER\na,0,1,write,x,\"1,5\",true\na,2,3,read,x,1.5,true", "the number 1.5"),
-    ("HEADER\na,0,1,write,x,\u{2212}5,true\na,2,3,read,x,-5,true", "the number -5"),
-    ("HEADER\na,0,1,write,7\u{A0},1,true\na,2,3,read,7,1,true", "`key` is the text"),
-    ("HEADER,trace\na,,1,write,x,1,true,t", ":2:3: `call` is missing in this record"),
-    ("HEADER,trace\n,0,1,write,x,1,true,t", ":2:1: `process` is missing in this record"),
+    (
+      "HEADER\na,0,1,write,x,１０,true\na,2,3,read,x,10,true", ":2:15: `value` is \"１０\" (with U+FF11"
+    ),
+    ("HEADER\na,0,1,insert,x,٧,true\na,2,3,read,x,[7],true", "line 3 has \"7\""),
+    ("HEADER\na,0,1,add,x,1,true\na,2,3,read,x,\"1,000\",true", "not a plain number"),
+    ("HEADER\na,0,1,write,x,#N/A,true", "a spreadsheet's error"),
+    ("HEADER\na,0,1,read,x,\u{A0},true", "only looks empty"),
+    ("HEADER\na,0,1,append,x,,true", ":2:16: `value` is empty"),
+    ("HEADER\nNone,0,1,write,x,1,true", "which means null"),
+    ("HEADER\na,,1,write,x,1,true", ":2:3: `call` is missing in this record"),
+    ("process,call,f,trace\n,0,read,t", ":2:1: `process` is missing in this record"),
     (#"{"process": 0, "call": 0, "return": 1, "f": "", "ok": true}"#, "`f` is empty"),
     ("HEADER\na,1.76726E+12,1,read,x,1,true", "which a spreadsheet has rounded"),
     ("HEADER\na,\"1,040\",1,read,x,1,true", "may separate thousands or decimals"),
