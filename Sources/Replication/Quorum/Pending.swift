@@ -8,7 +8,7 @@ struct Pending: Sendable, Hashable {
   enum Phase: Sendable { case reading, writing }
 
   /// What a phase asks of each replica.
-  enum Task {
+  enum Work {
     case lookUp(QuorumMessage.Question)
     case keep([Cell])
   }
@@ -43,9 +43,9 @@ struct Pending: Sendable, Hashable {
   mutating func isIn(_ phase: Phase) -> Bool { self.phase == phase }
   mutating func isOverdue(at now: Instant) -> Bool { now >= giveUpAt }
 
-  /// Sends the phase's request to the other regions that have not replied. Returns this region's own task, if it has one.
+  /// Sends the phase's request to the other regions that have not replied. Returns this region's own work, if it has any.
   mutating func askOthers(_ id: Int64, _ node: inout Node<QuorumMessage>) -> (
-    Task, standingIn: Region.ID?
+    Work, standingIn: Region.ID?
   )? {
     var own: Region.ID??
     func ask(_ region: Region.ID, standingIn home: Region.ID?) {

@@ -63,9 +63,9 @@ extension QuorumReplica {
   /// region's own part it does at once.
   private mutating func ask(_ id: Int64, _ node: inout Node<QuorumMessage>) {
     guard let place = pending.index(forKey: IntegerKey(id)),
-      let (task, home) = pending.values[place].askOthers(id, &node)
+      let (work, home) = pending.values[place].askOthers(id, &node)
     else { return }
-    switch task {
+    switch work {
     case .lookUp(let question):
       found(id, lookUp(question, standingIn: home, node.store), from: region, &node)
     case .keep(let cells):
