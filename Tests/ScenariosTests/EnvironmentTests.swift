@@ -241,11 +241,11 @@ import Testing
   func anEndThatIsAskedForReportsWhatIsDone(_ signal: String, _ status: Int) throws {
     let path = try CommandLineTests.file(Self.small)
     let result = try CommandLineTests.shell(
-      "\"$tool\" run \(path) --seeds 1000 --jobs 1 & pid=$!; sleep 2; kill -\(signal) $pid; wait $pid; echo $?"
+      "\"$tool\" run \(path) --seeds 20000 --jobs 1 & pid=$!; sleep 2; kill -\(signal) $pid; wait $pid; echo $?"
     )
     #expect(result.output.hasSuffix("\n\(status)\n"), "\(result)")
     #expect(result.output.contains("as expected in all "))
-    #expect(result.errors.contains("of 1000 runs finished"))
+    #expect(result.errors.contains("of 20000 runs finished"))
   }
 
   @Test func noRunAtAllIsNotAsExpected() throws {
