@@ -17,7 +17,7 @@ struct CellSpellings {
   private let scanner: ByteScanner
   /// The ASCII characters that make a number unusual. With commas between cells, a point is always the decimal sign.
   private let separators: String.UTF8View
-  /// By what they look like, the cells that have other characters than ASCII, or are numbers with separators.
+  /// Cells with non-ASCII characters or digit separators, indexed by their plain spelling.
   private var unusual: [Domain: [String: (cell: CSVRecords.Cell, field: String)]] = [:]
   /// The first value that looks like a number and is a string.
   private var textualNumber: CSVRecords.Cell?
@@ -67,7 +67,7 @@ struct CellSpellings {
     }
   }
 
-  /// For a file whose values are added up, and so have no twin to compare with.
+  /// Throws if any value is a number written as text. A counter's total may appear only once, so `check` would miss it.
   func requirePlainNumbers() throws {
     guard let cell = textualNumber else { return }
     throw fail(cell, "value", "which is not a plain number; use ASCII digits without separators")

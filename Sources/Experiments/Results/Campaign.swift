@@ -37,7 +37,7 @@ package struct Campaign {
 
   /// Does them all, or those until somebody interrupts it.
   ///
-  /// - Parameter each: Told of every finished run, or why there is none. The file has them all when this method returns.
+  /// - Parameter each: Receives the record or the error of each run. All records are saved by the time this method returns.
   package func run(
     _ options: RunOptions, threads: Int, isInterrupted: () -> Bool = { false },
     each: (Job, Result<RunRecord, any Error>) -> Void = { _, _ in }

@@ -3,7 +3,7 @@
 import Histories
 import Simulation
 
-/// A read or write that a region coordinates. Its queries are mutating, so that a dictionary lends it and does not copy it.
+/// A read or write that a region coordinates. Its queries are `mutating` to avoid copying it out of a dictionary.
 struct Pending: Sendable, Hashable {
   enum Phase: Sendable { case reading, writing }
 
@@ -32,7 +32,7 @@ struct Pending: Sendable, Hashable {
   /// Whether this is a blocking read repair, which needs the read level and not the write level.
   var isRepair = false
   var answered = false
-  /// Homes that have answered in this phase, or somebody in their stead.
+  /// Home replicas that have replied in this phase, directly or through a stand-in.
   var heard: UInt64 = 0
   /// Homes that have replied themselves in this phase, not through a stand-in.
   var responded: UInt64 = 0
@@ -74,7 +74,7 @@ struct Pending: Sendable, Hashable {
     return (homes, others & ~region.bit)
   }
 
-  /// A home, or somebody in its stead, has answered.
+  /// Records a reply from a home replica or its stand-in.
   mutating func hear(_ region: Region.ID) {
     responded |= region.bit & plan.all
     heard |= responded
