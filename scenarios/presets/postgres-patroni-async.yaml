@@ -10,9 +10,10 @@ preset:
     maximum_lag_on_failover, 1 MB by default)
   date: 2026-12
   limits: >-
-    a separate configuration store, for which a majority of the regions stands in; loop_wait and
-    retry_timeout, so a failover always takes the whole ttl and an isolated primary serves until
-    then; failsafe_mode; or TCP back-off. The lag limit assumes 200 bytes of WAL for each write
+    a separate configuration store, for which a majority of the regions stands in; the phase of
+    loop_wait, so a failover always takes the whole ttl; failsafe_mode; or TCP back-off. An isolated
+    primary serves for 25 s, where Patroni 4.1.5 was measured at 15.5 to 24.8 s. The lag limit
+    assumes 200 bytes of WAL for each write
 about: >-
   PostgreSQL with Patroni and asynchronous replication loses acknowledged writes in a failover. The
   primary acknowledges a write before any standby has it. A lease of 30 s prevents split brain. The
@@ -24,6 +25,7 @@ strategy:
   kind: async-primary
   failover: automatic
   lease: 30s
+  demote-after: 25s
   promote-max-lag: 5000
   promote-empty: false
 workload: {kind: set, keys: 2, clients-per-region: 2, think: 500ms, mix: {insert: 70, read: 30}}

@@ -10,10 +10,10 @@ preset:
     synchronous_node_count, 1 by default)
   date: 2026-12
   limits: >-
-    a separate configuration store, for which a majority of the regions stands in; loop_wait and
-    retry_timeout, so a failover always takes the whole ttl and an isolated primary serves until
-    then; failsafe_mode; or TCP back-off. A silent synchronous standby is replaced after the whole
-    ttl, which is the documented worst case
+    a separate configuration store, for which a majority of the regions stands in; the phase of
+    loop_wait, so a failover always takes the whole ttl and an isolated primary serves for 25 s;
+    failsafe_mode; or TCP back-off. A silent synchronous standby is replaced after the whole ttl,
+    which is the documented worst case
 about: >-
   PostgreSQL with Patroni in synchronous_mode loses no acknowledged writes in an automatic failover.
   The primary names one synchronous standby, and no other standby is promoted. Without any standby,
@@ -26,6 +26,7 @@ strategy:
   kind: async-primary
   failover: automatic
   lease: 30s
+  demote-after: 25s
   acknowledge: one
   fallback: 30s
   promote-only-synchronous: true

@@ -158,6 +158,8 @@ package struct AsyncPrimary: Strategy {
   package let failover: Failover
   package let failback: Failback
   package let lease: Duration
+  /// How long the primary serves without a majority. It is at most `lease`.
+  package let demoteAfter: Duration
   package let fencing: Bool
   package let heartbeat: Duration
   package let batch: Int
@@ -221,6 +223,10 @@ package struct AsyncPrimary: Strategy {
     lease = options.duration(
       "lease", default: .seconds(3), in: .milliseconds(2)...Duration.seconds(3_600),
       "lease duration: how long the primary serves, and followers wait, without contact")
+    let demotion: Duration? = options.duration(
+      "demote-after", in: .milliseconds(2)...Duration.seconds(3_600),
+      "how long a fenced primary serves without a majority, if that is less than lease")
+    demoteAfter = min(demotion ?? lease, lease)
     fencing = options.flag(
       "fencing", default: true,
       "whether a new primary needs a majority of votes and the old primary needs a valid lease; "
@@ -256,11 +262,12 @@ package struct AsyncPrimary: Strategy {
     tcp = options.transport()
     variant = options.choice(
       "variant", default: .sound, "the correct algorithm (sound), or a version with a known bug")
-    if lease < heartbeat * 2 {
+    if demoteAfter < heartbeat * 2 {
+      let key = demoteAfter < lease ? "demote-after" : "lease"
       options.reject(
-        "lease",
+        key,
         """
-        lease: \(lease) is less than two heartbeats of \(heartbeat); raise lease or lower \
+        \(key): \(demoteAfter) is less than two heartbeats of \(heartbeat); raise \(key) or lower \
         heartbeat
         """)
     }

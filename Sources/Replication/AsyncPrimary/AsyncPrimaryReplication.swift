@@ -246,7 +246,7 @@ extension AsyncPrimary.Group {
     guard plan.fencing, plan.failover != .none else { return true }
     var fresh = 1
     for follower in leaderState.followers {
-      if let stamp = follower.stamp, now - stamp < plan.lease { fresh += 1 }
+      if let stamp = follower.stamp, now - stamp < plan.demoteAfter { fresh += 1 }
     }
     return fresh >= topology.majority
   }
