@@ -71,9 +71,10 @@ final class EtcdSession: Session {
     guard let (path, request) = request(for: operation) else { return .fail(.unsupported) }
     guard let response = post(path, request, isAbandoned: isAbandoned) else { return .info }
     guard response["header"] != nil else {
-      // A write that timed out or lost its leader may still be in the log. One that Raft dropped is not.
+      // A write that timed out or lost its leader may still be in the log. One that was never proposed is not.
       let message = response["message"] as? String ?? response["error"] as? String ?? ""
-      return operation.isReadOnly || message.contains("raft proposal dropped")
+      let refusals = ["raft proposal dropped", "too many requests", "request is too large"]
+      return operation.isReadOnly || refusals.contains(where: { message.contains($0) })
         ? .fail(.notServing) : .info
     }
     let values = (response["kvs"] as? [Object] ?? []).map { pair in
