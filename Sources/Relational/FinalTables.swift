@@ -112,6 +112,8 @@ package final class FinalTables {
     package var keys: [Key] = []
     /// The tables that the query reads.
     package var tables: [Int] = []
+    /// Its double-quoted texts that are not names.
+    package var quotedStrings: [String] = []
   }
 
   package func query(_ sql: String, limit: Int, seed: UInt64 = 0) throws(SQLError) -> QueryResult {
@@ -132,6 +134,7 @@ package final class FinalTables {
         return rows.count < limit
       }
       var result = QueryResult()
+      result.quotedStrings = try GuardedStatement.quotedStrings(in: sql, tables, on: cache.loader)
       let (names, origins) = (guarded.statement.columns, guarded.statement.origins(in: tables))
       result.rows = rows.map {
         zip(names, $0).map { "\($0)=\($1.literal)" }.joined(separator: ", ")

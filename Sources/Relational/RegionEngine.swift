@@ -51,12 +51,22 @@ final class RegionEngine: SQLEngine {
     storage?.sequences = sequences
     statements = run.transactions.map { _ in [] }
     front = try Session(cache, triggers: true, foreignKeys: true)
-    cache.sandbox.nextValue = { [unowned self] in sequences.next(of: $0) }
+    cache.sandbox.nextValue = { [unowned self] name in
+      let largest = run.rows.database.largestKeys[name].flatMap(front.connection.integer)
+      return sequences.next(of: name, above: largest)
+    }
     sequences.register = { [unowned self] in register($0)?.integer }
   }
 
-  func noteRegister(_ key: Int64, _ value: Datum?) { cache.note(key, value) }
-  func invalidateRegisters() { cache.invalidateAll() }
+  func noteRegister(_ key: Int64, _ value: Datum?) {
+    cache.note(key, value)
+    sequences.note(key, value)
+  }
+
+  func invalidateRegisters() {
+    cache.invalidateAll()
+    sequences.forgetReservations()
+  }
 
   func refresh() { cache.refresh(register) }
 
@@ -106,7 +116,6 @@ final class RegionEngine: SQLEngine {
       cache.sandbox.allow(steps: Sandbox.transactionSteps)
       front.rollBack()
       cache.discardEdits()
-      sequences.rollBack()
     }
     return execution
   }

@@ -14,8 +14,10 @@ final class RegionSequences {
   private let regions: Int64
   /// Sequences that are not replicated. Like PostgreSQL's, they survive crashes and rollbacks.
   private var local: [String: (start: Int64, count: Int64)] = [:]
-  /// For a replicated sequence, the last value that a rollback discarded, with the register's value at that time.
-  private var discarded: [Key: (value: Int64, register: Int64?)] = [:]
+  /// What a primary has in memory: the last value that it issued, and the last one that it may issue without a new register.
+  private var reserved: [Int64: (last: Int64, limit: Int64)] = [:]
+  /// PostgreSQL logs a sequence so many values ahead (SEQ_LOG_VALS). After a crash or a promotion, it continues beyond them.
+  private static let loggedAhead: Int64 = 32
 
   init(_ run: SQLRun, region: Int, of regions: Int) {
     (self.run, self.region, self.regions) = (run, Int64(region), Int64(regions))
@@ -25,32 +27,58 @@ final class RegionSequences {
     run.rows.key(of: RowIdentity(table: RowIdentity.sequences, key: .text(name)))
   }
 
-  /// - Parameter initial: The value before the first, unless the initial data has used the sequence.
-  func next(of name: String, initial: Int64 = 0, increment: Int64 = 1) -> Int64 {
+  /// - Parameters:
+  ///   - name: The sequence.
+  ///   - initial: The value before the first, unless the initial data has used the sequence.
+  ///   - increment: The step.
+  ///   - largest: A value that the result must exceed. It requires a step of 1.
+  func next(of name: String, initial: Int64 = 0, increment: Int64 = 1, above largest: Int64? = nil)
+    -> Int64
+  {
     let first = run.rows.database.sequences[name] ?? initial
     guard run.options.sequences == .replicated else {
-      let (start, count) = local[name] ?? (first, 0)
-      local[name] = (start, count + 1)
-      return start &+ increment
-        &* (1 + (run.options.sequences == .interleaved ? count * regions + region : count))
+      let (stride, offset) = run.options.sequences == .interleaved ? (regions, region) : (1, 0)
+      var (start, count) = local[name] ?? (first, 0)
+      if let largest, largest > start &+ offset {
+        count = max(count, (largest &- start &- offset &- 1) / stride + 1)
+      }
+      local[name] = (start, count &+ 1)
+      return start &+ increment &* (1 &+ count &* stride &+ offset)
     }
     let key = key(of: name)
-    let stored = register(key)
-    let skipped = discarded[key].flatMap { $0.register == stored ? $0.value : nil }
-    let value = (advanced.last { $0.key == key }?.value ?? skipped ?? stored ?? first) &+ increment
-    set(name, to: value)
+    let (stored, own) = (
+      advanced.last { $0.key == key }?.value ?? register(key), reserved[Int64(key)]
+    )
+    let value = max(own?.last ?? stored ?? first, largest ?? .min) &+ increment
+    var limit = value
+    if run.options.leavesSequenceGaps {
+      if run.rows.database.dialect != .mysql {
+        limit =
+          own.flatMap { $0.last == $0.limit ? nil : $0.limit } ?? value &+ increment
+          &* Self.loggedAhead
+      }
+      reserved[Int64(key)] = (value, limit)
+    }
+    if limit != stored { advance(key, to: limit) }
     return value
   }
 
   func set(_ name: String, to value: Int64) {
     guard run.options.sequences == .replicated else { return local[name] = (value, 0) }
     let key = key(of: name)
+    reserved[Int64(key)] = nil
+    advance(key, to: value)
+  }
+
+  private func advance(_ key: Key, to value: Int64) {
     advanced.removeAll { $0.key == key }
     advanced.append((key, value))
   }
 
-  func rollBack() {
-    guard run.options.leavesSequenceGaps else { return }
-    for (key, value) in advanced { discarded[key] = (value, register(key)) }
+  /// A register has a new value. If that is not this region's own, another primary has used the sequence.
+  func note(_ key: Int64, _ value: Datum?) {
+    if let own = reserved[key], value?.integer != own.limit { reserved[key] = nil }
   }
+
+  func forgetReservations() { reserved = [:] }
 }

@@ -51,7 +51,8 @@ final class RowCache {
     storedColumns = tables.map(\.storedColumns)
     loads = tables.map { _ in nil }
     loader = try sandbox.open(triggers: false, foreignKeys: false, checks: false)
-    try loader.restore(run.rows.database.template)
+    let database = run.rows.database
+    try loader.restore(run.interleavesKeys ? database.interleavedTemplate() : database.template)
   }
 
   // MARK: Following the store
@@ -239,6 +240,9 @@ final class RowCache {
         }
         return .real(Double(whole))
       }
+    }
+    if run.interleavesKeys, operation == SQLITE_INSERT, table.keyIsRowID {
+      sqlite3_set_last_insert_rowid(handle, after.values[table.key[0]].integer ?? 0)
     }
     let newKey = after.exists ? run.rows.key(of: RowIdentity(after.values, in: index, table)) : nil
     var oldKey = newKey ?? 0

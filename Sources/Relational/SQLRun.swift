@@ -9,6 +9,8 @@ package final class SQLRun {
   let transactions: [SQLTransaction]
   let options: SQLOptions
   let seed: UInt64
+  /// Whether the regions store their tables as `InterleavedKeys` describes.
+  let interleavesKeys: Bool
   @exclusivity(unchecked) package var rows: RowDirectory
   /// Every execution, in the order of time.
   @exclusivity(unchecked) package private(set) var executions: [Execution] = []
@@ -16,12 +18,17 @@ package final class SQLRun {
   @exclusivity(unchecked) package private(set) var lastExecutions: [Int] = []
   /// The first limit that a transaction exceeded. All later calls fail, so that an endless query is not repeated.
   package internal(set) var exceededLimit: String?
+  /// The sum over `executions`.
+  private var bulkBytes = 0
 
   package init(
     _ database: UserDatabase, _ transactions: [SQLTransaction], _ options: SQLOptions, seed: UInt64
   ) {
     (self.transactions, self.options, self.seed) = (transactions, options, seed)
     rows = RowDirectory(database)
+    interleavesKeys =
+      InterleavedKeys.areNeeded(in: database, options)
+      && InterleavedKeys.obstacle(in: database, transactions) == nil
   }
 
   /// Returns a store that can run SQL on the registers of `base`.
@@ -46,8 +53,28 @@ package final class SQLRun {
     {
       return last
     }
+    bulkBytes += execution.bulkBytes
+    if bulkBytes > Execution.mostBulkBytes, exceededLimit == nil {
+      exceededLimit = "\(transactions[call.transaction].name): \(Execution.bulkLimit)"
+    }
     executions.append(execution)
     lastExecutions[number] = executions.count - 1
     return executions.count - 1
+  }
+}
+
+extension Execution {
+  /// The limit on the `bulkBytes` of a run.
+  static let mostBulkBytes: Int = 512 << 20
+  static let bulkLimit: String =
+    "the run's bulk changes exceed the limit of \(mostBulkBytes >> 20) MB; change fewer rows, or lower rate or duration"
+
+  /// The memory that its changes take beyond 64 kB. The checks need every version of every row, as values and packed.
+  var bulkBytes: Int {
+    var bytes: Int = 256 * edits.count
+    for write in writes {
+      if case .blob(let packed) = write.value { bytes += 2 * packed.count }
+    }
+    return max(0, bytes - 64 << 10)
   }
 }

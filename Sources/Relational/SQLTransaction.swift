@@ -31,6 +31,10 @@ package struct SQLTransaction: Sendable {
   package let source: SQLSource
   package let parameters: [String]
   package private(set) var isReadOnly = true
+  /// The double-quoted texts that are not names.
+  private(set) var quotedStrings: [String] = []
+  /// Whether an UPDATE or a DELETE uses the result of an earlier statement.
+  package private(set) var writesWhatItRead = false
   /// The parameters, and then the results that later statements use.
   private(set) var variables: [String]
   private(set) var statements: [Step] = []
@@ -85,6 +89,7 @@ package struct SQLTransaction: Sendable {
       do {
         guarded = try GuardedStatement(
           step.sql, beginningWith: GuardedStatement.dataKeywords, on: checker)
+        quotedStrings += try GuardedStatement.quotedStrings(in: step.sql, tables, on: checker)
       } catch {
         let error = error as? SQLiteError
         throw SQLError(at: offset + (error?.offset ?? 0), in: source.text, error?.message ?? "")
@@ -96,6 +101,9 @@ package struct SQLTransaction: Sendable {
       step.reads = ObservedReads(guarded, SQLToken.all(in: step.sql), variables, tables)
       step.updatedKeylessTable =
         tables.first { !$0.hasPrimaryKey && guarded.updates.contains($0.name.lowercased()) }?.name
+      if !guarded.updates.isEmpty, step.bindings.contains(where: { $0 >= parameters.count }) {
+        writesWhatItRead = true
+      }
       isReadOnly = isReadOnly && guarded.statement.isReadOnly
       for (column, name) in guarded.statement.columns.enumerated() where !isAbort {
         produced.append((name, statements.count, Int32(column)))

@@ -29,9 +29,13 @@ package struct SQLWorkload: Workload {
   package private(set) var calls: [Call] = []
   /// For each call, the execution that its client was told of.
   package private(set) var answers: [Int?] = []
+  /// The double-quoted texts in the invariants that are not names.
+  package var quotedStringsOfInvariants: [String] = []
   private var lastCalls: [Int: Int] = [:]
   private var parameters: [[SQLParameter]] = []
   private var weights: [Int] = []
+  /// For each transaction, the `bulkBytes` of its trial.
+  private var bulkBytes: [Int] = []
   private var serial: Int64 = 0
   /// For each client, the transactions that its script has left. Nil stands for a drawn one.
   private var script: [Int: ArraySlice<Int?>] = [:]
@@ -94,6 +98,22 @@ package struct SQLWorkload: Workload {
       options.reject("transactions", "transactions: at least one needs a weight above 0")
     }
     add(sources, problems)
+  }
+
+  /// What the SQL does that its author may not expect, a line each.
+  package func warnings(with options: SQLOptions) -> [String] {
+    var warnings: [String] = (database?.omissions ?? []).filter(\.affectsBehavior).map {
+      "schema, line \($0.line): \($0.kind) \($0.name) is left out: \($0.reason)"
+    }
+    warnings += (transactions.flatMap(\.quotedStrings) + quotedStringsOfInvariants).distinct.map {
+      "\"\($0)\" is not a column, so SQLite reads it as a string. Write strings in single quotes"
+    }
+    if let database, InterleavedKeys.areNeeded(in: database, options),
+      let obstacle = InterleavedKeys.obstacle(in: database, transactions)
+    {
+      warnings.append("INTEGER PRIMARY KEY is not interleaved, because the SQL uses \(obstacle)")
+    }
+    return warnings
   }
 
   /// Reads one entry of `transactions`.
@@ -182,7 +202,9 @@ package struct SQLWorkload: Workload {
       var (trial, random) = (self, Random(seed: 0))
       for (index, transaction) in transactions.enumerated().dropFirst(first) {
         engine.refresh()
-        let failure = engine.execute(trial.call(index, client: 0, &random)).failure ?? ""
+        let execution = engine.execute(trial.call(index, client: 0, &random))
+        let failure = execution.failure ?? ""
+        bulkBytes.append(execution.bulkBytes)
         // A foreign key that SQLite cannot use fails every statement on its table.
         let isSchemaError =
           failure.hasPrefix("foreign key mismatch") || failure.hasPrefix("no such table")
@@ -193,6 +215,16 @@ package struct SQLWorkload: Workload {
       }
     } catch {
       problems.report(sources[0].source.mark, "sql: \(error)")
+    }
+  }
+
+  /// Reports a transaction whose trial, repeated for its share of some calls, would far exceed the limit on bulk changes. Later
+  /// calls may change fewer rows than the trial, so a smaller excess is left to the run.
+  package func checkBulkChanges(calls: Double, _ problems: Problems) {
+    let total = Double(weights.reduce(0, +))
+    for (index, (weight, bytes)) in zip(weights, bulkBytes).enumerated()
+    where calls * Double(weight) / total * Double(bytes) > 100 * Double(Execution.mostBulkBytes) {
+      transactions[index].source.report(SQLError(Execution.bulkLimit), problems)
     }
   }
 

@@ -154,6 +154,9 @@ extension Connection {
     return rows
   }
 
+  /// Returns the first value of a query, if it is an integer.
+  func integer(_ sql: String) -> Int64? { (try? values(sql))?.first?.first?.integer }
+
   /// The whole database as the bytes of a file.
   func serialized() throws -> [UInt8] {
     var size: Int64 = 0

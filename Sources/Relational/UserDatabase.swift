@@ -6,6 +6,7 @@ import SQLExecution
 import SchemaImport
 import Simulation
 import Storage
+import Synchronization
 
 /// A schema with its initial rows.
 package final class UserDatabase: Sendable {
@@ -49,6 +50,10 @@ package final class UserDatabase: Sendable {
   let sequences: [String: Int64]
   /// The database file from which each region starts.
   let template: [UInt8]
+  /// The same with `InterleavedKeys`, once a run has needed it.
+  private let interleaved = Mutex<[UInt8]?>(nil)
+  /// The sequences that continue above the largest value of a column, as AUTO_INCREMENT does. Each has the query for that value.
+  let largestKeys: [String: String]
 
   /// - Parameters:
   ///   - schema: DDL for SQLite, PostgreSQL or MySQL.
@@ -59,11 +64,13 @@ package final class UserDatabase: Sendable {
     do {
       let sandbox = Sandbox()
       var sequences: [String: Int64] = [:]
-      sandbox.nextValue = { name in
-        sequences[name, default: 0] += 1
+      var largestKeys: [String: String] = [:]
+      let connection = try sandbox.open(triggers: true, foreignKeys: false)
+      sandbox.nextValue = { [unowned connection] name in
+        let largest = largestKeys[name].flatMap(connection.integer) ?? 0
+        sequences[name] = max(largest, sequences[name] ?? 0) &+ 1
         return sequences[name, default: 0]
       }
-      let connection = try sandbox.open(triggers: true, foreignKeys: false)
       let translated = try TranslatedSchema(schema)
       (dialect, model) = (translated.dialect, nil)
       omissions = try Self.run(
@@ -73,12 +80,20 @@ package final class UserDatabase: Sendable {
       ).map { Object(kind: $0[0], name: $0[1], table: $0[2], sql: $0[3]) }
       let tables = try SchemaInspector(connection, objects).tables()
       guard !tables.isEmpty else { throw SQLError("the schema creates no table") }
+      if dialect == .mysql { largestKeys = Self.autoIncrements(in: tables) }
       isInData = true
       try connection.execute("PRAGMA foreign_keys = ON; BEGIN; PRAGMA defer_foreign_keys = ON")
       _ = try Self.run(TranslatedSchema(data, dialect: .sqlite), [], on: connection, sandbox)
       try connection.execute("COMMIT")
       let rows = try tables.map { try connection.values($0.selectAll) }
+      for (name, query) in largestKeys {
+        sequences[name] = max(connection.integer(query) ?? 0, sequences[name] ?? 0)
+      }
+      for table in tables where table.keyIsRowID {
+        largestKeys[InterleavedKeys.sequence(of: table)] = table.selectLargest(table.key[0])
+      }
       (self.tables, self.rows, self.sequences) = (tables, rows, sequences)
+      self.largestKeys = largestKeys
       initial = Self.index(rows, tables)
       template = try Self.copy(objects, tables, rows, isForRegions: true) { try $0.serialized() }
     } catch let error as SQLError {
@@ -95,7 +110,7 @@ package final class UserDatabase: Sendable {
   /// Reads a schema and its data in PostgreSQL's dialect.
   package init(postgreSQL schema: String, data: String) throws(Failure) {
     let loaded = try InitialData(schema: schema, data: data)
-    (dialect, model, omissions) = (.postgres, loaded.schema, [])
+    (dialect, model, omissions, largestKeys) = (.postgres, loaded.schema, [], [:])
     (tables, rows, sequences) = (
       loaded.schema.tables.map(SQLTable.init), loaded.rows, loaded.sequences
     )
@@ -115,6 +130,34 @@ package final class UserDatabase: Sendable {
 
   /// Whether it has PL/pgSQL triggers, which only the origin of a transaction can fire.
   package var hasProcedures: Bool { model?.tables.contains(where: \.hasTriggers) == true }
+
+  /// The database file from which regions start if each generates its own keys.
+  func interleavedTemplate() throws -> [UInt8] {
+    if let file = interleaved.withLock({ $0 }) { return file }
+    let rewritten: [Object] = objects.map { object in
+      guard object.kind == "table", let table = tables.table(named: object.name),
+        tables[table].keyIsRowID
+      else { return object }
+      let sql = InterleavedKeys.rewritten(object.sql, tables[table])
+      return Object(kind: object.kind, name: object.name, table: object.table, sql: sql)
+    }
+    let file = try Self.copy(rewritten, tables, rows, isForRegions: true) { try $0.serialized() }
+    interleaved.withLock { $0 = file }
+    return file
+  }
+
+  /// The translation of MySQL's AUTO_INCREMENT is the default `nextval('name')`.
+  private static func autoIncrements(in tables: [SQLTable]) -> [String: String] {
+    var queries: [String: String] = [:]
+    for table in tables {
+      for column in table.columns.indices {
+        let tokens = SQLToken.all(in: table.columns[column].defaultValue ?? "")
+        guard tokens.count == 4, tokens[0].key == "nextval" else { continue }
+        queries[tokens[2].text] = table.selectLargest(column)
+      }
+    }
+    return queries
+  }
 
   private static func index(_ rows: [[[Datum]]], _ tables: [SQLTable]) -> [RowIdentity: [Datum]] {
     var index: [RowIdentity: [Datum]] = [:]

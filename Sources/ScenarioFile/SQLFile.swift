@@ -135,11 +135,16 @@ extension Scenario {
       (turn.client, turn.sql.map { SQLSource($0, mark: turn.sqlMark) })
     }
     sql.follow(turns, problems)
-    workload.workload = sql
+    if script == nil, case .open(let every) = workload.load.arrival {
+      sql.checkBulkChanges(calls: duration.seconds / every.seconds, problems)
+    }
+    defer { workload.workload = sql }
     guard !invariants.isEmpty, let tables = try? FinalTables(database) else { return }
     for (invariant, entry) in zip(invariants, source["invariants"]?.elements ?? [])
     where !invariant.sql.isEmpty {
-      do { _ = try tables.query(invariant.sql, limit: 1) } catch {
+      do {
+        sql.quotedStringsOfInvariants += try tables.query(invariant.sql, limit: 1).quotedStrings
+      } catch {
         SQLSource(invariant.sql, mark: entry["sql"]?.mark ?? invariant.mark).report(error, problems)
       }
     }

@@ -117,9 +117,8 @@ public struct Scenario: Sendable {
     {
       warnings.append("clients-per-region has no effect, because every place sets its own clients")
     }
-    let omitted = sql?.database?.omissions.filter(\.affectsBehavior) ?? []
-    warnings += omitted.map {
-      Escape.terminal("schema, line \($0.line): \($0.kind) \($0.name) is left out: \($0.reason)")
+    if let sql, let options = (strategy.strategy as? any SQLStrategy)?.sqlOptions {
+      warnings += sql.warnings(with: options).map { Escape.terminal($0) }
     }
     return warnings + weightWarnings + (traffic?.rareCaches ?? [])
   }

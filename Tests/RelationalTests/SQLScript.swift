@@ -2,6 +2,8 @@
 
 import Analysis
 import Foundation
+import ScenarioFile
+import Scenarios
 import Storage
 
 struct SQLScript {
@@ -30,6 +32,10 @@ struct SQLScript {
   }
 
   func run() throws -> Run { try simulate(text) }
+
+  func warnings() throws -> [String] {
+    try Scenario.load(Array(text.utf8), file: "test.yaml")[0].warnings
+  }
 
   /// The distinct results of a query in the regions, each as `1|x 2|y`.
   func rows(_ query: String) throws -> Set<String> {

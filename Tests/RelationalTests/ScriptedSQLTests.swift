@@ -5,6 +5,32 @@ import Checking
 import Testing
 
 @Suite struct ScriptedSQLTests {
+  /// Each update stores 25 MB, which counts twice.
+  @Test func bulkChangesStopAtTheLimit() throws {
+    let run = try SQLScript(
+      strategy: "{preset: postgres-streaming}", regions: ["a"],
+      data:
+        "WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 50) "
+        + "INSERT INTO t SELECT i, 0, hex(zeroblob(250000)) FROM n;",
+      steps: Array(repeating: ("a", "UPDATE t SET x = x + 1"), count: 13), faults: ""
+    ).run()
+    #expect(run.validity(of: "evidence") == "unknown")
+    #expect(run.sql?.transactions.first?.committed == 11)
+  }
+
+  /// Patroni 4.1.5 was measured at 15.5 to 24.8 s.
+  @Test func anIsolatedPatroniPrimaryStopsBeforeItsLeaseEnds() throws {
+    let run = try simulate(
+      """
+      regions: [a, b, c]
+      strategy: {preset: postgres-patroni-async}
+      workload: {kind: set, keys: 2, clients-per-region: 1, think: 300ms, mix: {insert: 100}}
+      duration: 60s
+      faults: [{at: 5s, for: 45s, isolate: a}]
+      """)
+    #expect((23...25).contains(run["rpo"]))
+  }
+
   @Test func aScriptWithoutConcurrencyIsConclusive() throws {
     var script = SQLScript(
       steps: [("a", "UPDATE t SET x = x + 1"), ("b", "UPDATE t SET x = x + 1")], faults: "")

@@ -54,7 +54,6 @@ extension RegionEngine {
         run.exceededLimit = "\(transaction.name): \(failure.message)"
       }
       execution.failure = failure.message
-      sequences.rollBack()
       return execution
     }
     do { try storage.record(session.changes) } catch {

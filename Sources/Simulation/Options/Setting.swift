@@ -127,7 +127,7 @@ package func unknownName(_ name: String, _ kind: String, among candidates: [Stri
 }
 
 /// Optimal string alignment distance: insert, delete, replace, or swap two neighbours.
-func editDistance(_ left: String, _ right: String) -> Int {
+package func editDistance(_ left: String, _ right: String) -> Int {
   let (a, b) = (Array(left.utf8.prefix(64)), Array(right.utf8.prefix(64)))
   var before: [Int] = []
   var previous = Array(0...b.count)

@@ -82,7 +82,7 @@ package struct SQLOptions: Sendable {
   }
 
   package var sequences = Sequences.replicated
-  /// Whether a replicated sequence skips the values of a transaction that rolled back. Only one region may execute each call.
+  /// Whether a replicated sequence skips values after a rollback, a crash or a promotion. Only one region may execute each call.
   package var leavesSequenceGaps = false
   /// Whether every region that executes a call draws the same random numbers.
   package var sharesRandomness = true
