@@ -93,11 +93,13 @@ public enum JSONReport {
     .object(sample.measures.map { ($0.name, .figure(sample[$0])) })
   }
 
-  /// Why the recovery and loss metrics that are null could not be measured.
+  /// Why the metrics of recovery, loss and SQL's staleness that are null could not be measured.
   private static func unknownFigures(_ measures: Measures) -> JSON {
-    .array(
-      [Measure.rto, .rpo, .rpoExposure, .lostAcknowledgedWrites, .discardedWrites].compactMap {
-        measure in
+    let metrics: [Measure] =
+      [.rto, .rpo, .rpoExposure, .lostAcknowledgedWrites, .discardedWrites]
+      + (measures.unknownStaleness == nil ? [] : [.staleness, .versionStaleness, .staleReads])
+    return .array(
+      metrics.compactMap { measure in
         measures.unknownReason(of: measure).map {
           .object([("name", .string(measure.name)), ("reason", .string($0))])
         }

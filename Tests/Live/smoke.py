@@ -140,6 +140,20 @@ class Presets(LiveTest):
         self.assertIn("cannot be replayed", (self.folder / "r.html").read_text())
         self.assertTrue((self.folder / "out/conflicts-1.history.jsonl").exists())
 
+    def test_a_statement_that_fails_only_on_the_server_differs(self) -> None:
+        scenario = COUNTER.replace("(1, 0)", "(1, 0), (2, 0)")
+        scenario = scenario.replace("n + 1", "(SELECT n FROM counter)")
+        report = json.loads(self.run_tool(self.write(scenario), "--format", "json", status=3)[0])
+        self.assertRegex(" ".join(report["differences"]), r"(\d+) of \1 calls failed, predicted 0")
+
+    def test_updates_that_depend_on_unseen_reads_are_not_confirmed(self) -> None:
+        scenario = COUNTER.replace("UPDATE", "SELECT n FROM counter; UPDATE")
+        scenario = scenario.replace("{sql: ", "{sql: '").replace("1}]", "1'}]")
+        scenario = scenario.replace("n + 1", ":n + 1").replace("region: 2", "region: 8")
+        scenario += "expect: {no-lost-updates: holds}\n"
+        report = json.loads(self.run_tool(self.write(scenario), "--format", "json", status=2)[0])
+        self.assert_verdicts(report, {"no-lost-updates": "unknown"})
+
     def test_an_insert_after_a_delete_loses_no_write(self) -> None:
         turns = """\
   - {at: 1100ms, client: b/0, sql: "DELETE FROM t"}

@@ -64,6 +64,8 @@ public struct Measures: Sendable {
   package let retries: RetryFigures?
   /// How old what was read was.
   public let staleness: Staleness
+  /// Why the staleness of a SQL run could not be measured.
+  package let unknownStaleness: String?
   /// What the strategy counted, by name; nil for what it does not count.
   public let tallies: [(name: String, count: Int?)]
   /// Acknowledged writes that are gone, by row.
@@ -200,7 +202,8 @@ extension Measures {
     }
     retries = recording.retries.map { RetryFigures($0) }
 
-    staleness = registers().staleness
+    let reads = sql?.staleness(within: load)
+    (staleness, unknownStaleness) = (reads?.value ?? registers().staleness, reads?.unknown)
     tallies = zip(Tally.allCases, simulation?.tallies ?? []).map { ($0.name, $1) }
     self.losses = durability.losses
     discardedWrites = durability.unknownReason == nil ? durability.discarded : nil
@@ -213,7 +216,9 @@ extension Measures {
     unknownRecovery = recovery.times == nil ? recoveries.unknownReason : nil
     openOutage = recoveries.longestOpenOutage
 
-    lostUpdates = sql?.lostUpdates.count ?? Self.lostUpdates(history, facts, scenario)
+    lostUpdates =
+      sql?.unobservedLostUpdates != nil
+      ? nil : sql?.lostUpdates.count ?? Self.lostUpdates(history, facts, scenario)
 
     let links = simulation?.links ?? []
     messages = links.reduce(0) { $0 + $1.sent }

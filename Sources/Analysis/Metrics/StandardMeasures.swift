@@ -335,6 +335,7 @@ extension Measures {
       case .rto, .rtoFirst, .rtoP50, .rtoLast: unknownRecovery
       case .rpo, .lostAcknowledgedWrites, .discardedWrites: unknownLosses
       case .rpoExposure: exposure.unknownReason
+      case .staleness, .versionStaleness, .staleReads: unknownStaleness
       default: String?.none
       }
     return reason ?? "nothing to measure"

@@ -127,6 +127,7 @@ struct SQLChecks {
   private var lostUpdates: Verdict {
     verdict(
       Guarantee.noLostUpdates.rawValue, evidence.lostUpdates, judged: 1,
+      unknown: evidence.unobservedLostUpdates,
       summary: "no update overwrote a concurrent one"
     ) {
       evidence.anomaly(
@@ -176,33 +177,6 @@ struct SQLChecks {
       let found =
         result.rows.isEmpty ? "no rows" : result.rows.map { "(\($0))" }.joined(separator: ", ")
       return evidence.anomaly("invariant", rows: keys, "in \(regions), the query returns \(found)")
-    }
-  }
-}
-
-extension SQLEvidence {
-  /// Why the isolation checkers cannot say that a model holds, or nil if they can.
-  var unobservedReads: String? {
-    if record.observed != nil { return "the rows that a real server reads cannot be observed" }
-    let used = Set(record.calls.map(\.transaction)).sorted().map { record.transactions[$0] }
-    guard let transaction = used.first(where: { !$0.unobservedTables.isEmpty }) else { return nil }
-    let table = record.rows.database.tables[transaction.unobservedTables[0]].name
-    let unseen =
-      record.rows.database.runsPostgreSQL ? "the rows that it did not find" : "such reads"
-    return
-      "\(transaction.name) reads \(table) other than by its primary key, and \(unseen) cannot be observed"
-  }
-
-  /// The same for the rows that SQLite reads to check a UNIQUE constraint or a foreign key.
-  var constraintReads: String? {
-    let tables = record.rows.database.tables
-    let written = Set(record.executions.lazy.flatMap(\.writes).map(\.after.table))
-    let checked = tables.indices.first { table in
-      written.contains(table)
-        && !(tables[table].uniques.isEmpty && tables[table].foreignKeys.isEmpty)
-    }
-    return checked.map {
-      "the constraints of \(tables[$0].name) read other rows, and such reads cannot be observed"
     }
   }
 }

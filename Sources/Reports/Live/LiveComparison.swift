@@ -75,6 +75,9 @@ package struct LiveComparison {
     differences = checks.filter { isDecisive($0.predicted) && differ($0.real, $0.predicted) }.map {
       "\($0.real.name): \($0.real.verdict.validity.rawValue), predicted \($0.predicted.verdict.validity.rawValue)"
     }
+    differences += zip(
+      TransactionOutcomes.all(in: real.recording), TransactionOutcomes.all(in: predicted.recording)
+    ).compactMap { $0.difference(from: $1) }
     guard comparesRows else { return }
     let (found, expected) = (self.real.stoppedLinks, self.predicted.stoppedLinks)
     if found != expected {

@@ -63,13 +63,43 @@ public struct Staleness: Sendable, Equatable {
     self = RegisterChecks(history, facts, Budget(), checking: [], stalenessWithin: span).staleness
   }
 
+  /// Measures read-only transactions, each by the most stale of its reads. No value may be written to a key twice.
+  package init(ofTransactions history: History, within span: Range<Int64>) {
+    var reads: [Key: [(row: Int, value: ValueID?)]] = [:]
+    let rows = history.completions.indices
+    for row in rows
+    where history.completions[row] == .ok && span.contains(history.calls[row])
+      && history.steps(of: row).allSatisfy({ $0.function == .read })
+    {
+      for step in history.steps(of: row) {
+        reads[step.key, default: []].append((row, step.shape == .none ? nil : step.value))
+      }
+    }
+    var writes: [Key: [(value: ValueID, row: Int)]] = [:]
+    for row in rows where !reads.isEmpty {
+      for step in history.steps(of: row) where step.function == .write && reads[step.key] != nil {
+        writes[step.key, default: []].append((step.value, row))
+      }
+    }
+    var tally = Tally(count: rows.count, within: span)
+    for (key, reads) in reads {
+      let writers = Dictionary(writes[key] ?? []) { first, _ in first }
+      let acknowledged = (writes[key] ?? []).map(\.row).filter { history.completions[$0] == .ok }
+      let register = KeyStaleness(history, writes: acknowledged, hasVersions: false)
+      let places = reads.map { read in
+        (read.row, register.firstNewer(than: read.value.flatMap { writers[$0] }))
+      }
+      tally.add(reads.map(\.row), stale: register.stale(places))
+    }
+    self = tally.result()
+  }
+
   /// The samples so far. They can be added in any order.
   struct Tally {
     private let span: Range<Int64>?
     private let count: Int
     /// By row of the whole history: -1 unless the read was judged. Empty until one is.
     private var places: [Int32] = []
-    private var judged = 0
     private var stale: [(row: Int32, lag: Int32, age: Int64)] = []
 
     /// - Parameter count: The number of operations in the whole history.
@@ -86,18 +116,24 @@ public struct Staleness: Sendable, Equatable {
         return step.write.map { history.writtenValue(of: $0) != nil } ?? step.isInitial
       }
       guard !reads.isEmpty else { return }
-      if places.isEmpty { places = Array(repeating: -1, count: count) }
-      for read in reads { places[whole(read.row)] = 0 }
-      judged += reads.count
-      for (row, age, lag) in KeyStaleness(history, read.groups[group], steps.hasVersions).stale(
-        reads)
-      {
-        stale.append((Int32(whole(row)), Int32(lag), age))
+      let written = read.groups[group].map(Int.init).filter {
+        history.completions[$0] == .ok && history.writtenValue(of: $0) != nil
+          && (!steps.hasVersions || history.version(of: $0) != nil)
       }
+      let register = KeyStaleness(history, writes: written, hasVersions: steps.hasVersions)
+      let found = register.stale(reads.map { ($0.row, register.firstNewer($0)) })
+      add(reads.map { whole($0.row) }, stale: found.map { (whole($0.row), $0.age, $0.lag) })
+    }
+
+    fileprivate mutating func add(_ rows: [Int], stale found: [(row: Int, age: Int64, lag: Int)]) {
+      if places.isEmpty { places = Array(repeating: -1, count: count) }
+      for row in rows { places[row] = 0 }
+      for (row, age, lag) in found { stale.append((Int32(row), Int32(lag), age)) }
     }
 
     consuming func result() -> Staleness {
       var staleness = Staleness()
+      let judged = places.count { $0 >= 0 }
       staleness.rows.reserveCapacity(judged)
       for row in places.indices where places[row] >= 0 {
         places[row] = Int32(staleness.rows.count)
@@ -107,7 +143,8 @@ public struct Staleness: Sendable, Equatable {
       staleness.lags = Array(repeating: 0, count: judged)
       for (row, lag, age) in stale {
         let place = Int(places[Int(row)])
-        (staleness.ages[place], staleness.lags[place]) = (age, Int64(lag))
+        staleness.ages[place] = max(staleness.ages[place], age)
+        staleness.lags[place] = max(staleness.lags[place], Int64(lag))
       }
       (places, stale) = ([], [])
       (staleness.age, staleness.lag) = (Summary(staleness.ages), Summary(staleness.lags))
@@ -158,13 +195,9 @@ private struct KeyStaleness {
   /// The first return among the writes from each place on.
   private var firstReturns: [Int64] = []
 
-  init(_ history: History, _ rows: ArraySlice<Int32>, _ hasVersions: Bool) {
+  init(_ history: History, writes written: [Int], hasVersions: Bool) {
     self.history = history
     self.hasVersions = hasVersions
-    let written = rows.map(Int.init).filter {
-      history.completions[$0] == .ok && history.writtenValue(of: $0) != nil
-        && (!hasVersions || history.version(of: $0) != nil)
-    }
     if hasVersions {
       let pairs = written.map { (history.versions[$0], $0) }.sorted { $0.0 < $1.0 }
       writes = pairs.map(\.1)
@@ -181,18 +214,19 @@ private struct KeyStaleness {
   }
 
   /// The place of the first write that is newer than what a read saw.
-  private func firstNewer(_ read: SessionStep) -> Int {
+  func firstNewer(_ read: SessionStep) -> Int {
     if hasVersions { return firstIndex(in: versions, above: read.version ?? .initial) }
-    guard let write = read.write else { return 0 }
-    return firstIndex(in: calls, above: history.end(of: write))
+    return firstNewer(than: read.write)
+  }
+
+  /// The same without versions. Nil stands for the initial value.
+  func firstNewer(than write: Int?) -> Int {
+    write.map { firstIndex(in: calls, above: history.end(of: $0)) } ?? 0
   }
 
   /// The reads that missed a newer write, of some in the order of their calls.
-  func stale(_ reads: [SessionStep]) -> [(row: Int, age: Int64, lag: Int)] {
-    let stale: [(row: Int, place: Int)] = reads.compactMap { read in
-      let place = firstNewer(read)
-      return firstReturns[place] < history.calls[read.row] ? (read.row, place) : nil
-    }
+  func stale(_ reads: [(row: Int, place: Int)]) -> [(row: Int, age: Int64, lag: Int)] {
+    let stale = reads.filter { firstReturns[$0.place] < history.calls[$0.row] }
     guard !stale.isEmpty else { return [] }
     let byReturn = writes.indices.map { (at: history.returns[writes[$0]], place: $0) }
       .sorted { $0.at < $1.at }
