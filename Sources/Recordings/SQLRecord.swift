@@ -17,10 +17,12 @@ package struct SQLRecord: Sendable {
   package let exceededLimit: String?
   /// The surviving regions of a real system. Nil in a simulation, which records the regions' storage.
   package var observed: [ObservedRegion]?
+  private let registerTables: [Int]
 
   package init(_ run: SQLRun, _ workload: SQLWorkload) {
     (rows, executions, exceededLimit) = (run.rows, run.executions, run.exceededLimit)
     (transactions, calls) = (workload.transactions, workload.calls)
+    registerTables = run.options.registerTables
     chosen = zip(calls, workload.answers).map { call, answer in
       answer ?? (call.number < run.lastExecutions.count ? run.lastExecutions[Int(call.number)] : -1)
     }
@@ -61,8 +63,17 @@ extension SQLRecord {
   /// The registers of a region that hold rows.
   package func registers(of database: DatabaseContents) -> [Key: Datum] {
     var registers = [Key: Datum](minimumCapacity: database.tables[0].count)
-    for row in database.tables[0] where rows.isRow(row[0]) {
-      registers[Key(row[0])] = row[datum: 1]
+    var versions: [Key: Int64] = [:]
+    for table in registerTables {
+      for row in database.tables[table] where rows.isRow(row[0]) {
+        let key = Key(row[0])
+        // Two shards have a row while its tablet moves.
+        if registerTables.count > 1 {
+          guard row[2] > versions[key] ?? .min else { continue }
+          versions[key] = row[2]
+        }
+        registers[key] = row[datum: 1]
+      }
     }
     return registers
   }

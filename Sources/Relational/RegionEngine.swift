@@ -96,7 +96,7 @@ final class RegionEngine: SQLEngine {
       seed: run.seed &* 0x9e37_79b9 &+ UInt64(call.number) ^ salt)
     cache.sandbox.vfs.now = call.now ?? 0
     cache.begin(writer: call.number, rowIDs: call.number << 28)
-    sequences.advanced = []
+    sequences.begin(call)
     if let program = transaction.program, let storage { return execute(program, call, on: storage) }
     sqlite3_set_last_insert_rowid(front.connection.handle, 0)
     do {

@@ -14,6 +14,9 @@ final class RegionSequences {
   private let regions: Int64
   /// Sequences that are not replicated. Like PostgreSQL's, they survive crashes and rollbacks.
   private var local: [String: (start: Int64, count: Int64)] = [:]
+  /// The open call, and how many values it has taken from each sequence.
+  private var call: Int64 = 0
+  private var taken: [String: Int] = [:]
   /// What a primary has in memory: the last value that it issued, and the last one that it may issue without a new register.
   private var reserved: [Int64: (last: Int64, limit: Int64)] = [:]
   /// PostgreSQL logs a sequence so many values ahead (SEQ_LOG_VALS). After a crash or a promotion, it continues beyond them.
@@ -22,6 +25,8 @@ final class RegionSequences {
   init(_ run: SQLRun, region: Int, of regions: Int) {
     (self.run, self.region, self.regions) = (run, Int64(region), Int64(regions))
   }
+
+  func begin(_ call: Call) { (self.call, advanced, taken) = (call.number, [], [:]) }
 
   func key(of name: String) -> Key {
     run.rows.key(of: RowIdentity(table: RowIdentity.sequences, key: .text(name)))
@@ -33,6 +38,20 @@ final class RegionSequences {
   ///   - increment: The step.
   ///   - largest: A value that the result must exceed. It requires a step of 1.
   func next(of name: String, initial: Int64 = 0, increment: Int64 = 1, above largest: Int64? = nil)
+    -> Int64
+  {
+    guard run.options.pinsSequenceValues else { return draw(name, initial, increment, largest) }
+    let position: Int = taken[name, default: 0]
+    taken[name] = position + 1
+    if let values = run.sequenceValues[call]?[name], position < values.count {
+      return values[position]
+    }
+    let value: Int64 = draw(name, initial, increment, largest)
+    run.sequenceValues[call, default: [:]][name, default: []].append(value)
+    return value
+  }
+
+  private func draw(_ name: String, _ initial: Int64, _ increment: Int64, _ largest: Int64?)
     -> Int64
   {
     let first = run.rows.database.sequences[name] ?? initial

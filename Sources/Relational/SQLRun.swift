@@ -7,7 +7,7 @@ import Simulation
 /// The SQL side of one run.
 package final class SQLRun {
   let transactions: [SQLTransaction]
-  let options: SQLOptions
+  package let options: SQLOptions
   let seed: UInt64
   /// Whether the regions store their tables as `InterleavedKeys` describes.
   let interleavesKeys: Bool
@@ -18,6 +18,8 @@ package final class SQLRun {
   @exclusivity(unchecked) package private(set) var lastExecutions: [Int] = []
   /// The first limit that a transaction exceeded. All later calls fail, so that an endless query is not repeated.
   package internal(set) var exceededLimit: String?
+  /// With `pinsSequenceValues`, the values that each call drew from each sequence. They stand for a part of its request.
+  var sequenceValues: [Int64: [String: [Int64]]] = [:]
   /// The sum over `executions`.
   private var bulkBytes = 0
 

@@ -227,7 +227,7 @@ import Testing
     }
   }
 
-  @Test(arguments: ["crdt", "quorum", "chain", "commit-wait", "async-primary, home: per-key"])
+  @Test(arguments: ["crdt", "quorum", "chain", "async-primary, home: per-key"])
   func otherStrategiesRefuseSQL(kind: String) {
     let test = SQLCase(
       schema: "CREATE TABLE t (id)", strategy: "{kind: \(kind)}", script: [("a", "SELECT 1")])

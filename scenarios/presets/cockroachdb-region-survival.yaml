@@ -12,7 +12,7 @@ preset:
   limits: >-
     range leases, which can delay a failover beyond the Raft election, follower reads, parallel
     commits and rebalancing. Conflicts are resolved with locks, not by pushing timestamps. In a
-    scenario with other regions, each region has one voter
+    scenario with other regions, each region has one voter. A SQL range read locks its whole table
   placement: {leaders: first}
   min-regions: 3
   region-rule: >-

@@ -10,7 +10,8 @@ preset:
   date: 2026-12
   limits: >-
     witness and read-only replicas, splits, stale reads and planned leader changes. Each region has
-    one voting replica with data. The election timeout stands for the leader lease
+    one voting replica with data. The election timeout stands for the leader lease. A SQL range read
+    locks its whole table
   placement: {leaders: first}
   min-regions: 3
   region-rule: >-

@@ -11,7 +11,7 @@ preset:
   date: 2026-12
   limits: >-
     the master service, leader leases, follower reads, tablet splitting and weaker isolation levels.
-    Each region has one replica of every tablet
+    Each region has one replica of every tablet. A SQL range read locks its whole table
 about: >-
   YugabyteDB stays serializable, but serves stale reads when clock skew exceeds its configured
   bound. Each tablet is a Raft group. Transactions across tablets use two-phase commit and are

@@ -40,6 +40,8 @@
 //   reads: strong   s_read = TT.now().latest; what was read is answered when it is past for all.
 //   reads: stale    s_read = now - `staleness`; mostly safe at once, as leaders tick now and then (4.2.4).
 //
+// SQL transactions use the same locks, commits and snapshot reads: SQLCalls.swift.
+//
 // TABLETS MOVE between shards when an operator says so, and nobody loses anything by it: TabletMoves.swift.
 // A transaction that was on its way to where its keys no longer are is aborted. Its coordinator is chosen by
 // the initial placement of its keys, so a duplicate or a retry finds the outcome and is applied at most once.

@@ -90,6 +90,10 @@ extension CommitWait {
     var shards: [Shard] = []
     /// What clients of this region wait for.
     var asked = OpenRequests()
+    /// The requests of SQL transactions that can write. A duplicate could predict other locks, so it is ignored.
+    var seenCalls: Set<Request.ID> = []
+    /// SQL transactions that have all votes, and wait for this region's replicas of the participants.
+    var awaitingReplicas: [(id: Request.ID, shard: Int)] = []
     /// Messages of this region to itself.
     private var inbox: [Message.Content] = []
     /// The newest hybrid time here.
@@ -175,6 +179,9 @@ extension CommitWait {
 
     /// Follows what came of an input until nothing more does.
     private mutating func attend(_ node: inout Node<Message>) {
+      let waiting: [(id: Request.ID, shard: Int)] = awaitingReplicas
+      awaitingReplicas = []
+      for (id, shard) in waiting { decideIfVoted(id, at: shard, &node) }
       var hasNewLeader = false
       var isQuiet = false
       while !isQuiet {
@@ -248,8 +255,8 @@ extension CommitWait {
       case .vote(let vote): count(vote, &node)
       case .wound(let id, let coordinator, let participant):
         hearWound(id, coordinator, from: participant, &node)
-      case .resolve(let id, let verdict, let participant):
-        resolve(id, verdict, participant, &node)
+      case .resolve(let id, let verdict, let participant, let writes):
+        resolve(id, verdict, writes: writes ?? [], participant, &node)
       case .askSafe(let shard, let timestamp, let id): promise(timestamp, id, shard, &node)
       case .depart(let tablet, let from, let to): prepareToLeave(tablet, from, to: to, &node)
       case .handOver(let tablet): takeOver(tablet, &node)

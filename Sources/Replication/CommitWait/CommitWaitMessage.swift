@@ -15,7 +15,8 @@ extension CommitWait {
       case begin(Begin)
       case vote(Vote)
       case wound(Request.ID, coordinator: Int, participant: Int)
-      case resolve(Request.ID, Verdict, participant: Int)
+      /// `writes` has the rows that a SQL transaction changes outside its coordinator.
+      case resolve(Request.ID, Verdict, participant: Int, writes: [Operation]?)
       case outcome(Request.ID, Verdict)
       /// Have the shard's log go beyond a timestamp; with an entry of its own for this read if clocks
       /// are hybrid.
@@ -36,6 +37,8 @@ extension CommitWait {
       let steps: [Operation]
       /// Number of steps of the whole transaction, on all shards.
       let totalSteps: Int
+      /// Set for the coordinator of a SQL transaction.
+      var sql: LockedCall?
     }
 
     /// A participant's vote.
@@ -60,7 +63,7 @@ extension CommitWait {
       case .begin(let begin): begin.shard
       case .vote(let vote): vote.coordinator
       case .wound(_, let coordinator, _): coordinator
-      case .resolve(_, _, let participant): participant
+      case .resolve(_, _, let participant, _): participant
       case .askSafe(let shard, _, _): shard
       case .depart(_, let from, _): from
       case .handOver(let tablet): tablet.to
@@ -75,7 +78,7 @@ extension CommitWait {
       case .vote(let vote):
         "\(vote.isYes ? "prepared" : "refused") \(vote.id.number) at shard \(vote.participant)"
       case .wound(let id, let coordinator, _): "wound \(id.number) of shard \(coordinator)"
-      case .resolve(let id, let verdict, let participant):
+      case .resolve(let id, let verdict, let participant, _):
         "\(verdict.label) \(id.number), to shard \(participant)"
       case .outcome(let id, let verdict): "\(verdict.label) \(id.number), to its region"
       case .askSafe(let shard, _, _): "safe time? shard \(shard)"
@@ -90,7 +93,8 @@ extension CommitWait {
       case .raft(_, let message): message.bytes + 16
       case .begin(let begin): begin.steps.reduce(96) { $0 + $1.rowCount * 24 }
       case .handOver(let tablet): tablet.rows.reduce(64) { $0 + 8 * $1.count }
-      case .vote, .wound, .resolve, .outcome, .askSafe, .depart: 64
+      case .resolve(_, _, _, let writes): 64 + 24 * (writes?.count ?? 0)
+      case .vote, .wound, .outcome, .askSafe, .depart: 64
       }
     }
   }

@@ -19,21 +19,30 @@ extension CommitWait {
     let request: Request
     let age: Age
     let since: Instant
+    /// Set for a SQL transaction.
+    var sql: OpenCall?
+    /// The steps of a write, or the locks of a SQL transaction.
+    var steps: [Operation] = []
+    /// The keys of a snapshot read.
+    var keys: [Key] = []
     /// Which shard has which key: where its steps are to be tried. Empty for reads, which look when
     /// they can.
-    let homes: [Key: Int]
+    var homes: [Key: Int] = [:]
     /// A write's shards, the coordinator first. For a read, all shards that it has needed so far.
-    var shards: [Int]
-    var stage: Stage
+    var shards: [Int] = []
+    var stage: Stage = .deciding
     var sentAt = Raft.longAgo
     /// A leader may have heard of it.
     var isOut = false
     /// With hybrid clocks: the shards whose logs have come to this read.
     var passed: Set<Int> = []
     /// What a read has seen, if only the clock keeps it from being told: the past stays as it was.
-    var found: (answer: Answer, version: Version)?
+    var found: (outcome: Outcome, newestVersion: Int64?)?
     /// How far the shards' logs had been carried out when a read last looked in vain.
     var lookedAt: Int64 = -1
+
+    /// The ID under which the shards know the current attempt.
+    var transaction: Request.ID { sql.map { request.id.forAttempt($0.attempt) } ?? request.id }
   }
 }
 
@@ -46,24 +55,45 @@ extension CommitWait.Member {
       return
     }
     guard asked[request.id] == nil else { return }
+    if operation.isCall, !operation.isReadOnly, !seenCalls.insert(request.id).inserted { return }
     let now = latest(&node)
-    let limit = now + plan.doubt.nanoseconds
-    var homes: [Key: Int] = [:]
-    let involved: [Int]
-    if operation.isReadOnly {
-      let timestamp = limit - plan.staleness.nanoseconds
-      involved = whereabouts(of: operation.keys, at: timestamp).consulted.sorted()
-    } else {
-      for key in operation.keys { homes[key] = newestHome(of: key) }
-      let coordinator = plan.tablets.coordinator(of: operation.keys)
-      involved = [coordinator] + Set(homes.values).subtracting([coordinator]).sorted()
-    }
+    let call: Call? = Call(node.stamped(operation))
     asked[request.id] = CommitWait.Asked(
       request: request, age: CommitWait.Age(asked: now, number: request.id.number),
-      since: node.now, homes: homes, shards: involved,
-      stage: operation.isReadOnly
-        ? .reading(at: now - plan.staleness.nanoseconds, limit: limit) : .deciding)
-    send(request.id, &node)
+      since: node.now, sql: call.map { CommitWait.OpenCall(call: $0) })
+    if operation.isReadOnly {
+      // A call's keys are known only after it has run.
+      let keys: [Key] = call == nil ? operation.keys : []
+      beginRead(request.id, of: keys, at: now - plan.staleness.nanoseconds, &node)
+    } else if call == nil {
+      beginWrite(request.id, operation.steps, &node)
+    } else {
+      predictLocks(request.id, &node)
+    }
+  }
+
+  /// Starts a snapshot read.
+  mutating func beginRead(
+    _ id: Request.ID, of keys: [Key], at timestamp: Int64, _ node: inout Node<Message>
+  ) {
+    guard var open = asked[id] else { return }
+    let limit: Int64 = timestamp + plan.doubt.nanoseconds
+    (open.keys, open.stage, open.lookedAt) = (keys, .reading(at: timestamp, limit: limit), -1)
+    open.shards = whereabouts(of: keys, at: limit).consulted.sorted()
+    asked[id] = open
+    send(id, &node)
+  }
+
+  /// Sends the steps of a transaction to the leaders of their shards.
+  mutating func beginWrite(_ id: Request.ID, _ steps: [Operation], _ node: inout Node<Message>) {
+    guard var open = asked[id] else { return }
+    let keys: [Key] = steps.flatMap(\.keys)
+    let coordinator: Int = plan.tablets.coordinator(of: keys)
+    (open.steps, open.stage, open.homes) = (steps, .deciding, [:])
+    for key in keys { open.homes[key] = newestHome(of: key) }
+    open.shards = [coordinator] + Set(open.homes.values).subtracting([coordinator]).sorted()
+    asked[id] = open
+    send(id, &node)
   }
 
   /// Tells the leaders what is wanted of them.
@@ -72,13 +102,16 @@ extension CommitWait.Member {
     open.sentAt = node.now
     switch open.stage {
     case .deciding:
-      let steps = open.request.operation.steps
+      let steps = open.steps
       for shard in open.shards {
-        let begin = Message.Begin(
-          id: id, age: open.age, shard: shard, coordinator: open.shards[0],
+        var begin = Message.Begin(
+          id: open.transaction, age: open.age, shard: shard, coordinator: open.shards[0],
           participants: Array(open.shards.dropFirst()),
           steps: steps.filter { step in step.keys.contains { open.homes[$0] == shard } },
           totalSteps: steps.count)
+        if let call = open.sql?.call, shard == begin.coordinator {
+          begin.sql = CommitWait.LockedCall(call: call.operation, locks: steps)
+        }
         if sendToLeader(of: shard, .begin(begin), &node) { open.isOut = true }
       }
     case .reading(let timestamp, _):
@@ -120,11 +153,15 @@ extension CommitWait.Member {
 
   /// A transaction is decided.
   mutating func learn(
-    _ verdict: CommitWait.Verdict, on id: Request.ID, _ node: inout Node<Message>
+    _ verdict: CommitWait.Verdict, on transaction: Request.ID, _ node: inout Node<Message>
   ) {
-    guard let open = asked[id], open.stage == .deciding else { return }
+    let id: Request.ID = transaction.forAttempt(0)
+    guard let open = asked[id], open.stage == .deciding, open.transaction == transaction else {
+      return
+    }
     switch verdict {
     case .aborted(let reason):
+      if retryCall(id, after: reason, &node) { return }
       asked[id] = nil
       node.reply(to: id, .fail(reason.refusal))
     case .committed(let timestamp): asked[id]?.stage = .answering(timestamp)
@@ -152,19 +189,19 @@ extension CommitWait.Member {
       case .deciding: break
       case .reading where open.found != nil: tell(id, &node)
       case .reading where open.lookedAt == progress: break
-      case .reading(let timestamp, let limit):
+      case .reading:
         asked[id]?.lookedAt = progress
-        read(open, timestamp, limit, &node)
+        read(id, &node)
+      case .answering(let timestamp) where open.sql != nil: reportCall(open, timestamp, &node)
       case .answering(let timestamp): report(open, timestamp, &node)
       }
     }
   }
 
   /// Reads if it can, once it has asked all who must say something first.
-  private mutating func read(
-    _ open: CommitWait.Asked, _ timestamp: Int64, _ limit: Int64, _ node: inout Node<Message>
-  ) {
-    let keys = open.request.operation.keys
+  mutating func read(_ id: Request.ID, _ node: inout Node<Message>) {
+    guard let open = asked[id], case .reading(let timestamp, let limit) = open.stage else { return }
+    let keys = open.keys
     let newest = plan.needsItsOwnEntry ? limit : timestamp
     let found = whereabouts(of: keys, at: newest)
     if !found.consulted.isSubset(of: open.shards) {
@@ -206,24 +243,23 @@ extension CommitWait.Member {
   private mutating func answer(
     _ open: CommitWait.Asked, at timestamp: Int64, _ node: inout Node<Message>
   ) {
-    let found = whereabouts(of: open.request.operation.keys, at: timestamp)
+    let found = whereabouts(of: open.keys, at: timestamp)
     guard found.isKnown, isSafe(found, at: timestamp) else { return }
+    if let call = open.sql?.call {
+      return readSnapshot(call, for: open, at: timestamp, found.homes, &node)
+    }
     var attempt = view(found.homes, at: timestamp)
     guard let answer = attempt.perform(open.request.operation) else { return }
-    guard let version = attempt.version else {
-      asked[open.request.id] = nil
-      node.reply(to: open.request.id, .ok(answer, nil))
-      return
-    }
-    asked[open.request.id]?.found = (answer, version)
+    asked[open.request.id]?.found = (.ok(answer, attempt.version), attempt.version?.major)
     tell(open.request.id, &node)
   }
 
   /// Tells what a read has seen once that is past for all.
-  private mutating func tell(_ id: Request.ID, _ node: inout Node<Message>) {
-    guard let (answer, version) = asked[id]?.found, isPast(version.major, &node) else { return }
+  mutating func tell(_ id: Request.ID, _ node: inout Node<Message>) {
+    guard let (outcome, version) = asked[id]?.found else { return }
+    if let version, !isPast(version, &node) { return }
     asked[id] = nil
-    node.reply(to: id, .ok(answer, version))
+    node.reply(to: id, outcome)
   }
 
   /// A transaction that committed tells what it read: as of right before it, since it held its locks; and
@@ -268,13 +304,17 @@ extension CommitWait.Member {
     var settled = timestamp
     for key in keys {
       guard let home = homes[key] else { return nil }
-      let shardStore = shards[home].shardStore
       if isPrepared(key, on: home, through: limit) { return nil }
-      let versions = shardStore.rows(
-        CommitWait.Tables.versions, prefix: [Int64(key)], from: -limit, limit: 1)
-      if let newest = versions.first { settled = max(settled, -newest[1]) }
+      settled = max(settled, newestVersion(of: key, on: home, through: limit) ?? settled)
     }
     return settled
+  }
+
+  /// The timestamp of a key's last change up to a limit.
+  func newestVersion(of key: Key, on shard: Int, through limit: Int64) -> Int64? {
+    shards[shard].shardStore
+      .rows(CommitWait.Tables.versions, prefix: [Int64(key)], from: -limit, limit: 1)
+      .first.map { -$0[1] }
   }
 }
 

@@ -24,6 +24,8 @@ extension CommitWait {
     let age: Age
     let read: Set<Key>
     let written: Set<Key>
+    /// Predicates with an intention lock, which conflicts with every lock except another intention lock.
+    let intended: Set<Key>
     /// A tablet as a whole, for its move.
     fileprivate let moving: (tablet: Int, of: Tablets)?
 
@@ -31,7 +33,8 @@ extension CommitWait {
       self.id = id
       self.age = age
       moving = nil
-      written = Set(steps.filter { !$0.isReadOnly }.flatMap(\.keys))
+      written = Set(steps.filter { !$0.isReadOnly && !$0.isIntentionLock }.flatMap(\.keys))
+      intended = Set(steps.filter(\.isIntentionLock).flatMap(\.keys))
       read = Set(steps.filter(\.isReadOnly).flatMap(\.keys))
     }
 
@@ -40,19 +43,26 @@ extension CommitWait {
       self.age = age
       moving = (tablet, tablets)
       written = []
+      intended = []
       read = []
     }
 
     /// Whether both cannot hold their keys at once.
     func conflicts(with other: Claim) -> Bool {
-      !written.isDisjoint(with: other.written) || !written.isDisjoint(with: other.read)
-        || !read.isDisjoint(with: other.written) || moves(other) || other.moves(self)
+      !written.isDisjoint(with: other.written) || blocks(other) || other.blocks(self)
+    }
+
+    private func blocks(_ other: Claim) -> Bool {
+      !written.isDisjoint(with: other.read) || !intended.isDisjoint(with: other.read)
+        || !intended.isDisjoint(with: other.written) || moves(other)
     }
 
     /// Whether it moves the tablet that keys of another are in.
     private func moves(_ other: Claim) -> Bool {
       guard let (tablet, tablets) = moving else { return false }
-      return other.written.union(other.read).contains { tablets.tablet(of: Int64($0)) == tablet }
+      return other.written.union(other.read).union(other.intended).contains {
+        tablets.tablet(of: Int64($0)) == tablet
+      }
     }
   }
 
@@ -116,7 +126,7 @@ extension CommitWait {
   private struct ClaimIndex {
     private var claims: [Claim] = []
     private var hasMove = false
-    /// For each key, the age of the oldest claim that writes it, and of the oldest that reads or writes it.
+    /// For each key, the age of the oldest claim that writes it or intends to, and of the oldest that reads or writes it.
     private var writers: [Key: Age] = [:]
     private var users: [Key: Age] = [:]
 
@@ -128,6 +138,7 @@ extension CommitWait {
       claims.append(claim)
       hasMove = hasMove || claim.moving != nil
       for key in claim.written { writers[key] = min(writers[key] ?? claim.age, claim.age) }
+      for key in claim.intended { writers[key] = min(writers[key] ?? claim.age, claim.age) }
       for key in claim.written { users[key] = min(users[key] ?? claim.age, claim.age) }
       for key in claim.read { users[key] = min(users[key] ?? claim.age, claim.age) }
     }
@@ -136,8 +147,10 @@ extension CommitWait {
       if hasMove || claim.moving != nil {
         return claims.filter { $0.conflicts(with: claim) }.map(\.age).min()
       }
-      let ages: [Age] =
-        claim.written.compactMap { users[$0] } + claim.read.compactMap { writers[$0] }
+      var ages: [Age] = claim.read.compactMap { writers[$0] }
+      ages += claim.written.compactMap { users[$0] }
+      ages += claim.written.compactMap { writers[$0] }
+      ages += claim.intended.compactMap { users[$0] }
       return ages.min()
     }
   }

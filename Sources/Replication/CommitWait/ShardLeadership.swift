@@ -35,6 +35,8 @@ extension CommitWait {
     var steps: [Operation] = []
     /// Number of steps of the whole transaction, on all shards.
     var totalSteps = 0
+    /// Set at the coordinator of a SQL transaction.
+    var sql: LockedCall?
     /// TT.now().latest when it was asked.
     var asked: Int64 = 0
     /// What participants promised, by shard.

@@ -13,9 +13,10 @@ extension CommitWait {
     /// A participant's promise: it keeps its locks until it hears from the coordinator; `extra` is
     /// the coordinator's shard.
     case prepare = 2
-    /// A coordinator's decision, with its own part; timestamp 0: aborted, `extra` says why.
+    /// A coordinator's decision, with its own part; timestamp 0: aborted, `extra` says why. For a SQL transaction, the
+    /// call and the participants' writes follow that part, and `extra` is the number of the execution.
     case decide = 3
-    /// A participant has heard the decision.
+    /// A participant has heard the decision. For a SQL transaction, the record has the participant's writes.
     case resolve = 4
     /// A tablet goes to the shard `extra`, comes from it with its rows, is gone for good: the record's
     /// number is the tablet's.
@@ -28,8 +29,10 @@ extension CommitWait {
   enum Reason: Int64, Codable {
     case aborted = 0
     case conditionFailed = 1
+    /// A SQL transaction accessed data that it had not locked.
+    case mispredicted = 2
 
-    var refusal: Refusal { self == .aborted ? .aborted : .conditionFailed }
+    var refusal: Refusal { self == .conditionFailed ? .conditionFailed : .aborted }
   }
 
   /// What came of a transaction.
@@ -66,7 +69,12 @@ extension CommitWait {
         Self.advance(to: record.timestamp, store)
       case .decide:
         guard Self.verdict(on: id, store) == nil else { return }
-        Self.settle(record, record.operation, store)
+        guard let steps = record.operation?.steps, let call = steps.firstIndex(where: \.isCall)
+        else {
+          return Self.settle(record, record.operation, store)
+        }
+        Self.settle(record, .transaction(Array(steps[..<call])), store)
+        Self.storeSQLCommit(record, participantWrites: steps[(call + 1)...], store)
       case .resolve:
         guard let prepared = Self.prepared(id.number, store) else { return }
         for row in store.rows(Tables.prepared, prefix: [id.number]) {
@@ -75,7 +83,8 @@ extension CommitWait {
         // A commit is never older than the prepares that it counted. A newer prepare comes from a copy of
         // the request that followed a moved tablet, and the tablet already has its writes.
         let isCopy = prepared.timestamp > record.timestamp
-        Self.settle(record, isCopy ? nil : .transaction(prepared.steps), store)
+        let steps: [Operation] = prepared.steps + (record.operation?.steps ?? [])
+        Self.settle(record, isCopy ? nil : .transaction(steps), store)
       case .leave: leave(record, store)
       case .arrive: arrive(record, store)
       case .clear: clear(record, store)
@@ -145,6 +154,8 @@ extension CommitWait.Machine {
   /// By key of a prepared transaction: the timestamp below which none of these commits.
   static func promises(_ store: any Store) -> [Int64: Int64] {
     store.rows(CommitWait.Tables.prepared).reduce(into: [:]) { promises, row in
+      // Shared locks on predicates are common, and must not delay snapshot reads.
+      if row[5] == Raft.Code.readRegister.rawValue, Key(row[6]).isPredicate { return }
       promises[row[6]] = min(promises[row[6]] ?? .max, row[3])
     }
   }

@@ -15,8 +15,10 @@ extension CommitWait {
     static let prepared = Table(
       8, "prepared", key: ["number", "step"],
       columns: ["client", "timestamp", "coordinator", "code"] + Operation.columns)
-    /// What came of transactions: the timestamp, or 0 and why not.
-    static let outcomes = Table(9, "outcomes", key: ["number"], columns: ["timestamp", "reason"])
+    /// What came of transactions: the timestamp, or 0 and why not. For a committed SQL transaction, `reason`
+    /// has the data of `Machine.storeSQLCommit`.
+    static let outcomes = Table(
+      9, "outcomes", key: ["number"], columns: ["timestamp", Column("reason", .any)])
     /// How far timestamps have come: 0, the newest in the log; 1, the newest that changed anything.
     static let clock = Table(10, "clock", key: ["name"], columns: ["timestamp"])
     /// When tablets left this shard or came to it, where they are since, and whether what was here of
@@ -61,9 +63,12 @@ extension CommitWait {
     private let store: any Store
     /// By the ordinal that the shard knows.
     private let tables: [Table?]
+    /// The region's SQL engine, which follows the registers of all shards.
+    let sql: (any SQLEngine)?
 
     init(_ store: any Store, shard: Int) {
       self.store = store
+      sql = (store as? any SQLStore)?.sql
       var tables = [Table?](repeating: nil, count: 12)
       for (own, outer) in zip(Tables.all, Tables.tables(of: shard)) { tables[own.ordinal] = outer }
       self.tables = tables
@@ -80,12 +85,23 @@ extension CommitWait {
       store.cache(type, of: outer(table))
     }
 
+    /// The engine gets no value, because another shard can have a newer one.
+    private func invalidateRow(_ table: Table, _ key: Row) {
+      if table.ordinal == Objects.registers.ordinal { sql?.noteRegister(key[0], nil) }
+    }
+
     func get(_ table: Table, _ key: Row) -> Row? { store.get(outer(table), key) }
-    func put(_ table: Table, _ key: Row, _ columns: Row) { store.put(outer(table), key, columns) }
+    func put(_ table: Table, _ key: Row, _ columns: Row) {
+      store.put(outer(table), key, columns)
+      invalidateRow(table, key)
+    }
     func columns(of table: Table, prefix: Row) -> Row {
       store.columns(of: outer(table), prefix: prefix)
     }
-    func delete(_ table: Table, _ key: Row) { store.delete(outer(table), key) }
+    func delete(_ table: Table, _ key: Row) {
+      store.delete(outer(table), key)
+      invalidateRow(table, key)
+    }
     func rows(
       _ table: Table, prefix: Row, from: Datum, limit: Int, backwards: Bool
     ) -> [Row] {

@@ -34,6 +34,7 @@ extension CommitWait.Member {
     work.participants = begin.participants
     work.steps = begin.steps
     work.totalSteps = begin.totalSteps
+    work.sql = begin.sql
     work.asked = latest(&node)
     shards[shard].leadership?.works[begin.id.number] = work
     let claim = CommitWait.Claim(begin.id, begin.age, begin.steps)
@@ -117,7 +118,7 @@ extension CommitWait.Member {
   mutating func count(_ vote: CommitWait.Message.Vote, _ node: inout Node<Message>) {
     let shard = vote.coordinator
     if let verdict = CommitWait.Machine.verdict(on: vote.id, shards[shard].shardStore) {
-      tell(verdict, on: vote.id, participant: vote.participant, &node)
+      tell(verdict, on: vote.id, at: shard, participant: vote.participant, &node)
       return
     }
     let promise: (timestamp: Int64, steps: Int)
@@ -137,17 +138,28 @@ extension CommitWait.Member {
 
   /// A participant asks, by its vote, for what it missed.
   private mutating func tell(
-    _ verdict: Verdict, on id: Request.ID, participant: Int, _ node: inout Node<Message>
+    _ verdict: Verdict, on id: Request.ID, at shard: Int, participant: Int,
+    _ node: inout Node<Message>
   ) {
     if case .committed(let timestamp) = verdict, !isPast(timestamp, &node) { return }
-    sendToLeader(of: participant, .resolve(id, verdict, participant: participant), &node)
+    sendResolve(id, verdict, from: shard, to: participant, &node)
+  }
+
+  private mutating func sendResolve(
+    _ id: Request.ID, _ verdict: Verdict, from shard: Int, to participant: Int,
+    _ node: inout Node<Message>
+  ) {
+    let writes: [Operation]? =
+      CommitWait.Machine.sqlCommit(of: id, shards[shard].shardStore)?.participantWrites
+    sendToLeader(
+      of: participant, .resolve(id, verdict, participant: participant, writes: writes), &node)
   }
 
   mutating func hearWound(
     _ id: Request.ID, _ shard: Int, from participant: Int, _ node: inout Node<Message>
   ) {
     if let verdict = CommitWait.Machine.verdict(on: id, shards[shard].shardStore) {
-      tell(verdict, on: id, participant: participant, &node)
+      tell(verdict, on: id, at: shard, participant: participant, &node)
     } else {
       abort(id, .aborted, at: shard, &node)
     }
@@ -155,7 +167,7 @@ extension CommitWait.Member {
 
   /// Commits once all have promised. The timestamp is not below any promise, nor what was certainly
   /// not past when the region asked (section 4.1.2, start), nor any before it in the log.
-  private mutating func decideIfVoted(
+  mutating func decideIfVoted(
     _ id: Request.ID, at shard: Int, _ node: inout Node<Message>
   ) {
     guard var work = shards[shard].leadership?.works[id.number], work.phase == .collecting,
@@ -166,6 +178,7 @@ extension CommitWait.Member {
     let preparedSteps = work.votes.values.reduce(work.steps.count) { $0 + $1.steps }
     guard preparedSteps >= work.totalSteps else { return abort(id, .aborted, at: shard, &node) }
     let floor = work.votes.values.reduce(work.asked) { max($0, $1.timestamp) }
+    if let sql = work.sql { return decideCall(sql, work, notBefore: floor, at: shard, &node) }
     guard let timestamp = shards[shard].leadership?.give(atLeast: floor) else { return }
     work.phase = .deciding
     shards[shard].leadership?.works[id.number] = work
@@ -204,7 +217,7 @@ extension CommitWait.Member {
     }
     // Votes may have come before the `begin` that names the participants.
     for participant in Set(work.participants).union(work.votes.keys).sorted() {
-      sendToLeader(of: participant, .resolve(id, verdict, participant: participant), &node)
+      sendResolve(id, verdict, from: shard, to: participant, &node)
     }
     if let region = work.region { send(.outcome(id, verdict), to: region, &node) }
     drop(id, at: shard, &node)
@@ -240,7 +253,8 @@ extension CommitWait.Member {
 
   /// A participant hears the decision.
   mutating func resolve(
-    _ id: Request.ID, _ verdict: Verdict, _ shard: Int, _ node: inout Node<Message>
+    _ id: Request.ID, _ verdict: Verdict, writes: [Operation], _ shard: Int,
+    _ node: inout Node<Message>
   ) {
     guard let work = shards[shard].leadership?.works[id.number] else { return }
     switch work.phase {
@@ -252,7 +266,8 @@ extension CommitWait.Member {
         if let given = shards[shard].leadership?.given {
           shards[shard].leadership?.given = max(given, timestamp)
         }
-        log(.resolve, id, timestamp, nil, shard, &node)
+        let own: [Operation] = split(writes, byTabletsOf: work.steps).own
+        log(.resolve, id, timestamp, own.isEmpty ? nil : .transaction(own), shard, &node)
       case .aborted(let reason): log(.resolve, id, 0, extra: reason.rawValue, nil, shard, &node)
       }
     case .announced, .collecting, .deciding, .waiting, .resolving: break

@@ -61,7 +61,8 @@ extension CommitWait.Message {
     case .raft(_, let message): message.records
     case .begin(let begin): begin.steps.reduce(0) { $0 + $1.recordsWritten }
     case .handOver(let tablet): tablet.rows.count
-    case .vote, .wound, .resolve, .outcome, .askSafe, .depart: 0
+    case .resolve(_, _, _, let writes): writes?.count ?? 0
+    case .vote, .wound, .outcome, .askSafe, .depart: 0
     }
   }
 }

@@ -26,6 +26,8 @@ package protocol SQLEngine: AnyObject {
   /// The registers that stand for whole tables: of those that a call reads in ways that cannot be observed, and of those that
   /// an execution changed.
   func tableRegisters(of call: Call, _ execution: Execution) -> (read: [Key], written: [Key])
+  /// All accesses of the latest execution, including those of its constraints.
+  func accesses(of call: Call, _ execution: Execution) -> [DataAccess]
   /// Whether storing some registers would violate a UNIQUE constraint or, if they are checked, a foreign key.
   func violatesConstraints(_ registers: [(key: Key, value: Datum)], foreignKeys: Bool) -> Bool
 
@@ -62,11 +64,14 @@ package protocol SQLStrategy: Strategy {
   var sqlOptions: SQLOptions { get }
   /// The reasons why it cannot run a schema with its options.
   func validationErrors(for tables: [SQLTable]) -> [String]
+  /// The parts of a schema that it runs, although the real product would not.
+  func warnings(for tables: [SQLTable]) -> [String]
 }
 
 extension SQLStrategy {
   package var sqlOptions: SQLOptions { SQLOptions() }
   package func validationErrors(for tables: [SQLTable]) -> [String] { [] }
+  package func warnings(for tables: [SQLTable]) -> [String] { [] }
 }
 
 /// How a strategy wants its regions' SQL engines to behave.
@@ -84,6 +89,10 @@ package struct SQLOptions: Sendable {
   package var sequences = Sequences.replicated
   /// Whether a replicated sequence skips values after a rollback, a crash or a promotion. Only one region may execute each call.
   package var leavesSequenceGaps = false
+  /// Whether every execution of a call gets the sequence values that its first execution drew.
+  package var pinsSequenceValues: Bool = false
+  /// The ordinals of the strategy's tables of registers. If several have a row, the highest version is current.
+  package var registerTables: [Int] = [0]
   /// Whether every region that executes a call draws the same random numbers.
   package var sharesRandomness = true
   package var firesTriggersOnApply = false

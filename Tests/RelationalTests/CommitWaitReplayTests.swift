@@ -1,0 +1,115 @@
+// SQL under `commit-wait` equals a serial replay of its commits, in timestamp order, on plain SQLite.
+
+import Analysis
+import Experiments
+import Foundation
+import Histories
+import Recordings
+import Running
+import ScenarioFile
+import Scenarios
+import Simulation
+import Storage
+import TestSupport
+import Testing
+
+@Suite struct CommitWaitReplayTests {
+  private static let schema: String = """
+    CREATE TABLE p (id integer PRIMARY KEY, code integer UNIQUE, n integer CHECK (n < 40)); \
+    CREATE TABLE c (id integer PRIMARY KEY, p integer REFERENCES p ON DELETE CASCADE, v integer); \
+    CREATE TABLE log (id integer PRIMARY KEY, seen integer);
+    """
+  private static let data: String =
+    "INSERT INTO p VALUES (1, 1, 0), (2, 2, 0), (3, 3, 0); INSERT INTO c VALUES (1, 1, 0);"
+  /// Valid in both dialects. The rows of `log` record what a transaction read.
+  private static let statements: [String] = [
+    "INSERT INTO p VALUES (:a, :b, 0)", "UPDATE p SET code = :b WHERE id = :a",
+    "UPDATE p SET n = n + :b WHERE id = :a", "DELETE FROM p WHERE id = :a AND :b > 3",
+    "INSERT INTO c VALUES (:s, :a, :b)", "UPDATE c SET v = v * 2 % 101 + 1 WHERE p = :a",
+    "INSERT INTO log SELECT :s, count(*) FROM c WHERE v >= :b",
+    "INSERT INTO log SELECT :s, n FROM p WHERE id = :a",
+    "DELETE FROM c WHERE id = (SELECT min(id) FROM c)", "SELECT sum(n) FROM p",
+    "SELECT n FROM p WHERE id = :a",
+  ]
+  private static let faults: [String] = [
+    "",
+    "{at: 2s, for: 2s, isolate: a}, {at: 5s, for: 1s, crash: b}",
+    "{every: 700ms, move-tablet: any}, {at: 3s, for: 1s, crash: c}",
+    "{at: 1s, for: 6s, lose: 5%}, {at: 1s, for: 6s, duplicate: 20%}, {at: 2s, for: 3s, clock-step: b, by: 300ms}",
+  ]
+  private static let options: [String] = [
+    "shards: 3", "shards: 2, clock: hybrid, clock-uncertainty: 100ms", "shards: 5, retain: 5",
+    "shards: 1", "shards: 2, reads: stale, staleness: 1s",
+  ]
+
+  private func scenario(_ number: Int, dialect: String) throws -> Scenario {
+    let transactions: [String] = Self.statements.map {
+      "{params: {a: {range: [1, 5]}, b: {range: [1, 5]}, s: serial}, sql: \"\($0)\"}"
+    }
+    let text: String = """
+      regions: [a, b, c]
+      network: {latency: 10ms}
+      strategy: {kind: commit-wait, heartbeat: 200ms, \(Self.options[number % Self.options.count])}
+      workload:
+        kind: sql
+        dialect: \(dialect)
+        schema: "\(Self.schema)"
+        data: "\(Self.data)"
+        clients-per-region: 2
+        think: 120ms
+        transactions: [\(transactions.joined(separator: ", "))]
+      duration: 8s
+      faults: [\(Self.faults[number % Self.faults.count])]
+      """
+    return try Scenario.load(Array(text.utf8), file: "test.yaml")[0]
+  }
+
+  @Test(arguments: 0..<SampleSize.of(quick: 3, full: 20), ["sqlite", "postgresql"])
+  func theFinalRowsEqualASerialReplay(number: Int, dialect: String) throws {
+    let folder: String = FileManager.default.temporaryDirectory.appending(path: UUID().uuidString)
+      .path
+    defer { try? FileManager.default.removeItem(atPath: folder) }
+    var options = RunOptions()
+    (options.store, options.probesRecovery) = (.memory, false)
+    options.keepDatabases = { _, _ in folder }
+    let scenario: Scenario = try scenario(number, dialect: dialect)
+    let recording: Recording = try SimulatedRun(scenario, seed: UInt64(number), options).recording
+    let record: SQLRecord = try #require(recording.sql)
+    var timestamps: [Int64: Int64] = [:]
+    for change in try #require(recording.simulation).rowChanges {
+      if let row = RowImage(packed: change.value) { timestamps[row.writer] = change.stamp }
+    }
+    #expect(timestamps.count > 20)
+
+    let plain = try Connection(path: ":memory:")
+    try plain.execute("PRAGMA foreign_keys = ON; \(Self.schema) \(Self.data)")
+    for (writer, _) in timestamps.sorted(by: { ($0.value, $0.key) < ($1.value, $1.key) }) {
+      let call: Call = record.calls[Int(writer) - 1]
+      #expect(recording.clients.history.completions[Int(writer) - 1] != .fail)
+      try plain.execute(record.transactions[call.transaction].literal(call.arguments))
+    }
+    for region in ["a", "b", "c"] {
+      let final = try Connection(path: "\(folder)/\(region).sqlite")
+      for query in ["p", "c", "log"].map({ "SELECT * FROM \($0) ORDER BY id" }) {
+        #expect(try final.rows(query) == plain.rows(query))
+      }
+    }
+  }
+
+  @Test(arguments: 0..<SampleSize.of(quick: 1, full: 8))
+  func bothStoresGiveTheSameRunWithoutViolations(number: Int) throws {
+    let scenario: Scenario = try scenario(
+      number + 1, dialect: number % 2 == 0 ? "sqlite" : "postgresql")
+    let runs: [Run] = try RunOptions.StoreKind.allCases.map { store in
+      var options = RunOptions()
+      (options.store, options.probesRecovery) = (store, false)
+      return try Runner.run(scenario, seed: UInt64(number), options).run
+    }
+    #expect(runs[0].digest == runs[1].digest)
+    #expect(runs[0].isBelievable && runs[0].unfinished.isEmpty, "\(runs[0].complaints)")
+    #expect(runs[0].validity(of: "serializable") != "violated")
+    for check in ["converged", "unique-constraints", "foreign-keys", "no-lost-writes"] {
+      #expect(runs[0].validity(of: check) == "holds", "\(check)")
+    }
+  }
+}
