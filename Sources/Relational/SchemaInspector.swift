@@ -28,6 +28,7 @@ struct SchemaInspector {
     for row in columns {
       var column = SQLTable.Column(name: row[0], type: row[1])
       column.isNotNull = row[2] == "1" || row[4] != "0"
+      column.declaresNotNull = row[2] == "1"
       column.defaultValue = row[3] == "NULL" ? nil : row[3]
       column.isGenerated = row[5] != "0"
       table.columns.append(column)

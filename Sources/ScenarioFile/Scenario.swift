@@ -117,8 +117,9 @@ public struct Scenario: Sendable {
     {
       warnings.append("clients-per-region has no effect, because every place sets its own clients")
     }
-    if let sql, let options = (strategy.strategy as? any SQLStrategy)?.sqlOptions {
-      warnings += sql.warnings(with: options).map { Escape.terminal($0) }
+    if let sql, let strategy = strategy.strategy as? any SQLStrategy {
+      let ofSchema: [String] = strategy.warnings(for: sql.database?.tables ?? [])
+      warnings += (sql.warnings(with: strategy.sqlOptions) + ofSchema).map { Escape.terminal($0) }
     }
     return warnings + weightWarnings + (traffic?.rareCaches ?? [])
   }

@@ -14,7 +14,9 @@ preset:
 about: >-
   cr-sqlite converges column by column, but discards one of two concurrent updates to the same
   column. The region that wrote the column more often wins, whatever the time. The product refuses
-  UNIQUE constraints, foreign keys and tables without a primary key.
+  UNIQUE constraints, foreign keys, tables without a primary key and key columns without NOT NULL.
+  It applies a remote change one column at a time, so a CHECK on two columns can fail without a
+  conflict.
 seed: 1
 regions: [us-east-1, eu-west-1]
 network: {preset: aws}
@@ -22,13 +24,14 @@ strategy:
   kind: multi-writer
   granularity: column
   clock: count
-  unsupported: [unique, foreign-keys, no-primary-key]
+  apply-by-column: true
+  unsupported: [unique, foreign-keys, no-primary-key, nullable-key]
 workload:
   kind: sql
   clients-per-region: 1
   schema: |
-    CREATE TABLE users (id INTEGER PRIMARY KEY, email TEXT, credit INTEGER);
-    CREATE TABLE posts (id TEXT PRIMARY KEY, author INTEGER);
+    CREATE TABLE users (id INTEGER PRIMARY KEY NOT NULL, email TEXT, credit INTEGER);
+    CREATE TABLE posts (id TEXT PRIMARY KEY NOT NULL, author INTEGER);
   data: |
     INSERT INTO users VALUES (1, 'ada@example.com', 100), (2, 'bob@example.com', 100);
   transactions:

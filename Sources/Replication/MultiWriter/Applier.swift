@@ -188,7 +188,12 @@ struct Applier {
     _ values: [Datum], to key: Key?, _ change: MultiWriter.Change, _ sql: any SQLEngine
   ) throws(Failure) -> Bool {
     let (edit, table) = (change.edit, change.edit.after.table)
-    var failure = sql.apply(values, to: key, table: table)
+    func store() -> ApplyFailure? {
+      plan.appliesByColumn && !values.isEmpty && key ?? edit.key == edit.key
+        ? sql.applyByColumn(values, at: edit.key, isInsert: key == nil, table: table)
+        : sql.apply(values, to: key, table: table)
+    }
+    var failure = store()
     if let violation = failure, let first = violation.rivals.first {
       let isInsert = !edit.before.exists
       let kind: Conflict.Kind =
@@ -209,7 +214,7 @@ struct Applier {
         stamps.set(rival.key, to: stamp(of: change))
         record(kind, .overwritten, rival, change, sql)
       }
-      failure = sql.apply(values, to: key, table: table)
+      failure = store()
     }
     if let failure {
       throw Failure(

@@ -36,9 +36,13 @@ package struct MultiWriter: Strategy {
     case unique
     case foreignKeys = "foreign-keys"
     case noPrimaryKey = "no-primary-key"
+    /// A primary key column without NOT NULL. It only gives a warning, because the simulated key cannot be NULL either way.
+    case nullableKey = "nullable-key"
   }
 
   let policy: ConflictPolicy
+  /// Whether a remote change is written one column at a time.
+  let appliesByColumn: Bool
   let keyless: Keyless
   let unsupported: [Feature]
   let lag: Latency?
@@ -47,6 +51,10 @@ package struct MultiWriter: Strategy {
 
   package init(_ options: inout Options) {
     policy = ConflictPolicy(&options)
+    appliesByColumn = options.flag(
+      "apply-by-column", default: false,
+      "whether a replicated change is written one column at a time, with constraints checked after each"
+    )
     sqlOptions.firesTriggersOnApply = options.flag(
       "triggers-on-apply", default: false, "whether triggers fire for replicated changes")
     sqlOptions.enforcesForeignKeysOnApply = options.flag(
@@ -63,7 +71,7 @@ package struct MultiWriter: Strategy {
       "whether serial columns count alike in every region, or in interleaved steps")
     unsupported = options.names(
       "unsupported",
-      "schema features that the product refuses: unique, foreign-keys, no-primary-key"
+      "schema features that the product refuses: unique, foreign-keys, no-primary-key, and nullable-key, which only warns"
     ).compactMap { name, mark in
       if let feature = Feature(rawValue: name) { return feature }
       let names = Feature.allCases.map(\.rawValue)
@@ -101,6 +109,19 @@ package struct MultiWriter: Strategy {
 }
 
 extension MultiWriter: SQLStrategy {
+  package func warnings(for tables: [SQLTable]) -> [String] {
+    guard unsupported.contains(.nullableKey) else { return [] }
+    let names: [String] = tables.filter(\.hasPrimaryKey).flatMap { table in
+      table.key.map { table.columns[$0] }.filter { !$0.declaresNotNull }.map {
+        "\(table.name).\($0.name)"
+      }
+    }
+    guard !names.isEmpty else { return [] }
+    return [
+      "this product refuses a primary key column without NOT NULL. Add NOT NULL to \(names.joined(separator: ", "))"
+    ]
+  }
+
   package func validationErrors(for tables: [SQLTable]) -> [String] {
     let refused = unsupported.compactMap { feature -> String? in
       let (what, offenders) =
@@ -108,6 +129,7 @@ extension MultiWriter: SQLStrategy {
         case .unique: ("a UNIQUE constraint", tables.filter { !$0.uniques.isEmpty })
         case .foreignKeys: ("a foreign key", tables.filter { !$0.foreignKeys.isEmpty })
         case .noPrimaryKey: ("no primary key", tables.filter { !$0.hasPrimaryKey })
+        case .nullableKey: ("", [SQLTable]())
         }
       let names = offenders.map(\.name).joined(separator: ", ")
       return offenders.isEmpty ? nil : "this product refuses a table with \(what): \(names)"

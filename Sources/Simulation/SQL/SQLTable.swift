@@ -12,6 +12,8 @@ package struct SQLTable: Sendable {
     /// The declared type, in upper case.
     package let type: String
     package var isNotNull = false
+    /// Whether the schema says NOT NULL. `isNotNull` is also true for every column of the primary key.
+    package var declaresNotNull = true
     package var isGenerated = false
     /// The fractional digits of an exact number that is stored as a real.
     package var scale: Int?
