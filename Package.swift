@@ -126,8 +126,8 @@ let package = Package(
       name: "Live",
       dependencies: [
         "Analysis", "Checking", "Experiments", "Histories", "Recordings", "Relational", "Reports",
-        "Running", "ScenarioFile", "Scenarios", "Simulation", "SplitbrainCommand", "Storage",
-        "Support", "Workloads",
+        "Running", "SQLSyntax", "ScenarioFile", "Scenarios", "Simulation", "SplitbrainCommand",
+        "Storage", "Support", "Workloads",
         .product(name: "ArgumentParser", package: "swift-argument-parser"),
         .product(name: "NIOCore", package: "swift-nio"),
         .product(name: "NIOHTTP1", package: "swift-nio"),

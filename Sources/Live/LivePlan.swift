@@ -176,10 +176,6 @@ struct LivePlan: Sendable {
         ["loss", "duplicate", "reorder", "bandwidth"], in: section,
         "the proxy only delays and partitions TCP connections")
     }
-    if scenario.sql?.database?.runsPostgreSQL == true {
-      refuse(
-        ["dialect"], in: source["workload"], "real servers run only workloads in SQLite's dialect")
-    }
     if scenario.sql == nil {
       refuse(["invariants"], in: source, "real servers lack the simulator's tables")
     }

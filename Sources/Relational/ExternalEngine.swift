@@ -1,6 +1,8 @@
 // What the driver of a real database needs to run a SQL workload there, and to record the result as the simulator does.
 
 import Histories
+import SQLExecution
+import SQLTypes
 import Simulation
 
 extension SQLTransaction {
@@ -25,11 +27,31 @@ extension SQLTransaction {
         results: step.results.map { (Int($0.column), variables[$0.variable]) })
     }
   }
+
+  /// Returns each argument as a constant of its parameter's declared type. Only for PostgreSQL's dialect.
+  package func typedLiterals(_ arguments: [Datum]) -> [String] {
+    zip(program?.parameterTypes ?? [], arguments).map { type, argument in
+      // In ORDER BY and GROUP BY, a bare integer would be the position of a column.
+      "(\(type.literal(of: argument))\(type.kind == .integer ? "::integer" : ""))"
+    }
+  }
 }
 
 extension UserDatabase {
-  /// The last value of a sequence that the initial data used, or 0.
-  package func lastValue(ofSequence name: String) -> Int64 { sequences[name] ?? 0 }
+  /// The last value of each sequence that the initial data used.
+  package var lastSequenceValues: [String: Int64] { sequences }
+
+  /// Returns PostgreSQL's text for a stored value, or nil for NULL. Only for PostgreSQL's dialect.
+  package func postgreSQLText(of value: Datum, table: Int, column: Int) throws -> String? {
+    guard value != .null, let type = model?.tables[table].type(ofColumn: column) else { return nil }
+    return try type.kind.text(of: type.value(of: value))
+  }
+
+  /// Returns the stored form of PostgreSQL's text. A value that the simulator lacks, such as NaN, remains text.
+  package func storedValue(ofPostgreSQLText text: String, table: Int, column: Int) -> Datum {
+    guard let type = model?.tables[table].type(ofColumn: column) else { return .text(text) }
+    return (try? type.datum(of: type.fitted(type.kind.value(from: text)))) ?? .text(text)
+  }
 }
 
 extension SQLRun {

@@ -55,6 +55,9 @@ package struct SQLTransaction: Sendable {
       name, source, parameters.map(\.name), []
     )
     (self.program, isReadOnly) = (program, program.prepared.isReadOnly)
+    writesWhatItRead =
+      !program.prepared.updatedTables.isEmpty
+      && program.parameters.contains { use in !parameters.contains { $0.name == use.name } }
     statements = program.prepared.statements.map { statement in
       let sql = source.text[bytes: statement.range]
       return Step(

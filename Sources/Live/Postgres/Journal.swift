@@ -1,4 +1,4 @@
-// Each server's journal of row changes, and how it and the final rows are read.
+// Each server's journal of row changes, and how it is read.
 //
 // A trigger appends every change of the user's tables to a table that logical replication does not publish. The trigger also fires
 // for replicated changes. A call that changed something ends by inserting its number into `splitbrain.calls`, which replicates
@@ -13,9 +13,8 @@ import Simulation
 struct JournalEntry: Sendable {
   /// The value of `table` for a row of `splitbrain.calls`.
   static let callsTable = -1
-  private static let select =
-    "SELECT xid, relation, before, after, extract(epoch FROM at) FROM splitbrain.journal"
-  static let selectAll = select + " ORDER BY id"
+  static let selectAll =
+    "SELECT xid, relation, before, after, extract(epoch FROM at) FROM splitbrain.journal ORDER BY id"
 
   /// The server's transaction id.
   let transaction: String
@@ -35,16 +34,20 @@ struct JournalEntry: Sendable {
     (before, after) = (row[2].map(Self.fields), row[3].map(Self.fields))
   }
 
+  /// The trigger runs with the rights of the session that changes a row. It uses no cast, operator or setting that the user can define.
   static func tables(region: Region.ID) -> String {
     """
-    CREATE SEQUENCE splitbrain.rowids MAXVALUE 268435455 CYCLE;
     ALTER TABLE splitbrain.calls ALTER origin SET DEFAULT \(region.index);
     CREATE TABLE splitbrain.journal (
       id bigserial, xid xid8 DEFAULT pg_current_xact_id(), relation integer, before text, after text,
       at timestamptz DEFAULT clock_timestamp());
     CREATE INDEX ON splitbrain.journal (xid);
-    CREATE FUNCTION splitbrain.journal() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN
-      INSERT INTO splitbrain.journal (relation, before, after) VALUES (TG_ARGV[0]::integer, OLD::text, NEW::text);
+    GRANT SELECT, INSERT ON splitbrain.journal, splitbrain.calls TO \(UserRole.name);
+    GRANT USAGE ON splitbrain.journal_id_seq TO \(UserRole.name);
+    CREATE FUNCTION splitbrain.journal() RETURNS trigger LANGUAGE plpgsql
+    SET search_path = pg_catalog, pg_temp SET extra_float_digits = 1 AS $$ BEGIN
+      INSERT INTO splitbrain.journal (relation, before, after)
+        VALUES (TG_ARGV[0]::integer, nullif(format('%s', OLD), ''), nullif(format('%s', NEW), ''));
       RETURN NULL;
     END $$;
     \(trigger(on: "splitbrain.calls", table: callsTable));
@@ -60,13 +63,12 @@ struct JournalEntry: Sendable {
     """
   }
 
-  /// Ends a call, and selects its entries.
+  /// Ends a call, and returns a row if the call has changed something.
   static func finish(call: Int64) -> String {
-    let isOwn = "xid = pg_current_xact_id_if_assigned()"
-    return """
-      INSERT INTO splitbrain.calls (number) SELECT \(call) WHERE EXISTS (SELECT FROM splitbrain.journal WHERE \(isOwn));
-      \(select) WHERE \(isOwn) ORDER BY id
-      """
+    """
+    INSERT INTO splitbrain.calls (number) SELECT \(call)
+    WHERE EXISTS (SELECT FROM splitbrain.journal WHERE xid = pg_current_xact_id_if_assigned()) RETURNING number
+    """
   }
 
   /// Splits the text of a row, such as `(1,"a b",)`. An empty field without quotes is NULL.
@@ -93,22 +95,15 @@ struct JournalEntry: Sendable {
   }
 }
 
-/// The tables and the journal of one server at the end of a run.
-struct RegionContents {
+/// The journal of one server.
+struct Journal {
   let region: Region.ID
-  /// The fields of each row of each table.
-  let tables: [[[String?]]]
   /// The entries of each call that committed here, in the order of the commits.
   private(set) var calls:
     [(number: Int64, origin: Region.ID, entries: [JournalEntry], date: Date)] = []
 
-  init(_ region: Region.ID, on connection: PostgresConnection, _ schema: PostgresSchema) throws {
+  init(_ region: Region.ID, on connection: PostgresConnection) throws {
     self.region = region
-    tables = try schema.database.tables.map { table in
-      try connection.run("SELECT (t.*)::text FROM \(PostgresDialect.name(table.name)) t").map {
-        JournalEntry.fields(of: $0[0] ?? "")
-      }
-    }
     var open: [String: [JournalEntry]] = [:]
     for entry in try connection.run(JournalEntry.selectAll).compactMap(JournalEntry.init) {
       guard entry.table == JournalEntry.callsTable else {
@@ -120,24 +115,5 @@ struct RegionContents {
       let entries = open.removeValue(forKey: entry.transaction) ?? []
       calls.append((Int64(numbers[0]), Region.ID(numbers[1]), entries, entry.date))
     }
-  }
-}
-
-extension RowImage {
-  /// A row of one of the user's tables, from its fields. The last field is the call that wrote it.
-  init(_ fields: [String?], table: Int, _ description: SQLTable) {
-    let values = zip(fields, description.columns).map { field, column -> Datum in
-      guard let field else { return .null }
-      switch PostgresDialect.type(column.type) {
-      case "text": return .text(field)
-      case "bytea":
-        let digits = field.dropFirst(2).compactMap(\.hexDigitValue)
-        return .blob(
-          stride(from: 1, to: digits.count, by: 2).map { UInt8(digits[$0 - 1] << 4 | digits[$0]) })
-      case "double precision": return .real(Double(field) ?? 0)
-      default: return Int64(field).map(Datum.integer) ?? Datum.real(Double(field) ?? 0).canonical
-      }
-    }
-    self.init(table: table, writer: fields.last?.flatMap { Int64($0) } ?? 0, values: values)
   }
 }

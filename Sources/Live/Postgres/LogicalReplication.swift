@@ -48,7 +48,14 @@ final class LogicalReplication: LiveSystem {
     try cluster.initialize()
     let settings = try settings()
     for region in topology.ids { try cluster.start(region, settings: settings) }
-    for region in topology.ids { try cluster.createTables(in: region) }
+    for region in topology.ids {
+      // The user's DDL must not own the extension's schema. pglogical looks into it at every DROP, with the rights of the session.
+      if isPglogical {
+        try cluster.control(region).run(
+          "CREATE SCHEMA pglogical; GRANT USAGE ON SCHEMA pglogical TO PUBLIC")
+      }
+      try cluster.createTables(in: region)
+    }
     let controls = try topology.ids.map(cluster.control)
     for (region, control) in zip(topology.ids, controls) { try publish(region, on: control) }
     for link in links(among: topology.ids) {
@@ -89,8 +96,8 @@ final class LogicalReplication: LiveSystem {
   private func publish(_ region: Region.ID, on control: PostgresConnection) throws {
     let tables: [(name: String, hasKey: Bool)] =
       PostgresSession.replicatedTables.map { (name: $0, hasKey: true) }
-      + (cluster.schema?.database.tables ?? []).map {
-        (PostgresDialect.name($0.name), $0.hasPrimaryKey)
+      + zip(cluster.schema?.tableNames ?? [], cluster.schema?.database.tables ?? []).map {
+        ($0, $1.hasPrimaryKey)
       }
     guard isPglogical else {
       try control.run(
@@ -98,12 +105,15 @@ final class LogicalReplication: LiveSystem {
       return
     }
     let address = cluster.address(port: cluster.port(of: region), application: "pglogical")
-    try control.run("CREATE EXTENSION pglogical")
+    if let schema = cluster.schema, let code = try control.value(UserRole.codeRunByApplyWorkers) {
+      throw schema.refusal("\(code), which pglogical's apply worker would run as a superuser")
+    }
+    try control.run("REVOKE USAGE ON SCHEMA pglogical FROM PUBLIC; CREATE EXTENSION pglogical")
     try control.run("SELECT pglogical.create_node('node\(region.index)', '\(address)')")
     let additions = tables.map { name, hasKey in
       let set = hasKey ? "default" : "default_insert_only"
       return
-        "SELECT pglogical.replication_set_add_table('\(set)', '\(name.replacing("'", with: "''"))');"
+        "SELECT pglogical.replication_set_add_table('\(set)', \(name.quotedLiteral));"
     }
     try control.run(additions.joined())
     let version = try control.value("SELECT pglogical.pglogical_version()") ?? ""

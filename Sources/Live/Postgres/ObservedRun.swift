@@ -19,7 +19,8 @@ struct ReplicationLink: Hashable {
 struct ObservedRun {
   private let workload: SQLWorkload
   private let run: SQLRun
-  private let regions: [RegionContents]
+  /// The surviving servers, each with the last version of every row that has changed.
+  private var regions: [(replay: JournalReplay, rows: [Key: RowImage])] = []
   private let errors: [ReplicationLink: String]
   private let product: Product
   private let clock: RunClock
@@ -30,37 +31,44 @@ struct ObservedRun {
 
   /// - Parameters:
   ///   - workload: The workload, with all its calls.
-  ///   - database: The schema and the initial rows.
+  ///   - schema: The schema and the initial rows.
   ///   - results: What clients were told. Only the journals show the calls that timed out.
-  ///   - regions: The surviving regions.
-  ///   - destroyed: What servers held before they were lost or rebuilt.
+  ///   - survivors: The journal and the rows of each surviving server.
+  ///   - destroyed: The journals of servers that were lost or rebuilt.
   ///   - errors: For each link whose apply worker fails, the error.
-  ///   - product: The kind of replication.
-  ///   - clock: Converts the journals' times.
+  ///   - testbed: The kind of replication, and the clock that converts the journals' times.
   init(
-    _ workload: SQLWorkload, _ database: UserDatabase, results: [Int64: CallResults.Result],
-    _ regions: [RegionContents], destroyed: [RegionContents], errors: [ReplicationLink: String],
-    product: Product,
-    clock: RunClock
-  ) {
-    (self.workload, self.regions, self.errors) = (workload, regions, errors)
-    (self.product, self.clock) = (product, clock)
-    run = SQLRun(database, workload.transactions, SQLOptions(), seed: 0)
-    let journaled = (regions + destroyed).flatMap { contents in
-      contents.calls.filter { $0.origin == contents.region || !product.isMultiWriter }
+    _ workload: SQLWorkload, _ schema: PostgresSchema, results: [Int64: CallResults.Result],
+    survivors: [(journal: Journal, tables: [[[Datum]]])], destroyed: [Journal],
+    errors: [ReplicationLink: String], _ testbed: Testbed
+  ) throws {
+    (self.workload, self.errors) = (workload, errors)
+    (product, clock) = (testbed.plan.product, testbed.proxy.clock)
+    let run = SQLRun(schema.database, workload.transactions, SQLOptions(), seed: 0)
+    self.run = run
+    let rowIDs = try RowIDs(schema)
+    let replays: [JournalReplay] = (survivors.map(\.journal) + destroyed).map {
+      JournalReplay($0, isMultiWriter: testbed.plan.product.isMultiWriter, schema, run, rowIDs)
     }
-    let entries = Dictionary(journaled.map { ($0.number, $0.entries) }) { first, _ in first }
-    let deleters = (regions + destroyed).map(deleters).reduce([:]) {
-      $0.merging($1) { own, _ in own }
+    for (replay, survivor) in zip(replays, survivors) {
+      guard let rows = replay.finalRows(in: survivor.tables) else {
+        throw LiveError.failed(
+          "the journal of \(testbed.topology.name(of: replay.region)) does not lead to its final rows"
+        )
+      }
+      regions.append((replay, rows))
     }
+    let own: [JournalReplay.Commit] = replays.flatMap(\.commits).filter { !$0.isRemote }
+    let commits = Dictionary(own.map { ($0.number, $0) }) { first, _ in first }
     for call in workload.calls {
       var execution = Execution()
-      switch results[call.number] ?? entries[call.number].map({ .committed($0) }) {
-      case .committed(let entries):
-        execution.edits = entries.compactMap { edit($0, of: call.number) }
-        execution.writes = netWrites(execution.edits, deleters: deleters[call.number] ?? [:])
-      case .failed(let reason): execution.failure = reason
-      case nil: continue
+      switch (commits[call.number], results[call.number]) {
+      case (let commit?, _): (execution.edits, execution.writes) = (commit.edits, commit.writes)
+      case (nil, .committed(hasWritten: true)?):
+        throw LiveError.failed("call \(call.number) committed, but is in no server's journal")
+      case (nil, .committed?): break
+      case (nil, .failed(let reason)?): execution.failure = reason
+      case (nil, nil): continue
       }
       edits[call.number] = execution.edits
       run.add(execution, of: call)
@@ -68,94 +76,34 @@ struct ObservedRun {
   }
 
   var record: SQLRecord {
-    let observed = regions.map(observe)
+    let observed = regions.map { observe($0.replay, $0.rows) }
     var record = SQLRecord(run, workload)
     record.observed = observed
     return record
   }
 
-  // MARK: Calls
-
-  private func edit(_ entry: JournalEntry, of call: Int64) -> RowEdit? {
-    let table = entry.table
-    guard tables.indices.contains(table) else { return nil }
-    let (before, after) = (
-      entry.before.map { RowImage($0, table: table, tables[table]) },
-      entry.after.map { RowImage($0, table: table, tables[table]) }
-    )
-    guard let first = before ?? after, let last = after ?? before else { return nil }
-    return RowEdit(
-      oldKey: run.key(ofRow: first.values, in: table), key: run.key(ofRow: last.values, in: table),
-      before: before ?? RowImage(table: table, writer: 0, values: []),
-      after: after ?? RowImage(table: table, writer: call, values: []))
-  }
-
-  /// Each row that an edit changes, with its new version. An update of the primary key changes two.
-  private func versions(after edit: RowEdit) -> [(key: Key, row: RowImage)] {
-    let removed = RowImage(table: edit.after.table, writer: edit.after.writer, values: [])
-    return (edit.key == edit.oldKey ? [] : [(edit.oldKey, removed)]) + [(edit.key, edit.after)]
-  }
-
-  /// For each call that a server executed: the calls that had deleted the keys that it inserted.
-  private func deleters(in contents: RegionContents) -> [Int64: [Key: Int64]] {
-    var (found, deleted): ([Int64: [Key: Int64]], [Key: Int64]) = ([:], [:])
-    for call in contents.calls {
-      let isOwn = call.origin == contents.region || !product.isMultiWriter
-      for (key, row) in call.entries.compactMap({ edit($0, of: call.number) }).flatMap(versions) {
-        if isOwn, let deleter = deleted[key], deleter != call.number {
-          found[call.number, default: [:]][key] = deleter
-        }
-        deleted[key] = row.exists ? nil : call.number
-      }
-    }
-    return found
-  }
-
-  private func netWrites(_ edits: [RowEdit], deleters: [Key: Int64]) -> [RowWrite] {
-    var (order, rows): ([Key], [Key: (before: RowImage, after: RowImage)]) = ([], [:])
-    for edit in edits {
-      for (key, row) in versions(after: edit) {
-        let absent = RowImage(table: row.table, writer: deleters[key] ?? 0, values: [])
-        let before = key == edit.oldKey && edit.before.exists ? edit.before : absent
-        if rows[key] == nil { order.append(key) }
-        rows[key] = (rows[key]?.before ?? before, row)
-      }
-    }
-    return order.compactMap { key in rows[key].map { RowWrite(key: key, before: $0, after: $1) } }
-  }
-
-  // MARK: Regions
-
-  private func observe(_ contents: RegionContents) -> ObservedRegion {
-    var observed = ObservedRegion(contents.region)
+  private func observe(_ replay: JournalReplay, _ final: [Key: RowImage]) -> ObservedRegion {
+    var observed = ObservedRegion(replay.region)
     var rows: [Key: RowImage] = [:]
-    for call in contents.calls {
+    for call in replay.commits {
       observed.calls.insert(call.number)
-      let applied = call.entries.compactMap { edit($0, of: call.number) }
-      let isRemote = product.isMultiWriter && call.origin != contents.region
-      if isRemote {
-        observed.conflicts += conflicts(of: call.number, from: call.origin, applied, rows).map {
+      if call.isRemote {
+        observed.conflicts += conflicts(of: call.number, from: call.origin, call.edits, rows).map {
           var conflict = $0
           conflict.at = clock.instant(at: call.date)
           return conflict
         }
       }
-      for (key, row) in applied.flatMap(versions) {
-        if let old = rows.updateValue(row, forKey: key), isRemote {
+      for (key, row) in call.edits.flatMap(\.versions) {
+        if let old = rows.updateValue(row, forKey: key), call.isRemote {
           observed.replacements.append((key, old.writer, row.writer))
         }
       }
     }
-    // The tables have the last word. The journal only adds which call deleted a row.
-    for key in rows.keys { rows[key]?.values = [] }
-    for (table, real) in contents.tables.enumerated() {
-      let final = real.map { RowImage($0, table: table, tables[table]) }
-      for row in final where row.writer != 0 { rows[run.key(ofRow: row.values, in: table)] = row }
-    }
-    observed.registers = rows.mapValues(\.packed)
-    for origin in regions {
-      guard let error = errors[ReplicationLink(from: origin.region, to: contents.region)],
-        let call = origin.calls.first(where: {
+    observed.registers = final.mapValues(\.packed)
+    for origin in regions.map(\.replay) {
+      guard let error = errors[ReplicationLink(from: origin.region, to: replay.region)],
+        let call = origin.commits.first(where: {
           $0.origin == origin.region && !observed.calls.contains($0.number)
         }), var conflict = stop(at: call.number, from: origin.region, error, rows)
       else { continue }

@@ -1,6 +1,7 @@
 // What streaming and logical replication share: an installation of PostgreSQL, a server in each region, and the tables in them.
 
 import Foundation
+import Histories
 import Recordings
 import Relational
 import ScenarioFile
@@ -22,9 +23,10 @@ final class PostgresCluster: Sendable {
   private let linkPorts: [Link.ID: Int]
   /// Other users of the machine can reach the ports.
   private let password = UUID().uuidString
+  private let userPassword: String = UUID().uuidString
   private let calls = CallResults()
   /// The journals of servers whose data was destroyed.
-  private let savedJournals = Mutex<[RegionContents]>([])
+  private let savedJournals = Mutex<[Journal]>([])
 
   init(_ testbed: Testbed, _ programs: Programs) throws {
     (self.programs, version) = try Self.find(for: testbed.plan.product, programs, testbed.workspace)
@@ -79,8 +81,13 @@ final class PostgresCluster: Sendable {
 
   func port(of region: Region.ID) -> Int { ports[region.index].number }
 
-  func address(port: Int, application: String) -> String {
-    "hostaddr=127.0.0.1 host=127.0.0.1 port=\(port) user=postgres password=\(password) "
+  /// - Parameters:
+  ///   - port: The port of a server or of the proxy.
+  ///   - application: The name of the session on the server.
+  ///   - asUser: Whether to log in as the role that runs the user's SQL, instead of the superuser.
+  func address(port: Int, application: String, asUser: Bool = false) -> String {
+    "hostaddr=127.0.0.1 host=127.0.0.1 port=\(port) user=\(asUser ? UserRole.name : "postgres") "
+      + "password=\(asUser ? userPassword : password) "
       + "dbname=postgres sslmode=disable gssencmode=disable application_name=\(application)"
   }
 
@@ -92,9 +99,13 @@ final class PostgresCluster: Sendable {
 
   /// A connection of the tool itself, which bypasses the proxy and does not wait for standbys. Waits until the server is ready.
   func control(_ region: Region.ID) throws -> PostgresConnection {
+    try connect(to: region, asUser: false)
+  }
+
+  private func connect(to region: Region.ID, asUser: Bool) throws -> PostgresConnection {
     let (deadline, server) = (Deadline(), servers[region.index])
     let address =
-      address(port: port(of: region), application: "control")
+      address(port: port(of: region), application: "control", asUser: asUser)
       + " options=-csynchronous_commit=local"
     var connection: PostgresConnection?
     _ = try deadline.wait {
@@ -110,7 +121,7 @@ final class PostgresCluster: Sendable {
   }
 
   func session(port: Int, isAbandoned: () -> Bool) throws -> any Session {
-    let address = address(port: port, application: "client")
+    let address = address(port: port, application: "client", asUser: true)
     let connection = try PostgresConnection(pq, address, isAbandoned: isAbandoned)
     return PostgresSession(connection, schema, calls)
   }
@@ -121,10 +132,16 @@ final class PostgresCluster: Sendable {
   func initialize() throws {
     let (workspace, first) = (testbed.workspace, servers[0].dataFolder)
     try workspace.write(password, to: workspace.path("password"))
-    try workspace.run([
+    let initdb: [String] = [
       program("initdb"), "--pgdata", first, "--username=postgres", "--auth=md5", "--pwfile",
       workspace.path("password"), "--locale=C", "--encoding=UTF8", "--wal-segsize=1", "--no-sync",
-    ])
+    ]
+    // PostgreSQL's dialect changes the case of all letters, and SQLite's only that of ASCII. Some systems lack C.UTF-8.
+    if schema?.database.runsPostgreSQL != true
+      || (try? workspace.run(initdb + ["--lc-ctype=C.UTF-8"])) == nil
+    {
+      try workspace.run(initdb)
+    }
     try workspace.run(servers.dropFirst().map { ["/bin/cp", "-Rp", first, $0.dataFolder] })
   }
 
@@ -157,29 +174,37 @@ final class PostgresCluster: Sendable {
   /// Creates the tool's tables and the scenario's, with their initial rows.
   func createTables(in region: Region.ID) throws {
     let connection = try control(region)
-    try connection.run(PostgresSession.tables(for: testbed.scenario))
+    try connection.run(
+      PostgresSession.tables(for: testbed.scenario) + UserRole.creation(password: userPassword))
+    try connection.run("SET search_path = pg_catalog")
     try schema?.create(
-      on: connection, region: region,
-      trying: region == testbed.firstPrimary ? testbed.prediction.sql : nil)
+      in: region, control: connection,
+      preparing: region == testbed.firstPrimary ? testbed.prediction.sql : nil
+    ) { try connect(to: region, asUser: true) }
   }
 
   /// Ends the clients' backends, which may still wait for a lock or a standby.
   func endClients(on connection: PostgresConnection) throws {
-    try connection.run(
-      "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE application_name = 'client'")
     try Deadline().require("the clients' backends to exit") {
-      try connection.value(
-        "SELECT count(*) FROM pg_stat_activity WHERE application_name = 'client'") == "0"
+      try connection.run(
+        "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE usename = '\(UserRole.name)'"
+      ).isEmpty
     }
   }
 
   // MARK: The end of a SQL run
 
-  /// Retains a server's journal, which may be the only record of a call that timed out and that other calls built on.
+  /// Retains the journal of a server whose data is about to be destroyed. Clients are locked out first, so that it is complete.
   func saveJournal(of region: Region.ID) throws {
-    guard let schema else { return }
-    let contents = try RegionContents(region, on: control(region), schema)
-    savedJournals.withLock { $0.append(contents) }
+    guard schema != nil else { return }
+    let connection: PostgresConnection = try control(region)
+    try testbed.workspace.write(
+      "host all,replication postgres 127.0.0.1/32 md5\n",
+      to: servers[region.index].dataFolder + "/pg_hba.conf")
+    try connection.run("SELECT pg_reload_conf()")
+    try endClients(on: connection)
+    let journal = try Journal(region, on: connection)
+    savedJournals.withLock { $0.append(journal) }
   }
 
   /// - Parameter errors: For each link whose apply worker fails, the error.
@@ -187,17 +212,18 @@ final class PostgresCluster: Sendable {
     of workload: SQLWorkload, _ survivors: [Region.ID], errors: [ReplicationLink: String] = [:]
   ) throws -> SQLRecord? {
     guard let schema else { return nil }
-    let regions = try survivors.map { try RegionContents($0, on: control($0), schema) }
+    let regions: [(journal: Journal, tables: [[[Datum]]])] = try survivors.map {
+      (try Journal($0, on: control($0)), try schema.rows(on: connect(to: $0, asUser: true)))
+    }
     // The survivors have been read, so a lost server can no longer change the result.
     for region in testbed.topology.ids where !survivors.contains(region) {
       servers[region.index].setPaused(false)
       try servers[region.index].restart()
       if servers[region.index].processID != nil { try saveJournal(of: region) }
     }
-    return ObservedRun(
-      workload, schema.database, results: calls.all, regions,
-      destroyed: savedJournals.withLock { $0 }, errors: errors,
-      product: testbed.plan.product, clock: testbed.proxy.clock
+    return try ObservedRun(
+      workload, schema, results: calls.all, survivors: regions,
+      destroyed: savedJournals.withLock { $0 }, errors: errors, testbed
     ).record
   }
 }

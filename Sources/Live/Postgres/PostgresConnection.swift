@@ -14,6 +14,8 @@ struct PostgresError: Error, CustomStringConvertible {
 /// Used by one thread at a time.
 final class PostgresConnection: @unchecked Sendable {
   typealias Rows = [[String?]]
+  /// Groups of single statements, which are sent without waiting for results. An error skips the rest of its group.
+  typealias Pipeline = [[String]]
 
   private let pq: LibPQ
   private let handle: OpaquePointer?
@@ -40,24 +42,95 @@ final class PostgresConnection: @unchecked Sendable {
     return !hasFailed && poll(&slot, 1, 0) == 0
   }
 
-  /// Runs statements as one transaction in one round trip, and returns the rows of the last.
-  func query(_ sql: String, isAbandoned: () -> Bool) throws -> Rows {
-    guard pq.sendQuery(handle, sql) == 1 else { throw failure() }
-    var (rows, error): (Rows, PostgresError?) = ([], nil)
-    while true {
-      while pq.isBusy(handle) == 1 {
-        try wait(for: POLLIN, isAbandoned)
-        guard pq.consumeInput(handle) == 1 else { throw failure() }
+  /// Runs a transaction in one round trip, and returns the rows of its last query. The transaction fails with an error in its last
+  /// two groups. An earlier group can only be followed by a ROLLBACK TO, which clears its error.
+  func query(_ pipeline: Pipeline, isAbandoned: () -> Bool) throws -> Rows {
+    guard pq.enterPipelineMode(handle) == 1 else { throw failure() }
+    for group in pipeline {
+      for sql in group where pq.sendQueryParams(handle, sql, 0, nil, nil, nil, nil, 0) != 1 {
+        throw failure()
       }
-      guard let result = pq.getResult(handle) else { break }
+      guard pq.pipelineSync(handle) == 1 else { throw failure() }
+    }
+    var (rows, errors): (Rows, [PostgresError?]) = ([], [])
+    for group in pipeline {
+      var first: PostgresError?
+      for _ in group {
+        let error: PostgresError? = try receive(isAbandoned) { rows = self.rows(of: $0) }
+        first = first ?? error
+      }
+      errors.append(first)
+      guard let sync = try nextResult(isAbandoned) else { throw failure() }
+      defer { pq.clear(sync) }
+      guard pq.resultStatus(sync) == Status.pipelineSync else { throw failure() }
+    }
+    guard pq.exitPipelineMode(handle) == 1 else { throw failure() }
+    if let error = errors.suffix(2).compactMap(\.self).first { throw error }
+    return rows
+  }
+
+  /// Runs statements as one transaction, within the default deadline. Returns the rows of the last query.
+  @discardableResult func run(_ sql: String) throws -> Rows {
+    var rows: Rows = []
+    try complete(pq.sendQuery(handle, sql)) { rows = self.rows(of: $0) }
+    return rows
+  }
+
+  /// Runs exactly one statement, and returns the server's error message if it fails.
+  func rejection(of sql: String) throws -> String? {
+    do {
+      try complete(pq.sendQueryParams(handle, sql, 0, nil, nil, nil, nil, 0)) { _ in }
+      return nil
+    } catch let error as PostgresError where error.state != nil {
+      return error.description
+    }
+  }
+
+  /// Returns the name and the type of each result column of a statement, without running it.
+  func resultColumns(of sql: String) throws -> [(name: String, type: String)] {
+    var columns: [(name: String, type: String)] = []
+    try complete(pq.sendPrepare(handle, "", sql, 0, nil)) { _ in }
+    try complete(pq.sendDescribePrepared(handle, "")) { result in
+      columns = (0..<pq.nfields(result)).map {
+        (Self.text(pq.fname(result, $0)) ?? "", "\(pq.ftype(result, $0)), \(pq.fmod(result, $0))")
+      }
+    }
+    return try columns.map { ($0.name, try value("SELECT format_type(\($0.type))") ?? "text") }
+  }
+
+  /// The first column of the first row.
+  func value(_ sql: String) throws -> String? { try run(sql).first?.first ?? nil }
+
+  // MARK: Results
+
+  /// Values of ExecStatusType.
+  private enum Status {
+    static let tuples: Int32 = 2
+    static let pipelineSync: Int32 = 10
+    static let pipelineAborted: Int32 = 11
+  }
+
+  /// Waits for a command, within the default deadline, and throws its error.
+  ///
+  /// - Parameters:
+  ///   - status: What the function that sent the command returned.
+  ///   - read: Reads each result that has columns.
+  private func complete(_ status: Int32, read: (OpaquePointer) -> Void) throws {
+    guard status == 1 else { throw failure() }
+    let deadline = Deadline()
+    if let error = try receive({ deadline.hasPassed }, read: read) { throw error }
+  }
+
+  /// Receives the results of one command. Returns the error with which the server rolled it back, and throws any other.
+  private func receive(_ isAbandoned: () -> Bool, read: (OpaquePointer) -> Void) throws
+    -> PostgresError?
+  {
+    var error: PostgresError?
+    while let result = try nextResult(isAbandoned) {
       defer { pq.clear(result) }
-      // PGRES_EMPTY_QUERY, PGRES_COMMAND_OK or PGRES_TUPLES_OK.
-      if pq.resultStatus(result) <= 2 {
-        rows = (0..<pq.ntuples(result)).map { row in
-          (0..<pq.nfields(result)).map {
-            pq.getisnull(result, row, $0) == 1 ? nil : Self.text(pq.getvalue(result, row, $0))
-          }
-        }
+      let status: Int32 = pq.resultStatus(result)
+      if status <= Status.tuples || status == Status.pipelineAborted {
+        if pq.nfields(result) > 0 { read(result) }
         continue
       }
       func field(_ code: Unicode.Scalar) -> String? {
@@ -67,18 +140,24 @@ final class PostgresConnection: @unchecked Sendable {
       guard field("V") == "ERROR", let state = field("C") else { throw failure() }
       error = PostgresError(state: state, description: field("M") ?? state)
     }
-    if let error { throw error }
-    return rows
+    return error
   }
 
-  /// The same for the tool's own statements, with the default deadline.
-  @discardableResult func run(_ sql: String) throws -> Rows {
-    let deadline = Deadline()
-    return try query(sql) { deadline.hasPassed }
+  private func nextResult(_ isAbandoned: () -> Bool) throws -> OpaquePointer? {
+    while pq.isBusy(handle) == 1 {
+      try wait(for: POLLIN, isAbandoned)
+      guard pq.consumeInput(handle) == 1 else { throw failure() }
+    }
+    return pq.getResult(handle)
   }
 
-  /// The first column of the first row.
-  func value(_ sql: String) throws -> String? { try run(sql).first?.first ?? nil }
+  private func rows(of result: OpaquePointer) -> Rows {
+    (0..<pq.ntuples(result)).map { row in
+      (0..<pq.nfields(result)).map {
+        pq.getisnull(result, row, $0) == 1 ? nil : Self.text(pq.getvalue(result, row, $0))
+      }
+    }
+  }
 
   private func wait(for events: Int32, _ isAbandoned: () -> Bool) throws {
     var slot = pollfd(fd: pq.socket(handle), events: Int16(events), revents: 0)

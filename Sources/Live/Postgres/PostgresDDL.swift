@@ -1,7 +1,4 @@
 // Translates the tables, indexes, views and triggers of a SQLite schema for PostgreSQL.
-//
-// Each table gets a last column with the number of the call that wrote the row, and triggers that fill it and feed the journal
-// (Journal.swift). A table without a primary key also gets a column that stands for SQLite's rowid, without an index.
 
 import Relational
 import Simulation
@@ -10,7 +7,7 @@ import Simulation
 struct PostgresDDL {
   typealias Tokens = PostgresDialect.Tokens
 
-  /// To run before the initial rows are inserted.
+  /// To run first.
   private(set) var before: [String] = []
   /// To run afterwards: foreign keys, which may refer to later tables, and triggers.
   private(set) var after: [String] = []
@@ -50,7 +47,7 @@ struct PostgresDDL {
   private mutating func table(_ index: Int, _ tokens: Tokens) {
     let table = dialect.tables[index]
     let name = PostgresDialect.name(table.name)
-    var parts = Self.list(in: tokens).parts.enumerated().map { place, part in
+    let parts = Self.list(in: tokens).parts.enumerated().map { place, part in
       guard place < table.declaredColumns.count else { return constraints(part, of: name) }
       let column = table.columns[place]
       guard let type = PostgresDialect.type(column.type) else {
@@ -61,39 +58,14 @@ struct PostgresDDL {
       let own = PostgresDialect.name(column.name)
       return "\(own) \(type) \(constraints(rest, of: name, column: own))"
     }.filter { !$0.isEmpty }
-    let writer = "splitbrain_writer_\(index)"
-    parts.insert(
-      contentsOf: (table.hasPrimaryKey ? [] : ["_rowid_ bigint"]) + ["\(writer) bigint DEFAULT 0"],
-      at: min(table.declaredColumns.count, parts.count))
     before = ["CREATE TABLE \(name) (\(parts.joined(separator: ", ")))"]
-    after += [
-      """
-      CREATE FUNCTION splitbrain.stamp_\(index)() RETURNS trigger LANGUAGE plpgsql AS \(PostgresDialect.quote) BEGIN
-        NEW.\(writer) := current_setting('splitbrain.call')::bigint;
-        \(Self.rowID(of: table, index))
-        RETURN NEW;
-      END \(PostgresDialect.quote)
-      """,
-      "CREATE TRIGGER \"0 stamp\" BEFORE INSERT OR UPDATE ON \(name) FOR EACH ROW EXECUTE FUNCTION splitbrain.stamp_\(index)()",
-      JournalEntry.trigger(on: name, table: index),
-    ]
-  }
-
-  /// Gives a new row its rowid as SQLite does: an INTEGER PRIMARY KEY without a value is the largest key plus one.
-  private static func rowID(of table: SQLTable, _ index: Int) -> String {
-    guard table.hasPrimaryKey else {
-      return """
-        IF TG_OP = 'INSERT' THEN NEW._rowid_ := (NEW.splitbrain_writer_\(index) << 28) + nextval('splitbrain.rowids'); END IF;
-        """
-    }
-    guard table.key.count == 1, table.keyCollations.isEmpty else { return "" }
+    guard table.hasPrimaryKey, table.key.count == 1, table.keyCollations.isEmpty else { return }
+    // The key is SQLite's rowid.
     let key = PostgresDialect.name(table.columns[table.key[0]].name)
-    return """
-      IF NEW.\(key) IS NULL THEN
-        PERFORM pg_advisory_xact_lock(\(index));
-        NEW.\(key) := (SELECT coalesce(max(t.\(key)), 0) + 1 FROM \(PostgresDialect.name(table.name)) t);
-      END IF;
-      """
+    guard table.columns[table.key[0]].defaultValue == nil else { return }
+    before.append(
+      "ALTER TABLE \(name) ALTER \(key) SET DEFAULT splitbrain.next_key(\(name.quotedLiteral), \(key.quotedLiteral))"
+    )
   }
 
   /// The constraints of a column or a table, without foreign keys, which go to `after`.
@@ -158,7 +130,9 @@ struct PostgresDDL {
     let statements = tokens.dropFirst(head.count + 1).dropLast().split { $0.key == ";" }.map {
       $0.first?.key == "select" ? "PERFORM \(dialect.text($0.dropFirst()))" : dialect.statement($0)
     }
-    let (function, flag) = ("splitbrain.trigger_\(number)", "'splitbrain.in_trigger_\(number)'")
+    let (function, flag) = (
+      "splitbrain_triggers.trigger_\(number)", "'splitbrain.in_trigger_\(number)'"
+    )
     after = [
       """
       CREATE FUNCTION \(function)() RETURNS trigger LANGUAGE plpgsql AS \(PostgresDialect.quote)

@@ -1,4 +1,4 @@
-// A SQL workload on PostgreSQL: creates its schema and initial rows, and turns each call into one anonymous code block.
+// A SQL workload on PostgreSQL, in any dialect: its tables with their initial rows and sequences, and the SQL of its calls.
 
 import Histories
 import Recordings
@@ -9,186 +9,157 @@ import Simulation
 /// The user's schema and transactions.
 struct PostgresSchema: Sendable {
   let database: UserDatabase
-  private let transactions: [SQLTransaction]
-  private let dialect: PostgresDialect
+  let dialect: any ServerDialect
+  private let source: SQLSource
   private let scenario: Scenario
 
   /// Nil unless the workload is SQL.
   init?(_ scenario: Scenario) {
-    guard let workload = scenario.sql, let database = workload.database else { return nil }
-    (self.database, transactions, self.scenario) = (database, workload.transactions, scenario)
-    dialect = PostgresDialect(database.tables)
+    guard let database = scenario.sql?.database,
+      let setting = scenario.source["workload"]?["schema"],
+      let source = SQLSource(setting, named: "schema", Problems())
+    else { return nil }
+    (self.database, self.source, self.scenario) = (database, source, scenario)
+    dialect =
+      database.runsPostgreSQL
+      ? OriginalSQL(scenario, schema: source, database)
+      : TranslatedSQL(scenario, schema: source, database)
   }
+
+  /// The quoted name of each table.
+  var tableNames: [String] { database.tables.map { dialect.name(ofTable: $0.name) } }
+
+  /// Returns the declared columns of a row, from PostgreSQL's text for each.
+  func row(_ fields: [String?], of table: Int) -> [Datum] {
+    zip(fields, database.tables[table].declaredColumns.indices).map { field, column in
+      field.map { dialect.value(of: $0, table: table, column: column) } ?? .null
+    }
+  }
+
+  /// Returns PostgreSQL's text for each declared column of a row.
+  func fields(of row: [Datum], in table: Int) throws -> [String?] {
+    try database.tables[table].declaredColumns.indices.map {
+      try dialect.text(of: row[$0], table: table, column: $0)
+    }
+  }
+
+  /// Returns the rows that a server holds in each table.
+  func rows(on connection: PostgresConnection) throws -> [[[Datum]]] {
+    try tableNames.enumerated().map { table, name in
+      try connection.run("SELECT (t.*)::text FROM \(name) t").map {
+        row(JournalEntry.fields(of: $0[0] ?? ""), of: table)
+      }
+    }
+  }
+
+  /// Returns the statements of a call. Their last result has a row if the call wrote something.
+  func pipeline(of call: Call) -> PostgresConnection.Pipeline {
+    dialect.pipeline(
+      of: call, endingWith: call.isReadOnly ? [] : [JournalEntry.finish(call: call.number)])
+  }
+
+  /// Returns the refusal of the schema as a whole.
+  func refusal(_ message: String) -> LiveError {
+    .refused(source.refusal(at: 0, message, in: scenario.text))
+  }
+
+  // MARK: Setting up
 
   /// Creates everything on one server.
   ///
   /// - Parameters:
-  ///   - connection: A connection to the server.
   ///   - region: The server's region.
-  ///   - prediction: If given, each transaction is tried with the arguments of one of these calls, and rolled back.
+  ///   - control: A superuser's connection, which runs none of the user's SQL.
+  ///   - prediction: If given, the transactions are prepared on this server.
+  ///   - connect: Opens a connection of the user's role.
   /// - Throws: `LiveError.refused` with the position of the SQL that PostgreSQL does not accept.
-  func create(on connection: PostgresConnection, region: Region.ID, trying prediction: SQLRecord?)
-    throws
-  {
-    try connection.run(PostgresDialect.prelude + JournalEntry.tables(region: region))
-    if tokens.contains(where: { $0.text.lowercased() == "nocase" }) {
-      try run(
-        "CREATE COLLATION nocase (provider = icu, locale = 'und-u-ks-level2', deterministic = false)",
-        on: connection, for: "collation", "nocase")
+  func create(
+    in region: Region.ID, control: PostgresConnection, preparing prediction: SQLRecord?,
+    connect: () throws -> PostgresConnection
+  ) throws {
+    try control.run(dialect.helpers + JournalEntry.tables(region: region))
+    let owner: PostgresConnection = try connect()
+    try dialect.createSchema(on: owner)
+    try owner.run("RESET ALL")
+    // The initial rows already have the effects of triggers. Only a superuser can turn triggers and foreign keys off.
+    try control.run("ALTER ROLE \(UserRole.name) SET session_replication_role = replica")
+    let loader: PostgresConnection = try connect()
+    try control.run("ALTER ROLE \(UserRole.name) RESET session_replication_role")
+    for (table, name) in tableNames.enumerated() {
+      try refusing("the rows of table \(database.tables[table].name)") {
+        try load(table, named: name, on: loader)
+        try owner.run(JournalEntry.trigger(on: name, table: table))
+      }
     }
-    try connection.run(sequences("CREATE SEQUENCE IF NOT EXISTS", region))
-    let objects = database.objects.enumerated().map { ($1, PostgresDDL($1, number: $0, dialect)) }
-    for (object, ddl) in objects {
-      if let reason = ddl.refusal { throw refusal(object.kind, object.name, reason) }
-      try run(ddl.before.joined(separator: ";"), on: connection, for: object.kind, object.name)
-    }
-    for (table, rows) in zip(database.tables, database.rows) where !rows.isEmpty {
-      try run(Self.insert(rows, into: table), on: connection, for: "the rows of table", table.name)
-    }
-    for (object, ddl) in objects where !ddl.after.isEmpty {
-      try run(ddl.after.joined(separator: ";"), on: connection, for: object.kind, object.name)
-    }
-    if let prediction { try tryTransactions(prediction.calls, on: connection) }
-    try connection.run(sequences("ALTER SEQUENCE", region))
+    if let prediction { try dialect.prepareTransactions(like: prediction.calls, on: owner) }
+    try restartSequences(in: region, on: owner)
+    try control.run(UserRole.freezeSchema)
+    try checkColumns(on: control)
   }
 
-  /// The tokens of the schema and of all transactions.
-  private var tokens: [SQLToken] {
-    (database.objects.map(\.sql) + transactions.map(\.source.text)).flatMap(SQLToken.all)
+  private func refusing(_ object: String, _ body: () throws -> Void) throws {
+    do { try body() } catch let error as PostgresError where error.state != nil {
+      throw refusal("PostgreSQL cannot create \(object): \(error)")
+    }
   }
 
-  /// Creates or restarts each sequence that `nextval` names.
-  private func sequences(_ command: String, _ region: Region.ID) -> String {
-    let tokens = tokens
-    let names = tokens.indices.dropLast(2).filter {
-      tokens[$0].key == "nextval" && tokens[$0 + 2].kind == .string
-    }.map { tokens[$0 + 2].text }
-    let options = (scenario.strategy.strategy as? any SQLStrategy)?.sqlOptions
-    let (step, offset) =
+  /// Inserts the simulator's rows. The user's own INSERT statements would give each server other times and UUIDs.
+  private func load(_ table: Int, named name: String, on connection: PostgresConnection) throws {
+    let (columns, rows) = (database.tables[table].declaredColumns, database.rows[table])
+    guard !rows.isEmpty else { return }
+    let tuples: [String] = try rows.map { row in
+      let values: [String] = try zip(columns, fields(of: row, in: table)).map { column, field in
+        column.isGenerated ? "DEFAULT" : field?.quotedLiteral ?? "NULL"
+      }
+      return "(\(values.joined(separator: ", ")))"
+    }
+    let names: [String] = columns.map { dialect.name(ofColumn: $0.name) }
+    let stored: PostgresConnection.Rows = try connection.run(
+      "INSERT INTO \(name) AS t (\(names.joined(separator: ", "))) OVERRIDING SYSTEM VALUE "
+        + "VALUES \(tuples.joined(separator: ", ")) RETURNING (t.*)::text")
+    guard dialect.hasExactValues else { return }
+    for (expected, text) in zip(rows, stored.map { $0[0] ?? "" })
+    where !expected.starts(with: row(JournalEntry.fields(of: text), of: table)) {
+      throw refusal("PostgreSQL stores an initial row of \(name) as \(text), unlike the simulator")
+    }
+  }
+
+  /// Makes each sequence continue after the initial data. Interleaved sequences give each region every Nth value.
+  private func restartSequences(in region: Region.ID, on connection: PostgresConnection) throws {
+    let options: SQLOptions? = (scenario.strategy.strategy as? any SQLStrategy)?.sqlOptions
+    let (stride, offset): (Int, Int) =
       options?.sequences == .interleaved ? (scenario.topology.count, region.index) : (1, 0)
-    return Set(names).map { name in
-      let start = database.lastValue(ofSequence: name) + 1 + Int64(offset)
-      return "\(command) \(PostgresDialect.name(name)) INCREMENT \(step) "
-        + (command.hasPrefix("ALTER") ? "RESTART" : "START") + " \(start);"
-    }.joined()
-  }
-
-  private static func insert(_ rows: [[Datum]], into table: SQLTable) -> String {
-    let stored = table.columns.indices.filter { !table.columns[$0].isGenerated }
-    let names = stored.map { PostgresDialect.name(table.columns[$0].name) }
-    let values = rows.map { row in
-      "(\(stored.map { PostgresDialect.literal(row[$0]) }.joined(separator: ", ")))"
+    var lastValues: [String: Int64] = dialect.lastSequenceValues
+    let sequences: PostgresConnection.Rows = try connection.run(
+      """
+      SELECT format('%I.%I', schemaname, sequencename), concat_ws('.', nullif(schemaname, 'public'), sequencename), increment_by
+      FROM pg_sequences WHERE sequenceowner = current_user
+      """)
+    for fields in sequences.map({ $0.compactMap(\.self) }) {
+      let (name, step): (String, Int128) = (fields[0], Int128(fields[2]) ?? 1)
+      let next: Int128? =
+        try lastValues.removeValue(forKey: fields[1]).map { Int128($0) + step }
+        ?? connection.value("SELECT last_value FROM \(name)").flatMap { Int128($0) }
+      try refusing("sequence \(fields[1])") {
+        try connection.run(
+          "ALTER SEQUENCE \(name) INCREMENT \(step * Int128(stride)) RESTART \((next ?? 1) + step * Int128(offset))"
+        )
+      }
     }
-    return "INSERT INTO \(PostgresDialect.name(table.name)) (\(names.joined(separator: ", "))) "
-      + "VALUES \(values.joined(separator: ", "))"
-  }
-
-  // MARK: Refusals
-
-  private func run(
-    _ sql: String, on connection: PostgresConnection, for kind: String, _ name: String
-  )
-    throws
-  {
-    do { try connection.run(sql) } catch let error as PostgresError where error.state != nil {
-      throw refusal(kind, name, error.description)
+    if let name = lastValues.keys.min() {
+      throw refusal("the initial data uses the sequence \(name), which PostgreSQL names otherwise")
     }
   }
 
-  /// The schema was translated, so an object's position is that of the first statement that begins with its name.
-  private func refusal(_ kind: String, _ name: String, _ reason: String) -> LiveError {
-    let problems = Problems(source: scenario.text)
-    let setting = scenario.source["workload"]?["schema"] ?? scenario.source
-    guard let source = SQLSource(setting, named: "schema", problems) else {
-      return .refused(problems.all)
-    }
-    let all = SQLToken.all(in: source.text)
-    let heads = all.split { $0.key == ";" }.flatMap { $0.prefix(8).prefix { $0.key != "(" } }
-    let token = (heads + all).first { $0.isName && $0.text.lowercased() == name.lowercased() }
-    let message = "PostgreSQL cannot create \(kind) \(name): \(reason)"
-    source.report(SQLError(at: token?.range.lowerBound ?? 0, in: source.text, message), problems)
-    return .refused(problems.all)
-  }
-
-  /// PostgreSQL checks a statement when it first executes it, so every statement is executed, even after an ABORT or an error.
-  private func tryTransactions(_ calls: [Call], on connection: PostgresConnection) throws {
-    let problems = Problems(source: scenario.text)
-    for (index, transaction) in transactions.enumerated() {
-      let arguments =
-        calls.first { $0.transaction == index }?.arguments
-        ?? transaction.parameters.map { _ in .null }
-      let statements = statements(of: transaction, arguments).map {
-        "BEGIN \($0) EXCEPTION WHEN syntax_error_or_access_rule_violation OR feature_not_supported "
-          + "OR invalid_text_representation THEN RAISE; WHEN OTHERS THEN NULL; END;"
+  /// Rows are read by the position of their columns.
+  private func checkColumns(on connection: PostgresConnection) throws {
+    for (table, name) in zip(database.tables, tableNames) {
+      let count: String? = try connection.value(
+        "SELECT count(*) FROM pg_attribute WHERE attrelid = \(name.quotedLiteral)::regclass AND attnum > 0 AND NOT attisdropped"
+      )
+      guard count == "\(table.declaredColumns.count)" else {
+        throw refusal("\(table.name) has other columns on PostgreSQL than in the simulator")
       }
-      func error(inFirst count: Int) throws -> String? {
-        let block = Self.block(Array(statements.prefix(count)), call: 0)
-        do { try connection.run("BEGIN; \(block); ROLLBACK") } catch let error as PostgresError
-          where error.state != nil
-        {
-          try connection.run("ROLLBACK")
-          return error.description
-        }
-        return nil
-      }
-      guard try error(inFirst: statements.count) != nil else { continue }
-      for (place, part) in transaction.parts.enumerated() {
-        guard let reason = try error(inFirst: place + 1) else { continue }
-        let message = "PostgreSQL cannot run this statement: \(reason)"
-        transaction.source.report(
-          SQLError(at: part.offset, in: transaction.source.text, message), problems)
-        break
-      }
-    }
-    guard problems.all.isEmpty else { throw LiveError.refused(problems.all) }
-  }
-
-  // MARK: Calls
-
-  /// The SQL that runs a call and returns its journal entries.
-  func sql(of call: Call) -> String {
-    let body = statements(of: transactions[call.transaction], call.arguments)
-    guard !call.isReadOnly else { return Self.block(body, call: call.number) }
-    return Self.block(body, call: call.number) + "; " + JournalEntry.finish(call: call.number)
-  }
-
-  private static func block(_ statements: [String], call: Int64) -> String {
-    """
-    DO \(PostgresDialect.quote)
-    #variable_conflict use_column
-    DECLARE \(statements.indices.map { "splitbrain_result_\($0) record;" }.joined(separator: " "))
-    BEGIN
-      PERFORM set_config('splitbrain.call', '\(call)', true);
-      \(statements.joined(separator: "\n"))
-    END \(PostgresDialect.quote)
-    """
-  }
-
-  /// Each statement in PL/pgSQL. A statement's first row goes into a record, whose fields are parameters of later statements.
-  private func statements(of transaction: SQLTransaction, _ arguments: [Datum]) -> [String] {
-    var values = Dictionary(zip(transaction.parameters, arguments.map(PostgresDialect.literal))) {
-      $1
-    }
-    return transaction.parts.enumerated().map { place, part in
-      let tokens = SQLToken.all(in: part.sql)
-      let sql = dialect.statement(tokens[...]) { values[$0] ?? "NULL" }
-      if let abortsIf = part.abortsIf {
-        return """
-          IF EXISTS (SELECT FROM (\(sql)) q (c) WHERE CASE WHEN c THEN true ELSE false END = \(abortsIf)) \
-          THEN PERFORM splitbrain.raise(\(Datum.text(part.text).literal)); END IF;
-          """
-      }
-      let words = tokens.filter { $0.depth == 0 }.map(\.key)
-      let verb = words.first {
-        ["select", "values", "insert", "update", "delete", "replace"].contains($0)
-      }
-      guard verb == "select" || verb == "values" || words.contains("returning") else {
-        return sql + ";"
-      }
-      for (column, name) in part.results { values[name] = "splitbrain_result_\(place).c\(column)" }
-      let columns = (0...part.results.map(\.column).reduce(0, max)).map { "c\($0)" }
-      return "WITH q (\(columns.joined(separator: ", "))) AS (\(sql)) "
-        + "SELECT * INTO splitbrain_result_\(place) FROM q;"
     }
   }
 }

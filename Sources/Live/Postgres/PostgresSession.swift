@@ -1,4 +1,4 @@
-// A client's operations on PostgreSQL. Each is one transaction and one round trip, at READ COMMITTED.
+// A client's operations on PostgreSQL. Each is one transaction and one round trip.
 
 import Histories
 import Relational
@@ -9,7 +9,7 @@ import Synchronization
 /// What clients were told about their SQL calls.
 final class CallResults: Sendable {
   enum Result {
-    case committed([JournalEntry])
+    case committed(hasWritten: Bool)
     case failed(String)
   }
 
@@ -54,13 +54,16 @@ final class PostgresSession: Session {
 
   func perform(_ operation: Operation, isAbandoned: () -> Bool) -> Outcome {
     let call = Call(operation)
-    guard let sql = call.flatMap({ schema?.sql(of: $0) }) ?? Self.sql(of: operation) else {
+    guard
+      let pipeline = call.flatMap({ schema?.pipeline(of: $0) })
+        ?? Self.sql(of: operation).map({ [[$0]] })
+    else {
       return .fail(.unsupported)
     }
     do {
-      let rows = try connection.query(sql, isAbandoned: isAbandoned)
+      let rows = try connection.query(pipeline, isAbandoned: isAbandoned)
       guard let call else { return Self.outcome(of: operation, rows) }
-      calls.set(.committed(rows.compactMap(JournalEntry.init)), of: call)
+      calls.set(.committed(hasWritten: !call.isReadOnly && !rows.isEmpty), of: call)
       return .ok(.done, nil)
     } catch {
       guard let error = error as? PostgresError, let refusal = Self.refusal(for: error) else {
@@ -75,9 +78,9 @@ final class PostgresSession: Session {
   private static func refusal(for error: PostgresError) -> Refusal? {
     if error.state == "25006" { return .notServing }
     if ["40001", "40P01"].contains(error.state) { return .aborted }
-    // Errors in the data or the statement, and ABORT. Errors of resources, operators and the system can occur during a commit.
-    let definite = ["0A", "21", "22", "23", "27", "2F", "42", "44", "54", "55", "P0"]
-    return definite.contains(error.stateClass) ? .conditionFailed : nil
+    // Errors of connections, resources, operators and the system can occur during a commit. A trigger can raise any other class.
+    let indefinite: [String] = ["", "08", "40", "53", "57", "58", "F0", "XX"]
+    return indefinite.contains(error.stateClass) ? nil : .conditionFailed
   }
 
   /// Only recovery probes send increments and read counters. They stand for writes and reads of a register.

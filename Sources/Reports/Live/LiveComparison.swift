@@ -98,6 +98,9 @@ package struct LiveComparison {
   /// Only a script makes both runs execute the same transactions in the same order.
   var comparesRows: Bool { scenario.script != nil && scenario.sql != nil }
 
+  /// Whether the servers ran a translation of the workload's SQL.
+  var isTranslated: Bool { scenario.sql?.database?.runsPostgreSQL == false }
+
   /// The checks that both runs have, and of which at least one reached a verdict.
   var checks: [(real: Check, predicted: Check)] {
     predicted.run.checks.compactMap { check in

@@ -27,7 +27,8 @@ extension LiveComparison {
       case .differs: "\(system) differs from the prediction"
       case .inconclusive: "inconclusive on \(system)"
       }
-    return Escape.terminal("\(scenario.title): \(result)")
+    let caveat: String = isTranslated ? ", with SQL translated from SQLite's dialect" : ""
+    return Escape.terminal("\(scenario.title): \(result)\(caveat)")
   }
 
   /// The sentences that support the headline.
@@ -148,7 +149,7 @@ extension LiveComparison {
         ("scenario", .string(scenario.name)),
         ("variant", scenario.variant.map(JSON.string) ?? .null), ("seed", .seed(real.run.seed)),
         ("system", .string(system)), ("replayable", .bool(false)),
-        ("status", .string(status.rawValue)),
+        ("status", .string(status.rawValue)), ("translated", .bool(isTranslated)),
         ("differences", .array(differences.map(JSON.string))),
         ("rowsCompared", .bool(comparesRows)), ("timerLatenessSeconds", .number(lateness.seconds)),
         ("latenciesWithheld", withheld.map(JSON.string) ?? .null), ("checks", .object(verdicts)),

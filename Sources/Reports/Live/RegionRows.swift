@@ -93,9 +93,12 @@ struct KnownValues {
     }
     guard case .text(let text) = value, !values.contains(value) else { return value }
     let shape = String(text.map { $0.isHexDigit ? "x" : $0 })
+    // PostgreSQL omits a fraction's trailing zeros, and gives a timestamptz its offset.
+    let parts: [Substring] = shape.split(separator: ".", maxSplits: 1)
+    let seconds: String = parts.count == 2 ? String(parts[0] + parts[1].drop { $0 == "x" }) : shape
     let isGenerated =
-      shape == "xxxxxxxx-xxxx-xxxx-xxxx-xxxxxxxxxxxx" || shape == "xx:xx:xx"
-      || ["", " xx:xx:xx", " xx:xx:xx.xxx"].contains { shape == "xxxx-xx-xx" + $0 }
-    return isGenerated ? .text(shape) : value
+      shape == "xxxxxxxx-xxxx-xxxx-xxxx-xxxxxxxxxxxx" || seconds == "xx:xx:xx"
+      || ["", " xx:xx:xx", " xx:xx:xx+xx"].contains { seconds == "xxxx-xx-xx" + $0 }
+    return isGenerated ? .text(seconds) : value
   }
 }
