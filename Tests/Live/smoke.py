@@ -24,9 +24,7 @@ from typing import Any
 
 HERE = Path(__file__).resolve().parent
 TOOL = str(Path(sys.argv[1]).resolve()) if len(sys.argv) > 1 else sys.exit(__doc__)
-PATH = ":".join(
-    [*(str(Path(folder).resolve()) for folder in sys.argv[2:]), os.environ["PATH"]]
-)
+PATH = ":".join([*(str(Path(folder).resolve()) for folder in sys.argv[2:]), os.environ["PATH"]])
 # Generous timeouts keep a slow machine from changing a verdict.
 PATIENT = ["--set", "workload.timeout=10s"]
 SQL = """\
@@ -110,13 +108,8 @@ class LiveTest(unittest.TestCase):
         with self.start(*arguments) as tool:
             out, errors = tool.communicate()
         if status != 69 and "PostgreSQL 16 or later was not found" in errors:
-            skip = [
-                Path(__file__).resolve().parents[2] / ".ci/skip",
-                "the tests on PostgreSQL 18",
-            ]
-            subprocess.run(
-                [*skip, "install micromamba, and run make test-live"], check=True
-            )
+            skip = [Path(__file__).resolve().parents[2] / ".ci/skip", "the tests on PostgreSQL 18"]
+            subprocess.run([*skip, "install micromamba, and run make test-live"], check=True)
             self.skipTest(errors.strip())
         self.assertEqual(tool.returncode, status, errors + out[:3000])
         return out, errors
@@ -127,25 +120,18 @@ class LiveTest(unittest.TestCase):
         return report
 
     def assert_verdicts(self, report: dict[str, Any], verdicts: dict[str, str]) -> None:
-        self.assertEqual(
-            {name: report["checks"][name]["real"] for name in verdicts}, verdicts
-        )
+        self.assertEqual({name: report["checks"][name]["real"] for name in verdicts}, verdicts)
 
 
 class Presets(LiveTest):
     def test_pglogical_resolves_conflicts_in_three_regions(self) -> None:
-        report = self.confirm(
-            str(HERE / "conflicts.yaml"), "--html", "r.html", "--out", "out"
-        )
+        report = self.confirm(str(HERE / "conflicts.yaml"), "--html", "r.html", "--out", "out")
         self.assertIn("pglogical", report["system"])
         self.assertEqual(list(report["real"]["rows"]), ["a", "b", "c"])
         for tables in report["real"]["rows"].values():
             self.assertEqual(
                 [row[:5] for row in tables["accounts"]],
-                [
-                    [1, "ada@example.com", "free", 1, 80],
-                    [3, "cy@example.com", "free", 1, 0],
-                ],
+                [[1, "ada@example.com", "free", 1, 80], [3, "cy@example.com", "free", 1, 0]],
             )
             self.assertEqual(tables["notes"], [[2, 2, 'an "orphan", \\ note']])
             self.assertEqual(tables["audit"], [[1, 80], [1, 89.5]])
@@ -158,22 +144,19 @@ class Presets(LiveTest):
     def test_a_statement_that_fails_only_on_the_server_differs(self) -> None:
         scenario = COUNTER.replace("(1, 0)", "(1, 0), (2, 0)")
         scenario = scenario.replace("n + 1", "(SELECT n FROM counter)")
-        report = json.loads(
-            self.run_tool(self.write(scenario), "--format", "json", status=3)[0]
-        )
-        self.assertRegex(
-            " ".join(report["differences"]), r"(\d+) of \1 calls failed, predicted 0"
-        )
+        report = json.loads(self.run_tool(self.write(scenario), "--format", "json", status=3)[0])
+        self.assertRegex(" ".join(report["differences"]), r"(\d+) of \1 calls failed, predicted 0")
 
     def test_updates_that_depend_on_unseen_reads_are_not_confirmed(self) -> None:
         scenario = COUNTER.replace("UPDATE", "SELECT n FROM counter; UPDATE")
         scenario = scenario.replace("{sql: ", "{sql: '").replace("1}]", "1'}]")
         scenario = scenario.replace("n + 1", ":n + 1").replace("region: 2", "region: 8")
         scenario += "expect: {no-lost-updates: holds}\n"
-        report = json.loads(
-            self.run_tool(self.write(scenario), "--format", "json", status=2)[0]
-        )
-        self.assert_verdicts(report, {"no-lost-updates": "unknown"})
+        for dialect in ["sqlite", "postgresql"]:
+            with self.subTest(dialect):
+                options = ["--set", f"workload.dialect={dialect}", "--format", "json"]
+                report = json.loads(self.run_tool(self.write(scenario), *options, status=2)[0])
+                self.assert_verdicts(report, {"no-lost-updates": "unknown"})
 
     def test_an_insert_after_a_delete_loses_no_write(self) -> None:
         turns = """\
@@ -194,9 +177,7 @@ duration"""
 faults: [{at: 500ms, for: 1s, isolate: b}]
 expect: {converged: violated, no-stopped-links: violated}
 duration"""
-        scenario = SQL.replace("duration", turns).replace(
-            "x INTEGER", "x INTEGER UNIQUE"
-        )
+        scenario = SQL.replace("duration", turns).replace("x INTEGER", "x INTEGER UNIQUE")
         report = self.confirm(self.write(scenario))
         self.assertEqual(report["checks"]["no-lost-writes"]["real"], "holds")
         self.assertEqual(
@@ -210,12 +191,9 @@ duration"""
             region: {row[0]: row[2] for row in tables["users"]}
             for region, tables in report["real"]["rows"].items()
         }
+        self.assertEqual(credits, {us: {1: 80, 2: 100, 3: 0}, eu: {1: 90, 2: 100, 4: 0}})
         self.assertEqual(
-            credits, {us: {1: 80, 2: 100, 3: 0}, eu: {1: 90, 2: 100, 4: 0}}
-        )
-        self.assertEqual(
-            report["real"]["stoppedLinks"],
-            [{"from": eu, "to": us}, {"from": us, "to": eu}],
+            report["real"]["stoppedLinks"], [{"from": eu, "to": us}, {"from": us, "to": eu}]
         )
 
     def test_postgres_streaming_loses_writes_in_a_promotion(self) -> None:
@@ -229,10 +207,7 @@ expect: {no-lost-writes: violated}
 """)
         report = self.confirm(scenario)
         self.assertGreater(report["metrics"]["lost-acknowledged-writes"]["real"], 0)
-        roles = [
-            (role["region"], role["isPrimary"])
-            for role in report["real"]["run"]["roles"]
-        ]
+        roles = [(role["region"], role["isPrimary"]) for role in report["real"]["run"]["roles"]]
         self.assertEqual(roles, [("a", True), ("a", False), ("b", True)])
 
     def test_inserts_that_only_the_old_primary_has_are_lost(self) -> None:
@@ -249,17 +224,11 @@ expect: {no-lost-writes: violated, converged: violated}
         report = self.confirm(scenario, "--out", str(self.folder / "out"))
         lines = (self.folder / "out/split-1.history.jsonl").read_text().splitlines()
         history = [json.loads(line) for line in lines]
-        acknowledged = {
-            each["value"] for each in history if each["f"] == "insert" and each["ok"]
-        }
-        final = [
-            each for each in history if each.get("final") and each.get("region") == 1
-        ]
+        acknowledged = {each["value"] for each in history if each["f"] == "insert" and each["ok"]}
+        final = [each for each in history if each.get("final") and each.get("region") == 1]
         missing = acknowledged - set(final[-1]["value"])
         self.assertGreater(len(missing), 0)
-        self.assertEqual(
-            report["metrics"]["lost-acknowledged-writes"]["real"], len(missing)
-        )
+        self.assertEqual(report["metrics"]["lost-acknowledged-writes"]["real"], len(missing))
 
     def test_calls_that_only_the_old_primary_has_are_lost(self) -> None:
         rest = """\
@@ -283,25 +252,17 @@ expect: {no-lost-writes: holds}
         self.assertGreater(report["real"]["run"]["operations"]["info"], 0)
 
     def test_sql_survives_a_switch_over(self) -> None:
-        report = self.confirm(
-            self.write(COUNTER + "faults: [{at: 1s, switch-over: b}]"), *PATIENT
-        )
+        report = self.confirm(self.write(COUNTER + "faults: [{at: 1s, switch-over: b}]"), *PATIENT)
         self.assert_verdicts(report, {"converged": "holds", "no-lost-writes": "holds"})
-        roles = {
-            role["region"]: role["isPrimary"] for role in report["real"]["run"]["roles"]
-        }
+        roles = {role["region"]: role["isPrimary"] for role in report["real"]["run"]["roles"]}
         self.assertEqual(roles, {"a": False, "b": True})
         operations = report["real"]["run"]["operations"]
         count = report["real"]["rows"]["a"]["counter"][0][1]
-        self.assertTrue(
-            0 < count <= operations["ok"] + operations["info"], (count, operations)
-        )
+        self.assertTrue(0 < count <= operations["ok"] + operations["info"], (count, operations))
 
     def test_a_call_that_timed_out_on_a_lost_server_is_no_phantom(self) -> None:
         faults = "faults: [{at: 1s, one-way: {from: a, to: b}}, {at: 3s, outage: a}]"
-        report = self.confirm(
-            self.write(COUNTER + faults), "--set", "workload.timeout=500ms"
-        )
+        report = self.confirm(self.write(COUNTER + faults), "--set", "workload.timeout=500ms")
         self.assertGreater(report["real"]["run"]["operations"]["info"], 0)
         self.assertNotIn("phantom-read", json.dumps(report["real"]["run"]["checks"]))
 
@@ -318,9 +279,7 @@ faults:
 """)
         report = self.confirm(scenario, "--max-lateness", "1ns", *PATIENT)
         self.assert_verdicts(report, {"linearizable": "holds", "converged": "holds"})
-        self.assertTrue(
-            all(fault["effect"] > 0 for fault in report["real"]["run"]["faults"])
-        )
+        self.assertTrue(all(fault["effect"] > 0 for fault in report["real"]["run"]["faults"]))
         self.assertIn("timers fired", report["latenciesWithheld"])
         self.assertIsNone(report["metrics"]["write-p50"]["real"])
 
@@ -350,7 +309,7 @@ class UsersSQL(LiveTest):
             [row[1:4] for row in tables["stock"]],
             [["tea", 2.5, 1], ["caffè", 0.1, 1], ["it's \\restrict", 0.1, 0]],
         )
-        self.assertEqual(tables["events"][-2:], [["É0", "true"], ["É0", "true"]])
+        self.assertEqual(tables["events"][-2:], [["É36", "true"], ["É40", "true"]])
         return [row[0] for row in tables["sales.Order"]]
 
     def test_a_postgresql_shop_on_streaming_replication(self) -> None:
@@ -360,28 +319,22 @@ class UsersSQL(LiveTest):
         self.assertEqual(self.shop("logical"), [100, 110, 120, 140])
 
     def test_translated_tables_have_only_their_own_columns(self) -> None:
-        """The copy of t and the UNION need the declared number of columns. Only inserts into log replicate."""
+        """`SELECT *` returns only the declared columns. Only the inserts into log replicate."""
         statements = (
             "INSERT INTO t (x) VALUES (7), (7); INSERT INTO log SELECT * FROM t; "
             "INSERT INTO log SELECT * FROM log UNION SELECT 1, 7; DELETE FROM log WHERE id = 1"
         )
         scenario = SQL.replace("INSERT INTO t VALUES (1, 1)", statements)
-        scenario = scenario.replace(
-            ";\nscript", "; CREATE TABLE log (id INT, x INT);\nscript"
-        )
-        out, _ = self.run_tool(
-            self.write(scenario + "expect: {converged: violated}"), status=0
-        )
+        scenario = scenario.replace(";\nscript", "; CREATE TABLE log (id INT, x INT);\nscript")
+        out, _ = self.run_tool(self.write(scenario + "expect: {converged: violated}"), status=0)
         text = " ".join(out.split())
         self.assertRegex(
             text, r"\As: confirmed on [^:]*, with SQL translated from SQLite's dialect"
         )
-        self.assertIn(
-            "log in a: (2, 7) (2, 7) log in b: (1, 7) (1, 7) (2, 7) (2, 7)", text
-        )
+        self.assertIn("log in a: (2, 7) (2, 7) log in b: (1, 7) (1, 7) (2, 7) (2, 7)", text)
 
     def test_the_users_role_has_no_access_to_files_or_programs(self) -> None:
-        """The simulator ignores an index that is not unique, so its function runs only on the server."""
+        """The simulator ignores a plain index, so only the servers run its function."""
         marker = self.servers / "marker"
         attempts = [
             "SELECT pg_read_file('PG_VERSION')",
@@ -403,51 +356,36 @@ class UsersSQL(LiveTest):
       END LOOP;
       RETURN 1;
     END $$;
-    CREATE FUNCTION f(integer) RETURNS integer IMMUTABLE LANGUAGE sql AS 'SELECT public.attempt()' SET search_path = public;
+    CREATE FUNCTION f(integer) RETURNS integer IMMUTABLE LANGUAGE sql
+      SET search_path = public AS 'SELECT attempt()';
     CREATE INDEX dropped ON t (x); DROP INDEX dropped;
     CREATE INDEX ON t (f(x));
   data: INSERT INTO t VALUES (0, 0)
 script"""
         scenario = POSTGRESQL.replace("\nscript", schema)
-        report = self.confirm(
-            self.write(scenario.replace("pglogical", "postgres-logical"))
-        )
+        report = self.confirm(self.write(scenario.replace("pglogical", "postgres-logical")))
         self.assertEqual(report["real"]["rows"]["b"], {"t": [[0, 0], [1, 1]]})
         _, errors = self.run_tool(self.write(scenario), status=65)
-        self.assertIn(
-            "calls f, which pglogical's apply worker would run as a superuser", errors
-        )
+        self.assertIn("calls f, which pglogical's apply worker would run as a superuser", errors)
 
 
 class Refusals(LiveTest):
     def test_what_cannot_run_is_refused_with_its_position(self) -> None:
         cases = [
             (SQL.replace("pglogical}", "galera}"), "2:20: strategy: no real system"),
-            (
-                SQL.replace("pglogical}", "pglogical, granularity: column}"),
-                "2:31: granularity:",
-            ),
-            (
-                SQL + "faults: [{at: 1s, for: 1s, lose: 10%}]",
-                "10:10: lose: cannot be injected",
-            ),
+            (SQL.replace("pglogical}", "pglogical, granularity: column}"), "2:31: granularity:"),
+            (SQL + "faults: [{at: 1s, for: 1s, lose: 10%}]", "10:10: lose: cannot be injected"),
             (SQL + "network: {loss: 1%}", "10:11: loss:"),
             (SQL + "clocks: {skew: 1s}", "10:1: clocks:"),
             (SQL.replace("x INTEGER", "x"), "6:18: PostgreSQL cannot create table t"),
-            (
-                SQL.replace("(1, 1)", "(1, 1); SELECT zeroblob(1)"),
-                "8:62: PostgreSQL cannot run",
-            ),
+            (SQL.replace("(1, 1)", "(1, 1); SELECT zeroblob(1)"), "8:62: PostgreSQL cannot run"),
             (
                 POSTGRESQL.replace(
                     ";\n", ";\n    CREATE FUNCTION f() RETURNS int LANGUAGE c AS 'f';\n"
                 ),
                 "8:5: PostgreSQL cannot run this statement: permission denied for language c",
             ),
-            (
-                "regions: [a, b, c]\nstrategy: {preset: etcd}\nworkload: {kind: bank}",
-                "3:18: work",
-            ),
+            ("regions: [a, b, c]\nstrategy: {preset: etcd}\nworkload: {kind: bank}", "3:18: work"),
         ]
         for text, expected in cases:
             with self.subTest(expected):
@@ -457,9 +395,7 @@ class Refusals(LiveTest):
     def test_a_missing_server_takes_one_line(self) -> None:
         for preset in ["etcd", "pglogical", "postgres-logical", "postgres-streaming"]:
             _, errors = self.run_tool(preset, "--bin-dir", str(self.folder), status=69)
-            self.assertRegex(
-                errors, re.compile(r"\A.* was not found .*; install it with .*\n\Z")
-            )
+            self.assertRegex(errors, re.compile(r"\A.* was not found .*; install it with .*\n\Z"))
 
 
 class Safety(LiveTest):
@@ -471,9 +407,7 @@ class Safety(LiveTest):
         )
         with self.start(scenario) as tool:
             try:
-                wait_until(
-                    "a paused server", lambda: self.process_states().count("T") > 2
-                )
+                wait_until("a paused server", lambda: self.process_states().count("T") > 2)
             finally:
                 tool.send_signal(number)
                 tool.communicate()
@@ -491,11 +425,7 @@ class Safety(LiveTest):
             self.tool, self.user = shutil.copy(TOOL, self.folder), "nobody"
         with socket.create_server(("127.0.0.1", 0)) as other:
             port = str(other.getsockname()[1])
-            self.environment |= {
-                "PGHOSTADDR": "127.0.0.1",
-                "PGPORT": port,
-                "PGSERVICE": "absent",
-            }
+            self.environment |= {"PGHOSTADDR": "127.0.0.1", "PGPORT": port, "PGSERVICE": "absent"}
             out, _ = self.run_tool("pglogical", "--variant", "beyond", status=0)
             self.assertIn("confirmed on PostgreSQL", out)
             other.setblocking(False)
@@ -503,7 +433,5 @@ class Safety(LiveTest):
 
 
 if __name__ == "__main__":
-    patterns = [
-        word for name in os.environ.get("ONLY", "").split() for word in ("-k", name)
-    ]
+    patterns = [word for name in os.environ.get("ONLY", "").split() for word in ("-k", name)]
     unittest.main(argv=[sys.argv[0], "--verbose", *patterns])
