@@ -42,21 +42,24 @@ let package = Package(
     .target(name: "Replication", dependencies: ["Histories", "Simulation"]),
     .target(name: "Traffic", dependencies: ["Simulation"]),
     .target(name: "Workloads", dependencies: ["Checking", "Histories", "Simulation"]),
-    .target(name: "SchemaImport"),
     .target(name: "SQLSyntax"),
+    .target(name: "SQLSchema", dependencies: ["SQLSyntax"]),
+    .target(name: "SchemaImport", dependencies: ["SQLSchema", "SQLSyntax"]),
     .target(
       name: "SQLTypes", dependencies: ["SQLSyntax", .product(name: "BigInt", package: "BigInt")]),
-    .target(name: "SQLExecution", dependencies: ["SQLSyntax", "SQLTypes"]),
+    .target(name: "SQLExecution", dependencies: ["SQLSchema", "SQLSyntax", "SQLTypes"]),
     .target(
       name: "Relational",
       dependencies: [
-        "CSQLite", "Checking", "Histories", "SQLExecution", "SQLSyntax", "SQLTypes", "SchemaImport",
+        "CSQLite", "Checking", "Histories", "SQLExecution", "SQLSchema", "SQLSyntax", "SQLTypes",
+        "SchemaImport",
         "Simulation", "Storage", "Workloads",
       ]),
     .target(
       name: "ScenarioFile",
       dependencies: [
-        "Checking", "EmbeddedFiles", "Histories", "Relational", "Simulation", "Storage", "Support",
+        "Checking", "EmbeddedFiles", "Histories", "Relational", "SQLSyntax", "Simulation",
+        "Storage", "Support",
         "Traffic", "Workloads", .product(name: "Yams", package: "Yams"),
       ]),
     .target(
@@ -77,7 +80,8 @@ let package = Package(
     .target(
       name: "Experiments",
       dependencies: [
-        "Analysis", "Checking", "Histories", "Recordings", "Relational", "Running", "ScenarioFile",
+        "Analysis", "Checking", "Histories", "Recordings", "Relational", "Running", "SQLSchema",
+        "SQLSyntax", "ScenarioFile",
         "Simulation", "Storage", "Support", "Traffic", "Workloads",
       ]),
     // The standard catalog, and one import for the six modules above.
@@ -91,7 +95,8 @@ let package = Package(
       name: "Reports",
       dependencies: [
         "Analysis", "BuildIdentity", "Checking", "EmbeddedFiles", "Experiments", "Histories",
-        "Recordings", "Relational", "Running", "ScenarioFile", "Simulation", "Support", "Traffic",
+        "Recordings", "Relational", "Running", "SQLSyntax", "ScenarioFile", "Simulation", "Support",
+        "Traffic",
         "Workloads",
       ]),
     // What an embedder imports: one name for the parts of the library.
@@ -126,7 +131,8 @@ let package = Package(
       name: "Live",
       dependencies: [
         "Analysis", "Checking", "Experiments", "Histories", "Recordings", "Relational", "Reports",
-        "Running", "SQLSyntax", "ScenarioFile", "Scenarios", "Simulation", "SplitbrainCommand",
+        "Running", "SQLSchema", "SQLSyntax", "ScenarioFile", "Scenarios", "SchemaImport",
+        "Simulation", "SplitbrainCommand",
         "Storage", "Support", "Workloads",
         .product(name: "ArgumentParser", package: "swift-argument-parser"),
         .product(name: "NIOCore", package: "swift-nio"),
@@ -149,7 +155,8 @@ let package = Package(
         "TestSupport",
       ]),
     .testTarget(
-      name: "SchemaImportTests", dependencies: ["CSQLite", "SchemaImport", "TestSupport"]),
+      name: "SchemaImportTests",
+      dependencies: ["CSQLite", "SQLSyntax", "SchemaImport", "TestSupport"]),
     .testTarget(name: "SimulationTests", dependencies: ["Simulation", "Histories", "TestSupport"]),
     .testTarget(
       name: "TrafficTests",
@@ -184,7 +191,8 @@ let package = Package(
     .testTarget(
       name: "RelationalTests",
       dependencies: [
-        "Analysis", "Checking", "Experiments", "Histories", "Recordings", "Running", "SQLTypes",
+        "Analysis", "Checking", "Experiments", "Histories", "Recordings", "Relational", "Running",
+        "SQLSyntax", "SQLTypes",
         "ScenarioFile", "Scenarios", "Simulation", "Storage", "TestSupport",
       ]),
     .testTarget(name: "ReportsTests", dependencies: ["Splitbrain", "TestSupport"]),
@@ -226,15 +234,18 @@ if Context.environment["SPLITBRAIN_TUNED_BUILD"] == "1" {
   }
   // These modules parse, plan and print. No run spends measurable time in them, and optimizing them is a quarter of the build.
   let unoptimized = [
-    "Importing", "SchemaImport", "SQLSyntax", "Experiments", "Reports",
+    "Importing", "SchemaImport", "SQLSchema", "Experiments", "Reports",
     "Splitbrain",
     "SplitbrainCommand", "Live", "ViewstampedExample",
   ]
   add(["-Onone"]) { unoptimized.contains($0.name) }
+  // The executor's objects belong to one transaction, and the checks take a twentieth of its time.
+  add(["-enforce-exclusivity=unchecked"]) { $0.name == "SQLExecution" }
   // Copies rows and messages directly instead of through value witnesses. Other compilers may not know this flag.
   #if compiler(>=6.3) && compiler(<6.4)
     let simulating = [
       "Simulation", "Storage", "Replication", "Workloads", "Recordings", "Running", "Analysis",
+      "SQLExecution",
     ]
     add(["-Xfrontend", "-disable-type-layout"]) { simulating.contains($0.name) }
   #endif

@@ -3,6 +3,10 @@
 // `make fuzz` runs it.
 import PackageDescription
 
+let aliases: [SwiftSetting] = ["SQLSyntax", "SQLSchema"].map {
+  .unsafeFlags(["-module-alias", "\($0)=Fuzzed\($0)"])
+}
+
 let package = Package(
   name: "fuzzing",
   platforms: [.macOS(.v15)],
@@ -10,7 +14,9 @@ let package = Package(
   targets: [
     // Links to folders in Sources. Their `package` declarations are visible only inside the package that builds them.
     .target(name: "FuzzedSQLSyntax"),
-    .target(name: "FuzzedSchemaImport"),
+    .target(
+      name: "FuzzedSQLSchema", dependencies: ["FuzzedSQLSyntax"], swiftSettings: [aliases[0]]),
+    .target(name: "FuzzedSchemaImport", dependencies: ["FuzzedSQLSchema"], swiftSettings: aliases),
     .executableTarget(
       name: "fuzz",
       dependencies: [

@@ -65,11 +65,20 @@ struct InitCommand: ParsableCommand {
 
   private static func proposal(for schema: String, name: String, at path: String) throws -> String {
     let (text, database): (String, UserDatabase) = try AuditCommand.read(schema)
-    let isAccepted: Bool = ScenarioInput.isFile(schema) && (try? UserDatabase(schema: text)) != nil
-    let reference: String? = isAccepted ? relativePath(of: schema, from: path) : nil
-    do { return try ProposedScenario(database).text(name: name, schemaPath: reference) } catch {
+    let proposed: ProposedScenario
+    do { proposed = try ProposedScenario(database, ddl: text) } catch {
       throw AuditCommand.report(error, in: schema)
     }
+    if let obstacle = proposed.obstacle {
+      Terminal.error(
+        "warning: the scenario is in SQLite's dialect, because dialect: postgresql refuses \(schema) (\(obstacle))"
+      )
+    }
+    let isAccepted: Bool = proposed.runsPostgreSQL || (try? UserDatabase(schema: text)) != nil
+    return proposed.text(
+      name: name,
+      schemaPath: isAccepted && ScenarioInput.isFile(schema)
+        ? relativePath(of: schema, from: path) : nil)
   }
 
   /// The path of a file as seen from the folder of a scenario.

@@ -10,6 +10,8 @@ extension SQLTransaction {
   package struct Part: Sendable {
     /// For ABORT, a query that returns the condition.
     package let sql: String
+    /// Whether it is a query, or has `RETURNING`.
+    package let hasRows: Bool
     /// Its first byte in the transaction's text.
     package let offset: Int
     /// For ABORT, the value of the condition that aborts.
@@ -23,7 +25,8 @@ extension SQLTransaction {
   package var parts: [Part] {
     statements.map { step in
       Part(
-        sql: step.sql, offset: step.offset, abortsIf: step.abortsIf, text: step.text,
+        sql: step.sql, hasRows: step.hasRows, offset: step.offset, abortsIf: step.abortsIf,
+        text: step.text,
         results: step.results.map { (Int($0.column), variables[$0.variable]) })
     }
   }

@@ -49,17 +49,32 @@ package final class FinalTables {
   // MARK: Constraints
 
   package func uniqueViolations() throws -> [Violation] {
-    try cache.rejected.map { key, row in
-      let table = tables[row.table]
-      let rivals = try table.uniques.filter { !$0.hasExpression }.flatMap { unique in
-        try values(
-          "\(table.select) WHERE \(table.matching(unique.columns))",
-          unique.columns.map { row.values[$0] })
-      }.map { name($0, in: row.table) }
-      let other = rivals.first?.name ?? "another row"
-      return Violation(
-        description: "\(run.rows.name(of: key)) has the same unique values as \(other)",
-        keys: [key] + rivals.map(\.key))
+    try duplicatesInDeferrableKeys()
+      + cache.rejected.map { key, row in
+        let table = tables[row.table]
+        let rivals = try table.uniques.filter { !$0.hasExpression }.flatMap { unique in
+          try values(
+            "\(table.select) WHERE \(table.matching(unique.columns))",
+            unique.columns.map { row.values[$0] })
+        }.map { name($0, in: row.table) }
+        let other = rivals.first?.name ?? "another row"
+        return Violation(
+          description: "\(run.rows.name(of: key)) has the same unique values as \(other)",
+          keys: [key] + rivals.map(\.key))
+      }
+  }
+
+  private func duplicatesInDeferrableKeys() throws -> [Violation] {
+    try tables.enumerated().filter(\.element.hasDeferrableKey).flatMap { index, table in
+      try values(table.selectAll).compactMap { row in
+        let rivals = table.duplicates(of: row, on: cache.loader).map { name($0, in: index) }
+        guard !rivals.isEmpty, case let own = name(row, in: index),
+          let other = rivals.first(where: { $0.key < own.key })
+        else { return nil }
+        return Violation(
+          description: "\(own.name) has the same unique values as \(other.name)",
+          keys: [own.key] + rivals.map(\.key))
+      }
     }
   }
 

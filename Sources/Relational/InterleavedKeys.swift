@@ -4,6 +4,8 @@
 // that takes the next value of a sequence if it is missing or NULL.
 
 import Histories
+import SQLSchema
+import SQLSyntax
 import Simulation
 
 /// The tables whose key is SQLite's rowid, in a run with interleaved sequences.
@@ -16,7 +18,9 @@ enum InterleavedKeys {
   /// Returns the SQL that needs real rowids, if there is any.
   static func obstacle(in database: UserDatabase, _ transactions: [SQLTransaction]) -> String? {
     for sql in database.objects.map(\.sql) + transactions.flatMap(\.statements).map(\.sql) {
-      let words: [String] = SQLToken.all(in: sql).map { $0.isName ? $0.text.lowercased() : $0.key }
+      let words: [String] = Lexeme.all(in: sql, dialect: .sqlite).map {
+        $0.isName ? $0.text.lowercased() : $0.key
+      }
       for (word, next) in zip([""] + words, words) {
         if ["rowid", "_rowid_", "oid", "sqlite_sequence"].contains(next), word != "without",
           !database.tables.contains(where: { $0.hasPrimaryKey && $0.column(named: next) != nil })
@@ -37,31 +41,21 @@ enum InterleavedKeys {
   /// The sequence that generates the keys of a table.
   static func sequence(of table: SQLTable) -> String { "key of \(table.name)" }
 
-  /// Returns the DDL of a table whose key is its rowid, with a generated key instead.
-  static func rewritten(_ sql: String, _ table: SQLTable) -> String {
-    let tokens: [SQLToken] = SQLToken.all(in: sql)
-    if let word = tokens.first(where: { $0.key == "autoincrement" })?.range {
-      return rewritten(
-        sql[bytes: 0..<word.lowerBound] + sql[bytes: word.upperBound..<sql.utf8.count], table)
-    }
-    guard let open = tokens.firstIndex(where: { $0.key == "(" }) else { return sql }
-    let close: Int = tokens.closing(open)
-    var parts: [String] = tokens[open + 1..<close].split { $0.key == "," && $0.depth == 1 }.map {
-      sql[$0]
-    }
-    let name: String = table.columns[table.key[0]].name.quotedName
-    parts[table.key[0]] +=
+  /// Returns the changes to the DDL of a table whose key is its rowid, which give it a generated key instead.
+  static func edits(_ declared: DeclaredTable, _ table: SQLTable) -> [TextEdit] {
+    let (name, end) = (
+      table.columns[table.key[0]].name.quotedName, declared.columns[table.key[0]].range.upperBound
+    )
+    let options: String =
       " NOT NULL ON CONFLICT REPLACE DEFAULT (nextval(\(Datum.text(sequence(of: table)).literal)))"
       + " CONSTRAINT \"datatype mismatch\" CHECK (typeof(\(name)) = 'integer')"
-    let options: String = sql[tokens[(close + 1)...]]
-    return "\(sql[tokens[...open]])\(parts.joined(separator: ", "))) \(options)"
-      + (options.isEmpty ? "WITHOUT ROWID" : ", WITHOUT ROWID")
+    return (declared.primaryKey?.autoincrement.map { [($0, "")] } ?? []) + [(end..<end, options)]
   }
 }
 
 extension SQLTable {
   /// Whether its declared primary key is SQLite's rowid. Only for SQLite's dialect.
-  var keyIsRowID: Bool { hasPrimaryKey && keyCollations.isEmpty }
+  package var keyIsRowID: Bool { hasPrimaryKey && keyCollations.isEmpty }
 
   func selectLargest(_ column: Int) -> String {
     "SELECT max(\(list([column]))) FROM \(name.quotedName)"

@@ -5,6 +5,7 @@
 
 import CSQLite
 import Histories
+import SQLSyntax
 import Simulation
 import Storage
 
@@ -45,86 +46,94 @@ struct ObservedReads: Sendable {
 
   init() {}
 
+  /// SQLite also runs statements that the parser does not know. Their reads are not observed.
   init(
-    _ statement: GuardedStatement, _ tokens: [SQLToken], _ variables: [String], _ tables: [SQLTable]
+    _ statement: GuardedStatement, _ syntax: Syntax.Statement.Kind, _ variables: [String],
+    _ tables: [SQLTable]
   ) {
+    let queries: [Syntax.Query]? =
+      switch syntax {
+      case .query(let query): query.nodes
+      case .abort(let condition, _): condition.subqueries.flatMap(\.nodes)
+      default: nil
+      }
+    let uses: [Use] = queries?.flatMap(Use.all) ?? []
+    // The columns of a compound SELECT have the origins of only one of its parts.
+    let hasOrigins = queries?.allSatisfy { if case .set = $0.body { false } else { true } } ?? false
     for (index, table) in tables.enumerated() {
       let name = table.name.lowercased()
-      var isComplete = !statement.indirectReads.contains(name)
-      for place in tokens.indices.dropFirst()
-      where tokens[place].isName && tokens[place].text.lowercased() == name {
-        let previous = tokens[place - 1].key
-        let isTarget =
-          previous == "update"
-          || place > 2 && tokens[place - 3].key == "update" && tokens[place - 2].key == "or"
-        if previous == "into" {
-          // An insert that gives way to an existing row has read that row.
-          isComplete = isComplete && !tokens.contains { ["ignore", "conflict"].contains($0.key) }
-        } else if previous == "from" || isTarget,
-          let key = Self.key(after: place, tokens, table, variables)
-        {
+      let isRead = statement.reads.contains(name) || statement.updates.contains(name)
+      var isComplete = !statement.indirectReads.contains(name) && (queries != nil || !isRead)
+      for use in uses where use.table.last.lowercased() == name {
+        if let key = use.key(of: table, variables) {
           lookups.append(Lookup(table: index, key: key))
-        } else if place + 1 == tokens.count || tokens[place + 1].key != "." {
-          let isRead = statement.reads.contains(name) || statement.updates.contains(name)
-          isComplete = isComplete && !isRead
+        } else if isRead || use.isUpsert {
+          isComplete = false
         }
       }
       guard !isComplete else { continue }
       unobservedTables.append(index)
-      // The columns of a compound SELECT have the origins of only one of its parts.
-      guard !tokens.contains(where: { ["union", "except", "intersect"].contains($0.key) }) else {
-        continue
-      }
-      let origins = statement.statement.origins(in: tables)
+      let origins = hasOrigins ? statement.statement.origins(in: tables) : []
       let columns = table.key.compactMap { column in
         origins.firstIndex { $0?.table == index && $0?.column == column }.map(Int32.init)
       }
       if columns.count == table.key.count { keyColumns.append((index, columns)) }
     }
   }
+}
 
-  /// The operands of the table's primary key, if the WHERE clause after its name fixes every column of the key.
-  private static func key(
-    after name: Int, _ tokens: [SQLToken], _ table: SQLTable, _ variables: [String]
-  )
-    -> [Lookup.Operand]?
-  {
-    let depth = tokens[name].depth
-    let ends = ["returning", "order", "group", "limit", "union", "except", "intersect", "window"]
-    let rest = tokens[(name + 1)...].prefix {
-      $0.depth > depth || $0.depth == depth && !ends.contains($0.key)
+/// One place in which a statement may read a table.
+private struct Use {
+  let table: Syntax.Name
+  var alias: String?
+  /// The WHERE clause, if the table is not joined.
+  var condition: Syntax.Expression?
+  /// An insert that gives way to an existing row has read that row.
+  var isUpsert: Bool = false
+
+  /// The uses in a query itself, without those in its subqueries.
+  static func all(in query: Syntax.Query) -> [Use] {
+    func uses(in source: Syntax.Source?, _ condition: Syntax.Expression?) -> [Use] {
+      let nodes = source?.nodes ?? []
+      return nodes.compactMap { node in
+        guard case .table(let name, let alias) = node else { return nil }
+        return Use(table: name, alias: alias?.name, condition: nodes.count == 1 ? condition : nil)
+      }
     }
-    guard let start = rest.firstIndex(where: { $0.depth == depth && $0.key == "where" }) else {
-      return nil
+    switch query.body {
+    case .select(let select): return uses(in: select.from, select.condition)
+    case .write(let write) where write.kind == .insert:
+      let isUpsert = write.conflict != nil || write.resolution == "ignore"
+      return isUpsert ? [Use(table: write.table, isUpsert: true)] : []
+    case .write(let write):
+      let condition = write.from == nil ? write.condition : nil
+      return [Use(table: write.table, alias: write.alias, condition: condition)]
+        + uses(in: write.from, nil)
+    case .values, .set, .nested: return []
     }
-    let own = rest.filter { $0.depth == depth }.map(\.key)
-    let joins = own.first == "set" ? ["from"] : ["from", "join", ","]
-    guard !own.prefix(while: { $0 != "where" }).contains(where: joins.contains),
-      !own.drop(while: { $0 != "where" }).contains(where: ["or", "between", "case"].contains)
-    else { return nil }
-    var operands: [Int: Lookup.Operand] = [:]
-    for term in rest[(start + 1)...].split(whereSeparator: { $0.depth == depth && $0.key == "and" })
-    {
-      let sides = term.split { $0.key == "=" }
-      guard sides.count == 2 else { continue }
-      for (left, right) in [(sides[0], sides[1]), (sides[1], sides[0])] where right.count == 1 {
-        guard left.count == 1 || left.count == 3 && left.dropFirst().first?.key == ".",
-          let name = left.last, name.isName, let column = table.column(named: name.text),
-          let value = right.first
+  }
+
+  /// The operands of the table's primary key, if the condition fixes every column of the key.
+  func key(of layout: SQLTable, _ variables: [String]) -> [ObservedReads.Lookup.Operand]? {
+    var operands: [Int: ObservedReads.Lookup.Operand] = [:]
+    for term in condition?.conjuncts ?? [] {
+      guard case .operation("=") = term.kind else { continue }
+      for (left, right) in zip(term.operands, term.operands.reversed()) {
+        guard case .column(let path) = left.kind,
+          let column = layout.column(named: path[path.count - 1]),
+          path.count == 1 || path[path.count - 2].lowercased() == (alias ?? table.last).lowercased()
         else { continue }
-        switch value.kind {
-        case .parameter:
-          operands[column] = variables.firstIndex(of: String(value.text.dropFirst())).map {
-            .variable($0)
-          }
-        case .string: operands[column] = .literal(.text(value.text))
-        case .number: operands[column] = Int64(value.text).map { .literal(.integer($0)) }
+        switch right.kind {
+        case .parameter(let name):
+          operands[column] = variables.firstIndex(of: name).map { .variable($0) }
+        case .string(let text): operands[column] = .literal(.text(text))
+        case .number(let digits): operands[column] = Int64(digits).map { .literal(.integer($0)) }
         default: break
         }
       }
     }
-    let key = table.key.compactMap { operands[$0] }
-    return key.count == table.key.count ? key : nil
+    let key = layout.key.compactMap { operands[$0] }
+    return key.count == layout.key.count ? key : nil
   }
 }
 

@@ -1,5 +1,6 @@
 // SQLite takes a name in double quotes for a string if no column has that name. A misspelt column then gives no error.
 
+import SQLSyntax
 import Simulation
 import Storage
 
@@ -10,12 +11,12 @@ extension GuardedStatement {
   static func quotedStrings(in sql: String, _ tables: [SQLTable], on connection: Connection) throws
     -> [String]
   {
-    let (bytes, tokens) = (Array(sql.utf8), SQLToken.all(in: sql))
-    let quoted: [SQLToken] = tokens.filter {
+    let (bytes, tokens) = (Array(sql.utf8), Lexeme.all(in: sql, dialect: .sqlite))
+    let quoted: [Lexeme] = tokens.filter {
       bytes[$0.range.lowerBound] == UInt8(ascii: "\"") && !$0.text.contains(where: "\"`".contains)
     }
     // Text in backticks is always a name.
-    func areNames(_ tokens: [SQLToken]) -> Bool {
+    func areNames(_ tokens: [Lexeme]) -> Bool {
       var bytes = bytes
       for token in tokens {
         bytes[token.range.lowerBound] = UInt8(ascii: "`")
@@ -24,7 +25,7 @@ extension GuardedStatement {
       return (try? connection.prepare(String(decoding: bytes, as: UTF8.self))) != nil
     }
     guard !quoted.isEmpty, !areNames(quoted) else { return [] }
-    let strings: [SQLToken] = quoted.filter { !areNames([$0]) }
+    let strings: [Lexeme] = quoted.filter { !areNames([$0]) }
     let columns: [String] = tokens.filter(\.isName).compactMap { tables.table(named: $0.text) }
       .flatMap { tables[$0].declaredColumns.map(\.name) }
     for string in strings {

@@ -13,7 +13,9 @@ extension RegionEngine {
       return tables.indices.map { DataAccess(.scan, in: $0) }
     }
     // A view in which shards are at different positions can break a UNIQUE constraint, and then lacks a row.
-    let scanned: [Int] = transaction.unobservedTables + cache.rejected.map(\.row.table)
+    let scanned: [Int] =
+      run.survivesFailures[call.transaction]
+      ? Array(tables.indices) : transaction.unobservedTables + cache.rejected.map(\.row.table)
     var accesses: [DataAccess] = scanned.map { DataAccess(.scan, in: $0) }
     for (key, _) in execution.reads {
       let table: Int = run.rows.initial[Int(key)].table

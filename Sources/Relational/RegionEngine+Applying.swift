@@ -25,7 +25,9 @@ extension RegionEngine {
   func firstMatch(of row: RowImage, includingPartialIndexes: Bool) -> Key? {
     let table = tables[row.table]
     for unique in table.uniques
-    where !unique.hasExpression && (unique.predicate == nil || includingPartialIndexes) {
+    where !unique.hasExpression && !unique.isDeferrable
+      && (unique.predicate == nil || includingPartialIndexes)
+    {
       let matches = zip(unique.columns, unique.collations).map {
         "\(table.list([$0])) = ? COLLATE \($1.quotedName)"
       }
@@ -45,6 +47,12 @@ extension RegionEngine {
     guard let applier else { return ApplyFailure(message: "SQLite is out of memory") }
     let purpose: Purpose = key == nil ? .insert : values.isEmpty ? .delete : .update
     let (start, old) = (cache.edits.count, key.map(row))
+    if self.run.hasDeferrableKeys, !self.run.options.skipsDeferrableKeysOnApply,
+      !tables[table].duplicates(of: values, replacing: old?.values ?? [], on: applier.connection)
+        .isEmpty
+    {
+      return ApplyFailure(message: tables[table].duplicateMessage)
+    }
     func run(_ statement: Statement) throws {
       let next = purpose == .delete ? 1 : cache.bind(values, of: table, to: statement)
       if let old { cache.bindKey(of: old, to: statement, from: next) }
@@ -121,6 +129,8 @@ extension RegionEngine {
     cache.refresh { values[$0] ?? register($0) }
     defer { for key in keys { cache.invalidate(key) } }
     if cache.rejected.count > rejected { return true }
+    for row in run.hasDeferrableKeys ? keys.map(row) : []
+    where !tables[row.table].duplicates(of: row.values, on: cache.loader).isEmpty { return true }
     return foreignKeys && zip(before, keys.map(row)).contains { breaksForeignKey(from: $0, to: $1) }
   }
 

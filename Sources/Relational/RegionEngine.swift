@@ -106,6 +106,7 @@ final class RegionEngine: SQLEngine {
       guard cache.edits.count <= RowCache.mostEdits else {
         throw SQLiteError(refusing: "", at: nil, code: SQLITE_INTERRUPT)
       }
+      try checkDeferrableKeys(includesDeferred: true, on: front.connection)
       try front.commit.execute(front.connection)
       execution.edits = cache.edits
       execution.writes = cache.commit()
@@ -177,6 +178,7 @@ final class RegionEngine: SQLEngine {
       }
       guard code == SQLITE_DONE else { throw connection.error() }
       cache.resolveLastEdit()
+      try checkDeferrableKeys(includesDeferred: false, on: connection)
     }
   }
 

@@ -2,6 +2,7 @@
 // through it.
 
 import Histories
+import SQLSyntax
 import Simulation
 
 /// The SQL side of one run.
@@ -11,6 +12,14 @@ package final class SQLRun {
   let seed: UInt64
   /// Whether the regions store their tables as `InterleavedKeys` describes.
   let interleavesKeys: Bool
+  let hasDeferrableKeys: Bool
+  /// For each transaction, whether it can commit although a constraint has rejected one of its rows.
+  private(set) lazy var survivesFailures: [Bool] = {
+    let schemaIgnores: Bool = rows.database.objects.contains { object in
+      Lexeme.all(in: object.sql, dialect: .sqlite).contains { $0.key == "ignore" }
+    }
+    return transactions.map { schemaIgnores && !$0.isReadOnly || $0.survivesFailures }
+  }()
   @exclusivity(unchecked) package var rows: RowDirectory
   /// Every execution, in the order of time.
   @exclusivity(unchecked) package private(set) var executions: [Execution] = []
@@ -28,6 +37,7 @@ package final class SQLRun {
   ) {
     (self.transactions, self.options, self.seed) = (transactions, options, seed)
     rows = RowDirectory(database)
+    hasDeferrableKeys = database.tables.contains(where: \.hasDeferrableKey)
     interleavesKeys =
       InterleavedKeys.areNeeded(in: database, options)
       && InterleavedKeys.obstacle(in: database, transactions) == nil

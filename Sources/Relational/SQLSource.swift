@@ -1,5 +1,6 @@
 // SQL that a user wrote, and errors that point into it.
 
+import SQLSyntax
 import Simulation
 
 /// An error at a line and column of some SQL, both counted from 1.
@@ -12,14 +13,11 @@ package struct SQLError: Error, Sendable {
     (self.line, self.column, self.message) = (line, column, message)
   }
 
-  /// An error at a byte of `sql`, which itself begins at `line` and `column`.
-  package init(at offset: Int, in sql: String, line: Int = 1, column: Int = 1, _ message: String) {
-    let before = sql[bytes: 0..<offset].unicodeScalars
-    let lines = before.split(separator: "\n", omittingEmptySubsequences: false)
-    self.init(
-      line: line + lines.count - 1,
-      column: (lines.count > 1 ? 1 : column) + (lines.last?.count ?? 0),
-      message)
+  /// An error at a byte of `sql`.
+  package init(at offset: Int, in sql: String, _ message: String) {
+    var lines = SourceLines(Array(sql.utf8))
+    let (line, column) = lines.position(of: offset)
+    self.init(line: line, column: column, message)
   }
 }
 

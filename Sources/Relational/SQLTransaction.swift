@@ -5,6 +5,7 @@
 
 import Histories
 import SQLExecution
+import SQLSyntax
 import SQLTypes
 import Simulation
 import Storage
@@ -23,6 +24,7 @@ package struct SQLTransaction: Sendable {
     var results: [(column: Int32, variable: Int)] = []
     /// For ABORT, the value of the condition that aborts.
     var abortsIf: Bool?
+    var hasRows = false
     var reads = ObservedReads()
     var updatedKeylessTable: String?
   }
@@ -38,12 +40,22 @@ package struct SQLTransaction: Sendable {
   /// The parameters, and then the results that later statements use.
   private(set) var variables: [String]
   private(set) var statements: [Step] = []
+  /// The tree of each statement.
+  package private(set) var syntax: [Syntax.Statement] = []
   /// Nil in SQLite's dialect.
   private(set) var program: Program?
 
   /// The tables that it reads by a range, an aggregate, a view or a trigger.
   package var unobservedTables: [Int] {
     program?.prepared.scannedTables ?? statements.flatMap(\.reads.unobservedTables).distinct
+  }
+
+  /// Whether it can go on after a statement has violated a constraint, with `ROLLBACK TO` or SQLite's `OR IGNORE`.
+  var survivesFailures: Bool {
+    syntax.contains { statement in
+      if case .rollBackTo = statement.kind { return true }
+      return statement.text.tokens.contains { $0.key == "ignore" }
+    }
   }
 
   /// Reads a transaction in PostgreSQL's dialect.
@@ -55,10 +67,12 @@ package struct SQLTransaction: Sendable {
       name, source, parameters.map(\.name), []
     )
     (self.program, isReadOnly) = (program, program.prepared.isReadOnly)
+    syntax = program.prepared.statements
     writesWhatItRead =
       !program.prepared.updatedTables.isEmpty
-      && program.parameters.contains { use in !parameters.contains { $0.name == use.name } }
-    statements = program.prepared.statements.map { statement in
+      && syntax.flatMap(\.parameters).contains { use in !parameters.contains { $0.name == use.text }
+      }
+    statements = syntax.map { statement in
       let sql = source.text[bytes: statement.range]
       return Step(
         text: sql.split(whereSeparator: \.isWhitespace).joined(separator: " "), sql: sql,
@@ -72,17 +86,25 @@ package struct SQLTransaction: Sendable {
     _ checker: Connection
   ) throws(SQLError) {
     (self.name, self.source, self.parameters, variables) = (name, source, parameters, parameters)
-    var parts = SQLToken.all(in: source.text).split { $0.key == ";" }[...]
-    if ["begin", "start"].contains(parts.first?.first?.key) { parts.removeFirst() }
-    if ["commit", "end"].contains(parts.last?.first?.key) { parts.removeLast() }
+    var (parser, parts) = (
+      SQLParser(Array(source.text.utf8), dialect: .sqlite), ArraySlice<Syntax.Statement>()
+    )
+    do { while let part = try parser.next() { parts.append(part) } } catch {
+      throw SQLError(error, in: source.text)
+    }
+    if ["begin", "start"].contains(parts.first?.text.tokens[0].key) { parts.removeFirst() }
+    if ["commit", "end"].contains(parts.last?.text.tokens[0].key) { parts.removeLast() }
     guard !parts.isEmpty else { throw SQLError("sql: the transaction has no statement") }
+    syntax = Array(parts)
     var produced: [(name: String, statement: Int, column: Int32)] = []
-    for tokens in parts {
-      let (offset, text) = (tokens[tokens.startIndex].range.lowerBound, source.text[tokens])
+    for part in parts {
+      let (tokens, offset, text) = (
+        part.text.tokens, part.range.lowerBound, source.text[bytes: part.range]
+      )
       let keys = tokens.prefix(2).map(\.key)
       let isAbort = keys == ["abort", "if"] || keys == ["abort", "unless"]
       // The replacement has the same length, so that positions in errors stay right.
-      let length = isAbort ? source.text[tokens.prefix(2)].utf8.count : 0
+      let length = isAbort ? tokens[1].range.upperBound - offset : 0
       let prefix = isAbort ? "SELECT" + String(repeating: " ", count: length - 6) : ""
       var step = Step(
         text: text.split(whereSeparator: \.isWhitespace).joined(separator: " "),
@@ -97,11 +119,15 @@ package struct SQLTransaction: Sendable {
         let error = error as? SQLiteError
         throw SQLError(at: offset + (error?.offset ?? 0), in: source.text, error?.message ?? "")
       }
-      for token in tokens where token.kind == .parameter {
+      if let token = tokens.first(where: { $0.kind == .invalid }) {
+        throw SQLError(at: token.offset, in: source.text, token.text)
+      }
+      for token in part.parameters {
         let variable = try variable(for: token, produced)
         if !step.bindings.contains(variable) { step.bindings.append(variable) }
       }
-      step.reads = ObservedReads(guarded, SQLToken.all(in: step.sql), variables, tables)
+      step.hasRows = !guarded.statement.columns.isEmpty
+      step.reads = ObservedReads(guarded, part.kind, variables, tables)
       step.updatedKeylessTable =
         tables.first { !$0.hasPrimaryKey && guarded.updates.contains($0.name.lowercased()) }?.name
       if !guarded.updates.isEmpty, step.bindings.contains(where: { $0 >= parameters.count }) {
@@ -117,12 +143,9 @@ package struct SQLTransaction: Sendable {
 
   /// A declared parameter hides a result column of the same name.
   private mutating func variable(
-    for token: SQLToken, _ produced: [(name: String, statement: Int, column: Int32)]
+    for token: Lexeme, _ produced: [(name: String, statement: Int, column: Int32)]
   ) throws(SQLError) -> Int {
-    let name = String(token.text.dropFirst())
-    guard token.text.hasPrefix(":") else {
-      throw SQLError(at: token.range.lowerBound, in: source.text, "write a parameter as :name")
-    }
+    let name = token.text
     if let declared = parameters.firstIndex(of: name) { return declared }
     guard let result = produced.last(where: { $0.name == name }) else {
       let known = (parameters + produced.map(\.name)).distinct
@@ -141,11 +164,7 @@ package struct SQLTransaction: Sendable {
   /// The SQL with the parameters replaced by their values.
   package func literal(_ arguments: [Datum]) -> String {
     var text = source.text
-    let uses =
-      program?.parameters
-      ?? SQLToken.all(in: text).filter { $0.kind == .parameter }.map {
-        (String($0.text.dropFirst()), $0.range)
-      }
+    let uses = syntax.flatMap(\.parameters).map { ($0.text, $0.range) }
     for (name, range) in uses.reversed() {
       guard let index = parameters.firstIndex(of: name) else { continue }
       let value =

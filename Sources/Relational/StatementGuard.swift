@@ -1,6 +1,7 @@
 // Decides which of a user's statements may run, and finds the tables that each one uses.
 
 import CSQLite
+import SQLSyntax
 import Storage
 
 /// A statement that was prepared under the guard.
@@ -31,7 +32,7 @@ struct GuardedStatement {
   ///   - connection: Where it will run.
   /// - Throws: `SQLiteError`, with an offset if one is known.
   init(_ sql: String, beginningWith keywords: [String], on connection: Connection) throws {
-    let tokens = SQLToken.all(in: sql)
+    let tokens = Lexeme.all(in: sql, dialect: .sqlite)
     if let (token, reason) = Self.refusal(of: tokens, keywords) {
       throw SQLiteError(refusing: reason, at: token.range.lowerBound)
     }
@@ -56,7 +57,7 @@ struct GuardedStatement {
     (reads, indirectReads, updates) = (observer.reads, observer.indirectReads, observer.updates)
   }
 
-  private static func refusal(of tokens: [SQLToken], _ keywords: [String]) -> (SQLToken, String)? {
+  private static func refusal(of tokens: [Lexeme], _ keywords: [String]) -> (Lexeme, String)? {
     guard let first = tokens.first else { return nil }
     let reasons = [
       "attach": "SQL cannot open files", "detach": "SQL cannot open files",

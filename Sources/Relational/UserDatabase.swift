@@ -3,6 +3,8 @@
 import CSQLite
 import Histories
 import SQLExecution
+import SQLSchema
+import SQLSyntax
 import SchemaImport
 import Simulation
 import Storage
@@ -19,15 +21,7 @@ package final class UserDatabase: Sendable {
   }
 
   /// A part of the schema that is not modeled.
-  package struct Omission: Sendable {
-    package let line: Int
-    package let column: Int
-    package let kind: String
-    package let name: String
-    package let reason: String
-    /// False for privileges, comments, storage options and the like.
-    package let affectsBehavior: Bool
-  }
+  package typealias Omission = TranslatedSchema.Omission
 
   /// An error in the schema or in the data.
   package struct Failure: Error, Sendable {
@@ -74,16 +68,19 @@ package final class UserDatabase: Sendable {
       let translated = try TranslatedSchema(schema)
       (dialect, model) = (translated.dialect, nil)
       omissions = try Self.run(
-        translated, ["create", "alter", "drop"], on: connection, sandbox, isLenient: isLenient)
+        translated, of: schema, ["create", "alter", "drop"], on: connection, sandbox,
+        isLenient: isLenient)
       objects = try connection.rows(
         "SELECT type, name, tbl_name, sql FROM sqlite_schema WHERE sql NOT NULL AND name NOT LIKE 'sqlite\\_%' ESCAPE '\\'"
       ).map { Object(kind: $0[0], name: $0[1], table: $0[2], sql: $0[3]) }
-      let tables = try SchemaInspector(connection, objects).tables()
+      let stored = try DeclaredSchema(stored: objects)
+      let tables = try stored.layouts()
       guard !tables.isEmpty else { throw SQLError("the schema creates no table") }
-      if dialect == .mysql { largestKeys = Self.autoIncrements(in: tables) }
+      if dialect == .mysql { largestKeys = Self.autoIncrements(in: stored, tables) }
       isInData = true
       try connection.execute("PRAGMA foreign_keys = ON; BEGIN; PRAGMA defer_foreign_keys = ON")
-      _ = try Self.run(TranslatedSchema(data, dialect: .sqlite), [], on: connection, sandbox)
+      _ = try Self.run(
+        TranslatedSchema(data, dialect: .sqlite), of: data, [], on: connection, sandbox)
       try connection.execute("COMMIT")
       let rows = try tables.map { try connection.values($0.selectAll) }
       for (name, query) in largestKeys {
@@ -98,9 +95,8 @@ package final class UserDatabase: Sendable {
       template = try Self.copy(objects, tables, rows, isForRegions: true) { try $0.serialized() }
     } catch let error as SQLError {
       throw Failure(error: error, isInData: isInData)
-    } catch let error as DDLError {
-      throw Failure(
-        error: SQLError(line: error.line, column: error.column, error.message), isInData: isInData)
+    } catch let error as SQLFailure {
+      throw Failure(error: SQLError(error, in: isInData ? data : schema), isInData: isInData)
     } catch {
       let message = (error as? SQLiteError)?.message ?? "\(error)"
       throw Failure(error: SQLError(message), isInData: isInData)
@@ -134,26 +130,24 @@ package final class UserDatabase: Sendable {
   /// The database file from which regions start if each generates its own keys.
   func interleavedTemplate() throws -> [UInt8] {
     if let file = interleaved.withLock({ $0 }) { return file }
-    let rewritten: [Object] = objects.map { object in
-      guard object.kind == "table", let table = tables.table(named: object.name),
-        tables[table].keyIsRowID
-      else { return object }
-      let sql = InterleavedKeys.rewritten(object.sql, tables[table])
-      return Object(kind: object.kind, name: object.name, table: object.table, sql: sql)
+    let file = try Self.copy(objects, tables, rows, isForRegions: true, interleavesKeys: true) {
+      try $0.serialized()
     }
-    let file = try Self.copy(rewritten, tables, rows, isForRegions: true) { try $0.serialized() }
     interleaved.withLock { $0 = file }
     return file
   }
 
   /// The translation of MySQL's AUTO_INCREMENT is the default `nextval('name')`.
-  private static func autoIncrements(in tables: [SQLTable]) -> [String: String] {
+  private static func autoIncrements(in schema: DeclaredSchema, _ tables: [SQLTable]) -> [String:
+    String]
+  {
     var queries: [String: String] = [:]
-    for table in tables {
-      for column in table.columns.indices {
-        let tokens = SQLToken.all(in: table.columns[column].defaultValue ?? "")
-        guard tokens.count == 4, tokens[0].key == "nextval" else { continue }
-        queries[tokens[2].text] = table.selectLargest(column)
+    for (declared, table) in zip(schema.tables, tables) {
+      for case (let column, let value?) in declared.columns.map(\.defaultValue).enumerated() {
+        guard case .call(let call) = value.kind, call.name == "nextval",
+          case .string(let name)? = value.operands.first?.kind
+        else { continue }
+        queries[name] = table.selectLargest(column)
       }
     }
     return queries
@@ -169,14 +163,11 @@ package final class UserDatabase: Sendable {
 
   /// Runs statements, and returns what was left out.
   private static func run(
-    _ text: TranslatedSchema, _ keywords: [String], on connection: Connection, _ sandbox: Sandbox,
+    _ text: TranslatedSchema, of source: String, _ keywords: [String], on connection: Connection,
+    _ sandbox: Sandbox,
     isLenient: Bool = false
   ) throws -> [Omission] {
-    var omissions = text.omissions.map {
-      Omission(
-        line: $0.line, column: $0.column, kind: $0.kind, name: $0.name, reason: $0.reason,
-        affectsBehavior: $0.affectsBehavior)
-    }
+    var (omissions, lines) = (text.omissions, SourceLines(Array(source.utf8)))
     // Dumps and migrations turn foreign keys off. That is ignored, and other settings are refused.
     for omission in omissions where text.dialect == .sqlite && !isLenient {
       let name = omission.name.lowercased()
@@ -185,10 +176,10 @@ package final class UserDatabase: Sendable {
         line: omission.line, column: omission.column,
         "PRAGMA is not allowed: SQL cannot change SQLite's settings")
     }
-    for source in text.statements {
+    for statement in text.statements {
       do {
         try GuardedStatement(
-          source.sql, beginningWith: keywords + GuardedStatement.dataKeywords, on: connection
+          statement.sql, beginningWith: keywords + GuardedStatement.dataKeywords, on: connection
         ).statement.execute(connection)
       } catch let error as SQLiteError {
         let (message, isOwnText) = (sandbox.message(error), text.dialect == .sqlite)
@@ -197,14 +188,14 @@ package final class UserDatabase: Sendable {
           || message.hasPrefix("no such collation") || message.contains("reserved for internal use")
         guard isLenient, isUnsupported else {
           throw SQLError(
-            at: isOwnText ? error.offset ?? 0 : 0, in: source.sql, line: source.line,
-            column: source.column, message)
+            at: statement.offset + (isOwnText ? error.offset ?? 0 : 0), in: source, message)
         }
-        let name = SQLToken.all(in: source.sql).prefix(4)
+        let words = Lexeme.all(in: statement.sql, dialect: .sqlite).prefix(4)
         omissions.append(
           Omission(
-            line: source.line, column: source.column, kind: "statement", name: source.sql[name],
-            reason: message, affectsBehavior: true))
+            lines.position(of: statement.offset), kind: "statement",
+            name: statement.sql[bytes: 0..<(words.last?.range.upperBound ?? 0)], reason: message,
+            affectsBehavior: true))
       }
     }
     return omissions
@@ -212,10 +203,11 @@ package final class UserDatabase: Sendable {
 
   /// Lends a new database with the given rows.
   ///
-  /// - Parameter isForRegions: Whether to store the tables as `SchemaInspector.normalized` describes.
+  /// - Parameter isForRegions: Whether to store the tables as `Object.regionSQL` describes.
   static func copy<Result>(
     _ objects: [Object], _ tables: [SQLTable], _ rows: [[[Datum]]], isForRegions: Bool,
-    _ model: DatabaseSchema? = nil, _ body: (Connection) throws -> Result
+    interleavesKeys: Bool = false, _ model: DatabaseSchema? = nil,
+    _ body: (Connection) throws -> Result
   ) throws -> Result {
     let sandbox = Sandbox(model)
     let connection = try sandbox.open(triggers: false, foreignKeys: false, checks: false)
@@ -223,7 +215,8 @@ package final class UserDatabase: Sendable {
     for object in objects {
       let table = object.kind == "table" && isForRegions ? tables.table(named: object.name) : nil
       try connection.execute(
-        table.map { SchemaInspector.normalized(object.sql, tables[$0]) } ?? object.sql)
+        table.map { try object.regionSQL(tables[$0], interleavesKeys: interleavesKeys) }
+          ?? object.storedSQL)
     }
     for (table, rows) in zip(tables, rows) {
       let (insert, columns) = (table.insert(), table.storedColumns)

@@ -1,4 +1,4 @@
-// The one error of parsing, resolving and running PostgreSQL's dialect.
+// The one error of parsing, resolving and running SQL.
 
 /// An error in a statement, or in its execution.
 package struct SQLFailure: Error, Sendable {
@@ -13,6 +13,8 @@ package struct SQLFailure: Error, Sendable {
   package let message: String
   /// The byte of the source text that the error is about.
   package var offset: Int?
+  /// What a translation does without an unsupported feature.
+  package var consequence: String?
   /// A name that does not exist, and the names that do.
   package var unknown: (name: String, candidates: [String])?
 

@@ -65,6 +65,9 @@ package struct SQLType: Sendable, Hashable, CustomStringConvertible {
       throw SQLFailure.missing(
         "type", name.name, among: Self.names.flatMap(\.names), at: name.offset)
     }
+    if !name.labels.isEmpty, Kind(named: name.name) != nil {
+      throw SQLFailure.unsupported("this modifier of \(name.name)", at: name.offset)
+    }
     guard let first = name.modifiers.first else { return }
     let last = name.modifiers[name.modifiers.count - 1]
     switch (kind, name.modifiers.count) {

@@ -5,6 +5,7 @@ import EmbeddedFiles
 import Foundation
 import Histories
 import Relational
+import SQLSyntax
 import Simulation
 import Support
 
@@ -13,9 +14,7 @@ package enum SQLFile {
   private static let mostBytes = 256 << 20
 
   /// Returns the text of a file, or the DDL of a SQLite database. A file of the `scenarios` folder needs no checkout.
-  ///
-  /// - Parameter isDump: Whether the file can have the rows of `COPY`, whose text is not quoted.
-  package static func read(_ path: String, isDump: Bool = false) throws(SQLError) -> String {
+  package static func read(_ path: String) throws(SQLError) -> String {
     FileGuard.recordInput(path)
     guard let file = FileHandle(forReadingAtPath: path) else {
       if let text = EmbeddedFiles.text(of: path) { return text }
@@ -43,16 +42,22 @@ package enum SQLFile {
       throw SQLError("the file is not SQL text in UTF-8 or UTF-16; save it as UTF-8")
     }
     // Databases take a no-break space for a part of a name, and would silently lose the words around it.
-    if !isDump, bytes.contains(0xa0),
-      let word = SQLToken.all(in: text).first(where: {
-        $0.kind == .word && $0.text.contains("\u{a0}")
-      })
-    {
+    if bytes.contains(0xa0), let word = wordWithNoBreakSpace(in: bytes, SQLDialect.detect(text)) {
       throw SQLError(
         at: word.range.lowerBound, in: text,
         "this word contains a no-break space (U+00A0); replace it with a space")
     }
     return text
+  }
+
+  private static func wordWithNoBreakSpace(in bytes: [UInt8], _ dialect: SQLDialect) -> Lexeme? {
+    var splitter = StatementSplitter(bytes, dialect: dialect)
+    while let tokens = try? splitter.next()?.tokens {
+      if let word = tokens.first(where: { $0.kind == .word && $0.text.contains("\u{a0}") }) {
+        return word
+      }
+    }
+    return nil
   }
 
   /// Replaces the paths under `workload.schema` and `workload.data` with `{file: PATH, sql: TEXT}`.
@@ -75,8 +80,7 @@ package enum SQLFile {
       let path = name.hasPrefix("/") ? name : String(folder) + name
       do {
         let both = Setting(.map([]), mark: setting.mark).with("file", .word(path))
-        let text = try read(
-          path, isDump: key == "data" && workload["dialect"]?.flow == "postgresql")
+        let text = try read(path)
         workload = workload.with(key, both.with("sql", .word(text)))
       } catch {
         let position = (error.line, error.column) == (1, 1) ? "" : ":\(error.line):\(error.column)"

@@ -1,3 +1,8 @@
+// The types of PostgreSQL and MySQL, and what SQLite stores for them.
+
+import SQLSchema
+import SQLSyntax
+
 /// The kind of value that a column or an expression has.
 enum Category {
   case integer, fraction, boolean, text, uuid, timestamp, date, time, json, array, blob
@@ -13,13 +18,11 @@ struct ColumnType {
   /// The declared type in the output, which determines SQLite's affinity.
   var name: String
   var category: Category
-  var isSerial: Bool = false
-  var isUnsigned: Bool = false
-  /// Nil if the collation is the table's default.
-  var ignoresCase: Bool?
-  var enumeration: UserType?
+  var ignoresCase: Bool = false
+  /// The values of an enum.
+  var labels: [String]?
   /// The domains that constrain the value, innermost first.
-  var domains: [UserType] = []
+  var domains: [(column: Syntax.Column, checks: [Syntax.Constraint])] = []
   /// The part of the type's meaning that the output loses.
   var loss: String?
 
@@ -28,50 +31,42 @@ struct ColumnType {
     self.category = category
   }
 
-  init(reading cursor: inout Cursor, schema: Schema) throws {
-    cursor.accept("national")
-    let path = try cursor.path()
-    var word = path[path.count - 1].lowercased()
-    cursor.accept("precision")
-    if cursor.accept("varying") { word = word == "bit" ? "varbit" : "varchar" }
-    while word == "interval",
-      cursor.accept(anyOf: "year", "month", "day", "hour", "minute", "second", "to") != nil
-    {}
-    let arguments = cursor.key == "(" ? try cursor.group().filter { $0.key != "," } : []
-    _ = cursor.accept("with", "time", "zone") || cursor.accept("without", "time", "zone")
-    let builtIn = Self.builtIn(word, arguments: arguments.map(\.text), dialect: schema.dialect)
-    if path.count > 1 || builtIn == nil, let type = schema.find(path, in: schema.types) {
-      self = type.base ?? ColumnType("TEXT", .text)
-      if type.base == nil { enumeration = type } else { domains.append(type) }
-    } else if let builtIn {
-      self = builtIn
-    } else {
-      self.init("TEXT", .opaque)
-      loss = "The type \(schema.name(path)) is not known. Its values are stored as text."
-    }
-    while let flag = cursor.accept(anyOf: "unsigned", "signed", "zerofill") {
-      isUnsigned = flag != "signed"
-    }
-    while cursor.key == "[" || cursor.key == "array" {
-      cursor.skip()
-      let isConstrained = enumeration != nil || !domains.isEmpty || loss != nil
-      self = ColumnType("ARRAY TEXT", .array)
-      if isConstrained { loss = "The elements of the array are not checked against their type." }
-    }
+  init(of column: Syntax.Column, _ schema: OutputSchema) {
+    self.init(column.type, schema)
+    if schema.dialect == .mysql { ignoresCase = column.collation?.hasSuffix("_ci") ?? true }
   }
 
-  private static func builtIn(
-    _ word: String, arguments: [String], dialect: SQLDialect
-  ) -> ColumnType? {
+  init(_ type: Syntax.TypeName, _ schema: OutputSchema, depth: Int = 0) {
+    let builtIn = Self.builtIn(type, dialect: schema.dialect)
+    let names = [schema.home.map { "\($0).\(type.name)" }, type.name].compactMap(\.self)
+    let declared = names.lazy.compactMap { schema.declared.types[$0] }.first
+    switch builtIn == nil || type.name.contains(".") ? declared : nil {
+    case .enumeration(let values)?:
+      self.init("TEXT", .text)
+      labels = values
+    case .domain(let column, let checks)? where depth < 16:
+      self.init(column.type, schema, depth: depth + 1)
+      domains.append((column, checks))
+    default:
+      self = builtIn ?? ColumnType("TEXT", .opaque)
+      if builtIn == nil {
+        loss = "The type \(type.name) is not known. Its values are stored as text."
+      }
+    }
+    guard type.isArray else { return }
+    let isConstrained = labels != nil || !domains.isEmpty || loss != nil
+    self = ColumnType("ARRAY TEXT", .array)
+    if isConstrained { loss = "The elements of the array are not checked against their type." }
+  }
+
+  private static func builtIn(_ name: Syntax.TypeName, dialect: SQLDialect) -> ColumnType? {
     var type = ColumnType("TEXT", .text)
-    switch word {
-    case "serial", "bigserial", "smallserial", "serial2", "serial4", "serial8":
-      type = ColumnType("BIGINT", .integer)
-      type.isSerial = true
-    case "tinyint" where arguments == ["1"], "bool", "boolean":
+    let arguments: [Int] = name.modifiers
+    switch name.name.split(separator: ".").last?.prefix(while: { $0 != " " }).lowercased() {
+    case "tinyint" where arguments == [1], "bool", "boolean":
       return ColumnType("BOOLEAN", .boolean)
     case "bit" where dialect == .mysql:
-      let isFlag = arguments.isEmpty || arguments == ["1"]
+      let isFlag = arguments.isEmpty || arguments == [1]
       return isFlag ? ColumnType("BOOLEAN", .boolean) : ColumnType("BIGINT", .integer)
     case "bigint", "int8", "oid", "signed", "unsigned": return ColumnType("BIGINT", .integer)
     case "int", "integer", "int2", "int4", "smallint", "tinyint", "mediumint", "year":
@@ -79,12 +74,10 @@ struct ColumnType {
     case "real", "float", "float4", "float8", "double": return ColumnType("REAL", .fraction)
     case "numeric", "decimal", "dec", "fixed", "money": return ColumnType("NUMERIC", .fraction)
     case "varchar", "nvarchar", "char", "nchar", "character", "bpchar":
-      if let length = arguments.first.flatMap({ UInt32($0) }) { type.name = "VARCHAR(\(length))" }
+      if let length = arguments.first { type.name = "VARCHAR(\(length))" }
     case "text", "tinytext", "mediumtext", "longtext", "name": break
     case "citext": type.ignoresCase = true
-    case "enum" where dialect == .mysql:
-      type.enumeration = UserType()
-      type.enumeration?.labels = arguments
+    case "enum" where dialect == .mysql: type.labels = name.labels
     case "set" where dialect == .mysql:
       type.loss = "The members of a SET are not checked. Its values are stored as text."
     case "uuid": return ColumnType("UUID TEXT", .uuid)

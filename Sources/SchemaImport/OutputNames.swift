@@ -25,7 +25,8 @@ struct OutputNames {
   }
 
   static func flattened(_ name: String) -> String {
-    String(decoding: name.utf8.map { $0 == Byte.dot ? UInt8(ascii: "_") : $0 }, as: UTF8.self)
+    String(
+      decoding: name.utf8.map { $0 == UInt8(ascii: ".") ? UInt8(ascii: "_") : $0 }, as: UTF8.self)
   }
 
   private static func key(_ name: String) -> String { SQL.name(name).lowercased() }

@@ -28,7 +28,7 @@ struct SQL: ExpressibleByStringInterpolation {
   /// The elements of an ARRAY constructor.
   var elements: [SQL]?
   /// The column, if the text is a plain reference.
-  var column: Column?
+  var column: OutputColumn?
   /// The sequence, if the text is a plain call of nextval.
   var sequence: String?
 

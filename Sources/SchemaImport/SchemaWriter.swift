@@ -1,182 +1,224 @@
-/// Writes a schema as SQLite statements: tables with their indexes, then views, then triggers.
+// Writes a schema as SQLite statements: tables with their indexes, then views, then triggers.
+
+import SQLSchema
+import SQLSyntax
+
+/// Collects the statements of a translation, and the parts that it leaves out.
 final class SchemaWriter {
-  let schema: Schema
-  private var statements: [TranslatedSchema.Statement] = []
-  private var omissions: [TranslatedSchema.Omission] = []
+  let schema: OutputSchema
+  private(set) var statements: [(sql: String, offset: Int)] = []
+  private(set) var omissions: [Syntax.Caveat] = []
   /// Tables, views and indexes share one namespace.
   private var names: OutputNames = OutputNames()
   private var triggerNames: OutputNames = OutputNames()
 
-  init(_ schema: Schema) { self.schema = schema }
-
-  func write() -> ([TranslatedSchema.Statement], [TranslatedSchema.Omission]) {
-    omissions = schema.notes.map { $0.omission() }
-    for table in schema.tables.all where table.columns.isEmpty {
-      table.outputName = table.name
-      omit(Note(table.position, "table", table.name, "SQLite requires a column."), of: table)
-      for note in table.notes { omit(note, of: table) }
-      schema.tables.remove(table)
-    }
-    let tables = schema.tables.all
+  init(_ declared: DeclaredSchema) {
+    schema = OutputSchema(declared)
+    omissions = declared.caveats
+    omitData()
     // Tables of the default schema have the first claim to a name.
-    for table in tables where table.qualifier.isEmpty { assignNames(in: table) }
-    for table in tables where !table.qualifier.isEmpty { assignNames(in: table) }
-    let viewNames = schema.views.all.map { names.claimObject($0.name) }
-    schema.currentSchema = nil
-    for table in tables {
-      emit(definition(of: table), at: table.position)
-      writeIndexes(of: table)
+    let indices = declared.tables.indices
+    for index in indices where declared.tables[index].qualifier.isEmpty { assignNames(in: index) }
+    for index in indices where !declared.tables[index].qualifier.isEmpty { assignNames(in: index) }
+    let viewNames = declared.views.map { names.claimObject($0.name) }
+    for (index, table) in declared.tables.enumerated() {
+      omitClauses(of: table)
+      guard let relation = schema.tables[index] else { continue }
+      statements.append((definition(of: relation, table), table.offset))
+      for key in table.constraints where key.needsIndex { write(key, of: relation) }
     }
-    writeViews(Array(zip(schema.views.all, viewNames)))
-    for table in tables { writeTriggers(of: table) }
-    return (statements, omissions.sorted { ($0.line, $0.column) < ($1.line, $1.column) })
+    writeViews(Array(zip(declared.views, viewNames)))
+    for index in indices { if let relation = schema.tables[index] { writeTriggers(of: relation) } }
   }
 
-  func omit(_ note: Note, of table: Table?) {
-    omissions.append(note.omission(table: table?.outputName))
+  func omit(
+    _ kind: String, _ name: String, at offset: Int, _ reason: String, affectsBehavior: Bool = true
+  ) {
+    let failure = SQLFailure(String(reason.dropLast(reason.hasSuffix(".") ? 1 : 0)), at: offset)
+    omissions.append(Syntax.Caveat(kind, name, failure, affectsBehavior ? .behavior : .none))
   }
 
-  func omit(_ constraint: Constraint, of table: Table, because reason: String) {
-    let kind = constraint.kind == .uniqueIndex ? "index" : constraint.kind.rawValue
-    let matters = constraint.kind != .index
-    omit(
-      Note(constraint.position, kind, constraint.name, reason, affectsBehavior: matters), of: table)
-  }
-
-  /// Lists the clauses that a translated constraint loses.
-  func omitNotes(of constraint: Constraint, in table: Table) {
-    for note in constraint.notes {
-      let kind = note.kind == Constraint.Kind.uniqueIndex.rawValue ? "index" : note.kind
-      let matters = note.affectsBehavior
+  /// Runs `body`, and lists the object if that fails.
+  func attempt(
+    _ kind: String, _ name: String, at offset: Int, affectsBehavior: Bool = true,
+    _ body: () throws -> Void
+  ) {
+    do { try body() } catch {
       omit(
-        Note(note.position, kind, constraint.name, note.reason, affectsBehavior: matters), of: table
+        kind, name, at: offset, Unsupported(because: error).reason, affectsBehavior: affectsBehavior
       )
     }
   }
 
-  private func emit(_ sql: String, at position: Position) {
-    statements.append(.init(sql: sql, line: position.line, column: position.column))
+  func omit(_ caveats: [Syntax.Caveat]) { omissions += caveats }
+
+  /// Translates a constraint with `body`, and lists it or the clauses that it loses.
+  func attempt(_ constraint: Syntax.Constraint, _ body: () throws -> Void) {
+    let (kind, name) = (
+      constraint.isIndex ? "index" : constraint.kind.rawValue, constraint.name ?? ""
+    )
+    attempt(kind, name, at: constraint.offset, affectsBehavior: constraint.kind != .index) {
+      if let failure = constraint.failure { throw failure }
+      try body()
+      omissions += constraint.caveats.map { Syntax.Caveat(kind, name, $0.failure, $0.effect) }
+      if constraint.isUnique, constraint.terms.contains(where: { $0.collation != nil }) {
+        omit("collation", name, at: constraint.offset, "The key uses the collation of the column.")
+      }
+      if constraint.kind == .primaryKey, constraint.isDeferrable {
+        omit(kind, name, at: constraint.offset, "A primary key is checked at once, for each row.")
+      }
+    }
   }
 
-  private func assignNames(in table: Table) {
-    func noteRename(_ name: String, to new: String, at position: Position) {
-      let reason = "SQLite cannot use this name here, so it becomes \(new)."
-      omit(Note(position, "name", name, reason), of: table)
+  private func omitData() {
+    for statement in schema.declared.data {
+      let (tokens, start) = (statement.text.tokens, statement.range.lowerBound)
+      if ["update", "delete", "truncate", "with"].contains(tokens[0].key) {
+        let reason = "Data changes are not run, because tables start empty."
+        omit("statement", tokens.summary, at: start, reason, affectsBehavior: false)
+      } else {
+        let isBookkeeping = tokens.prefix(5).contains { $0.text.hasSuffix("migrations") }
+        let reason = tokens[0].key == "select" ? "Queries are not run." : "Rows are not imported."
+        omit("statement", tokens.summary, at: start, reason, affectsBehavior: !isBookkeeping)
+      }
     }
-    table.outputName = names.claimObject(table.name)
-    if table.outputName != OutputNames.flattened(table.name) {
-      noteRename(table.name, to: table.outputName, at: table.position)
+    for sequence in schema.declared.sequences {
+      let options = sequence.options
+      let ignored: [String] = [
+        ("START", options.start), ("RESTART", options.restart), ("INCREMENT", options.increment),
+        ("MINVALUE", options.minimum),
+      ].filter { $0.1 ?? 1 != 1 }.map(\.0)
+      guard !ignored.isEmpty else { continue }
+      let reason = "These sequence options are ignored: \(ignored.joined(separator: ", "))."
+      omit("sequence", sequence.name, at: sequence.offset, reason)
+    }
+  }
+
+  private func omitClauses(of table: DeclaredTable) {
+    omissions += table.caveats
+    if let (_, offset) = table.replicaIdentity {
+      omit("replica identity", table.name, at: offset, "REPLICA IDENTITY is ignored.")
+    }
+    if let offset = table.unlogged {
+      let reason = "The table is translated as a logged table. PostgreSQL would not replicate it."
+      omit("table", table.name, at: offset, reason)
+    }
+    if let (name, offset) = table.engine {
+      let reason = "The table has transactions and foreign keys, as if its engine were InnoDB."
+      omit("engine", name, at: offset, reason)
+    }
+  }
+
+  private func assignNames(in index: Int) {
+    let table = schema.declared.tables[index]
+    guard !table.columns.isEmpty else {
+      return omit("table", table.name, at: table.offset, "SQLite requires a column.")
+    }
+    func noteRename(_ name: String, to new: String, at offset: Int) {
+      omit("name", name, at: offset, "SQLite cannot use this name here, so it becomes \(new).")
+    }
+    var relation = Relation(
+      outputName: names.claimObject(table.name), table: table, dialect: schema.dialect)
+    if relation.outputName != OutputNames.flattened(table.name) {
+      noteRename(table.name, to: relation.outputName, at: table.offset)
     }
     var columnNames = OutputNames()
     for column in table.columns {
-      column.outputName = columnNames.claim(column.name)
-      if column.outputName != column.name {
-        noteRename(column.name, to: column.outputName, at: column.position)
-      }
+      let (name, output) = (column.name.last, columnNames.claim(column.name.last))
+      if output != name { noteRename(name, to: output, at: column.name.offset) }
+      relation.columns.append(
+        OutputColumn(
+          name: name, outputName: output, type: ColumnType(of: column, schema), syntax: column))
     }
+    schema.tables[index] = relation
   }
 
-  private func writeIndexes(of table: Table) {
-    for index in table.constraints where index.kind == .index || index.kind == .uniqueIndex {
-      do {
-        if let failure = index.failure { throw Unsupported(failure) }
-        let translator = Translator(schema, .row, table: table)
-        let parts = try index.parts.map { part in
-          var text = part.column.map { SQL.name($0.outputName) } ?? ""
-          if part.column == nil {
-            let value = try translator.expression(part.expression)
-            // SQLite reads a string in this position as the name of a column.
-            text = value.string == nil ? value.text : "CAST(\(value.text) AS TEXT)"
-          }
-          return text + (part.isDescending ? " DESC" : "")
-        }
-        let filter = try index.condition.map { " WHERE \(try translator.expression($0).text)" }
-        // MySQL's index names are unique in their table only.
-        let wanted = names.isTaken(index.name) ? "\(table.outputName)_\(index.name)" : index.name
-        emit(
-          "CREATE \(index.isUnique ? "UNIQUE " : "")INDEX \(SQL.name(names.claimObject(wanted))) "
-            + "ON \(SQL.name(table.outputName)) (\(parts.joined(separator: ", ")))\(filter ?? "")",
-          at: index.position)
-        omitNotes(of: index, in: table)
-      } catch {
-        omit(index, of: table, because: "\(error)")
+  private func write(_ index: Syntax.Constraint, of table: Relation) {
+    attempt(index) {
+      let translator = Translator(schema, .row, table: table)
+      let terms: [String] = try index.terms.map { term in
+        let value = try translator.expression(term.expression)
+        // SQLite reads a string in this position as the name of a column.
+        return (value.string == nil ? value.text : "CAST(\(value.text) AS TEXT)")
+          + (term.isDescending ? " DESC" : "")
       }
+      let filter = try index.condition.map { " WHERE \(try translator.expression($0).text)" }
+      // MySQL's index names are unique in their table only.
+      let own = index.name ?? ""
+      let name =
+        names.claimObject(names.isTaken(own) ? "\(table.outputName)_\(own)" : own)
+        + (index.isDeferrable ? TranslatedSchema.suffix(isDeferred: index.isDeferred) : "")
+      let sql =
+        "CREATE \(index.isUnique ? "UNIQUE " : "")INDEX \(SQL.name(name)) "
+        + "ON \(SQL.name(table.outputName)) (\(terms.joined(separator: ", ")))\(filter ?? "")"
+      statements.append((sql, index.offset))
     }
   }
 
   /// mysqldump lists views by name, so a view that fails is retried after the others.
-  private func writeViews(_ views: [(View, String)]) {
+  private func writeViews(_ views: [(DeclaredSchema.View, String)]) {
     var pending = views
-    var failures: [Note] = []
-    for _ in 0..<(schema.dialect == .mysql ? 8 : 2) {
-      failures = []
+    for _ in 0..<7 {
       let count = pending.count
-      pending = pending.filter { view, name in
-        do {
-          try write(view, as: name)
-          return false
-        } catch {
-          failures.append(Note(view.position, "view", view.name, "\(error)"))
-          return true
-        }
-      }
+      pending = pending.filter { (try? write($0, as: $1)) == nil }
       if pending.count == count { break }
     }
-    for note in failures { omit(note, of: nil) }
-  }
-
-  private func write(_ view: View, as name: String) throws {
-    if let modifier = view.modifier { throw Unsupported("SQLite has no \(modifier) views.") }
-    schema.currentSchema = view.home
-    let query = try Translator(schema, .query).query(view.query)
-    let result = Table(name: view.name, position: view.position, dialect: schema.dialect)
-    var columnNames = OutputNames()
-    for (index, source) in query.columns.enumerated() {
-      let given = index < view.columnNames.count ? view.columnNames[index] : source.name
-      let column = Column(name: given, position: view.position)
-      (column.definition, column.outputName) = (source.definition, columnNames.claim(given))
-      try result.add(column)
+    for (view, name) in pending {
+      attempt("view", view.name, at: view.offset) { try write(view, as: name) }
     }
-    (result.outputName, view.result) = (name, result)
-    let list = view.columnNames.isEmpty ? "" : " (\(Self.list(result.columns)))"
-    emit("CREATE VIEW \(SQL.name(name))\(list) AS \(query.sql.text)", at: view.position)
   }
 
-  private func writeTriggers(of table: Table) {
-    var triggers = table.triggers.filter { $0.function?.isDropped != true }
-    if schema.dialect == .postgres { triggers.sort { $0.name < $1.name } }
+  private func write(_ view: DeclaredSchema.View, as name: String) throws {
+    schema.home = view.home
+    let query = try Translator(schema, .query).query(view.syntax.query.get())
+    var columnNames = OutputNames()
+    let given = view.syntax.columns + query.columns.dropFirst(view.syntax.columns.count).map(\.name)
+    let columns: [OutputColumn] = zip(given, query.columns).map { name, source in
+      OutputColumn(name: name, outputName: columnNames.claim(name), type: source.type)
+    }
+    schema.views[schema.dialect.fold(view.name)] = Relation(
+      outputName: name, columns: columns, dialect: schema.dialect)
+    let list = columns.map { SQL.name($0.outputName) }.joined(separator: ", ")
+    let head = "CREATE VIEW \(SQL.name(name))" + (view.syntax.columns.isEmpty ? "" : " (\(list))")
+    statements.append(("\(head) AS \(query.sql.text)", view.offset))
+  }
+
+  private func writeTriggers(of table: Relation) {
+    var triggers = table.table?.triggers ?? []
+    if schema.dialect == .postgres { triggers.sort { $0.syntax.name.last < $1.syntax.name.last } }
     // PostgreSQL fires triggers by name and MySQL by age. SQLite fires the newest first.
-    for trigger in triggers.reversed() {
-      guard trigger.isEnabled else {
-        let reason = "The trigger is disabled for local writes."
+    for (trigger, home) in triggers.reversed() {
+      let (name, offset) = (trigger.name.last, trigger.name.offset)
+      func note(_ reason: String) {
+        omit("trigger", name, at: offset, reason, affectsBehavior: false)
+      }
+      if trigger.mode == .always || trigger.mode == .replica {
+        let clause = "ENABLE \(trigger.mode.rawValue.uppercased())"
         omit(
-          Note(trigger.position, "trigger", trigger.name, reason, affectsBehavior: false), of: table
+          "trigger", name, at: offset, "\(clause) is ignored. PostgreSQL would fire it on replicas."
         )
+      }
+      guard trigger.mode == .origin || trigger.mode == .always else {
+        note("The trigger is disabled for local writes.")
         continue
       }
-      do {
-        if let failure = trigger.failure { throw Unsupported(failure) }
-        schema.currentSchema = trigger.home
-        let definitions = try trigger.events.map {
-          try TriggerTranslator(trigger, on: table, event: $0, schema: schema).definition()
+      attempt("trigger", name, at: offset) {
+        schema.home = home
+        let definitions: [String?] = try trigger.events.map {
+          try TriggerTranslator(trigger, on: table, event: $0, schema).definition()
         }
         for case (let event, let definition?) in zip(trigger.events, definitions) {
-          let wanted = trigger.events.count > 1 ? "\(trigger.name)_\(event)" : trigger.name
-          let name = SQL.name(triggerNames.claimObject(wanted))
-          emit("CREATE TRIGGER \(name) \(definition)", at: trigger.position)
+          let wanted = trigger.events.count > 1 ? "\(name)_\(event.rawValue)" : name
+          let output = SQL.name(triggerNames.claimObject(wanted))
+          statements.append(("CREATE TRIGGER \(output) \(definition)", offset))
         }
-        guard definitions.allSatisfy({ $0 == nil }) else { continue }
-        let reason = "The trigger changes no data."
-        omit(
-          Note(trigger.position, "trigger", trigger.name, reason, affectsBehavior: false), of: table
-        )
-      } catch {
-        omit(Note(trigger.position, "trigger", trigger.name, "\(error)"), of: table)
+        if definitions.allSatisfy({ $0 == nil }) { note("The trigger changes no data.") }
       }
     }
   }
+}
 
-  static func list(_ columns: [Column]) -> String {
-    columns.map { SQL.name($0.outputName) }.joined(separator: ", ")
-  }
+extension Syntax.Constraint {
+  /// Whether it becomes a statement of its own, rather than a part of its table.
+  var needsIndex: Bool { isIndex || kind == .unique && isDeferrable }
 }

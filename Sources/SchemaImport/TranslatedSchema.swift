@@ -1,18 +1,14 @@
-// Translates PostgreSQL and MySQL DDL to DDL that SQLite 3.40.1 accepts.
-//
-// `StatementSplitter` splits the text, `SchemaReader` applies each statement to a `Schema`, and
-// `SchemaWriter` writes the final state. Anything that is not translated is listed as an omission.
-//
-// Debian's libpg-query was considered and rejected, because it does not read MySQL and would be a
-// second system library for every user.
+// Translates a schema of PostgreSQL or MySQL to DDL that SQLite 3.40.1 accepts, for workloads in SQLite's dialect.
+
+import SQLSchema
+import SQLSyntax
 
 /// A schema as SQLite statements, with a list of everything that was left out.
 package struct TranslatedSchema: Sendable {
-  /// A SQLite statement without its semicolon, and the 1-based position of its source.
+  /// A SQLite statement without its semicolon, and the first byte of its source.
   package struct Statement: Sendable {
     package let sql: String
-    package let line: Int
-    package let column: Int
+    package let offset: Int
   }
 
   /// A part of the source that the statements do not reproduce.
@@ -22,61 +18,68 @@ package struct TranslatedSchema: Sendable {
     /// The kind of object, such as "trigger", "check", "index" or "statement".
     package let kind: String
     package let name: String
-    package let table: String?
     package let reason: String
     /// False for privileges, comments, session settings, storage options and the like.
     package let affectsBehavior: Bool
+
+    package init(
+      _ position: (line: Int, column: Int), kind: String, name: String, reason: String,
+      affectsBehavior: Bool
+    ) {
+      (line, column) = position
+      (self.kind, self.name, self.reason, self.affectsBehavior) = (
+        kind, name, reason, affectsBehavior
+      )
+    }
   }
 
   package let dialect: SQLDialect
   /// The statements, in the order in which they must run.
-  package let statements: [Statement]
+  package private(set) var statements: [Statement] = []
   /// The omissions, in source order.
   package let omissions: [Omission]
 
   /// Translates `text`. The dialect is detected unless it is given.
-  package init(_ text: String, dialect: SQLDialect? = nil) throws(DDLError) {
-    let dialect = dialect ?? SQLDialect.detect(text)
-    self.dialect = dialect
-    var splitter = StatementSplitter(text, dialect: dialect)
-    if dialect == .sqlite {
-      (statements, omissions) = try Self.passThrough(&splitter)
-      return
-    }
-    let reader = SchemaReader(dialect: dialect)
-    while let tokens = try splitter.next() { reader.read(tokens) }
-    (statements, omissions) = SchemaWriter(reader.schema).write()
-  }
-
-  private static func passThrough(
-    _ splitter: inout StatementSplitter
-  ) throws(DDLError) -> ([Statement], [Omission]) {
-    var statements: [Statement] = []
-    var omissions: [Omission] = []
-    while let tokens = try splitter.next() {
-      let start = tokens[0].position
-      if ["pragma", "begin", "commit", "end"].contains(tokens[0].key) {
-        let reason = "Connection settings and transaction control are not part of the schema."
-        let name = Cursor(tokens[...]).summary
-        omissions.append(Note(start, "statement", name, reason, affectsBehavior: false).omission())
-      } else {
-        let sql = splitter.source(of: tokens)
-        statements.append(Statement(sql: sql, line: start.line, column: start.column))
+  ///
+  /// - Throws: `SQLFailure` if the text cannot be split into statements.
+  package init(_ text: String, dialect: SQLDialect? = nil) throws {
+    let bytes = Array(text.utf8)
+    self.dialect = dialect ?? SQLDialect.detect(text)
+    var caveats: [Syntax.Caveat] = []
+    if self.dialect == .sqlite {
+      var splitter = StatementSplitter(bytes, dialect: .sqlite)
+      while let statement = try splitter.next() {
+        let start = statement.range.lowerBound
+        guard ["pragma", "begin", "commit", "end"].contains(statement.tokens[0].key) else {
+          let sql = String(decoding: bytes[statement.range], as: UTF8.self)
+          statements.append(Statement(sql: sql, offset: start))
+          continue
+        }
+        let reason = "connection settings and transaction control are not part of the schema"
+        caveats.append(
+          Syntax.Caveat("statement", statement.tokens.summary, SQLFailure(reason, at: start), .none)
+        )
       }
+    } else {
+      let writer = SchemaWriter(try DeclaredSchema(bytes, dialect: self.dialect))
+      (statements, caveats) = (writer.statements.map(Statement.init), writer.omissions)
     }
-    return (statements, omissions)
+    var lines = SourceLines(bytes)
+    omissions = caveats.sorted { $0.failure.offset ?? 0 < $1.failure.offset ?? 0 }.map { caveat in
+      Omission(
+        lines.position(of: caveat.failure.offset ?? 0), kind: caveat.kind, name: caveat.name,
+        reason: Unsupported(because: caveat.failure).reason,
+        affectsBehavior: caveat.effect == .behavior)
+    }
   }
-}
 
-/// Text that cannot be split into statements.
-package struct DDLError: Error, Sendable {
-  package let line: Int
-  package let column: Int
-  package let message: String
-}
+  /// The clause of a deferrable constraint. SQLite has no deferrable unique keys, so the name of their index ends with it.
+  package static func suffix(isDeferred: Bool) -> String {
+    isDeferred ? " DEFERRABLE INITIALLY DEFERRED" : " DEFERRABLE"
+  }
 
-extension DDLError {
-  init(_ position: Position, _ message: String) {
-    self.init(line: position.line, column: position.column, message: message)
+  /// Returns whether the key of an index is initially deferred, or nil if it is not deferrable.
+  package static func deferral(ofIndex name: String) -> Bool? {
+    [true, false].first { name.hasSuffix(suffix(isDeferred: $0)) }
   }
 }

@@ -1,5 +1,8 @@
 // The allow-list of functions.
 
+import SQLSchema
+import SQLSyntax
+
 extension Translator {
   /// A SQLite function with the same meaning. A nil category is that of the first argument.
   private typealias Equivalent = (name: String, arity: ClosedRange<Int>, category: Category?)
@@ -9,7 +12,7 @@ extension Translator {
     "upper": ("upper", 1...1, .text), "ucase": ("upper", 1...1, .text),
     "length": ("length", 1...1, .integer), "char_length": ("length", 1...1, .integer),
     "character_length": ("length", 1...1, .integer), "btrim": ("trim", 1...2, .text),
-    "trim": ("trim", 1...2, .text), "ltrim": ("ltrim", 1...2, .text),
+    "position": ("instr", 2...2, .integer), "ltrim": ("ltrim", 1...2, .text),
     "rtrim": ("rtrim", 1...2, .text), "replace": ("replace", 3...3, .text),
     "substr": ("substr", 2...3, .text), "substring": ("substr", 2...3, .text),
     "strpos": ("instr", 2...2, .integer), "instr": ("instr", 2...2, .integer),
@@ -44,25 +47,23 @@ extension Translator {
       })
   }()
 
-  func call(_ name: String, tokens: Tokens) throws -> SQL {
-    var cursor = Cursor(tokens)
-    if ["count", "sum", "avg", "min", "max"].contains(name) { return try aggregate(name, &cursor) }
-    if name == "values", isMySQL { return try reference(["excluded", cursor.name()]) }
-    if name == "trim", cursor.contains("from") {
-      let side = cursor.accept(anyOf: "both", "leading", "trailing")
-      let characters = try list(cursor.take { $0.key == "from" })
-      try cursor.expect("from")
-      // MySQL removes a whole substring, and SQLite removes any of its characters.
-      guard !isMySQL || characters.allSatisfy({ $0.string?.count == 1 }) else {
-        throw Unsupported("TRIM of a substring has no SQLite equivalent.")
-      }
-      let function = side == "leading" ? "ltrim" : side == "trailing" ? "rtrim" : "trim"
-      return try call(function, list(cursor.rest) + characters)
+  func call(_ call: Syntax.Call, _ operands: [Syntax.Expression]) throws -> SQL {
+    let name = String(call.name.trimmingPrefix("extensions."))
+    guard call.window == nil, call.filter == nil, call.order.isEmpty else {
+      throw Unsupported("This form of the function \(name) has no SQLite equivalent.")
+    }
+    if ["count", "sum", "avg", "min", "max"].contains(name) {
+      return try aggregate(name, operands, isDistinct: call.isDistinct)
     }
     guard
       Self.equivalents[name] != nil || Self.volatiles[name] != nil || Self.rewritten.contains(name)
     else { throw Unsupported("The function \(name) has no SQLite equivalent.") }
-    return try call(name, list(tokens))
+    let arguments = try list(operands)
+    // MySQL removes a whole substring, and SQLite removes any of its characters.
+    if isMySQL, name.hasSuffix("trim"), arguments.count == 2, arguments[1].string?.count != 1 {
+      throw Unsupported("TRIM of a substring has no SQLite equivalent.")
+    }
+    return try self.call(name, arguments)
   }
 
   private static let rewritten: Set<String> = [
@@ -120,10 +121,8 @@ extension Translator {
 
   private func nextValue(_ argument: SQL) throws -> SQL? {
     try noteVolatile("nextval")
-    var splitter = StatementSplitter(argument.string ?? "", dialect: schema.dialect)
-    guard let tokens = try? splitter.next() else { return nil }
-    var cursor = Cursor(tokens[...])
-    let name = schema.name(try cursor.path())
+    guard let path = try? SQLParser.path(in: argument.string ?? "") else { return nil }
+    let name = isMySQL ? path.text : schema.declared.fullName(path, in: schema.home)
     var result: SQL = "nextval(\(try SQL(string: name)))"
     (result.sequence, result.category) = (name, .integer)
     return result
@@ -136,15 +135,18 @@ extension Translator {
     unstableReads += 1
   }
 
-  private func aggregate(_ name: String, _ cursor: inout Cursor) throws -> SQL {
-    guard allowsAggregates else { throw Unsupported("The aggregate \(name) is not allowed here.") }
-    if name == "count", cursor.rest.count == 1, cursor.key == "*" {
-      return SQL(text: "count(*)", .integer)
+  private func aggregate(_ name: String, _ operands: [Syntax.Expression], isDistinct: Bool) throws
+    -> SQL
+  {
+    guard allowsAggregates, operands.count == 1 || operands.isEmpty && name == "count" else {
+      throw Unsupported("The aggregate \(name) is not allowed here.")
     }
+    guard let operand = operands.first else { return SQL(text: "count(*)", .integer) }
     allowsAggregates = false
     defer { allowsAggregates = true }
-    let distinct = cursor.accept("distinct") ? "DISTINCT " : ""
-    let argument = try expression(cursor.rest)
+    let (distinct, argument): (String, SQL) = (
+      isDistinct ? "DISTINCT " : "", try expression(operand)
+    )
     let category: Category = ["count": .integer, "avg": .fraction][name] ?? argument.category
     return ("\(name)(\(distinct)\(argument))" as SQL).typed(category)
   }

@@ -1,107 +1,92 @@
-// Operators, by precedence climbing.
+// Expressions, and the operators in them.
+
+import SQLSyntax
 
 extension Translator {
-  /// The binding power of each infix and postfix operator in the source.
-  private static let powers: [String: Int] = [
-    "or": 1, "and": 2, "is": 4, "isnull": 4, "notnull": 4, "=": 5, "<>": 5, "!=": 5, "<": 5,
-    "<=": 5, ">": 5, ">=": 5, "<=>": 5, "not": 6, "in": 6, "between": 6, "like": 6, "ilike": 6,
-    "regexp": 6, "rlike": 6, "similar": 6, "~": 7, "~*": 7, "!~": 7, "!~*": 7, "~~": 7, "!~~": 7,
-    "~~*": 7, "!~~*": 7, "||": 7, "&": 7, "|": 7, "<<": 7, ">>": 7, "+": 8, "-": 8, "*": 9, "/": 9,
-    "%": 9, "mod": 9, "at": 10, "collate": 10, "::": 12,
-  ]
+  func expression(_ syntax: Syntax.Expression) throws -> SQL { try node(syntax).checked() }
 
-  func expression(_ cursor: inout Cursor, above minimum: Int = 0) throws -> SQL {
-    try nested {
-      var left = try prefixed(&cursor).checked()
-      while true {
-        let word = isMySQL ? ["||": "or", "&&": "and"][cursor.key] ?? cursor.key : cursor.key
-        guard let power = Self.powers[word], power > minimum else { return left }
-        cursor.skip()
-        left = try apply(word, power: power, to: left, &cursor).checked()
-      }
+  private func node(_ syntax: Syntax.Expression) throws -> SQL {
+    let operands = syntax.operands
+    switch syntax.kind {
+    case .null: return "NULL"
+    case .boolean(let truth): return SQL(truth: truth)
+    case .string(let text): return try SQL(string: text)
+    case .blob(let digits): return try blob(hex: digits[...])
+    case .number(let digits):
+      let isInteger = digits.allSatisfy { $0.isNumber || $0 == "-" }
+      return SQL(text: digits).typed(
+        isInteger ? .integer : .fraction, digits.hasPrefix("-") ? .sign : .atom)
+    case .column(let path): return try reference(path)
+    case .call(let call): return try self.call(call, operands)
+    case .cast(let type): return try cast(expression(operands[0]), to: ColumnType(type, schema))
+    case .choice(let hasSubject): return try conditional(operands[...], hasSubject: hasSubject)
+    case .array: return try array(list(operands))
+    case .and: return try list(operands).reduce(SQL(truth: true)) { $0.and($1) }
+    case .or: return try list(operands).reduce(SQL(truth: false)) { $0.or($1) }
+    case .not: return try expression(operands[0]).negated
+    case .isNull(let isNull):
+      return SQL(
+        try expression(operands[0]), isNull ? "IS" : "IS NOT", "NULL", .comparison, .boolean)
+    case .isDistinct:
+      return try SQL(
+        expression(operands[0]), "IS NOT", expression(operands[1]), .comparison, .boolean)
+    case .isTruth(let truth):
+      // In SQLite a column named "true" hides the keyword, so the test avoids it.
+      let operand = try expression(operands[0])
+      return (truth ? operand : operand.negated).isNotTrue.negated
+    case .member: return try membership(expression(operands[0]), in: list(operands.dropFirst()))
+    case .quantified(let symbol, let isAll, let query):
+      return try quantified(symbol, isAll: isAll, operands, query)
+    case .operation(let symbol): return try operation(symbol, list(operands))
+    case .subquery(let query): return try subquery(query)
+    case .exists(let query):
+      return ("EXISTS \(try subquery(query, isScalar: false))" as SQL).typed(.boolean)
+    case .unparsed(let failure): throw failure
+    case .collate: throw Unsupported("A collation in an expression is not translated.")
+    case .defaultValue, .parameter, .star, .row, .element, .slice, .arrayOf:
+      throw Unsupported("The expression has no SQLite equivalent.")
     }
   }
 
-  private func prefixed(_ cursor: inout Cursor) throws -> SQL {
-    if cursor.accept("not") { return try expression(&cursor, above: 3).negated }
-    guard let sign = cursor.accept(anyOf: "-", "+") else { return try primary(&cursor) }
-    let operand = try number(expression(&cursor, above: 11))
-    return sign == "+"
-      ? operand : ("-\(operand.above(.sign))" as SQL).typed(operand.category, .sign)
-  }
-
-  private func apply(_ word: String, power: Int, to left: SQL, _ cursor: inout Cursor) throws -> SQL
-  {
-    switch word {
-    case "or": return left.or(try expression(&cursor, above: power))
-    case "and": return left.and(try expression(&cursor, above: power))
-    case "::": return try cast(left, to: ColumnType(reading: &cursor, schema: schema))
-    case "is": return try test(left, &cursor)
-    case "isnull", "notnull":
-      return SQL(left, word == "isnull" ? "IS" : "IS NOT", "NULL", .comparison, .boolean)
-    case "not":
-      guard let next = cursor.accept(anyOf: "in", "between", "like", "ilike", "regexp", "similar")
-      else { throw cursor.unexpected }
-      return try apply(next, power: power, to: left, &cursor).negated
-    case "in":
-      let tokens = try cursor.group()
-      guard tokens.first?.key == "select" else { return try membership(left, in: list(tokens)) }
-      return SQL(left, "IN", try subquery(tokens), .comparison, .boolean)
-    case "between":
-      var bounds = try expression(&cursor, above: power).above(.comparison)
-      try cursor.expect("and")
-      bounds = "\(bounds) AND \(try expression(&cursor, above: power).above(.comparison))"
-      return SQL(try ordered(left), "BETWEEN", bounds, .comparison, .boolean)
-    case "like", "ilike", "~~", "!~~", "~~*", "!~~*":
-      let pattern = try expression(&cursor, above: power)
-      let match = try like(left, pattern, ignoresCase: word == "ilike" || word.hasSuffix("*"))
-      return word.hasPrefix("!") ? match.negated : match
-    case "regexp", "rlike", "similar", "~", "~*", "!~", "!~*":
+  private func operation(_ symbol: String, _ operands: [SQL]) throws -> SQL {
+    switch (symbol, operands.count) {
+    case ("+", 1): return try number(operands[0])
+    case ("-", 1):
+      return ("-\(try number(operands[0]).above(.sign))" as SQL).typed(operands[0].category, .sign)
+    case ("~~", 2), ("!~~", 2), ("~~*", 2), ("!~~*", 2):
+      let match = try like(operands[0], operands[1], ignoresCase: symbol.hasSuffix("*"))
+      return symbol.hasPrefix("!") ? match.negated : match
+    case ("regexp", 2), ("~", 2), ("~*", 2), ("!~", 2), ("!~*", 2):
       throw Unsupported("SQLite has no regular expressions.")
-    case "at":
-      guard cursor.accept("time", "zone") else { throw cursor.unexpected }
-      return try inZone(expression(&cursor, above: power), left)
-    case "collate":
-      guard ["C", "POSIX", "default"].contains(try cursor.path().last) else {
-        throw Unsupported("A collation in an expression is not translated.")
-      }
-      return left
-    case _ where power == 5: return try comparison(left, word, &cursor)
-    default: return try arithmetic(left, word, expression(&cursor, above: power))
+    case (_, 2) where ["=", "<>", "<", "<=", ">", ">="].contains(symbol):
+      return try comparison(operands[0], symbol, operands[1])
+    case (_, 2) where ["+", "-", "*", "/", "%", "||", "&", "|", "<<", ">>"].contains(symbol):
+      return try arithmetic(operands[0], symbol, operands[1])
+    default: throw Unsupported("The operator \(symbol) has no SQLite equivalent.")
     }
   }
 
-  private func test(_ operand: SQL, _ cursor: inout Cursor) throws -> SQL {
-    let isNegated = cursor.accept("not")
-    if cursor.accept("distinct", "from") {
-      let other = try expression(&cursor, above: 4)
-      return SQL(operand, isNegated ? "IS" : "IS NOT", other, .comparison, .boolean)
+  private func quantified(
+    _ symbol: String, isAll: Bool, _ operands: [Syntax.Expression], _ query: Syntax.Query?
+  ) throws -> SQL {
+    let refusal = Unsupported(
+      "Only = ANY and <> ALL of a query or a constant array are translated.")
+    guard symbol == (isAll ? "<>" : "=") else { throw refusal }
+    let (left, match): (SQL, SQL)
+    left = try expression(operands[0])
+    if let query {
+      match = SQL(left, "IN", try subquery(query), .comparison, .boolean)
+    } else {
+      guard let elements = try expression(operands[1]).arrayElements else { throw refusal }
+      match = try membership(left, in: elements)
     }
-    guard let value = cursor.accept(anyOf: "null", "unknown", "true", "false") else {
-      throw cursor.unexpected
-    }
-    // In SQLite a column named "true" hides the keyword, so the test avoids it.
-    if value == "true" || value == "false" {
-      let fails = (value == "true" ? operand : operand.negated).isNotTrue
-      return isNegated ? fails : fails.negated
-    }
-    return SQL(operand, isNegated ? "IS NOT" : "IS", "NULL", .comparison, .boolean)
+    return isAll ? match.negated : match
   }
 
-  private func comparison(_ left: SQL, _ word: String, _ cursor: inout Cursor) throws -> SQL {
-    let symbol = ["!=": "<>", "<=>": "IS"][word] ?? word
-    if cursor.key(at: 1) == "(", let quantifier = cursor.accept(anyOf: "any", "some", "all") {
-      guard symbol == (quantifier == "all" ? "<>" : "="),
-        let elements = try expression(cursor.group()).arrayElements
-      else { throw Unsupported("Only = ANY and <> ALL of a constant array are translated.") }
-      let match = try membership(left, in: elements)
-      return quantifier == "all" ? match.negated : match
-    }
-    var right = try expression(&cursor, above: 5)
-    if left.category == .boolean, right.string != nil {
-      right = try cast(right, to: ColumnType("BOOLEAN", .boolean))
-    }
-    guard ["=", "<>", "IS"].contains(symbol) else {
+  private func comparison(_ left: SQL, _ symbol: String, _ other: SQL) throws -> SQL {
+    let isTruth = left.category == .boolean && other.string != nil
+    let right = isTruth ? try cast(other, to: ColumnType("BOOLEAN", .boolean)) : other
+    guard symbol == "=" || symbol == "<>" else {
       return SQL(try ordered(left), symbol, try ordered(right), .comparison, .boolean)
     }
     if !isMySQL, let first = left.string, let second = right.string {
@@ -119,7 +104,7 @@ extension Translator {
 
   /// Returns the operand unless SQLite would sort its values differently.
   private func ordered(_ operand: SQL) throws -> SQL {
-    let isEnum = !isMySQL && operand.column?.definition.type.enumeration != nil
+    let isEnum = !isMySQL && operand.column?.type.labels != nil
     guard !isEnum, ![.opaque, .array, .json].contains(operand.category) else {
       throw Unsupported("SQLite sorts the values of this type differently.")
     }
@@ -151,14 +136,14 @@ extension Translator {
       return SQL("CAST(\(left) AS REAL)", symbol, right, .product, .fraction)
     case "*", "/": return SQL(left, symbol, right, .product, category)
     case _ where isFraction: throw Unsupported("SQLite applies \(symbol) to integers only.")
-    case "%", "mod": return SQL(left, "%", right, .product, category)
+    case "%": return SQL(left, "%", right, .product, category)
     default: return SQL(left, symbol, right, .bits, category)
     }
   }
 
   /// SQLite's LIKE ignores case, so a case-sensitive match becomes GLOB.
   private func like(_ value: SQL, _ pattern: SQL, ignoresCase: Bool) throws -> SQL {
-    if ignoresCase || value.column?.definition.type.ignoresCase ?? isMySQL {
+    if ignoresCase || value.column?.type.ignoresCase ?? isMySQL {
       return SQL(value, "LIKE", "\(pattern.above(.sign)) ESCAPE '\\'", .comparison, .boolean)
     }
     guard let source = pattern.string else {

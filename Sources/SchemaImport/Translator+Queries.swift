@@ -1,112 +1,127 @@
 // SELECT with joins, grouping, subqueries and UNION.
 
+import SQLSchema
+import SQLSyntax
+
 extension Translator {
   /// A translated query and the names and types of its columns.
   struct Query {
     var sql: SQL
-    var columns: [Column]
+    var columns: [OutputColumn]
   }
 
-  private static let clauseWords: Set<String> = [
-    "from", "where", "group", "having", "order", "limit", "offset", "union", "except", "intersect",
-    "on", "for", "window", "with", "into", "returning",
-  ]
-  private static let joinWords: Set<String> = [
-    "join", "inner", "left", "right", "full", "cross", "natural", "using", "set",
-  ]
-
-  func subquery(_ tokens: Tokens, isScalar: Bool = true) throws -> SQL {
+  func subquery(_ syntax: Syntax.Query, isScalar: Bool = true) throws -> SQL {
     guard context == .query else { throw Unsupported("SQLite does not allow a subquery here.") }
     unstableReads += 1
-    let query = try query(tokens)
+    let query = try query(syntax)
     guard !isScalar || query.columns.count == 1 else {
       throw Unsupported("The subquery must return one column.")
     }
-    return ("(\(query.sql))" as SQL).typed(query.columns[0].definition.type.category)
+    return ("(\(query.sql))" as SQL).typed(query.columns[0].type.category)
   }
 
-  func query(_ tokens: Tokens) throws -> Query {
-    try nested {
-      var cursor = Cursor(tokens)
-      if tokens.first?.span == tokens.count - 1 { return try query(cursor.group()) }
-      var result = try select(&cursor, allowsOrder: true)
-      var terms = 1
-      while let word = cursor.accept(anyOf: "union", "except") {
-        let all = word == "union" && cursor.accept("all") ? " ALL" : ""
-        let next = try select(&cursor, allowsOrder: false)
-        terms += 1
-        guard terms < 100, next.columns.count == result.columns.count else {
-          throw Unsupported("The parts of the compound query do not match.")
-        }
-        result.sql.append(SQL(text: " \(word.uppercased())\(all) "), next.sql)
+  func query(_ syntax: Syntax.Query) throws -> Query {
+    guard syntax.with.isEmpty else { throw Unsupported("WITH is not translated.") }
+    var result: Query
+    switch syntax.body {
+    case .select(let select): result = try self.select(select, syntax)
+    case .nested(let inner): return try query(inner)
+    case .set(let word, let isAll, let left, let right):
+      guard word == "union" || !isAll else { throw Unsupported("SQLite has only UNION ALL.") }
+      result = try operand(left, isFirst: true)
+      let next = try operand(right, isFirst: false)
+      guard next.columns.count == result.columns.count else {
+        throw Unsupported("The parts of the compound query do not match.")
       }
-      try cursor.expectEnd()
-      return Query(sql: try ("\(result.sql)" as SQL).checked(), columns: result.columns)
+      result.sql.append(SQL(text: " \(word.uppercased())\(isAll ? " ALL" : "") "), next.sql)
+      return result
+    case .values, .write: throw Unsupported("Only SELECT is translated here.")
     }
+    result.sql = try ("\(result.sql)" as SQL).checked()
+    return result
   }
 
-  private func select(_ cursor: inout Cursor, allowsOrder: Bool) throws -> Query {
-    try cursor.expect("select")
-    var sql: SQL = cursor.accept("distinct") ? "SELECT DISTINCT " : "SELECT "
-    let items = Cursor(cursor.take { $0.key == "from" || $0.key == "union" || $0.key == "where" })
+  /// SQLite evaluates a compound query from left to right, and allows no parentheses in it.
+  private func operand(_ syntax: Syntax.Query, isFirst: Bool) throws -> Query {
+    var result = try query(syntax)
+    switch syntax.body {
+    case .select: break
+    case .set where isFirst: break
+    default: result.sql = "SELECT * FROM (\(result.sql))"
+    }
+    return result
+  }
+
+  private func select(_ select: Syntax.Select, _ query: Syntax.Query) throws -> Query {
+    guard select.distinct?.isEmpty != false else { throw Unsupported("SQLite has no DISTINCT ON.") }
+    var sql: SQL = select.distinct == nil ? "SELECT " : "SELECT DISTINCT "
     let outer = allowsAggregates
     scopes.append([])
     defer { (allowsAggregates, _) = (outer, scopes.removeLast()) }
     allowsAggregates = false
     var tail: SQL = ""
-    if cursor.accept("from") { tail.append(" FROM ", try joins(&cursor)) }
-    if cursor.accept("where") { tail.append(" WHERE ", try expression(&cursor)) }
+    if let from = select.from { tail.append(" FROM ", try source(from)) }
+    if let condition = select.condition { tail.append(" WHERE ", try expression(condition)) }
     allowsAggregates = true
-    let (values, columns) = try resultColumns(items)
+    let (values, columns) = try resultColumns(select.items)
     sql.append(SQL(list: values), tail)
-    if cursor.accept("group", "by") {
+    if !select.groups.isEmpty {
       allowsAggregates = false
-      sql.append(" GROUP BY ", try terms(&cursor, columns: columns, isOrder: false))
+      sql.append(" GROUP BY ", SQL(list: try select.groups.map { try term($0, columns) }))
       allowsAggregates = true
-      if cursor.accept("having") { sql.append(" HAVING ", try expression(&cursor)) }
     }
-    guard allowsOrder, !cursor.contains("union"), !cursor.contains("except") else {
-      return Query(sql: sql, columns: columns)
+    if let having = select.having {
+      guard !select.groups.isEmpty else { throw Unsupported("HAVING needs GROUP BY.") }
+      sql.append(" HAVING ", try expression(having))
     }
-    if cursor.accept("order", "by") {
-      sql.append(" ORDER BY ", try terms(&cursor, columns: columns, isOrder: true))
+    let order: [SQL] = try query.order.map { ordering in
+      var value = try term(ordering.expression, columns)
+      value.text += ordering.isDescending ? " DESC" : ""
+      if ordering.hasNullsFirst == ordering.isDescending {
+        value.text += ordering.hasNullsFirst ? " NULLS FIRST" : " NULLS LAST"
+      }
+      return value
     }
-    for word in ["limit", "offset"] {
-      guard cursor.accept(word) else { break }
-      guard let count = UInt32(try cursor.value()) else { throw cursor.unexpected }
-      sql.append(SQL(text: " \(word.uppercased()) \(count)"))
+    if !order.isEmpty { sql.append(" ORDER BY ", SQL(list: order)) }
+    if query.limit != nil || query.skip != nil {
+      let (limit, skip) = try (query.limit.map(count) ?? "-1", query.skip.map(count))
+      sql.append(SQL(text: " LIMIT \(limit)" + (skip.map { " OFFSET \($0)" } ?? "")))
     }
     return Query(sql: sql, columns: columns)
   }
 
-  private func resultColumns(_ items: Cursor) throws -> ([SQL], [Column]) {
+  private func count(_ expression: Syntax.Expression) throws -> String {
+    guard case .number(let digits) = expression.kind, UInt32(digits) != nil else {
+      throw Unsupported("LIMIT and OFFSET are translated for constants only.")
+    }
+    return digits
+  }
+
+  private func resultColumns(_ items: [Syntax.Item]) throws -> ([SQL], [OutputColumn]) {
     var results: [(value: SQL, name: String)] = []
-    for var item in items.items() {
-      if item.rest.last?.key == "*" {
-        let alias = item.key == "*" ? nil : try item.path().last.map(schema.fold)
-        for source in scopes.last ?? [] where alias == nil || alias == schema.fold(source.alias) {
-          results += source.table.columns.map { (reference(to: $0, in: source), $0.name) }
+    for item in items {
+      if case .star(let path) = item.expression.kind {
+        let alias = path.last.map(schema.dialect.fold)
+        for source in scopes.last ?? []
+        where alias == nil || alias == schema.dialect.fold(source.alias) {
+          results += source.relation.columns.map { (reference(to: $0, in: source), $0.name) }
         }
       } else {
-        let function = item.key(at: 1) == "(" ? item.current?.text : nil
-        let value = try expression(&item)
-        let isNamed = item.accept("as") || !item.isAtEnd
-        results.append(
-          (value, isNamed ? try item.name() : value.column?.name ?? function ?? "column"))
-        try item.expectEnd()
+        let function: String? =
+          if case .call(let call) = item.expression.kind { call.name } else { nil }
+        let value = try expression(item.expression)
+        results.append((value, item.alias ?? value.column?.name ?? function ?? "column"))
       }
-      guard results.count <= Table.maximumColumns else { throw Unsupported.tooComplex }
+      guard results.count <= DeclaredTable.mostColumns else { throw Unsupported.tooComplex }
     }
     guard !results.isEmpty else { throw Unsupported("The query has no columns.") }
     var names = OutputNames()
-    let columns = results.map { value, name in
-      let column = Column(name: name, position: Position())
-      column.outputName = names.claim(name)
-      column.definition.type = value.column?.definition.type ?? ColumnType("", value.category)
-      column.definition.type.category = value.category
-      return column
+    let columns: [OutputColumn] = results.map { value, name in
+      var type = value.column?.type ?? ColumnType("", value.category)
+      type.category = value.category
+      return OutputColumn(name: name, outputName: names.claim(name), type: type)
     }
-    let values = zip(results, columns).map { result, column in
+    let values: [SQL] = zip(results, columns).map { result, column in
       var value = result.value
       value.text += " AS \(SQL.name(column.outputName))"
       return value
@@ -114,94 +129,62 @@ extension Translator {
     return (values, columns)
   }
 
-  private func terms(_ cursor: inout Cursor, columns: [Column], isOrder: Bool) throws -> SQL {
-    var terms: [SQL] = []
-    for var item in Cursor(cursor.take { Self.clauseWords.contains($0.key) }).items() {
-      var term = Cursor(item.take { ["asc", "desc", "nulls"].contains($0.key) })
-      var value: SQL
-      let name = term.rest.count == 1 ? term.current?.text : nil
-      if let name, let index = columns.firstIndex(where: { $0.name == name }) {
-        value = SQL(text: String(index + 1))
-      } else {
-        value = try expression(&term)
-        try term.expectEnd()
-      }
-      if let number = Int(value.text), !(1...columns.count).contains(number) {
-        throw Unsupported("The query has no column number \(number).")
-      }
-      if isOrder {
-        let isDescending = item.accept(anyOf: "asc", "desc") == "desc"
-        // PostgreSQL sorts NULL as the largest value. MySQL and SQLite sort it as the smallest.
-        var nulls: String? = isMySQL ? nil : isDescending ? "first" : "last"
-        if item.accept("nulls") { nulls = item.accept(anyOf: "first", "last") }
-        value.text +=
-          (isDescending ? " DESC" : "") + (nulls.map { " NULLS \($0.uppercased())" } ?? "")
-      }
-      try item.expectEnd()
-      terms.append(value)
+  /// Translates a term of GROUP BY or ORDER BY, which can be the name or the number of a result column.
+  private func term(_ syntax: Syntax.Expression, _ columns: [OutputColumn]) throws -> SQL {
+    if case .column(let path) = syntax.kind,
+      let index = columns.firstIndex(where: { [$0.name] == path })
+    {
+      return SQL(text: String(index + 1))
     }
-    guard (1...100).contains(terms.count) else { throw cursor.unexpected }
-    return SQL(list: terms)
+    let value = try expression(syntax)
+    if let number = Int(value.text), !(1...columns.count).contains(number) {
+      throw Unsupported("The query has no column number \(number).")
+    }
+    return value
   }
 
-  private func joins(_ cursor: inout Cursor) throws -> SQL {
-    var sql: SQL
-    if cursor.key == "(", cursor.key(at: 1) != "select" {
-      // Dumps put each join in parentheses. Those on the left have no effect.
-      var inner = Cursor(try cursor.group())
-      sql = try nested { try joins(&inner) }
-      try inner.expectEnd()
-    } else {
-      sql = try source(&cursor)
-    }
-    while true {
-      let side = cursor.accept(anyOf: "left", "right", "full", "inner", "cross")
-      cursor.accept("outer")
-      guard cursor.accept("join") || side == nil && cursor.accept(",") else {
-        if side != nil { throw cursor.unexpected }
-        return sql
-      }
-      let word = side.map { " \($0.uppercased())" } ?? ""
-      sql.append(SQL(text: "\(word) JOIN "), try source(&cursor))
-      if cursor.key(at: 1) != "conflict", cursor.key(at: 1) != "duplicate", cursor.accept("on") {
-        sql.append(" ON ", try expression(&cursor))
-      }
-    }
-  }
-
-  private func source(_ cursor: inout Cursor) throws -> SQL {
-    var sql: SQL
-    var alias = "subquery"
-    let table: Table
-    if cursor.key == "(" {
+  private func source(_ syntax: Syntax.Source) throws -> SQL {
+    switch syntax {
+    case .table(let name, let alias):
+      let relation = try schema.tableOrView(name)
+      return try add(relation, SQL(text: SQL.name(relation.outputName)), alias, or: name.last)
+    case .query(let inner, let alias, isLateral: false):
       // A derived table cannot see the other tables of its FROM clause.
       let siblings = scopes.removeLast()
-      defer { scopes.append(siblings) }
-      let query = try query(cursor.group())
-      table = Table(name: alias, position: Position(), dialect: schema.dialect)
-      for column in query.columns { try table.add(column) }
-      sql = "(\(query.sql))"
-    } else {
-      if cursor.key == "lateral" || cursor.key(at: 1) == "(" { throw cursor.unexpected }
-      let path = try cursor.path()
-      table = try schema.find(path, in: schema.views)?.result ?? schema.table(path)
-      (sql, alias) = (SQL(text: SQL.name(table.outputName)), path[path.count - 1])
+      let result = Result { try self.query(inner) }
+      scopes.append(siblings)
+      let query = try result.get()
+      let relation = Relation(columns: query.columns, dialect: schema.dialect)
+      return try add(relation, "(\(query.sql))", alias, or: "subquery")
+    case .join(let join):
+      guard join.using.isEmpty, join.right.nodes.count == 1 else {
+        throw Unsupported("USING and nested joins are not translated.")
+      }
+      var sql = try source(join.left)
+      let word = join.kind == .inner ? "" : " \(join.kind.rawValue.uppercased())"
+      sql.append(SQL(text: "\(word) JOIN "), try source(join.right))
+      if let condition = join.condition { sql.append(" ON ", try expression(condition)) }
+      return sql
+    case .query, .function: throw Unsupported("SQLite has no LATERAL and no functions in FROM.")
     }
-    alias = try readAlias(&cursor) ?? alias
-    let source = Source(alias: alias, qualifier: SQL.name(alias), table: table)
+  }
+
+  private func add(_ relation: Relation, _ sql: SQL, _ alias: Syntax.Alias?, or name: String) throws
+    -> SQL
+  {
+    guard alias?.columns.isEmpty != false else {
+      throw Unsupported("SQLite's aliases have no columns.")
+    }
+    let alias = alias?.name ?? name
+    let source = Source(alias: alias, qualifier: SQL.name(alias), relation: relation)
     let siblings = scopes[scopes.count - 1]
     guard siblings.count < 32 else { throw Unsupported.tooComplex }
     guard !siblings.contains(where: { $0.comparableQualifier == source.comparableQualifier }) else {
       throw Unsupported("The table name \(alias) is ambiguous.")
     }
     scopes[scopes.count - 1].append(source)
-    if sql.text != SQL.name(alias) { sql.text += " AS \(SQL.name(alias))" }
-    return sql
-  }
-
-  func readAlias(_ cursor: inout Cursor) throws -> String? {
-    let isKeyword = Self.clauseWords.contains(cursor.key) || Self.joinWords.contains(cursor.key)
-    let isPresent = cursor.accept("as") || cursor.current?.isName == true && !isKeyword
-    return isPresent ? try cursor.name() : nil
+    var result = sql
+    if sql.text != SQL.name(alias) { result.text += " AS \(SQL.name(alias))" }
+    return result
   }
 }

@@ -1,96 +1,73 @@
 // INSERT, UPDATE and DELETE in the body of a trigger.
 
+import SQLSchema
+import SQLSyntax
+
 extension Translator {
   /// Translates a statement that takes effect only if `condition` holds.
-  func write(_ tokens: Tokens, when condition: SQL) throws -> SQL {
-    var cursor = Cursor(tokens)
-    if cursor.key == "insert" || cursor.key == "replace" { return try insert(&cursor, condition) }
-    let isUpdate = cursor.accept("update")
-    guard isUpdate || cursor.accept("delete", "from") else {
-      throw Unsupported("The body has a statement that is not translated: \(cursor.summary).")
-    }
-    cursor.accept("only")
-    let path = try cursor.path()
-    let table = try schema.table(path)
+  func write(_ statement: Syntax.Query, when condition: SQL) throws -> SQL {
+    guard case .write(let write) = statement.body, statement.with.isEmpty, write.from == nil,
+      write.returning.isEmpty, write.kind == .insert || write.resolution == nil
+    else { throw Unsupported("The body has a statement other than a plain write.") }
+    let table = try schema.table(write.table)
     let name = SQL.name(table.outputName)
     // SQLite allows no alias for the target in a trigger.
-    let alias = try readAlias(&cursor) ?? path[path.count - 1]
-    scopes.append([Source(alias: alias, qualifier: name, table: table)])
+    let target = Source(alias: write.alias ?? write.table.last, qualifier: name, relation: table)
+    if write.kind == .insert { return try insert(write, into: target, condition) }
+    scopes.append([target])
     defer { scopes.removeLast() }
-    var sql = SQL(text: isUpdate ? "UPDATE \(name) SET " : "DELETE FROM \(name)")
-    if isUpdate {
-      try cursor.expect("set")
-      sql.append(SQL(list: try assignments(&cursor, in: table).map(\.sql)))
-    }
-    let filter = cursor.accept("where") ? condition.and(try expression(&cursor)) : condition
+    var sql = SQL(text: write.kind == .update ? "UPDATE \(name) SET " : "DELETE FROM \(name)")
+    sql.append(try assignments(of: write, in: table))
+    let filter = try write.condition.map { condition.and(try expression($0)) } ?? condition
     if filter.truth != true { sql.append(" WHERE ", filter) }
-    try cursor.expectEnd()
     return try sql.checked()
   }
 
-  private func assignments(
-    _ cursor: inout Cursor, in table: Table
-  ) throws -> [(column: Column, value: SQL, sql: SQL)] {
-    var result: [(column: Column, value: SQL, sql: SQL)] = []
-    repeat {
-      let column = try writable(table.column(cursor.path().last ?? ""))
-      try cursor.expect("=")
-      let start = cursor.rest
-      let value = try expression(&cursor)
-      let tokens = start[..<cursor.rest.startIndex]
-      // MySQL evaluates assignments from left to right. SQLite reads the old row in all of them.
-      for earlier in result where isMySQL {
-        let reads = table.references(to: earlier.column, in: tokens).contains { index in
-          let qualifier = index - 2 >= tokens.startIndex ? tokens[index - 2].key : ""
-          return !["new", "old", "values"].contains(qualifier)
+  private func assignments(of write: Syntax.Write, in table: Relation) throws -> SQL {
+    guard write.assignments.count <= table.columns.count else { throw Unsupported.tooComplex }
+    var assigned: [String] = []
+    return SQL(
+      list: try write.assignments.map { name, value in
+        let column = try writable(table.column(name.last))
+        // MySQL evaluates assignments from left to right. SQLite reads the old row in all of them.
+        for case .column(let path) in value.nodes.map(\.kind) where isMySQL {
+          let qualifier = path.dropLast().last?.lowercased() ?? ""
+          guard !["new", "old", "excluded"].contains(qualifier),
+            assigned.contains(table.find(path[path.count - 1])?.name ?? "")
+          else { continue }
+          throw Unsupported("An assignment reads a column that an earlier one sets.")
         }
-        if reads { throw Unsupported("An assignment reads a column that an earlier one sets.") }
-      }
-      result.append((column, value, "\(SQL.name(column.outputName)) = \(value)"))
-      guard result.count <= table.columns.count else { throw Unsupported.tooComplex }
-    } while cursor.accept(",")
-    return result
+        assigned.append(column.name)
+        return "\(SQL.name(column.outputName)) = \(try expression(value))"
+      })
   }
 
-  private func writable(_ column: Column) throws -> Column {
-    guard column.definition.generator == nil else {
+  private func writable(_ column: OutputColumn) throws -> OutputColumn {
+    guard column.syntax?.generated == nil else {
       throw Unsupported("The generated column \(column.name) cannot be written.")
     }
     return column
   }
 
-  private func insert(_ cursor: inout Cursor, _ condition: SQL) throws -> SQL {
-    let verb = cursor.accept(anyOf: "insert", "replace") == "replace" ? "REPLACE" : "INSERT"
-    let ignoresConflicts = cursor.accept("ignore")
-    cursor.accept("into")
-    let path = try cursor.path()
-    let table = try schema.table(path)
-    let alias = cursor.accept("as") ? try cursor.name() : path[path.count - 1]
-    var columns = table.columns
-    let hasList = cursor.key == "(" && cursor.key(at: 1) != "select"
-    if hasList { columns = try cursor.names().map(table.column) }
-    var rows: [[SQL]] = []
-    var source: SQL = ""
-    var width = 0
-    if cursor.accept("set") {
-      let pairs = try assignments(&cursor, in: table)
-      (columns, rows) = (pairs.map(\.column), [pairs.map(\.value)])
-    } else if cursor.accept(anyOf: "values", "value") != nil {
-      repeat { rows.append(try list(cursor.group())) } while cursor.accept(",")
+  private func insert(_ write: Syntax.Write, into target: Source, _ condition: SQL) throws -> SQL {
+    guard let syntax = write.rows else { throw Unsupported("DEFAULT VALUES is not translated.") }
+    let table = target.relation
+    var (rows, source, width): ([[SQL]], SQL, Int) = ([], "", 0)
+    if case .values(let values) = syntax.body {
+      (rows, width) = (try values.map { try list($0) }, values[0].count)
     } else {
-      let query = try query(
-        cursor.take { $0.key == "on" && ["conflict", "duplicate"].contains($0.key(at: 1)) })
+      let query = try query(syntax)
       (source, width) = (query.sql, query.columns.count)
     }
-    width = rows.first?.count ?? width
-    if !hasList { columns = Array(columns.prefix(width)) }
-    guard width > 0, width == columns.count, rows.allSatisfy({ $0.count == width }) else {
+    let columns: [OutputColumn] =
+      try write.columns?.map { try table.column($0.last) } ?? Array(table.columns.prefix(width))
+    guard width == columns.count, rows.allSatisfy({ $0.count == width }) else {
       throw Unsupported("The numbers of columns and values differ.")
     }
     rows = try rows.map { try zip($0, columns).map(generatingKey) }
     if !rows.isEmpty { source = "VALUES \(SQL(list: rows.map { "(\(SQL(list: $0)))" }))" }
-    let upsert = ignoresConflicts ? " ON CONFLICT DO NOTHING" : try upsert(&cursor, table, alias)
-    try cursor.expectEnd()
+    let upsert: SQL =
+      write.resolution == "ignore" ? " ON CONFLICT DO NOTHING" : try upsert(write, target)
     // SQLite needs a WHERE clause to tell ON CONFLICT from the ON of a join.
     if condition.truth != true || rows.isEmpty && !upsert.text.isEmpty {
       source =
@@ -99,39 +76,32 @@ extension Translator {
         : "SELECT * FROM (\(source)) WHERE \(condition)"
     }
     let names = try columns.map { SQL.name(try writable($0).outputName) }.joined(separator: ", ")
+    let verb = write.resolution == "replace" ? "REPLACE" : "INSERT"
     var sql = SQL(text: "\(verb) INTO \(SQL.name(table.outputName)) (\(names)) ")
     sql.append(source, upsert)
     return try sql.checked()
   }
 
   /// MySQL generates a value when NULL or 0 is inserted into an AUTO_INCREMENT column.
-  private func generatingKey(_ value: SQL, for column: Column) throws -> SQL {
-    guard isMySQL, let sequence = column.definition.sequence, ["NULL", "0"].contains(value.text)
+  private func generatingKey(_ value: SQL, for column: OutputColumn) throws -> SQL {
+    guard isMySQL, column.syntax?.identity != nil, let next = column.syntax?.defaultValue,
+      ["NULL", "0"].contains(value.text)
     else { return value }
-    return "nextval(\(try SQL(string: sequence)))"
+    return try expression(next)
   }
 
-  private func upsert(_ cursor: inout Cursor, _ table: Table, _ alias: String) throws -> SQL {
-    var sql: SQL = " ON CONFLICT"
-    if cursor.accept("on", "conflict") {
-      if cursor.key == "(" {
-        let columns = try cursor.names().map(table.column)
-        guard table.hasUniqueKey(on: columns) else {
-          throw Unsupported("ON CONFLICT names columns that have no translated unique key.")
-        }
-        sql.text += " (\(columns.map { SQL.name($0.outputName) }.joined(separator: ", ")))"
-      }
-      if cursor.accept("do", "nothing") { return SQL(text: sql.text + " DO NOTHING") }
-      guard cursor.accept("do", "update", "set") else { throw cursor.unexpected }
-    } else if !cursor.accept("on", "duplicate", "key", "update") {
-      return ""
-    }
-    let excluded = Source(alias: "excluded", qualifier: "excluded", table: table)
-    let target = Source(alias: alias, qualifier: SQL.name(table.outputName), table: table)
-    scopes += [[excluded], [target]]
+  private func upsert(_ write: Syntax.Write, _ target: Source) throws -> SQL {
+    guard let conflict = write.conflict else { return "" }
+    let (table, names) = (target.relation, conflict.terms.compactMap(\.columnName))
+    guard conflict.constraint == nil, conflict.predicate == nil,
+      conflict.terms.isEmpty || names.count == conflict.terms.count && table.hasUniqueKey(on: names)
+    else { throw Unsupported("ON CONFLICT names no columns with a translated unique key.") }
+    var sql = SQL(text: " ON CONFLICT" + (names.isEmpty ? "" : " (\(try table.list(names)))"))
+    guard !write.assignments.isEmpty else { return SQL(text: sql.text + " DO NOTHING") }
+    scopes += [[Source(alias: "excluded", qualifier: "excluded", relation: table)], [target]]
     defer { scopes.removeLast(2) }
-    sql.append(" DO UPDATE SET ", SQL(list: try assignments(&cursor, in: table).map(\.sql)))
-    if cursor.accept("where") { sql.append(" WHERE ", try expression(&cursor)) }
+    sql.append(" DO UPDATE SET ", try assignments(of: write, in: table))
+    if let condition = write.condition { sql.append(" WHERE ", try expression(condition)) }
     return "\(sql)"
   }
 }

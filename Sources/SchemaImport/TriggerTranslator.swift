@@ -1,11 +1,16 @@
+// Writes a row trigger of PostgreSQL or MySQL as SQLite's.
+
+import SQLSchema
+import SQLSyntax
+
 /// Translates a row trigger for one event.
 ///
 /// SQLite's triggers have no IF. A branch on TG_OP is chosen during translation, and any other
 /// condition is added to the WHERE clause of each statement in its branch.
 final class TriggerTranslator {
-  private let trigger: Trigger
-  private let table: Table
-  private let event: String
+  private let trigger: Syntax.Trigger
+  private let table: Relation
+  private let event: Syntax.Write.Kind
   private let translator: Translator
   private var statements: [SQL] = []
   /// The condition that no RETURN has been executed.
@@ -13,134 +18,107 @@ final class TriggerTranslator {
   /// The number of writes and returns so far.
   private var effects: Int = 0
 
-  init(_ trigger: Trigger, on table: Table, event: String, schema: Schema) {
-    self.trigger = trigger
-    self.table = table
-    self.event = event
+  init(
+    _ trigger: Syntax.Trigger, on table: Relation, event: Syntax.Write.Kind, _ schema: OutputSchema
+  ) {
+    (self.trigger, self.table, self.event) = (trigger, table, event)
     translator = Translator(schema, .query)
-    translator.missingRow = ["insert": "old", "delete": "new"][event]
+    translator.missingRow = [.insert: "old", .delete: "new"][event]
     translator.scopes = [
       ["new", "old"].filter { $0 != translator.missingRow }.map {
-        Translator.Source(alias: $0, qualifier: $0.uppercased(), table: table)
+        Translator.Source(alias: $0, qualifier: $0.uppercased(), relation: table)
       }
     ]
   }
 
   /// Returns the statement's text after the name, or nil if the trigger does nothing.
   func definition() throws -> String? {
-    var header = "\(trigger.isBefore ? "BEFORE" : "AFTER") \(event.uppercased())"
-    if event == "update", !trigger.columns.isEmpty {
-      header += " OF " + trigger.columns.map { SQL.name($0.outputName) }.joined(separator: ", ")
+    if let failure = trigger.failure { throw failure }
+    if trigger.isDeferred { throw Unsupported("SQLite cannot defer a trigger.") }
+    if trigger.timing == .insteadOf { throw Unsupported("INSTEAD OF is not translated.") }
+    var header = "\(trigger.timing.rawValue) \(event.rawValue)".uppercased()
+    if event == .update, !trigger.columns.isEmpty {
+      header += " OF " + (try table.list(trigger.columns.map(\.last)))
     }
     header += " ON \(SQL.name(table.outputName)) FOR EACH ROW"
     if let condition = trigger.condition {
       header += " WHEN \(try translator.expression(condition).text)"
     }
-    var cursor = Cursor(try body())
-    if cursor.key == "declare", cursor.key(at: 1) == "begin" { cursor.skip() }
-    try statement(&cursor, when: SQL(truth: true))
-    try cursor.expectEnd()
+    try translate([trigger.body ?? procedure()], when: SQL(truth: true))
     guard !statements.isEmpty else { return nil }
     return "\(header) BEGIN\n\(statements.map { "  \($0.text);\n" }.joined())END"
   }
 
-  private func body() throws -> Tokens {
-    guard let function = trigger.function else { return trigger.body }
-    guard function.language == "plpgsql" else {
+  private func procedure() throws -> Syntax.Instruction {
+    let (declared, name) = (translator.schema.declared, trigger.function?.text ?? "")
+    guard let function = declared.functions[name] else {
+      throw Unsupported("The function \(name) is not defined in the schema.")
+    }
+    guard function.language == "plpgsql", let body = function.body else {
       throw Unsupported("The trigger's function is not written in PL/pgSQL.")
     }
-    translator.variables["tg_op"] = try SQL(string: event.uppercased())
-    translator.variables["tg_table_name"] = try SQL(
-      string: String(table.name.dropFirst(table.qualifier.count)))
-    var splitter = StatementSplitter(function.source, dialect: .postgres)
-    var tokens: [Token] = []
-    do {
-      while let part = try splitter.next() {
-        tokens += part
-        tokens.append(Token(kind: .symbol, text: ";", key: ";", position: Position(), range: 0..<0))
+    translator.variables["tg_op"] = try SQL(string: event.rawValue.uppercased())
+    translator.variables["tg_table_name"] = try SQL(string: table.table?.unqualifiedName ?? "")
+    return try SQLParser.procedure(body, in: declared.source)
+  }
+
+  private func translate(_ instructions: [Syntax.Instruction], when branch: SQL) throws {
+    for instruction in instructions {
+      guard statements.count < 200 else { throw Unsupported.tooComplex }
+      let condition = try branch.and(isRunning).checked()
+      guard condition.truth != false else { return }
+      switch instruction {
+      case .block(let variables, let body):
+        guard variables.isEmpty else { throw Unsupported("SQLite's triggers have no variables.") }
+        try translate(body, when: branch)
+      case .branch(let branches, let otherwise): try translate(branches, otherwise, when: branch)
+      case .assign:
+        throw Unsupported("The trigger assigns to NEW, which SQLite's triggers cannot do.")
+      case .loop: throw Unsupported("SQLite's triggers have no loops.")
+      case .result(let value):
+        guard !trigger.isBefore || keepsRow(value) else {
+          throw Unsupported("A BEFORE trigger that skips or replaces its row is not translated.")
+        }
+        (isRunning, effects) = (isRunning.and(branch.isNotTrue), effects + 1)
+      // Messages to the log have no effect on data.
+      case .raise(_, _, isError: false, _): break
+      case .raise(let format, let arguments, _, _):
+        var message = format
+        if format == "%", case .string(let text)? = arguments.first?.kind { message = text }
+        var sql: SQL = "SELECT RAISE(ABORT, \(try SQL(string: message)))"
+        if condition.truth != true { sql.append(" WHERE ", condition) }
+        statements.append(sql)
+      case .query(let query, _, _, _):
+        statements.append(try translator.write(query, when: condition))
+        effects += 1
       }
-    } catch {
-      throw Unsupported("The function's body cannot be read: \(error.message).")
-    }
-    return tokens[...]
-  }
-
-  private func block(_ cursor: inout Cursor, when condition: SQL) throws {
-    while !["end", "else", "elsif", "elseif"].contains(cursor.key) {
-      guard !cursor.isAtEnd else { throw cursor.unexpected }
-      try statement(&cursor, when: condition)
     }
   }
 
-  private func statement(_ cursor: inout Cursor, when branch: SQL) throws {
-    guard statements.count < 200 else { throw Unsupported.tooComplex }
-    try translator.nested {
-      if cursor.accept("begin") {
-        try block(&cursor, when: branch)
-        try cursor.expect("end")
-      } else if cursor.accept("if") {
-        try conditional(&cursor, when: branch)
-      } else if cursor.key == "declare" {
-        throw Unsupported("SQLite's triggers have no variables.")
-      } else if ["case", "loop", "for", "foreach", "while", "exception"].contains(cursor.key) {
-        throw Unsupported("SQLite's triggers have no \(cursor.key.uppercased()) statement.")
-      } else {
-        let tokens = cursor.take { $0.key == ";" }
-        let condition = try branch.and(isRunning).checked()
-        if condition.truth != false { try simple(tokens, branch: branch, when: condition) }
-      }
-      cursor.accept(";")
+  private func keepsRow(_ value: Syntax.Expression) -> Bool {
+    guard case .call(let call) = value.kind else {
+      return value.columnName == (event == .delete ? "old" : "new")
     }
+    return call.name == "coalesce" && value.operands.map(\.columnName) == ["new", "old"]
   }
 
-  private func conditional(_ cursor: inout Cursor, when branch: SQL) throws {
-    var remaining = branch
-    var isStable = true
+  private func translate(
+    _ branches: [(condition: Syntax.Expression, body: [Syntax.Instruction])],
+    _ otherwise: [Syntax.Instruction], when branch: SQL
+  ) throws {
+    var (remaining, isStable): (SQL, Bool) = (branch, true)
     let effectsBefore = effects
-    repeat {
-      let tokens = cursor.take { $0.key == "then" }
-      try cursor.expect("then")
+    for (condition, body) in branches where remaining.truth != false && isRunning.truth != false {
       let reads = translator.unstableReads
-      let isDead = remaining.truth == false || isRunning.truth == false
-      let test = isDead ? SQL(truth: false) : try translator.expression(tokens)
+      let test = try translator.expression(condition)
       if translator.unstableReads > reads { isStable = false }
-      try block(&cursor, when: remaining.and(test))
+      try translate(body, when: remaining.and(test))
       remaining = try remaining.and(test.isNotTrue).checked()
-    } while cursor.accept(anyOf: "elsif", "elseif") != nil
-    if cursor.accept("else") { try block(&cursor, when: remaining) }
-    guard cursor.accept("end", "if") else { throw cursor.unexpected }
+    }
+    try translate(otherwise, when: remaining)
     // Each statement evaluates the condition again, so a write must not be able to change it.
     guard isStable || effects == effectsBefore else {
       throw Unsupported("A write depends on an IF whose condition runs a query or reads the clock.")
-    }
-  }
-
-  private func simple(_ tokens: Tokens, branch: SQL, when condition: SQL) throws {
-    var cursor = Cursor(tokens)
-    if cursor.key == "null" { return }
-    if cursor.accept("return") {
-      let row = cursor.rest.count == 1 ? cursor.key : ""
-      let keepsRow = row == (event == "delete" ? "old" : "new")
-      let isEitherRow = cursor.rest.map(\.key) == ["coalesce", "(", "new", ",", "old", ")"]
-      guard !trigger.isBefore || keepsRow || isEitherRow else {
-        throw Unsupported("A BEFORE trigger that skips or replaces its row is not translated.")
-      }
-      isRunning = isRunning.and(branch.isNotTrue)
-      effects += 1
-    } else if let verb = cursor.accept(anyOf: "raise", "signal") {
-      // Messages to the log have no effect on data.
-      if ["notice", "info", "log", "debug", "warning"].contains(cursor.key) { return }
-      let strings = cursor.rest.filter { $0.kind == .string }.map(\.text)
-      if verb == "signal", strings.first?.hasPrefix("01") == true { return }
-      let message = (verb == "raise" ? strings.first : strings.last) ?? trigger.name
-      var sql: SQL = "SELECT RAISE(ABORT, \(try SQL(string: message)))"
-      if condition.truth != true { sql.append(" WHERE ", condition) }
-      statements.append(sql)
-    } else if cursor.key == "new" || cursor.key == "set" && cursor.key(at: 1) == "new" {
-      throw Unsupported("The trigger assigns to NEW, which SQLite's triggers cannot do.")
-    } else {
-      statements.append(try translator.write(tokens, when: condition))
-      effects += 1
     }
   }
 }

@@ -21,6 +21,14 @@ package enum Escape {
   ///
   /// - Parameter keepsLines: Whether line ends and tabs are layout, and stay.
   package static func terminal(_ text: String, keepsLines: Bool = false) -> String {
+    // Most reports are plain ASCII without anything like a command.
+    var previous: UInt8 = 0
+    let isPlain = text.utf8.allSatisfy { byte in
+      defer { previous = byte }
+      if byte == previous, byte == UInt8(ascii: ":") || byte == UInt8(ascii: "#") { return false }
+      return (0x20..<0x7f).contains(byte) || keepsLines && byte == UInt8(ascii: "\n")
+    }
+    if isPlain { return text }
     var result = ""
     var rest = text.unicodeScalars[...]
     var isLineStart = true
@@ -133,7 +141,7 @@ package enum Escape {
   /// A JSON string with its quotes. It is also a YAML scalar with the same value.
   package static func json(_ text: String) -> String {
     let content = text.replacingScalars {
-      isAny($0, of: "\\\"\u{feff}") || isUnprintable($0) ? code(of: $0) : nil
+      $0 == "\\" || $0 == "\"" || $0 == "\u{feff}" || isUnprintable($0) ? code(of: $0) : nil
     }
     return "\"" + content + "\""
   }
@@ -184,14 +192,13 @@ extension StringProtocol {
 
   /// Returns the text with each scalar replaced, unless `replacement` returns nil for it.
   package func replacingScalars(_ replacement: (Unicode.Scalar) -> String?) -> String {
-    var result = ""
-    for scalar in unicodeScalars {
-      if let text = replacement(scalar) {
-        result += text
-      } else {
-        result.unicodeScalars.append(scalar)
-      }
+    let scalars = Substring(self).unicodeScalars
+    var (result, unchanged): (String, String.Index) = ("", scalars.startIndex)
+    for index in scalars.indices {
+      guard let text = replacement(scalars[index]) else { continue }
+      result += String(scalars[unchanged..<index]) + text
+      unchanged = scalars.index(after: index)
     }
-    return result
+    return unchanged == scalars.startIndex ? String(self) : result + String(scalars[unchanged...])
   }
 }

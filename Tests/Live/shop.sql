@@ -13,7 +13,6 @@ CREATE TABLE public.stock (
     name character varying(20) NOT NULL UNIQUE DEFERRABLE,
     price public.amount NOT NULL,
     available integer NOT NULL CHECK (available >= 0),
-\restrict key
     tags text[] DEFAULT '{new,"a \"b\""}',
     token uuid DEFAULT gen_random_uuid()
 );

@@ -284,16 +284,13 @@ faults:
         self.assertIsNone(report["metrics"]["write-p50"]["real"])
 
     def test_a_difference_is_shown(self) -> None:
-        # NULL sorts first in SQLite, and last in PostgreSQL.
-        statements = (
-            "INSERT INTO t VALUES (1, NULL), (2, 5); "
-            "DELETE FROM t WHERE id = (SELECT id FROM t ORDER BY x LIMIT 1)"
-        )
+        # SQLite truncates, and PostgreSQL rounds.
+        statements = "INSERT INTO t VALUES (1, CAST(2.7 AS INTEGER))"
         scenario = self.write(SQL.replace("INSERT INTO t VALUES (1, 1)", statements))
         text = " ".join(self.run_tool(scenario, status=3)[0].split())
         self.assertIn("differs from the prediction", text)
         self.assertIn(
-            "rows of t in b: only on the real server: (1, NULL); only in the prediction: (2, 5)",
+            "rows of t in b: only on the real server: (1, 3); only in the prediction: (1, 2)",
             text,
         )
 

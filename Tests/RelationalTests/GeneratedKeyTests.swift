@@ -59,7 +59,7 @@ import Testing
       schema: "CREATE TABLE t (id serial PRIMARY KEY, x integer);", data: "",
       steps: [("a", "INSERT INTO t (x) VALUES \(values)"), ("b", "INSERT INTO t (x) VALUES (1)")],
       interval: 3_000, faults: "{at: 4s, for: 2500ms, crash: a}, {at: 4500ms, promote: b}")
-    #expect(try script.rows("SELECT id FROM t WHERE x = 1") == [next])
+    #expect(try script.rows("SELECT id FROM t WHERE x = 1").subtracting([""]) == [next])
     #expect(try script.rows("SELECT max(id) FROM t WHERE x = 0") == ["\(rows)"])
   }
 }

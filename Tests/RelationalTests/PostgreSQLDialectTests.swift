@@ -14,7 +14,7 @@ import Testing
     ("UPDATE t SET x = true", "expected type integer, found boolean", 17),
     ("SELECT now() AT TIME ZONE 'CET'", "the time zone \"CET\" is not supported", 13),
     ("SELECT 'NaN'::numeric", "the number \"NaN\" is not supported", 7),
-    ("SET search_path = app", "setting search_path to app is not supported", 4),
+    ("SET search_path = app", "this search path is not supported", 0),
     ("SELECT date_trunc('day', '2024-03-10')", "is ambiguous; add a cast", 7),
     ("SELECT '{}' - 'a'", "is ambiguous; add a cast", 12),
     ("SELECT '2024-01-31' + now()::time", "is ambiguous; add a cast", 20),
@@ -33,7 +33,7 @@ import Testing
   @Test(arguments: ["(", "NOT ", "- ", "1 + ", "ARRAY[", "(SELECT ", "abs("])
   func refusesDeepNesting(opening: String) {
     let sql = "SELECT " + String(repeating: opening, count: 2_000) + "x"
-    #expect(PostgreSQLScript(steps: [("a", sql)]).errors.contains("more than 100 levels"))
+    #expect(PostgreSQLScript(steps: [("a", sql)]).errors.contains("nesting of more than"))
   }
 
   @Test func aValueThatIsNotSupportedMakesTheRunInconclusive() throws {

@@ -11,7 +11,7 @@ import Testing
       strategy: "{preset: postgres-streaming}", regions: ["a"],
       data:
         "WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 50) "
-        + "INSERT INTO t SELECT i, 0, hex(zeroblob(250000)) FROM n;",
+        + "INSERT INTO t SELECT i, 0, 'x' || hex(zeroblob(250000)) FROM n;",
       steps: Array(repeating: ("a", "UPDATE t SET x = x + 1"), count: 13), faults: ""
     ).run()
     #expect(run.validity(of: "evidence") == "unknown")

@@ -88,7 +88,7 @@ import Testing
         CREATE TABLE users (id INTEGER PRIMARY KEY, email TEXT NOT NULL UNIQUE);
         CREATE TABLE posts (id TEXT PRIMARY KEY, author INT NOT NULL REFERENCES users, body TEXT);
         """)
-    let text: String = try ProposedScenario(database).text(name: "blog", schemaPath: nil)
+    let text: String = try ProposedScenario(database, ddl: "").text(name: "blog", schemaPath: nil)
     #expect(
       try Scenario.load(text.utf8, file: "blog.yaml").map(\.variant) == ["pglogical", "raft"])
   }

@@ -29,7 +29,7 @@ import Testing
     "Sources/Histories", "Sources/Simulation", "Sources/Storage", "Sources/Replication",
     "Sources/Checking", "Sources/Importing", "Sources/Workloads", "Sources/Traffic",
     "Sources/Relational", "Sources/SchemaImport", "Sources/SQLSyntax", "Sources/SQLTypes",
-    "Sources/SQLExecution",
+    "Sources/SQLExecution", "Sources/SQLSchema",
   ])
   func noHiddenInputs(folder: String) {
     let forbidden = [

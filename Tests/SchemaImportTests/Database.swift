@@ -1,10 +1,13 @@
 import CSQLite
+import SQLSyntax
 import SchemaImport
 import Testing
 
 /// An in-memory SQLite database that holds a translated schema.
 final class Database {
   let schema: TranslatedSchema
+  /// The line and the column of each statement's source.
+  let positions: [[Int]]
   private var handle: OpaquePointer?
   private let counter: UnsafeMutablePointer<Int64> = .allocate(capacity: 1)
 
@@ -13,6 +16,10 @@ final class Database {
     _ text: String, _ dialect: SQLDialect? = nil, sourceLocation: SourceLocation = #_sourceLocation
   ) throws {
     schema = try TranslatedSchema(text, dialect: dialect)
+    var lines = SourceLines(Array(text.utf8))
+    positions = schema.statements.map { lines.position(of: $0.offset) }.map {
+      [$0.line, $0.column]
+    }
     counter.initialize(to: 0)
     sqlite3_open(":memory:", &handle)
     for name in ["nextval", "uuid", "gen_random_uuid"] {

@@ -1,3 +1,4 @@
+import SQLSyntax
 import SchemaImport
 import Testing
 
@@ -53,7 +54,7 @@ import Testing
     #expect(database.sql.contains("nextval('shop.ids')"))
     database.run("INSERT INTO users (email) VALUES ('a')")
     #expect(database.rows("SELECT active, tags, length(seen) FROM users") == [#"1|{a,"b c"}|19"#])
-    #expect(database.schema.statements.first?.line == 7)
+    #expect(database.positions.first == [7, 1])
   }
 
   @Test func constraintsAreEnforced() throws {
@@ -100,8 +101,8 @@ import Testing
     let losses = Set(database.losses)
     for loss in [
       "collation id", "default a", "check shape", "foreign key orphan", "foreign key loose",
-      "exclusion apart", "unique late", "unique nulls", "partition t", "sequence odd", "rule r",
-      "policy p", "replica identity replica identity full", "inheritance child", "view m",
+      "exclusion apart", "unique nulls", "partition t", "sequence odd", "rule r",
+      "policy p", "replica identity t", "inheritance child", "view m",
     ] {
       #expect(losses.contains(loss), "\(loss)")
     }
@@ -127,8 +128,8 @@ import Testing
     let text = (0..<1000).map {
       "CREATE TABLE t\($0) (id serial PRIMARY KEY, p int REFERENCES t\($0 / 2));"
     }
-    let schema = try TranslatedSchema(text.joined(separator: "\n"))
-    #expect(schema.statements.map(\.line) == Array(1...1000))
-    #expect(schema.omissions.isEmpty)
+    let database = try Database(text.joined(separator: "\n"))
+    #expect(database.positions.map { $0[0] } == Array(1...1000))
+    #expect(database.schema.omissions.isEmpty)
   }
 }

@@ -1,3 +1,4 @@
+import SQLSyntax
 import SchemaImport
 import Testing
 
@@ -33,7 +34,7 @@ import Testing
     let database = try Database("\u{FEFF}PRAGMA x = 1;\r\nBEGIN; \(table); \(trigger);\r\nCOMMIT")
     let statements = database.schema.statements
     #expect(statements.map(\.sql) == [table, trigger])
-    #expect(statements.map { [$0.line, $0.column] } == [[2, 8], [2, 10 + table.count]])
+    #expect(database.positions == [[2, 8], [2, 10 + table.count]])
     #expect(database.schema.omissions.map(\.line) == [1, 2, 4])
     #expect(database.losses == [])
   }
@@ -44,18 +45,19 @@ import Testing
     ("DO $x$ BEGIN", 1, 4, "unterminated dollar"),
     ("CREATE TABLE t (a int;\nSELECT 1)", 1, 16, "never closed"),
     ("SELECT 1)", 1, 9, "no matching"),
-    (String(repeating: "(", count: 5000), 1, 201, "nested"),
+    (String(repeating: "(", count: 5000), 1, 201, "nesting"),
   ])
   func malformedTextIsAnError(text: String, line: Int, column: Int, message: String) {
-    let error = #expect(throws: DDLError.self) { try TranslatedSchema(text, dialect: .postgres) }
-    #expect(error?.line == line && error?.column == column)
+    let error = #expect(throws: SQLFailure.self) { try TranslatedSchema(text, dialect: .postgres) }
+    var lines = SourceLines(Array(text.utf8))
+    #expect(lines.position(of: error?.offset ?? 0) == (line, column))
     #expect(error?.message.contains(message) == true)
   }
 
   @Test func copyDataIsSkipped() throws {
     let database = try Database(
       "COPY t (a) FROM stdin;\nit's (\n\\.\nCREATE TABLE u (a int);", .postgres)
-    #expect(database.schema.statements.map(\.line) == [4])
+    #expect(database.positions == [[4, 1]])
     #expect(database.losses == ["statement copy t"])
   }
 }

@@ -11,7 +11,7 @@ preset:
   date: 2026-12
   measured: "PostgreSQL 18.6"
   limits: >-
-    DDL, TRUNCATE, row filters, REPLICA IDENTITY FULL or deferrable constraints. With three or more
+    DDL, TRUNCATE, row filters, REPLICA IDENTITY FULL or deferrable primary keys. With three or more
     nodes, changes from two peers that arrive together race on real servers, and a run shows only
     one of the orders
 about: >-
@@ -31,6 +31,7 @@ strategy:
   delete_origin_differs: apply
   insert-match: primary-key
   no-primary-key: refuse-updates
+  deferrable-keys-on-apply: false
 workload:
   kind: sql
   clients-per-region: 1

@@ -1,3 +1,4 @@
+import FuzzedSQLSyntax
 import FuzzedSchemaImport
 
 /// Detects the dialect of the input, and translates the input as each dialect.

@@ -4,7 +4,9 @@ import FuzzedSQLSyntax
 func fuzzPostgreSQL(_ bytes: [UInt8]) {
   var parser = SQLParser(bytes)
   while let statement = try? parser.next() {
-    guard case .definition(.createFunction(_, _, let body?)) = statement.kind else { continue }
+    guard case .definition(.createFunction(_, let function)) = statement.kind,
+      let body = function.body
+    else { continue }
     _ = try? SQLParser.procedure(body, in: bytes)
   }
 }

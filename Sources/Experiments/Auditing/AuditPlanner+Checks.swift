@@ -2,6 +2,7 @@
 
 import Histories
 import Relational
+import SQLSyntax
 import Simulation
 
 extension AuditPlanner {
@@ -36,8 +37,9 @@ extension AuditPlanner {
     -> AuditCase?
   {
     let table: SQLTable = schema.tables[index]
-    let tokens: [SQLToken] = SQLToken.all(in: check)
-    guard tokens.contains(where: { ["<", ">", "between"].contains($0.key) }) else { return nil }
+    let tokens: [Lexeme] = Lexeme.all(in: check, dialect: .sqlite)
+    guard tokens.contains(where: { ["<", "<=", ">", ">=", "<>", "between"].contains($0.key) })
+    else { return nil }
     for column in columns where table.columns[column].isNumber && !table.isReference(column) {
       let limits: [Int64] =
         (empty.solver.candidates(column, of: index, for: check, number: 1)

@@ -3,6 +3,7 @@
 
 import Histories
 import Relational
+import SQLSyntax
 import Simulation
 
 extension AuditPlanner {
@@ -28,7 +29,7 @@ extension AuditPlanner {
     guard let index = schema.tables.table(named: trigger.table) else {
       throw Untestable("the audit does not write to views")
     }
-    let tokens: [SQLToken] = SQLToken.all(in: trigger.sql)
+    let tokens: [Lexeme] = Lexeme.all(in: trigger.sql, dialect: .sqlite)
     let keys: [String] = tokens.map(\.key)
     let event: String = keys.first { ["insert", "update", "delete"].contains($0) } ?? ""
     let isGuard: Bool = keys.contains("raise")
@@ -105,9 +106,10 @@ extension AuditPlanner {
       variations += (values.prefix(12) + key).map { [column: $0] }
     }
     // A trigger that allows N rows is tested with N - 1 rows.
-    let limits: [Int] = SQLToken.all(in: sql).filter { $0.kind == .number }.compactMap {
-      Int($0.text)
-    }
+    let limits: [Int] = Lexeme.all(in: sql, dialect: .sqlite).filter { $0.kind == .number }
+      .compactMap {
+        Int($0.text)
+      }
     let counts: [Int] =
       isGuard ? limits.filter { (1...20).contains($0) }.flatMap { [$0 - 1, $0] } : []
     let attempts: [(Int, SampleRow)] = ([0] + counts).distinct.flatMap { count in

@@ -2,9 +2,11 @@
 // DDL that a test uses.
 
 import Relational
+import SQLSchema
+import SQLSyntax
 import Simulation
 
-/// A schema with its DDL in tokens.
+/// A schema with the tree of its DDL.
 struct AuditSchema {
   let database: UserDatabase
   let tables: [SQLTable]
@@ -12,10 +14,8 @@ struct AuditSchema {
   private(set) var referenced: [Set<Int>]
   /// For each table, the columns of its primary key and of its unique indexes.
   private(set) var identifying: [Set<Int>] = []
-  /// The tokens of each of `database.objects`.
-  private let tokens: [[SQLToken]]
-  /// For each table, the definitions of its columns and constraints.
-  private var definitions: [[ArraySlice<SQLToken>]]
+  /// The definitions of `tables`.
+  private let declared: [DeclaredTable]
   /// The tables and views by their names in lower case, and the objects that belong to each.
   private var objectsByOwner: [String: [Int]] = [:]
 
@@ -23,13 +23,10 @@ struct AuditSchema {
 
   init(_ database: UserDatabase) {
     (self.database, tables) = (database, database.tables)
-    tokens = database.objects.map { SQLToken.all(in: $0.sql) }
+    declared = (try? DeclaredSchema(stored: database.objects).tables) ?? []
     referenced = database.tables.map { _ in [] }
-    definitions = database.tables.map { _ in [] }
     for (index, object) in database.objects.enumerated() {
       objectsByOwner[object.table.lowercased(), default: []].append(index)
-      guard object.kind == "table", let table = tables.table(named: object.name) else { continue }
-      definitions[table] = Self.definitions(in: tokens[index])
     }
     for key in tables.flatMap(\.foreignKeys) { referenced[key.parent].formUnion(key.parentColumns) }
     for (index, table) in tables.enumerated() {
@@ -38,15 +35,10 @@ struct AuditSchema {
     }
   }
 
-  private static func definitions(in tokens: [SQLToken]) -> [ArraySlice<SQLToken>] {
-    guard let open = tokens.firstIndex(where: { $0.key == "(" }) else { return [] }
-    return tokens[open + 1..<tokens.closing(open)].split { $0.key == "," && $0.depth == 1 }
-  }
-
   /// The columns that some SQL mentions. A generated column stands for the columns that it reads.
   func columns(in sql: String, of table: Int) -> [Int] {
     let names: Set<String> = Set(
-      SQLToken.all(in: sql).filter(\.isName).map { $0.text.lowercased() })
+      Lexeme.all(in: sql, dialect: .sqlite).filter(\.isName).map { $0.text.lowercased() })
     let columns: ArraySlice<SQLTable.Column> = tables[table].declaredColumns
     return stored(columns.indices.filter { names.contains(columns[$0].name.lowercased()) }, table)
   }
@@ -61,13 +53,11 @@ struct AuditSchema {
     while next < all.count {
       let column: Int = all[next]
       next += 1
-      guard tables[table].columns[column].isGenerated, column < definitions[table].count else {
-        continue
-      }
-      for token in definitions[table][column] where token.isName && token.depth > 1 {
-        if let read = tables[table].column(named: token.text), !all.contains(read) {
-          all.append(read)
-        }
+      guard column < declared[table].columns.count,
+        let value = declared[table].columns[column].generated
+      else { continue }
+      for read in declared[table].columns(in: [value]) where !all.contains(read) {
+        all.append(read)
       }
     }
     return all.filter { !tables[table].columns[$0].isGenerated }
@@ -76,7 +66,7 @@ struct AuditSchema {
   /// The tables that some SQL mentions.
   func tables(in sql: String) -> [Int] {
     let names: Set<String> = Set(
-      SQLToken.all(in: sql).filter(\.isName).map { $0.text.lowercased() })
+      Lexeme.all(in: sql, dialect: .sqlite).filter(\.isName).map { $0.text.lowercased() })
     return tables.indices.filter { names.contains(tables[$0].name.lowercased()) }
   }
 
@@ -91,16 +81,15 @@ struct AuditSchema {
       else { return }
       needed.insert(name)
       for index in objects where database.objects[index].kind != "index" {
-        guard database.objects[index].kind == "table" else {
-          for token in tokens[index] where token.isName {
-            let other: String = token.text.lowercased()
-            if other != name { add(other, withParents: true) }
+        guard let table = tables.table(named: name), database.objects[index].kind == "table" else {
+          for token in Lexeme.all(in: database.objects[index].sql, dialect: .sqlite)
+          where token.isName && token.text.lowercased() != name {
+            add(token.text.lowercased(), withParents: true)
           }
           continue
         }
-        for definition in Self.definitions(in: tokens[index])
-        where withParents || !Self.isForeignKey(definition) {
-          for parent in Self.parents(in: definition) { add(parent, withParents: false) }
+        for key in declared[table].constraints where withParents || key.isInline {
+          if let parent = key.reference?.table { add(parent.last.lowercased(), withParents: false) }
         }
       }
     }
@@ -110,31 +99,21 @@ struct AuditSchema {
   }
 
   private func sql(of index: Int, among needed: Set<String>) -> String? {
-    let (object, tokens): (UserDatabase.Object, [SQLToken]) = (
-      database.objects[index], tokens[index]
-    )
-    if object.kind == "index", tokens[1].key != "unique" { return nil }
-    var bytes: [UInt8] = Array(object.sql.utf8.prefix(tokens.last?.range.upperBound ?? 0))
-    guard object.kind == "table" else { return String(decoding: bytes, as: UTF8.self) }
-    for definition in Self.definitions(in: tokens).reversed()
-    where Self.isForeignKey(definition)
-      && !Self.parents(in: definition).contains(where: needed.contains)
-    {
-      let comma: SQLToken = tokens[definition.startIndex - 1]
-      bytes.removeSubrange(
-        comma.range.lowerBound..<tokens[definition.endIndex - 1].range.upperBound)
+    let sql: String = database.objects[index].sql
+    guard let statement = SQLParser.statement(sql, dialect: .sqlite) else { return sql }
+    var bytes: [UInt8] = Array(sql.utf8.prefix(statement.range.upperBound))
+    switch statement.kind {
+    case .definition(.createIndex(_, let key, _)) where !key.isUnique: return nil
+    case .definition(.createTable(_, let all, _)):
+      let clauses: [Syntax.TableClause] = all.sorted { $0.range.lowerBound < $1.range.lowerBound }
+      for (previous, clause) in zip(clauses, clauses.dropFirst()).reversed() {
+        guard case .addConstraint(let key) = clause.action, let parent = key.reference?.table,
+          !needed.contains(parent.last.lowercased())
+        else { continue }
+        bytes.removeSubrange(previous.range.upperBound..<clause.range.upperBound)
+      }
+    default: break
     }
     return String(decoding: bytes, as: UTF8.self)
-  }
-
-  /// Whether a definition is a table-level foreign key and nothing else.
-  private static func isForeignKey(_ definition: ArraySlice<SQLToken>) -> Bool {
-    definition.dropFirst(definition.first?.key == "constraint" ? 2 : 0).first?.key == "foreign"
-      && !definition.contains { ["check", "unique", "primary"].contains($0.key) }
-  }
-
-  private static func parents(in definition: ArraySlice<SQLToken>) -> [String] {
-    zip(definition, definition.dropFirst()).filter { $0.0.key == "references" }
-      .map { $0.1.text.lowercased() }
   }
 }

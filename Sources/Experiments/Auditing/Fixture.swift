@@ -16,7 +16,9 @@ struct Fixture {
   var hasReserves: Bool = false
   /// In the order in which they were requested.
   private var rows: [(table: Int, number: Int, values: SampleRow)] = []
-  /// The INSERT statements, parents first.
+  /// The same rows, parents first.
+  private(set) var stored: [(table: Int, values: SampleRow)] = []
+  /// Their INSERT statements.
   private(set) var data: [String] = []
 
   var schema: AuditSchema { solver.schema }
@@ -45,6 +47,7 @@ struct Fixture {
     }
     rows.append((request.table, request.number, row))
     try storeParents(of: row, in: request.table)
+    stored.append((request.table, row))
     data.append(table.insertion(of: row))
     return row
   }

@@ -3,6 +3,7 @@
 
 import Histories
 import Relational
+import SQLSyntax
 import Simulation
 
 /// A first scenario for a user's schema.
@@ -12,8 +13,41 @@ package struct ProposedScenario {
 
   private var fixture: Fixture
   private var transactions: [String] = []
+  /// The schema in the scenario's dialect. Rows are found in its translation to SQLite, which has the same tables and columns.
+  private let target: UserDatabase
+  /// The DDL, if the scenario is in PostgreSQL's dialect.
+  private let postgreSQL: String?
+  /// Why a PostgreSQL schema does not get that dialect.
+  package private(set) var obstacle: String?
 
-  package init(_ database: UserDatabase) throws(SQLError) {
+  package var runsPostgreSQL: Bool { postgreSQL != nil }
+
+  /// - Parameters:
+  ///   - database: The schema in SQLite's dialect.
+  ///   - ddl: The text that it was read from.
+  package init(_ database: UserDatabase, ddl: String) throws(SQLError) {
+    var obstacle: String?
+    if database.dialect == .postgres {
+      do {
+        self = try ProposedScenario(database, as: UserDatabase(postgreSQL: ddl, data: ""), ddl)
+        return
+      } catch {
+        obstacle =
+          (error as? UserDatabase.Failure).map { "line \($0.error.line): \($0.error.message)" }
+          ?? (error as? SQLError)?.message
+      }
+    }
+    self = try ProposedScenario(database, as: database, nil)
+    self.obstacle = obstacle
+  }
+
+  private init(_ database: UserDatabase, as target: UserDatabase, _ postgreSQL: String?)
+    throws(SQLError)
+  {
+    (self.target, self.postgreSQL) = (target, postgreSQL)
+    guard database.tables.map(\.columns.count) == target.tables.map(\.columns.count) else {
+      throw SQLError("SQLite cannot hold every table")
+    }
     let schema: AuditSchema = AuditSchema(database)
     fixture = try Fixture(schema)
     let parents: [Int] = schema.tables.flatMap(\.foreignKeys).map(\.parent)
@@ -43,8 +77,15 @@ package struct ProposedScenario {
       else { continue }
       extended = larger
     }
+    if let postgreSQL {
+      do { _ = try UserDatabase(postgreSQL: postgreSQL, data: data(of: extended)) } catch {
+        throw Untestable("the generated rows are refused: \(error.error.message)")
+      }
+    }
     fixture = extended
-    let table: SQLTable = fixture.schema.tables[index]
+    let (table, sqlName): (SQLTable, String) = (
+      target.tables[index], target.sqlName(ofTable: index)
+    )
     addInsert(row, index)
     guard table.hasPrimaryKey else { return }
     let keys: [String] = table.key.map { "\(Self.parameter($0, table)): \(Self.source($0, table))" }
@@ -53,18 +94,24 @@ package struct ProposedScenario {
     }.joined(separator: " AND ")
     if let (column, values) = fixture.change(of: row, in: index) {
       let choices: [String] = values.map { value in
-        if case .text(let text) = value { Escape.json(text) } else { value.literal }
+        if let text = target.text(like: value, inColumn: column, of: index) {
+          Escape.json(text)
+        } else if case .text(let text) = value {
+          Escape.json(text)
+        } else {
+          value.literal
+        }
       }
       let name: String = Self.parameter(column, table)
       add(
         "update \(table.name)", weight: 5,
         keys + ["\(name): {choice: [\(choices.joined(separator: ", "))]}"],
-        "UPDATE \(table.name.quotedName) SET \(table.columns[column].name.quotedName) = :\(name) WHERE \(selection)"
+        "UPDATE \(sqlName) SET \(table.columns[column].name.quotedName) = :\(name) WHERE \(selection)"
       )
     }
     add(
       "delete from \(table.name)", weight: 1, keys,
-      "DELETE FROM \(table.name.quotedName) WHERE \(selection)")
+      "DELETE FROM \(sqlName) WHERE \(selection)")
   }
 
   private mutating func addInsert(_ row: SampleRow, _ index: Int) {
@@ -77,16 +124,40 @@ package struct ProposedScenario {
       let own: SQLTable.Column = table.columns[column]
       var source: String?
       if let key = table.foreignKeys.first(where: { $0.columns == [column] }), !value.isNull {
-        source = Self.source(key.parentColumns[0], schema.tables[key.parent])
+        source = Self.source(key.parentColumns[0], target.tables[key.parent])
       } else if schema.identifying[index].contains(column), !table.isReference(column),
         !checked.contains(column), !own.isBoolean, !own.isTemporal
       {
-        source = own.isNumber ? "serial" : "uuid"
+        let isShort: Bool = target.longestText(inColumn: column, of: index) ?? 36 < 36
+        source = own.isNumber ? "serial" : isShort ? "{format: \"{}\"}" : "uuid"
       }
-      values[column] = source == nil ? value.literal : ":" + Self.parameter(column, table)
+      values[column] =
+        source == nil ? literal(value, column, index) : ":" + Self.parameter(column, table)
       if let source { parameters.append("\(Self.parameter(column, table)): \(source)") }
     }
-    add("insert into \(table.name)", weight: 5, parameters, table.insertion(ofSQL: values))
+    add("insert into \(target.tables[index].name)", weight: 5, parameters, insertion(values, index))
+  }
+
+  private func literal(_ value: Datum, _ column: Int, _ table: Int) -> String {
+    guard let text = target.text(like: value, inColumn: column, of: table) else {
+      return value.literal
+    }
+    let isNumber: Bool = text == value.literal
+    return isNumber ? text : Datum.text(text).literal
+  }
+
+  private func insertion(_ values: [Int: String], _ table: Int) -> String {
+    let overrides: Bool = values.keys.contains { target.isAlwaysGenerated(column: $0, of: table) }
+    return target.tables[table].insertion(
+      ofSQL: values, into: target.sqlName(ofTable: table),
+      clause: overrides ? "OVERRIDING SYSTEM VALUE " : "")
+  }
+
+  private func data(of fixture: Fixture) -> String {
+    fixture.stored.map { table, row in
+      let values: [(Int, String)] = row.map { ($0, literal($1, $0, table)) }
+      return insertion(Dictionary(uniqueKeysWithValues: values), table) + ";\n"
+    }.joined()
   }
 
   private mutating func add(_ name: String, weight: Int, _ parameters: [String], _ sql: String) {
@@ -111,15 +182,18 @@ package struct ProposedScenario {
   ///
   /// - Parameters:
   ///   - name: The scenario's name.
-  ///   - schemaPath: Relative to the scenario. If nil, the scenario contains the translated DDL.
+  ///   - schemaPath: Relative to the scenario. If nil, the scenario contains the DDL.
   package func text(name: String, schemaPath: String?) -> String {
     let schema: String =
       schemaPath.map(Escape.json)
-      ?? YAMLText.block(fixture.schema.slice(fixture.schema.tables.indices), indent: 4)
+      ?? YAMLText.block(
+        postgreSQL ?? fixture.schema.slice(fixture.schema.tables.indices), indent: 4)
     let note: String =
-      schemaPath == nil
-      ? "Translated to SQLite. `splitbrain audit` lists the parts that were left out."
-      : "The path is relative to this file."
+      schemaPath != nil
+      ? "The path is relative to this file."
+      : postgreSQL != nil
+        ? "This can also be the path of a file."
+        : "Translated to SQLite. `splitbrain audit` lists the parts that were left out."
     return """
       # A Splitbrain scenario for your schema. Run it with `splitbrain compare FILE`.
       # The rows and transactions are generated. Replace them with your application's.
@@ -131,13 +205,13 @@ package struct ProposedScenario {
       network: {preset: aws}
 
       workload:
-        kind: sql
+        kind: sql\(postgreSQL == nil ? "" : "\n  dialect: postgresql")
         clients-per-region: 2
         rate: 10/s               # total over all clients
         # \(note)
         schema: \(schema)
         # The initial rows of every region. This can also be the path of a file.
-        data: \(YAMLText.block(fixture.data.map { $0 + ";\n" }.joined(), indent: 4))
+        data: \(YAMLText.block(data(of: fixture), indent: 4))
         # Clients draw a transaction by weight, and then a value for each :parameter.
         transactions:
       \(transactions.joined(separator: "\n"))

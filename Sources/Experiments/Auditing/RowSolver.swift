@@ -3,6 +3,7 @@
 
 import Histories
 import Relational
+import SQLSyntax
 import Simulation
 
 /// Values by column. A column without a value gets its default.
@@ -74,7 +75,7 @@ final class RowSolver {
       return keys + (own.isNotNull ? [] : [.null])
     }
     return own.candidates(
-      for: SQLToken.all(in: sql), number: number,
+      for: Lexeme.all(in: sql, dialect: .sqlite), number: number,
       isUnique: schema.identifying[table].contains(column))
   }
 
@@ -171,14 +172,16 @@ extension SQLTable {
     positions.map { columns[$0].name }.joined(separator: ", ")
   }
 
-  func insertion(of row: SampleRow) -> String { insertion(ofSQL: row.mapValues(\.literal)) }
+  func insertion(of row: SampleRow) -> String {
+    insertion(ofSQL: row.mapValues(\.literal), into: name.quotedName)
+  }
 
-  func insertion(ofSQL row: [Int: String]) -> String {
-    guard !row.isEmpty else { return "INSERT INTO \(name.quotedName) DEFAULT VALUES" }
+  func insertion(ofSQL row: [Int: String], into target: String, clause: String = "") -> String {
+    guard !row.isEmpty else { return "INSERT INTO \(target) DEFAULT VALUES" }
     let sorted: [(key: Int, value: String)] = row.sorted { $0.key < $1.key }
     let names: String = sorted.map { columns[$0.key].name.quotedName }.joined(separator: ", ")
     return
-      "INSERT INTO \(name.quotedName) (\(names)) VALUES (\(sorted.map(\.value).joined(separator: ", ")))"
+      "INSERT INTO \(target) (\(names)) \(clause)VALUES (\(sorted.map(\.value).joined(separator: ", ")))"
   }
 
   /// The condition that selects a row: by its key, or else by all its known values.

@@ -2,6 +2,7 @@
 
 import Histories
 import Relational
+import SQLSyntax
 import Simulation
 
 extension SQLTable.Column {
@@ -31,7 +32,7 @@ extension SQLTable.Column {
   }
 
   /// Values that might satisfy or break some SQL, the likeliest first.
-  func candidates(for tokens: [SQLToken], number: Int, isUnique: Bool = false) -> [Datum] {
+  func candidates(for tokens: [Lexeme], number: Int, isUnique: Bool = false) -> [Datum] {
     let numbers: [Double] = tokens.filter { $0.kind == .number }.compactMap { Double($0.text) }
       .filter { abs($0) < 1e15 }.distinct
     var literals: [Datum] = []

@@ -2,6 +2,7 @@
 
 import Histories
 import SQLExecution
+import SQLSchema
 import SQLSyntax
 import SQLTypes
 import Simulation
@@ -45,12 +46,11 @@ struct InitialData {
   init(schema ddl: String, data: String) throws(UserDatabase.Failure) {
     var isInData = false
     do {
-      var statements: [Syntax.Statement] = []
-      schema = try DatabaseSchema(Array(ddl.utf8), data: &statements)
+      schema = try DatabaseSchema(DeclaredSchema(Array(ddl.utf8), dialect: .postgres))
       guard !schema.tables.isEmpty else { throw SQLFailure("the schema creates no table") }
       let storage = EmptyStorage()
       let session = SQLSession(schema, storage: storage)
-      for statement in statements { try session.load(statement) }
+      for statement in schema.declared.data { try session.load(statement) }
       isInData = true
       var parser = SQLParser(Array(data.utf8))
       while let statement = try parser.next() { try session.load(statement) }

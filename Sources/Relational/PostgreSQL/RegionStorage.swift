@@ -16,6 +16,8 @@ final class RegionStorage: SQLStorage {
   /// The rows that the open session has read, in order.
   private(set) var reads: [Key] = []
   private var readKeys: Set<Key> = []
+  /// A statement asks for the same key several times in a row.
+  private var last: (table: Int, values: [SQLValue], key: Key?)?
   private let schema: DatabaseSchema
   private let cache: RowCache
   private let run: SQLRun
@@ -49,6 +51,13 @@ final class RegionStorage: SQLStorage {
 
   /// Returns nil if no row can have the key.
   private func key(of table: Int, _ values: [SQLValue]) -> Key? {
+    if let last, last.table == table, last.values == values { return last.key }
+    let key = find(in: table, values)
+    last = (table, values, key)
+    return key
+  }
+
+  private func find(in table: Int, _ values: [SQLValue]) -> Key? {
     let model = schema.tables[table]
     let data = zip(model.key, values).compactMap { Self.datum(of: $1, model.type(ofColumn: $0)) }
     return data.count < values.count
@@ -100,10 +109,15 @@ final class RegionStorage: SQLStorage {
   }
 
   func noteRead(of table: Int, key values: [SQLValue]) {
-    if let key = key(of: table, values), readKeys.insert(key).inserted { reads.append(key) }
+    if let key = key(of: table, values), key != reads.last, readKeys.insert(key).inserted {
+      reads.append(key)
+    }
   }
 
-  func forgetReads() { (reads, readKeys) = ([], []) }
+  func forgetReads() {
+    reads.removeAll(keepingCapacity: true)
+    readKeys.removeAll(keepingCapacity: readKeys.capacity < 64)
+  }
   func newRowID() -> Int64 { cache.takeRowID() }
   func random() -> UInt64 { cache.sandbox.generator.random.next() }
 

@@ -22,11 +22,6 @@ extension SQLTransaction {
       updatedKeylessTable =
         prepared.updatedTables.map { schema.tables[$0] }.first { $0.primaryKey.isEmpty }?.name
     }
-
-    /// The uses of `:name`.
-    var parameters: [(name: String, range: Range<Int>)] {
-      prepared.statements.flatMap(\.parameters).map { ($0.text, $0.range) }
-    }
   }
 }
 

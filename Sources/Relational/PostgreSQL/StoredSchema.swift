@@ -40,6 +40,7 @@ extension SQLTable {
       unique.collations = unique.columns.map { _ in "BINARY" }
       unique.terms = key.lookup.terms.map(\.text)
       unique.predicate = key.lookup.predicate?.sql(in: model)
+      (unique.isDeferrable, unique.isDeferred) = (key.timing.isDeferrable, key.timing.isDeferred)
       return unique
     }
     foreignKeys = model.foreignKeys.map { declared in
@@ -89,7 +90,8 @@ extension DatabaseSchema {
   }
 
   private func indexes(of table: TableModel) -> [UserDatabase.Object] {
-    let uniques = table.uniques.dropFirst(table.primaryKey.isEmpty ? 0 : 1).map(\.lookup).map {
+    let keys = Array(table.uniques.dropFirst(table.primaryKey.isEmpty ? 0 : 1))
+    let uniques = keys.map(\.lookup).map {
       lookup in
       "(\(lookup.terms.map { $0.sql(in: table, isKey: true) }.joined(separator: ", ")))"
         + (lookup.predicate.map { " WHERE \($0.sql(in: table))" } ?? "")
@@ -99,8 +101,9 @@ extension DatabaseSchema {
     }
     return (uniques + others).enumerated().map { number, definition in
       let name = "\(table.name) index \(number + 1)"
+      let isUnique = number < keys.count && !keys[number].timing.isDeferrable
       let sql =
-        "CREATE \(number < uniques.count ? "UNIQUE " : "")INDEX \(name.quotedName) ON \(table.name.quotedName) \(definition)"
+        "CREATE \(isUnique ? "UNIQUE " : "")INDEX \(name.quotedName) ON \(table.name.quotedName) \(definition)"
       return UserDatabase.Object(kind: "index", name: name, table: table.name, sql: sql)
     }
   }

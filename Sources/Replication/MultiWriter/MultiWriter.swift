@@ -60,6 +60,10 @@ package struct MultiWriter: Strategy {
     sqlOptions.enforcesForeignKeysOnApply = options.flag(
       "foreign-keys-on-apply", default: false,
       "whether replicated changes are checked against foreign keys, and cascade")
+    sqlOptions.skipsDeferrableKeysOnApply = !options.flag(
+      "deferrable-keys-on-apply", default: true,
+      "whether a replicated change fails if it duplicates a DEFERRABLE unique key, even for a moment"
+    )
     keyless = options.choice(
       "no-primary-key", default: .fullRow,
       """

@@ -3,6 +3,7 @@
 import Histories
 import Recordings
 import Relational
+import SQLSyntax
 import Simulation
 
 /// The rows that one region holds at the end of a SQL run.
@@ -81,7 +82,9 @@ struct KnownValues {
     values.formUnion(sql.rows.database.rows.joined().joined())
     values.formUnion(sql.calls.flatMap(\.arguments))
     for text in sql.transactions.map(\.source.text) + sql.rows.database.objects.map(\.sql) {
-      values.formUnion(SQLToken.all(in: text).filter { $0.kind == .string }.map { .text($0.text) })
+      values.formUnion(
+        Lexeme.all(in: text, dialect: sql.rows.database.runsPostgreSQL ? .postgres : .sqlite).filter
+        { $0.kind == .string }.map { .text($0.text) })
     }
   }
 

@@ -70,6 +70,9 @@ extension Binder {
     case .subquery(let query): return try scalar(query)
     case .exists(let query): return try existence(query)
     case .arrayOf(let query): return try array(of: query)
+    case .collate(let name): throw SQLFailure.unsupported("the collation \"\(name)\"")
+    case .blob: throw SQLFailure.unsupported("a hexadecimal literal")
+    case .unparsed(let failure): throw failure
     }
   }
 
@@ -153,7 +156,7 @@ extension Binder {
     let checks: [BoundExpression] = try within(nil) {
       add(Relation(name: "", slot: slot, fields: [SQLType.Field("value", base)]))
       return try domain.checks.map { check in
-        guard case .check(let condition, _) = check.kind else {
+        guard let condition = check.condition else {
           throw SQLFailure("a domain can only have CHECK constraints")
         }
         return try nestedDefinition { try bind(condition, as: .boolean) }

@@ -55,7 +55,7 @@ extension Binder {
       defer { isProcedural = wasProcedural }
       var bound = try SQLFailure.locating(at: name.offset) {
         try nestedDefinition {
-          try within(nil) { try resolvingLiterals(in: bind(view.query, isLazy: true)) }
+          try within(nil) { try resolvingLiterals(in: bind(view.query.get(), isLazy: true)) }
         }
       }
       for (index, column) in zip(bound.fields.indices, view.columns) {
@@ -102,6 +102,7 @@ extension Binder {
 
   private func join(_ syntax: Syntax.Join) throws -> Input {
     let first = scope.visible.count
+    if syntax.kind == .full { throw SQLFailure.unsupported("FULL JOIN", at: syntax.offset) }
     let left = try source(syntax.left)
     let middle = scope.visible.count
     let right = try source(syntax.right)
@@ -151,14 +152,7 @@ extension Binder {
 
   /// Like PostgreSQL, it tests the cheapest conditions first. The order decides whether one that would fail is reached.
   private func filter(_ syntax: Syntax.Expression) throws -> BoundExpression {
-    func conjuncts(_ expression: Syntax.Expression) -> [Syntax.Expression] {
-      if case .and = expression.kind {
-        expression.operands.flatMap(conjuncts)
-      } else {
-        [expression]
-      }
-    }
-    let all = try conjuncts(syntax).map { conjunct in
+    let all = try syntax.conjuncts.map { conjunct in
       let earlier = cost
       return (bound: try bind(conjunct, as: .boolean), cost: cost - earlier)
     }

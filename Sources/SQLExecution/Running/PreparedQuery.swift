@@ -14,7 +14,9 @@ package struct PreparedQuery: Sendable {
 
   package init(_ source: [UInt8], _ schema: DatabaseSchema) throws {
     var parser = SQLParser(source)
-    guard case .query(let query)? = try parser.next()?.kind, try parser.next() == nil else {
+    let first = try parser.next()?.kind
+    if case .unparsed(let failure)? = first { throw failure }
+    guard case .query(let query)? = first, try parser.next() == nil else {
       throw SQLFailure("expected one query", at: 0)
     }
     let binder = Binder(schema)

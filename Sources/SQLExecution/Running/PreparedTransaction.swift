@@ -88,16 +88,21 @@ package struct PreparedTransaction: Sendable {
       return .abort(
         try binder.bind(condition, as: .boolean), when: when, text: words.joined(separator: " "))
     case .setConstraints(let names, _):
-      let known = binder.schema.tables.flatMap { table in
-        (table.uniques.map(\.timing) + table.foreignKeys.map(\.timing)).filter(\.isDeferrable).map(
-          \.name)
-          + table.triggers.filter(\.syntax.isDeferrable).map(\.syntax.name.last)
+      let known = binder.schema.tables.flatMap { table -> [String] in
+        let keys = (table.uniques.map(\.timing) + table.foreignKeys.map(\.timing)).filter(
+          \.isDeferrable)
+        let triggers = table.triggers.map(\.syntax).filter(\.isDeferrable)
+        let schema = table.name.firstIndex(of: ".").map { String(table.name[...$0]) } ?? ""
+        return (keys.map(\.name) + triggers.map(\.name.last)).map { schema + $0 }
       }
-      for name in names where !known.contains(name.last) {
+      for name in names where !known.contains(name.text) {
         throw SQLFailure.missing("deferrable constraint", name.last, among: known, at: name.offset)
       }
       return .control(statement.kind)
-    case .savepoint, .release, .rollBackTo, .readOnly, .ignored: return .control(statement.kind)
+    case .savepoint, .release, .rollBackTo, .readOnly, .ignored, .use(schema: nil):
+      return .control(statement.kind)
+    case .use: throw SQLFailure.unsupported("this search path")
+    case .unparsed(let failure): throw failure
     case .begin, .commit:
       throw SQLFailure("BEGIN can only be the first statement, and COMMIT the last")
     case .copy, .definition: throw SQLFailure.unsupported("COPY or DDL in a transaction")

@@ -90,11 +90,9 @@ extension SQLSession {
     // An update of the transaction's own row takes over the checks that wait for that row.
     let isOwn = write.old?.change != nil
     for unique in table.uniques where write.new != nil {
-      let parts: [RowExpression] =
-        unique.lookup.terms + (unique.lookup.predicate.map { [$0] } ?? [])
       if unique.timing.isDeferrable {
         wait(for: .checkUnique(unique), unique.timing)
-      } else if write.old == nil || differs(in: parts.flatMap(\.columns)) {
+      } else if write.old == nil || differs(in: unique.lookup.columns) {
         try check(unique, change)
       }
     }
@@ -178,15 +176,10 @@ extension SQLSession {
     case .findParent(let key):
       let values = key.columns.compactMap { change.after?[$0] }
       guard change.isCurrent, !values.contains(where: \.isNull),
-        try rows(of: key.parent, where: key.parentColumns, values).isEmpty
+        try rows(of: key.parent, matching: key.lookups.parent, values).isEmpty
       else { return }
       throw violation(of: key, by: "insert or update on", key.child)
     }
-  }
-
-  private func rows(of table: Int, where columns: [Int], _ values: [SQLValue]) throws -> [TableRow]
-  {
-    try rows(of: table, matching: schema.tables[table].lookup(by: columns), values)
   }
 
   private func violation(of key: ForeignKeyModel, by action: String, _ table: Int) -> SQLFailure {
@@ -208,11 +201,11 @@ extension SQLSession {
   ) throws {
     let old = key.parentColumns.compactMap { change.before?[$0] }
     guard !old.contains(where: \.isNull) else { return }
-    if action == .noAction, try !rows(of: key.parent, where: key.parentColumns, old).isEmpty {
+    if action == .noAction, try !rows(of: key.parent, matching: key.lookups.parent, old).isEmpty {
       return
     }
     let command = nextCommand()
-    for child in try rows(of: key.child, where: key.columns, old)
+    for child in try rows(of: key.child, matching: key.lookups.children, old)
     where try isCurrent(child, of: key.child, command: command) {
       guard action != .noAction, action != .restrict else {
         throw violation(of: key, by: "update or delete on", key.parent)

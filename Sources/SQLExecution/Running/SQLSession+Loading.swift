@@ -15,10 +15,11 @@ extension SQLSession {
         _ = try execute(bound, in: Frame(self, slots: binder.slotCount))
       case .copy(let name, let columns, let rows):
         try copy(rows, into: schema.table(named: name), columns, binder)
-      case .begin, .commit, .ignored, .setConstraints: break
+      case .begin, .commit, .ignored, .setConstraints, .use(schema: nil): break
+      case .unparsed(let failure): throw failure
       case .definition:
         throw SQLFailure("the data cannot change the schema; write it with pg_dump --data-only")
-      case .abort, .readOnly, .savepoint, .release, .rollBackTo:
+      case .abort, .readOnly, .savepoint, .release, .rollBackTo, .use:
         throw SQLFailure.unsupported("this statement in the data")
       }
     }
@@ -29,7 +30,7 @@ extension SQLSession {
 
   /// A dump already has the effects of triggers, so `COPY` fires none.
   private func copy(
-    _ rows: [(fields: [String?], offset: Int)], into table: Int, _ names: [Syntax.Name]?,
+    _ rows: Syntax.CopiedRows, into table: Int, _ names: [Syntax.Name]?,
     _ binder: Binder
   ) throws {
     let columns = schema.tables[table].columns
@@ -49,7 +50,7 @@ extension SQLSession {
     }
     let frame = Frame(self, slots: binder.slotCount)
     try command(in: frame) {
-      for (fields, offset) in rows {
+      try rows.each { fields, offset in
         try SQLFailure.locating(at: offset) {
           guard fields.count == targets.count else {
             throw SQLFailure("expected \(targets.count) columns, found \(fields.count)")

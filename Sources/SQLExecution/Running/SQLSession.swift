@@ -127,11 +127,41 @@ package final class SQLSession {
   {
     var rows: [TableRow] = []
     for stored in try storage?.rows(of: table, matching: lookup, values) ?? []
-    where try key(of: stored, in: lookup) == values {
+    where try matches(stored, lookup, values) {
       let row = TableRow(stored, origins: [(table, stored)])
       if replacement(of: row, in: table) ?? .max >= snapshot { rows.append(row) }
     }
     guard let count = overlays[table]?.written.count else { return rows }
+    for change in try written(in: table, count: count, matching: lookup, values) {
+      try countStep()
+      if change < snapshot, changes[change].replacement ?? .max >= snapshot {
+        rows.append(TableRow(changes[change].after ?? [], change: change))
+      }
+    }
+    return rows
+  }
+
+  private func matches(_ row: [SQLValue], _ lookup: RowLookup, _ values: [SQLValue]) throws -> Bool
+  {
+    guard try lookup.predicate.map({ try evaluate($0, on: row).isTrue }) ?? true else {
+      return false
+    }
+    for index in values.indices {
+      let value = try evaluate(lookup.terms[index], on: row)
+      if value.isNull || value != values[index] { return false }
+    }
+    return true
+  }
+
+  /// Returns the changes that wrote a matching row. Most transactions write so few rows that an index would cost more than it saves.
+  private func written(in table: Int, count: Int, matching lookup: RowLookup, _ values: [SQLValue])
+    throws -> [Int]
+  {
+    guard count > 8 else {
+      return try overlays[table]?.written.filter {
+        try matches(changes[$0].after ?? [], lookup, values)
+      } ?? []
+    }
     for position in (overlays[table]?.indexes[lookup.identity]?.count ?? 0)..<count {
       guard let change = overlays[table]?.written[position], let row = changes[change].after else {
         continue
@@ -141,13 +171,7 @@ package final class SQLSession {
         overlays[table]?.indexes[lookup.identity]?.rows[key, default: []].append(change)
       }
     }
-    for change in overlays[table]?.indexes[lookup.identity]?.rows[values] ?? [] {
-      try countStep()
-      if change < snapshot, changes[change].replacement ?? .max >= snapshot {
-        rows.append(TableRow(changes[change].after ?? [], change: change))
-      }
-    }
-    return rows
+    return overlays[table]?.indexes[lookup.identity]?.rows[values] ?? []
   }
 
   private func replacement(of row: TableRow, in table: Int) -> Int? {

@@ -64,7 +64,12 @@ struct Scan: Sendable {
 
   /// Returns every combination of the equalities' values, in ascending order.
   private func keys(_ equalities: [Equality], _ frame: Frame) throws -> [[SQLValue]] {
-    try equalities.reduce([[]]) { keys, equality in
+    if equalities.count == 1 {
+      let values = try equalities[0].values(frame)
+      if values.count == 1 { return values[0].isNull ? [] : [values] }
+      return Set(values).filter { !$0.isNull }.sorted { $0.compare($1) < 0 }.map { [$0] }
+    }
+    return try equalities.reduce([[]]) { keys, equality in
       var values = try equality.values(frame).filter { !$0.isNull }
       if values.count > 1 { values = Set(values).sorted { $0.compare($1) < 0 } }
       _ = try Builtin.limited(keys.count * values.count)

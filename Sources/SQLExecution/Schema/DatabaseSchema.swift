@@ -1,19 +1,29 @@
-// The schema model: tables with their declared types, constraints and triggers.
+// A declared schema with its names resolved and its expressions bound, as the executor needs it.
 
+import SQLSchema
 import SQLSyntax
 import SQLTypes
 
 /// A schema in PostgreSQL's dialect. Tables and columns are referred to by their position.
-package struct DatabaseSchema: Sendable {
+///
+/// It and its tables are classes, because statements would otherwise copy them for each row. Only the resolver changes them.
+package final class DatabaseSchema: @unchecked Sendable {
+  package let declared: DeclaredSchema
   package internal(set) var tables: [TableModel] = []
   /// The expressions of constraints and indexes, by their number.
   package internal(set) var expressions: [RowExpression] = []
   var sequences: [SequenceModel] = []
   var enums: [String: [String]] = [:]
   var domains: [String: (column: Syntax.Column, checks: [Syntax.Constraint])] = [:]
-  var views: [String: (columns: [String], query: Syntax.Query)] = [:]
+  var views: [String: Syntax.View] = [:]
   /// The tables that a trigger reads other than by their primary key.
   var tablesScannedByTriggers: [Int] = []
+
+  /// - Throws: `SQLFailure` for the first part that is invalid or not supported.
+  package init(_ declared: DeclaredSchema) throws {
+    self.declared = declared
+    try resolve()
+  }
 
   package func table(named name: Syntax.Name) throws -> Int {
     if let index = tables.firstIndex(where: { $0.name == name.text }) { return index }
@@ -49,19 +59,24 @@ package struct DatabaseSchema: Sendable {
   }
 }
 
-package struct TableModel: Sendable {
-  package struct ColumnModel: Sendable {
+package final class TableModel: @unchecked Sendable {
+  package final class ColumnModel: @unchecked Sendable {
     package let name: String
     package let type: SQLType
     package internal(set) var isNotNull: Bool
     let syntax: Syntax.Column
     /// The sequence of a serial or identity column.
     let sequence: String?
+
+    init(_ syntax: Syntax.Column, type: SQLType, sequence: String?) {
+      (name, isNotNull) = (syntax.name.last, syntax.isNotNull)
+      (self.syntax, self.type, self.sequence) = (syntax, type, sequence)
+    }
   }
 
   /// Its name, with its schema unless that is `public`.
   package let name: String
-  package internal(set) var columns: [ColumnModel] = []
+  package let columns: [ColumnModel]
   /// Empty if the table has none. Each of its rows then has a row ID as an extra last value.
   package internal(set) var primaryKey: [Int] = []
   /// The primary key comes first.
@@ -75,6 +90,8 @@ package struct TableModel: Sendable {
   var references: [ForeignKeyModel] = []
   /// In the order of their names.
   var triggers: [TriggerModel] = []
+
+  init(name: String, columns: [ColumnModel]) { (self.name, self.columns) = (name, columns) }
 
   /// The values that identify a row.
   package var key: [Int] { primaryKey.isEmpty ? [columns.count] : primaryKey }
@@ -119,29 +136,32 @@ extension RowExpression {
 }
 
 /// A search for the rows whose terms have given values. Without terms, it finds every row.
-package struct RowLookup: Sendable {
+package final class RowLookup: Sendable {
   package let terms: [RowExpression]
   /// The condition of a partial index.
   package let predicate: RowExpression?
   /// Equal for equal searches of one table.
   package let identity: [Int]
+  /// The columns that its terms and its condition read.
+  let columns: [Int]
 
   init(terms: [RowExpression], predicate: RowExpression? = nil) {
     (self.terms, self.predicate) = (terms, predicate)
+    columns = terms.flatMap(\.columns) + (predicate?.columns ?? [])
     identity = terms.map(\.number) + (predicate.map { [.min, $0.number] } ?? [])
   }
 }
 
 /// A constraint's name, and when it is checked.
-struct ConstraintTiming: Sendable {
-  let name: String
-  let isDeferrable: Bool
-  let isDeferred: Bool
+package struct ConstraintTiming: Sendable {
+  package let name: String
+  package let isDeferrable: Bool
+  package let isDeferred: Bool
 }
 
 package struct UniqueKey: Sendable {
   package let lookup: RowLookup
-  let timing: ConstraintTiming
+  package let timing: ConstraintTiming
 }
 
 package struct ForeignKeyModel: Sendable {
@@ -149,6 +169,8 @@ package struct ForeignKeyModel: Sendable {
   package let parent: Int
   package let columns: [Int]
   package let parentColumns: [Int]
+  /// The searches for the children and the parent of a row.
+  let lookups: (children: RowLookup, parent: RowLookup)
   package let onDelete: Syntax.Reference.Action
   package let onUpdate: Syntax.Reference.Action
   let timing: ConstraintTiming

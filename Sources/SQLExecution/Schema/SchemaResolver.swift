@@ -1,109 +1,106 @@
-// Turns the draft of a schema into its model: resolves names and types, and binds the expressions of constraints and triggers.
+// Resolves the names and types of a declared schema, and binds the expressions of its constraints and triggers.
 
+import SQLSchema
 import SQLSyntax
 import SQLTypes
 
 extension DatabaseSchema {
-  /// Reads DDL.
-  ///
-  /// - Parameter data: Receives the statements that insert rows or set sequences.
-  package init(_ source: [UInt8], data: inout [Syntax.Statement]) throws {
-    var (parser, draft) = (SQLParser(source), SchemaDraft())
-    while let statement = try parser.next() {
-      if case .definition(let definition) = statement.kind {
-        try draft.apply(definition)
-      } else {
-        data.append(statement)
+  func resolve() throws {
+    if let failure = declared.firstObstacle { throw failure }
+    for (name, type) in declared.types.sorted(by: { $0.key < $1.key }) {
+      switch type {
+      case .enumeration(let labels): enums[name] = labels
+      case .domain(let column, let checks):
+        if case .domain? = declared.types[column.type.name] {
+          throw SQLFailure.unsupported("a domain over a domain", at: column.type.offset)
+        }
+        domains[name] = (column, checks)
       }
     }
-    self = draft.schema
-    sequences = try draft.sequences.map(sequence)
-    tables = try draft.tables.map { try columns(of: $0, draft) }
-    for (index, table) in draft.tables.enumerated() { try addKeysAndChecks(of: table, at: index) }
-    for (index, table) in draft.tables.enumerated() {
+    for view in declared.views { views[view.name] = view.syntax }
+    sequences = try declared.sequences.map(sequence)
+    let owned = Dictionary(grouping: declared.sequences) { $0.owner?.table }
+    tables = try declared.tables.map { try columns(of: $0, owning: owned[$0.name] ?? []) }
+    for (index, table) in declared.tables.enumerated() {
+      try addKeysAndChecks(of: table, at: index)
+    }
+    for (index, table) in declared.tables.enumerated() {
       for constraint in table.constraints { try addForeignKey(constraint, of: index) }
     }
-    for (index, table) in draft.tables.enumerated() {
-      for trigger in table.triggers.sorted(by: { $0.name.last < $1.name.last }) {
-        try add(trigger, to: index, draft, source)
+    for (index, table) in declared.tables.enumerated() {
+      for trigger in table.triggers.map(\.syntax).sorted(by: { $0.name.last < $1.name.last })
+      where trigger.mode == .origin {
+        try add(trigger, to: index)
       }
     }
   }
 
-  private func sequence(_ name: Syntax.Name, _ options: Syntax.SequenceOptions) throws
-    -> SequenceModel
-  {
+  private func sequence(_ declared: DeclaredSchema.SequenceObject) throws -> SequenceModel {
+    let options = declared.options
     let increment = options.increment ?? 1
     guard
       let bounds = try options.type.map({ try type(named: $0).kind.range })
         ?? SQLType.Kind.bigint.range,
       increment != 0, increment.magnitude <= 1 << 31
     else {
-      throw SQLFailure.unsupported("the type or the increment of this sequence", at: name.offset)
+      throw SQLFailure.unsupported(
+        "the type or the increment of this sequence", at: declared.offset)
     }
     let least = options.minimum ?? (increment > 0 ? 1 : bounds.lowerBound)
     let most = options.maximum ?? (increment > 0 ? bounds.upperBound : -1)
     let first = options.restart ?? options.start ?? (increment > 0 ? least : most)
     guard least <= first, first <= most else {
-      throw SQLFailure("the start of this sequence is out of its range", at: name.offset)
+      throw SQLFailure("the start of this sequence is out of its range", at: declared.offset)
     }
     return SequenceModel(
-      name: name.text, increment: increment, initial: first &- increment, range: least...most)
+      name: declared.name, increment: increment, initial: first &- increment, range: least...most)
   }
 
-  private func columns(of table: SchemaDraft.Table, _ draft: SchemaDraft) throws -> TableModel {
-    let columns = try table.columns.map { column -> TableModel.ColumnModel in
-      let owned = draft.sequences.first {
-        $0.options.owner?.last == column.name.last && $0.options.owner?.qualifier == table.name.text
-      }
-      return TableModel.ColumnModel(
-        name: column.name.last, type: try type(named: column.type), isNotNull: column.isNotNull,
-        syntax: column,
-        sequence: owned?.name.text)
+  private func columns(of table: DeclaredTable, owning sequences: [DeclaredSchema.SequenceObject])
+    throws -> TableModel
+  {
+    let columns = try table.columns.map { column in
+      TableModel.ColumnModel(
+        column, type: try type(named: column.type),
+        sequence: sequences.first { $0.owner?.column == column.name.last }?.name)
     }
-    guard !columns.isEmpty else {
-      throw SQLFailure.unsupported("a table without columns", at: table.name.offset)
-    }
-    return TableModel(name: table.name.text, columns: columns)
+    return TableModel(name: table.name, columns: columns)
   }
 
-  private mutating func addKeysAndChecks(of draft: SchemaDraft.Table, at table: Int) throws {
+  private func addKeysAndChecks(of source: DeclaredTable, at table: Int) throws {
     for (index, column) in tables[table].columns.enumerated() {
       _ = try Binder(self).defaultValue(of: column)
       guard let syntax = column.syntax.generated else { continue }
-      let value = try expression((syntax, column.name), of: table, as: column.type)
+      let value = try expression(syntax, of: table, as: column.type)
       tables[table].generated.append((index, value))
     }
-    for constraint in draft.constraints {
-      switch constraint.kind {
-      case .foreignKey: break
-      case .index:
-        let names = constraint.terms.map(\.text)
-        tables[table].indexedColumns += draft.columns.indices.filter {
-          names.contains(draft.columns[$0].name.last)
-        }
-      case .check(let condition, let text):
-        let condition = try expression((condition, text), of: table, as: SQLType(.boolean))
-        tables[table].checks.append((constraint.timing.name, condition))
-      case .primaryKey: try addPrimaryKey(constraint, to: table)
-      case .unique:
-        let lookup = RowLookup(
-          terms: try constraint.terms.map { try expression($0, of: table, as: nil) },
-          predicate: try constraint.predicate.map {
-            try expression($0, of: table, as: SQLType(.boolean))
-          })
-        tables[table].uniques.append(UniqueKey(lookup: lookup, timing: constraint.timing))
+    for constraint in source.constraints {
+      // An index that is not unique changes no result, and its expressions may use anything.
+      guard constraint.kind != .index else {
+        let first = constraint.terms.first?.expression.columnName.flatMap(source.column)
+        tables[table].indexedColumns += [first].compactMap(\.self)
+        continue
       }
-    }
-    if let offset = draft.fullIdentity, tables[table].primaryKey.isEmpty {
-      throw SQLFailure.unsupported("REPLICA IDENTITY FULL without a primary key", at: offset)
+      let condition = try constraint.condition.map {
+        try expression($0, of: table, as: SQLType(.boolean))
+      }
+      if constraint.kind == .primaryKey {
+        try addPrimaryKey(constraint, to: table)
+      } else if constraint.kind == .unique {
+        let terms = try constraint.terms.map { try expression($0.expression, of: table, as: nil) }
+        if constraint.isDeferrable, let term = terms.first(where: { $0.column == nil }) {
+          throw SQLFailure.unsupported(
+            "a deferrable key of the type \(term.type)", at: constraint.offset)
+        }
+        let lookup = RowLookup(terms: terms, predicate: condition)
+        tables[table].uniques.append(UniqueKey(lookup: lookup, timing: constraint.timing))
+      } else if let condition {
+        tables[table].checks.append((constraint.timing.name, condition))
+      }
     }
   }
 
-  private mutating func addPrimaryKey(_ constraint: Syntax.Constraint, to table: Int) throws {
-    guard tables[table].primaryKey.isEmpty else {
-      throw SQLFailure("a table has one primary key", at: constraint.offset)
-    }
+  private func addPrimaryKey(_ constraint: Syntax.Constraint, to table: Int) throws {
     guard !constraint.isDeferrable else {
       throw SQLFailure.unsupported("a deferrable primary key", at: constraint.offset)
     }
@@ -117,7 +114,8 @@ extension DatabaseSchema {
   private func keyColumns(of constraint: Syntax.Constraint, in table: Int) throws -> [Int] {
     try constraint.terms.map { term in
       let column = try tables[table].column(
-        named: Syntax.Name(parts: [term.text], offset: term.expression.offset))
+        named: Syntax.Name(
+          parts: [term.expression.columnName ?? ""], offset: term.expression.offset))
       let type = tables[table].columns[column].type
       guard type.hasCanonicalText else {
         throw SQLFailure.unsupported(
@@ -127,8 +125,8 @@ extension DatabaseSchema {
     }
   }
 
-  private mutating func addForeignKey(_ constraint: Syntax.Constraint, of child: Int) throws {
-    guard case .foreignKey(let reference) = constraint.kind else { return }
+  private func addForeignKey(_ constraint: Syntax.Constraint, of child: Int) throws {
+    guard let reference = constraint.reference else { return }
     let (parent, columns) = (
       try table(named: reference.table), try keyColumns(of: constraint, in: child)
     )
@@ -152,6 +150,7 @@ extension DatabaseSchema {
     }
     let key = ForeignKeyModel(
       child: child, parent: parent, columns: columns, parentColumns: targets,
+      lookups: (tables[child].lookup(by: columns), tables[parent].lookup(by: targets)),
       onDelete: reference.onDelete,
       onUpdate: reference.onUpdate, timing: constraint.timing)
     tables[child].foreignKeys.append(key)
@@ -161,37 +160,35 @@ extension DatabaseSchema {
   /// Binds an expression on the rows of a table.
   ///
   /// - Parameter type: The type that its value is assigned to; nil for the term of a unique key.
-  private mutating func expression(
-    _ term: (expression: Syntax.Expression, text: String), of table: Int, as type: SQLType?
+  private func expression(
+    _ syntax: Syntax.Expression, of table: Int, as type: SQLType?
   ) throws -> RowExpression {
     let binder = Binder(self)
     _ = binder.add(table: table, alias: nil)
-    var bound = try binder.bind(term.expression)
+    var bound = try binder.bind(syntax)
     if let type { bound = try binder.coerce(bound, to: type, in: .assignment) }
     if type == nil { try binder.requireComparable(bound) }
     guard binder.isImmutable else {
       throw SQLFailure.unsupported(
-        "this expression in a constraint or an index", at: term.expression.offset)
+        "this expression in a constraint or an index", at: syntax.offset)
     }
     if type == nil, let column = bound.column?.index, bound.type.hasCanonicalText {
       return RowExpression(column: column, tables[table].columns[column])
     }
     let expression = RowExpression(
-      number: expressions.count, text: term.text, type: bound.type, table: table,
+      number: expressions.count, text: declared.text(of: syntax), type: bound.type, table: table,
       columns: Set(binder.references.filter { $0.slot == 0 }.map(\.column)).sorted(),
-      fingerprint: try binder.fingerprint(term.expression, ignoringSlots: true),
+      fingerprint: try binder.fingerprint(syntax, ignoringSlots: true),
       bound: (bound, binder.slotCount))
     expressions.append(expression)
     return expression
   }
 
-  private mutating func add(
-    _ trigger: Syntax.Trigger, to table: Int, _ draft: SchemaDraft, _ source: [UInt8]
-  ) throws {
-    let name = trigger.function
-    guard let function = draft.functions[name.text] else {
+  private func add(_ trigger: Syntax.Trigger, to table: Int) throws {
+    let name = trigger.function ?? trigger.name
+    guard let function = declared.functions[name.text] else {
       throw SQLFailure.missing(
-        "function", name.text, among: draft.functions.keys.sorted(), at: name.offset)
+        "function", name.text, among: declared.functions.keys.sorted(), at: name.offset)
     }
     guard function.language == "plpgsql", let body = function.body else {
       throw SQLFailure.unsupported(
@@ -199,7 +196,7 @@ extension DatabaseSchema {
     }
     let binder = Binder(self)
     let procedure = try TriggerProcedure(
-      SQLParser.procedure(body, in: source), trigger, of: tables[table], binder)
+      SQLParser.procedure(body, in: declared.source), trigger, of: tables[table], binder)
     tablesScannedByTriggers += binder.scannedTables
     let columns = try trigger.columns.map(tables[table].column)
     tables[table].triggers.append(

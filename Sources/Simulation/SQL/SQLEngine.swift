@@ -97,6 +97,8 @@ package struct SQLOptions: Sendable {
   package var sharesRandomness = true
   package var firesTriggersOnApply = false
   package var enforcesForeignKeysOnApply = false
+  /// Whether a replicated change may duplicate the values of a deferrable unique key.
+  package var skipsDeferrableKeysOnApply = false
   /// Whether UPDATE and DELETE fail on a table without a primary key.
   package var refusesKeylessUpdates = false
   /// Whether an UPDATE that changes no value leaves its row out of the transaction's writes.

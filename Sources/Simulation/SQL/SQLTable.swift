@@ -1,4 +1,4 @@
-// The description of one of the user's tables: its columns and its constraints.
+// How the regions store one of the user's tables. Strategies and checks see this layout, and need no SQL parser.
 
 import Histories
 
@@ -50,6 +50,9 @@ package struct SQLTable: Sendable {
     package var terms: [String] = []
     /// The WHERE clause of a partial index.
     package var predicate: String?
+    /// Whether it is checked only at the end of a statement or a transaction. Its index then accepts duplicates.
+    package var isDeferrable = false
+    package var isDeferred = false
 
     package var hasExpression: Bool { columns.count < terms.count }
 

@@ -1,0 +1,140 @@
+// Runs a transaction in PostgreSQL's dialect in one round trip.
+//
+// Its statements are sent as a pipeline, so BEGIN, savepoints and SET CONSTRAINTS are the server's own. After an error the server
+// skips the rest of a group, and each ROLLBACK TO begins a new group.
+//
+// A result that a later statement uses stays on the server, and so does the fact that an ABORT has fired. Both must survive a
+// ROLLBACK TO, which undoes settings and temporary tables. They are therefore stored as prepared statements, which are not
+// transactional, and which a standby allows too.
+
+import Histories
+import Relational
+import SQLSyntax
+import Simulation
+
+/// A transaction whose statements PostgreSQL has checked.
+struct OriginalTransaction: Sendable {
+  private struct Step: Sendable {
+    let statement: OriginalStatement
+    /// The SQL that loads each result of an earlier statement that this one uses.
+    var inputs: [String: String] = [:]
+    /// The result columns that later statements use.
+    var outputs: Set<Int> = []
+  }
+
+  static let helpers: String = """
+    CREATE FUNCTION splitbrain.store(variable text, value text) RETURNS void LANGUAGE plpgsql AS $$ BEGIN
+      EXECUTE format('PREPARE %I AS SELECT %L::text', variable, value);
+    END $$;
+    CREATE FUNCTION splitbrain.load(variable text, OUT value text) LANGUAGE plpgsql AS $$ BEGIN
+      IF EXISTS (SELECT FROM pg_prepared_statements WHERE name = variable) THEN
+        EXECUTE format('EXECUTE %I', variable) INTO value;
+      END IF;
+    END $$;
+    CREATE FUNCTION splitbrain.raise_if_aborted() RETURNS void LANGUAGE plpgsql AS $$
+    DECLARE reason text := splitbrain.load('abort');
+    BEGIN
+      IF reason IS NOT NULL THEN RAISE EXCEPTION '%', reason; END IF;
+    END $$;
+    """
+  private static let raiseIfAborted: String = "SELECT splitbrain.raise_if_aborted()"
+
+  private let transaction: SQLTransaction
+  private var begin: String = "BEGIN"
+  private var steps: [Step] = []
+
+  /// Asks the server for the names and types of each statement's result columns.
+  ///
+  /// - Throws: `SQLFailure` for a statement that PostgreSQL rejects.
+  init(_ transaction: SQLTransaction, on connection: PostgresConnection) throws {
+    self.transaction = transaction
+    let nulls: [String: String] = parameters(transaction.parameters.map { _ in .null })
+    var results: [String: (step: Int, column: Int, type: String)] = [:]
+    for statement in try OriginalStatement.all(in: transaction.source.text) {
+      switch statement.kind {
+      case .begin:
+        begin = statement.text()
+        continue
+      case .commit: continue
+      // GRANT, COMMENT and the like change no result, and the schema is frozen during the load.
+      case .ignored where statement.text().prefixMatch(of: /(?i)set|select|lock/) == nil: continue
+      default: break
+      }
+      var step = Step(statement: statement)
+      for name in statement.parameterNames where nulls[name] == nil {
+        guard let (source, column, type) = results[name] else { continue }
+        steps[source].outputs.insert(column)
+        step.inputs[name] = "((SELECT splitbrain.load('\(source).\(column)'))::\(type))"
+      }
+      do {
+        let columns = try connection.resultColumns(of: Self.sql(of: step, nulls))
+        if case .query = statement.kind {
+          for (index, column) in columns.enumerated() {
+            results[column.name] = (steps.count, index, column.type)
+          }
+        }
+      } catch let error as PostgresError where error.state != nil {
+        throw SQLFailure("PostgreSQL cannot run this statement: \(error)", at: statement.offset)
+      }
+      steps.append(step)
+    }
+  }
+
+  private func parameters(_ arguments: [Datum]) -> [String: String] {
+    Dictionary(zip(transaction.parameters, transaction.typedLiterals(arguments))) { $1 }
+  }
+
+  /// Returns the statements of one call.
+  func pipeline(_ arguments: [Datum], endingWith last: [String]) -> PostgresConnection.Pipeline {
+    let parameters: [String: String] = parameters(arguments)
+    var (groups, group): (PostgresConnection.Pipeline, [String]) = ([], [begin])
+    var hasOldVariables: Bool = true
+    for (index, step) in steps.enumerated() {
+      let sql: String = Self.sql(of: step, parameters)
+      switch step.statement.kind {
+      // DEALLOCATE takes a snapshot, so it must follow a leading SET TRANSACTION or LOCK.
+      case .ignored, .use, .readOnly: break
+      default:
+        if hasOldVariables { group.append("DEALLOCATE ALL") }
+        hasOldVariables = false
+      }
+      switch step.statement.kind {
+      case .abort: group += [sql, Self.raiseIfAborted]
+      case .rollBackTo:
+        groups.append(group)
+        group = [sql, Self.raiseIfAborted]
+      default: group.append(Self.storing(step.outputs, of: sql, step: index))
+      }
+    }
+    // Deferred triggers may still change rows, and the next call on this connection must not inherit a setting.
+    return groups + [group + ["SET CONSTRAINTS ALL IMMEDIATE", "RESET ALL"] + last, ["COMMIT"]]
+  }
+
+  private static func sql(of step: Step, _ parameters: [String: String]) -> String {
+    let text: String = step.statement.text(parameters.merging(step.inputs) { own, _ in own })
+    guard case .abort(_, let when) = step.statement.kind else { return text }
+    let words: [Substring] = step.statement.text().split(whereSeparator: \.isWhitespace)
+    return "SELECT splitbrain.store('abort', \(words.joined(separator: " ").quotedLiteral)) "
+      + "WHERE (\(condition(ofAbort: text, when: when))) IS \(when ? "" : "NOT ")TRUE"
+  }
+
+  /// Returns the text after `ABORT IF` or `ABORT UNLESS`.
+  private static func condition(ofAbort text: String, when: Bool) -> String {
+    let rest = text.utf8.dropFirst("abort".count).drop { $0 <= UInt8(ascii: " ") }
+    return String(decoding: rest.dropFirst((when ? "if" : "unless").count), as: UTF8.self)
+  }
+
+  /// Returns a statement that runs `sql`, and stores some columns of its first row.
+  private static func storing(_ columns: Set<Int>, of sql: String, step: Int) -> String {
+    guard let last = columns.max() else { return sql }
+    let variables: [String] = (0...last).map { "c\($0)" }
+    let block: String = """
+      DECLARE \(variables.map { "\($0) text;" }.joined(separator: " "))
+      BEGIN
+        EXECUTE \(sql.quotedLiteral) INTO \(variables.joined(separator: ", "));
+        PERFORM \(columns.sorted().map { "splitbrain.store('\(step).\($0)', c\($0))" }.joined(separator: ", "));
+      END
+      """
+    return "DO \(block.quotedLiteral)"
+  }
+}

@@ -1,0 +1,116 @@
+// Adds and changes columns, with the sequences that they own.
+
+import SQLSyntax
+
+extension DeclaredSchema {
+  private static let serialTypes: [String: String] = [
+    "smallserial": "smallint", "serial": "integer", "bigserial": "bigint",
+    "serial2": "smallint", "serial4": "integer", "serial8": "bigint",
+  ]
+
+  mutating func add(_ column: Syntax.Column, _ constraints: [Syntax.Constraint], to table: Int)
+    throws
+  {
+    if let position = tables[table].column(column.name.last) {
+      guard tables[table].inherited.remove(column.name.last) != nil else {
+        throw Self.duplicate(column.name.last, at: column.name.offset)
+      }
+      var merged = column
+      merged.isNotNull = column.isNotNull || tables[table].columns[position].isNotNull
+      merged.defaultValue = column.defaultValue ?? tables[table].columns[position].defaultValue
+      return try define(merged, constraints, at: position, of: table)
+    }
+    guard tables[table].columns.count < DeclaredTable.mostColumns else {
+      throw SQLFailure.unsupported("a table with more than \(DeclaredTable.mostColumns) columns")
+    }
+    tables[table].columns.append(column)
+    try define(column, constraints, at: tables[table].columns.count - 1, of: table)
+  }
+
+  /// Sets the whole definition of a column.
+  mutating func define(
+    _ declared: Syntax.Column, _ constraints: [Syntax.Constraint], at position: Int, of table: Int
+  ) throws {
+    var (column, constraints) = (declared, constraints)
+    column.type = qualified(column.type)
+    column.collation = column.collation ?? tables[table].collation
+    let base: String? = dialect == .sqlite ? nil : Self.serialTypes[column.type.name]
+    if let base { column.type.name = base }
+    // In MySQL, SERIAL includes UNIQUE.
+    if base != nil, dialect == .mysql, !constraints.contains(where: \.isUnique) {
+      constraints.append(Syntax.Constraint(.unique, at: column.name.offset))
+      constraints[constraints.count - 1].terms = [Syntax.Constraint.Term(column: column.name)]
+    }
+    tables[table].columns[position] = column
+    if base != nil || column.identity != nil { addSequence(to: position, of: table) }
+    for constraint in constraints { try add(constraint, to: table) }
+    guard let place = column.place else { return }
+    var target = 0
+    if case .after(let other) = place { target = try tables[table].existingColumn(other) + 1 }
+    let moved = tables[table].columns.remove(at: position)
+    tables[table].columns.insert(moved, at: target > position ? target - 1 : target)
+  }
+
+  mutating func alterColumn(_ position: Int, of table: Int, _ action: Syntax.ColumnAction) {
+    var column = tables[table].columns[position]
+    switch action {
+    case .setDefault(let value): if column.identity == nil { column.defaultValue = value }
+    case .setNotNull(let isNotNull): column.isNotNull = isNotNull
+    case .setType(let type, let collation):
+      (column.type, column.collation) = (qualified(type), collation)
+    case .dropExpression: column.generated = nil
+    case .setIdentity(let identity):
+      if column.identity != nil {
+        dropSequence(of: position, in: table)
+        column.defaultValue = nil
+      }
+      column.identity = identity
+    }
+    tables[table].columns[position] = column
+    if case .setIdentity(.some) = action { addSequence(to: position, of: table) }
+  }
+
+  mutating func renameColumn(_ position: Int, of table: Int, to new: Syntax.Name) throws {
+    let (old, owner) = (tables[table].columns[position].name.last, tables[table].name)
+    guard old != new.last else { return }
+    guard tables[table].column(new.last) ?? position == position else {
+      throw Self.duplicate(new.last, at: new.offset)
+    }
+    tables[table].renameColumn(position, to: new)
+    let dialect = dialect
+    changeReferences(to: table) { reference in
+      let columns = reference?.columns ?? []
+      reference?.columns = columns.map { dialect.fold($0.last) == dialect.fold(old) ? new : $0 }
+    }
+    for index in sequences.indices where sequences[index].owner ?? ("", "") == (owner, old) {
+      sequences[index].owner?.column = new.last
+    }
+    invalidateViews(using: old)
+  }
+
+  mutating func dropSequence(of position: Int, in table: Int) {
+    let owner = (tables[table].name, tables[table].columns[position].name.last)
+    sequences.removeAll { $0.owner ?? ("", "") == owner }
+  }
+
+  /// Creates the sequence of a serial or identity column, and makes it the column's default.
+  private mutating func addSequence(to position: Int, of table: Int) {
+    var column = tables[table].columns[position]
+    let (owner, offset) = (tables[table].name, column.name.offset)
+    var options = column.identity?.options ?? Syntax.SequenceOptions()
+    options.type = column.type
+    let name: String = options.name.map(fullName) ?? "\(owner)_\(column.name.last)_seq"
+    sequences.append(
+      SequenceObject(name: name, offset: offset, options: options, owner: (owner, column.name.last))
+    )
+    let quoted: [String] = name.split(separator: ".", maxSplits: 1).map { part in
+      "\"" + part.split(separator: "\"", omittingEmptySubsequences: false).joined(separator: "\"\"")
+        + "\""
+    }
+    column.defaultValue = SQLParser.call(
+      "nextval", [Syntax.Expression(.string(quoted.joined(separator: ".")), at: offset)], at: offset
+    )
+    column.isNotNull = true
+    tables[table].columns[position] = column
+  }
+}

@@ -1,0 +1,145 @@
+// The schema model: what a text of DDL leaves behind, in any dialect, with its declared types and replication clauses.
+
+import SQLSyntax
+
+/// The objects that exist after some DDL. A statement that cannot be applied becomes a caveat, and changes nothing else.
+package struct DeclaredSchema: Sendable {
+  package struct SequenceObject: Sendable {
+    package let name: String
+    package let offset: Int
+    package internal(set) var options: Syntax.SequenceOptions
+    /// The table and the column that own it.
+    package internal(set) var owner: (table: String, column: String)?
+  }
+
+  package enum UserType: Sendable {
+    case enumeration([String])
+    case domain(Syntax.Column, checks: [Syntax.Constraint])
+  }
+
+  package struct View: Sendable {
+    package let name: String
+    package let offset: Int
+    package internal(set) var syntax: Syntax.View
+    /// The schema of its unqualified names.
+    package let home: String?
+  }
+
+  package let dialect: SQLDialect
+  /// The text that all offsets refer to.
+  package let source: [UInt8]
+  /// In the order of their creation, like the sequences and the views.
+  package internal(set) var tables: [DeclaredTable] = []
+  package internal(set) var sequences: [SequenceObject] = []
+  package internal(set) var views: [View] = []
+  package internal(set) var types: [String: UserType] = [:]
+  package internal(set) var functions: [String: Syntax.Function] = [:]
+  /// The caveats that belong to no table.
+  package internal(set) var caveats: [Syntax.Caveat] = []
+  /// The statements that change rows or sequences.
+  package private(set) var data: [Syntax.Statement] = []
+
+  /// The position of each table, by its folded name.
+  var positions: [String: Int] = [:]
+  /// The schema or database whose name is dropped from the names of its objects.
+  private var defaultSchema: String?
+  /// The schema of unqualified names.
+  private(set) var currentSchema: String?
+
+  /// - Throws: `SQLFailure` if the text cannot be split into statements.
+  package init(_ source: [UInt8], dialect: SQLDialect) throws {
+    (self.source, self.dialect) = (source, dialect)
+    defaultSchema = dialect == .postgres ? "public" : nil
+    var parser = SQLParser(source, dialect: dialect)
+    while let statement = try parser.next() { apply(statement) }
+  }
+
+  private mutating func apply(_ statement: Syntax.Statement) {
+    let (start, verb) = (statement.range.lowerBound, statement.text.tokens[0].key)
+    func note(_ failure: SQLFailure, _ effect: Syntax.Caveat.Effect) {
+      var failure = failure
+      failure.offset = failure.offset ?? start
+      caveats.append(Syntax.Caveat("statement", statement.text.tokens.summary, failure, effect))
+    }
+    let harmless = SQLFailure("the statement does not affect tables or constraints")
+    caveats += statement.caveats
+    switch statement.kind {
+    case .definition(let definition):
+      do { try apply(definition, at: start) } catch {
+        note(error as? SQLFailure ?? SQLFailure("\(error)"), .behavior)
+      }
+    case .use(let name):
+      (defaultSchema, currentSchema) = (defaultSchema ?? name, name)
+      note(
+        name == nil ? harmless : .unsupported("this search path"), name == nil ? .none : .dialect)
+    case .ignored, .begin, .commit, .setConstraints: note(harmless, .none)
+    case .unparsed(let failure) where !Self.dataVerbs.contains(verb):
+      let command = statement.text.tokens[0]
+      let isHarmless =
+        command.kind == .command ? !command.text.hasPrefix("\\i") : Self.sessionVerbs.contains(verb)
+      note(failure, isHarmless ? .dialect : .behavior)
+    default: data.append(statement)
+    }
+  }
+
+  private static let dataVerbs: Set<String> = [
+    "select", "insert", "replace", "copy", "update", "delete", "truncate", "with",
+  ]
+  private static let sessionVerbs: Set<String> = [
+    "set", "unlock", "reset", "vacuum", "reindex", "cluster", "security", "flush", "refresh",
+  ]
+
+  /// The source text of an expression.
+  package func text(of expression: Syntax.Expression) -> String {
+    expression.range.isEmpty
+      ? expression.columnName ?? "" : String(decoding: source[expression.range], as: UTF8.self)
+  }
+
+  // MARK: Names
+
+  /// Returns the name of an object, with its schema unless that is the default one.
+  ///
+  /// - Parameters:
+  ///   - name: The name as written.
+  ///   - home: The schema of an unqualified name.
+  package func fullName(_ name: Syntax.Name, in home: String?) -> String {
+    let owner: String? = name.parts.count > 1 ? name.parts[name.parts.count - 2] : home
+    guard let owner, let defaultSchema, owner != defaultSchema, owner != "pg_catalog" else {
+      return name.last
+    }
+    return "\(owner).\(name.last)"
+  }
+
+  func fullName(_ name: Syntax.Name) -> String { fullName(name, in: currentSchema) }
+
+  /// The full names that a name can refer to, in the order of the search path.
+  package func candidates(for name: Syntax.Name, in home: String?) -> [String] {
+    [fullName(name, in: home)] + (name.parts.count == 1 && home != nil ? [name.last] : [])
+  }
+
+  /// Returns the position of a table.
+  package func table(_ name: Syntax.Name, in home: String? = nil) -> Int? {
+    candidates(for: name, in: home).lazy.compactMap { positions[dialect.fold($0)] }.first
+  }
+
+  func existingTable(_ name: Syntax.Name) throws -> Int {
+    guard let index = table(name, in: currentSchema) else {
+      throw SQLFailure.missing("table", fullName(name), among: tables.map(\.name), at: name.offset)
+    }
+    return index
+  }
+
+  /// Returns the full name of the object that a name refers to, or the name that such an object would have.
+  func resolved(_ name: Syntax.Name, exists: (String) -> Bool) -> String {
+    candidates(for: name, in: currentSchema).first(where: exists) ?? fullName(name)
+  }
+
+  static func duplicate(_ name: String, at offset: Int) -> SQLFailure {
+    SQLFailure("\"\(name)\" already exists", at: offset)
+  }
+}
+
+extension SQLDialect {
+  /// Returns the form in which names are compared. MySQL and SQLite ignore case.
+  package func fold(_ name: String) -> String { self == .postgres ? name : name.lowercased() }
+}

@@ -1,0 +1,178 @@
+// The bodies of row triggers: a part of PL/pgSQL, and of the statements of MySQL and SQLite.
+
+extension SQLParser {
+  typealias Instruction = Syntax.Instruction
+
+  /// Parses the body of a function.
+  ///
+  /// - Parameter source: The text that contains the function's definition.
+  package static func procedure(_ body: Lexeme, in source: [UInt8]) throws -> Syntax.Instruction {
+    // Without dollar quotes, positions are exact until the first doubled quote.
+    let bytes = body.verbatim == nil ? Array(source[...body.offset]) + body.text.utf8 : source
+    var parser = try SQLParser(
+      tokensOf: bytes, in: body.verbatim ?? body.offset + 1..<bytes.count, .postgres)
+    parser.targets = ([], false)
+    let block = try parser.block()
+    parser.accept(";")
+    guard parser.current.kind == .end else { throw parser.unexpected() }
+    return block
+  }
+
+  /// Reads `INTO` with its variables, if it comes next.
+  mutating func into() throws {
+    guard keyword == "into" else { return }
+    guard targets != nil else { throw SQLFailure.unsupported("SELECT INTO", at: offset) }
+    advance()
+    let isStrict = accept("strict")
+    targets = (try list { try $0.qualifiedName() }, isStrict)
+  }
+
+  private mutating func block() throws -> Instruction {
+    var declarations: [Syntax.Declaration] = []
+    while accept("declare") {
+      while keyword != "begin", keyword != "declare" { declarations.append(try declaration()) }
+    }
+    try expect("begin")
+    let body = try instructions()
+    try refuse("exception", as: "an EXCEPTION clause")
+    try expect("end")
+    return .block(declarations, body)
+  }
+
+  private mutating func declaration() throws -> Syntax.Declaration {
+    let name = try name()
+    accept("constant")
+    let saved = index
+    let model = try qualifiedName()
+    let kind: Syntax.Declaration.Kind
+    if accept("%", "type") {
+      kind = .column(model)
+    } else if accept("%", "rowtype") {
+      kind = .row(model)
+    } else {
+      index = saved
+      kind = .type(try typeName())
+    }
+    let value = accept(anyOf: ":=", "=", "default") == nil ? nil : try expression()
+    try expect(";")
+    return Syntax.Declaration(name: name, kind: kind, initialValue: value)
+  }
+
+  private mutating func instructions() throws -> [Instruction] {
+    var all: [Instruction] = []
+    while !["end", "else", "elsif", "elseif", "exception", "when"].contains(keyword) {
+      if !accept("null") { all.append(try nested { try $0.instruction() }) }
+      try expect(";")
+    }
+    return all
+  }
+
+  mutating func instruction() throws -> Instruction {
+    try refuse(
+      "execute", "loop", "while", "foreach", "exit", "continue", "open", "call",
+      "assert", as: "\(keyword.uppercased()) in a trigger")
+    switch keyword {
+    case "declare" where dialect == .mysql, "set" where dialect == .mysql:
+      throw SQLFailure.unsupported("a variable or an assignment in a trigger", at: offset)
+    case "signal" where dialect == .mysql: return signal()
+    case "declare", "begin": return try block()
+    case "if": return try branch()
+    case "case": return try selection()
+    case "get":
+      try expect("get", "diagnostics")
+      let target = try qualifiedName()
+      accept(anyOf: "=", ":=")
+      let count = Expression(.column(["row count"]), at: offset)
+      try expect("row_count")
+      return .assign(target, count)
+    case "raise": return try raise()
+    case "return":
+      advance()
+      return .result(try expression())
+    case "for":
+      advance()
+      let names = try list { try $0.qualifiedName() }
+      try expect("in")
+      let query = try query()
+      try expect("loop")
+      let body = try instructions()
+      try expect("end", "loop")
+      return .loop(over: query, into: names, body)
+    case "select", "with", "insert", "update", "delete", "perform",
+      "replace" where dialect != .postgres:
+      targets = ([], false)
+      let (discardsRows, query) = (keyword == "perform", try query())
+      try into()
+      return .query(
+        query, into: targets?.names ?? [], isStrict: targets?.isStrict ?? false,
+        discardsRows: discardsRows)
+    default:
+      let target = try qualifiedName()
+      if !accept("=") { try expect(":=") }
+      return .assign(target, try expression())
+    }
+  }
+
+  private mutating func branch() throws -> Instruction {
+    var branches: [(condition: Expression, body: [Instruction])] = []
+    while accept(anyOf: branches.isEmpty ? "if" : "elsif", "elseif") != nil {
+      let condition = try expression()
+      try expect("then")
+      branches.append((condition, try instructions()))
+    }
+    let otherwise = accept("else") ? try instructions() : []
+    try expect("end", "if")
+    return .branch(branches, otherwise)
+  }
+
+  /// Reads `CASE`. Without `ELSE`, a value that matches no branch is an error.
+  private mutating func selection() throws -> Instruction {
+    let start = advance().offset
+    let subject = keyword == "when" ? [] : [try expression()]
+    var branches: [(condition: Expression, body: [Instruction])] = []
+    while accept("when") {
+      let condition =
+        subject.isEmpty
+        ? try expression() : Expression(.member, subject + (try expressions()), at: start)
+      try expect("then")
+      branches.append((condition, try instructions()))
+    }
+    let otherwise =
+      accept("else")
+      ? try instructions() : [.raise(format: "case not found", [], isError: true, offset: start)]
+    try expect("end", "case")
+    return .branch(branches, otherwise)
+  }
+
+  /// Reads MySQL's `SIGNAL SQLSTATE '45000' SET MESSAGE_TEXT = '...'`. The class 01 is a warning.
+  private mutating func signal() -> Instruction {
+    let start = offset
+    var strings: [String] = []
+    while keyword != ";", current.kind != .end {
+      if current.kind == .string { strings.append(current.text) }
+      advance()
+    }
+    let isError = strings.first?.hasPrefix("01") != true
+    return .raise(format: strings.last ?? "signal", [], isError: isError, offset: start)
+  }
+
+  private mutating func raise() throws -> Instruction {
+    let start = advance().offset
+    let level = accept(anyOf: "exception", "warning", "notice", "info", "log", "debug")
+    var (format, arguments): (String, [Expression]) = ("raise_exception", [])
+    if current.kind == .string {
+      format = advance().text
+      if accept(",") { arguments = try expressions() }
+    } else if keyword != "using" {
+      format = accept("sqlstate") ? try string() : try identifier()
+    }
+    while accept(anyOf: "using", ",") != nil {
+      let option = advance().text
+      try expect("=")
+      let value = try expression()
+      if option == "message" { (format, arguments) = ("%", [value]) }
+    }
+    return .raise(
+      format: format, arguments, isError: level ?? "exception" == "exception", offset: start)
+  }
+}

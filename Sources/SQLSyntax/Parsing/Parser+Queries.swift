@@ -1,0 +1,221 @@
+// SELECT, VALUES, set operations and common table expressions.
+
+extension SQLParser {
+  /// Reads a query in parentheses, if one comes next.
+  mutating func subquery() throws -> Syntax.Query? {
+    guard isAtSubquery(0) else { return nil }
+    return try parenthesized { try $0.query() }
+  }
+
+  /// Tells `((SELECT 1) UNION (SELECT 2))` from `((SELECT 1) + 2)` without backtracking.
+  private func isAtSubquery(_ ahead: Int) -> Bool {
+    guard keyword(ahead) == "(", ahead < Self.deepest else { return false }
+    if ["select", "with", "values"].contains(keyword(ahead + 1)) { return true }
+    guard isAtSubquery(ahead + 1) else { return false }
+    var (next, open) = (ahead + 1, 0)
+    repeat {
+      open += keyword(next) == "(" ? 1 : keyword(next) == ")" ? -1 : 0
+      next += 1
+    } while open > 0 && peek(next).kind != .end
+    return [")", "union", "intersect", "except", "order", "limit"].contains(keyword(next))
+  }
+
+  /// Reads a query or a write.
+  mutating func query() throws -> Syntax.Query {
+    let start = offset
+    var with: [Syntax.CommonTable] = []
+    if accept("with") {
+      let isRecursive = accept("recursive")
+      with = try list { try $0.commonTable(isRecursive: isRecursive) }
+    }
+    if let write = try write() {
+      return Syntax.Query(with: with, body: .write(write), offset: start)
+    }
+    var query = Syntax.Query(with: with, body: try setOperation(isTerm: false).body, offset: start)
+    query.order = try orderBy()
+    while try limit(of: &query) || lockingClause() {}
+    if case .select = query.body { return query }
+    if query.order.isEmpty, query.limit == nil, query.skip == nil { return query }
+    let inner = Syntax.Query(body: query.body, offset: start)
+    let all = Syntax.Item(expression: Expression(.star([]), at: start))
+    query.body = .select(Syntax.Select(items: [all], from: .query(inner, nil, isLateral: false)))
+    return query
+  }
+
+  private mutating func commonTable(isRecursive: Bool) throws -> Syntax.CommonTable {
+    let alias = try aliasWithColumns()
+    try expect("as")
+    _ = accept("materialized") || accept("not", "materialized")
+    let query = try parenthesized { try $0.query() }
+    return Syntax.CommonTable(alias: alias, query: query, isRecursive: isRecursive)
+  }
+
+  /// - Parameter isTerm: Whether to read only `INTERSECT`, which binds more tightly.
+  private mutating func setOperation(isTerm: Bool) throws -> Syntax.Query {
+    var left = isTerm ? try simpleQuery() : try setOperation(isTerm: true)
+    var count = 0
+    // In SQLite, all three bind alike.
+    let isTight = dialect != .sqlite
+    while let word = isTerm == isTight && accept("intersect")
+      ? "intersect" : isTerm ? nil : accept(anyOf: "union", "except")
+    {
+      let isAll = accept(anyOf: "all", "distinct") == "all"
+      let right = isTerm ? try simpleQuery() : try setOperation(isTerm: true)
+      left = Syntax.Query(body: .set(word, isAll: isAll, left, right), offset: right.offset)
+      count += 1
+      try limitNesting(count)
+    }
+    return left
+  }
+
+  private mutating func simpleQuery() throws -> Syntax.Query {
+    let start = offset
+    if keyword == "(" {
+      return Syntax.Query(body: .nested(try parenthesized { try $0.query() }), offset: start)
+    }
+    if accept("values") {
+      let rows = try list { try $0.parenthesized { try $0.expressions() } }
+      return Syntax.Query(body: .values(rows), offset: start)
+    }
+    if !(targets != nil && accept("perform")) { try expect("select") }
+    var select = Syntax.Select()
+    try into()
+    if accept(anyOf: "distinct", "all") == "distinct" {
+      select.distinct = accept("on") ? try parenthesized { try $0.expressions() } : []
+    }
+    if keyword != "from" { select.items = try items() }
+    try into()
+    if accept("from") { select.from = try sources() }
+    if accept("where") { select.condition = try expression() }
+    if accept("group", "by") {
+      try refuse("rollup", "cube", "grouping")
+      select.groups = try expressions()
+    }
+    if accept("having") { select.having = try expression() }
+    try refuse("window", as: "a named window")
+    return Syntax.Query(body: .select(select), offset: start)
+  }
+
+  mutating func items() throws -> [Syntax.Item] {
+    try list { parser in
+      var item = Syntax.Item(expression: try parser.expression())
+      let hasAs = parser.accept("as")
+      if hasAs || parser.isAtAlias { item.alias = try parser.identifier(allowsReserved: hasAs) }
+      return item
+    }
+  }
+
+  mutating func orderBy() throws -> [Syntax.Ordering] {
+    guard accept("order", "by") else { return [] }
+    return try list { parser in
+      let expression = try parser.expression()
+      let isDescending = parser.accept(anyOf: "asc", "desc") == "desc"
+      // PostgreSQL sorts NULL as the largest value. MySQL and SQLite sort it as the smallest.
+      let hasNullsFirst =
+        parser.accept("nulls", "first")
+        || !parser.accept("nulls", "last") && isDescending == (parser.dialect == .postgres)
+      return Syntax.Ordering(
+        expression: expression, isDescending: isDescending, hasNullsFirst: hasNullsFirst)
+    }
+  }
+
+  /// Reads one of `LIMIT`, `OFFSET` and `FETCH`, if it comes next.
+  private mutating func limit(of query: inout Syntax.Query) throws -> Bool {
+    if accept("limit") {
+      query.limit = accept("all") ? nil : try expression()
+      if dialect != .postgres, accept(",") {
+        (query.skip, query.limit) = (query.limit, try expression())
+      }
+    } else if accept("offset") {
+      query.skip = try expression()
+      accept(anyOf: "row", "rows")
+    } else if accept("fetch", "first") || accept("fetch", "next") {
+      let isOne = keyword == "row" || keyword == "rows"
+      query.limit = isOne ? Expression(.number("1"), at: offset) : try expression()
+      accept(anyOf: "row", "rows")
+      try expect("only")
+    } else {
+      return false
+    }
+    return true
+  }
+
+  /// Skips `FOR UPDATE` and its kin. A region runs one transaction at a time, so no row is ever locked.
+  private mutating func lockingClause() throws -> Bool {
+    guard accept("for") else { return false }
+    if !(accept("update") || accept("no", "key", "update") || accept("key", "share")) {
+      try expect("share")
+    }
+    if accept("of") { _ = try list { try $0.name() } }
+    _ = accept("nowait") || accept("skip", "locked")
+    return true
+  }
+
+  // MARK: FROM
+
+  mutating func sources() throws -> Syntax.Source {
+    let all = try list { try $0.joins() }
+    try limitNesting(all.count)
+    return all.dropFirst().reduce(all[0]) { .join(Syntax.Join(kind: .inner, left: $0, right: $1)) }
+  }
+
+  private mutating func joins() throws -> Syntax.Source {
+    var left = try source()
+    for count in 1... {
+      try refuse("natural", as: "NATURAL JOIN")
+      let start = offset
+      guard let word = accept(anyOf: "join", "inner", "cross", "left", "right", "full") else {
+        break
+      }
+      accept("outer")
+      if word != "join" { try expect("join") }
+      var join = Syntax.Join(
+        kind: Syntax.Join.Kind(rawValue: word) ?? .inner, left: left, right: try source(),
+        offset: start)
+      let hasCondition =
+        dialect == .postgres
+        ? word != "cross" : keyword == "on" && !["conflict", "duplicate"].contains(keyword(1))
+      if word != "cross", accept("using") {
+        join.using = try names()
+      } else if hasCondition {
+        try expect("on")
+        join.condition = try expression()
+      }
+      left = .join(join)
+      try limitNesting(count)
+    }
+    return left
+  }
+
+  private mutating func source() throws -> Syntax.Source {
+    let isLateral = dialect != .sqlite && accept("lateral")
+    if let query = try subquery() { return .query(query, try alias(), isLateral: isLateral) }
+    if keyword == "(" { return try parenthesized { try $0.joins() } }
+    if dialect == .postgres { accept("only") }
+    let saved = index
+    let name = try qualifiedName()
+    guard keyword == "(" else { return .table(name, try alias()) }
+    index = saved
+    let call = try primary()
+    let hasOrdinality = accept("with", "ordinality")
+    return .function(call, try alias(), hasOrdinality: hasOrdinality)
+  }
+
+  /// Whether a name without `AS` comes next. In PL/pgSQL, `LOOP` ends a query.
+  var isAtAlias: Bool {
+    let clauses = [
+      "inner", "cross", "left", "right", "full", "natural", "indexed", "window", "for", "with",
+    ]
+    return isAtName && !(targets != nil && keyword == "loop") && !clauses.contains(keyword)
+  }
+
+  private mutating func alias() throws -> Syntax.Alias? {
+    accept("as") || isAtAlias ? try aliasWithColumns() : nil
+  }
+
+  private mutating func aliasWithColumns() throws -> Syntax.Alias {
+    let name = try name()
+    let columns = keyword == "(" ? try names().map(\.last) : []
+    return Syntax.Alias(name: name.last, columns: columns, offset: name.offset)
+  }
+}

@@ -1,0 +1,132 @@
+// Transaction control, settings and COPY.
+
+extension SQLParser {
+  /// The settings that cannot change a result.
+  private static let harmlessSettings: Set<String> = [
+    "application_name", "check_function_bodies", "client_min_messages",
+    "default_table_access_method",
+    "default_tablespace", "default_with_oids", "escape_string_warning", "extra_float_digits",
+    "idle_in_transaction_session_timeout", "jit", "lock_timeout", "row_security",
+    "statement_timeout", "transaction_timeout", "work_mem", "xmloption",
+  ]
+  /// The values that other settings always have.
+  private static let fixedSettings: [String: [String]] = [
+    "client_encoding": ["utf8", "utf-8"], "datestyle": ["iso"], "intervalstyle": ["postgres"],
+    "standard_conforming_strings": ["on"],
+    "timezone": ["utc"],
+  ]
+
+  mutating func statement() throws -> Syntax.Statement.Kind {
+    let start = offset
+    switch keyword {
+    case "select" where keyword(3) == "set_config" && peek(5).text == "search_path":
+      index += 7
+      return try setting("search_path", values: [try string()], at: start)
+    case "select", "with", "values", "insert", "update", "delete", "(",
+      "replace" where dialect != .postgres:
+      return .query(try query())
+    case "use" where dialect == .mysql:
+      advance()
+      return .use(schema: try identifier())
+    case "abort" where keyword(1) == "if" || keyword(1) == "unless":
+      advance()
+      let when = advance().text == "if"
+      return .abort(try expression(), when: when)
+    case "begin", "start":
+      return .begin(isReadOnly: try transactionModes())
+    case "commit", "end":
+      advance()
+      accept(anyOf: "work", "transaction")
+      return .commit
+    case "savepoint", "release", "rollback": return try savepoint()
+    case "set": return try set()
+    case "copy": return try copy()
+    case "create", "alter", "drop", "rename":
+      return try definition().map { .definition($0) } ?? .ignored
+    case "grant", "revoke", "comment", "analyze", "lock", "deallocate":
+      skipRest()
+      return .ignored
+    default:
+      if current.kind != .word { throw unexpected() }
+      throw SQLFailure.unsupported("the statement \(keyword.uppercased())", at: start)
+    }
+  }
+
+  /// Skips the isolation level. A region runs one transaction at a time, which every level allows.
+  ///
+  /// - Returns: Whether the transaction is `READ ONLY`.
+  private mutating func transactionModes() throws -> Bool {
+    var isReadOnly = false
+    while current.kind != .end {
+      try refuse("snapshot")
+      if advance().text == "only" { isReadOnly = true }
+    }
+    return isReadOnly
+  }
+
+  private mutating func savepoint() throws -> Syntax.Statement.Kind {
+    let (start, word) = (offset, advance().text)
+    if word == "rollback" {
+      accept(anyOf: "work", "transaction")
+      guard accept("to") else {
+        throw SQLFailure("write ABORT IF true in place of ROLLBACK", at: start)
+      }
+    }
+    if word != "savepoint" { accept("savepoint") }
+    let name = try identifier()
+    return word == "savepoint"
+      ? .savepoint(name) : word == "release" ? .release(name) : .rollBackTo(name)
+  }
+
+  private mutating func set() throws -> Syntax.Statement.Kind {
+    try expect("set")
+    if accept("constraints") {
+      let names = accept("all") ? [] : try list { try $0.qualifiedName() }
+      if accept("deferred") { return .setConstraints(names, isDeferred: true) }
+      try expect("immediate")
+      return .setConstraints(names, isDeferred: false)
+    }
+    if keyword == "transaction" { return try transactionModes() ? .readOnly : .ignored }
+    accept(anyOf: "local", "session")
+    let start = offset
+    let name = accept("time", "zone") ? "timezone" : try qualifiedName().text
+    accept(anyOf: "=", "to")
+    return try setting(name, values: try list { $0.advance().text }, at: start)
+  }
+
+  private mutating func setting(_ name: String, values: [String], at start: Int) throws
+    -> Syntax.Statement.Kind
+  {
+    if name == "search_path" {
+      skipRest()
+      let schemas = values.filter {
+        !["", "default", "public", "$user", "pg_catalog"].contains($0)
+      }
+      guard !schemas.isEmpty else { return .use(schema: nil) }
+      let first = values.first { $0 == "public" || $0 == schemas[0] && !$0.contains(",") }
+      return .use(schema: first ?? "public")
+    }
+    guard
+      Self.harmlessSettings.contains(name)
+        || values.allSatisfy({ Self.fixedSettings[name]?.contains($0.lowercased()) == true })
+    else {
+      throw SQLFailure.unsupported(
+        "setting \(name) to \(values.joined(separator: ", "))", at: start)
+    }
+    skipRest()
+    return .ignored
+  }
+
+  private mutating func copy() throws -> Syntax.Statement.Kind {
+    let start = advance().offset
+    let table = try qualifiedName()
+    let columns = keyword == "(" ? try names() : nil
+    guard accept("from", "stdin"), current.kind == .end else {
+      throw SQLFailure.unsupported("COPY other than FROM stdin in the text format", at: offset)
+    }
+    guard let copiedRows else {
+      throw SQLFailure("the rows of COPY do not end with \\.", at: start)
+    }
+    return .copy(table, columns: columns, rows: copiedRows)
+  }
+}

@@ -1,0 +1,80 @@
+// The parts of expressions and queries, for code that searches the tree or changes it.
+
+extension Syntax.Expression {
+  /// The name of the column, if it is nothing but that.
+  package var columnName: String? {
+    if case .column(let parts) = kind { parts.last } else { nil }
+  }
+
+  /// It and all expressions inside it, other than those of subqueries.
+  package var nodes: [Syntax.Expression] {
+    var inner = operands
+    if case .call(let call) = kind {
+      let order = call.order + (call.window?.order ?? [])
+      inner += order.map(\.expression) + (call.window?.partition ?? [])
+      inner += [call.filter].compactMap(\.self)
+    }
+    return [self] + inner.flatMap(\.nodes)
+  }
+
+  /// The operands of a chain of AND, or else the expression itself.
+  package var conjuncts: [Syntax.Expression] {
+    if case .and = kind { operands.flatMap(\.conjuncts) } else { [self] }
+  }
+
+  /// Its outermost subqueries.
+  package var subqueries: [Syntax.Query] {
+    nodes.compactMap { node in
+      switch node.kind {
+      case .subquery(let query), .exists(let query), .arrayOf(let query): query
+      case .quantified(_, _, let query): query
+      default: nil
+      }
+    }
+  }
+
+  /// Changes the kind of each node outside subqueries.
+  package mutating func rewrite(_ change: (inout Kind) -> Void) {
+    change(&kind)
+    for index in operands.indices { operands[index].rewrite(change) }
+  }
+}
+
+extension Syntax.Source {
+  /// It and the sources that it joins.
+  package var nodes: [Syntax.Source] {
+    if case .join(let join) = self { [self] + join.left.nodes + join.right.nodes } else { [self] }
+  }
+}
+
+extension Syntax.Query {
+  /// It and all queries inside it.
+  package var nodes: [Syntax.Query] {
+    var queries: [Syntax.Query] = with.map(\.query)
+    var expressions: [Syntax.Expression?] = order.map(\.expression) + [limit, skip]
+    var from: Syntax.Source?
+    switch body {
+    case .select(let select):
+      expressions += select.items.map(\.expression) + select.groups + (select.distinct ?? [])
+      expressions += [select.condition, select.having]
+      from = select.from
+    case .values(let rows): expressions += rows.flatMap(\.self)
+    case .set(_, _, let left, let right): queries += [left, right]
+    case .nested(let query): queries.append(query)
+    case .write(let write):
+      queries += [write.rows].compactMap(\.self)
+      expressions += write.assignments.map(\.value) + write.returning.map(\.expression)
+      expressions.append(write.condition)
+      from = write.from
+    }
+    for source in from?.nodes ?? [] {
+      switch source {
+      case .table: break
+      case .query(let query, _, _): queries.append(query)
+      case .function(let call, _, _): expressions.append(call)
+      case .join(let join): expressions.append(join.condition)
+      }
+    }
+    return [self] + (queries + expressions.flatMap { $0?.subqueries ?? [] }).flatMap(\.nodes)
+  }
+}
