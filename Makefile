@@ -106,7 +106,7 @@ test-all: tests
 	@sh Tests/skipped.sh full
 
 tests: debug-tests build
-	SWIFT=$(SWIFT) sh Tests/link-optimized.sh .build/release/tests
+	SWIFT=$(SWIFT) sh Tests/link-optimized.sh splitbrainPackageTests .build/release/tests
 
 bench: build
 	cd Benchmarks && $(SWIFT) run -c release benchmarks
@@ -114,6 +114,7 @@ bench: build
 	python3 -B Benchmarks/scaling.py $(TOOL)
 	python3 Benchmarks/long_run.py $(TOOL)
 	python3 Benchmarks/decision.py $(TOOL)
+	python3 -B Benchmarks/sql_speed.py $(TOOL)
 
 lint:
 	$(SWIFT) format lint --strict --recursive $(SWIFT_FILES)
@@ -129,14 +130,17 @@ compat: debug-tests
 format:
 	$(SWIFT) format --in-place --recursive $(SWIFT_FILES)
 
-# Two builds, since both must make the same runs: the tool, and the examples' tool, which is a debug build of the same and more.
+# Two builds, since both must make the same runs.
 check: build examples
 	sh Tests/scenarios.sh $(TOOL) .build/debug/viewstamped
 
 # The examples use the library's debug build. SwiftPM must not take one package's build plan for the other's.
 EXAMPLES = $(DEBUG) --package-path Examples --scratch-path .build --disable-build-manifest-caching
-examples: build-examples
-	$(SWIFT) test $(EXAMPLES) --skip-build
+# They run ten times as fast when they are linked with the optimized library.
+examples: build build-examples
+	for product in viewstamped compare-designs examplesPackageTests; do \
+	  SWIFT=$(SWIFT) sh Tests/link-optimized.sh $$product .build/release/$$product || exit 1; done
+	.build/release/examplesPackageTests --testing-library swift-testing
 
 build-examples: sqlite
 	SPLITBRAIN_TEST_INDEX="$$($(SWIFT) build --show-bin-path)/index/store" $(SWIFT) build $(EXAMPLES) --build-tests

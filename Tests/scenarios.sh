@@ -2,11 +2,12 @@
 # Every scenario with its expected verdict over some seeds, the same run in two processes, in debug
 # and release builds, with 1 and 2 threads, on the simulated disk and in memory.
 #   sh Tests/scenarios.sh TOOL DEBUG_TOOL [SEEDS]
-# DEBUG_TOOL is that of Examples/, which knows what is there besides.
+# The programs of Examples/ must be in the folder of TOOL, where `make examples` puts them.
 # Most of it is runs on one thread: so it is cut into tasks, a process each, as many at a time as there are cores.
 set -eu
 tool=$1
 debug=$2
+examples=$(dirname "$tool")/viewstamped
 seeds=${3:-4}
 
 expect() { # NAME STATUS COMMAND...
@@ -62,36 +63,33 @@ catalogue() { expect "the catalogue, 30 seeds" 0 "$tool" catalogue --seeds 30 --
 
 # What another package adds runs through the whole command line.
 example() { # FILE
-  expect "$1: 3 seeds" 0 "$debug" run "$1" --seeds 3 --store memory
-  expect "$1: two processes" 0 "$debug" run "$1" --verify-determinism --messages 1000
+  expect "$1: 3 seeds" 0 "$examples" run "$1" --seeds 3 --store memory
+  expect "$1: two processes" 0 "$examples" run "$1" --verify-determinism --messages 1000
 }
 
 defect() {
   # The same defect without its script of faults: from the design alone.
-  expect "the examples' defect, explored" 0 "$debug" explore \
+  expect "the examples' defect, explored" 0 "$examples" explore \
     Examples/scenarios/catalogue/b49-state-transfer-forgets.yaml --variant unsafe \
     --set workload.keys=1 --set seed=12 --walks 1000000
-  expect "the examples' catalogue" 0 "$debug" catalogue --directory Examples/scenarios/catalogue --seeds 1 --store memory
+  expect "the examples' catalogue" 0 "$examples" catalogue --directory Examples/scenarios/catalogue --seeds 1 --store memory
 }
 
 # A report and a format of histories from there.
 formats() {
-  told=$("$debug" run Examples/scenarios/boards.yaml --seeds 2 --set duration=25s --store memory --format tap || true)
+  told=$("$examples" run Examples/scenarios/boards.yaml --seeds 2 --set duration=25s --store memory --format tap || true)
   expect "the examples' report" 0 test "$(echo "$told" | grep -c '^ok . - boards, seed')" = 2
-  expect "the examples' history" 1 "$debug" check Examples/scenarios/rollback.log --input board-log --model no-rollback
-  expect "no history of theirs" 65 "$debug" check Examples/scenarios/boards.yaml --input board-log
+  expect "the examples' history" 1 "$examples" check Examples/scenarios/rollback.log --input board-log --model no-rollback
+  expect "no history of theirs" 65 "$examples" check Examples/scenarios/boards.yaml --input board-log
 }
 
-# The library's example runs in a folder of its own, where it writes its page. It is stopped then, because its search for the
-# highest rate takes many minutes in a debug build. The tests of MaxRate cover that search.
+# The library's example runs in a folder of its own, where it writes its page.
 library() {
-  example=$(realpath "$(dirname "$debug")/compare-designs")
+  example=$(realpath "$(dirname "$tool")/compare-designs")
   folder=$(mktemp -d)
   trap 'rm -rf "$folder"' EXIT
   cd "$folder"
-  stdbuf -oL "$example" >output &
-  while kill -0 $! 2>/dev/null && [ ! -s decision.html ]; do sleep 1; done
-  kill $! 2>/dev/null || true
+  "$example" >output
   expect "the library's example" 0 sh -c 'grep -q "^Recommended: consensus" output && test -s decision.html'
 }
 

@@ -1,0 +1,98 @@
+"""Times the shop in both dialects beside release 0.2.0, and the loading of large dumps.
+
+usage: sql_speed.py TOOL
+
+`make bench` also compares the shop with plain SQLite, in the benchmark `sql`.
+"""
+
+import os
+import shutil
+import statistics
+import subprocess
+import sys
+import tempfile
+from pathlib import Path
+
+from against_release import build_release
+
+RELEASE = "4937997"
+ROUNDS = 7
+SIZES = {"as shipped": [], "60 s, 5 times the rate": ["duration=60s", "workload.think=30ms"]}
+# The changes that make the shop valid PostgreSQL.
+DIALECT = {
+    "kind: sql": "kind: sql\n  dialect: postgresql",
+    "ABORT IF :used;": "ABORT IF :used = 1;",
+    "HAVING sold": "HAVING sum(quantity)",
+    "HAVING uses": "HAVING count(*)",
+}
+DUMP_SCENARIO = """
+regions: [a]
+strategy: {kind: async-primary}
+duration: 1s
+workload:
+  kind: sql
+  dialect: postgresql
+  data: dump.sql
+  schema: |
+    CREATE TABLE orders (id bigserial PRIMARY KEY, code text NOT NULL UNIQUE,
+      total numeric(10,2) CHECK (total >= 0), at timestamptz, parent bigint REFERENCES orders);
+script:
+  - {at: 100ms, client: a/0, sql: "UPDATE orders SET total = total + 1 WHERE id = 7"}
+"""
+
+
+def measure(command: list[str]) -> tuple[float, int]:
+    """Returns the CPU seconds and the peak megabytes of a command, which must reach a verdict."""
+    process = subprocess.Popen(command, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
+    _, status, usage = os.wait4(process.pid, 0)
+    if os.waitstatus_to_exitcode(status) not in (0, 1, 2):
+        sys.exit(f"{' '.join(command)} failed")
+    return usage.ru_utime + usage.ru_stime, usage.ru_maxrss // 1024
+
+
+def shop(tool: Path, scratch: Path) -> None:
+    release = build_release(RELEASE)
+    shutil.copytree(release / "scenarios" / "sql", scratch, dirs_exist_ok=True)
+    text = (scratch / "shop.yaml").read_text()
+    for old, new in DIALECT.items():
+        text = text.replace(old, new)
+    (scratch / "dialect.yaml").write_text(text)
+    old_tool = release / ".build" / "release" / "splitbrain"
+    runs = [(old_tool, "shop.yaml"), (tool, "shop.yaml"), (tool, "dialect.yaml")]
+    print(f"the shop with JSON output: CPU time, median of {ROUNDS} alternating rounds")
+    for size, settings in SIZES.items():
+        options = ["--format", "json", "--jobs", "1", *(f"--set={each}" for each in settings)]
+        commands = [[str(program), "run", str(scratch / file), *options] for program, file in runs]
+        rounds = [[measure(command)[0] for command in commands] for _ in range(ROUNDS)]
+        before, now, dialect = (statistics.median(times) for times in zip(*rounds, strict=True))
+        print(
+            f"  {size}: {before:.2f} s at {RELEASE}, {now:.2f} s now ({now / before:.2f} times), "
+            f"{dialect:.2f} s in PostgreSQL's dialect ({dialect / now:.2f} times that)"
+        )
+
+
+def dumps(tool: Path, scratch: Path) -> None:
+    (scratch / "dump.yaml").write_text(DUMP_SCENARIO)
+    print("loading a dump with `validate`")
+    for count in (100_000, 1_000_000):
+        with open(scratch / "dump.sql", "w") as dump:
+            dump.write("COPY public.orders (id, code, total, at, parent) FROM stdin;\n")
+            for row in range(1, count + 1):
+                dump.write(
+                    f"{row}\tc-{row}\t{row % 999}.50\t2026-01-01 12:00:00+00\t{row // 2 + 1}\n"
+                )
+            dump.write("\\.\n")
+        seconds, megabytes = measure([str(tool), "validate", str(scratch / "dump.yaml")])
+        print(f"  {count:,} rows: {seconds:.1f} CPU seconds, {megabytes} MB")
+
+
+def main() -> None:
+    if len(sys.argv) != 2:
+        sys.exit(__doc__)
+    with tempfile.TemporaryDirectory() as scratch:
+        shop(Path(sys.argv[1]).resolve(), Path(scratch))
+        dumps(Path(sys.argv[1]).resolve(), Path(scratch))
+
+
+if __name__ == "__main__":
+    main()
