@@ -58,6 +58,11 @@ extension DeclaredSchema {
     case .setNotNull(let isNotNull): column.isNotNull = isNotNull
     case .setType(let type, let collation):
       (column.type, column.collation) = (qualified(type), collation)
+    case .restart(let value):
+      let owner = (tables[table].name, column.name.last)
+      for index in sequences.indices where sequences[index].owner ?? ("", "") == owner {
+        sequences[index].options.restart = value
+      }
     case .dropExpression: column.generated = nil
     case .setIdentity(let identity):
       if column.identity != nil {
@@ -99,18 +104,44 @@ extension DeclaredSchema {
     let (owner, offset) = (tables[table].name, column.name.offset)
     var options = column.identity?.options ?? Syntax.SequenceOptions()
     options.type = column.type
-    let name: String = options.name.map(fullName) ?? "\(owner)_\(column.name.last)_seq"
+    let name: String =
+      options.name.map(fullName)
+      ?? tables[table].qualifier + tables[table].objectName([column.name.last], "seq")
     sequences.append(
       SequenceObject(name: name, offset: offset, options: options, owner: (owner, column.name.last))
     )
-    let quoted: [String] = name.split(separator: ".", maxSplits: 1).map { part in
+    column.defaultValue = Self.nextValue(of: name, at: offset)
+    column.isNotNull = true
+    tables[table].columns[position] = column
+  }
+
+  private static func nextValue(of sequence: String, at offset: Int) -> Syntax.Expression {
+    let quoted: [String] = sequence.split(separator: ".", maxSplits: 1).map { part in
       "\"" + part.split(separator: "\"", omittingEmptySubsequences: false).joined(separator: "\"\"")
         + "\""
     }
-    column.defaultValue = SQLParser.call(
-      "nextval", [Syntax.Expression(.string(quoted.joined(separator: ".")), at: offset)], at: offset
-    )
-    column.isNotNull = true
-    tables[table].columns[position] = column
+    let name = Syntax.Expression(.string(quoted.joined(separator: ".")), at: offset)
+    return SQLParser.call("nextval", [name], at: offset)
+  }
+
+  /// Renames a sequence, also in the defaults that draw from it. Returns false if it does not exist.
+  mutating func renameSequence(_ name: Syntax.Name, to new: String) -> Bool {
+    let wanted: [String] = candidates(for: name, in: currentSchema)
+    guard let index = sequences.firstIndex(where: { wanted.contains($0.name) }) else {
+      return false
+    }
+    let old: String = sequences[index].name
+    sequences[index].name = old.dropLast(name.last.count) + new
+    for table in tables.indices {
+      for (position, column) in tables[table].columns.enumerated() {
+        guard let value = column.defaultValue, case .call(let call) = value.kind,
+          call.name == "nextval", case .string(let text)? = value.nodes.last?.kind,
+          (try? SQLParser.name(in: text)) == old
+        else { continue }
+        tables[table].columns[position].defaultValue = Self.nextValue(
+          of: sequences[index].name, at: value.offset)
+      }
+    }
+    return true
   }
 }

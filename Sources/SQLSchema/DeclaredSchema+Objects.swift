@@ -12,7 +12,13 @@ extension DeclaredSchema {
       }
       createTable(fullName(name), clauses, at: start)
     case .alterTable(let name, let clauses, let ifExists):
-      if ifExists, table(name, in: currentSchema) == nil { return }
+      if table(name, in: currentSchema) == nil {
+        // Rails renames a sequence in this way.
+        if case .rename(let new)? = clauses.first?.action, renameSequence(name, to: new.last) {
+          return
+        }
+        if ifExists { return }
+      }
       let table = try existingTable(name)
       for clause in clauses { apply(clause, to: table, kind: "statement") }
     case .renameTables(let pairs):
@@ -45,6 +51,7 @@ extension DeclaredSchema {
       let full = fullName(name)
       views.removeAll { $0.name == full }
       views.append(View(name: full, offset: start, syntax: view, home: currentSchema))
+    case .unlessDuplicate(let inner): if !exists(inner) { try apply(inner, at: start) }
     case .other(let caveat, let name):
       guard let table = name.flatMap({ table($0, in: currentSchema) }) else {
         return caveats.append(caveat)
@@ -60,6 +67,20 @@ extension DeclaredSchema {
     }
   }
 
+  private func exists(_ definition: Syntax.Definition) -> Bool {
+    switch definition {
+    case .createEnum(let name, _), .createDomain(let name, _, _):
+      return types[fullName(name)] != nil
+    case .alterTable(let name, let clauses, _):
+      guard let table = table(name, in: currentSchema) else { return false }
+      return clauses.contains { clause in
+        guard case .addConstraint(let constraint) = clause.action else { return false }
+        return constraint.name.flatMap { tables[table].constraint($0) } != nil
+      }
+    default: return false
+    }
+  }
+
   /// Notes an error that leaves the schema as its author wanted it.
   private mutating func noteHarmless(_ failure: SQLFailure, _ name: Syntax.Name) {
     caveats.append(Syntax.Caveat("statement", name.text, failure, .dialect))
@@ -69,7 +90,8 @@ extension DeclaredSchema {
     _ index: Syntax.Constraint, on name: Syntax.Name, ifNotExists: Bool
   ) throws {
     guard let table = table(name, in: currentSchema) else {
-      // It may be the index of a materialized view.
+      // No statement can write to a materialized view.
+      if views.contains(where: { $0.name == fullName(name) }) { return }
       let failure = SQLFailure.missing(
         "table", name.text, among: tables.map(\.name), at: name.offset)
       let effect: Syntax.Caveat.Effect = index.isUnique ? .behavior : .dialect

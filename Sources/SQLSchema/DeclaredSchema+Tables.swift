@@ -34,6 +34,7 @@ extension DeclaredSchema {
     case .addColumn(let column, let constraints, let ifNotExists):
       if ifNotExists, tables[table].column(column.name.last) != nil { return }
       try add(column, constraints, to: table)
+      invalidateViews(using: tables[table].unqualifiedName, onlyWithStar: true)
     case .replaceColumn(let name, let column, let constraints):
       let position = try tables[table].existingColumn(name)
       try renameColumn(position, of: table, to: column.name)
@@ -75,7 +76,13 @@ extension DeclaredSchema {
       let name = Syntax.Name(parts: [schema, tables[table].unqualifiedName], offset: start)
       try rename(table, to: fullName(name), at: start)
     case .copy(let source, let defaults, let checks, let keys):
-      try copy(existingTable(source), to: table, defaults: defaults, checks: checks, keys: keys)
+      let model = try existingTable(source)
+      try copy(model, to: table, defaults: defaults, checks: checks, keys: keys)
+      // PostgreSQL copies these by rules of their own.
+      if tables[model].columns.contains(where: { $0.identity != nil || $0.generated != nil }) {
+        let failure = SQLFailure.unsupported("LIKE with a generated column", at: source.offset)
+        tables[table].caveats.append(Syntax.Caveat("table", source.text, failure, .dialect))
+      }
     case .setReplicaIdentity(let value):
       tables[table].replicaIdentity = value == .primaryKey ? nil : (value, start)
     case .setLogged(let isLogged): tables[table].unlogged = isLogged ? nil : start
@@ -91,6 +98,7 @@ extension DeclaredSchema {
       where name == nil || tables[table].triggers[index].syntax.name.last == name {
         tables[table].triggers[index].syntax.mode = mode
       }
+    case .setForeignKeyChecks(let isOn): tables[table].uncheckedForeignKeys = isOn ? nil : start
     case .omitRowID: tables[table].hasRowID = false
     case .caveat(let caveat): tables[table].caveats.append(caveat)
     }
@@ -194,12 +202,15 @@ extension DeclaredSchema {
     }
   }
 
-  /// PostgreSQL's views follow a renaming, but their trees here do not.
-  mutating func invalidateViews(using name: String) {
+  /// PostgreSQL's views follow a renaming, and their `*` ignores later columns. Their trees here do neither.
+  mutating func invalidateViews(using name: String, onlyWithStar: Bool = false) {
     for view in views.indices
     where dialect == .postgres && views[view].syntax.names.contains(name.lowercased()) {
-      let feature = "a view that is older than the renaming of \(name)"
-      views[view].syntax.query = .failure(.unsupported(feature, at: views[view].offset))
+      let queries: [Syntax.Query] = (try? views[view].syntax.query.get().nodes) ?? []
+      guard !onlyWithStar || queries.contains(where: \.selectsStar) else { continue }
+      let change: String = onlyWithStar ? "a column" : "the renaming"
+      views[view].syntax.query = .failure(
+        .unsupported("a view that is older than \(change) of \(name)", at: views[view].offset))
     }
   }
 }

@@ -5,7 +5,7 @@ import SQLSyntax
 /// The objects that exist after some DDL. A statement that cannot be applied becomes a caveat, and changes nothing else.
 package struct DeclaredSchema: Sendable {
   package struct SequenceObject: Sendable {
-    package let name: String
+    package internal(set) var name: String
     package let offset: Int
     package internal(set) var options: Syntax.SequenceOptions
     /// The table and the column that own it.
@@ -38,6 +38,8 @@ package struct DeclaredSchema: Sendable {
   package internal(set) var caveats: [Syntax.Caveat] = []
   /// The statements that change rows or sequences.
   package private(set) var data: [Syntax.Statement] = []
+  /// Those of them that PostgreSQL's dialect runs.
+  package private(set) var seeds: SeedRows = SeedRows()
 
   /// The position of each table, by its folded name.
   var positions: [String: Int] = [:]
@@ -65,6 +67,7 @@ package struct DeclaredSchema: Sendable {
     caveats += statement.caveats
     switch statement.kind {
     case .definition(let definition):
+      seeds.check(definition, at: start, sequences: sequences, functions: functions)
       do { try apply(definition, at: start) } catch {
         note(error as? SQLFailure ?? SQLFailure("\(error)"), .behavior)
       }
@@ -78,7 +81,9 @@ package struct DeclaredSchema: Sendable {
       let isHarmless =
         command.kind == .command ? !command.text.hasPrefix("\\i") : Self.sessionVerbs.contains(verb)
       note(failure, isHarmless ? .dialect : .behavior)
-    default: data.append(statement)
+    default:
+      data.append(statement)
+      if dialect == .postgres { seeds.add(statement, tables: tables) }
     }
   }
 

@@ -19,6 +19,7 @@ package struct DeclaredTable: Sendable {
   /// Each clause has the byte at which it was set. Nil stands for the default.
   package internal(set) var replicaIdentity: (value: Syntax.ReplicaIdentity, offset: Int)?
   package internal(set) var unlogged: Int?
+  package internal(set) var uncheckedForeignKeys: Int?
   package internal(set) var engine: (name: String, offset: Int)?
   /// False for SQLite's `WITHOUT ROWID`.
   package internal(set) var hasRowID: Bool = true
@@ -135,9 +136,23 @@ package struct DeclaredTable: Sendable {
       let read = Set(columns(in: constraint.expressions))
       (names, suffix) = (read.count == 1 ? read.map { columns[$0].name.last } : [], "check")
     }
-    let stem = ([unqualifiedName] + names + [suffix]).joined(separator: "_")
     let taken = Set(constraints.compactMap(\.name))
-    return (0...).lazy.map { $0 == 0 ? stem : "\(stem)\($0)" }.first { !taken.contains($0) } ?? stem
+    let all = (0...).lazy.map { objectName(names, $0 == 0 ? suffix : "\(suffix)\($0)") }
+    return all.first { !taken.contains($0) } ?? suffix
+  }
+
+  /// Joins the table's name, columns and a suffix. PostgreSQL shortens the longer of the first two until 63 bytes remain.
+  func objectName(_ columns: [String], _ suffix: String) -> String {
+    var parts: [String] =
+      [unqualifiedName] + (columns.isEmpty ? [] : [columns.joined(separator: "_")])
+    var sizes: [Int] = parts.map(\.utf8.count)
+    while sizes.reduce(0, +) + sizes.count + suffix.utf8.count > 63 {
+      sizes[sizes[0] > sizes[sizes.count - 1] ? 0 : sizes.count - 1] -= 1
+    }
+    for index in parts.indices {
+      while parts[index].utf8.count > sizes[index] { parts[index].unicodeScalars.removeLast() }
+    }
+    return (parts + [suffix]).joined(separator: "_")
   }
 }
 

@@ -9,7 +9,19 @@ package struct SQLFailure: Error, Sendable {
     case unsupported
   }
 
+  /// The errors that PL/pgSQL can catch by name.
+  package enum Condition: String, Sendable {
+    case unique = "unique_violation"
+    case foreignKey = "foreign_key_violation"
+    case check = "check_violation"
+    case notNull = "not_null_violation"
+    case divisionByZero = "division_by_zero"
+    /// From `RAISE`, which can give its error any name.
+    case raised = ""
+  }
+
   package let kind: Kind
+  package var condition: Condition?
   package let message: String
   /// The byte of the source text that the error is about.
   package var offset: Int?
@@ -18,8 +30,10 @@ package struct SQLFailure: Error, Sendable {
   /// A name that does not exist, and the names that do.
   package var unknown: (name: String, candidates: [String])?
 
-  package init(_ message: String, at offset: Int? = nil, kind: Kind = .error) {
-    (self.kind, self.message, self.offset) = (kind, message, offset)
+  package init(
+    _ message: String, at offset: Int? = nil, kind: Kind = .error, condition: Condition? = nil
+  ) {
+    (self.kind, self.message, self.offset, self.condition) = (kind, message, offset, condition)
   }
 
   /// Returns the error "`feature` is not supported".

@@ -144,6 +144,21 @@ package struct ExactNumber: Sendable, CustomStringConvertible {
     return ExactNumber(units: quotient, scale: places)
   }
 
+  /// Computes a whole power to at least 16 significant digits.
+  func raised(to exponent: ExactNumber) throws -> ExactNumber {
+    let whole: ExactNumber = exponent.normalized
+    guard whole.scale == 0, let count = whole.unscaled, (0...1_000).contains(count) else {
+      throw SQLFailure.unsupported("a numeric power that is not a whole number from 0 to 1000")
+    }
+    let exact = try (0..<count).reduce(ExactNumber(1)) { result, _ in
+      try result.multiplied(by: self)
+    }.normalized
+    // The logarithm of the result, rounded toward zero.
+    let isFraction: Bool = exact.wholeDigits <= 0 && exact.units.magnitude != 1
+    let logarithm: Int = sign == 0 ? 0 : exact.wholeDigits - (isFraction ? 0 : 1)
+    return exact.rounded(to: min(1_000, max(16 - logarithm, scale, exponent.scale)))
+  }
+
   private var leadingGroup: (weight: Int, value: BigUInt) {
     guard sign != 0 else { return (0, 0) }
     let weight = (wholeDigits - 1) >> 2
@@ -159,7 +174,9 @@ package struct ExactNumber: Sendable, CustomStringConvertible {
 }
 
 extension SQLFailure {
-  static var divisionByZero: SQLFailure { SQLFailure("division by zero") }
+  static var divisionByZero: SQLFailure {
+    SQLFailure("division by zero", condition: .divisionByZero)
+  }
 
   static func outOfRange(_ kind: SQLType.Kind) -> SQLFailure { SQLFailure("\(kind) out of range") }
 

@@ -43,7 +43,8 @@ extension Translator {
       return ("EXISTS \(try subquery(query, isScalar: false))" as SQL).typed(.boolean)
     case .unparsed(let failure): throw failure
     case .collate: throw Unsupported("A collation in an expression is not translated.")
-    case .defaultValue, .parameter, .star, .row, .element, .slice, .arrayOf:
+    case .defaultValue, .parameter, .star, .row, .element, .slice, .arrayOf, .replacing,
+      .subqueryColumn:
       throw Unsupported("The expression has no SQLite equivalent.")
     }
   }

@@ -74,7 +74,8 @@ final class TriggerTranslator {
       case .branch(let branches, let otherwise): try translate(branches, otherwise, when: branch)
       case .assign:
         throw Unsupported("The trigger assigns to NEW, which SQLite's triggers cannot do.")
-      case .loop: throw Unsupported("SQLite's triggers have no loops.")
+      case .loop, .repeating, .leave: throw Unsupported("SQLite's triggers have no loops.")
+      case .attempt: throw Unsupported("SQLite's triggers have no EXCEPTION clause.")
       case .result(let value):
         guard !trigger.isBefore || keepsRow(value) else {
           throw Unsupported("A BEFORE trigger that skips or replaces its row is not translated.")

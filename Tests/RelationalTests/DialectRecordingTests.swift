@@ -40,8 +40,10 @@ import Testing
   private struct Recording: Decodable { let cases: [Case] }
 
   static func cases() throws -> [Case] {
-    let file = PostgreSQLScript.root.appending(path: "Tests/Oracles/dialect/pg18.json")
-    return try JSONDecoder().decode(Recording.self, from: Data(contentsOf: file)).cases
+    try ["pg18", "pg18-applications"].flatMap { name in
+      let file = PostgreSQLScript.root.appending(path: "Tests/Oracles/dialect/\(name).json")
+      return try JSONDecoder().decode(Recording.self, from: Data(contentsOf: file)).cases
+    }
   }
 
   @Test(arguments: try cases()) func equalsPostgreSQL(_ recorded: Case) throws {

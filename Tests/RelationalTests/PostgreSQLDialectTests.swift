@@ -9,7 +9,10 @@ import Testing
   @Test(arguments: [
     ("SELECT idd FROM t", "column \"idd\" does not exist; did you mean \"id\"?", 7),
     ("SELECT cbrt(x) FROM t", "the function cbrt(integer) does not exist or is not supported", 7),
-    ("SELECT x FROM t FULL JOIN t u ON true", "FULL JOIN is not supported", 16),
+    ("SELECT x FROM t FULL JOIN t u ON true", "FULL JOIN without an equality in ON", 16),
+    ("SELECT count(*) FROM t FOR UPDATE", "FOR UPDATE is not allowed with aggregates", 0),
+    ("SELECT 1 FROM t LEFT JOIN t u ON u.id = t.x FOR UPDATE", "nullable side", 0),
+    ("SELECT jsonb_each('{}')", "jsonb_each outside FROM", 7),
     ("SELECT x, count(*) FROM t", "column \"x\" must appear in GROUP BY", 7),
     ("UPDATE t SET x = true", "expected type integer, found boolean", 17),
     ("SELECT now() AT TIME ZONE 'CET'", "the time zone \"CET\" is not supported", 13),
@@ -28,6 +31,21 @@ import Testing
     #expect(errors.hasPrefix("test.yaml:7:") && errors.contains(message), "\(errors)")
     guard let start = line.firstRange(of: sql)?.lowerBound else { return }
     #expect(errors.hasPrefix("test.yaml:7:\(line[..<start].count + offset + 1): "), "\(errors)")
+  }
+
+  /// PostgreSQL runs these in their order, and would end with other rows or columns.
+  @Test(arguments: [
+    ("INSERT INTO t VALUES (1); ALTER TABLE t ALTER x SET DEFAULT 6", "move those rows"),
+    ("INSERT INTO t VALUES (1, 2); ALTER TABLE t DROP x, ADD y int", "move those rows"),
+    ("INSERT INTO t VALUES (1); DROP TABLE t; CREATE TABLE t (id int)", "move those rows"),
+    ("CREATE VIEW v AS SELECT * FROM t; ALTER TABLE t ADD y int", "older than a column of t"),
+    ("ALTER TABLE t DISABLE TRIGGER ALL", "DISABLE TRIGGER ALL is not supported"),
+  ])
+  func refusesMigrationsWhoseOrderMatters(migrations: String, message: String) {
+    let script = PostgreSQLScript(
+      schema: "CREATE TABLE t (id int PRIMARY KEY, x int); \(migrations);", data: "",
+      steps: [("a", migrations.contains("VIEW") ? "SELECT * FROM v" : "SELECT 1")])
+    #expect(script.errors.contains(message), "\(script.errors)")
   }
 
   @Test(arguments: ["(", "NOT ", "- ", "1 + ", "ARRAY[", "(SELECT ", "abs("])

@@ -50,7 +50,7 @@ struct InitialData {
       guard !schema.tables.isEmpty else { throw SQLFailure("the schema creates no table") }
       let storage = EmptyStorage()
       let session = SQLSession(schema, storage: storage)
-      for statement in schema.declared.data { try session.load(statement) }
+      for statement in schema.declared.seeds.statements { try session.load(statement) }
       isInData = true
       var parser = SQLParser(Array(data.utf8))
       while let statement = try parser.next() { try session.load(statement) }

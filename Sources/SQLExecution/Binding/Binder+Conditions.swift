@@ -244,25 +244,4 @@ extension Binder {
       .list(try $0.values(of: all))
     }
   }
-
-  /// `array[i]` or `array[i:j]`.
-  func part(_ operands: [Syntax.Expression]) throws -> BoundExpression {
-    let array = try bind(operands[0])
-    guard let element = array.type.element else {
-      throw SQLFailure.unsupported("a subscript of the type \(array.type)")
-    }
-    let all =
-      [array] + (try operands.dropFirst().map { try bind($0, as: .integer, in: .assignment) })
-    // The subscripts of `TG_ARGV` start at 0.
-    let first = if case .column(["tg_argv"]) = operands[0].kind, isProcedural { 0 } else { 1 }
-    return try folding(all.count == 2 ? element : array.type, all) { frame in
-      let values = try frame.values(of: all)
-      if values.contains(where: \.isNull) { return .null }
-      let (lower, upper) = (
-        Int(values[1].integer) - first, Int(values[values.count - 1].integer) - first
-      )
-      let part = values[0].list.prefix(max(0, upper + 1)).dropFirst(max(0, lower))
-      return values.count == 2 ? part.first ?? .null : .list(Array(part))
-    }
-  }
 }

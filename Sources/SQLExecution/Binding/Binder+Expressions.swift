@@ -47,7 +47,11 @@ extension Binder {
     case .column(let parts), .star(let parts): return try name(parts, at: offset)
     case .cast(let name): return try cast(operands[0], to: name)
     case .call(let call): return try self.call(call, expression)
+    case .replacing: return try replacing(operands)
+    case .subqueryColumn(let query, let index, let count):
+      return try scalar(query, column: index, of: count)
     case .operation(let symbol) where operands.count == 2:
+      if let test = try insertionTest(symbol, operands) { return test }
       return try compare(symbol, columns(of: operands[0]), columns(of: operands[1]))
     case .operation(let symbol): return try apply(symbol, [bind(operands[0])])
     case .and: return try logic(operands, decidedBy: false) { try bind($0, as: .boolean) }
@@ -166,10 +170,10 @@ extension Binder {
       let result = try value.evaluate(frame)
       frame.rows[slot] = TableRow([result])
       if isNotNull && result.isNull {
-        throw SQLFailure("domain \(name) does not allow null values")
+        throw SQLFailure("domain \(name) does not allow null values", condition: .notNull)
       }
       if try frame.values(of: checks).contains(.boolean(false)) {
-        throw SQLFailure("value for domain \(name) violates a check constraint")
+        throw SQLFailure("value for domain \(name) violates a check constraint", condition: .check)
       }
       return result
     }
@@ -236,6 +240,8 @@ extension Binder {
       throw SQLFailure("the aggregate \(call.name) does not exist or is not supported")
     }
     switch call.name {
+    case _ where Self.tableFunctions.contains(call.name):
+      throw SQLFailure.unsupported("\(call.name) outside FROM")
     case "coalesce" where !operands.isEmpty: return try firstPresent(operands)
     case "nullif" where operands.count == 2:
       return try nullIfEqual(bind(operands[0]), bind(operands[1]))

@@ -57,7 +57,7 @@ extension Binder {
       head = try schema.type(named: type).description
     case .call(let call) where call.order.isEmpty && call.filter == nil && call.window == nil:
       head = "\(call.name) \(call.isDistinct)"
-    case .call, .subquery, .exists, .arrayOf, .quantified(_, _, .some):
+    case .call, .subquery, .exists, .arrayOf, .subqueryColumn, .quantified(_, _, .some):
       head = "at \(expression.offset)"
     default: head = "\(expression.kind)"
     }
@@ -133,6 +133,9 @@ extension Binder {
       function = .neighbour(
         both[0], distance: Int(call.name == "lag" ? -rows : rows), otherwise: both[1])
       type = both[0].type
+    case ("first_value", 1), ("last_value", 1):
+      let value = try unify([bind(operands[0])])[0]
+      (function, type) = (.end(value, isLast: call.name == "last_value"), value.type)
     case _ where Overload.isAggregate(call.name) && !call.isDistinct && call.order.isEmpty:
       let aggregate = try aggregateCall(call, operands)
       (function, type) = (.aggregate(aggregate), SQLType(aggregate.overload.result))
@@ -143,7 +146,7 @@ extension Binder {
     scope.grouping?.windows.append(
       WindowCall(
         function: function, partition: partition, sortKeys: order.map(\.expression),
-        order: order.map(\.order)))
+        order: order.map(\.order), extent: call.frame))
     return BoundExpression(slot: grouping.windowSlot, index: grouping.windows.count, type)
   }
 }

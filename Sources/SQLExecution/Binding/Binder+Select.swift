@@ -12,7 +12,8 @@ extension Binder {
   }
 
   func select(_ syntax: Syntax.Select, _ query: Syntax.Query, isLazy: Bool) throws -> BoundQuery {
-    let scan = try scan(syntax.from.map(source), where: syntax.condition)
+    let input = try syntax.from.map(source)
+    let scan = try scan(input, where: syntax.condition)
     var outputs = try outputs(syntax.items)
     let names = outputs.map(\.name)
     var grouping = Grouping(aggregateSlot: newSlot(), windowSlot: newSlot())
@@ -35,6 +36,11 @@ extension Binder {
     let having = try syntax.having.map { try bind($0, as: .boolean) }
     grouping = scope.grouping.take() ?? grouping
     let isGrouped = !groups.isEmpty || !grouping.aggregates.isEmpty || having != nil
+    if let names = query.locked {
+      guard !isGrouped, distinct == nil, grouping.windows.isEmpty, !columns.contains(where: \.isSet)
+      else { throw SQLFailure("FOR UPDATE is not allowed with aggregates, DISTINCT or windows") }
+      try requireLockable(names, in: input, scan.condition?.equalities ?? [])
+    }
     if isGrouped { try requireGrouped(from: firstReference, by: groups) }
     for index in order + (distinct ?? []) where columns[index].type.kind == .unknown {
       columns[index].type = SQLType(.text)
@@ -54,6 +60,24 @@ extension Binder {
       sortColumns: order, order: query.order.map(SortOrder.init), distinct: distinct,
       skip: limits[0], limit: limits[1], isLazy: isLazy)
     return BoundQuery(fields: zip(names, columns).map { SQLType.Field($0, $1.type) }, run: plan.run)
+  }
+
+  /// An equality on the optional side makes an outer join an inner one.
+  private func requireLockable(_ names: [Syntax.Name], in input: Input?, _ equalities: [Equality])
+    throws
+  {
+    let named: [Int] = try names.map { name in
+      guard let relation = scope.relations.first(where: { $0.name == name.last }) else {
+        throw SQLFailure.missing(
+          "table", name.last, among: scope.relations.map(\.name), at: name.offset)
+      }
+      return relation.slot
+    }
+    let required: [Int] = equalities.map(\.slot)
+    for slot in input?.optionalSlots ?? []
+    where (names.isEmpty || named.contains(slot)) && !required.contains(slot) {
+      throw SQLFailure("FOR UPDATE cannot be applied to the nullable side of an outer join")
+    }
   }
 
   private func validate(_ distinct: [Int]?, _ order: [Int], visible: Int) throws {

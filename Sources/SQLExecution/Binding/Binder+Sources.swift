@@ -9,11 +9,23 @@ extension Binder {
     case table(Int, slot: Int)
     case query(BoundQuery, slot: Int, isLateral: Bool)
     case join(Input, Input, isOuter: Bool, BoundExpression?)
+    case fullJoin(Input, Input, BoundExpression?)
 
     var slots: [Int] {
       switch self {
       case .table(_, let slot), .query(_, let slot, _): [slot]
-      case .join(let left, let right, _, _): left.slots + right.slots
+      case .join(let left, let right, _, _), .fullJoin(let left, let right, _):
+        left.slots + right.slots
+      }
+    }
+
+    /// The slots that an outer join can fill with NULL.
+    var optionalSlots: [Int] {
+      switch self {
+      case .table, .query: []
+      case .join(let left, let right, let isOuter, _):
+        left.optionalSlots + (isOuter ? right.slots : right.optionalSlots)
+      case .fullJoin: slots
       }
     }
   }
@@ -32,7 +44,7 @@ extension Binder {
     }
   }
 
-  private func input(
+  func input(
     _ query: BoundQuery, named name: String, _ alias: Syntax.Alias?, isLateral: Bool = false
   ) throws -> Input {
     let relation = add(
@@ -72,37 +84,8 @@ extension Binder {
       ).slot)
   }
 
-  /// `unnest` with several arrays returns their elements side by side.
-  private func function(
-    _ expression: Syntax.Expression, _ alias: Syntax.Alias?, hasOrdinality: Bool
-  ) throws -> Input {
-    guard case .call(let call) = expression.kind else {
-      throw SQLFailure("expected a function", at: expression.offset)
-    }
-    let calls =
-      call.name == "unnest"
-      ? expression.operands.map { SQLParser.call(call.name, [$0], at: expression.offset) }
-      : [expression]
-    let columns = try calls.map { try bind($0, allowsSet: true) }
-    let name =
-      call.name.hasPrefix("jsonb_array_elements")
-      ? "value" : columns.count == 1 ? alias?.name ?? call.name : call.name
-    let fields =
-      columns.map { SQLType.Field(name, $0.type) }
-      + (hasOrdinality ? [SQLType.Field("ordinality", SQLType(.bigint))] : [])
-    let query = BoundQuery(fields: fields) { frame in
-      try SelectPlan.expanding(frame.values(of: columns), columns).enumerated().map {
-        index, values in
-        TableRow(values + (hasOrdinality ? [.integer(Int64(index + 1))] : []))
-      }
-    }
-    return try input(
-      query, named: call.name, alias, isLateral: columns.contains { !$0.slots.isEmpty })
-  }
-
   private func join(_ syntax: Syntax.Join) throws -> Input {
     let first = scope.visible.count
-    if syntax.kind == .full { throw SQLFailure.unsupported("FULL JOIN", at: syntax.offset) }
     let left = try source(syntax.left)
     let middle = scope.visible.count
     let right = try source(syntax.right)
@@ -132,8 +115,16 @@ extension Binder {
       scope.visible =
         all[..<first] + (pairs.map { $0[syntax.kind == .right ? 1 : 0] } + rest).map { all[$0] }
     }
-    if syntax.kind == .right, case .query(_, _, true) = right {
-      throw SQLFailure.unsupported("a lateral RIGHT JOIN")
+    if syntax.kind == .right || syntax.kind == .full, case .query(_, _, true) = right {
+      throw SQLFailure.unsupported("a lateral RIGHT or FULL JOIN", at: syntax.offset)
+    }
+    if syntax.kind == .full {
+      guard syntax.using.isEmpty,
+        condition?.equalities.contains(where: { !$0.dependencies.isEmpty }) == true
+      else {
+        throw SQLFailure.unsupported("FULL JOIN without an equality in ON", at: syntax.offset)
+      }
+      return .fullJoin(left, right, condition)
     }
     return syntax.kind == .right
       ? .join(right, left, isOuter: true, condition)
@@ -172,6 +163,10 @@ extension Binder {
       if !isByKey { scannedTables.append(table) }
       let used = isByKey ? key : Array(usable.prefix(2))
       return .table(table, slot: slot, model.lookup(by: used.map(\.column)), used, isByKey: isByKey)
+    case .fullJoin(let left, let right, let condition):
+      return .fullJoin(
+        node(.join(left, right, isOuter: true, condition), [], pending: pending),
+        node(.join(right, left, isOuter: true, condition), [], pending: pending))
     case .join(var left, var right, let isOuter, let condition):
       let all = (condition?.equalities ?? []) + equalities
       let hasLookup = [left, right].map {

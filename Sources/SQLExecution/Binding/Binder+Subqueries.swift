@@ -20,14 +20,22 @@ extension Binder {
     return query.fields[0].type
   }
 
-  func scalar(_ query: Syntax.Query) throws -> BoundExpression {
+  /// A query of several columns runs once for each of them, so it must not be volatile.
+  func scalar(_ query: Syntax.Query, column: Int = 0, of count: Int = 1) throws -> BoundExpression {
+    let earlierCalls: Int = volatileCalls
     let bound = try subquery(query)
-    return BoundExpression(try column(of: bound)) { frame in
+    guard bound.fields.count == count else {
+      throw SQLFailure("the subquery must return \(count == 1 ? "one column" : "\(count) columns")")
+    }
+    guard count == 1 || volatileCalls == earlierCalls else {
+      throw SQLFailure.unsupported("a volatile function in this subquery")
+    }
+    return BoundExpression(bound.fields[column].type) { frame in
       let rows = try frame.observing(bound.run(frame))
       guard rows.count <= 1 else {
         throw SQLFailure("more than one row returned by a subquery used as an expression")
       }
-      return rows.first?.values[0] ?? .null
+      return rows.first?.values[column] ?? .null
     }
   }
 

@@ -20,6 +20,15 @@ extension Binder {
         where: syntax.condition)
       plan.assignments = try assignments(syntax, table)
     }
+    if !isProcedural, syntax.returning.contains(where: { $0.expression.usesRowVersions }) {
+      let versions = ["old", "new"].map {
+        Relation(name: $0, slot: newSlot(), fields: target.fields)
+      }
+      scope.relations += versions.filter { new in !scope.relations.contains { $0.name == new.name }
+      }
+      plan.versionSlots = versions.map(\.slot)
+      scope.replacedRowSlot = insertion == nil ? nil : versions[0].slot
+    }
     let outputs = try outputs(syntax.returning)
     plan.returning = try outputs.map { try $0.bind() }
     if plan.returning.contains(where: \.isSet) {
@@ -27,6 +36,16 @@ extension Binder {
     }
     return BoundQuery(
       fields: zip(outputs, plan.returning).map { SQLType.Field($0.name, $1.type) }, run: plan.run)
+  }
+
+  /// Binds `xmax = 0` in the `RETURNING` of an upsert, which tells an insert from an update. Returns nil for any other comparison.
+  func insertionTest(_ symbol: String, _ operands: [Syntax.Expression]) throws -> BoundExpression? {
+    guard let slot = scope.replacedRowSlot, operands[0].columnName == "xmax",
+      case .number("0") = operands[1].kind, symbol == "=" || symbol == "<>"
+    else { return nil }
+    return BoundExpression(SQLType(.boolean)) {
+      .boolean($0.rows[slot].isPadding == (symbol == "="))
+    }
   }
 
   func defaultValue(of column: TableModel.ColumnModel) throws -> BoundExpression {
@@ -177,5 +196,17 @@ extension Binder {
       throw SQLFailure("no unique constraint or index matches this ON CONFLICT", at: syntax.offset)
     }
     return found
+  }
+}
+
+extension Syntax.Expression {
+  fileprivate var usesRowVersions: Bool {
+    nodes.contains { node in
+      switch node.kind {
+      case .column(let parts), .star(let parts):
+        parts.first == "old" || parts.first == "new" || parts.last == "xmax"
+      default: false
+      }
+    }
   }
 }

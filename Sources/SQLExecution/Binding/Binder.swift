@@ -22,6 +22,8 @@ final class Binder {
     var commonTables: [String: CommonTable] = [:]
     /// Nil while aggregates and window functions are not allowed.
     var grouping: Grouping?
+    /// In the `RETURNING` of an insert, the slot of the row that `ON CONFLICT` has updated.
+    var replacedRowSlot: Int?
 
     init(parent: Scope?) { self.parent = parent }
   }
@@ -55,6 +57,8 @@ final class Binder {
   var changesSequences = false
   /// The number of queries, and of views and domains, around the current expression.
   var (queryDepth, definitionDepth) = (0, 0)
+  /// The number of loops of PL/pgSQL around the current statement.
+  var loopDepth: Int = 0
   /// Evaluates constant expressions.
   private(set) lazy var scratch = Frame(SQLSession(schema), slots: 0)
 

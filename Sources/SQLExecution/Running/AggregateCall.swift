@@ -1,5 +1,6 @@
 // Computes aggregates and window functions over the rows of a group.
 
+import SQLSyntax
 import SQLTypes
 
 struct AggregateCall: Sendable {
@@ -36,11 +37,11 @@ struct AggregateCall: Sendable {
   }
 }
 
-/// A window function with the default frame, which ends at the last row with the current row's sort keys.
 struct WindowCall: Sendable {
   enum Function: Sendable {
     case rowNumber, rank, denseRank
     case neighbour(BoundExpression, distance: Int, otherwise: BoundExpression)
+    case end(BoundExpression, isLast: Bool)
     case aggregate(AggregateCall)
   }
 
@@ -48,6 +49,7 @@ struct WindowCall: Sendable {
   let partition: [BoundExpression]
   let sortKeys: [BoundExpression]
   let order: [SortOrder]
+  let extent: Syntax.WindowFrame
 
   /// Returns the function's value for each row of one partition.
   func values(for states: [SelectPlan.State], _ slots: [Int], _ frame: Frame) throws -> [SQLValue] {
@@ -63,23 +65,39 @@ struct WindowCall: Sendable {
       let end =
         positions[start...].firstIndex { keys[$0] != keys[positions[start]] } ?? sorted.count
       peerGroups += 1
-      var shared = SQLValue.null
-      switch function {
-      case .rank: shared = .integer(Int64(start + 1))
-      case .denseRank: shared = .integer(Int64(peerGroups))
-      case .aggregate(let call): shared = try call.value(over: sorted[..<end], slots, frame)
-      case .rowNumber, .neighbour: break
-      }
+      var previous: (rows: Range<Int>, value: SQLValue)?
       for index in start..<end {
-        if case .rowNumber = function { shared = .integer(Int64(index + 1)) }
-        results[positions[index]] = shared
-        guard case .neighbour(let value, let distance, let otherwise) = function else { continue }
-        let exists = sorted.indices.contains(index + distance)
-        frame.restore(sorted[exists ? index + distance : index], to: slots)
-        results[positions[index]] = try (exists ? value : otherwise).evaluate(frame)
+        let rows = self.rows(
+          around: extent.countsRows ? index..<index + 1 : start..<end, of: sorted.count)
+        var result = SQLValue.null
+        switch function {
+        case .rowNumber: result = .integer(Int64(index + 1))
+        case .rank: result = .integer(Int64(start + 1))
+        case .denseRank: result = .integer(Int64(peerGroups))
+        case .aggregate(let call):
+          if previous?.rows != rows {
+            previous = (rows, try call.value(over: sorted[rows], slots, frame))
+          }
+          result = previous?.value ?? .null
+        case .end(let value, let isLast):
+          guard let row = isLast ? rows.last : rows.first else { break }
+          frame.restore(sorted[row], to: slots)
+          result = try value.evaluate(frame)
+        case .neighbour(let value, let distance, let otherwise):
+          let exists = sorted.indices.contains(index + distance)
+          frame.restore(sorted[exists ? index + distance : index], to: slots)
+          result = try (exists ? value : otherwise).evaluate(frame)
+        }
+        results[positions[index]] = result
       }
       start = end
     }
     return results
+  }
+
+  private func rows(around current: Range<Int>, of count: Int) -> Range<Int> {
+    let first: Int = extent.first.map { current.lowerBound + $0 } ?? -Int(Int32.max)
+    let end: Int = extent.last.map { current.upperBound + $0 } ?? .max
+    return (first..<end).clamped(to: 0..<count)
   }
 }

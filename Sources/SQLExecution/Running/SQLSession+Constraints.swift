@@ -59,11 +59,14 @@ extension SQLSession {
       new[$0].isNull && table.columns[$0].isNotNull
     }) {
       throw SQLFailure(
-        "null value in column \"\(table.columns[column].name)\" of \"\(table.name)\" violates not-null constraint"
+        "null value in column \"\(table.columns[column].name)\" of \"\(table.name)\" violates not-null constraint",
+        condition: .notNull
       )
     }
     for check in table.checks where try evaluate(check.condition, on: new) == .boolean(false) {
-      throw SQLFailure("new row for \"\(table.name)\" violates check constraint \"\(check.name)\"")
+      throw SQLFailure(
+        "new row for \"\(table.name)\" violates check constraint \"\(check.name)\"",
+        condition: .check)
     }
     write.new = new
     return write
@@ -184,7 +187,8 @@ extension SQLSession {
 
   private func violation(of key: ForeignKeyModel, by action: String, _ table: Int) -> SQLFailure {
     SQLFailure(
-      "\(action) \"\(schema.tables[table].name)\" violates foreign key constraint \"\(key.timing.name)\""
+      "\(action) \"\(schema.tables[table].name)\" violates foreign key constraint \"\(key.timing.name)\"",
+      condition: .foreignKey
     )
   }
 
@@ -193,7 +197,9 @@ extension SQLSession {
     guard let key = try change.after.flatMap({ try key(of: $0, in: unique.lookup) }),
       try rows(of: change.table, matching: unique.lookup, key).count > 1
     else { return }
-    throw SQLFailure("duplicate key value violates unique constraint \"\(unique.timing.name)\"")
+    throw SQLFailure(
+      "duplicate key value violates unique constraint \"\(unique.timing.name)\"", condition: .unique
+    )
   }
 
   private func visitChildren(
@@ -205,10 +211,15 @@ extension SQLSession {
       return
     }
     let command = nextCommand()
+    triggerDepth += 1
+    defer { triggerDepth -= 1 }
     for child in try rows(of: key.child, matching: key.lookups.children, old)
     where try isCurrent(child, of: key.child, command: command) {
       guard action != .noAction, action != .restrict else {
-        throw violation(of: key, by: "update or delete on", key.parent)
+        var failure = violation(of: key, by: "update or delete on", key.parent)
+        // PostgreSQL 18 has a name of its own for this error.
+        if action == .restrict { failure.condition = nil }
+        throw failure
       }
       var new = action == .cascade && change.after == nil ? nil : child.values
       for (column, parentColumn) in zip(key.columns, key.parentColumns) {

@@ -64,6 +64,8 @@ package final class SQLSession {
   var modes: [(name: String?, isDeferred: Bool)] = []
   /// Whether initial rows are loaded, in any order. Every foreign key is then checked at the end.
   var isLoading = false
+  /// The number of running triggers. The actions of foreign keys count as triggers.
+  package internal(set) var triggerDepth: Int = 0
   private var (commands, depth) = (0, 0)
   private var drawn: [(sequence: String, value: Int64)] = []
 

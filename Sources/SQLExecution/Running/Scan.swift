@@ -10,6 +10,8 @@ struct Scan: Sendable {
     case query(BoundQuery, slot: Int, isLateral: Bool)
     /// An outer join has the slots of its right side, with their numbers of columns.
     case join(Node, Node, BoundExpression?, padding: [(slot: Int, width: Int)]?)
+    /// The left join, and the right join, of which only the rows without a match count.
+    case fullJoin(Node, Node)
   }
 
   /// Nil without FROM.
@@ -26,7 +28,9 @@ struct Scan: Sendable {
     return states
   }
 
-  private func each(_ node: Node, _ frame: Frame, _ body: () throws -> Void) throws {
+  private func each(
+    _ node: Node, _ frame: Frame, skipsMatches: Bool = false, _ body: () throws -> Void
+  ) throws {
     func visit(_ rows: [TableRow], in slot: Int) throws {
       for row in rows {
         try frame.session.countStep()
@@ -44,13 +48,16 @@ struct Scan: Sendable {
         try visit(
           frame.session.rows(of: table, matching: lookup, key, snapshot: frame.snapshot), in: slot)
       }
+    case .fullJoin(let left, let right):
+      try each(left, frame, body)
+      try each(right, frame, skipsMatches: true, body)
     case .join(let left, let right, let condition, let padding):
       try each(left, frame) {
         var isMatched = false
         try each(right, frame) {
           guard try frame.satisfies(condition) else { return }
           isMatched = true
-          try body()
+          if !skipsMatches { try body() }
         }
         guard let padding, !isMatched else { return }
         for (slot, width) in padding {

@@ -10,6 +10,9 @@ struct TriggerProcedure: Sendable {
   /// Stores the values of a row, or NULLs if it is empty, in variables.
   private typealias Store = @Sendable ([SQLValue], Frame) throws -> Void
 
+  /// Thrown by `EXIT` and `CONTINUE`.
+  private struct Leaving: Error { let continues: Bool }
+
   /// The positions of the variables that change from call to call.
   private static let (new, old, operation, found, rowCount) = (0, 1, 2, 3, 4)
 
@@ -61,6 +64,8 @@ struct TriggerProcedure: Sendable {
 
   /// Returns the row that the function returns.
   func call(old: [SQLValue]?, new: [SQLValue]?, in session: SQLSession) throws -> SQLValue {
+    session.triggerDepth += 1
+    defer { session.triggerDepth -= 1 }
     guard let result = try body(frame(old: old, new: new, session)) else {
       throw SQLFailure("control reached the end of a trigger function without RETURN")
     }
@@ -85,30 +90,91 @@ struct TriggerProcedure: Sendable {
     case .loop(let query, let names, let instructions):
       let bound = try binder.statement(query)
       let (store, body) = (
-        try store(bound.query.fields, in: names, binder), try block([], instructions, binder)
+        try store(bound.query.fields, in: names, binder), try iteration(instructions, binder)
       )
       return { frame in
         let rows = try frame.session.execute(bound, in: frame)
         for row in rows {
           try store(row.values, frame)
-          if let result = try body(frame) { return result }
+          let (result, goesOn) = try body(frame)
+          if result != nil { return result }
+          if !goesOn { break }
         }
         frame.variables[found] = .boolean(!rows.isEmpty)
         return nil
       }
+    case .repeating(let condition, let instructions):
+      let holds = statement(try binder.bind(condition, as: .boolean))
+      let body = try iteration(instructions, binder)
+      return { frame in
+        while try holds(frame).isTrue {
+          let (result, goesOn) = try body(frame)
+          if result != nil || !goesOn { return result }
+        }
+        return nil
+      }
+    case .leave(let continues, let offset):
+      guard binder.loopDepth > 0 else {
+        throw SQLFailure("EXIT and CONTINUE need a loop", at: offset)
+      }
+      return { _ in throw Leaving(continues: continues) }
+    case .attempt(let body, let handlers):
+      return attempt(
+        try block([], body, binder),
+        handlers: try handlers.map { ($0.conditions, try block([], $0.body, binder)) })
     case .raise(let format, let arguments, let isError, _):
       // The message omits the values, so that failures with one cause are counted together.
       let values = try arguments.map { statement(try binder.bind($0)) }
       return { frame in
         let all = try values.map { try $0(frame) }
         if isError {
-          throw SQLFailure(format == "%" && all.first?.text.isEmpty == false ? all[0].text : format)
+          throw SQLFailure(
+            format == "%" && all.first?.text.isEmpty == false ? all[0].text : format,
+            condition: .raised)
         }
         return nil
       }
     case .result(let expression):
       return statement(
         try binder.coerce(binder.bind(expression), to: binder.variables[new].type, in: .implicit))
+    }
+  }
+
+  /// Binds the body of a loop.
+  private static func iteration(_ instructions: [Syntax.Instruction], _ binder: Binder) throws
+    -> @Sendable (Frame) throws -> (result: SQLValue?, goesOn: Bool)
+  {
+    binder.loopDepth += 1
+    defer { binder.loopDepth -= 1 }
+    let body = try block([], instructions, binder)
+    return { frame in
+      try frame.session.countStep()
+      do { return (try body(frame), true) } catch let leaving as Leaving {
+        return (nil, leaving.continues)
+      }
+    }
+  }
+
+  /// An error undoes the writes of the body, but not its assignments.
+  private static func attempt(_ body: @escaping Step, handlers: [([SQLFailure.Condition], Step)])
+    -> Step
+  {
+    { frame in
+      let session = frame.session
+      let (changes, events) = (session.changes.count, session.deferredEvents)
+      do { return try body(frame) } catch let failure as SQLFailure where failure.kind == .error {
+        for (conditions, handler) in handlers {
+          if failure.condition == .raised, !conditions.isEmpty {
+            throw SQLFailure.unsupported("catching the error of RAISE by a name")
+          }
+          guard conditions.isEmpty || conditions.contains(where: { $0 == failure.condition })
+          else { continue }
+          session.rollBack(to: changes)
+          session.deferredEvents = events
+          return try handler(frame)
+        }
+        throw failure
+      }
     }
   }
 

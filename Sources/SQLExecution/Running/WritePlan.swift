@@ -5,6 +5,8 @@ import SQLTypes
 
 struct WritePlan: Sendable {
   typealias Assignments = [(column: Int, value: BoundExpression)]
+  /// The row before a write, and the row that `RETURNING` sees. That one is nil if nothing was written.
+  private typealias Versions = (old: [SQLValue]?, written: [SQLValue]?)
 
   struct Insertion: Sendable {
     /// Whole rows. With a source, there is one, which is evaluated for each row of the source.
@@ -31,11 +33,19 @@ struct WritePlan: Sendable {
   /// Empty for a delete.
   var assignments: Assignments = []
   var returning: [BoundExpression] = []
+  /// The slots of `old` and `new`, if `RETURNING` uses them.
+  var versionSlots: [Int] = []
 
   @Sendable func run(_ frame: Frame) throws -> [TableRow] {
     var results: [TableRow] = []
-    func finish(_ written: [SQLValue]?) throws {
+    func finish(_ versions: Versions) throws {
+      let (old, written) = versions
       guard let written, !returning.isEmpty else { return }
+      let isDelete: Bool = insertion == nil && assignments.isEmpty
+      for (slot, values) in zip(versionSlots, [old, isDelete ? nil : written]) {
+        frame.rows[slot] = TableRow(values ?? written.map { _ in .null })
+        frame.rows[slot].isPadding = values == nil
+      }
       frame.rows[slot] = TableRow(written)
       results.append(TableRow(try frame.values(of: returning)))
     }
@@ -62,7 +72,7 @@ struct WritePlan: Sendable {
       if pending.count > 1 { try session.requireOrderIndependence(of: pending.map(\.write)) }
       for (state, write) in pending {
         frame.restore(state, to: scan.slots)
-        try finish(session.perform(write, command: frame.command))
+        try finish((write.old?.values, session.perform(write, command: frame.command)))
       }
     }
     return results
@@ -78,24 +88,24 @@ struct WritePlan: Sendable {
       assigned: assignments.map(\.column))
   }
 
-  private func insert(_ values: [SQLValue], _ frame: Frame) throws -> [SQLValue]? {
+  private func insert(_ values: [SQLValue], _ frame: Frame) throws -> Versions {
     let session = frame.session
     guard let write = try session.prepare(RowWriting(table: table, new: values)),
       let new = write.new
-    else { return nil }
+    else { return (nil, nil) }
     guard let conflict, let existing = try rival(of: new, conflict, frame) else {
       try session.store(write, command: frame.command)
-      return new
+      return (nil, new)
     }
     frame.observing([existing])
-    guard !conflict.assignments.isEmpty else { return nil }
+    guard !conflict.assignments.isEmpty else { return (nil, nil) }
     if let change = existing.change, session.changes[change].command == frame.command {
       throw SQLFailure("ON CONFLICT DO UPDATE command cannot affect row a second time")
     }
     (frame.rows[slot], frame.rows[conflict.excludedSlot]) = (existing, TableRow(new))
-    guard try frame.satisfies(conflict.condition) else { return nil }
-    return try session.perform(
-      change(existing, by: conflict.assignments, frame), command: frame.command)
+    guard try frame.satisfies(conflict.condition) else { return (nil, nil) }
+    let update = try change(existing, by: conflict.assignments, frame)
+    return (existing.values, try session.perform(update, command: frame.command))
   }
 
   private func rival(of new: [SQLValue], _ conflict: Conflict, _ frame: Frame) throws -> TableRow? {

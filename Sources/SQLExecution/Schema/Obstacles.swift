@@ -6,7 +6,8 @@ import SQLSyntax
 extension DeclaredSchema {
   /// The one that comes first in the text.
   var firstObstacle: SQLFailure? {
-    (caveats.obstacles + tables.flatMap(\.obstacles)).min { $0.offset ?? 0 < $1.offset ?? 0 }
+    (caveats.obstacles + tables.flatMap(\.obstacles) + [seeds.obstacle].compactMap(\.self))
+      .min { $0.offset ?? 0 < $1.offset ?? 0 }
   }
 }
 
@@ -20,6 +21,7 @@ extension DeclaredTable {
     func refuse(_ feature: String, at offset: Int) { all.append(.unsupported(feature, at: offset)) }
     if columns.isEmpty { refuse("a table without columns", at: offset) }
     if let unlogged { refuse("an unlogged table", at: unlogged) }
+    if let uncheckedForeignKeys { refuse("DISABLE TRIGGER ALL", at: uncheckedForeignKeys) }
     if let (identity, offset) = replicaIdentity, identity != .full || primaryKey == nil {
       refuse(
         identity == .full ? "REPLICA IDENTITY FULL without a primary key" : "this REPLICA IDENTITY",

@@ -146,6 +146,9 @@ extension SQLParser {
     } else if accept("drop", "identity") || accept("drop", "expression") {
       action = tokens[index - 1].key == "identity" ? .setIdentity(nil) : .dropExpression
       accept("if", "exists")
+    } else if accept("restart") {
+      accept("with")
+      action = .restart(try integer())
     } else if accept("add", "generated") {
       let isAlways = accept("always")
       if !isAlways { try expect("by", "default") }

@@ -38,8 +38,7 @@ extension SQLParser {
       return .renameIndex(name, to: try identifier(), ifExists: isOptional)
     case ("create", "sequence"):
       return .createSequence(try qualifiedName(), try sequenceOptions(), ifNotExists: isOptional)
-    case ("alter", "sequence") where contains("rename"):
-      return try other("sequence", "renaming a sequence", .dialect)
+    case ("alter", "sequence") where contains("rename"): return try alterTable(ifExists: isOptional)
     case ("alter", "sequence"): return .alterSequence(try qualifiedName(), try sequenceOptions())
     case ("create", "type") where contains("as", "enum"):
       let name = try qualifiedName()
@@ -70,6 +69,27 @@ extension SQLParser {
     }
     skipRest()
     return nil
+  }
+
+  /// Reads `DO $$ BEGIN definition; EXCEPTION WHEN duplicate_object THEN NULL; END $$`, as Drizzle writes it.
+  mutating func guardedDefinition() throws -> Syntax.Definition {
+    let refusal = SQLFailure.unsupported("the statement DO", at: advance().offset)
+    guard let body = advance().verbatim, current.kind == .end else { throw refusal }
+    var inner = try parser(of: body)
+    let ending: [String] = [
+      ";", "exception", "when", "duplicate_object", "then", "null", ";", "end",
+    ]
+    guard inner.accept("begin"), ["create", "alter"].contains(inner.keyword),
+      let end = inner.tokens.firstIndex(where: { $0.key == ";" }),
+      [ending, ending + [";"]].contains(inner.tokens[end...].dropLast().map(\.key))
+    else { throw refusal }
+    inner.tokens.removeSubrange(end..<inner.tokens.count - 1)
+    guard let definition = try inner.definition(), inner.current.kind == .end, inner.caveats.isEmpty
+    else { throw refusal }
+    switch definition {
+    case .createEnum, .createDomain, .alterTable: return .unlessDuplicate(definition)
+    default: throw refusal
+    }
   }
 
   /// Reads the name of an object that is not modeled, and its table if it has one.

@@ -181,14 +181,41 @@ extension SQLParser {
     }
     if accept("over") {
       if keyword != "(" { throw SQLFailure.unsupported("a named window", at: offset) }
+      var frame = Syntax.WindowFrame()
       call.window = try parenthesized { parser in
         let partition = parser.accept("partition", "by") ? try parser.expressions() : []
         let order = try parser.orderBy()
-        try parser.refuse("rows", "range", "groups", as: "a window frame")
+        if parser.dialect == .postgres { frame = try parser.windowFrame() }
+        try parser.refuse("rows", "range", "groups", "exclude", as: "this window frame")
         return (partition, order)
       }
+      call.frame = frame
     }
     return Expression(.call(call), arguments, at: name.offset)
+  }
+
+  private mutating func windowFrame() throws -> Syntax.WindowFrame {
+    var frame = Syntax.WindowFrame()
+    let start = offset
+    guard let unit = accept(anyOf: "rows", "range") else { return frame }
+    func end(_ parser: inout SQLParser, unbounded side: String) throws -> Int? {
+      if parser.accept("unbounded", side) { return nil }
+      if parser.accept("current", "row") { return 0 }
+      guard unit == "rows", let rows = Int32(parser.advance().text), rows > 0,
+        let side = parser.accept(anyOf: "preceding", "following")
+      else { throw SQLFailure.unsupported("this window frame", at: start) }
+      return Int(side == "preceding" ? -rows : rows)
+    }
+    let hasTwoEnds = accept("between")
+    (frame.countsRows, frame.first) = (unit == "rows", try end(&self, unbounded: "preceding"))
+    if hasTwoEnds {
+      try expect("and")
+      frame.last = try end(&self, unbounded: "following")
+    }
+    guard frame.first ?? .min <= frame.last ?? .max else {
+      throw SQLFailure.unsupported("a window frame that ends before it starts", at: start)
+    }
+    return frame
   }
 
   /// Reads the named arguments of `make_interval`, and returns all its arguments in order.

@@ -99,8 +99,14 @@ extension SQLParser {
         let last = accept(":") ? [try expression()] : []
         try expect("]")
         result = Expression(last.isEmpty ? .element : .slice, [result, first] + last, at: start)
-      } else if keyword == "overlaps" {
-        throw SQLFailure.unsupported("OVERLAPS", at: start)
+      } else if dialect == .postgres, accept("overlaps") {
+        let periods: [Expression] = [result, try primary()]
+        for period in periods {
+          guard case .row = period.kind, period.operands.count == 2 else {
+            throw SQLFailure("each side of OVERLAPS needs two values", at: start)
+          }
+        }
+        result = Self.call("overlaps", periods.flatMap(\.operands), at: start)
       } else if let collation = try collation() {
         result = Expression(.collate(collation), [result], at: start)
       } else {

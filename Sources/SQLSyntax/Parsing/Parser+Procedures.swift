@@ -33,10 +33,49 @@ extension SQLParser {
       while keyword != "begin", keyword != "declare" { declarations.append(try declaration()) }
     }
     try expect("begin")
-    let body = try instructions()
-    try refuse("exception", as: "an EXCEPTION clause")
+    var body = try instructions()
+    if accept("exception") { body = [.attempt(body, handlers: try handlers())] }
     try expect("end")
     return .block(declarations, body)
+  }
+
+  private mutating func handlers() throws -> [([SQLFailure.Condition], [Instruction])] {
+    var all: [([SQLFailure.Condition], [Instruction])] = []
+    repeat {
+      try expect("when")
+      var conditions: [SQLFailure.Condition] = []
+      while conditions.isEmpty ? !accept("others") : accept("or") {
+        let name = advance()
+        guard let condition = SQLFailure.Condition(rawValue: name.text), condition != .raised else {
+          throw SQLFailure.unsupported("catching \(name.text)", at: name.offset)
+        }
+        conditions.append(condition)
+      }
+      try expect("then")
+      all.append((conditions, try instructions()))
+    } while keyword == "when"
+    return all
+  }
+
+  private mutating func loopBody() throws -> [Instruction] {
+    try expect("loop")
+    let body = try instructions()
+    try expect("end", "loop")
+    return body
+  }
+
+  /// Reads `FOREACH` as a loop over the rows of `unnest`.
+  private mutating func elementLoop() throws -> Instruction {
+    let (start, name) = (advance().offset, try qualifiedName())
+    try expect("in", "array")
+    let array = try expression()
+    let item = Syntax.Item(expression: Self.call("unnest", [array], at: start))
+    let query = Syntax.Query(body: .select(Syntax.Select(items: [item])), offset: start)
+    let failure = Instruction.raise(
+      format: "FOREACH expression must not be null", [], isError: true, offset: start)
+    return .branch(
+      [(Expression(.isNull(true), [array], at: start), [failure])],
+      [.loop(over: query, into: [name], try loopBody())])
   }
 
   private mutating func declaration() throws -> Syntax.Declaration {
@@ -69,8 +108,7 @@ extension SQLParser {
 
   mutating func instruction() throws -> Instruction {
     try refuse(
-      "execute", "loop", "while", "foreach", "exit", "continue", "open", "call",
-      "assert", as: "\(keyword.uppercased()) in a trigger")
+      "execute", "open", "call", "assert", as: "\(keyword.uppercased()) in a trigger")
     switch keyword {
     case "declare" where dialect == .mysql, "set" where dialect == .mysql:
       throw SQLFailure.unsupported("a variable or an assignment in a trigger", at: offset)
@@ -93,11 +131,14 @@ extension SQLParser {
       advance()
       let names = try list { try $0.qualifiedName() }
       try expect("in")
-      let query = try query()
-      try expect("loop")
-      let body = try instructions()
-      try expect("end", "loop")
-      return .loop(over: query, into: names, body)
+      return .loop(over: try query(), into: names, try loopBody())
+    case "foreach": return try elementLoop()
+    case "loop", "while":
+      let condition = accept("while") ? try expression() : Expression(.boolean(true), at: offset)
+      return .repeating(while: condition, try loopBody())
+    case "exit", "continue":
+      let leave = Instruction.leave(continues: keyword == "continue", offset: advance().offset)
+      return accept("when") ? .branch([(try expression(), [leave])], []) : leave
     case "select", "with", "insert", "update", "delete", "perform",
       "replace" where dialect != .postgres:
       targets = ([], false)

@@ -33,8 +33,9 @@ extension SQLParser {
     }
     var query = Syntax.Query(with: with, body: try setOperation(isTerm: false).body, offset: start)
     query.order = try orderBy()
-    while try limit(of: &query) || lockingClause() {}
+    while try limit(of: &query) || lockingClause(of: &query) {}
     if case .select = query.body { return query }
+    if query.locked != nil { throw SQLFailure.unsupported("FOR UPDATE on this query", at: start) }
     if query.order.isEmpty, query.limit == nil, query.skip == nil { return query }
     let inner = Syntax.Query(body: query.body, offset: start)
     let all = Syntax.Item(expression: Expression(.star([]), at: start))
@@ -140,13 +141,15 @@ extension SQLParser {
     return true
   }
 
-  /// Skips `FOR UPDATE` and its kin. A region runs one transaction at a time, so no row is ever locked.
-  private mutating func lockingClause() throws -> Bool {
+  /// Reads `FOR UPDATE` and its kin. A region runs one transaction at a time, so no row is ever locked.
+  private mutating func lockingClause(of query: inout Syntax.Query) throws -> Bool {
     guard accept("for") else { return false }
     if !(accept("update") || accept("no", "key", "update") || accept("key", "share")) {
       try expect("share")
     }
-    if accept("of") { _ = try list { try $0.name() } }
+    let names: [Syntax.Name] = accept("of") ? try list { try $0.name() } : []
+    query.locked =
+      names.isEmpty || query.locked?.isEmpty == true ? [] : (query.locked ?? []) + names
     _ = accept("nowait") || accept("skip", "locked")
     return true
   }
@@ -189,16 +192,25 @@ extension SQLParser {
 
   private mutating func source() throws -> Syntax.Source {
     let isLateral = dialect != .sqlite && accept("lateral")
-    if let query = try subquery() { return .query(query, try alias(), isLateral: isLateral) }
+    if let query = try subquery() { return .query(query, try self.alias(), isLateral: isLateral) }
     if keyword == "(" { return try parenthesized { try $0.joins() } }
     if dialect == .postgres { accept("only") }
     let saved = index
     let name = try qualifiedName()
-    guard keyword == "(" else { return .table(name, try alias()) }
+    guard keyword == "(" else { return .table(name, try self.alias()) }
     index = saved
     let call = try primary()
     let hasOrdinality = accept("with", "ordinality")
-    return .function(call, try alias(), hasOrdinality: hasOrdinality)
+    let ahead: Int = keyword == "as" ? 1 : 0
+    guard dialect == .postgres, keyword(ahead + 1) == "(",
+      ![",", ")"].contains(keyword(ahead + 3)),
+      accept("as") || isAtAlias
+    else { return .function(call, try self.alias(), hasOrdinality: hasOrdinality) }
+    let label = try self.name()
+    let columns = try parenthesized { try $0.list { (try $0.identifier(), try $0.typeName()) } }
+    let alias = Syntax.Alias(
+      name: label.last, columns: columns.map(\.0), types: columns.map(\.1), offset: label.offset)
+    return .function(call, alias, hasOrdinality: hasOrdinality)
   }
 
   /// Whether a name without `AS` comes next. In PL/pgSQL, `LOOP` ends a query.

@@ -43,7 +43,8 @@ extension SQLParser {
     case "copy": return try copy()
     case "create", "alter", "drop", "rename":
       return try definition().map { .definition($0) } ?? .ignored
-    case "grant", "revoke", "comment", "analyze", "lock", "deallocate":
+    case "do" where dialect == .postgres: return .definition(try guardedDefinition())
+    case "grant", "revoke", "notify", "comment", "analyze", "lock", "deallocate":
       skipRest()
       return .ignored
     default:

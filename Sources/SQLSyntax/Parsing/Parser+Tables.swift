@@ -83,8 +83,6 @@ extension SQLParser {
       included[advance().text] = word == "including"
     }
     func includes(_ part: String) -> Bool { included[part] ?? included["all"] ?? false }
-    // Identities and generated columns are copied by rules of their own.
-    caveats.append(Caveat("table", source.text, .unsupported("LIKE", at: source.offset), .dialect))
     return .copy(
       source, defaults: includes("defaults"), checks: includes("constraints"),
       keys: includes("indexes"))
@@ -169,8 +167,10 @@ extension SQLParser {
       let isOff = advance().text == "disable"
       let mode = accept(anyOf: "always", "replica").flatMap(Syntax.Trigger.Mode.init)
       try expect("trigger")
-      let name = accept(anyOf: "all", "user") == nil ? try identifier() : nil
+      let group = accept(anyOf: "all", "user")
+      let name = group == nil ? try identifier() : nil
       return [.setTriggerMode(name, isOff ? .disabled : mode ?? .origin)]
+        + (group == "all" ? [.setForeignKeyChecks(!isOff)] : [])
     }
     let note: Caveat
     if keyword == "attach" {

@@ -22,7 +22,7 @@ extension SQLParser {
     } else {
       if kind == .update {
         try expect("set")
-        write.assignments = try assignments()
+        write.assignments = try assignments(of: write)
       }
       if accept(kind == .update ? "from" : "using") { write.from = try sources() }
       if accept("where") { write.condition = try expression() }
@@ -34,7 +34,7 @@ extension SQLParser {
   private mutating func rows(of write: inout Syntax.Write) throws {
     let start = offset
     if dialect == .mysql, accept("set") {
-      let pairs = try assignments()
+      let pairs = try assignments(of: write)
       write.columns = pairs.map(\.column)
       write.rows = Syntax.Query(body: .values([pairs.map(\.value)]), offset: start)
       return
@@ -52,7 +52,7 @@ extension SQLParser {
   private mutating func conflict(of write: inout Syntax.Write) throws {
     var conflict = Syntax.Conflict(offset: offset)
     if dialect == .mysql, accept("on", "duplicate", "key", "update") {
-      (write.conflict, write.assignments) = (conflict, try assignments())
+      (write.conflict, write.assignments) = (conflict, try assignments(of: write))
       return
     }
     guard accept("on", "conflict") else { return }
@@ -65,20 +65,42 @@ extension SQLParser {
     write.conflict = conflict
     if accept("do", "nothing") { return }
     try expect("do", "update", "set")
-    write.assignments = try assignments()
+    write.assignments = try assignments(of: write)
     if accept("where") { write.condition = try expression() }
   }
 
-  private mutating func assignments() throws -> [(column: Syntax.Name, value: Expression)] {
+  private mutating func assignments(of write: Syntax.Write) throws -> [(
+    column: Syntax.Name, value: Expression
+  )] {
     let groups: [[(column: Syntax.Name, value: Expression)]] = try list { parser in
       let isRow = parser.keyword == "("
       let columns =
         try isRow
         ? parser.names() : [parser.dialect == .mysql ? parser.qualifiedName() : parser.name()]
+      var subscripts: [Expression] = []
+      while parser.dialect == .postgres, !isRow, parser.accept("[") {
+        subscripts.append(try parser.expression())
+        try parser.expect("]")
+      }
       try parser.refuse("[", ".", as: "assigning to a part of a column")
       try parser.expect("=")
       let value = try parser.expression()
+      if !subscripts.isEmpty {
+        let (parts, start) = (
+          [write.alias ?? write.table.last, columns[0].last], columns[0].offset
+        )
+        let operands = [Expression(.column(parts), at: start), value] + subscripts
+        return [(columns[0], Expression(.replacing, operands, at: start))]
+      }
       guard isRow else { return [(columns[0], value)] }
+      if parser.dialect == .postgres, case .subquery(let query) = value.kind {
+        return columns.enumerated().map {
+          (
+            $1,
+            Expression(.subqueryColumn(query, index: $0, count: columns.count), at: value.offset)
+          )
+        }
+      }
       guard case .row = value.kind, value.operands.count == columns.count else {
         throw SQLFailure.unsupported("assigning anything but a list of values", at: value.offset)
       }

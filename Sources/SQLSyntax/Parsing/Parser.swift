@@ -150,6 +150,11 @@ package struct SQLParser {
     start..<max(start, tokens[max(index - 1, 0)].range.upperBound)
   }
 
+  /// Returns a parser of the text inside a dollar-quoted string.
+  func parser(of range: Range<Int>) throws -> SQLParser {
+    try SQLParser(tokensOf: splitter.lexer.bytes, in: range, dialect)
+  }
+
   func text(_ range: Range<Int>) -> String { splitter.lexer.text(range) }
 
   // MARK: Names and literals

@@ -38,6 +38,8 @@ extension Syntax {
     case createFunction(Name, Function)
     case createTrigger(table: Name, Trigger)
     case createView(Name, View)
+    /// A `DO` block that ignores the error if the type or the constraint exists.
+    case unlessDuplicate(Definition)
     /// An object of which only the name is known, such as a rule.
     case other(Caveat, table: Name?)
     /// The kind of object is in lower case, such as "table".
@@ -78,6 +80,8 @@ extension Syntax {
     case setCollation(String, converts: Bool)
     /// Nil stands for all triggers.
     case setTriggerMode(String?, Trigger.Mode)
+    /// `TRIGGER ALL` includes the triggers that enforce foreign keys.
+    case setForeignKeyChecks(Bool)
     /// SQLite's `WITHOUT ROWID`.
     case omitRowID
     case caveat(Caveat)
@@ -94,6 +98,7 @@ extension Syntax {
     case setNotNull(Bool)
     case setType(TypeName, collation: String?)
     case setIdentity(Identity?)
+    case restart(Int64)
     case dropExpression
   }
 

@@ -47,6 +47,13 @@ extension Syntax {
     case branch([(condition: Expression, body: [Instruction])], [Instruction])
     case query(Query, into: [Name], isStrict: Bool, discardsRows: Bool)
     case loop(over: Query, into: [Name], [Instruction])
+    /// `WHILE`, and `LOOP` without a condition.
+    case repeating(while: Expression, [Instruction])
+    /// `EXIT` or `CONTINUE`.
+    case leave(continues: Bool, offset: Int)
+    /// Statements with an `EXCEPTION` clause. A handler without conditions takes every error.
+    case attempt(
+      [Instruction], handlers: [(conditions: [SQLFailure.Condition], body: [Instruction])])
     case raise(format: String, [Expression], isError: Bool, offset: Int)
     case result(Expression)
   }

@@ -26,7 +26,9 @@ extension Syntax.Expression {
   package var subqueries: [Syntax.Query] {
     nodes.compactMap { node in
       switch node.kind {
-      case .subquery(let query), .exists(let query), .arrayOf(let query): query
+      case .subquery(let query), .exists(let query), .arrayOf(let query),
+        .subqueryColumn(let query, _, _):
+        query
       case .quantified(_, _, let query): query
       default: nil
       }
@@ -48,6 +50,12 @@ extension Syntax.Source {
 }
 
 extension Syntax.Query {
+  /// Whether its own select list has `*`.
+  package var selectsStar: Bool {
+    guard case .select(let select) = body else { return false }
+    return select.items.contains { if case .star = $0.expression.kind { true } else { false } }
+  }
+
   /// It and all queries inside it.
   package var nodes: [Syntax.Query] {
     var queries: [Syntax.Query] = with.map(\.query)

@@ -54,6 +54,10 @@ package enum Syntax {
       /// The operands are the subject if there is one, pairs of a condition and a result, and the default result.
       case choice(hasSubject: Bool)
       case array, row, element, slice
+      /// The value of a column after `SET column[subscript] = value`. The operands are the column, the value and the subscripts.
+      case replacing
+      /// The value of one column in `SET (a, b) = (query)`.
+      case subqueryColumn(Query, index: Int, count: Int)
       /// `a IN (b, c)`.
       case member
       /// `a = ANY (array)` or `a = ALL (query)`.
@@ -88,6 +92,15 @@ package enum Syntax {
     package var order: [Ordering] = []
     package var filter: Expression?
     package var window: (partition: [Expression], order: [Ordering])?
+    package var frame: WindowFrame = WindowFrame()
+  }
+
+  /// The rows of a partition that a window function uses.
+  package struct WindowFrame: Sendable {
+    /// Otherwise it is a `RANGE`, in which the current row stands for all rows with its sort keys.
+    package var countsRows: Bool = false
+    /// The distances of its ends from the current row. Nil stands for `UNBOUNDED`.
+    package var (first, last): (Int?, Int?) = (nil, 0)
   }
 
   package struct Ordering: Sendable {
@@ -112,6 +125,8 @@ package enum Syntax {
     package var order: [Ordering] = []
     package var limit: Expression?
     package var skip: Expression?
+    /// The tables of `FOR UPDATE OF` and its kin. No names stand for all tables.
+    package var locked: [Name]?
     package let offset: Int
   }
 
@@ -124,6 +139,8 @@ package enum Syntax {
   package struct Alias: Sendable {
     package let name: String
     package var columns: [String] = []
+    /// The types of the columns, after a function that returns records.
+    package var types: [TypeName] = []
     package let offset: Int
   }
 

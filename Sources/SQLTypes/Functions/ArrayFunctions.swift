@@ -1,5 +1,7 @@
 // Operators and functions of arrays. An array has one dimension, and its first index is 1.
 
+import SQLSyntax
+
 extension Builtin {
   static let arrays: [Builtin] = [
     Builtin("||(T[], T[]) T[]", .takesNull, concatenated),
@@ -32,6 +34,12 @@ extension Builtin {
       if $0[0].text.isEmpty { return $0[0].isNull ? .null : .list([]) }
       return .list(
         $0[1].isNull ? $0[0].characters.map { .text(String($0)) } : split($0[0], by: $0[1]))
+    },
+    Builtin("enum_range(E) E[]", [.takesNull, .stable]) { all in
+      guard case .enumeration(_, let labels) = all.kinds[0] else {
+        throw SQLFailure.unsupported("enum_range of a \(all.kinds[0])")
+      }
+      return .list(try labels.map { try all.kinds[0].value(from: $0) })
     },
     Builtin("unnest(E[]) E", .set) { $0[0] },
   ]

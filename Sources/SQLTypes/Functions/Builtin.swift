@@ -113,6 +113,7 @@ package protocol SQLEnvironment: AnyObject {
   var now: Int64 { get }
   /// The compiled regular expressions.
   var patterns: PatternCache { get }
+  var triggerDepth: Int { get }
   func random() -> UInt64
   func nextValue(ofSequence name: String) throws -> Int64
   /// The value that this session drew last from a sequence, or from any if the name is nil.

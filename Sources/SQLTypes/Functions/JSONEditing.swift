@@ -91,3 +91,17 @@ extension JSONDocument {
     return .array(elements)
   }
 }
+
+extension SQLValue {
+  /// Assigns to the subscripts of a `jsonb` value. Missing objects on the path are created.
+  package func assigning(_ value: SQLValue, at path: ArraySlice<SQLValue>) throws -> SQLValue {
+    guard let step = path.first else { return value.isNull ? .document(.null) : value }
+    guard !step.isNull else { throw SQLFailure("a jsonb subscript must not be null") }
+    guard let members = isNull ? (Int(step.text) == nil ? [] : nil) : document.members else {
+      throw SQLFailure.unsupported("assigning to a subscript of anything but a JSON object")
+    }
+    let old: SQLValue = isNull ? .null : document[step.text].map { .document($0) } ?? .null
+    let new: JSONDocument = try old.assigning(value, at: path.dropFirst()).document
+    return try Builtin.nested(JSONDocument(members: members + [(step.text, new)]))
+  }
+}

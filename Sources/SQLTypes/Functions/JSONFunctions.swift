@@ -75,12 +75,27 @@ extension Builtin {
       .list(try elements(of: $0[0]).map { SQLValue(textOf: $0) })
     },
     Builtin("jsonb_object_keys(jsonb) text", .set) {
-      guard let members = $0[0].document.members else {
-        throw SQLFailure("the JSON value is not an object")
-      }
-      return .list(members.map { .text($0.key) })
+      .list(try members(of: $0[0].document).map { .text($0.key) })
+    },
+    // In FROM, the binder adds the column of keys, or splits the objects into columns.
+    Builtin("jsonb_each(jsonb) jsonb", .set) {
+      .list(try members(of: $0[0].document).map { .document($0.value) })
+    },
+    Builtin("jsonb_each_text(jsonb) text", .set) {
+      .list(try members(of: $0[0].document).map { SQLValue(textOf: $0.value) })
+    },
+    Builtin("jsonb_to_record(jsonb) jsonb") { .document(.object(try members(of: $0[0].document))) },
+    Builtin("jsonb_to_recordset(jsonb) jsonb", .set) {
+      .list(try elements(of: $0[0]).map { .document(.object(try members(of: $0))) })
     },
   ]
+
+  private static func members(of document: JSONDocument) throws -> [JSONDocument.Member] {
+    guard let members = document.members else {
+      throw SQLFailure("the JSON value is not an object")
+    }
+    return members
+  }
 
   /// PostgreSQL stores a scalar as an array of one element.
   private static func element(_ arguments: Arguments) -> JSONDocument? {

@@ -48,7 +48,7 @@ extension Builtin {
       Builtin("-(real) real") { .float(-$0[0].float) },
       Builtin("-(double) double") { .float(-$0[0].float) },
       Builtin("^(double, double) double", [], power),
-      Builtin(refusing: "^(numeric, numeric) numeric"),
+      Builtin("^(numeric, numeric) numeric", [], numericPower),
     ]
 
   private static func integerOperators(_ name: String, _ kind: SQLType.Kind) -> [Builtin] {
@@ -112,6 +112,12 @@ extension Builtin {
     .numeric(try $0[0].numeric.remainder(dividingBy: $0[1].numeric))
   }
 
+  private static let numericPower: Body = { .numeric(try $0[0].numeric.raised(to: $0[1].numeric)) }
+
+  private static let formattedInteger: Body = {
+    .text(try ExactNumber($0[0].integer).formatted($0[1].text))
+  }
+
   /// Only exact powers are computed, because the C library's `pow` differs between machines.
   private static let power: Body = { arguments in
     let (base, exponent) = (arguments[0].float, arguments[1].float)
@@ -154,7 +160,14 @@ extension Builtin {
         .integer(Int64($0.values.count(where: \.isNull)))
       },
       Builtin("power(double, double) double", [], power),
-      Builtin(refusing: "power(numeric, numeric) numeric"),
+      Builtin("power(numeric, numeric) numeric", [], numericPower),
+      Builtin("to_char(numeric, text) text", .stable) {
+        .text(try $0[0].numeric.formatted($0[1].text))
+      },
+      Builtin("to_char(bigint, text) text", .stable, formattedInteger),
+      Builtin("to_char(integer, text) text", .stable, formattedInteger),
+      Builtin(refusing: "to_char(real, text) text"),
+      Builtin(refusing: "to_char(double, text) text"),
       Builtin("generate_series(integer, integer, integer?) integer", .set, series),
       Builtin("generate_series(bigint, bigint, bigint?) bigint", .set, series),
     ]

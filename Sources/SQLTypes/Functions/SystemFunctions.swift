@@ -30,6 +30,8 @@ extension Builtin {
     },
     Builtin("gen_random_uuid() uuid", .volatile, randomUUID),
     Builtin("uuid_generate_v4() uuid", .volatile, randomUUID),
+    Builtin("uuidv4() uuid", .volatile, randomUUID),
+    Builtin("pg_trigger_depth() integer", .stable) { .integer(Int64($0.environment.triggerDepth)) },
     // A region runs one transaction at a time, so a lock is always free.
     Builtin("pg_advisory_xact_lock(bigint) void", .volatile) { _ in .text("") },
     Builtin("pg_advisory_xact_lock(integer, integer) void", .volatile) { _ in .text("") },

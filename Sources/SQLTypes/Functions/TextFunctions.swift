@@ -127,8 +127,8 @@ extension Builtin {
     var (rest, result, next) = (arguments[0].characters[...], "", 1)
     while let character = rest.popFirst() {
       let letter = character == "%" ? rest.popFirst() : "%"
-      guard letter == "%" || letter == "s" else {
-        throw SQLFailure.unsupported("a format other than %s")
+      guard letter == "%" || letter == "s" || letter == "L" else {
+        throw SQLFailure.unsupported("a format other than %s and %L")
       }
       if letter == "%" {
         result.unicodeScalars.append(character)
@@ -137,10 +137,16 @@ extension Builtin {
       guard let value = arguments[optional: next] else {
         throw SQLFailure("too few arguments for format()")
       }
-      result += value.isNull ? "" : try arguments.kinds[next].text(of: value)
+      let text: String? = value.isNull ? nil : try arguments.kinds[next].text(of: value)
+      result += letter == "s" ? text ?? "" : text.map(literal) ?? "NULL"
       next += 1
     }
     return .text(result)
+  }
+
+  private static func literal(_ text: String) -> String {
+    let doubled: [UInt8] = text.utf8.flatMap { $0 == 39 || $0 == 92 ? [$0, $0] : [$0] }
+    return (text.utf8.contains(92) ? "E'" : "'") + String(decoding: doubled, as: UTF8.self) + "'"
   }
 
   private static let substring: Body = { arguments in

@@ -1,4 +1,4 @@
-// The fields of `extract`, `date_trunc` and `to_char`.
+// The fields of `extract` and `date_trunc`.
 
 import SQLSyntax
 
@@ -92,48 +92,5 @@ enum TimeField: String {
       throw SQLFailure.unsupported("truncating to \(rawValue)")
     }
     return CivilTime(year: date.year, month: (date.month - 1) / count * count + 1, day: 1).timestamp
-  }
-}
-
-extension CivilTime {
-  /// The function `to_char`, with its numeric patterns, `Mon` and `AM`.
-  func formatted(_ format: String) throws -> String {
-    let seconds = time / Microseconds.second
-    let months = [
-      "Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec",
-    ]
-    // A pattern comes before its own prefixes. Nil marks one that is not supported.
-    let patterns: KeyValuePairs<String, String?> = [
-      "YYYY": digits(year, 4), "YYY": nil, "YY": digits(year % 100, 2), "MM": digits(month, 2),
-      "DDD": digits(dayOfYear, 3), "DD": digits(day, 2), "HH24": digits(seconds / 3_600, 2),
-      "HH12": digits((seconds / 3_600 + 11) % 12 + 1, 2), "MI": digits(seconds / 60 % 60, 2),
-      "SSSS": nil,
-      "SS": digits(seconds % 60, 2), "MS": digits(time / 1_000 % 1_000, 3),
-      "US": digits(time % Microseconds.second, 6), "Q": digits((month + 2) / 3, 1),
-    ]
-    var (scanner, result) = (TextScanner(format), "")
-    while !scanner.isAtEnd {
-      let upper = scanner.rest.prefix(4).map { $0 &- 97 < 26 ? $0 - 32 : $0 }
-      let before = scanner.rest.count
-      if let pattern = patterns.first(where: { upper.starts(with: $0.key.utf8) }),
-        let text = pattern.value,
-        scanner.accept(pattern.key) || scanner.accept(pattern.key.lowercased())
-      {
-        result += text
-      } else if !upper.starts(with: "MONT".utf8), scanner.accept("Mon") {
-        result += months[Int(month) - 1]
-      } else if scanner.accept("AM") || scanner.accept("PM") {
-        result += seconds < 43_200 ? "AM" : "PM"
-      } else if scanner.accept("\"") {
-        result += scanner.take { $0 != 34 && $0 != 92 }
-        scanner.accept("\"")
-      } else {
-        result += scanner.take { ($0 | 32) &- 97 >= 26 && $0 != 34 && $0 != 92 }
-      }
-      if scanner.rest.count == before {
-        throw SQLFailure.unsupported("the format \"\(format)\" of to_char")
-      }
-    }
-    return result
   }
 }

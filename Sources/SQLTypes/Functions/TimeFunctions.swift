@@ -101,6 +101,8 @@ extension Builtin {
         Builtin("date_trunc(text, \(type)) \(type)") {
           .integer(try TimeField($0[0].text).start(of: $0[1].integer))
         },
+        Builtin("date_bin(interval, \(type), \(type)) \(type)", [], bin),
+        Builtin("overlaps(\(type), \(type), \(type), \(type)) boolean", .takesNull, overlaps),
         Builtin("age(\(type), \(type)) interval", [], age),
         Builtin("to_char(\(type), text) text", .stable) {
           .text(try CivilTime($0[0].integer).formatted($0[1].text))
@@ -112,10 +114,10 @@ extension Builtin {
   private static let constructors: [Builtin] = [
     Builtin("date(timestamptz) date") { try date(floorDivide($0[0].integer, Microseconds.day)) },
     Builtin("to_date(text, text) date", .stable) {
-      guard $0[1].text == "YYYY-MM-DD", $0[0].text.utf8.count == 10 else {
-        throw SQLFailure.unsupported("to_date with another form than YYYY-MM-DD")
-      }
-      return try SQLType.Kind.date.value(from: $0[0].text)
+      .integer(try CivilTime($0[0].text, format: $0[1].text).days)
+    },
+    Builtin("to_timestamp(text, text) timestamptz", .stable) {
+      .integer(try CivilTime($0[0].text, format: $0[1].text).timestamp)
     },
     Builtin("make_date(integer, integer, integer) date") {
       .integer(
@@ -160,6 +162,30 @@ extension Builtin {
       throw SQLFailure.unsupported("the time zone \"\(arguments[0].text)\"")
     }
     return arguments[1]
+  }
+
+  private static let bin: Body = { arguments in
+    let (step, origin) = (Int128(arguments[0].interval.length), Int128(arguments[2].integer))
+    guard arguments[0].interval.months == 0, step > 0 else {
+      throw SQLFailure("the step of date_bin must be positive, without months or years")
+    }
+    let distance: Int128 = Int128(arguments[1].integer) - origin
+    return .integer(
+      try CivilTime.checked(timestamp: origin + distance - (distance % step + step) % step))
+  }
+
+  /// A period includes its start and not its end. One without length is an instant, and a NULL end is unknown.
+  private static let overlaps: Body = { arguments in
+    let periods: [[Int64]] = [arguments.values[..<2], arguments.values[2...]].map { ends in
+      ends.filter { !$0.isNull }.map(\.integer).sorted()
+    }
+    guard let first = periods[0].first, let second = periods[1].first else { return .null }
+    let isKnown: Bool = periods.allSatisfy { $0.count == 2 }
+    let earlier: [Int64] = periods[first < second ? 0 : 1]
+    if first != second, earlier.count == 2, max(first, second) < earlier[1] {
+      return .boolean(true)
+    }
+    return isKnown ? .boolean(first == second) : .null
   }
 
   /// Subtracts field by field, and borrows days from the month of the earlier time.

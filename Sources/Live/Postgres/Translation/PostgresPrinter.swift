@@ -96,7 +96,7 @@ struct PostgresPrinter {
     case .quantified(_, _, let query?): return "(\(first) IN (\(text(query))))"
     case .subquery(let query): return "(\(text(query)))"
     case .exists(let query): return "EXISTS (\(text(query)))"
-    case .unparsed, .quantified, .array, .arrayOf, .element, .slice:
+    case .unparsed, .quantified, .array, .arrayOf, .element, .slice, .replacing, .subqueryColumn:
       return "(\(source[bytes: expression.range]))"
     }
   }

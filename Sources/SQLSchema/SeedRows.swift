@@ -1,0 +1,92 @@
+// The statements in a schema's text that change rows. They run after all its DDL, so no later DDL may change their effect.
+
+import SQLSyntax
+
+package struct SeedRows: Sendable {
+  /// Without the updates and deletes of tables that were still empty.
+  package private(set) var statements: [Syntax.Statement] = []
+  /// Set if a definition would change the effect of an earlier statement.
+  package private(set) var obstacle: SQLFailure?
+
+  /// The names in the statements, with those that `COPY` alone mentions in the second set.
+  private var (written, copied): (Set<String>, Set<String>) = ([], [])
+  private var hasStar: Bool = false
+  /// Whether a statement fired a trigger, which can use any table.
+  private var firedTrigger: Bool = false
+
+  mutating func add(_ statement: Syntax.Statement, tables: [DeclaredTable]) {
+    let tokens: [Lexeme] = statement.text.tokens
+    let names = Set(tokens.filter(\.isName).map(\.text))
+    if case .copy = statement.kind {
+      copied.formUnion(names)
+      return statements.append(statement)
+    }
+    if case .query(let query) = statement.kind, case .write(let write) = query.body,
+      write.kind != .insert, query.with.isEmpty, !isUsed(write.table.last),
+      tables.contains(where: { $0.unqualifiedName == write.table.last })
+    {
+      return
+    }
+    written.formUnion(names)
+    hasStar = hasStar || tokens.contains { $0.key == "*" }
+    firedTrigger =
+      firedTrigger
+      || tables.contains { !$0.triggers.isEmpty && names.contains($0.unqualifiedName) }
+    statements.append(statement)
+  }
+
+  /// Call it before the definition is applied.
+  mutating func check(
+    _ definition: Syntax.Definition, at start: Int, sequences: [DeclaredSchema.SequenceObject],
+    functions: [String: Syntax.Function]
+  ) {
+    guard !statements.isEmpty, obstacle == nil, changesEffect(definition, sequences, functions)
+    else { return }
+    obstacle = SQLFailure(
+      "this changes a table after the schema has put rows into it; move those rows to the data",
+      at: start, kind: .unsupported)
+  }
+
+  private func isUsed(_ name: String) -> Bool {
+    firedTrigger || written.contains(name) || copied.contains(name)
+  }
+
+  private func changesEffect(
+    _ definition: Syntax.Definition, _ sequences: [DeclaredSchema.SequenceObject],
+    _ functions: [String: Syntax.Function]
+  ) -> Bool {
+    switch definition {
+    case .alterTable(let name, let clauses, _):
+      return isUsed(name.last) && !clauses.allSatisfy { isHarmless($0.action) }
+    case .unlessDuplicate(let inner): return changesEffect(inner, sequences, functions)
+    case .createTrigger(let table, _): return firedTrigger || written.contains(table.last)
+    case .createFunction(let name, _): return firedTrigger && functions[name.text] != nil
+    case .drop(let object, let names, _, _, _):
+      return object == "table"
+        ? names.contains { isUsed($0.last) } : firedTrigger && object != "index"
+    case .alterSequence(let name, let options):
+      let owner: String? = sequences.first { $0.name == name.text }?.owner?.table
+      return (options.restart ?? options.increment) != nil
+        && (isUsed(name.last) || owner.map(isUsed) ?? true)
+    default: return false
+    }
+  }
+
+  /// A new constraint gives the same rows or an error, as it does when PostgreSQL validates it.
+  private func isHarmless(_ action: Syntax.TableAction) -> Bool {
+    switch action {
+    case .addColumn(let column, _, _):
+      let hasCall: Bool = (column.defaultValue?.nodes ?? []).contains {
+        if case .call(let call) = $0.kind { call.name != "now" } else { false }
+      }
+      return !hasStar && !hasCall && !firedTrigger && column.identity == nil
+        && !column.type.name.contains("serial")
+    case .addConstraint, .promoteIndex, .setDeferral, .renameConstraint, .setReplicaIdentity,
+      .setLogged, .caveat, .alterColumn(_, .setNotNull):
+      return true
+    // pg_dump can disable triggers around its rows.
+    case .setTriggerMode, .setForeignKeyChecks: return !firedTrigger
+    default: return false
+    }
+  }
+}
