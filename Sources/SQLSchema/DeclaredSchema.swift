@@ -67,7 +67,7 @@ package struct DeclaredSchema: Sendable {
     caveats += statement.caveats
     switch statement.kind {
     case .definition(let definition):
-      seeds.check(definition, at: start, sequences: sequences, functions: functions)
+      seeds.check(definition, at: start, functions: functions)
       do { try apply(definition, at: start) } catch {
         note(error as? SQLFailure ?? SQLFailure("\(error)"), .behavior)
       }

@@ -37,10 +37,9 @@ package struct SeedRows: Sendable {
 
   /// Call it before the definition is applied.
   mutating func check(
-    _ definition: Syntax.Definition, at start: Int, sequences: [DeclaredSchema.SequenceObject],
-    functions: [String: Syntax.Function]
+    _ definition: Syntax.Definition, at start: Int, functions: [String: Syntax.Function]
   ) {
-    guard !statements.isEmpty, obstacle == nil, changesEffect(definition, sequences, functions)
+    guard !statements.isEmpty, obstacle == nil, changesEffect(definition, functions)
     else { return }
     obstacle = SQLFailure(
       "this changes a table after the schema has put rows into it; move those rows to the data",
@@ -52,22 +51,18 @@ package struct SeedRows: Sendable {
   }
 
   private func changesEffect(
-    _ definition: Syntax.Definition, _ sequences: [DeclaredSchema.SequenceObject],
-    _ functions: [String: Syntax.Function]
+    _ definition: Syntax.Definition, _ functions: [String: Syntax.Function]
   ) -> Bool {
     switch definition {
     case .alterTable(let name, let clauses, _):
       return isUsed(name.last) && !clauses.allSatisfy { isHarmless($0.action) }
-    case .unlessDuplicate(let inner): return changesEffect(inner, sequences, functions)
+    case .unlessDuplicate(let inner): return changesEffect(inner, functions)
     case .createTrigger(let table, _): return firedTrigger || written.contains(table.last)
     case .createFunction(let name, _): return firedTrigger && functions[name.text] != nil
     case .drop(let object, let names, _, _, _):
       return object == "table"
         ? names.contains { isUsed($0.last) } : firedTrigger && object != "index"
-    case .alterSequence(let name, let options):
-      let owner: String? = sequences.first { $0.name == name.text }?.owner?.table
-      return (options.restart ?? options.increment) != nil
-        && (isUsed(name.last) || owner.map(isUsed) ?? true)
+    case .alterSequence(_, let options): return (options.restart ?? options.increment) != nil
     default: return false
     }
   }
