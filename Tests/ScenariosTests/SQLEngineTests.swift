@@ -47,10 +47,15 @@ import Testing
     try plain.execute("PRAGMA foreign_keys = ON; \(Self.schema) \(Self.data)")
     var test = SQLCase(schema: Self.schema, data: Self.data, strategy: strategy, regions: ["a"])
     test.isPartitioned = false
-    var committed = 0
+    var (committed, statements) = (0, Self.statements)
+    // A rollback leaves a gap in interleaved keys, and none in SQLite's.
+    if strategy.contains("certification") {
+      statements[0] =
+        "INSERT INTO p (id, name, n) SELECT coalesce(max(id), 0) + 1, 'X' || :a, :b FROM p"
+    }
     for _ in 0..<60 {
       let sql = (0...random.below(3)).map { _ in
-        random.pick(Self.statements).replacing(":a", with: "\(1 + random.below(5))")
+        random.pick(statements).replacing(":a", with: "\(1 + random.below(5))")
           .replacing(":b", with: "\(1 + random.below(7))")
       }.joined(separator: "; ")
       test.script.append(("a", sql))
