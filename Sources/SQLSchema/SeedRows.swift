@@ -8,7 +8,7 @@ package struct SeedRows: Sendable {
   /// Set if a definition would change the effect of an earlier statement.
   package private(set) var obstacle: SQLFailure?
 
-  /// The names in the statements, with those that `COPY` alone mentions in the second set.
+  /// The names that occur in `COPY` statements (`copied`) and in all other statements (`written`).
   private var (written, copied): (Set<String>, Set<String>) = ([], [])
   private var hasStar: Bool = false
   /// Whether a statement fired a trigger, which can use any table.
@@ -55,7 +55,11 @@ package struct SeedRows: Sendable {
   ) -> Bool {
     switch definition {
     case .alterTable(let name, let clauses, _):
-      return isUsed(name.last) && !clauses.allSatisfy { isHarmless($0.action) }
+      return clauses.contains { clause in
+        // An earlier `setval` can use the column's sequence without naming the table.
+        if case .alterColumn(_, .restart) = clause.action { return true }
+        return isUsed(name.last) && !isHarmless(clause.action)
+      }
     case .unlessDuplicate(let inner): return changesEffect(inner, functions)
     case .createTrigger(let table, _): return firedTrigger || written.contains(table.last)
     case .createFunction(let name, _): return firedTrigger && functions[name.text] != nil
@@ -67,7 +71,7 @@ package struct SeedRows: Sendable {
     }
   }
 
-  /// A new constraint gives the same rows or an error, as it does when PostgreSQL validates it.
+  /// If PostgreSQL can validate a new constraint, the earlier statements give the same rows with it, or fail.
   private func isHarmless(_ action: Syntax.TableAction) -> Bool {
     switch action {
     case .addColumn(let column, _, _):

@@ -39,6 +39,10 @@ import Testing
     ("INSERT INTO t VALUES (1, 2); ALTER TABLE t DROP x, ADD y int", "move those rows"),
     ("INSERT INTO t VALUES (1); DROP TABLE t; CREATE TABLE t (id int)", "move those rows"),
     ("CREATE VIEW v AS SELECT * FROM t; ALTER TABLE t ADD y int", "older than a column of t"),
+    (
+      "ALTER TABLE t ADD n serial; SELECT setval('t_n_seq', 50); ALTER TABLE t ALTER n RESTART 7",
+      "move those rows"
+    ),
     ("ALTER TABLE t DISABLE TRIGGER ALL", "DISABLE TRIGGER ALL is not supported"),
   ])
   func refusesMigrationsWhoseOrderMatters(migrations: String, message: String) {
