@@ -19,7 +19,7 @@ final class RegionSequences {
   private var taken: [String: Int] = [:]
   /// What a primary has in memory: the last value that it issued, and the last one that it may issue without a new register.
   private var reserved: [Int64: (last: Int64, limit: Int64)] = [:]
-  /// PostgreSQL logs a sequence so many values ahead (SEQ_LOG_VALS). After a crash or a promotion, it continues beyond them.
+  /// The number of sequence values that PostgreSQL logs ahead (SEQ_LOG_VALS). After a crash or a promotion, it continues beyond them.
   private static let loggedAhead: Int64 = 32
 
   init(_ run: SQLRun, region: Int, of regions: Int) {

@@ -108,7 +108,8 @@ extension DeclaredSchema {
   mutating func add(_ declared: Syntax.Constraint, to table: Int) throws {
     var constraint = declared
     guard tables[table].constraints.count < DeclaredTable.mostColumns else {
-      throw SQLFailure.unsupported("a table with so many constraints", at: constraint.offset)
+      throw SQLFailure.unsupported(
+        "a table with more than \(DeclaredTable.mostColumns) constraints", at: constraint.offset)
     }
     let columns: [Int] = constraint.terms.compactMap { term in
       guard let name = term.expression.columnName else { return nil }
