@@ -23,11 +23,13 @@ extension SQLType.Kind {
     case (.opaque, _), (_, .opaque), (.array(.opaque), _), (_, .array(.opaque)), (.record, _),
       (_, .record):
       return nil
-    case (.unknown, _), (.date, .timestamp), (.date, .timestamptz), (.timestamp, .timestamptz):
+    case (.unknown, _), (.date, .timestamp), (.date, .timestamptz), (.timestamp, .timestamptz),
+      (.cidr, .inet):
       return .implicit
     case (.timestamptz, .timestamp), (.timestamp, .date), (.timestamptz, .date),
       (.timestamp, .time),
-      (.timestamptz, .time), (.json, .jsonb), (.jsonb, .json):
+      (.timestamptz, .time), (.json, .jsonb), (.jsonb, .json), (.inet, .cidr), (.citext, .char),
+      (_, .citext):
       return .assignment
     case (.integer, .boolean), (.boolean, .integer), (.jsonb, .boolean): return .explicit
     case (.jsonb, _) where target.category == .number: return .explicit
@@ -43,13 +45,16 @@ extension SQLType.Kind {
     switch (source, self) {
     case (.array(let element), .array(let own)):
       return .list(try value.list.map { try own.converted($0, from: element) })
-    case (.char, _) where isString: return .text(value.trimmed)
+    case (.char, _) where isString: return try self.value(from: value.trimmed)
+    case (.inet, _) where isString:
+      return try self.value(from: NetworkAddress(value).text(showsFullLength: true))
+    case (.inet, .cidr): return NetworkAddress(value).network.value
     case (.boolean, _) where isString: return try self.value(from: "\(value.isTrue)")
     case (.boolean, _): return .integer(value.isTrue ? 1 : 0)
     case (.integer, .boolean): return .boolean(value.integer != 0)
     case (.date, .timestamp), (.date, .timestamptz):
       return .integer(value.integer * Microseconds.day)
-    case (.timestamp, .timestamptz), (.timestamptz, .timestamp): return value
+    case (.timestamp, .timestamptz), (.timestamptz, .timestamp), (.cidr, .inet): return value
     case (.timestamp, .date), (.timestamptz, .date):
       return .integer(floorDivide(value.integer, Microseconds.day))
     case (.timestamp, .time), (.timestamptz, .time): return .integer(CivilTime(value.integer).time)

@@ -10,6 +10,9 @@ package struct SQLType: Sendable, Hashable, CustomStringConvertible {
     case void, boolean, smallint, integer, bigint, numeric, real, double
     case text, varchar, char, bytea, uuid, json, jsonb
     case date, time, timestamp, timestamptz, interval
+    case citext, inet, cidr
+    /// A range with the type of its bounds.
+    case rangeOf(Kind)
     case enumeration(String, labels: [String])
     case array(Kind)
     case record([Field])
@@ -35,25 +38,30 @@ package struct SQLType: Sendable, Hashable, CustomStringConvertible {
   package init(_ kind: Kind) { self.kind = kind }
 
   /// The built-in types. The first name is the one in messages.
-  private static let names: [(kind: Kind, names: [String])] = [
-    (.boolean, ["boolean", "bool"]), (.smallint, ["smallint", "int2"]),
-    (.integer, ["integer", "int", "int4"]), (.bigint, ["bigint", "int8"]),
-    (.numeric, ["numeric", "decimal"]), (.real, ["real", "float4"]),
-    (.double, ["double precision", "double", "float8", "float"]), (.text, ["text"]),
-    (.varchar, ["character varying", "varchar"]), (.char, ["character", "bpchar"]),
-    (.bytea, ["bytea"]), (.uuid, ["uuid"]), (.json, ["json"]), (.jsonb, ["jsonb"]),
-    (.date, ["date"]), (.time, ["time"]), (.timestamp, ["timestamp"]),
-    (.timestamptz, ["timestamptz"]), (.interval, ["interval"]), (.void, ["void"]),
+  private static let names: [(kind: Kind, names: [String])] =
+    [
+      (.boolean, ["boolean", "bool"]), (.smallint, ["smallint", "int2"]),
+      (.integer, ["integer", "int", "int4"]), (.bigint, ["bigint", "int8"]),
+      (.numeric, ["numeric", "decimal"]), (.real, ["real", "float4"]),
+      (.double, ["double precision", "double", "float8", "float"]), (.text, ["text"]),
+      (.varchar, ["character varying", "varchar"]), (.char, ["character", "bpchar"]),
+      (.bytea, ["bytea"]), (.uuid, ["uuid"]), (.json, ["json"]), (.jsonb, ["jsonb"]),
+      (.date, ["date"]), (.time, ["time"]), (.timestamp, ["timestamp"]),
+      (.timestamptz, ["timestamptz"]), (.interval, ["interval"]), (.void, ["void"]),
+      (.citext, ["citext"]), (.inet, ["inet"]), (.cidr, ["cidr"]),
+    ] + rangeElements.map { (.rangeOf($1), [$0]) }
+
+  static let rangeElements: KeyValuePairs<String, Kind> = [
+    "int4range": .integer, "int8range": .bigint, "numrange": .numeric, "daterange": .date,
+    "tsrange": .timestamp, "tstzrange": .timestamptz,
   ]
 
-  /// The types of PostgreSQL and of common extensions that are not supported.
+  /// The types of PostgreSQL and of common extensions that are not supported. `citext` is one of them outside the schema
+  /// `public`, where its operators depend on the search path.
   private static let opaqueNames: [String] = [
-    "bit", "box", "cidr", "citext", "cube", "daterange", "geography", "geometry", "hstore", "inet",
-    "int4range",
-    "int8range", "line", "lseg", "ltree", "macaddr", "macaddr8", "money", "name", "numrange", "oid",
-    "path", "pg_lsn", "point",
-    "polygon", "regclass", "timetz", "tsquery", "tsrange", "tstzrange", "tsvector", "varbit",
-    "vector", "xml",
+    "bit", "box", "citext", "cube", "geography", "geometry", "hstore", "line", "lseg", "ltree",
+    "macaddr", "macaddr8", "money", "name", "oid", "path", "pg_lsn", "point", "polygon", "regclass",
+    "timetz", "tsquery", "tsvector", "varbit", "vector", "xml",
   ]
 
   /// Returns a built-in type, or an opaque one. The name's array brackets are ignored.
@@ -113,7 +121,7 @@ package struct SQLType: Sendable, Hashable, CustomStringConvertible {
 extension SQLType.Kind: CustomStringConvertible {
   /// The groups of types that convert to each other implicitly (section 10.1 of PostgreSQL's manual).
   enum Category: Hashable {
-    case number, string, time
+    case number, string, time, network
     case other(SQLType.Kind)
     case array
   }
@@ -128,7 +136,8 @@ extension SQLType.Kind: CustomStringConvertible {
   var category: Category {
     switch self {
     case .smallint, .integer, .bigint, .numeric, .real, .double: .number
-    case .text, .varchar, .char: .string
+    case .text, .varchar, .char, .citext: .string
+    case .inet, .cidr: .network
     case .date, .time, .timestamp, .timestamptz: .time
     case .array: .array
     default: .other(self)
@@ -136,7 +145,9 @@ extension SQLType.Kind: CustomStringConvertible {
   }
 
   /// Whether it wins among the types of its category.
-  var isPreferred: Bool { self == .double || self == .text || self == .timestamptz }
+  var isPreferred: Bool {
+    self == .double || self == .text || self == .timestamptz || self == .inet
+  }
 
   package var isString: Bool { category == .string }
 

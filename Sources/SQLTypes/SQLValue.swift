@@ -12,10 +12,12 @@ package enum SQLValue: Sendable {
   case text(String)
   /// A `char(n)`, whose trailing spaces do not count in comparisons.
   case padded(String)
+  /// A `citext`, which is compared in lower case.
+  case caseless(String)
   case bytes([UInt8])
   case interval(TimeSpan)
   indirect case document(JSONDocument)
-  /// An array or a row.
+  /// An array or a row. Also a `NetworkAddress` or a `ValueRange`.
   case list([SQLValue])
 
   package var isNull: Bool { if case .null = self { true } else { false } }
@@ -32,7 +34,7 @@ package enum SQLValue: Sendable {
 
   package var text: String {
     switch self {
-    case .text(let text), .padded(let text): text
+    case .text(let text), .padded(let text), .caseless(let text): text
     default: ""
     }
   }
@@ -44,6 +46,8 @@ package enum SQLValue: Sendable {
     return String(scalars)
   }
 
+  private var lowercased: SQLValue { SQLValue(characters: characters.map(Builtin.lowercased)) }
+
   /// Compares two values of one type. NULL is the largest, and text is compared by its bytes.
   ///
   /// - Returns: A negative number, zero or a positive number.
@@ -52,6 +56,7 @@ package enum SQLValue: Sendable {
     case (.integer(let left), .integer(let right)): order(left, right)
     case (.text(let left), .text(let right)): order(left.utf8, right.utf8, by: order)
     case (.padded, .padded): order(trimmed.utf8, other.trimmed.utf8, by: order)
+    case (.caseless, .caseless): lowercased.compare(other.lowercased)
     case (.numeric(let left), .numeric(let right)): left.compare(right)
     case (.boolean(let left), .boolean(let right)): order(left ? 1 : 0, right ? 1 : 0)
     case (.float(let left), .float(let right)): order(left, right)
@@ -77,7 +82,7 @@ extension SQLValue: Hashable {
     case .text(let value): hasher.combine(value)
     case .bytes(let value): hasher.combine(value)
     case .list(let value): hasher.combine(value)
-    case .padded, .numeric, .interval, .document: hasher.combine(identity)
+    case .padded, .caseless, .numeric, .interval, .document: hasher.combine(identity)
     }
   }
 
@@ -91,6 +96,7 @@ extension SQLValue: Hashable {
     case .numeric(let value): value.normalized.description
     case .text(let text): JSONDocument.quoted(text)
     case .padded: JSONDocument.quoted(trimmed)
+    case .caseless: lowercased.identity
     case .bytes(let bytes): hexadecimal(bytes)
     case .interval(let span): "\(span.length)"
     case .document(let document): document.text(isNormalized: true)

@@ -8,6 +8,9 @@ extension SQLType.Kind {
     switch self {
     case .unknown, .void, .text, .varchar, .opaque: return .text(text)
     case .char: return .padded(text)
+    case .citext: return .caseless(text)
+    case .inet, .cidr: return try NetworkAddress(text, as: self).value
+    case .rangeOf(let element): return try ValueRange.value(from: text, of: element)
     case .smallint, .integer, .bigint, .numeric, .real, .double: return try number(from: text)
     case .boolean:
       let word = Self.stripped(text).lowercased()
@@ -42,7 +45,9 @@ extension SQLType.Kind {
   /// Returns the text of a value that is not NULL.
   package func text(of value: SQLValue) throws -> String {
     switch self {
-    case .unknown, .void, .text, .varchar, .char, .uuid, .json, .opaque: return value.text
+    case .unknown, .void, .text, .varchar, .char, .citext, .uuid, .json, .opaque: return value.text
+    case .inet, .cidr: return NetworkAddress(value).text(showsFullLength: self == .cidr)
+    case .rangeOf(let element): return try ValueRange(value)?.text(of: element) ?? "empty"
     case .boolean: return value.isTrue ? "t" : "f"
     case .smallint, .integer, .bigint: return String(value.integer)
     case .numeric: return value.numeric.description

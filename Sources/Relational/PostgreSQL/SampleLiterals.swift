@@ -10,8 +10,8 @@ extension UserDatabase {
   package func text(like value: Datum, inColumn column: Int, of table: Int) -> String? {
     guard let type = model?.tables[table].type(ofColumn: column), !value.isNull else { return nil }
     let number: String = value.literal.filter(\.isNumber).suffix(2).description
-    if case .opaque(let name) = type.kind, name == "inet" || name == "cidr" {
-      return "10.0.0.\(Int(number) ?? 0)"
+    if type.kind == .inet || type.kind == .cidr {
+      return "10.0.0.\(Int(number) ?? 0)" + (type.kind == .cidr ? "/32" : "")
     }
     let others: [Datum] = [number, "0", "{}", "\(number) days"].map(Datum.text)
     return ([value] + others).lazy.compactMap {

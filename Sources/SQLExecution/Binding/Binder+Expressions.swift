@@ -117,7 +117,9 @@ extension Binder {
     return try SQLFailure.locating(at: bound.offset) {
       var result = bound
       let isNull = source.kind == .unknown && bound.constant?.isNull == true
-      guard isNull || source.kind.converts(to: target.kind, in: context) else {
+      let isEmptyVector: Bool =
+        source.kind == .unknown && target.kind == .opaque("tsvector") && bound.constant?.text == ""
+      guard isNull || isEmptyVector || source.kind.converts(to: target.kind, in: context) else {
         if case .opaque = target.element?.kind ?? target.kind {
           throw SQLFailure.unsupported("a value of the type \(target)")
         }

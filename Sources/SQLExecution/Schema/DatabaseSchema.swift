@@ -198,7 +198,7 @@ extension SQLType {
   package var hasCanonicalText: Bool {
     switch kind {
     case .numeric: precision != nil
-    case .interval, .json, .jsonb, .array, .opaque, .record: false
+    case .interval, .json, .jsonb, .array, .opaque, .record, .citext, .rangeOf(.numeric): false
     default: true
     }
   }

@@ -53,6 +53,10 @@ extension SQLParser {
   private mutating func keywordOperand() throws -> Expression? {
     let start = offset
     if dialect == .postgres { try refuse("current_user", "session_user", "user", "current_role") }
+    if dialect == .postgres, accept("current_schema") {
+      accept("(", ")")
+      return Self.call("current_schema", [], at: start)
+    }
     if accept("null") { return Expression(.null, at: start) }
     if accept("default") { return Expression(.defaultValue, at: start) }
     if let word = accept(anyOf: "true", "false") {

@@ -56,6 +56,12 @@ extension SQLParser {
       || dialect == .sqlite && keyword == "not" && keyword(1) == "null"
   }
 
+  /// pg_dump writes the comparisons and patterns of `citext` as `OPERATOR(public.=)`.
+  private var isAtExtensionOperator: Bool {
+    dialect == .postgres && [1, 2, 3, 5].map(keyword) == ["(", "public", ".", ")"]
+      && (["=", "<>", "<", "<=", ">", ">="].contains(keyword(4)) || keyword(4).contains("~"))
+  }
+
   private var infixPrecedence: Precedence? {
     if isAtTest { return dialect == .sqlite ? .comparison : .test }
     if isAtPattern { return dialect == .sqlite ? .comparison : .pattern }
@@ -70,6 +76,7 @@ extension SQLParser {
     case "+", "-": return .sum
     case "*", "/", "%": return .product
     case "^": return .power
+    case "operator": return isAtExtensionOperator ? .other : nil
     case "at": return keyword(1) == "time" ? .zone : nil
     case "(", ")", "[", "]", ",", ".", ";", ":", "::", ":=", "=>": return nil
     default: return current.kind == .symbol ? .other : nil
@@ -139,6 +146,10 @@ extension SQLParser {
     case .zone:
       try expect("at", "time", "zone")
       return Self.call("timezone", [try expression(.sign), left], at: start)
+    case .other where accept("operator", "(", "public", "."):
+      let symbol: String = advance().text
+      try expect(")")
+      return try operation(symbol, left, precedence.next, at: start)
     default:
       advance()
       let result = try operation(word, left, precedence.next, at: start)

@@ -14,6 +14,8 @@ package struct Builtin: Sendable {
     case same(isArray: Bool)
     /// `composite`: the same enum or array type in each place.
     case composite
+    /// `anyrange`: a range whose bounds have the type `E`.
+    case range
   }
 
   package struct Traits: OptionSet, Sendable {
@@ -60,8 +62,8 @@ package struct Builtin: Sendable {
     ("Comparisons", comparisons), ("Numbers", arithmetic + mathematics),
     ("Text", strings + patterns), ("Dates and times", timeOperators + timeFunctions),
     ("JSON", jsonOperators + jsonFunctions + plainJSON), ("Arrays", arrays),
-    ("Aggregates", aggregates),
-    ("Sequences, random values and locks", system),
+    ("Ranges", ranges), ("Network addresses", networks), ("Aggregates", aggregates),
+    ("Sequences, random values and locks", system), ("Settings", settings),
   ]
   static let byName: [String: [Builtin]] = Dictionary(
     grouping: groups.flatMap(\.entries), by: \.name)
@@ -92,11 +94,13 @@ package struct Builtin: Sendable {
     }
     guard words.count == count else { return nil }
     return (words + [result]).map { word in
-      let (name, isArray) = (String(word.prefix { $0.isLetter }), word.contains("["))
+      let (name, isArray) = (String(word.prefix { $0.isLetter || $0.isNumber }), word.contains("["))
       switch name {
       case "any": return .any
       case "scalar": return .scalar
       case "composite": return .composite
+      case "anyrange": return .range
+      case "bit": return .exactly(.opaque(name))
       case "T": return .common(isArray: isArray)
       case "E": return .same(isArray: isArray)
       default:

@@ -9,7 +9,7 @@ extension Builtin {
   /// The types that have a least and a greatest value.
   static let orderedTypes: [String] = [
     "smallint", "integer", "bigint", "numeric", "real", "double", "text", "bpchar", "date", "time",
-    "timestamp", "timestamptz", "interval", "composite",
+    "timestamp", "timestamptz", "interval", "citext", "inet", "composite",
   ]
   /// A `real` and another number are computed as doubles.
   private static let floatPairs: [(types: String, result: String, kind: SQLType.Kind)] = [
@@ -23,7 +23,9 @@ extension Builtin {
   ]
 
   static let comparisons: [Builtin] = comparisonOperators.flatMap { symbol, signs -> [Builtin] in
-    let pairs = (orderedTypes + ["boolean", "uuid", "bytea", "jsonb"]).map { "\($0), \($0)" }
+    let pairs = (orderedTypes + ["boolean", "uuid", "bytea", "jsonb", "anyrange"]).map {
+      "\($0), \($0)"
+    }
     return (pairs + ["real, double", "double, real"]).map { types in
       Builtin("\(symbol)(\(types)) boolean") {
         .boolean(signs.contains($0[0].compare($0[1]).signum()))

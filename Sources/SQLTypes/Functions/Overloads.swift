@@ -78,9 +78,10 @@ package struct Overload: Sendable {
       case (_, .opaque), (_, .array(.opaque)), (.scalar, .array): return nil
       case (.any, _), (.scalar, _): break
       case (.composite, .enumeration), (.composite, .array): variables.append(kind)
-      case (.common(true), .array(let element)), (.same(true), .array(let element)):
+      case (.common(true), .array(let element)), (.same(true), .array(let element)),
+        (.range, .rangeOf(let element)):
         variables.append(element)
-      case (.composite, _), (.common(true), _), (.same(true), _), (.common, .array),
+      case (.composite, _), (.range, _), (.common(true), _), (.same(true), _), (.common, .array),
         (.same, .array):
         return nil
       case (.common, _), (.same, _): variables.append(kind)
@@ -96,6 +97,10 @@ package struct Overload: Sendable {
       switch parameter {
       case .exactly(let own): kinds.append(own)
       case .any, .scalar: kinds.append(kind == .unknown ? .text : kind)
+      case .range:
+        // The type of an element does not determine that of a range.
+        guard let variable, given.contains(.rangeOf(variable)) else { return nil }
+        kinds.append(.rangeOf(variable))
       case .common, .same, .composite:
         guard let variable, variable.isComparable || parameter != .composite else { return nil }
         kinds.append(

@@ -3,10 +3,10 @@
 import SQLSyntax
 
 extension Builtin {
-  /// A `char(n)` is matched with its padding.
+  /// A `char(n)` is matched with its padding, and a `citext` in any case.
   static let patterns: [Builtin] =
-    ["text", "bpchar"].flatMap { type in
-      ["~~", "~~*", "!~~", "!~~*", "~", "~*", "!~", "!~*"].map { matching($0, type) }
+    ["text, text", "bpchar, text", "citext, text", "citext, citext"].flatMap { types in
+      ["~~", "~~*", "!~~", "!~~*", "~", "~*", "!~", "!~*"].map { matching($0, types) }
     } + [
       Builtin("like_escape(text, text) text", [], standardEscapes),
       Builtin("substring(text, text) text") {
@@ -18,13 +18,20 @@ extension Builtin {
         return part.map { .text(String($0)) } ?? .null
       },
       Builtin("regexp_replace(text, text, text, text?) text", [], replacing),
+      // The extension has versions of these that ignore case.
+      Builtin(refusing: "regexp_replace(citext, citext, text, text?) text"),
+      Builtin(refusing: "replace(citext, citext, citext) text"),
+      Builtin(refusing: "split_part(citext, citext, integer) text"),
+      Builtin(refusing: "strpos(citext, citext) integer"),
+      Builtin(refusing: "translate(citext, citext, text) text"),
     ]
 
-  private static func matching(_ symbol: String, _ type: String) -> Builtin {
+  private static func matching(_ symbol: String, _ types: String) -> Builtin {
     let (isNegated, ignoresCase, isLike) = (
-      symbol.hasPrefix("!"), symbol.hasSuffix("*"), symbol.contains("~~")
+      symbol.hasPrefix("!"), symbol.hasSuffix("*") || types.hasPrefix("citext"),
+      symbol.contains("~~")
     )
-    return Builtin("\(symbol)(\(type), text) boolean") { arguments in
+    return Builtin("\(symbol)(\(types)) boolean") { arguments in
       guard isLike else {
         let regex = try arguments.environment.patterns.regex(
           arguments[1].text, ignoresCase: ignoresCase, needsRange: false)

@@ -1,4 +1,4 @@
-// Sequences, random values and advisory locks.
+// Sequences, random values, advisory locks and settings.
 
 import SQLSyntax
 
@@ -37,6 +37,30 @@ extension Builtin {
     Builtin("pg_advisory_xact_lock(integer, integer) void", .volatile) { _ in .text("") },
     Builtin("pg_try_advisory_xact_lock(bigint) boolean", .volatile) { _ in .boolean(true) },
     Builtin("pg_notify(text, text) void", .volatile) { _ in .text("") },
+  ]
+
+  static let settings: [Builtin] = [
+    Builtin("current_schema() text", .stable) { _ in .text("public") },
+    Builtin("current_setting(text, boolean?) text", .stable) {
+      guard let value = fixedSettings[$0[0].text.lowercased()] else {
+        throw SQLFailure.unsupported("reading the setting \"\($0[0].text)\"")
+      }
+      return .text(value)
+    },
+    // An application's own setting cannot be read, so its value is not stored.
+    Builtin("set_config(text, text, boolean) text", [.volatile, .takesNull]) {
+      guard $0[0].text.wholeMatch(of: /[A-Za-z_]\w*(\.[A-Za-z_]\w*)+/) != nil, !$0[1].isNull else {
+        throw SQLFailure.unsupported("changing the setting \"\($0[0].text)\"")
+      }
+      return $0[1]
+    },
+  ]
+
+  /// The settings that every modeled server has. Others depend on the server, or on what the connection did before.
+  private static let fixedSettings: [String: String] = [
+    "timezone": "UTC", "server_encoding": "UTF8", "wal_level": "logical",
+    "intervalstyle": "postgres",
+    "session_replication_role": "origin", "standard_conforming_strings": "on",
   ]
 
   private static let randomUUID: Body = { arguments in

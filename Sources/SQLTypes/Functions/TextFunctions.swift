@@ -49,6 +49,12 @@ extension Builtin {
       Builtin("octet_length(text) integer") { .integer(Int64($0[0].text.utf8.count)) },
       Builtin("octet_length(bpchar) integer") { .integer(Int64($0[0].text.utf8.count)) },
       Builtin("octet_length(bytea) integer") { .integer(Int64($0[0].bytes.count)) },
+      Builtin("get_bit(bit, integer) integer") {
+        guard $0[1].integer >= 0, let bit = $0[0].text.dropFirst(Int($0[1].integer)).first else {
+          throw SQLFailure("bit index \($0[1].integer) out of valid range")
+        }
+        return .integer(bit == "1" ? 1 : 0)
+      },
       Builtin("starts_with(text, text) boolean") {
         .boolean($0[0].text.utf8.starts(with: $0[1].text.utf8))
       },
