@@ -42,7 +42,7 @@ extension DeclaredSchema {
     case .createDomain(let name, let column, let checks): try createDomain(name, column, checks)
     case .alterType(let name, let action): try alterType(name, action)
     case .createFunction(let name, let function):
-      functions[fullName(name)] = function
+      functions[fullName(name)] = function.following(functions[fullName(name)])
       guard !function.returnsTrigger else { return }
       let failure = SQLFailure("stored routines are not run; each use is listed", at: start)
       caveats.append(Syntax.Caveat("function", fullName(name), failure, .none))

@@ -62,7 +62,8 @@ package struct SeedRows: Sendable {
       }
     case .unlessDuplicate(let inner): return changesEffect(inner, functions)
     case .createTrigger(let table, _): return firedTrigger || written.contains(table.last)
-    case .createFunction(let name, _): return firedTrigger && functions[name.text] != nil
+    case .createFunction(let name, let function):
+      return (firedTrigger || !function.returnsTrigger) && functions[name.text] != nil
     case .drop(let object, let names, _, _, _):
       return object == "table"
         ? names.contains { isUsed($0.last) } : firedTrigger && object != "index"

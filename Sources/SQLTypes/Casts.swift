@@ -52,6 +52,8 @@ extension SQLType.Kind {
     case (.boolean, _) where isString: return try self.value(from: "\(value.isTrue)")
     case (.boolean, _): return .integer(value.isTrue ? 1 : 0)
     case (.integer, .boolean): return .boolean(value.integer != 0)
+    case _ where source.category == .time && category == .time && value.isInfinite:
+      return self == .time ? .null : value
     case (.date, .timestamp), (.date, .timestamptz):
       return .integer(value.integer * Microseconds.day)
     case (.timestamp, .timestamptz), (.timestamptz, .timestamp), (.cidr, .inet): return value
@@ -129,6 +131,7 @@ extension SQLType {
       return kind == .varchar
         ? .text(text)
         : .padded(text + String(repeating: " ", count: max(0, precision - scalars.count)))
+    case _ where value.isInfinite: return value
     default:
       let unit = (precision..<6).reduce(Int128(1)) { unit, _ in unit * 10 }
       func round(_ time: Int128) -> Int128 { (abs(time) + unit / 2) / unit * unit * time.signum() }

@@ -159,6 +159,12 @@ package struct ExactNumber: Sendable, CustomStringConvertible {
     return exact.rounded(to: min(1_000, max(16 - logarithm, scale, exponent.scale)))
   }
 
+  /// The square root of a number that is not negative, with the same scale.
+  var squareRoot: ExactNumber {
+    ExactNumber(units: (units * Self.power(scale + 2)).squareRoot(), scale: scale + 1).rounded(
+      to: scale)
+  }
+
   private var leadingGroup: (weight: Int, value: BigUInt) {
     guard sign != 0 else { return (0, 0) }
     let weight = (wholeDigits - 1) >> 2

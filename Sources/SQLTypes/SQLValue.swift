@@ -23,6 +23,9 @@ package enum SQLValue: Sendable {
   package var isNull: Bool { if case .null = self { true } else { false } }
   package var isTrue: Bool { if case .boolean(true) = self { true } else { false } }
 
+  /// Whether a date or a timestamp is `infinity` or `-infinity`, which are the largest and the smallest integer.
+  var isInfinite: Bool { integer == .max || integer == .min }
+
   // Each of these returns a zero value for NULL.
   package var integer: Int64 { if case .integer(let value) = self { value } else { 0 } }
   package var float: Double { if case .float(let value) = self { value } else { 0 } }

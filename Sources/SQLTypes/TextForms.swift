@@ -54,6 +54,8 @@ extension SQLType.Kind {
     case .real, .double: return try floatText(value.float)
     case .bytea: return "\\x" + hexadecimal(value.bytes)
     case .jsonb: return value.document.text()
+    case _ where category == .time && value.isInfinite:
+      return value.integer > 0 ? "infinity" : "-infinity"
     case .date: return CivilTime(value.integer * Microseconds.day).dateText
     case .time: return CivilTime.clockText(value.integer)
     case .timestamp, .timestamptz:

@@ -65,6 +65,17 @@ package struct TimeSpan: Sendable, CustomStringConvertible {
       time: whole((scale(Double(time)) + seconds * 1e6).rounded(.toNearestOrEven)))
   }
 
+  /// Carries whole days out of the time, or whole months out of the days. The fields on both sides of a carry get the same sign.
+  func justified(hours: Bool, days carriesDays: Bool) throws -> TimeSpan {
+    let (day, month): (Int128, Int128) = (Int128(Microseconds.day), 30 * Int128(Microseconds.day))
+    let total: Int128 =
+      length - (hours ? 0 : Int128(time)) - (carriesDays ? 0 : Int128(months) * month)
+    return try TimeSpan(
+      months: carriesDays ? total / month : Int128(months),
+      days: (carriesDays ? total % month : total) / day,
+      time: hours ? total % day : Int128(time))
+  }
+
   // MARK: Text
 
   /// The text in PostgreSQL's default style, such as `1 day 02:00:00`.

@@ -49,8 +49,12 @@ struct ValueRange {
         ? .integer(try CivilTime.checked(days: next)) : try element.checked(Int64(exactly: next))
     }
     if lower <= upper, element == .date || element.range != nil {
-      if !lower.isInclusive, !first.isNull { lower = Bound(value: try successor(first), inset: 0) }
-      if upper.isInclusive { upper = Bound(value: try successor(last), inset: -1) }
+      if !lower.isInclusive, !first.isNull, element != .date || !first.isInfinite {
+        lower = Bound(value: try successor(first), inset: 0)
+      }
+      if upper.isInclusive, element != .date || !last.isInfinite {
+        upper = Bound(value: try successor(last), inset: -1)
+      }
     }
     return lower <= upper ? .list([lower.sortKey, upper.sortKey]) : empty
   }

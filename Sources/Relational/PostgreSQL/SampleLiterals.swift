@@ -13,7 +13,8 @@ extension UserDatabase {
     if type.kind == .inet || type.kind == .cidr {
       return "10.0.0.\(Int(number) ?? 0)" + (type.kind == .cidr ? "/32" : "")
     }
-    let others: [Datum] = [number, "0", "{}", "\(number) days"].map(Datum.text)
+    let others: [Datum] = [number, "0", "{}", "\(number) days", "[\(number),)", "(,)"].map(
+      Datum.text)
     return ([value] + others).lazy.compactMap {
       try? type.kind.text(of: type.fitted(type.value(of: $0)))
     }.first

@@ -132,7 +132,8 @@ extension Binder {
         rows[index] = [try coerce(rows[index][0], to: SQLType(kind), in: .implicit)]
       }
     }
-    guard rows.count == 1 || !left.contains(where: \.isVolatile) else {
+    // The statement CASE of PL/pgSQL has its subject in each branch.
+    guard rows.count == 1 && !isProcedural || !left.contains(where: \.isVolatile) else {
       throw SQLFailure.unsupported("IN on a volatile expression")
     }
     let tests = try rows.map { try compare("=", left, $0) }

@@ -190,7 +190,7 @@ extension Binder {
     definitionDepth += 1
     defer { definitionDepth -= 1 }
     guard definitionDepth <= 8 else {
-      throw SQLFailure.unsupported("nesting of more than 8 views or domains")
+      throw SQLFailure.unsupported("nesting of more than 8 views, domains or functions")
     }
     do { return try body() } catch var failure as SQLFailure {
       // The position is in the schema's text.
@@ -241,6 +241,7 @@ extension Binder {
     guard !call.isDistinct, call.order.isEmpty, call.filter == nil else {
       throw SQLFailure("the aggregate \(call.name) does not exist or is not supported")
     }
+    if let bound = try userCall(call.name, operands) { return bound }
     switch call.name {
     case _ where Self.tableFunctions.contains(call.name):
       throw SQLFailure.unsupported("\(call.name) outside FROM")

@@ -3,7 +3,7 @@
 import SQLSyntax
 import SQLTypes
 
-/// Binds the statements of one transaction, trigger or constraint.
+/// Binds the statements of one transaction, trigger, function or constraint.
 final class Binder {
   /// A table, subquery or function in `FROM`. Its current row is in a slot of the frame.
   struct Relation {
@@ -42,6 +42,16 @@ final class Binder {
   var variables: [SQLType.Field] = []
   /// Whether variables are written without a colon.
   var isProcedural = false
+  /// The values of the variables that are the same in each call of a trigger, by position.
+  var constants: [Int: SQLValue] = [:]
+  /// The number of a function's parameters, and the type of its `RETURN`.
+  var (parameterCount, resultType): (Int, SQLType) = (0, SQLType(.void))
+  /// The query depth at which an expression is evaluated only once in its statement, if there is one.
+  var singleRowDepth: Int?
+  /// The uses of tables so far, including those in functions.
+  var tableUses: Int = 0
+  /// The calls so far of volatile functions that use tables. They see the changes of the running statement.
+  var currentReads: Int = 0
   private(set) var slotCount = 0
   /// Every use of a column so far.
   var references: [Reference] = []
@@ -55,7 +65,7 @@ final class Binder {
   var scannedTables: [Int] = []
   var writes: [(table: Int, kind: Syntax.Write.Kind)] = []
   var changesSequences = false
-  /// The number of queries, and of views and domains, around the current expression.
+  /// The number of queries, and of views, domains and functions, around the current expression.
   var (queryDepth, definitionDepth) = (0, 0)
   /// The number of loops of PL/pgSQL around the current statement.
   var loopDepth: Int = 0
@@ -79,7 +89,17 @@ final class Binder {
 
   func statement(_ query: Syntax.Query) throws -> BoundStatement {
     planFailure = nil
+    let (outerDepth, earlierReads, earlierWrites): (Int?, Int, Int) = (
+      singleRowDepth, currentReads, writes.count
+    )
+    defer { singleRowDepth = outerDepth }
+    singleRowDepth = Self.hasSingleRow(query) ? queryDepth + 1 : nil
     let bound = try resolvingLiterals(in: bind(query))
+    guard singleRowDepth != nil || currentReads == earlierReads || writes.count == earlierWrites
+    else {
+      throw SQLFailure.unsupported(
+        "a write that calls a function that reads tables and is not STABLE", at: query.offset)
+    }
     return BoundStatement(query: bound, planFailure: planFailure)
   }
 
@@ -92,6 +112,7 @@ final class Binder {
   }
 
   @discardableResult func add(_ relation: Relation) -> Relation {
+    if relation.table != nil { tableUses += 1 }
     scope.relations.append(relation)
     scope.visible += relation.fields.indices.map { (relation, $0) }
     return relation
@@ -171,7 +192,12 @@ final class Binder {
 
   /// Returns the position of a variable, and of its field if the name has two parts.
   func findVariable(_ parts: [String]) -> (index: Int, field: Int?, type: SQLType)? {
-    guard let index = variables.lastIndex(where: { $0.name == parts[0] }) else { return nil }
+    let numbered: Int? = (0..<parameterCount).first { parts[0] == "$\($0 + 1)" }.map {
+      $0 + Procedure.statusVariables.count
+    }
+    guard let index = numbered ?? variables.lastIndex(where: { $0.name == parts[0] }) else {
+      return nil
+    }
     if parts.count == 1 { return (index, nil, variables[index].type) }
     guard parts.count == 2, case .record(let fields) = variables[index].type.kind,
       let field = fields.firstIndex(where: { $0.name == parts[1] })
@@ -181,6 +207,7 @@ final class Binder {
 
   func variable(_ parts: [String]) -> BoundExpression? {
     guard let (index, field, type) = findVariable(parts) else { return nil }
+    if let value = constants[index] { return BoundExpression(constant: value, type) }
     guard let field else { return BoundExpression(type) { $0.variables[index] } }
     return BoundExpression(type) {
       $0.variables[index].isNull ? .null : $0.variables[index].list[field]

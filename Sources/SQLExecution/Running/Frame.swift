@@ -22,7 +22,7 @@ struct TableRow: Sendable {
   }
 }
 
-/// The state of one transaction's statements, or of one call of a trigger.
+/// The state of one transaction's statements, or of one call of a trigger or a function.
 final class Frame {
   let session: SQLSession
   /// The current row of each slot.
@@ -31,7 +31,13 @@ final class Frame {
   /// The results of queries that run only once, by slot.
   var cache: [Int: [TableRow]] = [:]
   /// The number of the transaction's changes that the running statement sees.
-  var snapshot = 0
+  var snapshot: Int {
+    get { callerSnapshot ?? ownSnapshot }
+    set { ownSnapshot = newValue }
+  }
+  private var ownSnapshot: Int = 0
+  /// A function that is not volatile sees the same rows as the statement that calls it.
+  var callerSnapshot: Int?
   /// The number of the running statement among all of its transaction, including those of triggers.
   var command = 0
 

@@ -66,6 +66,7 @@ package final class SQLSession {
   var isLoading = false
   /// The number of running triggers. The actions of foreign keys count as triggers.
   package internal(set) var triggerDepth: Int = 0
+  package var orderedUUIDs: Int = 0
   private var (commands, depth) = (0, 0)
   private var drawn: [(sequence: String, value: Int64)] = []
 

@@ -143,6 +143,8 @@ struct Lexer: Sendable {
     let start = position
     if dialect != .postgres {
       position += peek() == "," ? 1 : Self.fixedOperators.first(where: isAt)?.count ?? 1
+    } else if peek() == ".", peek(1) == "." {
+      position += 2
     } else if peek() == ":" {
       position += peek(1) == ":" || peek(1) == "=" ? 2 : 1
     } else {

@@ -13,6 +13,9 @@ extension SQLParser {
     case .string: return Expression(.string(advance().text), at: start)
     case .blob: return Expression(.blob(advance().text), at: start)
     case .parameter: return Expression(.parameter(advance().text), at: start)
+    case .invalid
+    where dialect == .postgres && targets != nil && text(current.range).hasPrefix("$"):
+      return Expression(.column([text(advance().range)]), at: start)
     default: break
     }
     if let query = try subquery() { return Expression(.subquery(query), at: start) }

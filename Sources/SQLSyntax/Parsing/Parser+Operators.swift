@@ -78,7 +78,7 @@ extension SQLParser {
     case "^": return .power
     case "operator": return isAtExtensionOperator ? .other : nil
     case "at": return keyword(1) == "time" ? .zone : nil
-    case "(", ")", "[", "]", ",", ".", ";", ":", "::", ":=", "=>": return nil
+    case "(", ")", "[", "]", ",", ".", "..", ";", ":", "::", ":=", "=>": return nil
     default: return current.kind == .symbol ? .other : nil
     }
   }

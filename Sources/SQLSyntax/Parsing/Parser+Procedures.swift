@@ -1,4 +1,4 @@
-// The bodies of row triggers: a part of PL/pgSQL, and of the statements of MySQL and SQLite.
+// The bodies of row triggers and functions: a part of PL/pgSQL, and of the statements of MySQL and SQLite.
 
 extension SQLParser {
   typealias Instruction = Syntax.Instruction
@@ -7,11 +7,7 @@ extension SQLParser {
   ///
   /// - Parameter source: The text that contains the function's definition.
   package static func procedure(_ body: Lexeme, in source: [UInt8]) throws -> Syntax.Instruction {
-    // Without dollar quotes, positions are exact until the first doubled quote.
-    let bytes = body.verbatim == nil ? Array(source[...body.offset]) + body.text.utf8 : source
-    var parser = try SQLParser(
-      tokensOf: bytes, in: body.verbatim ?? body.offset + 1..<bytes.count, .postgres)
-    parser.targets = ([], false)
+    var parser: SQLParser = try SQLParser(body: body, in: source)
     let block = try parser.block()
     parser.accept(";")
     guard parser.current.kind == .end else { throw parser.unexpected() }
@@ -78,6 +74,41 @@ extension SQLParser {
       [.loop(over: query, into: [name], try loopBody())])
   }
 
+  /// Reads `first..last` with its body, as a loop over the rows of `generate_series`. Returns nil if a query comes next.
+  private mutating func integerLoop(_ name: Syntax.Name) throws -> Instruction? {
+    let (start, saved, isReverse): (Int, Int, Bool) = (offset, index, accept("reverse"))
+    guard let first = try? expression(), accept("..") else {
+      index = saved
+      return nil
+    }
+    let values: [Expression] = [
+      first, try expression(),
+      accept("by") ? try expression() : Expression(.number("1"), at: start),
+    ]
+    let names: [String] = ["loop start", "loop end", "loop step"]
+    let declarations: [Syntax.Declaration] = zip(
+      names + [name.last], values + [Expression(.null, at: start)]
+    ).map {
+      Syntax.Declaration(
+        name: Syntax.Name(parts: [$0], offset: start),
+        kind: .type(Syntax.TypeName(name: "integer", offset: start)), initialValue: $1)
+    }
+    var limits: [Expression] = names.map { Expression(.column([$0]), at: start) }
+    let errors: [Expression] =
+      limits.map { Expression(.isNull(true), [$0], at: start) }
+      + [Expression(.operation("<"), [limits[2], Expression(.number("1"), at: start)], at: start)]
+    let failure: Instruction = .raise(
+      format: "FOR needs bounds that are not null, and a positive step", [], isError: true,
+      offset: start)
+    if isReverse { limits[2] = Expression(.operation("-"), [limits[2]], at: start) }
+    let item: Syntax.Item = Syntax.Item(expression: Self.call("generate_series", limits, at: start))
+    let query: Syntax.Query = Syntax.Query(
+      body: .select(Syntax.Select(items: [item])), offset: start)
+    let loop: Instruction = .loop(over: query, into: [name], try loopBody())
+    return .block(
+      declarations, [.branch([(Expression(.or, errors, at: start), [failure])], [loop])])
+  }
+
   private mutating func declaration() throws -> Syntax.Declaration {
     let name = try name()
     accept("constant")
@@ -106,7 +137,21 @@ extension SQLParser {
     return all
   }
 
+  /// Whether `NOTIFY`, `LOCK` or `EXECUTE 'LOCK ...'` comes next. They change no row.
+  private var isAtInertCommand: Bool {
+    guard keyword == "execute" else {
+      return ["notify", "lock"].contains(keyword) && peek(1).isName
+    }
+    let command: String = peek(1).text.lowercased()
+    return peek(1).kind == .string && keyword(2) == ";" && command.hasPrefix("lock ")
+      && !command.contains(";")
+  }
+
   mutating func instruction() throws -> Instruction {
+    if dialect == .postgres, isAtInertCommand {
+      while keyword != ";", current.kind != .end { advance() }
+      return .block([], [])
+    }
     try refuse(
       "execute", "open", "call", "assert", as: "\(keyword.uppercased()) in a trigger")
     switch keyword {
@@ -126,11 +171,12 @@ extension SQLParser {
     case "raise": return try raise()
     case "return":
       advance()
-      return .result(try expression())
+      return .result(keyword == ";" ? Expression(.null, at: offset) : try expression())
     case "for":
       advance()
       let names = try list { try $0.qualifiedName() }
       try expect("in")
+      if names.count == 1, let loop = try integerLoop(names[0]) { return loop }
       return .loop(over: try query(), into: names, try loopBody())
     case "foreach": return try elementLoop()
     case "loop", "while":

@@ -1,23 +1,6 @@
-// CREATE TRIGGER and CREATE FUNCTION.
+// CREATE TRIGGER.
 
 extension SQLParser {
-  /// Reads what follows the name of a function.
-  mutating func function() -> Syntax.Function {
-    var function = Syntax.Function()
-    while current.kind != .end {
-      if accept("returns", "trigger") {
-        function.returnsTrigger = true
-      } else if accept("language") {
-        function.language = advance().text.lowercased()
-      } else if accept("as"), current.kind == .string {
-        function.body = advance()
-      } else {
-        advance()
-      }
-    }
-    return function
-  }
-
   mutating func createTrigger() throws -> Syntax.Definition {
     var trigger = Syntax.Trigger(name: try qualifiedName(allowsReserved: true))
     if accept("instead", "of") { trigger.timing = .insteadOf }

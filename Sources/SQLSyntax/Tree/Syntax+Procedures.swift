@@ -1,4 +1,4 @@
-// The syntax tree of triggers and their bodies.
+// The syntax tree of triggers, functions and their bodies.
 
 extension Syntax {
   /// A row trigger.
@@ -33,10 +33,40 @@ extension Syntax {
   }
 
   package struct Function: Sendable {
+    package struct Parameter: Sendable {
+      /// Empty if it has none.
+      package let name: String
+      package let type: TypeName
+      package let defaultValue: Expression?
+    }
+
+    package enum Volatility: Sendable { case immutable, stable, volatile }
+
     package var language: String = "sql"
-    /// It is parsed only if a trigger uses the function.
+    /// It is parsed only if the function is used.
     package var body: Lexeme?
     package var returnsTrigger: Bool = false
+    package var parameters: [Parameter] = []
+    /// Nil if it returns a set.
+    package var result: TypeName?
+    package var volatility: Volatility = .volatile
+    package var isStrict: Bool = false
+    /// Whether another function has its name.
+    package var isOverloaded: Bool = false
+    /// Why it cannot be called.
+    package var failure: SQLFailure?
+
+    /// Returns the definition that the name has after this one follows an earlier one.
+    package func following(_ earlier: Function?) -> Function {
+      guard let earlier else { return self }
+      var result: Function = self
+      result.isOverloaded =
+        earlier.isOverloaded || earlier.failure != nil
+        || !earlier.parameters.elementsEqual(parameters) {
+          $0.type.name == $1.type.name && $0.type.isArray == $1.type.isArray
+        }
+      return result
+    }
   }
 
   /// A statement in the body of a trigger.

@@ -1,7 +1,7 @@
 // Aggregate functions. Each argument is the list of its values in all rows.
 
 extension Builtin {
-  static let aggregates: [Builtin] = extremes + sums + collections
+  static let aggregates: [Builtin] = extremes + sums + spreads + collections
 
   private static let extremes: [Builtin] =
     orderedTypes.flatMap { type -> [Builtin] in
@@ -39,6 +39,25 @@ extension Builtin {
       },
     ]
 
+  private static let spreads: [Builtin] =
+    ["variance", "var_samp", "var_pop", "stddev", "stddev_samp", "stddev_pop"].flatMap {
+      name -> [Builtin] in
+      let (isRoot, lost): (Bool, Int) = (name.hasPrefix("stddev"), name.hasSuffix("pop") ? 0 : 1)
+      let exact: [Builtin] = ["smallint", "integer", "bigint", "numeric"].map { type in
+        aggregate("\(name)(\(type)) numeric") {
+          guard $0.count > lost else { return .null }
+          let variance: ExactNumber = try exactVariance($0, degrees: $0.count - lost)
+          return .numeric(isRoot ? variance.squareRoot : variance)
+        }
+      }
+      let float: Builtin = aggregate("\(name)(double) double") {
+        guard $0.count > lost else { return .null }
+        let variance: Double = squaredDeviations($0) / Double($0.count - lost)
+        return try SQLType.Kind.double.checked(isRoot ? variance.squareRoot() : variance)
+      }
+      return exact + [float]
+    }
+
   private static let collections: [Builtin] = [
     Builtin("array_agg(E) E[]", [.aggregate, .takesNull]) { $0[0].list.isEmpty ? .null : $0[0] },
     Builtin("string_agg(text, text) text", .aggregate) {
@@ -72,6 +91,30 @@ extension Builtin {
         sum.adding(value.numeric)
       }
     }
+  }
+
+  private static func exactVariance(_ values: [SQLValue], degrees: Int) throws -> ExactNumber {
+    let (count, sum): (ExactNumber, ExactNumber) = (
+      ExactNumber(Int64(values.count)), exactSum(values)
+    )
+    let squares: ExactNumber = try values.map { exactSum([$0]) }.reduce(.zero) {
+      $0.adding(try $1.multiplied(by: $1))
+    }
+    let spread: ExactNumber = try count.multiplied(by: squares).adding(
+      sum.multiplied(by: sum).negated)
+    return spread.sign == 0
+      ? .zero : try spread.divided(by: ExactNumber(Int64(values.count * degrees)))
+  }
+
+  /// The algorithm of Youngs and Cramer, which rounds as PostgreSQL does.
+  private static func squaredDeviations(_ values: [SQLValue]) -> Double {
+    var (count, sum, squares): (Double, Double, Double) = (1, values[0].float, 0)
+    for value in values.dropFirst() {
+      (count, sum) = (count + 1, sum + value.float)
+      let deviation: Double = value.float * count - sum
+      squares += deviation * deviation / (count * (count - 1))
+    }
+    return squares
   }
 
   private static func floatSum(_ values: [SQLValue], _ kind: SQLType.Kind) throws -> SQLValue {

@@ -60,7 +60,7 @@ package struct Builtin: Sendable {
   /// The entries by subject.
   package static let groups: [(title: String, entries: [Builtin])] = [
     ("Comparisons", comparisons), ("Numbers", arithmetic + mathematics),
-    ("Text", strings + patterns), ("Dates and times", timeOperators + timeFunctions),
+    ("Text", strings + encodings + patterns), ("Dates and times", times),
     ("JSON", jsonOperators + jsonFunctions + plainJSON), ("Arrays", arrays),
     ("Ranges", ranges), ("Network addresses", networks), ("Aggregates", aggregates),
     ("Sequences, random values and locks", system), ("Settings", settings),
@@ -78,6 +78,10 @@ package struct Builtin: Sendable {
   }
 
   init(refusing signature: String) { self.init(signature, .refused) { _ in .null } }
+
+  package static func exists(_ name: String, argumentCount: Int) -> Bool {
+    byName[name]?.contains { $0.parameters(count: argumentCount) != nil } == true
+  }
 
   package var name: String { String(decoding: signature.utf8.prefix { $0 != 40 }, as: UTF8.self) }
 
@@ -118,6 +122,8 @@ package protocol SQLEnvironment: AnyObject {
   /// The compiled regular expressions.
   var patterns: PatternCache { get }
   var triggerDepth: Int { get }
+  /// The number of calls of `uuidv7` in the transaction.
+  var orderedUUIDs: Int { get set }
   func random() -> UInt64
   func nextValue(ofSequence name: String) throws -> Int64
   /// The value that this session drew last from a sequence, or from any if the name is nil.

@@ -12,7 +12,7 @@ extension JSONDocument {
     case .json: self = try JSONDocument(value.text)
     case _ where kind.category == .number:
       self = .number(try ExactNumber(kind.text(of: value)) ?? .zero)
-    case .timestamp, .timestamptz:
+    case .timestamp where !value.isInfinite, .timestamptz where !value.isInfinite:
       self = .string(
         try kind.text(of: value).replacing(" ", with: "T") + (kind == .timestamp ? "" : ":00"))
     case .array(let element): self = .array(try value.list.map { try JSONDocument($0, element) })

@@ -14,6 +14,10 @@ package struct Overload: Sendable {
     Builtin.byName[name]?.first?.traits.contains(.aggregate) == true
   }
 
+  package static func returnsSet(_ name: String) -> Bool {
+    Builtin.byName[name]?.first?.traits.contains(.set) == true
+  }
+
   /// Resolves a function, or an operator if the name is a symbol.
   package init(_ name: String, _ given: [SQLType.Kind]) throws {
     let isOperator = name.first?.isLetter == false

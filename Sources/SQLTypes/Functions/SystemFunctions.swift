@@ -31,6 +31,7 @@ extension Builtin {
     Builtin("gen_random_uuid() uuid", .volatile, randomUUID),
     Builtin("uuid_generate_v4() uuid", .volatile, randomUUID),
     Builtin("uuidv4() uuid", .volatile, randomUUID),
+    Builtin("uuidv7() uuid", .volatile, orderedUUID),
     Builtin("pg_trigger_depth() integer", .stable) { .integer(Int64($0.environment.triggerDepth)) },
     // A region runs one transaction at a time, so a lock is always free.
     Builtin("pg_advisory_xact_lock(bigint) void", .volatile) { _ in .text("") },
@@ -65,7 +66,24 @@ extension Builtin {
 
   private static let randomUUID: Body = { arguments in
     let high = arguments.environment.random() & ~0xf000 | 0x4000
-    let bits = UInt128(high) << 64 | UInt128(arguments.environment.random() >> 2 | 1 << 63)
+    return try uuid(high: high, low: arguments.environment.random() >> 2)
+  }
+
+  /// The clock stands still during a transaction, so a counter follows the time and keeps the values ascending.
+  private static let orderedUUID: Body = { arguments in
+    let (milliseconds, rest): (Int64, Int64) = arguments.environment.now.quotientAndRemainder(
+      dividingBy: 1_000)
+    let high: Int64 = milliseconds << 16 | 0x7000 | rest * 4_096 / 1_000
+    arguments.environment.orderedUUIDs += 1
+    let count: UInt64 = UInt64(arguments.environment.orderedUUIDs) & (1 << 22 - 1)
+    return try uuid(
+      high: UInt64(truncatingIfNeeded: high),
+      low: count << 40 | arguments.environment.random() >> 24)
+  }
+
+  /// - Parameter low: The 62 bits after the variant.
+  private static func uuid(high: UInt64, low: UInt64) throws -> SQLValue {
+    let bits: UInt128 = UInt128(high) << 64 | UInt128(low | 1 << 63)
     let digits = String(bits, radix: 16)
     return try SQLType.Kind.uuid.value(
       from: String(repeating: "0", count: 32 - digits.utf8.count) + digits)

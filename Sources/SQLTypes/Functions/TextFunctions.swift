@@ -63,14 +63,6 @@ extension Builtin {
       },
       Builtin("md5(text) text") { .text(hexadecimal(md5(Array($0[0].text.utf8)))) },
       Builtin("md5(bytea) text") { .text(hexadecimal(md5($0[0].bytes))) },
-      Builtin("encode(bytea, text) text") {
-        try requireHexadecimal($0[1])
-        return .text(hexadecimal($0[0].bytes))
-      },
-      Builtin("decode(text, text) bytea") {
-        try requireHexadecimal($0[1])
-        return .bytes(try SQLType.Kind.bytes(fromHexadecimal: $0[0].text))
-      },
     ]
 
   private static let editing: [Builtin] = [
@@ -186,12 +178,6 @@ extension Builtin {
     var rest = arguments[0].characters.drop { leading && removed.contains($0) }
     while trailing, rest.last.map(removed.contains) == true { rest.removeLast() }
     return SQLValue(characters: rest)
-  }
-
-  private static func requireHexadecimal(_ format: SQLValue) throws {
-    guard format.text.lowercased() == "hex" else {
-      throw SQLFailure.unsupported("the encoding \(format.text)")
-    }
   }
 
   // The C library maps one character to one character, so ß has no upper case.

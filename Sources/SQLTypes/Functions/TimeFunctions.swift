@@ -5,7 +5,22 @@ import SQLSyntax
 extension Builtin {
   private static let timestamps: [String] = ["timestamp", "timestamptz"]
 
-  static let timeOperators: [Builtin] =
+  static let times: [Builtin] =
+    (timeOperators + timeFunctions).map(\.refusingInfinity)
+    + (timestamps + ["date"]).map { type in
+      Builtin("isfinite(\(type)) boolean") { .boolean(!$0[0].isInfinite) }
+    }
+
+  private var refusingInfinity: Builtin {
+    Builtin(signature, traits) { arguments in
+      if arguments.values.contains(where: \.isInfinite) {
+        throw SQLFailure.unsupported("\(name) with an infinite date or timestamp")
+      }
+      return try body(arguments)
+    }
+  }
+
+  private static let timeOperators: [Builtin] =
     timestamps.flatMap { type -> [Builtin] in
       [
         Builtin("+(\(type), interval) \(type)") { try shifted($0[0].integer, by: $0[1]) },
@@ -72,7 +87,7 @@ extension Builtin {
     },
   ]
 
-  static let timeFunctions: [Builtin] = clocks + fields + constructors
+  private static let timeFunctions: [Builtin] = clocks + fields + constructors
 
   private static let clocks: [Builtin] =
     ["now", "transaction_timestamp", "statement_timestamp", "clock_timestamp"].map { name in
@@ -112,6 +127,15 @@ extension Builtin {
     }
 
   private static let constructors: [Builtin] = [
+    Builtin("justify_hours(interval) interval") {
+      .interval(try $0[0].interval.justified(hours: true, days: false))
+    },
+    Builtin("justify_days(interval) interval") {
+      .interval(try $0[0].interval.justified(hours: false, days: true))
+    },
+    Builtin("justify_interval(interval) interval") {
+      .interval(try $0[0].interval.justified(hours: true, days: true))
+    },
     Builtin("date(timestamptz) date") { try date(floorDivide($0[0].integer, Microseconds.day)) },
     Builtin("to_date(text, text) date", .stable) {
       .integer(try CivilTime($0[0].text, format: $0[1].text).days)

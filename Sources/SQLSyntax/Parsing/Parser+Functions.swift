@@ -1,0 +1,76 @@
+// The signatures and options of PostgreSQL's functions, and the bodies of those in the language SQL.
+
+extension SQLParser {
+  /// Reads `CREATE FUNCTION` after the name. A part that is not supported is an error only if the function is called.
+  mutating func function() -> Syntax.Function {
+    var function: Syntax.Function = Syntax.Function()
+    switch attempt({ parser in
+      try parser.parenthesized { $0.keyword == ")" ? [] : try $0.list { try $0.parameter() } }
+    }) {
+    case .success(let parameters): function.parameters = parameters
+    case .failure(let failure): function.failure = failure
+    }
+    while current.kind != .end {
+      if accept("returns", "trigger") {
+        function.returnsTrigger = true
+      } else if accept("strict") || accept("returns", "null") {
+        function.isStrict = true
+      } else if accept("returns") {
+        if keyword != "setof" { function.result = try? attempt { try $0.unmodifiedType() }.get() }
+      } else if let word = accept(anyOf: "immutable", "stable") {
+        function.volatility = word == "stable" ? .stable : .immutable
+      } else if accept("set") {
+        function.failure = .unsupported("a function with SET")
+      } else if accept("language") {
+        function.language = advance().text.lowercased()
+      } else if accept("as"), current.kind == .string {
+        function.body = advance()
+      } else {
+        advance()
+      }
+    }
+    return function
+  }
+
+  private mutating func parameter() throws -> Syntax.Function.Parameter {
+    accept("in")
+    try refuse("out", "inout", "variadic", as: "a function with OUT or VARIADIC parameters")
+    var probe: SQLParser = self
+    let isUnnamed: Bool =
+      (try? probe.typeName()) != nil && [",", ")", "=", "default"].contains(probe.keyword)
+    let name: String = isUnnamed ? "" : try identifier()
+    let type: Syntax.TypeName = try unmodifiedType()
+    let value: Expression? = accept(anyOf: "=", "default") == nil ? nil : try expression()
+    return Syntax.Function.Parameter(name: name, type: type, defaultValue: value)
+  }
+
+  /// PostgreSQL discards the length and the precision of a parameter or a result.
+  private mutating func unmodifiedType() throws -> Syntax.TypeName {
+    var type: Syntax.TypeName = try typeName()
+    if type.name != "float" { type.modifiers = [] }
+    return type
+  }
+
+  /// Creates the parser of a function's body.
+  ///
+  /// - Parameter source: The text that contains the function's definition.
+  init(body: Lexeme, in source: [UInt8]) throws {
+    // Without dollar quotes, positions are exact until the first doubled quote.
+    let bytes = body.verbatim == nil ? Array(source[...body.offset]) + body.text.utf8 : source
+    try self.init(tokensOf: bytes, in: body.verbatim ?? body.offset + 1..<bytes.count, .postgres)
+    targets = ([], false)
+  }
+
+  /// Parses the body of a function in the language SQL.
+  package static func queries(_ body: Lexeme, in source: [UInt8]) throws -> [Syntax.Query] {
+    var parser: SQLParser = try SQLParser(body: body, in: source)
+    var queries: [Syntax.Query] = []
+    repeat {
+      queries.append(try parser.query())
+    } while parser.accept(";") && parser.current.kind != .end
+    guard parser.current.kind == .end, parser.targets?.names.isEmpty == true else {
+      throw parser.unexpected()
+    }
+    return queries
+  }
+}
