@@ -52,6 +52,28 @@ import Testing
     #expect(script.errors.contains(message), "\(script.errors)")
   }
 
+  /// The results would depend on PostgreSQL's plan, or on a rule that is not modeled.
+  @Test(arguments: [
+    ("SELECT put() FROM t", "a call of put, which writes"),
+    ("SELECT put(), generate_series(1, 2)", "a call of put, which writes"),
+    ("UPDATE t SET x = total()", "is not STABLE"),
+    ("SELECT twin(1)", "the overloaded function twin"),
+    ("SELECT replace('a'::citext, 'A', 'b')", "replace(citext, unknown, unknown) is not supported"),
+    ("SELECT int8range(1, 5) @> 2", "@>(int8range, integer) does not exist"),
+    ("SELECT timestamp 'infinity' + interval '1 day'", "an infinite date or timestamp"),
+  ])
+  func refusesCallsThatCouldDiffer(sql: String, message: String) {
+    let script = PostgreSQLScript(
+      schema: """
+        CREATE TABLE t (id serial PRIMARY KEY, x int);
+        CREATE FUNCTION put() RETURNS int LANGUAGE sql AS 'INSERT INTO t (x) VALUES (1) RETURNING id';
+        CREATE FUNCTION total() RETURNS bigint LANGUAGE sql AS 'SELECT sum(x) FROM t';
+        CREATE FUNCTION twin(int) RETURNS int LANGUAGE sql AS 'SELECT 1';
+        CREATE FUNCTION twin(bigint) RETURNS int LANGUAGE sql AS 'SELECT 2';
+        """, data: "", steps: [("a", sql)])
+    #expect(script.errors.contains(message), "\(script.errors)")
+  }
+
   @Test(arguments: ["(", "NOT ", "- ", "1 + ", "ARRAY[", "(SELECT ", "abs("])
   func refusesDeepNesting(opening: String) {
     let sql = "SELECT " + String(repeating: opening, count: 2_000) + "x"
