@@ -61,7 +61,7 @@ static: sqlite
 DOCC ?= $(dir $(realpath $(shell command -v $(SWIFT))))docc
 SYMBOLS = .build/symbols
 MODULES = Support Histories Checking Importing Simulation Storage Replication Traffic Workloads ScenarioFile Recordings Running \
-  Analysis Experiments Scenarios Reports SplitbrainTesting SplitbrainCommand
+  Analysis Experiments Auditing Scenarios Reports SplitbrainTesting SplitbrainCommand
 # From the modules of the tests' build: `swift package dump-symbol-graph` would make another.
 reference: debug-tests
 	rm -rf $(SYMBOLS) && mkdir $(SYMBOLS)

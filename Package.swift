@@ -80,9 +80,15 @@ let package = Package(
     .target(
       name: "Experiments",
       dependencies: [
-        "Analysis", "Checking", "Histories", "Recordings", "Relational", "Running", "SQLSchema",
-        "SQLSyntax", "ScenarioFile",
-        "Simulation", "Storage", "Support", "Traffic", "Workloads",
+        "Analysis", "Checking", "Histories", "Recordings", "Relational", "Running", "SQLSyntax",
+        "ScenarioFile", "Simulation", "Storage", "Support", "Traffic", "Workloads",
+      ]),
+    .target(name: "StatementLogs", dependencies: ["SQLSyntax", "SQLTypes", "Support"]),
+    .target(
+      name: "Auditing",
+      dependencies: [
+        "Analysis", "Checking", "Experiments", "Histories", "Relational", "Running", "SQLExecution",
+        "SQLSchema", "SQLSyntax", "SQLTypes", "ScenarioFile", "Simulation", "StatementLogs", "Support",
       ]),
     // The standard catalog, and one import for the six modules above.
     .target(
@@ -94,7 +100,7 @@ let package = Package(
     .target(
       name: "Reports",
       dependencies: [
-        "Analysis", "BuildIdentity", "Checking", "EmbeddedFiles", "Experiments", "Histories",
+        "Analysis", "Auditing", "BuildIdentity", "Checking", "EmbeddedFiles", "Experiments", "Histories",
         "Recordings", "Relational", "Running", "SQLSyntax", "ScenarioFile", "Simulation", "Support",
         "Traffic",
         "Workloads",
@@ -103,7 +109,7 @@ let package = Package(
     .target(
       name: "Splitbrain",
       dependencies: [
-        "Checking", "Histories", "Importing", "Replication", "Reports", "Scenarios", "Simulation",
+        "Auditing", "Checking", "Histories", "Importing", "Replication", "Reports", "Scenarios", "Simulation",
         "Storage", "Traffic",
       ],
       path: "Sources/Embedding"),
@@ -116,7 +122,7 @@ let package = Package(
       name: "SplitbrainCommand",
       // The parts are named besides the umbrella: an incremental build looks at direct ones only.
       dependencies: [
-        "Analysis", "Checking", "Experiments", "Histories", "Importing", "Recordings", "Relational",
+        "Analysis", "Auditing", "Checking", "Experiments", "Histories", "Importing", "Recordings", "Relational",
         "Replication", "Reports", "Running", "ScenarioFile", "Scenarios", "Simulation",
         "Splitbrain", "Storage", "Support", "Traffic", "Workloads",
         .product(name: "ArgumentParser", package: "swift-argument-parser"),

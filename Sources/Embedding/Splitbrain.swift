@@ -1,4 +1,5 @@
 // One import for those who embed the testbed: `import Splitbrain`.
+@_exported import Auditing
 @_exported import Checking
 @_exported import Histories
 @_exported import Importing

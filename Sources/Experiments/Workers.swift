@@ -5,7 +5,7 @@ import Foundation
 import Synchronization
 
 /// Threads that work through numbered pieces.
-enum Workers {
+package enum Workers {
   /// Does all pieces. Returns when all results are delivered, or soon after somebody interrupts it: then with what is done.
   ///
   /// - Parameters:
@@ -14,7 +14,7 @@ enum Workers {
   ///   - isInterrupted: Asked often, on the calling thread.
   ///   - work: Does a piece, on one of the threads; what it is given tells whether anybody still waits for it.
   ///   - each: Called on the calling thread, in the order of the pieces.
-  static func run<Result: Sendable>(
+  package static func run<Result: Sendable>(
     _ count: Int, threads: Int, lookahead: Int = 64, isInterrupted: () -> Bool,
     work: @escaping @Sendable (_ piece: Int, _ isStopped: @escaping @Sendable () -> Bool) -> Result,
     each: (Int, Result) throws -> Void

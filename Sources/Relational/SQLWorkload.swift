@@ -58,6 +58,14 @@ package struct SQLWorkload: Workload {
     let list = options.setting(
       "transactions", "list of transactions",
       "the transactions that clients draw from; not needed with script")
+    let start: String? = options.text(
+      "start-time", default: nil,
+      "with dialect: postgresql, the value of now() when the run starts (default: 2026-01-01 00:00:00+00)")
+    let startTime: Int64? = start.flatMap { try? SQLType.Kind.timestamptz.value(from: $0).integer }.flatMap { abs($0 / 1_000_000) < 1 << 37 ? $0 : nil }
+    if start != nil, startTime == nil {
+      options.reject("start-time", "start-time: expected a time such as 2026-03-01 09:00:00+00")
+    }
+    options.needs("start-time", dialect == .postgresql, "dialect: postgresql")
     let problems = options.problems
     guard let schema else {
       options.reject("schema", "schema: is missing; add the path of a SQL file")
@@ -65,7 +73,7 @@ package struct SQLWorkload: Workload {
     }
     guard let schema = SQLSource(schema, named: "schema", problems) else { return }
     let rows = data.flatMap { SQLSource($0, named: "data", problems) }
-    do { database = try Self.load(schema.text, rows?.text ?? "", dialect) } catch {
+    do { database = try Self.load(schema.text, rows?.text ?? "", dialect, startTime) } catch {
       let isDump =
         dialect == .sqlite && error.isInData && rows?.text.contains(" FROM stdin;") == true
       let message =
@@ -98,6 +106,23 @@ package struct SQLWorkload: Workload {
       options.reject("transactions", "transactions: at least one needs a weight above 0")
     }
     add(sources, problems)
+  }
+
+  /// A workload in which each client runs one transaction that is already known to commit.
+  package init(_ database: UserDatabase, script sql: [String]) throws {
+    self.database = database
+    let checker: Connection? = database.model == nil ? try Sandbox().open(triggers: true, foreignKeys: false) : nil
+    try checker?.restore(database.template)
+    for (client, text) in sql.enumerated() {
+      let source: SQLSource = SQLSource(text, mark: Mark(line: 1, column: 1))
+      if let checker {
+        transactions.append(try SQLTransaction(name: Self.scriptName, source, parameters: [], database.tables, checker))
+      } else if let model = database.model {
+        transactions.append(try SQLTransaction(name: Self.scriptName, source, parameters: [], model))
+      }
+      script[client] = [client]
+      parameters.append([])
+    }
   }
 
   /// What the SQL does that its author may not expect, a line each.
@@ -141,19 +166,19 @@ package struct SQLWorkload: Workload {
   private static let lastLoaded = Mutex<(schema: String, data: String, database: UserDatabase)?>(
     nil)
 
-  private static func load(_ schema: String, _ data: String, _ dialect: Dialect) throws(UserDatabase
+  private static func load(_ schema: String, _ data: String, _ dialect: Dialect, _ startTime: Int64?) throws(UserDatabase
     .Failure)
     -> UserDatabase
   {
     if let last = lastLoaded.withLock({ $0 }), last.schema.utf8.elementsEqual(schema.utf8),
-      last.data.utf8.elementsEqual(data.utf8),
+      last.data.utf8.elementsEqual(data.utf8), last.database.startTime == startTime ?? UserDatabase.defaultStartTime,
       last.database.runsPostgreSQL == (dialect == .postgresql)
     {
       return last.database
     }
     let database =
       dialect == .postgresql
-      ? try UserDatabase(postgreSQL: schema, data: data)
+      ? try UserDatabase(postgreSQL: schema, data: data, startTime: startTime)
       : try UserDatabase(schema: schema, data: data)
     lastLoaded.withLock { $0 = (schema, data, database) }
     return database

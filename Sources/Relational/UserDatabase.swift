@@ -5,6 +5,7 @@ import Histories
 import SQLExecution
 import SQLSchema
 import SQLSyntax
+import SQLTypes
 import SchemaImport
 import Simulation
 import Storage
@@ -29,7 +30,12 @@ package final class UserDatabase: Sendable {
     package var isInData = false
   }
 
+  /// The default start of simulated time, 2026-01-01 UTC, in microseconds since 1970.
+  package static let defaultStartTime: Int64 = 1_767_225_600 * Microseconds.second
+
   package let dialect: SQLDialect
+  /// The time at the start of a run, for `now()` in PostgreSQL's dialect.
+  let startTime: Int64
   /// The declared schema, if the workload is in PostgreSQL's dialect.
   let model: DatabaseSchema?
   package let tables: [SQLTable]
@@ -66,7 +72,7 @@ package final class UserDatabase: Sendable {
         return sequences[name, default: 0]
       }
       let translated = try TranslatedSchema(schema)
-      (dialect, model) = (translated.dialect, nil)
+      (dialect, model, startTime) = (translated.dialect, nil, Self.defaultStartTime)
       omissions = try Self.run(
         translated, of: schema, ["create", "alter", "drop"], on: connection, sandbox,
         isLenient: isLenient)
@@ -104,8 +110,18 @@ package final class UserDatabase: Sendable {
   }
 
   /// Reads a schema and its data in PostgreSQL's dialect.
-  package init(postgreSQL schema: String, data: String) throws(Failure) {
-    let loaded = try InitialData(schema: schema, data: data)
+  package convenience init(postgreSQL schema: String, data: String, startTime: Int64? = nil) throws(Failure) {
+    let model: DatabaseSchema
+    do { model = try DatabaseSchema(DeclaredSchema(Array(schema.utf8), dialect: .postgres)) } catch {
+      throw Failure(error: SQLError(error, in: schema))
+    }
+    try self.init(model, data: data, startTime: startTime)
+  }
+
+  /// Loads data into a schema that is already resolved.
+  package init(_ schema: DatabaseSchema, data: String, startTime: Int64?) throws(Failure) {
+    self.startTime = startTime ?? Self.defaultStartTime
+    let loaded = try InitialData(schema, data: data, now: self.startTime)
     (dialect, model, omissions, largestKeys) = (.postgres, loaded.schema, [], [:])
     (tables, rows, sequences) = (
       loaded.schema.tables.map(SQLTable.init), loaded.rows, loaded.sequences
@@ -120,6 +136,9 @@ package final class UserDatabase: Sendable {
       throw Failure(error: SQLError("SQLite cannot store this database: \(message)"))
     }
   }
+
+  /// A time as the option `start-time` takes it.
+  package static func text(ofTime time: Int64) -> String { (try? SQLType.Kind.timestamptz.text(of: .integer(time))) ?? "" }
 
   /// Whether transactions and invariants are in PostgreSQL's dialect.
   package var runsPostgreSQL: Bool { model != nil }

@@ -25,6 +25,9 @@ package struct Preset: Sendable {
   /// How the product is billed, unless `cost:` says otherwise.
   let pricing: CostPlan.Pricing
 
+  /// The rules that an audit takes from the product's documentation.
+  package let rules: AuditRules
+
   /// How the model's rules are known.
   package var basis: String { measured.map { "measured against \($0)" } ?? "from documentation" }
 
@@ -59,6 +62,9 @@ package struct Preset: Sendable {
       billing ?? Setting(.map([])), topology: options.topology, problems: options.problems)
     pricing = CostPlan.Pricing(&section)
     section.finish()
+    let audit: Setting? = options.setting("audit", "audit rules", "the product's rules for splitbrain audit")
+    section = Options(audit ?? Setting(.map([])), topology: options.topology, problems: options.problems)
+    rules = AuditRules(&section)
     options.finish()
     regionCounts = (least ?? 1)...max(least ?? 1, most ?? Topology.most)
     if regionCounts.upperBound > most ?? .max {

@@ -14,7 +14,11 @@ package enum SQLFile {
   private static let mostBytes = 256 << 20
 
   /// Returns the text of a file, or the DDL of a SQLite database. A file of the `scenarios` folder needs no checkout.
-  package static func read(_ path: String) throws(SQLError) -> String {
+  ///
+  /// - Parameters:
+  ///   - path: The file, which may be gzipped.
+  ///   - skipsRows: Whether to leave out the rows of a dump. Their lines stay, so that positions do not change.
+  package static func read(_ path: String, skipsRows: Bool = false) throws(SQLError) -> String {
     FileGuard.recordInput(path)
     guard let file = FileHandle(forReadingAtPath: path) else {
       if let text = EmbeddedFiles.text(of: path) { return text }
@@ -23,6 +27,12 @@ package enum SQLFile {
     var bytes: [UInt8]
     do { bytes = Array(try file.read(upToCount: mostBytes + 1) ?? Data()) } catch {
       throw SQLError("the file cannot be read; check that it is not a directory")
+    }
+    do { bytes = try bytes.withView { Gzip.isPacked($0) ? try Gzip.unpacked($0, most: mostBytes) : bytes } } catch {
+      throw SQLError((error as? HistoryError)?.message ?? "\(error)")
+    }
+    if bytes.starts(with: "PGDMP".utf8) {
+      throw SQLError("this is an archive of pg_dump; convert it with `pg_restore -f dump.sql FILE`")
     }
     guard bytes.count <= mostBytes else { throw SQLError("the file exceeds the limit of 256 MB") }
     if bytes.starts(with: "SQLite format 3\0".utf8) {
@@ -38,6 +48,7 @@ package enum SQLFile {
     bytes = UTF16Text.decoded(bytes) ?? bytes
     if bytes.starts(with: [0xef, 0xbb, 0xbf]) { bytes.removeFirst(3) }
     if !bytes.contains(10) { bytes = bytes.map { $0 == 13 ? 10 : $0 } }
+    if skipsRows { bytes = withoutRows(bytes) }
     guard !bytes.contains(0), let text = String(validating: bytes, as: UTF8.self) else {
       throw SQLError("the file is not SQL text in UTF-8 or UTF-16; save it as UTF-8")
     }
@@ -48,6 +59,22 @@ package enum SQLFile {
         "this word contains a no-break space (U+00A0); replace it with a space")
     }
     return text
+  }
+
+  /// Empties the rows of `COPY`, and the lines of `INSERT` that are not text.
+  private static func withoutRows(_ bytes: [UInt8]) -> [UInt8] {
+    var isCopying: Bool = false
+    let lines: [ArraySlice<UInt8>] = bytes.split(separator: 10, omittingEmptySubsequences: false).map { line in
+      let text: ArraySlice<UInt8> = line.last == 13 ? line.dropLast() : line
+      if isCopying {
+        isCopying = !text.elementsEqual("\\.".utf8)
+        return isCopying ? [] : line
+      }
+      isCopying = text.starts(with: "COPY ".utf8) && text.suffix(11).elementsEqual("FROM stdin;".utf8)
+      let isInsert: Bool = text.starts(with: "INSERT INTO ".utf8) && text.last == 59
+      return isInsert && (text.contains(0) || String(validating: text, as: UTF8.self) == nil) ? [] : line
+    }
+    return Array(lines.joined(separator: [10]))
   }
 
   private static func wordWithNoBreakSpace(in bytes: [UInt8], _ dialect: SQLDialect) -> Lexeme? {
@@ -106,6 +133,14 @@ extension Scenario {
     ["schema", "data"].compactMap { key in
       source["workload"]?[key].flatMap { SQLSource($0, named: key, Problems()) }
     }.filter { $0.file != nil }
+  }
+
+  /// Returns the scenario with another SQL workload, which already has the script's transactions. Its `source` stays as it was.
+  package func running(_ sql: SQLWorkload, script: [ClientTurn], invariant: (name: String, sql: String)?) -> Scenario {
+    var scenario: Scenario = self
+    (scenario.workload.workload, scenario.script) = (sql, script)
+    scenario.invariants = invariant.map { [Invariant(name: $0.name, sql: $0.sql, expect: .none, mark: source.mark)] } ?? []
+    return scenario
   }
 
   /// Checks that the strategy can run a SQL workload, and gives the workload its script.

@@ -343,6 +343,7 @@ package struct ScenarioSchema {
       return .list(
         of: SchemaText.words(catalog.guarantees.map(\.rawValue)).titled("model name"), from: 1)
     case "pricing": return object(fields { _ = CostPlan.Pricing(&$0) })
+    case "audit rules": return object(fields { _ = AuditRules(&$0) })
     case "strategy options": return .object([("type", .text("object"))])
     case "list of words": return .list(of: .string)
     case "sql": return .any([.string, .properties([("file", .string), ("sql", .string)])])

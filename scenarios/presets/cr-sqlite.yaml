@@ -2,6 +2,9 @@ name: cr-sqlite
 preset:
   product: "cr-sqlite"
   pricing: {database: self-hosted}
+  audit:
+    database: sqlite
+    warns: [counter]
   claim: >-
     databases converge after they exchange their changes; concurrent updates to different columns of
     a row are merged

@@ -2,6 +2,10 @@ name: galera
 preset:
   product: "Galera Cluster"
   pricing: {database: self-hosted}
+  audit:
+    database: mysql
+    refuses: [no-key, engine]
+    warns: [narrow-sequence, temporary-table]
   claim: >-
     no committed transaction is lost while a majority survives; when two transactions write a row
     concurrently, the first in the total order commits

@@ -2,6 +2,10 @@ name: mysql-group-replication
 preset:
   product: "MySQL Group Replication, multi-primary"
   pricing: {database: self-hosted}
+  audit:
+    database: mysql
+    refuses: [no-key, engine, cascade]
+    warns: [narrow-sequence]
   claim: >-
     no committed transaction is lost while a majority survives; when two transactions write a row
     concurrently, the first to be certified commits

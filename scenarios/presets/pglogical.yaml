@@ -2,6 +2,14 @@ name: pglogical
 preset:
   product: "PostgreSQL with pglogical, last_update_wins"
   pricing: {database: self-hosted}
+  audit:
+    database: postgres
+    warns:
+      [narrow-sequence, counter, partitions, inheritance, materialized-view, foreign-table,
+       temporary-table, large-object, rule, row-security, event-trigger, notify,
+       unindexed-foreign-key, generated-column, volatile-default, enum, extension, tablespace]
+    interleaving: >-
+      in region K of N, for each sequence: ALTER SEQUENCE name INCREMENT N RESTART last + K
   claim: >-
     a conflicting insert or update is resolved in favor of the later commit timestamp
   source: >-

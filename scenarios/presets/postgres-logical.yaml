@@ -2,6 +2,14 @@ name: postgres-logical
 preset:
   product: "PostgreSQL logical replication in both directions"
   pricing: {database: self-hosted}
+  audit:
+    database: postgres
+    warns:
+      [narrow-sequence, counter, partitions, inheritance, materialized-view, foreign-table,
+       temporary-table, large-object, rule, row-security, event-trigger, notify,
+       unindexed-foreign-key, generated-column, volatile-default, enum, extension, tablespace]
+    interleaving: >-
+      in region K of N, for each sequence: ALTER SEQUENCE name INCREMENT N RESTART last + K
   claim: >-
     transactions are applied in commit order; a change that violates a constraint stops replication,
     and other conflicts are only logged

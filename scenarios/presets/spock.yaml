@@ -2,6 +2,16 @@ name: spock
 preset:
   product: "pgEdge Spock 5"
   pricing: {database: self-hosted}
+  audit:
+    database: postgres
+    warns:
+      [narrow-sequence, counter, partitions, inheritance, materialized-view, foreign-table,
+       temporary-table, large-object, rule, row-security, event-trigger, notify,
+       unindexed-foreign-key, generated-column, volatile-default, enum, extension, tablespace]
+    interleaving: >-
+      in region K of N, for each sequence: ALTER SEQUENCE name INCREMENT N RESTART last + K
+    counters: >-
+      Spock can add up their changes instead. To test that, set strategy.delta-columns.
   claim: >-
     the later commit wins a conflict on the primary key; a transaction that cannot be applied is
     logged and discarded, and replication continues

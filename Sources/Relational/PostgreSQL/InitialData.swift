@@ -9,47 +9,20 @@ import Simulation
 
 /// A schema with its initial rows and sequence values.
 struct InitialData {
-  /// An empty database with sequences.
-  private final class EmptyStorage: SQLStorage {
-    let now: Int64 = RegionStorage.epoch
-    var sequences: [String: Int64] = [:]
-    private var generator = Random(seed: 0)
-    private var rowIDs: Int64 = 0
-
-    func rows(of table: Int, matching lookup: RowLookup, _ values: [SQLValue]) -> [[SQLValue]] {
-      []
-    }
-    func noteRead(of table: Int, key: [SQLValue]) {}
-    func forgetReads() {}
-    func random() -> UInt64 { generator.next() }
-    func setLastValue(_ value: Int64, of sequence: SequenceModel) {
-      sequences[sequence.name] = value
-    }
-
-    func newRowID() -> Int64 {
-      rowIDs += 1
-      return rowIDs
-    }
-
-    func advance(_ sequence: SequenceModel) -> Int64 {
-      sequences[sequence.name, default: sequence.initial] &+= sequence.increment
-      return sequences[sequence.name, default: 0]
-    }
-  }
-
   let schema: DatabaseSchema
   /// The rows of each table, in the order of their keys.
   private(set) var rows: [[[Datum]]]
   /// The last value of each sequence that was used.
   let sequences: [String: Int64]
 
-  init(schema ddl: String, data: String) throws(UserDatabase.Failure) {
+  init(_ schema: DatabaseSchema, data: String, now: Int64) throws(UserDatabase.Failure) {
+    self.schema = schema
     var isInData = false
     do {
-      schema = try DatabaseSchema(DeclaredSchema(Array(ddl.utf8), dialect: .postgres))
       guard !schema.tables.isEmpty else { throw SQLFailure("the schema creates no table") }
-      let storage = EmptyStorage()
-      let session = SQLSession(schema, storage: storage)
+      let storage = RowSnapshot(VersionedRows(schema), at: 0)
+      storage.now = now
+      let session = storage.openSession()
       for statement in schema.declared.seeds.statements { try session.load(statement) }
       isInData = true
       var parser = SQLParser(Array(data.utf8))
@@ -63,7 +36,7 @@ struct InitialData {
       }
     } catch {
       throw UserDatabase.Failure(
-        error: SQLError(error, in: isInData ? data : ddl), isInData: isInData)
+        error: SQLError(error, in: isInData ? data : String(decoding: schema.declared.source, as: UTF8.self)), isInData: isInData)
     }
     for (index, key) in schema.tables.map(\.key).enumerated() {
       rows[index].sort { left, right in

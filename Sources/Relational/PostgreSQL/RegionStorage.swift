@@ -8,9 +8,6 @@ import Storage
 
 /// The committed rows of one region.
 final class RegionStorage: SQLStorage {
-  /// The start of simulated time, 2026-01-01 UTC, in microseconds since 1970.
-  static let epoch: Int64 = 1_767_225_600 * Microseconds.second
-
   /// Nil for queries on the final rows.
   var sequences: RegionSequences?
   /// The rows that the open session has read, in order.
@@ -71,7 +68,7 @@ final class RegionStorage: SQLStorage {
 
   // MARK: SQLStorage
 
-  var now: Int64 { Self.epoch + cache.sandbox.vfs.now / 1_000 }
+  var now: Int64 { run.rows.database.startTime + cache.sandbox.vfs.now / 1_000 }
 
   func rows(of table: Int, matching lookup: RowLookup, _ values: [SQLValue]) throws -> [[SQLValue]]
   {

@@ -23,7 +23,7 @@ extension RowExpression {
 
 extension SQLTable {
   /// Describes a table for the strategies and the checks.
-  init(_ model: TableModel) {
+  package init(_ model: TableModel) {
     self.init(name: model.name)
     columns = model.columns.map { declared in
       var column = Column(name: declared.name, type: declared.type.storageClass)

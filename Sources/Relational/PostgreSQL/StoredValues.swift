@@ -72,7 +72,7 @@ extension SQLType {
     return Datum.text(text).literal + (kind == .unknown ? "" : "::\(sqlName)")
   }
 
-  private var sqlName: String {
+  package var sqlName: String {
     if let element { return element.sqlName + "[]" }
     guard case .enumeration(let name, _) = kind else { return description }
     return name.split(separator: ".").map { String($0).quotedName }.joined(separator: ".")
@@ -96,7 +96,11 @@ extension TableModel {
 
 extension SQLError {
   /// Gives an error its line and column, and the nearest valid name.
-  init(_ error: any Error, in text: String) {
+  package init(_ error: any Error, in text: String) {
+    if let own = error as? SQLError {
+      self = own
+      return
+    }
     guard let failure = error as? SQLFailure else {
       self.init("\(error)")
       return

@@ -77,6 +77,7 @@ extension SQLSession {
       && (write.kind != .update || trigger.columns.isEmpty
         || trigger.columns.contains(where: write.assigned.contains))
       && trigger.procedure.applies(old: write.old?.values, new: write.new, in: self)
+      && allowsTrigger?(schema.tables[write.table].name, trigger.syntax.name.last) != false
   }
 
   /// Makes a prepared write.

@@ -64,6 +64,8 @@ package final class SQLSession {
   var modes: [(name: String?, isDeferred: Bool)] = []
   /// Whether initial rows are loaded, in any order. Every foreign key is then checked at the end.
   var isLoading = false
+  /// Is asked before each trigger fires, with the names of its table and itself.
+  package var allowsTrigger: ((_ table: String, _ name: String) -> Bool)?
   /// The number of running triggers. The actions of foreign keys count as triggers.
   package internal(set) var triggerDepth: Int = 0
   package var orderedUUIDs: Int = 0
@@ -118,7 +120,7 @@ package final class SQLSession {
   }
 
   /// Returns the values of a lookup's terms; nil if one is NULL, or a partial index lacks the row.
-  func key(of row: [SQLValue], in lookup: RowLookup) throws -> [SQLValue]? {
+  package func key(of row: [SQLValue], in lookup: RowLookup) throws -> [SQLValue]? {
     guard try lookup.predicate.map({ try evaluate($0, on: row).isTrue }) ?? true else { return nil }
     let key = try lookup.terms.map { try evaluate($0, on: row) }
     return key.contains(where: \.isNull) ? nil : key

@@ -3,15 +3,15 @@
 internal import CZlib
 
 /// Compressed files.
-enum Gzip {
+package enum Gzip {
   /// Whether bytes begin as a gzip file.
-  static func isPacked(_ bytes: ByteView) -> Bool {
+  package static func isPacked(_ bytes: ByteView) -> Bool {
     bytes.count > 2 && bytes[0] == 0x1F && bytes[1] == 0x8B
   }
 
-  /// Returns the contents of all members of a file.
+  /// Returns the contents of all members of a file, or their start if they have more than `most` bytes.
   /// - Throws: `HistoryError` if the file is truncated or damaged.
-  static func unpacked(_ bytes: ByteView) throws -> [UInt8] {
+  package static func unpacked(_ bytes: ByteView, most: Int = .max) throws -> [UInt8] {
     // zlib retains the stream's address.
     let stream = UnsafeMutablePointer<z_stream>.allocate(capacity: 1)
     stream.initialize(to: z_stream())
@@ -36,6 +36,7 @@ enum Gzip {
       let status = inflate(stream, Z_NO_FLUSH)
       position += offered - Int(stream.pointee.avail_in)
       output += buffer.prefix(buffer.count - Int(stream.pointee.avail_out))
+      if output.count > most { return output }
       switch status {
       case Z_OK: continue
       case Z_STREAM_END:

@@ -10,22 +10,24 @@ extension AuditPlanner {
   private static let mostRows: Int = 1_200
 
   func test(ofCheck check: String, in index: Int) -> AuditTest {
-    let table: SQLTable = schema.tables[index]
-    let columns: [Int] = schema.columns(in: check, of: index).filter { !table.key.contains($0) }
+    let table: AuditTable = schema.tables[index]
+    let columns: [Int] = table.columns(in: check).filter { !table.key.contains($0) }
     let request: RowRequest = RowRequest(table: index, number: 1, filled: Set(columns))
     var cases: [AuditCase] = []
-    var reason: String = "no two updates were found that are valid alone and invalid together"
-    do {
-      let row: SampleRow = try empty.solver.row(request)
+    if let row = try? empty.solver.row(request) {
       cases = [
         increments(check, columns, row, index), differentColumns(check, columns, row, index),
       ]
-      .compactMap(\.self)
-    } catch { reason = error.reason }
+      .compactMap(\.self).filter { (try? $0.plan.get()) != nil }
+    }
+    let reason: String = "no two updates were found that are valid alone and invalid together"
+    let update: Access = Access(table: index, kind: .update)
+    let merged: AuditCase = AuditCase(
+      race: .columns, accesses: [update, update], plan: .failure(Untestable(reason)), needsMerging: true)
     return AuditTest(
-      kind: .check, table: table.name, subject: "CHECK (\(check))",
-      cases: cases.isEmpty ? [AuditCase(race: .columns, plan: .failure(Untestable(reason)))] : cases
-    )
+      kind: .check, table: index, subject: "CHECK (\(check))",
+      offset: schema.offset(of: index, .check, columns: table.columns(in: check)), columns: columns,
+      cases: cases.isEmpty ? [merged] : cases)
   }
 
   private func violates(_ check: String, _ row: SampleRow, _ table: Int) -> Bool {
@@ -36,8 +38,8 @@ extension AuditPlanner {
   private func increments(_ check: String, _ columns: [Int], _ row: SampleRow, _ index: Int)
     -> AuditCase?
   {
-    let table: SQLTable = schema.tables[index]
-    let tokens: [Lexeme] = Lexeme.all(in: check, dialect: .sqlite)
+    let table: AuditTable = schema.tables[index]
+    let tokens: [Lexeme] = schema.tokens(check)
     guard tokens.contains(where: { ["<", "<=", ">", ">=", "<>", "between"].contains($0.key) })
     else { return nil }
     for column in columns where table.columns[column].isNumber && !table.isReference(column) {
@@ -51,10 +53,10 @@ extension AuditPlanner {
         where violates(check, moved(2 * step), index)
           && empty.solver.isValid(moved(step), in: index)
         {
-          return makeCase(.increments) { fixture in
+          return makeCase(.increments, on: index, .update, .update) { fixture in
             let stored: SampleRow = try fixture.store(
               RowRequest(table: index, number: 1, fixed: moved(0)))
-            let value: String = "\(table.columns[column].name.quotedName) \(step < 0 ? "-" : "+") 1"
+            let value: String = "\(table.sqlName(of: column)) \(step < 0 ? "-" : "+") 1"
             let sql: String = table.update(of: stored, column, to: value)
             return try fixture.plan(sql, sql, on: index)
           }
@@ -68,7 +70,7 @@ extension AuditPlanner {
     -> AuditCase?
   {
     guard columns.count > 1 else { return nil }
-    let table: SQLTable = schema.tables[index]
+    let table: AuditTable = schema.tables[index]
     let changes: [(column: Int, value: Datum)] = columns.flatMap { column in
       let values: [Datum] = empty.solver.candidates(column, of: index, for: check, number: 1)
       return (values.prefix(7) + values.dropFirst(7).suffix(1)).map { (column, $0) }
@@ -92,7 +94,7 @@ extension AuditPlanner {
           let both: SampleRow = start.setting(one.column, to: one.value)
             .setting(other.column, to: other.value)
           guard violates(check, both, index) else { continue }
-          return makeCase(.columns) { fixture in
+          return makeCase(.columns, on: index, .update, .update) { fixture in
             let stored: SampleRow = try fixture.store(
               RowRequest(table: index, number: 1, fixed: start))
             try fixture.storeParents(of: both, in: index)

@@ -1,13 +1,10 @@
 // Finds rows that satisfy a table's types, CHECK constraints and further conditions. It tries
-// candidate values, and SQLite evaluates the expressions.
+// candidate values, and a trial database evaluates the expressions.
 
 import Histories
 import Relational
 import SQLSyntax
 import Simulation
-
-/// Values by column. A column without a value gets its default.
-typealias SampleRow = [Int: Datum]
 
 /// The description of a wanted row.
 struct RowRequest: Hashable {
@@ -27,14 +24,14 @@ final class RowSolver {
   private static let mostAttempts: Int = 800
 
   let schema: AuditSchema
-  private let scratch: TrialDatabase
+  let engine: any TrialEngine
   private var solved: [RowRequest: Result<SampleRow, Untestable>] = [:]
   /// The tables whose rows are being solved, so that cyclic foreign keys end.
   private var open: Set<Int> = []
 
   init(_ schema: AuditSchema) throws(SQLError) {
     self.schema = schema
-    scratch = try TrialDatabase(schema.database, isEnforcing: false)
+    engine = try schema.trialEngine()
   }
 
   func row(_ request: RowRequest) throws(Untestable) -> SampleRow {
@@ -51,15 +48,13 @@ final class RowSolver {
   func failures(of row: SampleRow, in table: Int, _ conditions: [String] = []) throws(Untestable)
     -> [String]
   {
-    let own: SQLTable = schema.tables[table]
+    let own: AuditTable = schema.tables[table]
     let terms: [String] =
       own.checks.map { "(\($0)\n) IS NOT FALSE" } + conditions.map { "(\($0)\n) IS TRUE" }
     guard !terms.isEmpty else { return [] }
     do {
-      try scratch.execute("DELETE FROM \(own.name.quotedName); \(own.insertion(of: row))")
-      let query: String = "SELECT \(terms.joined(separator: ", ")) FROM \(own.name.quotedName)"
-      let results: [Datum] = try scratch.values(query).first ?? []
-      return zip(own.checks + conditions, results).filter { $0.1 != .integer(1) }.map(\.0)
+      let results: [Bool] = try engine.evaluate(terms, on: row, of: own)
+      return zip(own.checks + conditions, results).filter { !$0.1 }.map(\.0)
     } catch { throw Untestable("no valid row of \(own.name) was found: \(error.message)") }
   }
 
@@ -74,26 +69,25 @@ final class RowSolver {
       let keys: [Datum] = [number, number + 1, number + 2].map { sample(column, of: table, $0) }
       return keys + (own.isNotNull ? [] : [.null])
     }
-    return own.candidates(
-      for: Lexeme.all(in: sql, dialect: .sqlite), number: number,
+    return schema.tables[table].candidates(column, for: schema.tokens(sql), number: number,
       isUnique: schema.identifying[table].contains(column))
   }
 
   private func sample(_ column: Int, of table: Int, _ number: Int) -> Datum {
-    let own: SQLTable = schema.tables[table]
+    let own: AuditTable = schema.tables[table]
     for key in own.foreignKeys {
       guard let place = key.columns.firstIndex(of: column) else { continue }
       let target: Int = key.parentColumns[place]
       let parent: SampleRow? =
         open.contains(key.parent) ? nil : try? row(RowRequest(table: key.parent, number: number))
       return parent?[target]
-        ?? schema.tables[key.parent].columns[target].sample(number, isKey: true)
+        ?? schema.tables[key.parent].sample(target, number, isKey: true)
     }
-    return own.columns[column].sample(number, isKey: own.key.contains(column))
+    return own.sample(column, number, isKey: own.key.contains(column))
   }
 
   private func solve(_ request: RowRequest) throws(Untestable) -> SampleRow {
-    let (index, table): (Int, SQLTable) = (request.table, schema.tables[request.table])
+    let (index, table): (Int, AuditTable) = (request.table, schema.tables[request.table])
     var row: SampleRow = request.fixed
     for (place, column) in table.declaredColumns.enumerated()
     where !column.isGenerated && row[place] == nil {
@@ -103,7 +97,7 @@ final class RowSolver {
       if table.isReference(place) {
         guard isWanted || column.isNotNull || column.defaultValue != nil else { continue }
         row[place] = sample(place, of: index, isIdentifying ? request.number : 1)
-      } else if isWanted || isIdentifying || (column.isNotNull && column.defaultValue == nil) {
+      } else if isWanted && table.canWrite(place) || isIdentifying || (column.isNotNull && column.defaultValue == nil) {
         row[place] = sample(place, of: index, request.number)
       }
     }
@@ -121,8 +115,8 @@ final class RowSolver {
   private func improve(_ row: SampleRow, _ condition: String, _ count: Int, _ request: RowRequest)
     -> (SampleRow, [String])?
   {
-    let table: SQLTable = schema.tables[request.table]
-    let columns: [Int] = schema.columns(in: condition, of: request.table)
+    let table: AuditTable = schema.tables[request.table]
+    let columns: [Int] = table.columns(in: condition)
       .filter { request.fixed[$0] == nil }
     let values: [[Datum]] = columns.map { column in
       let related: [String] = table.checks.filter { $0.contains(table.columns[column].name) }
@@ -156,48 +150,5 @@ final class RowSolver {
       if let found = search(row, from: 0, changes: changes, width: width) { return found }
     }
     return nil
-  }
-}
-
-extension SampleRow {
-  func setting(_ column: Int, to value: Datum) -> SampleRow { merging([column: value]) { $1 } }
-
-  func only(_ columns: some Collection<Int>) -> SampleRow { filter { columns.contains($0.key) } }
-}
-
-extension SQLTable {
-  func isReference(_ column: Int) -> Bool { foreignKeys.contains { $0.columns.contains(column) } }
-
-  func names(_ positions: [Int]) -> String {
-    positions.map { columns[$0].name }.joined(separator: ", ")
-  }
-
-  func insertion(of row: SampleRow) -> String {
-    insertion(ofSQL: row.mapValues(\.literal), into: name.quotedName)
-  }
-
-  func insertion(ofSQL row: [Int: String], into target: String, clause: String = "") -> String {
-    guard !row.isEmpty else { return "INSERT INTO \(target) DEFAULT VALUES" }
-    let sorted: [(key: Int, value: String)] = row.sorted { $0.key < $1.key }
-    let names: String = sorted.map { columns[$0.key].name.quotedName }.joined(separator: ", ")
-    return
-      "INSERT INTO \(target) (\(names)) \(clause)VALUES (\(sorted.map(\.value).joined(separator: ", ")))"
-  }
-
-  /// The condition that selects a row: by its key, or else by all its known values.
-  func selection(of row: SampleRow) -> String {
-    let terms: [String] = (hasPrimaryKey ? key : row.keys.sorted()).map { column in
-      let value: Datum = row[column] ?? .null
-      return "\(columns[column].name.quotedName) \(value.isNull ? "IS" : "=") \(value.literal)"
-    }
-    return terms.isEmpty ? "1" : terms.joined(separator: " AND ")
-  }
-
-  func update(of row: SampleRow, _ column: Int, to sql: String) -> String {
-    "UPDATE \(name.quotedName) SET \(columns[column].name.quotedName) = \(sql) WHERE \(selection(of: row))"
-  }
-
-  func deletion(of row: SampleRow) -> String {
-    "DELETE FROM \(name.quotedName) WHERE \(selection(of: row))"
   }
 }

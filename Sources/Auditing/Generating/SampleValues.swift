@@ -24,7 +24,7 @@ extension SQLTable.Column {
     }
     if type.contains("DATE") { return .text("20\(digits)-01-01") }
     if type.contains("TIME") { return .text("00:\(digits):00") }
-    if type.contains("JSON") || type.contains("ARRAY") { return .text("[\(number)]") }
+    if type.contains("JSON") { return .text("{\"n\": \(number)}") }
     if type.contains("BLOB") { return .blob([UInt8(truncatingIfNeeded: number)]) }
     guard affinity == .text else { return .integer(Int64(number + (isKey ? 100 : 0))) }
     let length: Int = Int(type.filter(\.isNumber)) ?? 40
@@ -54,8 +54,11 @@ extension SQLTable.Column {
     if !isNumber, !isBoolean {
       let letter: String = String(Unicode.Scalar(UInt8(97 + number % 26)))
       for (index, token) in tokens.enumerated() where token.kind == .string {
-        let isPattern: Bool = index > 0 && ["like", "glob"].contains(tokens[index - 1].key)
-        literals.append(.text(isPattern ? Self.match(token.text, letter) : token.text))
+        switch index > 0 ? tokens[index - 1].key : "" {
+        case "like", "ilike", "glob", "~~", "~~*": literals.append(.text(PatternSample.like(token.text, letter)))
+        case "~", "~*": literals += (0..<3).map { .text(PatternSample.regular(token.text, number + 10 * $0)) }
+        default: literals.append(.text(token.text))
+        }
       }
       let lengths: [Int] = numbers.flatMap { [Int($0), Int($0) + 1] }.filter {
         (1...256).contains($0)
@@ -78,22 +81,8 @@ extension SQLTable.Column {
       let first: Int = (number - 1) % literals.count
       literals = Array(literals[first...] + literals[..<first])
     }
-    let isListed: Bool = !isUnique || !isNumber || tokens.contains { $0.key == "in" }
+    let isListed: Bool = !isUnique || !isNumber || tokens.contains { $0.key == "in" || $0.key == "any" }
     let all: [Datum] = isListed ? literals.prefix(12) + others : others + literals.prefix(12)
     return Array(all.distinct.prefix(30)) + (isNotNull ? [] : [.null])
-  }
-
-  /// A text that matches a LIKE or GLOB pattern.
-  private static func match(_ pattern: String, _ letter: String) -> String {
-    var (text, rest): (String, Substring) = ("", pattern[...])
-    while let character = rest.popFirst() {
-      if character == "[", let close = rest.firstIndex(of: "]") {
-        text += rest.first == "^" ? letter : String(rest.prefix(1))
-        rest = rest[close...].dropFirst()
-      } else {
-        text += "%_*?".contains(character) ? letter : String(character)
-      }
-    }
-    return text
   }
 }

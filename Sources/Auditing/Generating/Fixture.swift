@@ -9,23 +9,19 @@ struct Fixture {
   private static let mostRows: Int = 400
 
   let solver: RowSolver
-  private let trial: TrialDatabase
   /// SQL whose columns get a value in every row, such as the body of a trigger.
   var focus: String = ""
   /// Whether numbers that other tables' triggers use start high, so that a stock does not run out.
   var hasReserves: Bool = false
   /// In the order in which they were requested.
   private var rows: [(table: Int, number: Int, values: SampleRow)] = []
-  /// The same rows, parents first.
-  private(set) var stored: [(table: Int, values: SampleRow)] = []
-  /// Their INSERT statements.
+  /// Their INSERT statements, parents first.
   private(set) var data: [String] = []
 
   var schema: AuditSchema { solver.schema }
 
   init(_ schema: AuditSchema) throws(SQLError) {
     solver = try RowSolver(schema)
-    trial = try TrialDatabase(schema.database, isEnforcing: true)
   }
 
   /// Returns a row for a transaction to insert, and stores its parents.
@@ -37,7 +33,7 @@ struct Fixture {
 
   /// Adds a row and its parents to the initial data.
   @discardableResult mutating func store(_ request: RowRequest) throws(Untestable) -> SampleRow {
-    let table: SQLTable = schema.tables[request.table]
+    let table: AuditTable = schema.tables[request.table]
     let row: SampleRow = try solver.row(focused(request))
     if let known = rows.first(where: { $0.table == request.table && $0.values == row }) {
       return known.values
@@ -47,7 +43,6 @@ struct Fixture {
     }
     rows.append((request.table, request.number, row))
     try storeParents(of: row, in: request.table)
-    stored.append((request.table, row))
     data.append(table.insertion(of: row))
     return row
   }
@@ -73,12 +68,12 @@ struct Fixture {
   }
 
   private func focused(_ request: RowRequest) -> RowRequest {
-    let table: SQLTable = schema.tables[request.table]
+    let table: AuditTable = schema.tables[request.table]
     var request: RowRequest = request
-    if !focus.isEmpty { request.filled.formUnion(schema.columns(in: focus, of: request.table)) }
+    if !focus.isEmpty { request.filled.formUnion(table.columns(in: focus)) }
     for trigger in hasReserves ? schema.triggers : []
     where trigger.table != table.name && schema.tables(in: trigger.sql).contains(request.table) {
-      for column in schema.columns(in: trigger.sql, of: request.table)
+      for column in table.columns(in: trigger.sql)
       where table.columns[column].isNumber && !table.isReference(column)
         && !schema.identifying[request.table].contains(column) && request.fixed[column] == nil
       { request.fixed[column] = .integer(100) }
@@ -87,41 +82,30 @@ struct Fixture {
   }
 
   /// Runs transactions one after another on the initial rows, and rolls everything back.
-  ///
-  /// - Returns: The number of rows that the last one changed.
-  @discardableResult func attempt(_ transactions: [String]) throws(Untestable) -> Int {
-    defer { trial.rollBack() }
-    var context: String = "the generated rows are refused"
-    do {
-      try trial.begin()
-      var changes: Int = 0
-      for sql in [data.joined(separator: ";\n")] + transactions {
-        changes = try trial.execute(sql)
-        try trial.checkForeignKeys()
-        context = "a generated transaction fails by itself"
-      }
-      return changes
-    } catch { throw Untestable("\(context): \(error.message)") }
+  @discardableResult func attempt(_ transactions: [String], without trigger: AuditTrigger? = nil)
+    throws(Untestable) -> TrialEffect
+  {
+    try solver.engine.attempt(transactions, on: data, without: trigger)
   }
 
-  /// Returns a plan, after checking that each transaction alone commits and changes a row.
-  func plan(_ first: String, _ second: String, on table: Int, invariant: String? = nil)
-    throws(Untestable) -> AuditPlan
+  /// Returns an experiment, after checking that each transaction alone commits and changes a row.
+  func plan(_ transactions: String..., on table: Int, invariant: String? = nil) throws(Untestable)
+    -> Experiment
   {
-    for sql in [first, second] where try attempt([sql]) == 0 {
+    for sql in transactions where try attempt([sql]).changes == 0 {
       throw Untestable("a generated transaction changes no row")
     }
-    return AuditPlan(
-      schema: schema.slice(rows.map(\.table) + [table]), data: data, transactions: [first, second],
+    return Experiment(
+      tables: Set(rows.map(\.table) + [table]).sorted(), data: data, transactions: transactions,
       invariant: invariant)
   }
 
   /// Finds a column outside the key, and one or two new values for it that the CHECKs accept.
   func change(of row: SampleRow, in index: Int) -> (column: Int, values: [Datum])? {
-    let table: SQLTable = schema.tables[index]
+    let table: AuditTable = schema.tables[index]
     let free: [Int] = table.declaredColumns.indices.filter {
       !table.columns[$0].isGenerated && !table.key.contains($0)
-        && !schema.referenced[index].contains($0)
+        && !schema.referenced[index].contains($0) && table.declared.columns[$0].identity?.isAlways != true
     }
     func cost(_ column: Int) -> Int {
       (table.isReference(column) ? 4 : 0) + (schema.identifying[index].contains(column) ? 2 : 0)

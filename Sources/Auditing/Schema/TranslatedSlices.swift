@@ -1,73 +1,24 @@
-// The user's schema as an audit needs it: which columns each expression reads, and the part of the
-// DDL that a test uses.
+// Cuts out the part of a schema in SQLite's dialect that one test needs.
 
 import Relational
 import SQLSchema
 import SQLSyntax
 import Simulation
 
-/// A schema with the tree of its DDL.
-struct AuditSchema {
+/// A schema of SQLite, or the translation of one of MySQL.
+struct TranslatedSlices: Sendable {
   let database: UserDatabase
-  let tables: [SQLTable]
-  /// For each table, the columns that foreign keys refer to.
-  private(set) var referenced: [Set<Int>]
-  /// For each table, the columns of its primary key and of its unique indexes.
-  private(set) var identifying: [Set<Int>] = []
-  /// The definitions of `tables`.
-  private let declared: [DeclaredTable]
+  /// The definitions of its tables.
+  let declared: [DeclaredTable]
+  private var tables: [SQLTable] { database.tables }
   /// The tables and views by their names in lower case, and the objects that belong to each.
   private var objectsByOwner: [String: [Int]] = [:]
 
-  var triggers: [UserDatabase.Object] { database.objects.filter { $0.kind == "trigger" } }
-
-  init(_ database: UserDatabase) {
-    (self.database, tables) = (database, database.tables)
-    declared = (try? DeclaredSchema(stored: database.objects).tables) ?? []
-    referenced = database.tables.map { _ in [] }
+  init(_ database: UserDatabase, _ stored: DeclaredSchema) {
+    (self.database, declared) = (database, stored.tables)
     for (index, object) in database.objects.enumerated() {
       objectsByOwner[object.table.lowercased(), default: []].append(index)
     }
-    for key in tables.flatMap(\.foreignKeys) { referenced[key.parent].formUnion(key.parentColumns) }
-    for (index, table) in tables.enumerated() {
-      let unique: [Int] = table.uniques.flatMap { columns(of: $0, in: index) }
-      identifying.append(Set(unique + (table.hasPrimaryKey ? table.key : [])))
-    }
-  }
-
-  /// The columns that some SQL mentions. A generated column stands for the columns that it reads.
-  func columns(in sql: String, of table: Int) -> [Int] {
-    let names: Set<String> = Set(
-      Lexeme.all(in: sql, dialect: .sqlite).filter(\.isName).map { $0.text.lowercased() })
-    let columns: ArraySlice<SQLTable.Column> = tables[table].declaredColumns
-    return stored(columns.indices.filter { names.contains(columns[$0].name.lowercased()) }, table)
-  }
-
-  func columns(of unique: SQLTable.Unique, in table: Int) -> [Int] {
-    guard unique.hasExpression else { return stored(unique.columns, table) }
-    return columns(in: unique.terms.joined(separator: ", "), of: table)
-  }
-
-  private func stored(_ columns: [Int], _ table: Int) -> [Int] {
-    var (all, next): ([Int], Int) = (columns, 0)
-    while next < all.count {
-      let column: Int = all[next]
-      next += 1
-      guard column < declared[table].columns.count,
-        let value = declared[table].columns[column].generated
-      else { continue }
-      for read in declared[table].columns(in: [value]) where !all.contains(read) {
-        all.append(read)
-      }
-    }
-    return all.filter { !tables[table].columns[$0].isGenerated }
-  }
-
-  /// The tables that some SQL mentions.
-  func tables(in sql: String) -> [Int] {
-    let names: Set<String> = Set(
-      Lexeme.all(in: sql, dialect: .sqlite).filter(\.isName).map { $0.text.lowercased() })
-    return tables.indices.filter { names.contains(tables[$0].name.lowercased()) }
   }
 
   /// Returns the DDL of some tables, with their unique indexes, their triggers, and everything that

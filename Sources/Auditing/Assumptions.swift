@@ -1,0 +1,104 @@
+// What users state about how their application writes.
+
+import Simulation
+
+/// Rules that the application follows. A hazard that they rule out does not count.
+public struct AuditAssumptions: Sendable, Equatable {
+  /// One region, the same for all these tables, makes all their writes.
+  public var singleWriter: [String] = []
+  /// The rows of these tables are never updated or deleted.
+  public var insertOnly: [String] = []
+  /// The rows of these tables are never deleted.
+  public var noDeletes: [String] = []
+  /// Columns, as `column` or `table.column`, whose value decides the one region that writes a row.
+  public var homeColumns: [String] = []
+  /// Discarded writes are accepted in these tables, as long as the regions agree.
+  public var lastWriterWins: [String] = []
+
+  /// No assumption.
+  public init() {}
+
+  /// Each list with its option, which is also its key in a plan.
+  package static var lists: [(name: String, path: WritableKeyPath<AuditAssumptions, [String]>)] {
+    [
+      ("single-writer", \.singleWriter), ("insert-only", \.insertOnly), ("no-deletes", \.noDeletes),
+      ("home-column", \.homeColumns), ("last-writer-wins", \.lastWriterWins),
+    ]
+  }
+
+  package var isEmpty: Bool { self == AuditAssumptions() }
+}
+
+/// Assumptions with their names resolved in a schema.
+struct WriteRules {
+  private let schema: AuditSchema
+  let singleWriter: Set<Int>
+  let insertOnly: Set<Int>
+  let noDeletes: Set<Int>
+  let lastWriterWins: Set<Int>
+  /// The home column of each table that has one and is not single-writer.
+  private(set) var homes: [Int: Int] = [:]
+
+  init(_ assumptions: AuditAssumptions, _ schema: AuditSchema) throws(AuditError) {
+    func tables(_ names: [String], _ option: String) throws(AuditError) -> Set<Int> {
+      if let unknown = names.first(where: { schema.table(named: $0) == nil }) {
+        throw AuditError("\(option): " + unknownName(unknown, "table of the schema", among: schema.tableNames))
+      }
+      return Set(names.compactMap(schema.table(named:)))
+    }
+    self.schema = schema
+    singleWriter = try tables(assumptions.singleWriter, "single-writer")
+    insertOnly = try tables(assumptions.insertOnly, "insert-only")
+    noDeletes = try tables(assumptions.noDeletes, "no-deletes")
+    lastWriterWins = try tables(assumptions.lastWriterWins, "last-writer-wins")
+    for name in assumptions.homeColumns {
+      let found: [Int: Int] = Self.columns(named: name, in: schema)
+      guard !found.isEmpty else {
+        let known: [String] = schema.tables.flatMap { $0.declaredColumns.map(\.name) }.distinct
+        throw AuditError("home-column: " + unknownName(name, "column of the schema", among: known))
+      }
+      homes.merge(found.filter { !singleWriter.contains($0.key) }) { first, _ in first }
+    }
+  }
+
+  /// A plain name stands for that column in every table, and for the key that it refers to, such as `tenants.id`.
+  static func columns(named name: String, in schema: AuditSchema) -> [Int: Int] {
+    if let dot = name.lastIndex(of: "."), let table = schema.table(named: String(name[..<dot])) {
+      return schema.tables[table].declared.column(String(name[dot...].dropFirst())).map { [table: $0] } ?? [:]
+    }
+    var found: [Int: Int] = [:]
+    for (index, table) in schema.tables.enumerated() { found[index] = table.declared.column(name) }
+    for (index, column) in found.sorted(by: { $0.key < $1.key }) {
+      for key in schema.tables[index].foreignKeys where key.columns == [column] && found[key.parent] == nil {
+        found[key.parent] = key.parentColumns[0]
+      }
+    }
+    return found
+  }
+
+  /// The option that forbids a write.
+  func prohibition(of access: Access) -> String? {
+    if access.kind != .insert, insertOnly.contains(access.table) { return "insert-only" }
+    return access.kind == .delete && noDeletes.contains(access.table) ? "no-deletes" : nil
+  }
+
+  /// The option under which the writes of a case do not occur, or not in different regions.
+  func exclusion(of race: AuditCase, in test: AuditTest) -> String? {
+    if let option = race.accesses.lazy.compactMap(prohibition).first { return option }
+    guard race.accesses.count == 2 else { return nil }
+    if race.accesses.allSatisfy({ singleWriter.contains($0.table) }) { return "single-writer" }
+    guard let home = homes[test.table] else { return nil }
+    let table: AuditTable = schema.tables[test.table]
+    let sharesHome: Bool =
+      switch race.race {
+      case .updates, .updateAndDelete, .increments, .columns: true
+      case .orphan:
+        table.foreignKeys.contains { key in
+          key.columns == test.columns && key.parent == race.accesses[0].table
+            && zip(key.columns, key.parentColumns).contains { $0 == home && $1 == homes[key.parent] }
+        }
+      default: test.columns.contains(home) && !(race.race == .countedKeys && table.isCounted(home))
+      }
+    return sharesHome ? "home-column" : nil
+  }
+}

@@ -1,0 +1,97 @@
+// Is an application ready for active-active replication? This file has the public entry to an audit.
+
+import Checking
+import Running
+import SQLSyntax
+import ScenarioFile
+
+/// What to audit a schema against.
+public struct AuditOptions: Sendable {
+  /// The presets to test. Without any, two that fit the schema's dialect are used.
+  public var presets: [String] = []
+  /// Changes to the presets' options, as `strategy.OPTION=value`.
+  public var settings: [String] = []
+  /// How the application writes.
+  public var assumptions: AuditAssumptions = AuditAssumptions()
+  /// The path of a PostgreSQL statement log.
+  public var log: String?
+  /// The path of a dump of the rows before the log.
+  public var data: String?
+  /// The path of the JSON of an earlier audit.
+  public var baseline: String?
+  /// Whether logged values stay out of all results.
+  public var redacts: Bool = false
+  /// The number of parallel runs.
+  public var threads: Int = 1
+  /// The storage engine of the regions.
+  public var store: RunOptions.StoreKind = .memory
+  /// Receives the name of the current stage and its share that is done, on the calling thread.
+  public var progress: @Sendable (_ stage: String, _ share: Double) -> Void = { _, _ in }
+
+  /// The default presets, without assumptions or a log.
+  public init() {}
+}
+
+/// The results of all tests of a schema, and of a log's transactions, under some presets.
+///
+///     var options = AuditOptions()
+///     options.log = "postgresql.log"
+///     let audit = try Audit(SchemaSource(paths: ["schema.sql"]), options, catalog: .standard)
+///     print(audit.verdict, audit.hazards.map(\.subject))
+public struct Audit: Sendable {
+  /// The answer in a few words.
+  public enum Verdict: String, Sendable, CaseIterable {
+    case ready
+    case readyUnderAssumptions = "ready under the stated assumptions"
+    case notReady = "not ready"
+    /// No hazard was found, but something could not be tested.
+    case incomplete
+  }
+
+  /// The options, with the names of the presets that were used.
+  public let options: AuditOptions
+  /// One for each test and preset.
+  public internal(set) var findings: [AuditFinding] = []
+  /// One for each preset and each pair of transaction types that write.
+  public internal(set) var pairs: [AuditFinding] = []
+  /// The types of the log's transactions, the most frequent first.
+  public internal(set) var transactionTypes: [TransactionType] = []
+  /// Nil without a log.
+  public internal(set) var coverage: LogCoverage?
+  /// What could not be tested.
+  public internal(set) var gaps: [AuditGap] = []
+  /// What needs care, without changing the verdict.
+  public internal(set) var warnings: [AuditWarning] = []
+  /// The tables that every region may write.
+  public internal(set) var writableEverywhere: [String] = []
+  /// Bugs in Splitbrain that runs revealed. Their cases count as not tested.
+  public internal(set) var complaints: [String] = []
+  package let schema: AuditSchema
+  package let designs: [AuditDesign]
+
+  /// The findings and pairs that have a hazard which counts.
+  public var hazards: [AuditFinding] { (findings + pairs).filter(\.worst.isBlocking) }
+
+  /// Whether the application is ready.
+  public var verdict: Verdict {
+    if !hazards.isEmpty { return .notReady }
+    return !gaps.isEmpty ? .incomplete : options.assumptions.isEmpty ? .ready : .readyUnderAssumptions
+  }
+
+  /// The verdict for a check of a change: only what the baseline lacks counts.
+  public var validity: Validity {
+    if (findings + pairs).contains(where: { $0.trials.contains { $0.status == .open && $0.outcome.isHazard } }) { return .violated }
+    return gaps.allSatisfy(\.isKnown) ? .holds : .unknown
+  }
+
+  init(_ options: AuditOptions, _ schema: AuditSchema, _ designs: [AuditDesign]) {
+    (self.options, self.schema, self.designs) = (options, schema, designs)
+  }
+
+  /// Runs an audit.
+  public init(_ source: SchemaSource, _ options: AuditOptions = AuditOptions(), catalog: Catalog) throws(AuditError) {
+    let baseline: Baseline? = try options.baseline.map(Baseline.init)
+    self = try Auditor(source, options, catalog: catalog).audit(options.settings, options.assumptions)
+    baseline?.mark(&self)
+  }
+}

@@ -1,0 +1,101 @@
+// The results of an audit, for each test and for each pair of transaction types.
+
+/// The result of one case under one preset.
+public struct AuditTrial: Sendable {
+  /// Whether a result counts towards the verdict.
+  public enum Status: String, Sendable, CaseIterable {
+    /// It counts.
+    case open
+    /// It counts, but the baseline has it too.
+    case known
+    /// No logged transaction makes its writes.
+    case unreachable
+    /// A discarded write that the user accepts.
+    case accepted
+    /// An assumption rules out its writes.
+    case ruledOut = "ruled out"
+  }
+
+  package let race: AuditCase.Race
+  /// What happened.
+  public internal(set) var outcome: AuditOutcome
+  /// Whether that counts.
+  public internal(set) var status: Status = .open
+  /// The counterexample, or the reason for the outcome.
+  public internal(set) var evidence: [String] = []
+  /// The SQL of the regions a and b.
+  public internal(set) var transactions: [String] = []
+  /// For a hazard, the text of a scenario that replays it.
+  public internal(set) var scenario: String?
+  /// The tables in which the transactions meet.
+  package internal(set) var tables: [Int]
+  /// The initial rows and the transactions, in the schema's own dialect.
+  package internal(set) var original: (rows: [String], transactions: [String])?
+  /// For logged transactions, their first lines, and whether values were changed to make them collide.
+  package internal(set) var lines: [Int] = []
+  package internal(set) var isAdapted: Bool = false
+
+  package var counts: Bool { status == .open || status == .known }
+  /// Whether it is a hazard that counts.
+  package var isBlocking: Bool { counts && outcome.isHazard }
+}
+
+/// The result of one test, or of one pair of transaction types, under one preset.
+public struct AuditFinding: Sendable {
+  /// Unique within the audit, and safe as a file name.
+  public let id: String
+  /// The name of the table. For a pair, it is the one in which its worst case collides.
+  public let table: String
+  /// The constraint as SQL, or the names of the two types.
+  public let subject: String
+  /// The name of the preset.
+  public let preset: String
+  /// Its cases. There is at least one.
+  public internal(set) var trials: [AuditTrial]
+  /// The file and the line of the constraint or the table.
+  public let position: (path: String, line: Int)
+  /// For a hazard, what to change.
+  public internal(set) var remedy: String?
+  /// Nil for a pair.
+  package let kind: AuditTest.Kind?
+  /// For a pair, the positions of its types.
+  package let types: [Int]
+
+  /// The first case with the worst outcome. Cases that count take precedence.
+  public var worst: AuditTrial { Self.worst(of: trials) }
+  /// The outcome of that case.
+  public var outcome: AuditOutcome { worst.outcome }
+
+  static func worst(of trials: [AuditTrial]) -> AuditTrial {
+    func weight(_ trial: AuditTrial) -> (Int, AuditOutcome) { (trial.counts && trial.outcome > .preserved ? 1 : 0, trial.outcome) }
+    return trials.reduce(trials[0]) { weight($1) > weight($0) ? $1 : $0 }
+  }
+}
+
+/// Something that an audit could not test, and that could change its verdict.
+public struct AuditGap: Sendable {
+  /// Identifies it from audit to audit.
+  public let id: String
+  /// What was not tested.
+  public let subject: String
+  /// Why it was not tested.
+  public let reason: String
+  /// The file and the line, in the schema or in the log.
+  public let position: (path: String, line: Int)
+  /// Whether the baseline has it too.
+  public internal(set) var isKnown: Bool = false
+  /// The tables for which a single writer would close it.
+  let tables: [Int]
+}
+
+/// A part of the schema that needs care with a product, although no test fails because of it.
+public struct AuditWarning: Sendable {
+  /// The name of the check, such as `narrow-sequence`.
+  public let rule: String
+  /// The presets to which it applies.
+  public let presets: [String]
+  /// The objects that it concerns.
+  public let subjects: [String]
+  /// What happens, and what to do.
+  public let advice: String
+}

@@ -1,0 +1,182 @@
+// The test of a trigger. Both regions fire it for different rows with the same parents and values,
+// so that any conflict comes from the trigger.
+
+import Histories
+import Relational
+import SQLSyntax
+import Simulation
+
+extension AuditPlanner {
+  /// Two transactions, each with a condition that is true after it has run.
+  private struct Pair {
+    var fixture: Fixture
+    var statements: [String] = []
+    var effects: [String] = []
+  }
+
+  private static let mostPairs: Int = 120
+
+  /// Returns nil for a trigger on a view, to which the audit does not write.
+  func test(ofTrigger trigger: AuditTrigger) -> AuditTest? {
+    guard let index = schema.table(named: trigger.table) else { return nil }
+    var (found, failure): ([AuditCase], Untestable?) = ([], nil)
+    for event in trigger.events {
+      do { found += try cases(of: trigger, event, index) } catch { failure = failure ?? error }
+    }
+    let access: Access = Access(table: index, kind: trigger.events.first ?? .insert)
+    let untested: AuditCase = AuditCase(
+      race: .firing, accesses: [access, access], plan: .failure(failure ?? Untestable("the trigger has no event")))
+    return AuditTest(
+      kind: .trigger, table: index, subject: "TRIGGER \(trigger.name)",
+      offset: schema.offset(of: index, trigger: trigger.name), columns: schema.tables[index].columns(in: trigger.sql),
+      cases: found.isEmpty ? [untested] : found)
+  }
+
+  private func cases(of trigger: AuditTrigger, _ event: Syntax.Write.Kind, _ index: Int) throws(Untestable) -> [AuditCase] {
+    let keys: [String] = schema.tokens(trigger.sql).map(\.key).drop { $0 != "begin" }.map(\.self)
+    let levels: [String] = ["notice", "warning", "info", "log", "debug"]
+    let raises: Bool = zip(keys, keys.dropFirst()).contains { $0 == "raise" && !levels.contains($1) }
+    let writes: Bool = !schema.writes(of: trigger).isEmpty
+    // A trigger that looks only at its own row cannot be broken by another row.
+    let isGuard: Bool = raises && zip(keys, keys.dropFirst()).contains { $0 != "distinct" && $1 == "from" }
+    var (firing, guarded): (AuditCase?, AuditCase?) = (nil, nil)
+    var (failure, anyCommits): (Untestable?, Bool) = (nil, false)
+    try eachPair(for: trigger.sql, event, index, isGuard: isGuard) { pair in
+      let (fixture, one, other) = (pair.fixture, pair.statements[0], pair.statements[1])
+      let effect: TrialEffect
+      do throws(Untestable) {
+        effect = try fixture.attempt([one])
+        anyCommits = true
+        guard effect.fired?.contains(trigger.name) != false || trigger.firesOnApply else { return true }
+        try fixture.attempt([other])
+      } catch {
+        failure = failure ?? error
+        return true
+      }
+      if isGuard, guarded == nil, (try? fixture.attempt([one, other])) == nil,
+        (try? fixture.attempt([other, one])) == nil,
+        (try? fixture.attempt([one, other], without: trigger)) != nil
+      {
+        let invariant: String =
+          "SELECT 'both writes committed' AS violation WHERE "
+          + pair.effects.joined(separator: " AND ")
+        guarded = makeCase(.guarded, on: index, event, event) { _ in
+          try fixture.plan(one, other, on: index, invariant: invariant)
+        }
+      }
+      let hasEffect: Bool =
+        writes && !trigger.firesOnApply
+        ? effect.changes > 1 && (try? fixture.attempt([one], without: trigger))?.changes != effect.changes
+        : !isGuard
+      if firing == nil, hasEffect, effect.changes > 0 {
+        firing = makeCase(.firing, on: index, event, event) { _ in try fixture.plan(one, other, on: index) }
+      }
+      return isGuard && guarded == nil || (writes || !isGuard) && firing == nil
+    }
+    let cases: [AuditCase] = [guarded, firing].compactMap(\.self)
+    guard cases.isEmpty else { return cases }
+    if let failure, !anyCommits { throw failure }
+    throw Untestable(
+      isGuard
+        ? "no two writes were found that the trigger accepts alone and rejects together"
+        : "no write was found for which the trigger has an effect")
+  }
+
+  /// Proposes pairs of transactions until `body` returns false.
+  private func eachPair(
+    for sql: String, _ event: Syntax.Write.Kind, _ index: Int, isGuard: Bool, _ body: (Pair) -> Bool
+  ) throws(Untestable) {
+    let table: AuditTable = schema.tables[index]
+    var base: Fixture = empty
+    base.focus = sql
+    for other in schema.tables(in: sql) where other != index {
+      // A trigger often looks a row up by a literal, such as a setting by its name.
+      let labels: SampleRow = literals(in: sql, for: other)
+      for fixed in labels.isEmpty ? [[:]] : [labels, [:]] {
+        var extended: Fixture = base
+        guard (try? extended.store(RowRequest(table: other, number: 1, fixed: fixed))) != nil,
+          (try? extended.attempt([])) != nil
+        else { continue }
+        base = extended
+        break
+      }
+    }
+    let model: SampleRow = try base.prepare(RowRequest(table: index, number: 1))
+    // The rows differ in one column of each unique index, and are otherwise equal.
+    let indexes: [[Int]] = [table.hasPrimaryKey ? table.key : []] + table.uniques.map(table.columns(of:))
+    let distinct: [Int] = indexes.compactMap { $0.last { !table.isReference($0) } ?? $0.last }
+    let shared: SampleRow = model.filter { !distinct.contains($0.key) }
+    var mentioned: [Int] = table.columns(in: sql).filter { !table.key.contains($0) }
+    if event == .update, let change = base.change(of: model, in: index) {
+      mentioned.append(change.column)
+    }
+    var variations: [SampleRow] = event == .update ? [] : [[:]]
+    for column in mentioned.distinct where event == .update || !distinct.contains(column) {
+      let values: [Datum] = empty.solver.candidates(column, of: index, for: sql, number: 2)
+      // A column without a foreign key may still hold the key of another table's first row.
+      let key: [Datum] = table.columns[column].isNumber ? [.integer(101)] : []
+      variations += (values.prefix(12) + key).map { [column: $0] }
+    }
+    // A trigger that allows N rows is tested with N - 1 rows.
+    let limits: [Int] = schema.tokens(sql).filter { $0.kind == .number }
+      .compactMap {
+        Int($0.text)
+      }
+    let counts: [Int] =
+      isGuard ? limits.filter { (1...20).contains($0) }.flatMap { [$0 - 1, $0] } : []
+    let attempts: [(Int, SampleRow)] = ([0] + counts).distinct.flatMap { count in
+      variations.prefix(count == 0 ? Self.mostPairs / 2 : 8).map { (count, $0) }
+    }
+    for (count, variation) in attempts.prefix(Self.mostPairs) {
+      guard let pair = try? pair(event, index, base, shared, variation, extraRows: count) else {
+        continue
+      }
+      guard body(pair) else { return }
+    }
+  }
+
+  /// The values of `column = 'literal'` in some SQL, for the columns of a table.
+  private func literals(in sql: String, for index: Int) -> SampleRow {
+    let (table, tokens): (AuditTable, [Lexeme]) = (schema.tables[index], schema.tokens(sql))
+    var row: SampleRow = [:]
+    for (place, token) in tokens.enumerated().dropFirst(2) where token.kind == .string && tokens[place - 1].key == "=" {
+      guard let column = table.declared.column(tokens[place - 2].text), table.key.contains(column) else { continue }
+      row[column] = row[column] ?? (table.types.isEmpty ? .text(token.text) : table.types[column].accepting(.text(token.text)))
+    }
+    return row
+  }
+
+  private func pair(
+    _ event: Syntax.Write.Kind, _ index: Int, _ base: Fixture, _ shared: SampleRow, _ variation: SampleRow,
+    extraRows: Int
+  ) throws(Untestable) -> Pair {
+    let table: AuditTable = schema.tables[index]
+    var pair: Pair = Pair(fixture: base)
+    let fixed: SampleRow = event == .update ? shared : shared.merging(variation) { $1 }
+    for number in 0..<extraRows {
+      try pair.fixture.store(RowRequest(table: index, number: 10 + number, fixed: fixed))
+    }
+    for number in [3, 4] {
+      let request: RowRequest = RowRequest(table: index, number: number, fixed: fixed)
+      let row: SampleRow =
+        try event == .insert ? pair.fixture.prepare(request) : pair.fixture.store(request)
+      let query: String = "SELECT 1 FROM \(table.sqlName) WHERE \(table.selection(of: row))"
+      if event == .update, let (column, value) = variation.first {
+        try pair.fixture.storeParents(of: row.setting(column, to: value), in: index)
+        guard row[column] != value else { throw Untestable("the update changes nothing") }
+        pair.statements.append(table.update(of: row, column, to: value.literal))
+        pair.effects.append(
+          "EXISTS (\(query) AND \(table.condition(column, is: value)))")
+      } else if event == .insert {
+        pair.statements.append(table.insertion(of: row))
+        // Without a key the two rows are equal, so they are counted.
+        pair.effects.append(
+          "EXISTS (\(query)\(table.hasPrimaryKey ? "" : " LIMIT 1 OFFSET \(extraRows + 1)"))")
+      } else {
+        pair.statements.append(table.deletion(of: row))
+        pair.effects.append("NOT EXISTS (\(query))")
+      }
+    }
+    return pair
+  }
+}

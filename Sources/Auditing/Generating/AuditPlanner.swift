@@ -1,0 +1,216 @@
+// Generates the tests of a schema. This file has those of keys, UNIQUE constraints and foreign keys.
+
+import Histories
+import Relational
+import SQLSyntax
+import Simulation
+
+/// Generates concurrent transactions that could break each constraint.
+struct AuditPlanner {
+  let schema: AuditSchema
+  /// A fixture without rows. Each case works on a copy.
+  let empty: Fixture
+
+  init(_ schema: AuditSchema) throws(SQLError) { (self.schema, empty) = (schema, try Fixture(schema)) }
+
+  func tests() -> [AuditTest] {
+    var tests: [AuditTest] = []
+    for (index, table) in schema.tables.enumerated() {
+      tests += [replicationTest(index), keyTest(index)].compactMap(\.self)
+      tests += table.uniques.map { test(of: $0, in: index) }
+      tests += table.exclusions.map { test(of: $0, in: index) }
+      tests += table.foreignKeys.map { test(of: $0, in: index) }
+      tests += table.ownChecks.map { test(ofCheck: $0, in: index) }
+    }
+    return tests + schema.triggers.compactMap(test(ofTrigger:))
+  }
+
+  /// - Parameter kinds: The write of each region to the table.
+  func makeCase(
+    _ race: AuditCase.Race, on table: Int, _ kinds: Syntax.Write.Kind..., parent: Int? = nil,
+    body: (inout Fixture) throws -> Experiment
+  ) -> AuditCase {
+    let accesses: [Access] = zip([parent ?? table, table], kinds).map(Access.init)
+    var fixture: Fixture = empty
+    do { return AuditCase(race: race, accesses: accesses, plan: .success(try body(&fixture))) } catch {
+      fixture = empty
+      fixture.hasReserves = true
+      if !schema.triggers.isEmpty, let plan = try? body(&fixture) {
+        return AuditCase(race: race, accesses: accesses, plan: .success(plan))
+      }
+      return AuditCase(race: race, accesses: accesses, plan: .failure(error as? Untestable ?? Untestable("\(error)")))
+    }
+  }
+
+  // MARK: Single writes
+
+  /// Tests whether each kind of write replicates at all, if the table has a clause that could prevent that.
+  private func replicationTest(_ index: Int) -> AuditTest? {
+    let table: AuditTable = schema.tables[index]
+    let clauses: [(isPresent: Bool, text: String)] = [
+      (table.isUnlogged, "UNLOGGED"), (table.hasReplicaTriggers, "a trigger that fires on apply"),
+      (table.replicaIdentity == .full, "REPLICA IDENTITY FULL"),
+      (table.replicaIdentity == .nothing, "REPLICA IDENTITY NOTHING"),
+      (
+        !table.hasPrimaryKey && table.replicaIdentity == .primaryKey,
+        table.declared.primaryKey == nil ? "no primary key" : "a DEFERRABLE primary key"
+      ),
+    ]
+    let subject: String = clauses.filter(\.isPresent).map(\.text).joined(separator: ", ")
+    guard !subject.isEmpty else { return nil }
+    let existing: RowRequest = RowRequest(table: index, number: 2)
+    let change = (try? empty.solver.row(existing)).flatMap { empty.change(of: $0, in: index) }
+    var cases: [AuditCase] = [
+      makeCase(.loneWrite, on: index, .insert) { fixture in
+        let row: SampleRow = try fixture.prepare(RowRequest(table: index, number: 3))
+        return try fixture.plan(table.insertion(of: row), on: index)
+      },
+      makeCase(.loneWrite, on: index, .delete) { fixture in
+        let row: SampleRow = try fixture.store(existing)
+        return try fixture.plan(table.deletion(of: row), on: index)
+      },
+    ]
+    if let (column, values) = change {
+      cases.append(
+        makeCase(.loneWrite, on: index, .update) { fixture in
+          let row: SampleRow = try fixture.store(existing)
+          try fixture.storeParents(of: row.setting(column, to: values[0]), in: index)
+          return try fixture.plan(table.update(of: row, column, to: values[0].literal), on: index)
+        })
+    }
+    return AuditTest(kind: .replication, table: index, subject: subject, offset: schema.offset(of: index), cases: cases)
+  }
+
+  // MARK: Keys
+
+  private func keyTest(_ index: Int) -> AuditTest {
+    let table: AuditTable = schema.tables[index]
+    // Cyclic foreign keys refer to the first row, so the second is the one that can be deleted.
+    let existing: RowRequest = RowRequest(table: index, number: 2)
+    let change = (try? empty.solver.row(existing)).flatMap { empty.change(of: $0, in: index) }
+    let (race, generated): (AuditCase.Race, [Int]) = table.keySource
+    var cases: [AuditCase] = [
+      makeCase(race, on: index, .insert, .insert) { fixture in
+        let filled: Set<Int> = change.map { [$0.column] } ?? []
+        let one: SampleRow = try fixture.prepare(
+          RowRequest(table: index, number: 3, filled: filled))
+        let shared: SampleRow = race == .sameKey || race == .countedKeys ? one.only(table.key) : [:]
+        let other: SampleRow = try fixture.prepare(
+          RowRequest(table: index, number: 4, fixed: shared, filled: filled))
+        let inserts: [String] = [one, other].map { row in
+          table.insertion(of: row.filter { !generated.contains($0.key) })
+        }
+        return try fixture.plan(inserts[0], inserts[1], on: index)
+      }
+    ]
+    for race in [AuditCase.Race.updates, .updateAndDelete] {
+      guard let (column, values) = change else { break }
+      cases.append(
+        makeCase(race, on: index, race == .updates ? .update : .delete, .update) { fixture in
+          let row: SampleRow = try fixture.store(existing)
+          for value in values {
+            try fixture.storeParents(of: row.setting(column, to: value), in: index)
+          }
+          let updates: [String] = values.map { table.update(of: row, column, to: $0.literal) }
+          let earlier: String = race == .updates ? updates[0] : table.deletion(of: row)
+          return try fixture.plan(earlier, updates[updates.count - 1], on: index)
+        })
+    }
+    let key: [Int] = table.hasPrimaryKey ? table.key : []
+    return AuditTest(
+      kind: table.hasPrimaryKey ? .primaryKey : .noPrimaryKey, table: index,
+      subject: table.hasPrimaryKey ? "PRIMARY KEY (\(table.names(table.key)))" : "no primary key",
+      offset: schema.offset(of: index, .primaryKey, columns: key), columns: key, cases: cases)
+  }
+
+  // MARK: UNIQUE
+
+  private func test(of unique: SQLTable.Unique, in index: Int) -> AuditTest {
+    let table: AuditTable = schema.tables[index]
+    let columns: [Int] = table.columns(of: unique)
+    let terms: [String] = unique.hasExpression ? unique.terms : unique.columns.map(table.sqlName)
+    let conditions: [String] =
+      [unique.predicate].compactMap(\.self) + terms.map { "(\($0)) IS NOT NULL" }
+    func request(_ number: Int, _ fixed: SampleRow = [:]) -> RowRequest {
+      RowRequest(
+        table: index, number: number, fixed: fixed, filled: Set(columns), conditions: conditions)
+    }
+    let subject: String =
+      "UNIQUE (\(unique.terms.joined(separator: ", ")))"
+      + (unique.predicate.map { " WHERE \($0)" } ?? "")
+    // A column with a generated default gets its value from there, as in a primary key.
+    let own: [Int] = columns.filter { !table.isReference($0) }
+    let (random, counted): ([Int], [Int]) = (own.filter(table.isRandom), own.filter(table.isCounted))
+    let race: AuditCase.Race = !random.isEmpty ? .randomKeys : counted.isEmpty ? .duplicateInserts : .countedKeys
+    var test: AuditTest = AuditTest(
+      kind: .unique, table: index, subject: subject, offset: schema.offset(of: index, .unique, columns: columns),
+      columns: columns, cases: [])
+    test.cases = [
+      makeCase(race, on: index, .insert, .insert) { fixture in
+        let one: SampleRow = try fixture.prepare(request(3))
+        let other: SampleRow = try fixture.prepare(request(4, one.only(columns.filter { !random.contains($0) })))
+        let inserts: [String] = [one, other].map { row in
+          table.insertion(of: row.filter { !(random + counted).contains($0.key) })
+        }
+        return try fixture.plan(inserts[0], inserts[1], on: index)
+      }
+    ]
+    guard race == .duplicateInserts else { return test }
+    // Two rows differ in one indexed column, and both get a third value in it.
+    let free: [Int] =
+      table.key.allSatisfy(columns.contains) ? [] : columns.filter { !table.key.contains($0) }
+    let updates: [AuditCase] = free.reversed().map { column in
+      makeCase(.duplicateUpdates, on: index, .update, .update) { fixture in
+        let one: SampleRow = try fixture.store(request(1))
+        let shared: SampleRow = one.only(columns.filter { $0 != column })
+        let other: SampleRow = try fixture.store(request(2, shared))
+        let value: Datum = try fixture.prepare(request(3, shared))[column] ?? .null
+        guard value != one[column], value != other[column] else {
+          throw Untestable("no three different values of \(table.columns[column].name) were found")
+        }
+        return try fixture.plan(
+          table.update(of: one, column, to: value.literal),
+          table.update(of: other, column, to: value.literal), on: index)
+      }
+    }
+    test.cases += [updates.first { (try? $0.plan.get()) != nil } ?? updates.first].compactMap(\.self)
+    return test
+  }
+
+  private func test(of exclusion: AuditTable.Exclusion, in index: Int) -> AuditTest {
+    let table: AuditTable = schema.tables[index]
+    var request: RowRequest = RowRequest(
+      table: index, number: 3, filled: Set(exclusion.columns), conditions: [exclusion.predicate].compactMap(\.self))
+    let race: AuditCase = makeCase(.overlap, on: index, .insert, .insert) { fixture in
+      let one: SampleRow = try fixture.prepare(request)
+      (request.number, request.fixed) = (4, one.only(exclusion.columns))
+      let inserts: [String] = [one, try fixture.prepare(request)].map(table.insertion(of:))
+      guard (try? fixture.attempt(inserts)) == nil else { throw Untestable("no two rows were found that exclude each other") }
+      return try fixture.plan(inserts[0], inserts[1], on: index)
+    }
+    return AuditTest(
+      kind: .exclusion, table: index, subject: exclusion.subject,
+      offset: schema.offset(of: index, .exclusion, columns: exclusion.columns), columns: exclusion.columns, cases: [race])
+  }
+
+  // MARK: Foreign keys
+
+  private func test(of key: SQLTable.ForeignKey, in index: Int) -> AuditTest {
+    let (table, parent): (AuditTable, AuditTable) = (schema.tables[index], schema.tables[key.parent])
+    let race: AuditCase = makeCase(.orphan, on: index, .delete, .insert, parent: key.parent) { fixture in
+      // Other foreign keys refer to the first row, so the second can be deleted.
+      let target: SampleRow = try fixture.store(RowRequest(table: key.parent, number: 2))
+      let values: [Datum] = key.parentColumns.map { target[$0] ?? .null }
+      guard !values.contains(.null), !key.columns.contains(where: { table.columns[$0].isGenerated })
+      else { throw Untestable("the foreign key uses a generated column") }
+      let fixed: SampleRow = SampleRow(zip(key.columns, values)) { first, _ in first }
+      let child: SampleRow = try fixture.prepare(RowRequest(table: index, number: 3, fixed: fixed))
+      return try fixture.plan(parent.deletion(of: target), table.insertion(of: child), on: index)
+    }
+    let action: String = key.onDelete == "NO ACTION" ? "" : " ON DELETE \(key.onDelete)"
+    return AuditTest(
+      kind: .foreignKey, table: index,
+      subject: "FOREIGN KEY (\(table.names(key.columns))) REFERENCES \(parent.name)\(action)",
+      offset: schema.offset(of: index, .foreignKey, columns: key.columns), columns: key.columns, cases: [race])
+  }
+}

@@ -1,0 +1,119 @@
+// The scenario that `splitbrain init --from-schema` proposes: generated rows, and transactions that
+// insert, update and delete in the main tables.
+
+import Histories
+import Relational
+import SQLSyntax
+import Simulation
+
+/// A first scenario for a user's schema.
+package struct ProposedScenario {
+  private static let mostTables: Int = 3
+  private static let rowsPerTable: Int = 8
+
+  private var fixture: Fixture
+  private var transactions: [String] = []
+  private var schema: AuditSchema { fixture.schema }
+
+  package init(_ schema: AuditSchema) throws(SQLError) {
+    fixture = try Fixture(schema)
+    let parents: [Int] = schema.tables.flatMap(\.foreignKeys).map(\.parent)
+    let links: [Int] = schema.tables.indices.map { index in
+      parents.count { $0 == index } + schema.tables[index].foreignKeys.count
+    }
+    var (chosen, reason): (Int, String) = (0, "")
+    for index in schema.tables.indices.sorted(by: { (links[$1], $0) < (links[$0], $1) })
+    where chosen < Self.mostTables {
+      do {
+        try add(index)
+        chosen += 1
+      } catch { reason = error.reason }
+    }
+    guard chosen > 0 else { throw SQLError("cannot propose transactions: \(reason)") }
+  }
+
+  /// Adds the rows and transactions of a table, or changes nothing.
+  private mutating func add(_ index: Int) throws(Untestable) {
+    var extended: Fixture = fixture
+    let row: SampleRow = try extended.store(RowRequest(table: index, number: 1))
+    try extended.attempt([])
+    for number in 2...Self.rowsPerTable {
+      var larger: Fixture = extended
+      guard (try? larger.store(RowRequest(table: index, number: number))) != nil,
+        (try? larger.attempt([])) != nil
+      else { continue }
+      extended = larger
+    }
+    fixture = extended
+    let table: AuditTable = schema.tables[index]
+    addInsert(row, index)
+    guard table.hasPrimaryKey else { return }
+    let keys: [String] = table.key.map { "\(Self.parameter($0, table)): \(Self.source($0, table))" }
+    let selection: String = table.key.map {
+      "\(table.sqlName(of: $0)) = :\(Self.parameter($0, table))"
+    }.joined(separator: " AND ")
+    if let (column, values) = fixture.change(of: row, in: index) {
+      let choices: [String] = values.map { value in
+        if case .text(let text) = value { Escape.json(text) } else { value.literal }
+      }
+      let name: String = Self.parameter(column, table)
+      add(
+        "update \(table.name)", weight: 5,
+        keys + ["\(name): {choice: [\(choices.joined(separator: ", "))]}"],
+        "UPDATE \(table.sqlName) SET \(table.sqlName(of: column)) = :\(name) WHERE \(selection)"
+      )
+    }
+    add(
+      "delete from \(table.name)", weight: 1, keys,
+      "DELETE FROM \(table.sqlName) WHERE \(selection)")
+  }
+
+  private mutating func addInsert(_ row: SampleRow, _ index: Int) {
+    let table: AuditTable = schema.tables[index]
+    let checked: [Int] = table.columns(in: table.checks.joined(separator: "\n"))
+    var (values, parameters): ([Int: String], [String]) = ([:], [])
+    for (column, value) in row.sorted(by: { $0.key < $1.key })
+    where !table.keySource.generated.contains(column) {
+      let own: SQLTable.Column = table.columns[column]
+      var source: String?
+      if let key = table.foreignKeys.first(where: { $0.columns == [column] }), !value.isNull {
+        source = Self.source(key.parentColumns[0], schema.tables[key.parent])
+      } else if schema.identifying[index].contains(column), !table.isReference(column),
+        !checked.contains(column), !own.isBoolean, !own.isTemporal,
+        own.isNumber || table.types.isEmpty || table.types[column].kind.isString || own.type == "UUID"
+      {
+        let isShort: Bool = !table.types.isEmpty && table.types[column].precision ?? 36 < 36
+        source = own.isNumber ? "serial" : isShort ? "{format: \"{}\"}" : "uuid"
+      }
+      values[column] =
+        source == nil ? value.literal : ":" + Self.parameter(column, table)
+      if let source { parameters.append("\(Self.parameter(column, table)): \(source)") }
+    }
+    add("insert into \(table.name)", weight: 5, parameters, table.insertion(ofSQL: values))
+  }
+
+  private mutating func add(_ name: String, weight: Int, _ parameters: [String], _ sql: String) {
+    transactions += ["    - name: \(Escape.json(name))", "      weight: \(weight)"]
+    if !parameters.isEmpty {
+      transactions += ["      params:"] + parameters.map { "        " + $0 }
+    }
+    transactions.append("      sql: \(YAMLText.block(sql, indent: 8))")
+  }
+
+  private static func parameter(_ column: Int, _ table: AuditTable) -> String {
+    let name: String = table.columns[column].name
+    let isPlain: Bool = name.allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber || $0 == "_") }
+    return isPlain && name.first?.isLetter == true ? name : "_\(column + 1)"
+  }
+
+  private static func source(_ column: Int, _ table: AuditTable) -> String {
+    "{from: \(Escape.json("\(table.name).\(table.columns[column].name)"))}"
+  }
+
+  /// The scenario, with the generated rows and transactions.
+  package var draft: ScenarioDraft {
+    ScenarioDraft(
+      schema, origin: "The rows and transactions are generated. Replace them with your application's.",
+      data: YAMLText.block(fixture.data.map { $0 + ";\n" }.joined(), indent: 4), transactions: transactions)
+  }
+}

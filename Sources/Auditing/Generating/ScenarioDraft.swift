@@ -1,0 +1,88 @@
+// The text of a scenario that `splitbrain init --from-schema` writes. It has comments, so it is not printed from a tree.
+
+import Relational
+import ScenarioFile
+import Support
+
+/// A commented scenario for a user's schema.
+package struct ScenarioDraft {
+  private let schema: AuditSchema
+  private let origin: String
+  private let data: String?
+  private let transactions: [String]
+  /// The value of `start-time`.
+  var startTime: String?
+
+  /// - Parameters:
+  ///   - origin: A sentence on where the transactions come from.
+  ///   - data: The value of `data`, as YAML.
+  ///   - transactions: The lines under `transactions`.
+  init(_ schema: AuditSchema, origin: String, data: String?, transactions: [String]) {
+    (self.schema, self.origin, self.data, self.transactions) = (schema, origin, data, transactions)
+  }
+
+  /// Returns the text of the file.
+  ///
+  /// - Parameters:
+  ///   - name: The scenario's name.
+  ///   - schemaPath: Relative to the scenario. If it is nil, or if a scenario would refuse that file, the scenario contains the DDL.
+  package func text(name: String, schemaPath: String?) -> String {
+    let path: String? = schema.isAcceptedAsWritten ? schemaPath : nil
+    let note: String =
+      path != nil
+      ? "The path is relative to this file."
+      : "`splitbrain audit` lists any parts of the schema that were left out."
+    let settings: [String?] = [
+      schema.runnable.map { _ in "dialect: postgresql" }, startTime.map { "start-time: \(Escape.json($0))" },
+      "clients-per-region: 2", "rate: 10/s               # total over all clients", "# \(note)",
+      "schema: \(path.map(Escape.json) ?? YAMLText.block(schema.slice(schema.tables.indices), indent: 4))",
+      data.map { "# The initial rows of every region: a file, or the SQL itself.\n  data: \($0)" },
+    ]
+    return """
+      # A Splitbrain scenario for your schema. Run it with `splitbrain compare FILE`.
+      # \(origin)
+      name: \(Escape.json(name))
+      about: One region is partitioned from the other two for 5 seconds.
+      seed: 1
+
+      regions: [us-east-1, eu-west-1, ap-southeast-1]
+      network: {preset: aws}
+
+      workload:
+        kind: sql
+        \(settings.compactMap(\.self).joined(separator: "\n  "))
+        # Clients draw a transaction by weight, and then a value for each :parameter.
+        transactions:
+      \(transactions.joined(separator: "\n"))
+
+      duration: 15s
+      faults:
+        - {at: 2s, for: 5s, partition: [[us-east-1], [eu-west-1, ap-southeast-1]]}
+
+      # Convergence and the schema's constraints are always checked. Add your own rules
+      # as queries that must return no row.
+      # invariants:
+      #   - {name: no negative balance, sql: "SELECT * FROM accounts WHERE balance < 0"}
+
+      # What `splitbrain decide FILE` demands of a design. Change these to your own targets.
+      requirements: {consistency: [no-lost-updates]}
+
+      # Active-active with last-writer-wins, and consensus.
+      variants:
+        - {name: pglogical, strategy: {preset: pglogical}}
+        - {name: raft, strategy: {kind: raft}}
+
+      """
+  }
+}
+
+/// Users' text as YAML scalars.
+enum YAMLText {
+  /// A literal block, or a quoted scalar if a block cannot hold the text.
+  static func block(_ text: String, indent: Int) -> String {
+    guard text.fitsYAMLBlock else { return Escape.json(text) }
+    let lines: [Substring] = text.split(separator: "\n", omittingEmptySubsequences: false)
+    let margin: String = String(repeating: " ", count: indent)
+    return "|" + lines.dropLast(text.hasSuffix("\n") ? 1 : 0).map { "\n" + margin + $0 }.joined()
+  }
+}

@@ -1,0 +1,48 @@
+// Compares an audit with the JSON of an earlier one.
+
+import Support
+
+/// The hazards and gaps of an earlier audit. Positions in the schema and the log do not matter.
+struct Baseline {
+  /// The worst outcome of each case that counted.
+  private var outcomes: [[String]: AuditOutcome] = [:]
+  private var gaps: Set<String> = []
+
+  init(_ path: String) throws(AuditError) {
+    let read: DataValue?
+    do { read = try FileBytes.with(path) { try DataValue.json(Array($0[0..<$0.count])) } } catch {
+      throw AuditError("\(path):\(error)")
+    }
+    guard let report = read else { throw AuditError("\(path): the file does not exist or is not readable") }
+    guard report["kind"]?.word == "audit", let findings = report["findings"]?.elements else {
+      throw AuditError("\(path):1:1: expected the output of `splitbrain audit --format json`")
+    }
+    for finding in findings + (report["pairs"]?.elements ?? []) {
+      let subject: [String] =
+        finding["typeIds"]?.elements?.compactMap(\.word).sorted() ?? ["table", "constraint", "subject"].map { finding[$0]?.word ?? "" }
+      for trial in finding["cases"]?.elements ?? [] where ["open", "known"].contains(trial["status"]?.word ?? "open") {
+        guard let outcome = trial["outcome"]?.word.flatMap(AuditOutcome.init) else { continue }
+        let key: [String] = subject + [finding["preset"]?.word ?? "", finding["typeIds"] == nil ? trial["race"]?.word ?? "" : ""]
+        outcomes[key] = max(outcome, outcomes[key] ?? .preserved)
+      }
+    }
+    gaps = Set((report["gaps"]?.elements ?? []).compactMap { $0["id"]?.word })
+  }
+
+  /// A hazard is known unless its outcome has become worse. The cases of a pair depend on the log's values, so a pair is compared
+  /// as a whole.
+  func mark(_ audit: inout Audit) {
+    let ids: [String] = audit.transactionTypes.map(\.id)
+    func marked(_ finding: AuditFinding) -> AuditFinding {
+      let subject: [String] = finding.kind.map { [finding.table, $0.rawValue, finding.subject] } ?? finding.types.map { ids[$0] }.sorted()
+      var result: AuditFinding = finding
+      for (index, trial) in finding.trials.enumerated() where trial.isBlocking {
+        let key: [String] = subject + [finding.preset, finding.kind == nil ? "" : trial.race.rawValue]
+        if trial.outcome <= outcomes[key] ?? .preserved { result.trials[index].status = .known }
+      }
+      return result
+    }
+    (audit.findings, audit.pairs) = (audit.findings.map(marked), audit.pairs.map(marked))
+    for index in audit.gaps.indices { audit.gaps[index].isKnown = gaps.contains(audit.gaps[index].id) }
+  }
+}

@@ -1,0 +1,123 @@
+// Resolves the statements of a log against the schema, once for each template, and runs them.
+
+import Relational
+import SQLExecution
+import SQLSchema
+import SQLSyntax
+import SQLTypes
+import StatementLogs
+
+/// A column of one of the schema's tables.
+struct ColumnPlace: Hashable, Comparable, Sendable {
+  let table: Int
+  let column: Int
+
+  static func < (left: ColumnPlace, right: ColumnPlace) -> Bool {
+    (left.table, left.column) < (right.table, right.column)
+  }
+}
+
+/// What is known of a template in the schema.
+final class ResolvedTemplate {
+  /// Nil if its values cannot be parameters, as in `GROUP BY a + 1`. Each statement is then prepared by itself.
+  let prepared: PreparedStatement?
+  /// The tables that it names.
+  let tables: [Int]
+  /// The column of each slot.
+  let columns: [ColumnPlace?]
+  /// False for queries of the catalog, and for those that use nothing of the schema.
+  let isRelevant: Bool
+  let mayWrite: Bool
+  /// Whether it can take a value from a sequence.
+  let mayDraw: Bool
+
+  init(_ template: StatementTemplate, _ schema: AuditSchema, _ model: DatabaseSchema) {
+    let kinds: [StatementTemplate.Slot.Kind: SQLType.Kind] = [.integer: .integer, .bigint: .bigint, .numeric: .numeric]
+    let parameters: [SQLType.Field] = template.slots.enumerated().map {
+      SQLType.Field("p\($0)", SQLType(kinds[$1.kind] ?? .unknown))
+    }
+    let prepared = try? PreparedStatement(template.text { " :p\($0) " }, parameters: parameters, model)
+    let (names, tables): ([String], [Int]) = (template.names, schema.tables(named: template.names))
+    (self.prepared, self.tables) = (prepared, tables)
+    let callsFunction: Bool = schema.original.functions.contains { name, function in
+      !function.returnsTrigger && template.shape.contains("\(name.split(separator: ".").last ?? "") (")
+    }
+    let isQuery: Bool = ["select", "values", "table", "with", "declare"].contains(template.verb)
+    let hasWrite: Bool =
+      ["nextval", "setval"].contains(where: names.contains)
+      || template.verb == "with" && ["insert", "update", "delete", "merge"].contains(where: names.contains)
+    let isExport: Bool = template.verb == "copy" && template.shape.contains(" to ")
+    mayWrite = prepared.map { !$0.isReadOnly } ?? (!isQuery && !isExport || hasWrite || callsFunction)
+    let isOfCatalog: Bool = names.contains {
+      $0 == "information_schema" || $0.hasPrefix("pg_") && !template.shape.contains("\($0) (")
+    }
+    isRelevant = mayWrite || !isOfCatalog && (!tables.isEmpty || names.contains("from"))
+    mayDraw =
+      names.contains("nextval")
+      || mayWrite && names.contains("insert")
+        && tables.contains { schema.tables[$0].columns.indices.contains(where: schema.tables[$0].isCounted) }
+    let target: Int? = prepared?.writes.first?.table
+    columns = template.slots.map { slot in
+      let first: Int? = slot.use == .compared ? slot.qualifier.flatMap(schema.table(named:)) : target
+      return ([first].compactMap(\.self) + tables).lazy.compactMap { table in
+        slot.column.flatMap(schema.tables[table].declared.column).map { ColumnPlace(table: table, column: $0) }
+      }.first
+    }
+  }
+}
+
+/// Runs logged statements. Used by one thread.
+final class LogStatements {
+  let schema: AuditSchema
+  let model: DatabaseSchema
+  private var resolved: [ObjectIdentifier: (template: StatementTemplate, resolved: ResolvedTemplate)] = [:]
+  /// For a column in a foreign key, the column that it refers to in the end.
+  private var roots: [ColumnPlace: ColumnPlace] = [:]
+
+  init(_ schema: AuditSchema, _ model: DatabaseSchema) {
+    (self.schema, self.model) = (schema, model)
+    for (index, table) in schema.tables.enumerated() {
+      for key in table.foreignKeys {
+        for (column, target) in zip(key.columns, key.parentColumns) {
+          let child: ColumnPlace = root(of: ColumnPlace(table: index, column: column))
+          let parent: ColumnPlace = root(of: ColumnPlace(table: key.parent, column: target))
+          if child != parent { roots[child] = parent }
+        }
+      }
+    }
+  }
+
+  /// Columns with the same root hold the same kind of value, such as a customer's number.
+  func root(of column: ColumnPlace) -> ColumnPlace { roots[column].map(root) ?? column }
+
+  subscript(template: StatementTemplate) -> ResolvedTemplate {
+    if let known = resolved[ObjectIdentifier(template)] { return known.resolved }
+    let new: ResolvedTemplate = ResolvedTemplate(template, schema, model)
+    resolved[ObjectIdentifier(template)] = (template, new)
+    return new
+  }
+
+  func prepare(_ statement: LoggedStatement) throws -> PreparedStatement {
+    try self[statement.template].prepared ?? PreparedStatement(statement.text, model)
+  }
+
+  @discardableResult func run(_ statement: LoggedStatement, in session: SQLSession) throws -> [[SQLValue]] {
+    guard let prepared = self[statement.template].prepared else { return try prepare(statement).run(in: session) }
+    let arguments: [SQLValue] = try zip(statement.template.slots, statement.values).map { slot, value in
+      guard let value else { return .null }
+      switch slot.kind {
+      case .text: return .text(value)
+      case .integer, .bigint: return try SQLType.Kind.bigint.value(from: value)
+      case .numeric: return try SQLType.Kind.numeric.value(from: value)
+      }
+    }
+    return try prepared.run(arguments, in: session)
+  }
+
+  func type(of column: ColumnPlace) -> SQLType { schema.tables[column.table].types[column.column] }
+
+  /// The text that PostgreSQL prints for a value of a column.
+  func text(of value: SQLValue, in column: ColumnPlace) -> String? {
+    value.isNull ? nil : try? type(of: column).kind.text(of: value)
+  }
+}

@@ -1,0 +1,83 @@
+// Runs a logged transaction again, on any version of the database.
+
+import SQLExecution
+import SQLTypes
+import StatementLogs
+
+/// One execution of a transaction, with the result of each statement.
+struct Trace {
+  struct Step {
+    var statement: LoggedStatement
+    let fields: [SQLType.Field]
+    let rows: [[SQLValue]]
+    /// The number of rows that it changed.
+    let changes: Int
+
+    var shape: String { statement.template.shape }
+  }
+
+  /// The logged transaction that it comes from.
+  let entry: LogReplay.Entry
+  var steps: [Step] = []
+  var changes: [RowChange] = []
+  /// Whether a value differs from the log's.
+  var isAdapted: Bool { zip(steps, entry.transaction.statements).contains { $0.statement.values != $1.values } }
+
+  var text: String { steps.map { $0.statement.text + ";\n" }.joined() }
+
+  /// Runs statements as one transaction, on top of the session's changes.
+  ///
+  /// - Parameter adapt: Changes a statement, given the steps before it.
+  init(
+    _ entry: LogReplay.Entry, _ all: [LoggedStatement], _ statements: LogStatements, in session: SQLSession,
+    adapt: (inout LoggedStatement, [Step]) -> Void = { _, _ in }
+  ) throws {
+    self.entry = entry
+    let first: Int = session.changes.count
+    for var statement in all {
+      adapt(&statement, steps)
+      let before: Int = session.changes.count
+      let rows: [[SQLValue]] = try statements.run(statement, in: session)
+      steps.append(
+        Step(statement: statement, fields: try statements.prepare(statement).fields, rows: rows, changes: session.changes.count - before))
+    }
+    try session.endTransaction()
+    changes = RowChange.net(session.changes[first...], statements.model)
+  }
+}
+
+extension LogReplay {
+  /// Repeats a transaction as it ran in the log, this time with its reads.
+  func trace(of entry: Entry) -> Trace? {
+    let snapshot: RowSnapshot = RowSnapshot(rows, at: entry.version)
+    var draws: [Draw] = entry.draws
+    (snapshot.now, snapshot.seed) = (entry.time, UInt64(entry.transaction.lines.lowerBound) << 24)
+    snapshot.draw = { sequence in
+      draws.firstIndex { $0.sequence.name == sequence.name }.map { draws.remove(at: $0).value }
+    }
+    return try? Trace(entry, entry.transaction.statements, statements, in: snapshot.openSession())
+  }
+}
+
+extension String {
+  /// Whether it looks like a value that no other client would choose: a UUID, a token, a huge number, or an exact time.
+  var looksRandom: Bool {
+    let bytes: [UInt8] = Array(utf8)
+    func isDigit(_ byte: UInt8) -> Bool { byte &- 48 < 10 }
+    if bytes.allSatisfy(isDigit) { return bytes.count >= 15 }
+    if bytes.count >= 23, bytes[4] == 45, bytes[13] == 58, bytes[19] == 46 { return true }
+    if (try? SQLType.Kind.uuid.value(from: self)) != nil { return true }
+    let switches: Int = zip(bytes, bytes.dropFirst()).count {
+      isDigit($0) != isDigit($1) && $0 > 47 && $1 > 47 || $0 > 96 && $1 &- 65 < 26
+    }
+    return bytes.count >= 16 && switches >= 4 && bytes.allSatisfy { $0 > 32 && $0 != 64 && $0 < 123 }
+  }
+
+  /// Another value of the same form.
+  var varied: String {
+    var bytes: [UInt8] = Array(utf8)
+    guard let place = bytes.lastIndex(where: { $0 &- 48 < 10 }) ?? bytes.indices.last else { return "1" }
+    bytes[place] = bytes[place] == 53 ? 54 : 53
+    return String(decoding: bytes, as: UTF8.self)
+  }
+}

@@ -1,0 +1,112 @@
+// The text of a schema, from one file, several files or a folder of migrations.
+
+import Foundation
+import Relational
+import ScenarioFile
+
+/// An input of an audit that cannot be used.
+public struct AuditError: Error, Sendable, CustomStringConvertible {
+  /// The file, with the line and column if there are any, and the reason.
+  public let description: String
+
+  package init(_ description: String) { self.description = description }
+
+  package init(_ error: SQLError, in path: String) {
+    description = "\(path):\(error.line):\(error.column): \(error.message)"
+  }
+}
+
+/// DDL, with the files that it came from.
+public struct SchemaSource: Sendable {
+  /// The texts of all files, in order.
+  public private(set) var text: String = ""
+  /// Each file with the number of lines before it.
+  package private(set) var files: [(path: String, linesBefore: Int)] = []
+  private var lineCount: Int = 0
+
+  /// - Parameters:
+  ///   - text: DDL for PostgreSQL, MySQL or SQLite.
+  ///   - name: The file's name in reports.
+  public init(text: String, name: String = "schema.sql") { append(text, from: name) }
+
+  /// Reads files in the given order. A folder stands for its migrations in the order of their versions, and `-` for standard
+  /// input. Files may be gzipped, and their rows are skipped.
+  public init(paths: [String]) throws(AuditError) {
+    for path in paths {
+      let migrations: [String]? = Self.migrations(in: path)
+      if migrations?.isEmpty == true { throw AuditError("\(path): the folder has no .sql file") }
+      for file in migrations ?? [path] {
+        do {
+          let text: String = try SQLFile.read(file == "-" ? "/dev/stdin" : file, skipsRows: true)
+          append(Self.withoutDownSection(text), from: file)
+        } catch { throw AuditError(error, in: file) }
+      }
+    }
+  }
+
+  package mutating func append(_ more: String, from path: String) {
+    // The last statement of a file may lack its semicolon.
+    let separator: String = files.isEmpty ? "" : "\n;\n"
+    lineCount += files.isEmpty ? 0 : 2
+    files.append((path, lineCount))
+    text += separator + more
+    lineCount += more.utf8.count { $0 == 10 }
+  }
+
+  /// Returns the file of a line of `text`, and the line there.
+  package func position(ofLine line: Int) -> (path: String, line: Int) {
+    let file = files.last { $0.linesBefore < line } ?? ("", 0)
+    return (file.path, line - file.linesBefore)
+  }
+
+  package func error(_ error: SQLError) -> AuditError {
+    let (path, line): (String, Int) = position(ofLine: error.line)
+    return AuditError(SQLError(line: line, column: error.column, error.message), in: path)
+  }
+
+  // MARK: Migrations
+
+  /// Returns nil unless the path is a folder.
+  private static func migrations(in folder: String) -> [String]? {
+    var isFolder: ObjCBool = false
+    guard FileManager.default.fileExists(atPath: folder, isDirectory: &isFolder), isFolder.boolValue
+    else { return nil }
+    let names: [String] = ((try? FileManager.default.subpathsOfDirectory(atPath: folder)) ?? [])
+      .filter { ($0.hasSuffix(".sql") || $0.hasSuffix(".sql.gz")) && !isUndo($0) }
+    // Flyway runs its repeatable migrations last.
+    let keyed: [(isLast: Bool, version: [Int], name: String)] = names.map { name in
+      let file: Substring = name.split(separator: "/").last ?? ""
+      let isFlyway: Bool = file.contains("__") && file.first?.isUppercase == true
+      let version: Substring = isFlyway ? file[..<(file.firstRange(of: "__")?.lowerBound ?? file.endIndex)] : name[...]
+      let digits = version.drop { !$0.isNumber }.prefix { $0.isNumber || "._-".contains($0) }
+      return (file.hasPrefix("R__"), digits.split { !$0.isNumber }.map { Int($0) ?? .max }, name)
+    }
+    return keyed.sorted { left, right in
+      if left.isLast != right.isLast { return right.isLast }
+      return left.version == right.version
+        ? left.name < right.name : left.version.lexicographicallyPrecedes(right.version)
+    }.map { folder + (folder.hasSuffix("/") ? "" : "/") + $0.name }
+  }
+
+  private static func isUndo(_ path: String) -> Bool {
+    let file: Substring = path.split(separator: "/").last ?? ""
+    let words: [Substring] = file.lowercased().split { "._-".contains($0) }.filter { $0 != "sql" && $0 != "gz" }
+    return ["down", "undo", "rollback"].contains(words.last)
+      || file.first == "U" && file.dropFirst().first?.isNumber == true && file.contains("__")
+  }
+
+  /// goose, dbmate and sql-migrate put both directions into one file.
+  private static func withoutDownSection(_ text: String) -> String {
+    let markers: [String] = ["-- +goose Down", "-- migrate:down", "-- +migrate Down"]
+    var lines: [Substring.UTF8View] = text[...].utf8.split(separator: 10, omittingEmptySubsequences: false)
+    var isDown: Bool = false
+    for (index, line) in lines.enumerated() {
+      if markers.contains(where: { line.starts(with: $0.utf8) }) { isDown = true }
+      if ["-- +goose Up", "-- migrate:up", "-- +migrate Up"].contains(where: { line.starts(with: $0.utf8) }) {
+        isDown = false
+      }
+      if isDown { lines[index] = line.prefix(0) }
+    }
+    return String(decoding: lines.joined(separator: [10]), as: UTF8.self)
+  }
+}

@@ -1,0 +1,66 @@
+// One statement of a transaction that the caller drives, as in the replay of a log.
+
+import SQLSyntax
+import SQLTypes
+
+/// A statement that is resolved against a schema.
+package struct PreparedStatement: Sendable {
+  private enum Body: Sendable {
+    case query(BoundStatement, slots: Int)
+    case setConstraints([String], isDeferred: Bool)
+    case other(PreparedTransaction)
+  }
+
+  private let body: Body
+  package private(set) var fields: [SQLType.Field] = []
+  /// The tables that it writes itself, without those of triggers and cascades.
+  package private(set) var writes: [(table: Int, kind: Syntax.Write.Kind)] = []
+  package let isReadOnly: Bool
+
+  package init(_ sql: String, parameters: [SQLType.Field] = [], _ schema: DatabaseSchema) throws {
+    var parser: SQLParser = SQLParser(Array(sql.utf8))
+    switch try parser.next()?.kind {
+    case .query(let query):
+      let binder: Binder = Binder(schema)
+      binder.variables = parameters
+      let bound: BoundStatement = try binder.statement(query)
+      (body, fields, writes) = (.query(bound, slots: binder.slotCount), bound.query.fields, binder.writes)
+      isReadOnly = writes.isEmpty && !binder.changesSequences
+    case .setConstraints(let names, let isDeferred):
+      (body, isReadOnly) = (.setConstraints(names.map(\.last), isDeferred: isDeferred), false)
+    default:
+      let other = try PreparedTransaction(Array(sql.utf8), parameters: parameters, schema)
+      (body, isReadOnly) = (.other(other), other.isReadOnly)
+    }
+  }
+
+  /// Returns its rows.
+  @discardableResult package func run(_ arguments: [SQLValue] = [], in session: SQLSession) throws
+    -> [[SQLValue]]
+  {
+    switch body {
+    case .query(let statement, let slots):
+      let frame: Frame = Frame(session, slots: slots)
+      frame.variables = arguments
+      return try session.execute(statement, in: frame).map(\.values)
+    case .setConstraints(let names, let isDeferred):
+      try session.setConstraints(names, isDeferred: isDeferred)
+    case .other(let transaction):
+      let modes = session.modes
+      defer { session.modes = modes }
+      try transaction.run(arguments, in: session)
+    }
+    return []
+  }
+}
+
+extension SQLSession {
+  /// Makes the checks of a commit. The session can then run another transaction on top of its changes.
+  package func endTransaction() throws {
+    try setConstraints([], isDeferred: false)
+    (modes, isLoading, stepsLeft) = ([], false, Self.mostSteps)
+  }
+
+  /// Defers all foreign keys until `endTransaction`, as for initial rows.
+  package func deferForeignKeys() { isLoading = true }
+}

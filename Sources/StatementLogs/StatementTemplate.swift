@@ -1,0 +1,140 @@
+// A logged statement without its values. All statements that differ only in their values share one template.
+
+import SQLSyntax
+
+/// The text of a statement, with a slot for each literal and bound parameter.
+package final class StatementTemplate: Sendable {
+  /// The place of one value.
+  package struct Slot: Sendable, Hashable {
+    package enum Kind: UInt8, Sendable { case text, integer, bigint, numeric }
+    package enum Use: Sendable { case inserted, assigned, compared, other }
+
+    package let kind: Kind
+    package var use: Use = .other
+    /// The column that the value is written to or compared with, and the name before its dot.
+    package var column: String?
+    package var qualifier: String?
+  }
+
+  /// The text before, between and after the slots, without comments.
+  package let parts: [String]
+  package let slots: [Slot]
+  /// Its first word, in lower case.
+  package let verb: String
+  /// The names in it, in order and without repetitions.
+  package let names: [String]
+  /// Its text with `?` for every value, and one entry for each list. It contains no logged value.
+  package let shape: String
+
+  /// - Parameter tokens: The statement's tokens, with `lifted` the positions of those that slots replace.
+  init(parts: [String], kinds: [Slot.Kind], tokens: [Lexeme], lifted: [Int], source: [UInt8]) {
+    self.parts = parts
+    verb = tokens.first { $0.key != "(" }?.key ?? ""
+    var seen: Set<String> = []
+    names = tokens.filter { $0.isName && seen.insert($0.text).inserted }.map(\.text)
+    let inserted: [Int: String] = Self.insertedColumns(tokens)
+    slots = zip(kinds, lifted).map { kind, position in
+      guard let column = inserted[position] else { return Self.slot(kind, at: position, tokens) }
+      return Slot(kind: kind, use: .inserted, column: column)
+    }
+    shape = Self.shape(of: tokens, source)
+  }
+
+  /// Returns the statement with some SQL in each slot.
+  package func text(_ value: (Int) -> String) -> String {
+    slots.indices.reduce(into: parts[0]) { $0 += value($1) + parts[$1 + 1] }
+  }
+
+  /// Returns the statement with the values as literals.
+  package func text(_ values: [String?]) -> String { text { literal(values[$0], in: $0) } }
+
+  package func literal(_ value: String?, in slot: Int) -> String {
+    guard let value else { return "NULL" }
+    guard slots[slot].kind == .text else { return value.hasPrefix("-") ? "(\(value))" : value }
+    let bytes: [UInt8] = value.utf8.flatMap { $0 == 39 ? [39, 39] : [$0] }
+    return "'\(String(decoding: bytes, as: UTF8.self))'"
+  }
+
+  // MARK: Columns
+
+  /// For the tokens in the rows of `VALUES` or the arrays of `unnest`, the column of the INSERT.
+  private static func insertedColumns(_ tokens: [Lexeme]) -> [Int: String] {
+    guard let insert = tokens.firstIndex(where: { $0.key == "insert" }),
+      let rows = tokens[insert...].firstIndex(where: { $0.key == "values" || $0.key == "unnest" }),
+      let open = tokens[insert..<rows].firstIndex(where: { $0.key == "(" })
+    else { return [:] }
+    let columns: [String] = tokens[open...].prefix { $0.key != ")" }.filter(\.isName).map(\.text)
+    var (found, depth, place): ([Int: String], Int, Int) = ([:], 0, 0)
+    for index in tokens.indices[(rows + 1)...] {
+      let key: String = tokens[index].key
+      if depth == 0, key != "(", key != "," { break }
+      depth += key == "(" || key == "[" ? 1 : key == ")" || key == "]" ? -1 : 0
+      if key == ",", depth <= 1 { place = depth == 0 ? 0 : place + 1 }
+      if place < columns.count { found[index] = columns[place] }
+    }
+    return found
+  }
+
+  /// Finds the column in `column = value`, `column IN (value, ...)` and `column = ANY (value)`.
+  private static func slot(_ kind: Slot.Kind, at position: Int, _ tokens: [Lexeme]) -> Slot {
+    var slot: Slot = Slot(kind: kind)
+    var index: Int = position - 1
+    if index > 0, tokens[index].key == "," {
+      index = tokens[..<index].suffix(400).lastIndex { $0.key == "(" } ?? 0
+      guard index > 0, tokens[index - 1].key == "in" else { return slot }
+    }
+    while index > 0, ["(", "cast", "any", "-"].contains(tokens[index].key) {
+      if tokens[index].key == "-", tokens[index - 1].key != "=" { return slot }
+      index -= 1
+    }
+    guard index > 0, ["=", "in"].contains(tokens[index].key), tokens[index - 1].isName else {
+      return slot
+    }
+    slot.column = tokens[index - 1].text
+    if index > 2, tokens[index - 2].key == "." { slot.qualifier = tokens[index - 3].text }
+    let clause: Lexeme? = tokens[..<index].last {
+      ["set", "where", "on", "when", "having", "select"].contains($0.key)
+    }
+    slot.use = clause?.key == "set" ? .assigned : .compared
+    return slot
+  }
+
+  // MARK: Shape
+
+  private static func shape(of tokens: [Lexeme], _ source: [UInt8]) -> String {
+    var words: [String] = []
+    var opened: [Int] = []
+    for (index, token) in tokens.enumerated() {
+      let previous: String = index > 0 ? tokens[index - 1].key : ""
+      let isConstant: Bool =
+        ["null", "true", "false", "default"].contains(token.key) && previous != "is"
+        && previous != "not"
+      if isConstant || [.string, .number, .blob, .invalid].contains(token.kind) {
+        if previous == "-", index > 1, Self.precedesOperand(tokens[index - 2]) { words.removeLast() }
+        words.append("?")
+        continue
+      }
+      words.append(token.isName ? token.text : String(decoding: source[token.range], as: UTF8.self))
+      if token.key == "(" { opened.append(words.count - 1) }
+      guard token.key == ")", let start = opened.popLast(), start > 0 else { continue }
+      let group: ArraySlice<String> = words[start...]
+      if words[start - 1] == "in", group.contains("?"), !group.contains("select") {
+        words.replaceSubrange(start..., with: ["(", "?", ")"])
+      } else if words[start - 1] == ",", opened.last ?? 0 < start - 1 - group.count,
+        words[..<(start - 1)].suffix(group.count) == group
+      {
+        words.removeSubrange((start - 1)...)
+      }
+    }
+    return words.reduce(into: "") { text, word in
+      let isJoined: Bool =
+        text.isEmpty || [",", ")", ".", "::"].contains(word) || [".", "(", "::"].contains(where: text.hasSuffix)
+      text += isJoined ? word : " " + word
+    }
+  }
+
+  /// Whether a minus after a token is a sign.
+  static func precedesOperand(_ token: Lexeme) -> Bool {
+    token.kind == .symbol && token.text != ")" && token.text != "]"
+  }
+}
