@@ -49,7 +49,7 @@ package final class FinalTables {
   // MARK: Constraints
 
   package func uniqueViolations() throws -> [Violation] {
-    try duplicatesInDeferrableKeys()
+    try duplicatesInDeferrableKeys() + exclusionViolations()
       + cache.rejected.map { key, row in
         let table = tables[row.table]
         let rivals = try table.uniques.filter { !$0.hasExpression }.flatMap { unique in
@@ -76,6 +76,28 @@ package final class FinalTables {
           keys: [own.key] + rivals.map(\.key))
       }
     }
+  }
+
+  private func exclusionViolations() throws -> [Violation] {
+    guard let model = run.rows.database.model else { return [] }
+    let storage = RegionStorage(model, cache, run)
+    var (violations, reported): ([Violation], Set<Key>) = ([], [])
+    for (index, table) in tables.enumerated() where !table.exclusions.isEmpty {
+      for row in try values(table.selectAll) {
+        guard let (constraint, rival) = try storage.violatedExclusion(by: row, in: index) else {
+          continue
+        }
+        let (own, other) = (name(row, in: index), name(rival, in: index))
+        guard reported.insert(own.key).inserted else { continue }
+        reported.insert(other.key)
+        violations.append(
+          Violation(
+            description:
+              "\(own.name) and \(other.name) violate the exclusion constraint \(constraint)",
+            keys: [own.key, other.key]))
+      }
+    }
+    return violations
   }
 
   package func foreignKeyViolations() throws -> [Violation] {

@@ -25,6 +25,9 @@ extension RegionEngine {
     for edit in execution.edits {
       accesses += [edit.oldKey, edit.key].map { DataAccess(.write($0), in: edit.after.table) }
       accesses += uniqueAccesses(of: edit) + foreignKeyAccesses(of: edit, written: written)
+      if edit.after.exists, !tables[edit.after.table].exclusions.isEmpty {
+        accesses.append(DataAccess(.scan, in: edit.after.table))
+      }
     }
     return accesses.distinct
   }

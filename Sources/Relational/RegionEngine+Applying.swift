@@ -14,18 +14,29 @@ extension RegionEngine {
       applier = try? Session(
         cache, triggers: run.options.firesTriggersOnApply,
         foreignKeys: run.options.enforcesForeignKeysOnApply)
+      if let storage, tables.contains(where: \.needsExecutorOnApply) {
+        applyStorage = RegionStorage(storage.schema, cache, run, on: applier?.connection)
+        applyStorage?.sequences = sequences
+      }
+    }
+    if applyStorage != nil {
+      appliedRows = []
+      cache.sandbox.generator.random = Random(
+        seed: run.seed &* 0x9e37_79b9 &+ UInt64(writer) ^ UInt64(region + 1) << 48)
     }
     // Rows that triggers insert here are not the rows that they inserted at the origin.
     cache.begin(writer: writer, rowIDs: writer << 28 | Int64(region + 1) << 20)
     _ = applier?.begin.run()
   }
 
+  func setApplyTime(_ now: Int64) { cache.sandbox.vfs.now = now }
+
   func row(_ key: Key) -> RowImage { cache.row(key) }
 
   func firstMatch(of row: RowImage, includingPartialIndexes: Bool) -> Key? {
     let table = tables[row.table]
     for unique in table.uniques
-    where !unique.hasExpression && !unique.isDeferrable
+    where !unique.hasExpression && !(unique.isDeferrable && run.options.skipsDeferrableKeysOnApply)
       && (unique.predicate == nil || includingPartialIndexes)
     {
       let matches = zip(unique.columns, unique.collations).map {
@@ -43,7 +54,41 @@ extension RegionEngine {
     return nil
   }
 
+  func firstMatch(of row: RowImage, in columns: [Int]) -> Key? {
+    let table: SQLTable = tables[row.table]
+    let condition: String = columns.map { "\(table.list([$0])) IS ?" }.joined(separator: " AND ")
+    return keys(
+      in: row.table, "WHERE \(condition) ORDER BY \(table.list(table.key)) LIMIT 1",
+      columns.map { row.values[$0] }
+    ).first
+  }
+
+  private func keys(in table: Int, _ clauses: String, _ values: [Datum] = []) -> [Key] {
+    let rows: [[Datum]]? = cache.sandbox.unlimited {
+      try? applier?.connection.values("\(tables[table].select) \(clauses)", values)
+    }
+    return (rows ?? []).map { run.rows.key(of: RowIdentity($0, in: table, tables[table])) }
+  }
+
+  func applyTruncation(of table: Int) -> Result<[(key: Key, row: RowImage)], ApplyFailure> {
+    let rows: [(key: Key, row: RowImage)] = keys(
+      in: table, "ORDER BY \(tables[table].list(tables[table].key))"
+    ).map { ($0, row($0)) }
+    for (key, _) in rows {
+      if let failure = store([], to: key, table: table) { return .failure(failure) }
+    }
+    return .success(rows)
+  }
+
   func apply(_ values: [Datum], to key: Key?, table: Int) -> ApplyFailure? {
+    guard let applyStorage, tables[table].needsExecutorOnApply else {
+      return store(values, to: key, table: table)
+    }
+    return apply(values, to: key, table: table, on: applyStorage)
+  }
+
+  /// Writes one row in SQLite.
+  func store(_ values: [Datum], to key: Key?, table: Int) -> ApplyFailure? {
     guard let applier else { return ApplyFailure(message: "SQLite is out of memory") }
     let purpose: Purpose = key == nil ? .insert : values.isEmpty ? .delete : .update
     let (start, old) = (cache.edits.count, key.map(row))
@@ -93,6 +138,10 @@ extension RegionEngine {
   }
 
   func commitApply() -> Result<[RowWrite], ApplyFailure> {
+    if let failure = fireDeferredTriggers() {
+      rollBackApply()
+      return .failure(ApplyFailure(message: failure.message, isRolledBack: true))
+    }
     guard applier?.commit.run() != SQLITE_OK else { return .success(cache.commit()) }
     let message = applier?.connection.error().message ?? ""
     rollBackApply()
@@ -106,13 +155,15 @@ extension RegionEngine {
   }
 }
 
+extension SQLTable {
+  fileprivate var needsExecutorOnApply: Bool { hasReplicaTriggers || !exclusions.isEmpty }
+}
+
 // MARK: Certification
 
 extension RegionEngine {
   func tableRegisters(of call: Call, _ execution: Execution) -> (read: [Key], written: [Key]) {
-    func key(_ table: Int) -> Key {
-      run.rows.key(of: RowIdentity(table: RowIdentity.wholeTables, key: .integer(Int64(table))))
-    }
+    func key(_ table: Int) -> Key { run.rows.key(ofTable: table) }
     return (
       run.transactions[call.transaction].unobservedTables.map(key),
       execution.writes.map(\.after.table).distinct.map(key)
@@ -131,6 +182,8 @@ extension RegionEngine {
     if cache.rejected.count > rejected { return true }
     for row in run.hasDeferrableKeys ? keys.map(row) : []
     where !tables[row.table].duplicates(of: row.values, on: cache.loader).isEmpty { return true }
+    for row in keys.lazy.map(row)
+    where (try? storage?.violatedExclusion(by: row.values, in: row.table)) != nil { return true }
     return foreignKeys && zip(before, keys.map(row)).contains { breaksForeignKey(from: $0, to: $1) }
   }
 

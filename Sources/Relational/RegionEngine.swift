@@ -2,6 +2,7 @@
 
 import CSQLite
 import Histories
+import SQLExecution
 import Simulation
 import Storage
 
@@ -18,9 +19,13 @@ final class RegionEngine: SQLEngine {
   private let base: any Store
   private let front: Session
   var applier: Session?
+  /// The rows as `applier` sees them. Nil unless a table has replica triggers or exclusion constraints.
+  var applyStorage: RegionStorage?
+  /// The changes of the open apply whose deferred triggers fire at its commit.
+  var appliedRows: [AppliedRow] = []
   private var statements: [[Statement]]
   /// Nil in SQLite's dialect.
-  private let storage: RegionStorage?
+  let storage: RegionStorage?
   /// The store that the open transaction runs on.
   private unowned var view: any Store
   /// The statement that ran last, for errors at validation.

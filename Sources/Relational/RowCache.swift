@@ -231,7 +231,11 @@ final class RowCache {
     var after = RowImage(table: index, writer: writer, values: [])
     if operation != SQLITE_DELETE {
       after.values = table.columns.indices.map { column in
-        if !table.hasPrimaryKey, column == table.key[0] { return rowID }
+        if !table.hasPrimaryKey, column == table.key[0] {
+          // A replicated update can give its row the rowid that it has at the origin.
+          return operation == SQLITE_UPDATE && setsRowID && newRowID != oldRowID
+            ? .integer(newRowID) : rowID
+        }
         sqlite3_preupdate_new(handle, Int32(column), &value)
         let datum = Datum(sqliteValue: value)
         // SQLite stores a whole real as an integer.

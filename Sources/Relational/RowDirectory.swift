@@ -62,6 +62,11 @@ package struct RowDirectory: Sendable {
     return key
   }
 
+  /// The register that stands for a whole table.
+  mutating func key(ofTable table: Int) -> Key {
+    key(of: RowIdentity(table: RowIdentity.wholeTables, key: .integer(Int64(table))))
+  }
+
   /// The key of a whole row, or nil if no transaction touched it.
   package func key(of row: [Datum], in table: Int) -> Key? {
     keys[RowIdentity(row, in: table, database.tables[table])]
@@ -75,6 +80,9 @@ package struct RowDirectory: Sendable {
   /// A name such as `stock(3)`.
   package func name(of key: Key) -> String {
     let identity = identities[Int(key)]
+    if identity.table == RowIdentity.wholeTables, let table = identity.key.integer {
+      return database.tables[Int(table)].name
+    }
     guard identity.table >= 0 else { return "sequence \(identity.key.literal)" }
     let table = database.tables[identity.table]
     guard table.hasPrimaryKey else {

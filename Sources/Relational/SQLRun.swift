@@ -13,6 +13,8 @@ package final class SQLRun {
   /// Whether the regions store their tables as `InterleavedKeys` describes.
   let interleavesKeys: Bool
   let hasDeferrableKeys: Bool
+  /// The tables that refuse UPDATE and DELETE in PostgreSQL's dialect.
+  let tablesWithoutIdentity: [Int]
   /// For each transaction, whether it can commit although a constraint has rejected one of its rows.
   private(set) lazy var survivesFailures: [Bool] = {
     let schemaIgnores: Bool = rows.database.objects.contains { object in
@@ -38,6 +40,10 @@ package final class SQLRun {
     (self.transactions, self.options, self.seed) = (transactions, options, seed)
     rows = RowDirectory(database)
     hasDeferrableKeys = database.tables.contains(where: \.hasDeferrableKey)
+    tablesWithoutIdentity = database.tables.indices.filter {
+      options.refusesKeylessUpdates && !database.tables[$0].isUnlogged
+        && !database.tables[$0].hasReplicaIdentity(acceptsFull: options.acceptsFullIdentity)
+    }
     interleavesKeys =
       InterleavedKeys.areNeeded(in: database, options)
       && InterleavedKeys.obstacle(in: database, transactions) == nil

@@ -27,7 +27,7 @@ extension DeclaredSchema {
       try createIndex(index, on: name, ifNotExists: ifNotExists)
     case .renameIndex(let name, let new, let ifExists):
       if let (table, index) = index(name, on: nil) {
-        tables[table].constraints[index].name = new
+        tables[table].renameConstraint(index, to: new)
       } else if !ifExists {
         throw SQLFailure.missing("index", name.text, among: [], at: name.offset)
       }

@@ -50,7 +50,9 @@ extension DeclaredSchema {
       try renameColumn(tables[table].existingColumn(name), of: table, to: new)
     case .addConstraint(let constraint): try add(constraint, to: table)
     case .promoteIndex(let name, var key):
-      let index = tables[table].constraints.remove(at: try tables[table].existingConstraint(name))
+      let position: Int = try tables[table].existingConstraint(name)
+      if let new = key.name { tables[table].renameConstraint(position, to: new) }
+      let index = tables[table].constraints.remove(at: position)
       (key.name, key.terms, key.failure) = (key.name ?? index.name, index.terms, index.failure)
       key.caveats = index.caveats
       try add(key, to: table)
@@ -67,7 +69,7 @@ extension DeclaredSchema {
       let index =
         try tables[table].constraint(name.last, isForeignKey: false)
         ?? tables[table].existingConstraint(name)
-      tables[table].constraints[index].name = new
+      tables[table].renameConstraint(index, to: new)
       tables[table].constraints[index].hasDefaultName = false
     case .rename(let new):
       let name = dialect == .mysql ? fullName(new) : tables[table].qualifier + new.last
@@ -79,11 +81,21 @@ extension DeclaredSchema {
       let model = try existingTable(source)
       try copy(model, to: table, defaults: defaults, checks: checks, keys: keys)
       // PostgreSQL copies these by rules of their own.
-      if tables[model].columns.contains(where: { $0.identity != nil || $0.generated != nil }) {
+      if tables[table].partition == nil,
+        tables[model].columns.contains(where: { $0.identity != nil || $0.generated != nil })
+      {
         let failure = SQLFailure.unsupported("LIKE with a generated column", at: source.offset)
         tables[table].caveats.append(Syntax.Caveat("table", source.text, failure, .dialect))
       }
+    case .partitionBy(let key): tables[table].partitionKey = key
+    case .partitionOf(let parent, let bound):
+      try attach(table, to: existingTable(parent), bound, at: start)
+    case .attachPartition(let name, let bound):
+      try attach(existingTable(name), to: table, bound, at: start)
     case .setReplicaIdentity(let value):
+      if case .index(let name) = value {
+        _ = try tables[table].existingConstraint(Syntax.Name(parts: [name], offset: start))
+      }
       tables[table].replicaIdentity = value == .primaryKey ? nil : (value, start)
     case .setLogged(let isLogged): tables[table].unlogged = isLogged ? nil : start
     case .setEngine(let name):
@@ -170,6 +182,9 @@ extension DeclaredSchema {
     for index in sequences.indices where sequences[index].owner?.table == old {
       sequences[index].owner?.table = name
     }
+    for index in tables.indices where tables[index].partitionOf == old {
+      tables[index].partition?.parent = name
+    }
     invalidateViews(using: tables[table].unqualifiedName)
     positions[dialect.fold(old)] = nil
     (tables[table].name, positions[dialect.fold(name)]) = (name, table)
@@ -186,6 +201,9 @@ extension DeclaredSchema {
     sequences.removeAll { $0.owner?.table == name }
     positions[dialect.fold(name)] = nil
     positions = positions.mapValues { $0 > table ? $0 - 1 : $0 }
+    while let partition = tables.firstIndex(where: { $0.partitionOf == name }) {
+      dropTable(partition, cascades: cascades)
+    }
   }
 
   /// Changes the foreign keys that refer to a table. Setting one to nil drops it.

@@ -54,6 +54,7 @@ package struct DeclaredSchema: Sendable {
     defaultSchema = dialect == .postgres ? "public" : nil
     var parser = SQLParser(source, dialect: dialect)
     while let statement = try parser.next() { apply(statement) }
+    resolvePartitions()
   }
 
   private mutating func apply(_ statement: Syntax.Statement) {

@@ -23,6 +23,11 @@ package struct DeclaredTable: Sendable {
   package internal(set) var engine: (name: String, offset: Int)?
   /// False for SQLite's `WITHOUT ROWID`.
   package internal(set) var hasRowID: Bool = true
+  package internal(set) var partitionKey: Syntax.PartitionKey?
+  /// On a partitioned table, a SQL condition on its columns that is true for the rows that some partition accepts. Nil if all are.
+  package internal(set) var partitionCondition: String?
+  /// Why `partitionCondition` does not describe its partitions.
+  package internal(set) var partitionFailure: SQLFailure?
   /// The caveats that belong to no column or constraint.
   package internal(set) var caveats: [Syntax.Caveat] = []
 
@@ -30,8 +35,13 @@ package struct DeclaredTable: Sendable {
   var collation: String?
   /// The columns that were copied from another table, which a definition of the same name refines.
   var inherited: Set<String> = []
+  /// Nil unless it is a partition.
+  var partition: (parent: String, bound: Syntax.PartitionBound, offset: Int)?
   let dialect: SQLDialect
 
+  package var isPartitioned: Bool { partitionKey != nil }
+  /// On a partition, the name of its parent, which can be a partition too.
+  package var partitionOf: String? { partition?.parent }
   /// The schema's name with its dot. It is empty in the default schema.
   package var qualifier: String { name.firstIndex(of: ".").map { String(name[...$0]) } ?? "" }
   package var unqualifiedName: String { String(name.dropFirst(qualifier.count)) }
@@ -88,6 +98,14 @@ package struct DeclaredTable: Sendable {
     columns.remove(at: position)
   }
 
+  /// Renames a constraint or an index, also in `REPLICA IDENTITY USING INDEX`.
+  mutating func renameConstraint(_ position: Int, to new: String) {
+    if let old = constraints[position].name, replicaIdentity?.value == .index(old) {
+      replicaIdentity?.value = .index(new)
+    }
+    constraints[position].name = new
+  }
+
   /// Renames a column, also in the table's expressions.
   mutating func renameColumn(_ position: Int, to new: Syntax.Name) {
     let (old, dialect) = (dialect.fold(columns[position].name.last), dialect)
@@ -115,6 +133,7 @@ package struct DeclaredTable: Sendable {
       }
     }
     for index in triggers.indices { triggers[index].syntax.condition?.rewrite(change) }
+    for index in (partitionKey?.terms ?? []).indices { partitionKey?.terms[index].rewrite(change) }
   }
 
   /// Returns the name that the server would give a constraint. Later migrations refer to it.

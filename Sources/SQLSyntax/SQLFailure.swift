@@ -13,6 +13,7 @@ package struct SQLFailure: Error, Sendable {
   package enum Condition: String, Sendable {
     case unique = "unique_violation"
     case foreignKey = "foreign_key_violation"
+    case exclusion = "exclusion_violation"
     case check = "check_violation"
     case notNull = "not_null_violation"
     case divisionByZero = "division_by_zero"

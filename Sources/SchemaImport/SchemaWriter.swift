@@ -58,6 +58,7 @@ final class SchemaWriter {
       constraint.isIndex ? "index" : constraint.kind.rawValue, constraint.name ?? ""
     )
     attempt(kind, name, at: constraint.offset, affectsBehavior: constraint.kind != .index) {
+      if constraint.kind == .exclusion { throw SQLFailure.unsupported("an exclusion constraint") }
       if let failure = constraint.failure { throw failure }
       try body()
       omissions += constraint.caveats.map { Syntax.Caveat(kind, name, $0.failure, $0.effect) }

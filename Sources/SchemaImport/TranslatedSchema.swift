@@ -69,7 +69,7 @@ package struct TranslatedSchema: Sendable {
       Omission(
         lines.position(of: caveat.failure.offset ?? 0), kind: caveat.kind, name: caveat.name,
         reason: Unsupported(because: caveat.failure).reason,
-        affectsBehavior: caveat.effect == .behavior)
+        affectsBehavior: caveat.effect == .behavior || caveat.effect == .translation)
     }
   }
 

@@ -27,10 +27,10 @@ import Testing
       })
   }
 
-  @Test func logicalReplicationStoresADuplicateAndPglogicalStops() throws {
+  @Test func logicalReplicationStoresADuplicateAndPglogicalResolvesIt() throws {
     let steps = [("a", "INSERT INTO t VALUES (4, 9)"), ("b", "INSERT INTO t VALUES (5, 9)")]
     #expect(try outcomes("postgres-logical", "", steps) == [["1 2 9 9", "holds", "violated"]])
-    #expect(try outcomes("pglogical", "", steps) == [["1 2 9", "violated", "holds"]])
+    #expect(try outcomes("pglogical", "", steps) == [["1 2 9", "holds", "holds"]])
   }
 
   @Test func aSwapCommitsAndOnlyPglogicalStopsAtIt() throws {

@@ -26,15 +26,11 @@ import Testing
   }
 
   @Test(arguments: [
-    ("CREATE UNLOGGED TABLE u (a integer)", "an unlogged table"),
-    ("CREATE TABLE u (a integer) PARTITION BY HASH (a)", "partitioning"),
-    ("CREATE TABLE u (a integer, EXCLUDE USING gist (a WITH =))", "an exclusion constraint"),
     ("CREATE TABLE u (a integer, UNIQUE NULLS NOT DISTINCT (a))", "NULLS NOT DISTINCT"),
     ("CREATE TABLE u (a text COLLATE \"en_US\")", "the collation \"en_US\""),
     ("CREATE TABLE u (a integer CHECK (a SIMILAR TO 'x'))", "SIMILAR TO"),
     ("CREATE TABLE u (a integer, user text)", "expected a name"),
     ("CREATE TABLE u (a integer) GARBAGE", "GARBAGE"),
-    ("ALTER TABLE t REPLICA IDENTITY NOTHING", "REPLICA IDENTITY"),
     ("ALTER TABLE t ENABLE ROW LEVEL SECURITY", "row-level security"),
     ("ALTER TABLE t DROP COLUMN z", "column \"z\" does not exist"),
     ("CREATE RULE r AS ON INSERT TO t DO NOTHING", "a rule"),
@@ -72,8 +68,8 @@ import Testing
 
   @Test func aProposalSaysWhyItCannotUseTheDialect() throws {
     let proposed = try proposal(
-      "CREATE TABLE t (id serial PRIMARY KEY, x int)\nPARTITION BY HASH (id)")
-    #expect(proposed.obstacle == "line 2: partitioning is not supported")
+      "CREATE TABLE t (id serial PRIMARY KEY, x int);\nALTER TABLE t ENABLE ROW LEVEL SECURITY")
+    #expect(proposed.obstacle == "line 2: row-level security is not supported")
     #expect(!proposed.text(name: "t", schemaPath: nil).contains("dialect:"))
   }
 }

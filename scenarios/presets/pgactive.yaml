@@ -26,6 +26,8 @@ strategy:
   delete_origin_differs: apply
   insert-match: unique-and-partial
   no-primary-key: refuse-updates
+  replica-identity-full: false
+  send-unchanged-toast: false
 workload:
   kind: sql
   clients-per-region: 1

@@ -26,6 +26,8 @@ strategy:
   delete_origin_differs: apply
   insert-match: unique
   no-primary-key: inserts-only
+  replica-identity-full: false
+  send-unchanged-toast: false
 workload:
   kind: sql
   clients-per-region: 1

@@ -11,9 +11,8 @@ preset:
   date: 2026-12
   measured: "PostgreSQL 18.6"
   limits: >-
-    DDL, TRUNCATE, row filters, REPLICA IDENTITY FULL or deferrable primary keys. With three or more
-    nodes, changes from two peers that arrive together race on real servers, and a run shows only
-    one of the orders
+    DDL, row filters or publish_via_partition_root. With three or more nodes, changes from two peers
+    that arrive together race on real servers, and a run shows only one of the orders
 about: >-
   Two PostgreSQL nodes that subscribe to each other converge only if they never write the same row.
   The arriving row replaces the local row, so concurrent updates swap. A unique violation stops the
@@ -32,6 +31,7 @@ strategy:
   insert-match: primary-key
   no-primary-key: refuse-updates
   deferrable-keys-on-apply: false
+  send-unchanged-toast: false
 workload:
   kind: sql
   clients-per-region: 1

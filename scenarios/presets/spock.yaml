@@ -27,6 +27,8 @@ strategy:
   insert-match: primary-key
   on-error: skip-transaction
   no-primary-key: inserts-only
+  replica-identity-full: false
+  send-unchanged-toast: false
 workload:
   kind: sql
   clients-per-region: 1

@@ -45,8 +45,10 @@ struct SQLChecks {
     switch guarantee {
     case .converged: convergence
     case .uniqueConstraints:
-      try constraints(guarantee, "duplicate-row", tables.map(\.uniques.count), "UNIQUE constraints")
-      {
+      try constraints(
+        guarantee, "duplicate-row", tables.map { $0.uniques.count + $0.exclusions.count },
+        "UNIQUE constraints"
+      ) {
         try $0.uniqueViolations()
       }
     case .foreignKeys:

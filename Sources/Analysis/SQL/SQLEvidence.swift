@@ -138,7 +138,12 @@ struct SQLEvidence: Sendable {
     let effect =
       switch (conflict.outcome, conflict.kind, conflict.rule) {
       case (_, .cascade, _): "a cascading delete removed a row that its origin had not seen"
-      case (.notSent, _, _): "only inserts replicate for a table without a primary key"
+      case (.overwritten, .truncate, _): "TRUNCATE removed a row that its origin had not seen"
+      case (_, .unloggedTable, _): "an UNLOGGED table does not replicate"
+      case (.notSent, _, _):
+        record.rows.database.tables[conflict.remote.table].replicaIdentity == .primaryKey
+          ? "only inserts replicate for a table without a primary key"
+          : "only inserts replicate for a table without a usable replica identity"
       case (.merged, _, _): "both changes were merged"
       case (.stopped, _, _): "replication stopped"
       case (.transactionSkipped, _, _): "the whole transaction was dropped"
@@ -148,7 +153,10 @@ struct SQLEvidence: Sendable {
       case (.skipped, _, .latest): "the local change is the latest, and the remote one was dropped"
       case (.skipped, _, _): "the remote change was dropped"
       }
-    let hasRule = ![.cascade, .noPrimaryKey, .constraintViolation].contains(conflict.kind)
+    let withoutRule: [Conflict.Kind] = [
+      .cascade, .noPrimaryKey, .unloggedTable, .truncate, .constraintViolation,
+    ]
+    let hasRule: Bool = !withoutRule.contains(conflict.kind)
     return
       "\(conflict.kind.rawValue)\(cause)\(hasRule ? ", rule \(conflict.rule.rawValue)" : ""): \(effect)"
   }

@@ -18,14 +18,22 @@ final class RegionStorage: SQLStorage {
   private var readKeys: Set<Key> = []
   /// A statement asks for the same key several times in a row.
   private var last: (table: Int, values: [SQLValue], key: Key?)?
-  private let schema: DatabaseSchema
+  let schema: DatabaseSchema
+  private let connection: Connection
   private let cache: RowCache
   private let run: SQLRun
   private let patterns = PatternCache()
   /// For each table, the query of each lookup.
   private var queries: [[[Int]: Statement]]
 
-  init(_ schema: DatabaseSchema, _ cache: RowCache, _ run: SQLRun) {
+  /// - Parameters:
+  ///   - schema: The schema.
+  ///   - cache: The region's rows.
+  ///   - run: The run.
+  ///   - connection: A connection whose open transaction it sees, in place of the committed rows.
+  init(_ schema: DatabaseSchema, _ cache: RowCache, _ run: SQLRun, on connection: Connection? = nil)
+  {
+    self.connection = connection ?? cache.loader
     (self.schema, self.cache, self.run, queries) = (
       schema, cache, run, schema.tables.map { _ in [:] }
     )
@@ -33,20 +41,47 @@ final class RegionStorage: SQLStorage {
 
   func openSession() -> SQLSession {
     forgetReads()
-    return SQLSession(schema, storage: self, patterns: patterns)
+    let session = SQLSession(schema, storage: self, patterns: patterns)
+    session.tablesWithoutIdentity = run.tablesWithoutIdentity
+    return session
   }
 
   /// Records a session's changes in the cache, as edits of its open transaction.
-  func record(_ changes: [SessionChange]) throws {
+  func record(_ changes: [SessionChange], of call: Call, in execution: inout Execution) throws {
     for change in changes {
+      if change.kind == .truncation {
+        let (key, start): (Key, Int) = (run.rows.key(ofTable: change.table), cache.edits.count)
+        execution.truncations.append(
+          Truncation(table: change.table, key: key, writer: call.number, edits: start..<start))
+        continue
+      }
       let (model, table) = (schema.tables[change.table], cache.tables[change.table])
       let after = try change.after.map(model.data)
       let newKey = after.map { run.rows.key(of: RowIdentity($0, in: change.table, table)) }
-      let oldKey = change.before.flatMap { row in key(of: change.table, model.key.map { row[$0] }) }
+      var oldKey: Key? = key(ofRow: change.before, in: change.table)
+      if change.kind == .move, let key = oldKey.take() {
+        // A row that moves to another partition replicates as a delete and an insert.
+        cache.append(from: key, to: nil, values: [], table: change.table)
+      }
+      if run.options.omitsUnchangedToast, let oldKey, let after {
+        let old: [Datum] = cache.row(oldKey).values
+        let unchanged: [Int] = Toast.externalColumns(of: old).filter {
+          !change.rewritten.contains($0) && !table.columns[$0].isGenerated && old[$0] == after[$0]
+        }
+        if !unchanged.isEmpty { execution.unchangedToast[cache.edits.count] = unchanged }
+      }
       if let oldKey = oldKey ?? newKey {
         cache.append(from: oldKey, to: newKey, values: after ?? [], table: change.table)
       }
+      if change.kind == .truncatedRow, let last = execution.truncations.indices.last {
+        execution.truncations[last].edits =
+          execution.truncations[last].edits.lowerBound..<cache.edits.count
+      }
     }
+  }
+
+  func key(ofRow row: [SQLValue]?, in table: Int) -> Key? {
+    row.flatMap { row in key(of: table, schema.tables[table].key.map { row[$0] }) }
   }
 
   /// Returns nil if no row can have the key.
@@ -89,7 +124,7 @@ final class RegionStorage: SQLStorage {
     query.bind(data)
     var rows: [[Datum]] = []
     try cache.sandbox.unlimited {
-      try query.each(cache.loader) {
+      try query.each(connection) {
         rows.append($0)
         return true
       }
@@ -103,7 +138,7 @@ final class RegionStorage: SQLStorage {
       lookup.terms.map { "\($0.sql(in: model, isKey: true)) = ?" } + [
         lookup.predicate?.sql(in: model) ?? "1"
       ]
-    return try cache.loader.prepare(
+    return try connection.prepare(
       "\(stored.select) WHERE \(conditions.joined(separator: " AND ")) ORDER BY \(stored.list(stored.key))"
     )
   }

@@ -11,16 +11,12 @@ extension SQLTransaction {
   struct Program: Sendable {
     let prepared: PreparedTransaction
     let parameterTypes: [SQLType]
-    /// A table without a primary key that it updates or deletes from.
-    let updatedKeylessTable: String?
 
     init(_ text: String, parameters: [SQLType.Field], _ schema: DatabaseSchema) throws(SQLError) {
       do {
         prepared = try PreparedTransaction(Array(text.utf8), parameters: parameters, schema)
       } catch { throw SQLError(error, in: text) }
       parameterTypes = parameters.map(\.type)
-      updatedKeylessTable =
-        prepared.updatedTables.map { schema.tables[$0] }.first { $0.primaryKey.isEmpty }?.name
     }
   }
 }
@@ -33,9 +29,6 @@ extension RegionEngine {
     var execution = Execution()
     let (session, transaction) = (storage.openSession(), run.transactions[call.transaction])
     do {
-      if run.options.refusesKeylessUpdates, let table = program.updatedKeylessTable {
-        throw SQLFailure("cannot update or delete from \(table), which has no primary key")
-      }
       defer { execution.reads = storage.reads.map { ($0, cache.row($0).writer) } }
       try program.prepared.run(
         zip(program.parameterTypes, call.arguments).map { try $0.value(of: $1) }, in: session)
@@ -51,7 +44,7 @@ extension RegionEngine {
       execution.failure = failure.message
       return execution
     }
-    do { try storage.record(session.changes) } catch {
+    do { try storage.record(session.changes, of: call, in: &execution) } catch {
       run.exceededLimit = "\(transaction.name): \(error)"
     }
     (execution.edits, execution.sequences) = (cache.edits, sequences.advanced)

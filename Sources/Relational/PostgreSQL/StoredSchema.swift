@@ -50,6 +50,16 @@ extension SQLTable {
       return key
     }
     checks = model.checks.map { $0.condition.sql(in: model) }
+    exclusions = model.exclusions.map(\.timing.name)
+    (isUnlogged, isPartitioned) = (model.isUnlogged, model.partitioning != nil)
+    hasReplicaTriggers = model.hasReplicaTriggers
+    replicaIdentity =
+      switch model.replicaIdentity {
+      case .primaryKey: .primaryKey
+      case .full: .full
+      case .nothing: .nothing
+      case .index(let columns): .index(columns)
+      }
   }
 }
 

@@ -1,6 +1,6 @@
 // Applies one remote transaction, row by row, and decides each conflict.
 //
-// The lookups follow PostgreSQL's and pglogical's apply workers. An update or a delete finds its row by the old primary key alone.
+// The lookups follow PostgreSQL's and pglogical's apply workers. An update or a delete finds its row by the replica identity alone.
 // An insert also searches the indexes of `insert-match`. An update or a delete of a row that the same origin wrote last is no
 // conflict.
 
@@ -10,7 +10,7 @@ import Simulation
 /// The apply of one transaction in one region.
 struct Applier {
   /// A change that cannot be applied.
-  private struct Failure: Error {
+  struct Failure: Error {
     let kind: Conflict.Kind
     /// The local row that is in the way.
     let key: Key
@@ -19,22 +19,24 @@ struct Applier {
   }
 
   private let plan: MultiWriter
-  private var policy: ConflictPolicy { plan.policy }
+  var policy: ConflictPolicy { plan.policy }
   private let sql: (any SQLEngine)?
-  private let origin: Region.ID
+  let origin: Region.ID
   private let deltas: [[Int]]
   private let tombstonesExpireUntil: Int64
+  private let firesTriggers: Bool
   private var stamps: RowStamps
   /// Rows whose stamps change although their values do not, such as the tombstone of a delete that found no row.
   private var restamped: [(key: Key, row: RowImage)] = []
   /// The rows that a change or its resolution named. Any other row that changes was changed by a trigger or a cascade.
-  private var named: Set<Key> = []
-  private(set) var conflicts: [Conflict] = []
+  var named: Set<Key> = []
+  var conflicts: [Conflict] = []
 
   init(
     _ plan: MultiWriter, _ sql: (any SQLEngine)?, _ store: any Store, from origin: Region.ID,
-    deltas: [[Int]], tombstonesExpireUntil: Int64
+    deltas: [[Int]], tombstonesExpireUntil: Int64, firesTriggers: Bool
   ) {
+    self.firesTriggers = firesTriggers
     (self.plan, self.sql, self.origin) = (plan, sql, origin)
     (self.deltas, self.tombstonesExpireUntil) = (deltas, tombstonesExpireUntil)
     stamps = RowStamps(store, plan.policy)
@@ -98,14 +100,17 @@ struct Applier {
 
   private mutating func apply(_ change: MultiWriter.Change, _ sql: any SQLEngine) throws(Failure) {
     let edit = change.edit
+    if change.isTruncation { return try truncate(change, sql) }
     guard edit.before.exists else { return try insert(change, sql) }
     let local = sql.row(edit.oldKey)
-    let hasKey = sql.tables[local.table].hasPrimaryKey
-    let isFound = local.exists && (hasKey || local.values == edit.before.values)
-    switch (edit.after.exists, isFound) {
-    case (true, true): try overwrite(edit.oldKey, change, .updateOriginDiffers, sql)
-    case (false, true): try overwrite(edit.oldKey, change, .deleteOriginDiffers, sql)
-    case (true, false):
+    let target: Key? = sql.target(
+      of: edit, local: local, acceptsFull: plan.sqlOptions.acceptsFullIdentity)
+    switch (edit.after.exists, target) {
+    case (let isUpdate, let key?):
+      try overwrite(
+        key, sql.retargeted(change, to: key),
+        isUpdate ? .updateOriginDiffers : .deleteOriginDiffers, sql)
+    case (true, nil):
       let tombstone = tombstone(of: edit.oldKey, local)
       let kind: Conflict.Kind = tombstone == nil ? .updateMissing : .updateDeleted
       if try wins(change, kind, over: tombstone, at: edit.oldKey), !local.exists {
@@ -114,7 +119,7 @@ struct Applier {
       } else {
         record(kind, .skipped, (edit.oldKey, local), change, sql)
       }
-    case (false, false):
+    case (false, nil):
       _ = try wins(change, .deleteMissing, over: nil, at: edit.key)
       if local.exists {
         record(.deleteMissing, .skipped, (edit.key, local), change, sql)
@@ -124,6 +129,20 @@ struct Applier {
         stamps.set(edit.key, to: stamp(of: change))
         restamped.append((edit.key, edit.after))
       }
+    }
+  }
+
+  /// Deletes every row that the region has, whichever is the latest.
+  private mutating func truncate(_ change: MultiWriter.Change, _ sql: any SQLEngine) throws(Failure)
+  {
+    switch sql.applyTruncation(of: change.edit.after.table) {
+    case .failure(let failure):
+      throw Failure(
+        kind: .constraintViolation, key: change.edit.key, message: failure.message,
+        isRolledBack: failure.isRolledBack)
+    case .success(let rows):
+      for (key, _) in rows { stamps.set(key, to: stamp(of: change)) }
+      recordTruncation(of: rows, by: change)
     }
   }
 
@@ -138,6 +157,9 @@ struct Applier {
     // With the rule `error`, the database finds the conflict, and names all rows that are in the way.
     if policy.rule(for: .insertExists) != .error {
       var match = local.exists ? edit.key : nil
+      if match == nil, case .index(let columns) = sql.tables[edit.after.table].replicaIdentity {
+        match = sql.firstMatch(of: edit.after, in: columns)
+      }
       if match == nil, [.unique, .uniqueAndPartial].contains(policy.insertMatch) {
         match = sql.firstMatch(
           of: edit.after, includingPartialIndexes: policy.insertMatch != .unique)
@@ -153,8 +175,10 @@ struct Applier {
   ) throws(Failure) {
     let (edit, local) = (change.edit, sql.row(key))
     let localStamp = stamps.stamp(of: key, exists: true)
-    let isOwnRow = kind != .insertExists && localStamp.origin == origin.index
-    let isConcurrent = kind == .insertExists || local.writer != edit.before.writer
+    // A row that a trigger of this transaction wrote has no stamp yet.
+    let isFromTrigger: Bool = firesTriggers && local.writer == edit.after.writer
+    let isOwnRow = kind != .insertExists && (localStamp.origin == origin.index || isFromTrigger)
+    let isConcurrent = kind == .insertExists || local.writer != edit.before.writer && !isFromTrigger
     let isWinner = isOwnRow ? true : try wins(change, kind, over: localStamp, at: key)
     let isMergeable = edit.after.exists && key == edit.oldKey
     guard isMergeable, !change.cells.isEmpty || !deltas[local.table].isEmpty
@@ -245,47 +269,6 @@ struct Applier {
     let rule = policy.rule(for: kind)
     guard rule != .error else { throw Failure(kind: kind, key: key) }
     return rule.prefers(stamp(of: change), over: local)
-  }
-
-  // MARK: The conflict log
-
-  private mutating func record(
-    _ kind: Conflict.Kind, _ outcome: Conflict.Outcome, _ local: (key: Key, row: RowImage),
-    _ change: MultiWriter.Change, _ sql: any SQLEngine
-  ) {
-    named.insert(local.key)
-    let result = sql.row(outcome == .skipped ? local.key : change.edit.key)
-    // Only an insert can lose to a tombstone without a rule that says so.
-    let rule = kind == .insertExists && !local.row.exists ? .latest : policy.rule(for: kind)
-    conflicts.append(
-      Conflict(
-        kind, rule, outcome, from: origin, local: local,
-        remote: (change.edit.key, change.edit.after), result: result))
-  }
-
-  private mutating func record(
-    _ failure: Failure, _ change: MultiWriter.Change, _ outcome: Conflict.Outcome,
-    _ sql: any SQLEngine
-  ) {
-    let local = sql.row(failure.key)
-    conflicts.append(
-      Conflict(
-        failure.kind, .error, outcome, from: origin, local: (failure.key, local),
-        remote: (change.edit.key, change.edit.after), result: local, message: failure.message))
-  }
-
-  /// A cascade during apply can delete rows that the origin never saw.
-  private mutating func recordCascades(
-    _ writes: [RowWrite], of transaction: MultiWriter.Transaction
-  ) {
-    named.formUnion(transaction.changes.flatMap { [$0.edit.oldKey, $0.edit.key] })
-    for write in writes
-    where write.before.exists && !write.after.exists && !named.contains(write.key) {
-      conflicts.append(
-        Conflict(
-          .cascade, .apply, .overwritten, from: origin, local: (write.key, write.before),
-          remote: (write.key, write.after), result: write.after))
-    }
   }
 }
 

@@ -24,7 +24,7 @@ package struct MultiWriter: Strategy {
   package static let summary =
     "every region commits SQL locally and replicates row changes; rules resolve the conflicts"
 
-  /// What happens to a table without a primary key.
+  /// What happens to a table without a replica identity, such as one without a primary key.
   enum Keyless: String, Sendable, CaseIterable {
     case fullRow = "full-row"
     case insertsOnly = "inserts-only"
@@ -62,14 +62,23 @@ package struct MultiWriter: Strategy {
       "whether replicated changes are checked against foreign keys, and cascade")
     sqlOptions.skipsDeferrableKeysOnApply = !options.flag(
       "deferrable-keys-on-apply", default: true,
-      "whether a replicated change fails if it duplicates a DEFERRABLE unique key, even for a moment"
+      "whether DEFERRABLE unique keys and exclusion constraints are checked for each replicated row"
     )
     keyless = options.choice(
       "no-primary-key", default: .fullRow,
       """
-      how a table without a primary key replicates. full-row: a change applies to an equal row. \
-      inserts-only: updates and deletes stay local. refuse-updates: they fail at the origin
+      how a table without a primary key or another replica identity replicates. full-row: a change \
+      applies to an equal row. inserts-only: updates and deletes stay local. refuse-updates: they \
+      fail at the origin
       """)
+    sqlOptions.acceptsFullIdentity = options.flag(
+      "replica-identity-full", default: true,
+      "whether REPLICA IDENTITY FULL is supported. If not, no-primary-key decides how such a table replicates"
+    )
+    sqlOptions.omitsUnchangedToast = !options.flag(
+      "send-unchanged-toast", default: true,
+      "whether an update sends the TOASTed values that it did not set. If not, the receiver retains its own"
+    )
     let sequences = options.choice(
       "sequences", default: Sequences.local,
       "whether serial columns count alike in every region, or in interleaved steps")

@@ -24,6 +24,8 @@ extension MultiWriter {
     private var sql: (any SQLEngine)?
     /// The delta columns of each table.
     private var deltas: [[Int]] = []
+    /// Whether triggers fire when a replicated change is applied in PostgreSQL's dialect.
+    private var hasReplicaTriggers: Bool = false
     /// The largest time given or seen, for the hybrid clock.
     private var latestTime = Int64.min
     /// Counts the transactions that changed rows here. A blocked transaction is tried again only after one of them.
@@ -40,6 +42,7 @@ extension MultiWriter {
       if let tables = sql?.tables {
         let columns = plan.policy.deltaColumns.compactMap(tables.column)
         deltas = tables.indices.map { table in columns.filter { $0.table == table }.map(\.column) }
+        hasReplicaTriggers = tables.contains(where: \.hasReplicaTriggers)
       }
       for row in node.store.rows(Tables.positions) { subscriptions[Int(row[0])].applied = row[1] }
       latestTime = node.store.rows(Objects.registers).map { $0[2] }.max() ?? .min
@@ -61,41 +64,49 @@ extension MultiWriter {
         return node.reply(to: request.id, .fail(.conditionFailed))
       }
       if let execution = attempt.sql?.execution {
-        commit(execution.edits, attempt.changes, &node)
+        commit(execution, attempt.changes, &node)
       } else if let change = attempt.changes.first {
         let row = RowImage(table: RowEdit.registerTable, writer: 0, values: [change.value])
         let key = Key(change.key)
-        commit([RowEdit(oldKey: key, key: key, before: row, after: row)], [change], &node)
+        var execution = Execution()
+        execution.edits = [RowEdit(oldKey: key, key: key, before: row, after: row)]
+        commit(execution, [change], &node)
       }
       node.reply(to: request.id, .ok(answer, nil))
     }
 
     private mutating func commit(
-      _ edits: [RowEdit], _ writes: [Replication.Change], _ node: inout Node<Message>
+      _ execution: Execution, _ writes: [Replication.Change], _ node: inout Node<Message>
     ) {
-      guard !edits.isEmpty else { return }
+      guard !execution.edits.isEmpty || !execution.truncations.isEmpty else { return }
       let wall = node.wallClock.nanoseconds
       latestTime = plan.policy.clock == .hybrid ? max(wall, latestTime + 1) : wall
       var stamps = RowStamps(node.store, plan.policy)
-      var (changes, unsent): ([Change], [Conflict]) = ([], [])
-      for edit in plan.policy.granularity == .column ? edits.flatMap(\.withoutKeyChange) : edits {
-        let change = stamp(edit, &stamps)
-        if plan.keyless == .insertsOnly, edit.before.exists, !edit.isOfRegister,
-          sql?.tables[edit.after.table].hasPrimaryKey == false
-        {
-          unsent.append(
-            Conflict(
-              .noPrimaryKey, .skip, .notSent, from: me, local: (edit.oldKey, edit.before),
-              remote: (edit.key, edit.after), result: edit.after))
-        } else {
-          changes.append(change)
+      var publication = Publication(plan, sql?.tables ?? [], from: me)
+      var next: Int = 0
+      func publishEdits(upTo end: Int) {
+        for position in next..<end {
+          let edit: RowEdit = execution.edits[position]
+          if plan.policy.granularity == .column, edit.key != edit.oldKey {
+            for part in edit.withoutKeyChange { publication.add(stamp(part, &stamps)) }
+          } else {
+            publication.add(
+              stamp(edit, &stamps), omitting: execution.unchangedToast[position] ?? [])
+          }
         }
       }
+      for truncation in execution.truncations {
+        publishEdits(upTo: truncation.edits.lowerBound)
+        let deletes: [Change] = execution.edits[truncation.edits].map { stamp($0, &stamps) }
+        publication.add(truncation, deletes, at: latestTime)
+        next = truncation.edits.upperBound
+      }
+      publishEdits(upTo: execution.edits.count)
       let fallback = Stamp(time: latestTime, origin: me.index)
       for write in writes { stamps.store(write.value, at: Key(write.key), fallback: fallback) }
       changeCount += 1
-      outbox.append(Transaction(changes: changes), node.store)
-      node.log(unsent, sequence: outbox.last)
+      outbox.append(Transaction(changes: publication.changes), node.store)
+      node.log(publication.unsent, sequence: outbox.last)
       holdBack(&node)
       ship(&node)
     }
@@ -166,8 +177,10 @@ extension MultiWriter {
         let expiry = plan.policy.tombstoneLifetime.map {
           $0 == .zero ? Int64.max : node.wallClock.nanoseconds - $0.nanoseconds
         }
+        if hasReplicaTriggers { sql?.setApplyTime(node.wallClock.nanoseconds) }
         var applier = Applier(
-          plan, sql, node.store, from: origin, deltas: deltas, tombstonesExpireUntil: expiry ?? .min
+          plan, sql, node.store, from: origin, deltas: deltas,
+          tombstonesExpireUntil: expiry ?? .min, firesTriggers: hasReplicaTriggers
         )
         let isApplied = applier.apply(transaction)
         node.log(applier.conflicts, sequence: sequence)

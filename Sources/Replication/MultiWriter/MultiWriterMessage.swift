@@ -6,11 +6,18 @@ import Simulation
 extension MultiWriter {
   /// One row change on its way.
   struct Change: Sendable, Hashable, Codable {
-    let edit: RowEdit
+    /// A TRUNCATE has no row before or after, and the key of its whole table.
+    var edit: RowEdit
     /// The time of the row's new stamp.
     let time: Int64
     /// With `granularity: column`, the stamps of all its columns.
     var cells: [Stamp] = []
+    /// The columns of an update that are not sent, because they are TOASTed and unchanged.
+    var omitted: [Int] = []
+    /// For a TRUNCATE, the calls that wrote the rows that it deleted at the origin. Only the conflict log uses them.
+    var truncatedWriters: [Int64] = []
+
+    var isTruncation: Bool { !edit.before.exists && !edit.after.exists }
   }
 
   /// The changes of one commit, in the order of execution.
@@ -59,7 +66,8 @@ extension [Stamp] {
 extension MultiWriter.Transaction {
   private static let headerWidth = 9
 
-  /// For each change: a header of integers, the row before, the row after, and the stamps of its columns.
+  /// For each change: a header of integers, the row before, the row after, the stamps of its columns, `omitted` and
+  /// `truncatedWriters`. The lengths of the last three share one integer.
   var packed: Datum {
     var values: [Datum] = []
     values.reserveCapacity(changes.count * 24)
@@ -68,12 +76,15 @@ extension MultiWriter.Transaction {
       let header = [
         Int64(change.edit.oldKey), Int64(change.edit.key), change.time, Int64(after.table),
         before.writer, after.writer, Int64(before.values.count), Int64(after.values.count),
-        Int64(2 * change.cells.count),
+        Int64(
+          2 * change.cells.count | change.omitted.count << 16 | change.truncatedWriters.count << 32),
       ]
       for integer in header { values.append(.integer(integer)) }
       values += before.values
       values += after.values
       if !change.cells.isEmpty { values += change.cells.values }
+      for column in change.omitted { values.append(.integer(Int64(column))) }
+      for writer in change.truncatedWriters { values.append(.integer(writer)) }
     }
     return Datum(packing: 0, 0, values)
   }
@@ -92,7 +103,10 @@ extension MultiWriter.Transaction {
         before: RowImage(table: Int(header[3]), writer: header[4], values: take(header[6])),
         after: RowImage(table: Int(header[3]), writer: header[5], values: take(header[7])))
       changes.append(
-        MultiWriter.Change(edit: edit, time: header[2], cells: [Stamp](values: take(header[8]))))
+        MultiWriter.Change(
+          edit: edit, time: header[2], cells: [Stamp](values: take(header[8] & 0xffff)),
+          omitted: take(header[8] >> 16 & 0xffff).map { Int($0.integer ?? 0) },
+          truncatedWriters: take(header[8] >> 32).compactMap(\.integer)))
     }
     self.init(changes: changes)
   }

@@ -150,19 +150,29 @@ extension Binder {
     _ syntax: Syntax.Conflict, _ write: Syntax.Write, _ target: Relation, _ table: Int
   ) throws -> WritePlan.Conflict {
     let model = schema.tables[table]
-    let arbiters = try arbiters(syntax, model)
-    guard !arbiters.contains(where: \.timing.isDeferrable) else {
+    let exclusions: [ExclusionModel] = model.exclusions.filter { exclusion in
+      syntax.constraint.map { $0.last == exclusion.timing.name } ?? syntax.terms.isEmpty
+    }
+    let arbiters: [UniqueKey] =
+      syntax.constraint != nil && !exclusions.isEmpty ? [] : try arbiters(syntax, model)
+    guard !(arbiters.map(\.timing) + exclusions.map(\.timing)).contains(where: \.isDeferrable)
+    else {
       throw SQLFailure("ON CONFLICT cannot use a deferrable constraint", at: syntax.offset)
     }
     let isByKey =
-      arbiters.count == 1 && !model.primaryKey.isEmpty
+      arbiters.count == 1 && exclusions.isEmpty && !model.primaryKey.isEmpty
       && arbiters[0].timing.name == model.uniques[0].timing.name
     if !isByKey { scannedTables.append(table) }
     var conflict = WritePlan.Conflict(
-      arbiters: arbiters.map(\.lookup), isByKey: isByKey, excludedSlot: newSlot())
+      arbiters: arbiters.map(\.lookup), isByKey: isByKey, excludedSlot: newSlot(),
+      exclusions: exclusions)
     guard !write.assignments.isEmpty else { return conflict }
     guard syntax.constraint != nil || !syntax.terms.isEmpty else {
       throw SQLFailure("ON CONFLICT DO UPDATE needs columns or a constraint", at: syntax.offset)
+    }
+    guard exclusions.isEmpty else {
+      throw SQLFailure(
+        "ON CONFLICT DO UPDATE cannot use an exclusion constraint", at: syntax.offset)
     }
     writes.append((table, .update))
     try within(scope.parent) {

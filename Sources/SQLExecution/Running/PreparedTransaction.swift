@@ -11,6 +11,7 @@ package struct PreparedTransaction: Sendable {
     /// The variable of each result column, unless a declared parameter hides it.
     case query(BoundStatement, variables: [Int?])
     case abort(BoundExpression, when: Bool, text: String)
+    case truncate(TruncatePlan)
     case control(Syntax.Statement.Kind)
   }
 
@@ -87,10 +88,17 @@ package struct PreparedTransaction: Sendable {
         whereSeparator: \.isWhitespace)
       return .abort(
         try binder.bind(condition, as: .boolean), when: when, text: words.joined(separator: " "))
+    case .truncate(let names, let cascades):
+      let plan = try TruncatePlan(names, cascades: cascades, binder.schema)
+      binder.writes += plan.tables.map { ($0, .delete) }
+      binder.scannedTables += plan.tables
+      return .truncate(plan)
     case .setConstraints(let names, _):
       let known = binder.schema.tables.flatMap { table -> [String] in
-        let keys = (table.uniques.map(\.timing) + table.foreignKeys.map(\.timing)).filter(
-          \.isDeferrable)
+        let keys =
+          (table.uniques.map(\.timing) + table.foreignKeys.map(\.timing)
+          + table.exclusions.map(\.timing)).filter(
+            \.isDeferrable)
         let triggers = table.triggers.map(\.syntax).filter(\.isDeferrable)
         let schema = table.name.firstIndex(of: ".").map { String(table.name[...$0]) } ?? ""
         return (keys.map(\.name) + triggers.map(\.name.last)).map { schema + $0 }
@@ -155,6 +163,7 @@ package struct PreparedTransaction: Sendable {
       }
     case .abort(let condition, let when, let text):
       if try session.command(in: frame, { try frame.satisfies(condition) }) == when { return text }
+    case .truncate(let plan): try session.truncate(plan)
     case .control(.savepoint(let name)):
       savepoints.append(
         Savepoint(

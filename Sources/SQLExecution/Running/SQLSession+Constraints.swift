@@ -1,5 +1,5 @@
-// Writes one row in PostgreSQL's order: BEFORE triggers, generated columns, NOT NULL, CHECK and UNIQUE. Foreign keys, deferrable
-// constraints and AFTER triggers wait for the end of the statement or of the transaction.
+// Writes one row in PostgreSQL's order: BEFORE triggers, generated columns, NOT NULL, CHECK, UNIQUE and EXCLUDE. Foreign keys,
+// deferrable constraints and AFTER triggers wait for the end of the statement or of the transaction.
 
 import SQLSyntax
 import SQLTypes
@@ -11,7 +11,10 @@ struct RowWriting {
   var new: [SQLValue]?
   /// The columns that an update sets.
   var assigned: [Int] = []
+  /// Those of them that are set to themselves.
+  var copied: [Int] = []
   var firesTriggers = true
+  var movesPartition: Bool = false
 
   var kind: Syntax.Write.Kind { old == nil ? .insert : new == nil ? .delete : .update }
 }
@@ -22,6 +25,7 @@ struct RowEvent {
     case findParent(ForeignKeyModel)
     case visitChildren(ForeignKeyModel, Syntax.Reference.Action)
     case checkUnique(UniqueKey)
+    case checkExclusion(ExclusionModel)
     case fire(TriggerModel)
   }
 
@@ -45,16 +49,17 @@ extension SQLSession {
 
   /// Runs the BEFORE triggers, and completes and checks the new row. Returns nil if a trigger skips the row.
   func prepare(_ proposed: RowWriting) throws -> RowWriting? {
-    var write = proposed
+    guard var write = try runBeforeTriggers(on: proposed) else { return nil }
     let table = schema.tables[write.table]
-    for trigger in table.triggers where try trigger.syntax.isBefore && fires(trigger, on: write) {
-      let result = try trigger.procedure.call(old: write.old?.values, new: write.new, in: self)
-      if result.isNull { return nil }
-      write.new?.replaceSubrange(table.columns.indices, with: result.list)
-    }
     guard var new = write.new else { return write }
     if table.primaryKey.isEmpty, write.old == nil { new.append(.integer(storage?.newRowID() ?? 0)) }
     for (column, value) in table.generated { new[column] = try evaluate(value, on: new) }
+    if let partitioning = table.partitioning,
+      try route(new, from: write.old?.values, in: table, partitioning)
+    {
+      write.movesPartition = true
+      if table.primaryKey.isEmpty { new[table.columns.count] = .integer(storage?.newRowID() ?? 0) }
+    }
     if let column = table.columns.indices.first(where: {
       new[$0].isNull && table.columns[$0].isNotNull
     }) {
@@ -72,7 +77,24 @@ extension SQLSession {
     return write
   }
 
-  private func fires(_ trigger: TriggerModel, on write: RowWriting) throws -> Bool {
+  /// Returns nil if a trigger skips the row.
+  @inline(__always) func runBeforeTriggers(on proposed: RowWriting) throws -> RowWriting? {
+    var write = proposed
+    let table = schema.tables[write.table]
+    for trigger in triggers(of: table)
+    where try trigger.syntax.isBefore && fires(trigger, on: write) {
+      let result = try trigger.procedure.call(old: write.old?.values, new: write.new, in: self)
+      if result.isNull { return nil }
+      write.new?.replaceSubrange(table.columns.indices, with: result.list)
+    }
+    return write
+  }
+
+  private func triggers(of table: TableModel) -> [TriggerModel] {
+    isReplica ? table.replicaTriggers : table.triggers
+  }
+
+  func fires(_ trigger: TriggerModel, on write: RowWriting) throws -> Bool {
     try write.firesTriggers && trigger.syntax.events.contains(write.kind)
       && (write.kind != .update || trigger.columns.isEmpty
         || trigger.columns.contains(where: write.assigned.contains))
@@ -83,11 +105,16 @@ extension SQLSession {
   func store(_ write: RowWriting, command: Int) throws {
     let (table, change) = (schema.tables[write.table], changes.count)
     try append(
-      SessionChange(table: write.table, after: write.new, old: write.old, command: command))
+      SessionChange(
+        table: write.table, after: write.new, old: write.old, command: command,
+        kind: write.movesPartition ? .move : .write,
+        rewritten: write.copied.isEmpty
+          ? write.assigned : write.assigned.filter { !write.copied.contains($0) }))
     func differs(in columns: [Int]) -> Bool {
       columns.contains { write.old?.values[$0] != write.new?[$0] }
     }
     func wait(for kind: RowEvent.Kind, _ timing: ConstraintTiming?) {
+      if isReplica { guard case .fire = kind else { return } }
       events.append(RowEvent(kind: kind, change: change, timing: timing))
     }
     // An update of the transaction's own row takes over the checks that wait for that row.
@@ -99,6 +126,13 @@ extension SQLSession {
         try check(unique, change)
       }
     }
+    for exclusion in table.exclusions where write.new != nil {
+      if exclusion.timing.isDeferrable {
+        wait(for: .checkExclusion(exclusion), exclusion.timing)
+      } else if differs(in: exclusion.terms.columns) {
+        try check(exclusion, change)
+      }
+    }
     for key in table.references where write.old != nil && differs(in: key.parentColumns) {
       let action = write.new == nil ? key.onDelete : key.onUpdate
       wait(for: .visitChildren(key, action), action == .noAction ? key.timing : nil)
@@ -108,7 +142,8 @@ extension SQLSession {
         for: .findParent(key),
         isLoading ? ConstraintTiming(name: "", isDeferrable: true, isDeferred: true) : key.timing)
     }
-    for trigger in table.triggers where try !trigger.syntax.isBefore && fires(trigger, on: write) {
+    for trigger in triggers(of: table)
+    where try !trigger.syntax.isBefore && fires(trigger, on: write) {
       let syntax = trigger.syntax
       wait(
         for: .fire(trigger),
@@ -175,6 +210,7 @@ extension SQLSession {
     case .fire(let trigger):
       _ = try trigger.procedure.call(old: change.before, new: change.after, in: self)
     case .checkUnique(let unique): if change.isCurrent { try check(unique, event.change) }
+    case .checkExclusion(let exclusion): if change.isCurrent { try check(exclusion, event.change) }
     case .visitChildren(let key, let action): try visitChildren(key, action, after: change)
     case .findParent(let key):
       let values = key.columns.compactMap { change.after?[$0] }
@@ -202,6 +238,13 @@ extension SQLSession {
     )
   }
 
+  private func check(_ exclusion: ExclusionModel, _ position: Int) throws {
+    guard let row = changes[position].after,
+      try rival(of: row, in: changes[position].table, exclusion) != nil
+    else { return }
+    throw exclusion.violation
+  }
+
   private func visitChildren(
     _ key: ForeignKeyModel, _ action: Syntax.Reference.Action, after change: SessionChange
   ) throws {
@@ -210,6 +253,7 @@ extension SQLSession {
     if action == .noAction, try !rows(of: key.parent, matching: key.lookups.parent, old).isEmpty {
       return
     }
+    if action != .noAction, action != .restrict { try requireReplicaIdentity(of: key.child) }
     let command = nextCommand()
     triggerDepth += 1
     defer { triggerDepth -= 1 }

@@ -1,5 +1,6 @@
 // Loads initial rows: INSERT statements, and the output of pg_dump.
 
+import SQLSchema
 import SQLSyntax
 import SQLTypes
 
@@ -14,7 +15,19 @@ extension SQLSession {
         let bound = try binder.statement(query)
         _ = try execute(bound, in: Frame(self, slots: binder.slotCount))
       case .copy(let name, let columns, let rows):
-        try copy(rows, into: schema.table(named: name), columns, binder)
+        // pg_dump copies into each partition, whose columns can have another order than its root's.
+        let partition: DeclaredTable? = schema.declared.tables.first {
+          $0.partitionOf != nil && $0.name == name.text
+        }
+        let target: Syntax.Name? = partition.map {
+          Syntax.Name(parts: [schema.declared.root(of: $0).name], offset: name.offset)
+        }
+        let own: [Syntax.Name]? = partition?.columns.filter { $0.generated == nil }.map {
+          Syntax.Name(parts: [$0.name.last], offset: name.offset)
+        }
+        try copy(rows, into: schema.table(named: target ?? name), columns ?? own, binder)
+      case .truncate(let names, let cascades):
+        try truncate(TruncatePlan(names, cascades: cascades, schema))
       case .begin, .commit, .ignored, .setConstraints, .use(schema: nil): break
       case .unparsed(let failure): throw failure
       case .definition:

@@ -21,12 +21,23 @@ package protocol SQLStorage: AnyObject {
 
 /// An insert, update or delete of one row.
 package struct SessionChange: Sendable {
+  package enum Kind: Sendable {
+    case write
+    /// An update that moves its row to another partition.
+    case move
+    /// The `TRUNCATE` of a table, which has no row. A `truncatedRow` follows for each row that it deletes.
+    case truncation, truncatedRow
+  }
+
   package let table: Int
   package var before: [SQLValue]? { old?.values }
   package let after: [SQLValue]?
   let old: TableRow?
   /// The statement that made it.
   let command: Int
+  package var kind: Kind = .write
+  /// The columns to which an update assigns anything but their own value.
+  package var rewritten: [Int] = []
   /// The position of the change that replaced its row.
   var replacement: Int?
 
@@ -64,6 +75,10 @@ package final class SQLSession {
   var modes: [(name: String?, isDeferred: Bool)] = []
   /// Whether initial rows are loaded, in any order. Every foreign key is then checked at the end.
   var isLoading = false
+  /// Whether it runs the triggers of a replicated change.
+  var isReplica: Bool = false
+  /// The tables that refuse UPDATE and DELETE, because they are published without a replica identity.
+  package var tablesWithoutIdentity: [Int] = []
   /// The number of running triggers. The actions of foreign keys count as triggers.
   package internal(set) var triggerDepth: Int = 0
   private var (commands, depth) = (0, 0)
@@ -100,6 +115,16 @@ package final class SQLSession {
     let result = try body()
     try fireEvents()
     return result
+  }
+
+  /// PostgreSQL checks this before an UPDATE or a DELETE, even if that matches no row.
+  func requireReplicaIdentity(of table: Int) throws {
+    guard tablesWithoutIdentity.contains(table) else { return }
+    let model: TableModel = schema.tables[table]
+    let lacksKey: Bool = model.replicaIdentity == .primaryKey && model.uniques.isEmpty
+    throw SQLFailure(
+      "cannot update or delete from \(model.name), which has no \(lacksKey ? "primary key" : "replica identity")"
+    )
   }
 
   func nextCommand() -> Int {

@@ -19,6 +19,8 @@ struct WritePlan: Sendable {
     /// Whether the primary key is the only arbiter.
     let isByKey: Bool
     let excludedSlot: Int
+    /// The exclusion constraints that are arbiters too.
+    var exclusions: [ExclusionModel] = []
     /// Empty for `DO NOTHING`.
     var assignments: Assignments = []
     var condition: BoundExpression?
@@ -37,6 +39,9 @@ struct WritePlan: Sendable {
   var versionSlots: [Int] = []
 
   @Sendable func run(_ frame: Frame) throws -> [TableRow] {
+    if insertion == nil || conflict?.assignments.isEmpty == false {
+      try frame.session.requireReplicaIdentity(of: table)
+    }
     var results: [TableRow] = []
     func finish(_ versions: Versions) throws {
       let (old, written) = versions
@@ -81,11 +86,14 @@ struct WritePlan: Sendable {
   private func change(_ old: TableRow, by assignments: Assignments, _ frame: Frame) throws
     -> RowWriting
   {
-    var new = old.values
-    for (column, value) in assignments { new[column] = try value.evaluate(frame) }
+    var (new, copied): ([SQLValue], [Int]) = (old.values, [])
+    for (column, value) in assignments {
+      new[column] = try value.evaluate(frame)
+      if let source = value.column, source == (slot, column) { copied.append(column) }
+    }
     return RowWriting(
       table: table, old: old, new: assignments.isEmpty ? nil : new,
-      assigned: assignments.map(\.column))
+      assigned: assignments.map(\.column), copied: copied)
   }
 
   private func insert(_ values: [SQLValue], _ frame: Frame) throws -> Versions {
@@ -113,6 +121,11 @@ struct WritePlan: Sendable {
       guard let key = try frame.session.key(of: new, in: lookup) else { continue }
       if conflict.isByKey { frame.session.storage?.noteRead(of: table, key: key) }
       if let existing = try frame.session.rows(of: table, matching: lookup, key).first {
+        return existing
+      }
+    }
+    for exclusion in conflict.exclusions {
+      if let existing = try frame.session.rival(of: new, in: table, exclusion, isStored: false) {
         return existing
       }
     }

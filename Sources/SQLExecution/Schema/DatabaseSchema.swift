@@ -9,6 +9,7 @@ import SQLTypes
 /// It and its tables are classes, because statements would otherwise copy them for each row. Only the resolver changes them.
 package final class DatabaseSchema: @unchecked Sendable {
   package let declared: DeclaredSchema
+  /// The declared tables other than partitions, whose rows belong to their root.
   package internal(set) var tables: [TableModel] = []
   /// The expressions of constraints and indexes, by their number.
   package internal(set) var expressions: [RowExpression] = []
@@ -29,6 +30,11 @@ package final class DatabaseSchema: @unchecked Sendable {
     if let index = tables.firstIndex(where: { $0.name == name.text }) { return index }
     if views[name.text] != nil {
       throw SQLFailure.unsupported("this use of a view", at: name.offset)
+    }
+    if let partition = declared.tables.first(where: { $0.name == name.text }) {
+      throw SQLFailure(
+        "naming a partition is not supported; use \"\(declared.root(of: partition).name)\"",
+        at: name.offset, kind: .unsupported)
     }
     throw SQLFailure.missing(
       "relation", name.text, among: tables.map(\.name) + views.keys.sorted(), at: name.offset)
@@ -77,7 +83,7 @@ package final class TableModel: @unchecked Sendable {
   /// Its name, with its schema unless that is `public`.
   package let name: String
   package let columns: [ColumnModel]
-  /// Empty if the table has none. Each of its rows then has a row ID as an extra last value.
+  /// Empty if the table has none, or a DEFERRABLE one, which is among the other unique keys. Each of its rows then has a row ID as an extra last value.
   package internal(set) var primaryKey: [Int] = []
   /// The primary key comes first.
   package internal(set) var uniques: [UniqueKey] = []
@@ -86,16 +92,23 @@ package final class TableModel: @unchecked Sendable {
   /// The first columns of the indexes that are not unique.
   package internal(set) var indexedColumns: [Int] = []
   package internal(set) var generated: [(column: Int, value: RowExpression)] = []
+  package internal(set) var exclusions: [ExclusionModel] = []
+  package internal(set) var replicaIdentity: ReplicaIdentityModel = .primaryKey
+  package internal(set) var isUnlogged: Bool = false
+  /// Nil unless it is partitioned.
+  package internal(set) var partitioning: PartitioningModel?
   /// The foreign keys that refer to it.
   var references: [ForeignKeyModel] = []
-  /// In the order of their names.
+  /// The triggers that fire for local writes, and for replicated ones. Each list is in the order of their names.
   var triggers: [TriggerModel] = []
+  var replicaTriggers: [TriggerModel] = []
 
   init(name: String, columns: [ColumnModel]) { (self.name, self.columns) = (name, columns) }
 
   /// The values that identify a row.
   package var key: [Int] { primaryKey.isEmpty ? [columns.count] : primaryKey }
   package var hasTriggers: Bool { !triggers.isEmpty }
+  package var hasReplicaTriggers: Bool { !replicaTriggers.isEmpty }
   var fields: [SQLType.Field] { columns.map { SQLType.Field($0.name, $0.type) } }
 
   func column(named name: Syntax.Name) throws -> Int {

@@ -6,27 +6,46 @@ import SQLSyntax
 extension DeclaredSchema {
   /// The one that comes first in the text.
   var firstObstacle: SQLFailure? {
-    (caveats.obstacles + tables.flatMap(\.obstacles) + [seeds.obstacle].compactMap(\.self))
-      .min { $0.offset ?? 0 < $1.offset ?? 0 }
+    let ofPartitions: [SQLFailure] = tables.filter { $0.partitionOf != nil }.flatMap(differences)
+    let all: [SQLFailure] = caveats.obstacles + tables.flatMap(\.obstacles) + ofPartitions
+    return (all + [seeds.obstacle].compactMap(\.self)).min { $0.offset ?? 0 < $1.offset ?? 0 }
+  }
+
+  /// All partitions are modeled as their root, so none can have a constraint or a trigger that the root lacks.
+  private func differences(of partition: DeclaredTable) -> [SQLFailure] {
+    let parent: DeclaredTable = root(of: partition)
+    func signature(_ constraint: Syntax.Constraint) -> [String?] {
+      guard constraint.kind != .check else { return [constraint.name] }
+      return [constraint.kind.rawValue, constraint.reference?.table.text]
+        + constraint.expressions.map { $0.columnName ?? text(of: $0) }
+    }
+    let shared: [[String?]] = parent.constraints.map(signature)
+    // `PARTITION OF` copies the parent's definitions, with their earlier offsets.
+    let constraints: [Int] = partition.constraints.filter {
+      $0.kind != .index && $0.offset > partition.offset && !shared.contains(signature($0))
+    }.map(\.offset)
+    let columns: [Int] = partition.columns.filter { column in
+      column.isNotNull && column.name.offset > partition.offset
+        && parent.column(column.name.last).map { parent.columns[$0].isNotNull } == false
+    }.map(\.name.offset)
+    return (constraints + columns + partition.triggers.map(\.syntax.name.offset)).map {
+      .unsupported("a constraint or a trigger of one partition", at: $0)
+    }
   }
 }
 
 extension [Syntax.Caveat] {
-  fileprivate var obstacles: [SQLFailure] { filter { $0.effect != .none }.map(\.failure) }
+  fileprivate var obstacles: [SQLFailure] {
+    filter { $0.effect != .none && $0.effect != .translation }.map(\.failure)
+  }
 }
 
 extension DeclaredTable {
   fileprivate var obstacles: [SQLFailure] {
-    var all: [SQLFailure] = caveats.obstacles
+    var all: [SQLFailure] = caveats.obstacles + [partitionFailure].compactMap(\.self)
     func refuse(_ feature: String, at offset: Int) { all.append(.unsupported(feature, at: offset)) }
     if columns.isEmpty { refuse("a table without columns", at: offset) }
-    if let unlogged { refuse("an unlogged table", at: unlogged) }
     if let uncheckedForeignKeys { refuse("DISABLE TRIGGER ALL", at: uncheckedForeignKeys) }
-    if let (identity, offset) = replicaIdentity, identity != .full || primaryKey == nil {
-      refuse(
-        identity == .full ? "REPLICA IDENTITY FULL without a primary key" : "this REPLICA IDENTITY",
-        at: offset)
-    }
     for column in columns {
       all += column.caveats.obstacles
       if let name = column.collation { refuse("the collation \"\(name)\"", at: column.type.offset) }
@@ -40,9 +59,6 @@ extension DeclaredTable {
     for (trigger, _) in triggers where trigger.mode != .disabled {
       all += [trigger.failure].compactMap(\.self)
       if trigger.timing == .insteadOf { refuse("INSTEAD OF", at: trigger.name.offset) }
-      if trigger.mode != .origin {
-        refuse("ENABLE \(trigger.mode.rawValue.uppercased()) TRIGGER", at: trigger.name.offset)
-      }
     }
     return all
   }

@@ -20,16 +20,19 @@ extension DatabaseSchema {
     for view in declared.views { views[view.name] = view.syntax }
     sequences = try declared.sequences.map(sequence)
     let owned = Dictionary(grouping: declared.sequences) { $0.owner?.table }
-    tables = try declared.tables.map { try columns(of: $0, owning: owned[$0.name] ?? []) }
-    for (index, table) in declared.tables.enumerated() {
+    let roots: [DeclaredTable] = declared.tables.filter { $0.partitionOf == nil }
+    tables = try roots.map { try columns(of: $0, owning: owned[$0.name] ?? []) }
+    for (index, table) in roots.enumerated() {
       try addKeysAndChecks(of: table, at: index)
+      try addPartitions(of: table, at: index)
+      try addReplicationClauses(of: table, at: index)
     }
-    for (index, table) in declared.tables.enumerated() {
+    for (index, table) in roots.enumerated() {
       for constraint in table.constraints { try addForeignKey(constraint, of: index) }
     }
-    for (index, table) in declared.tables.enumerated() {
+    for (index, table) in roots.enumerated() {
       for trigger in table.triggers.map(\.syntax).sorted(by: { $0.name.last < $1.name.last })
-      where trigger.mode == .origin {
+      where trigger.mode != .disabled {
         try add(trigger, to: index)
       }
     }
@@ -94,6 +97,8 @@ extension DatabaseSchema {
         }
         let lookup = RowLookup(terms: terms, predicate: condition)
         tables[table].uniques.append(UniqueKey(lookup: lookup, timing: constraint.timing))
+      } else if constraint.kind == .exclusion {
+        try addExclusion(constraint, where: condition, to: table)
       } else if let condition {
         tables[table].checks.append((constraint.timing.name, condition))
       }
@@ -101,11 +106,9 @@ extension DatabaseSchema {
   }
 
   private func addPrimaryKey(_ constraint: Syntax.Constraint, to table: Int) throws {
-    guard !constraint.isDeferrable else {
-      throw SQLFailure.unsupported("a deferrable primary key", at: constraint.offset)
-    }
     let key = try keyColumns(of: constraint, in: table)
-    tables[table].primaryKey = key
+    // The values of a deferrable key can repeat, so they cannot identify a row.
+    if !constraint.isDeferrable { tables[table].primaryKey = key }
     for column in key { tables[table].columns[column].isNotNull = true }
     tables[table].uniques.insert(
       UniqueKey(lookup: tables[table].lookup(by: key), timing: constraint.timing), at: 0)
@@ -134,7 +137,8 @@ extension DatabaseSchema {
       reference.columns.isEmpty
       ? tables[parent].primaryKey : try reference.columns.map(tables[parent].column)
     let isUnique = tables[parent].uniques.contains {
-      $0.lookup.identity.sorted() == tables[parent].lookup(by: targets).identity.sorted()
+      !$0.timing.isDeferrable
+        && $0.lookup.identity.sorted() == tables[parent].lookup(by: targets).identity.sorted()
     }
     guard isUnique, targets.count == columns.count else {
       throw SQLFailure(
@@ -159,9 +163,13 @@ extension DatabaseSchema {
 
   /// Binds an expression on the rows of a table.
   ///
-  /// - Parameter type: The type that its value is assigned to; nil for the term of a unique key.
-  private func expression(
-    _ syntax: Syntax.Expression, of table: Int, as type: SQLType?
+  /// - Parameters:
+  ///   - syntax: The expression.
+  ///   - table: The table's position.
+  ///   - type: The type that its value is assigned to; nil for the term of a key.
+  ///   - text: Its SQL, unless it is a part of the schema's text.
+  func expression(
+    _ syntax: Syntax.Expression, of table: Int, as type: SQLType?, text: String? = nil
   ) throws -> RowExpression {
     let binder = Binder(self)
     _ = binder.add(table: table, alias: nil)
@@ -176,7 +184,8 @@ extension DatabaseSchema {
       return RowExpression(column: column, tables[table].columns[column])
     }
     let expression = RowExpression(
-      number: expressions.count, text: declared.text(of: syntax), type: bound.type, table: table,
+      number: expressions.count, text: text ?? declared.text(of: syntax), type: bound.type,
+      table: table,
       columns: Set(binder.references.filter { $0.slot == 0 }.map(\.column)).sorted(),
       fingerprint: try binder.fingerprint(syntax, ignoringSlots: true),
       bound: (bound, binder.slotCount))
@@ -199,13 +208,14 @@ extension DatabaseSchema {
       SQLParser.procedure(body, in: declared.source), trigger, of: tables[table], binder)
     tablesScannedByTriggers += binder.scannedTables
     let columns = try trigger.columns.map(tables[table].column)
-    tables[table].triggers.append(
-      TriggerModel(syntax: trigger, columns: columns, procedure: procedure))
+    let model = TriggerModel(syntax: trigger, columns: columns, procedure: procedure)
+    if trigger.mode != .replica { tables[table].triggers.append(model) }
+    if trigger.mode != .origin { tables[table].replicaTriggers.append(model) }
   }
 }
 
 extension Syntax.Constraint {
-  fileprivate var timing: ConstraintTiming {
+  var timing: ConstraintTiming {
     ConstraintTiming(name: name ?? "", isDeferrable: isDeferrable, isDeferred: isDeferred)
   }
 }

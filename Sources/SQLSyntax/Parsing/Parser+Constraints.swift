@@ -52,9 +52,8 @@ extension SQLParser {
     var constraint = Constraint(kind, at: offset)
     (constraint.name, constraint.isInline) = (name, column != nil)
     constraint.isIndex = kind == .index
-    if ["fulltext", "spatial", "exclude"].contains(keyword) {
-      constraint.failure = .unsupported(
-        kind == .exclusion ? "an exclusion constraint" : "a \(keyword) index", at: offset)
+    if ["fulltext", "spatial"].contains(keyword) {
+      constraint.failure = .unsupported("a \(keyword) index", at: offset)
     }
     if keyword != "references" { advance() }
     if kind != .check, column == nil || kind == .primaryKey || dialect == .mysql {
@@ -85,6 +84,10 @@ extension SQLParser {
     }
     if constraint.kind == .foreignKey { try reference(of: &constraint) }
     try attributes(of: &constraint)
+    if constraint.kind == .exclusion, accept("where") {
+      constraint.condition = try parenthesizedClause()
+      try attributes(of: &constraint)
+    }
     guard column != nil || dialect == .sqlite || isAtEndOfClause else { throw unexpected() }
   }
 
@@ -147,12 +150,29 @@ extension SQLParser {
     // Operator classes and NULLS FIRST only affect which queries can use the index.
     while !isAtEndOfClause {
       try refuse("without", as: "WITHOUT OVERLAPS")
+      if key.kind == .exclusion, accept("with") {
+        term.operator = try exclusionOperator()
+        return term
+      }
       if keyword == "desc" { term.isDescending = true }
       if keyword == "autoincrement" { key.autoincrement = current.range }
       advance()
       try skipParentheses()
     }
+    guard key.kind != .exclusion else { throw unexpected(expected: "WITH") }
     return term
+  }
+
+  /// Reads `&&` or `OPERATOR(schema.&&)`.
+  private mutating func exclusionOperator() throws -> String {
+    let isWrapped: Bool = accept("operator", "(")
+    if isWrapped, keyword(1) == "." { index += 2 }
+    guard current.kind == .symbol, !isAtEndOfClause else {
+      throw unexpected(expected: "an operator")
+    }
+    let symbol: String = advance().text
+    if isWrapped { try expect(")") }
+    return symbol == "!=" ? "<>" : symbol
   }
 
   /// Whether a word follows the closing parenthesis of a term.
@@ -220,7 +240,7 @@ extension SQLParser {
         if keyword == "(" { try skipParentheses() } else { advance() }
       } else if accept("using") {
         let (start, method) = (offset, try identifier().lowercased())
-        if method != "btree", method != "hash" {
+        if method != "btree", method != "hash", key.kind != .exclusion {
           key.failure = key.failure ?? .unsupported("a \(method) index", at: start)
         }
       } else {

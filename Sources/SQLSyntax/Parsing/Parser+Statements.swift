@@ -1,4 +1,4 @@
-// Transaction control, settings and COPY.
+// Transaction control, settings, COPY and TRUNCATE.
 
 extension SQLParser {
   /// The settings that cannot change a result.
@@ -41,6 +41,7 @@ extension SQLParser {
     case "savepoint", "release", "rollback": return try savepoint()
     case "set": return try set()
     case "copy": return try copy()
+    case "truncate" where dialect == .postgres: return try truncate()
     case "create", "alter", "drop", "rename":
       return try definition().map { .definition($0) } ?? .ignored
     case "do" where dialect == .postgres: return .definition(try guardedDefinition())
@@ -116,6 +117,20 @@ extension SQLParser {
     }
     skipRest()
     return .ignored
+  }
+
+  private mutating func truncate() throws -> Syntax.Statement.Kind {
+    try expect("truncate")
+    accept("table")
+    let tables: [(name: Syntax.Name, isOnly: Bool)] = try list { parser in
+      let isOnly: Bool = parser.accept("only")
+      let name: Syntax.Name = try parser.qualifiedName()
+      parser.accept("*")
+      return (name, isOnly)
+    }
+    try refuse("restart", as: "TRUNCATE with RESTART IDENTITY")
+    accept("continue", "identity")
+    return .truncate(tables, cascades: accept(anyOf: "cascade", "restrict") == "cascade")
   }
 
   private mutating func copy() throws -> Syntax.Statement.Kind {

@@ -3,20 +3,14 @@
 extension SQLParser {
   typealias TableAction = Syntax.TableAction
 
-  private static let independence: String =
+  static let independence: String =
     "the table is independent: it shares no rows with its parent, and has no bounds"
 
   mutating func createTable(isLogged: Bool, ifNotExists: Bool) throws -> Syntax.Definition {
     let name = try newName()
     var clauses: [Syntax.TableClause] = isLogged ? [] : clause { _ in [.setLogged(false)] }
     if keyword == "partition", keyword(1) == "of" {
-      let note = caveat("partition", name.text, "a partition", so: Self.independence)
-      clauses += clause { parser in
-        try parser.expect("partition", "of")
-        let parent = try parser.qualifiedName()
-        parser.skipRest()
-        return [.copy(parent, defaults: true, checks: true, keys: true), .caveat(note)]
-      }
+      clauses += clause { try $0.partition(named: name) }
     } else if keyword == "like" {
       clauses += clause { try $0.element() }
     } else if !accept("(", ")"), keyword == "(" {
@@ -106,6 +100,9 @@ extension SQLParser {
         advance()
         let parents = try parenthesized { try $0.list { try $0.qualifiedName() } }
         actions += parents.map { .copy($0, defaults: true, checks: true, keys: false) }
+      } else if keyword == "partition", dialect == .postgres {
+        actions.append(.caveat(untranslated(table.text, "partitioning", so: "it is a plain table")))
+        actions += partitioning { [.partitionBy(try $0.partitionKey())] }
       } else if keyword == "partition" || keyword == "with" && keyword(1) == "system" {
         let (kind, feature) =
           keyword == "with" ? ("table", "system versioning") : ("partition", "partitioning")
@@ -172,10 +169,9 @@ extension SQLParser {
       return [.setTriggerMode(name, isOff ? .disabled : mode ?? .origin)]
         + (group == "all" ? [.setForeignKeyChecks(!isOff)] : [])
     }
+    if keyword == "attach" { return attachment(summary) }
     let note: Caveat
-    if keyword == "attach" {
-      note = caveat("partition", summary, "a partition", so: Self.independence)
-    } else if ["enable", "force"].contains(keyword), keyword(1) == "row" {
+    if ["enable", "force"].contains(keyword), keyword(1) == "row" {
       note = caveat("policy", summary, "row-level security")
     } else if dialect == .mysql, Self.mySQLOptions.contains(keyword) {
       return try tableOptions(of: table)

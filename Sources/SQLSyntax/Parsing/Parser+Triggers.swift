@@ -23,7 +23,7 @@ extension SQLParser {
     if accept("instead", "of") { trigger.timing = .insteadOf }
     if accept(anyOf: "before", "after") == "after" { trigger.timing = .after }
     repeat {
-      // No statement can truncate a table.
+      // Only a statement-level trigger can have this event, and that is refused below.
       if accept("truncate") { continue }
       guard let event = Syntax.Write.Kind(rawValue: keyword) else { throw unexpected() }
       advance()

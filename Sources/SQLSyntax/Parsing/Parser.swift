@@ -86,6 +86,14 @@ package struct SQLParser {
     return name
   }
 
+  /// Parses a text that is one expression in PostgreSQL's dialect.
+  package static func expression(in text: String) throws -> Syntax.Expression {
+    var parser = try SQLParser(tokensOf: Array(text.utf8), in: 0..<text.utf8.count, .postgres)
+    let expression: Syntax.Expression = try parser.expression()
+    guard parser.current.kind == .end else { throw parser.unexpected() }
+    return expression
+  }
+
   /// Takes a part of a text for one statement, with any semicolons in it.
   init(tokensOf bytes: [UInt8], in range: Range<Int>, _ dialect: SQLDialect) throws {
     self.init(bytes, dialect: dialect)

@@ -8,6 +8,8 @@ extension Syntax {
       case none
       /// It matters only to SQL in PostgreSQL's dialect, like a session's setting.
       case dialect
+      /// It matters only to a translation, because PostgreSQL's dialect models it.
+      case translation
       case behavior
     }
 
@@ -73,6 +75,9 @@ extension Syntax {
     case renameConstraint(Name, to: String)
     /// `LIKE`, `INHERITS` and `PARTITION OF`.
     case copy(Name, defaults: Bool, checks: Bool, keys: Bool)
+    case partitionBy(PartitionKey)
+    case partitionOf(Name, PartitionBound)
+    case attachPartition(Name, PartitionBound)
     case setReplicaIdentity(ReplicaIdentity)
     case setLogged(Bool)
     case setEngine(String)
@@ -91,6 +96,24 @@ extension Syntax {
   package enum ReplicaIdentity: Equatable, Sendable {
     case primaryKey, full, nothing
     case index(String)
+  }
+
+  /// The columns and expressions of `PARTITION BY`.
+  package struct PartitionKey: Sendable {
+    package enum Method: String, Sendable { case range, list, hash }
+
+    package let method: Method
+    package var terms: [Expression]
+  }
+
+  /// The rows that a partition accepts.
+  package enum PartitionBound: Sendable {
+    /// `MINVALUE` and `MAXVALUE` are read as columns.
+    case range(from: [Expression], to: [Expression])
+    case list([Expression])
+    case hash(modulus: Int64, remainder: Int64)
+    /// `DEFAULT`.
+    case others
   }
 
   package enum ColumnAction: Sendable {
@@ -168,6 +191,8 @@ extension Syntax {
       package var expression: Expression
       package var collation: String?
       package var isDescending: Bool = false
+      /// The operator after `WITH` in an exclusion constraint.
+      package var `operator`: String?
 
       package init(_ expression: Expression) { self.expression = expression }
 
@@ -181,7 +206,7 @@ extension Syntax {
     package var hasDefaultName: Bool = false
     package var kind: Kind
     package var terms: [Term] = []
-    /// The condition of a check or of a partial index.
+    /// The condition of a check, a partial index or an exclusion constraint.
     package var condition: Expression?
     package var reference: Reference?
     /// Whether `CREATE INDEX` made it.

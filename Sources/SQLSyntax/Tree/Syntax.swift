@@ -225,6 +225,8 @@ package enum Syntax {
       /// No names stand for `ALL`.
       case setConstraints([Name], isDeferred: Bool)
       case copy(Name, columns: [Name]?, rows: CopiedRows)
+      /// `TRUNCATE`. Each table has whether `ONLY` precedes it.
+      case truncate([(name: Name, isOnly: Bool)], cascades: Bool)
       case definition(Definition)
       /// A statement that cannot change a result, such as `GRANT`.
       case ignored

@@ -5,7 +5,7 @@ import Histories
 
 /// One conflict, as the region that resolved it saw it.
 package struct Conflict: Sendable {
-  /// The names are PostgreSQL 18's. `update_deleted` is PostgreSQL 19's, and the last three have no name there.
+  /// The names are PostgreSQL 18's. `update_deleted` is PostgreSQL 19's, and the last five have no name there.
   package enum Kind: String, Sendable, CaseIterable {
     case insertExists = "insert_exists"
     case updateOriginDiffers = "update_origin_differs"
@@ -18,6 +18,8 @@ package struct Conflict: Sendable {
     case constraintViolation = "constraint_violation"
     case cascade
     case noPrimaryKey = "no_primary_key"
+    case unloggedTable = "unlogged_table"
+    case truncate
   }
 
   /// How a conflict is resolved.

@@ -54,6 +54,21 @@ package struct RowWrite: Sendable {
   }
 }
 
+/// The TRUNCATE of one table.
+package struct Truncation: Sendable {
+  package let table: Int
+  /// The register that stands for the whole table.
+  package let key: Key
+  /// The number of the call.
+  package let writer: Int64
+  /// The positions of the execution's edits that delete the table's rows.
+  package var edits: Range<Int>
+
+  package init(table: Int, key: Key, writer: Int64, edits: Range<Int>) {
+    (self.table, self.key, self.writer, self.edits) = (table, key, writer, edits)
+  }
+}
+
 /// What a call did in one region.
 package struct Execution: Sendable {
   /// The rows that it is known to have read, each with the call that had written it.
@@ -61,6 +76,10 @@ package struct Execution: Sendable {
   /// In the order of execution, including those of triggers and cascades.
   package var edits: [RowEdit] = []
   package var writes: [RowWrite] = []
+  /// In the order of execution.
+  package var truncations: [Truncation] = []
+  /// With `omitsUnchangedToast`, the TOASTed columns that each update left alone, by the position of its edit.
+  package var unchangedToast: [Int: [Int]] = [:]
   /// The registers of sequences that it advanced.
   package var sequences: [(key: Key, value: Int64)] = []
   /// Why it rolled back, or nil if it committed.

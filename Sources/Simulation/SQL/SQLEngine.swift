@@ -28,17 +28,23 @@ package protocol SQLEngine: AnyObject {
   func tableRegisters(of call: Call, _ execution: Execution) -> (read: [Key], written: [Key])
   /// All accesses of the latest execution, including those of its constraints.
   func accesses(of call: Call, _ execution: Execution) -> [DataAccess]
-  /// Whether storing some registers would violate a UNIQUE constraint or, if they are checked, a foreign key.
+  /// Whether storing some registers would violate a UNIQUE or EXCLUDE constraint or, if they are checked, a foreign key.
   func violatesConstraints(_ registers: [(key: Key, value: Datum)], foreignKeys: Bool) -> Bool
 
   // MARK: Applying another region's row changes
 
   /// Opens a transaction. The rows that it changes get `writer`.
   func beginApply(writer: Int64)
+  /// Sets the time that the triggers of the next applied transactions see, in simulated nanoseconds.
+  func setApplyTime(_ now: Int64)
   /// The row as the open transaction sees it.
   func row(_ key: Key) -> RowImage
   /// The first row that has the values of `row` in the columns of a unique index. Indexes on expressions are not searched.
   func firstMatch(of row: RowImage, includingPartialIndexes: Bool) -> Key?
+  /// The first row that has the values of `row` in some columns. NULL equals NULL here.
+  func firstMatch(of row: RowImage, in columns: [Int]) -> Key?
+  /// Deletes all rows of a table without firing its triggers, and returns them.
+  func applyTruncation(of table: Int) -> Result<[(key: Key, row: RowImage)], ApplyFailure>
   /// Inserts a row if `key` is nil, deletes it if `values` is empty, and otherwise updates it. A failure changes nothing.
   func apply(_ values: [Datum], to key: Key?, table: Int) -> ApplyFailure?
   /// Returns the net writes of the transaction, including those of triggers and cascades.
@@ -71,7 +77,12 @@ package protocol SQLStrategy: Strategy {
 extension SQLStrategy {
   package var sqlOptions: SQLOptions { SQLOptions() }
   package func validationErrors(for tables: [SQLTable]) -> [String] { [] }
-  package func warnings(for tables: [SQLTable]) -> [String] { [] }
+
+  package func warnings(for tables: [SQLTable]) -> [String] {
+    tables.filter(\.isUnlogged).map {
+      "\(Self.name) replicates the UNLOGGED table \($0.name). PostgreSQL does not, and its rows are lost in a crash or a failover"
+    }
+  }
 }
 
 /// How a strategy wants its regions' SQL engines to behave.
@@ -99,8 +110,12 @@ package struct SQLOptions: Sendable {
   package var enforcesForeignKeysOnApply = false
   /// Whether a replicated change may duplicate the values of a deferrable unique key.
   package var skipsDeferrableKeysOnApply = false
-  /// Whether UPDATE and DELETE fail on a table without a primary key.
+  /// Whether UPDATE and DELETE fail on a table without a replica identity.
   package var refusesKeylessUpdates = false
+  /// Whether REPLICA IDENTITY FULL counts as a replica identity.
+  package var acceptsFullIdentity: Bool = true
+  /// Whether a replicated update leaves out the TOASTed values that it did not set.
+  package var omitsUnchangedToast: Bool = false
   /// Whether an UPDATE that changes no value leaves its row out of the transaction's writes.
   package var skipsUnchangedRows = false
   /// Whether concurrent versions of a row are combined, so that its versions have no single order.

@@ -72,12 +72,23 @@ package struct SQLTable: Sendable {
     }
   }
 
+  /// The old values by which logical replication finds the row of an update or a delete.
+  package enum ReplicaIdentity: Sendable, Equatable {
+    /// The default. A table without a primary key then has no identity.
+    case primaryKey
+    case full
+    case nothing
+    /// The columns of a unique index other than the primary key.
+    case index([Int])
+  }
+
   package let name: String
   /// A table without a primary key has SQLite's rowid as an extra last column.
   package var columns: [Column] = []
   /// The columns that identify a row: the primary key, or else the rowid.
   package var key: [Int] = []
   package var keyCollations: [String] = []
+  /// False for a DEFERRABLE primary key too. That key is among `uniques`, because its values can repeat.
   package var hasPrimaryKey = true
   /// Whether its primary key is declared AUTOINCREMENT.
   package var isAutoincrement = false
@@ -86,11 +97,30 @@ package struct SQLTable: Sendable {
   package var foreignKeys: [ForeignKey] = []
   /// The expressions of its CHECK constraints.
   package var checks: [String] = []
+  /// The names of its EXCLUDE constraints.
+  package var exclusions: [String] = []
+  package var replicaIdentity: ReplicaIdentity = .primaryKey
+  package var isUnlogged: Bool = false
+  package var isPartitioned: Bool = false
+  /// Whether it has an ENABLE ALWAYS or ENABLE REPLICA trigger.
+  package var hasReplicaTriggers: Bool = false
 
   package init(name: String) { self.name = name }
 
   /// The columns that the user declared.
   package var declaredColumns: ArraySlice<Column> { columns.dropLast(hasPrimaryKey ? 0 : 1) }
+
+  /// Returns whether logical replication can identify the rows of its updates and deletes.
+  ///
+  /// - Parameter acceptsFull: Whether the product supports REPLICA IDENTITY FULL.
+  package func hasReplicaIdentity(acceptsFull: Bool) -> Bool {
+    switch replicaIdentity {
+    case .primaryKey: hasPrimaryKey
+    case .full: acceptsFull
+    case .nothing: false
+    case .index: true
+    }
+  }
 
   /// Returns the position of a column. SQL names ignore case.
   package func column(named name: some StringProtocol) -> Int? {

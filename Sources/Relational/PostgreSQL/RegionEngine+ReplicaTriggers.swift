@@ -1,0 +1,93 @@
+// The parts of applying a replicated change that SQLite cannot do in PostgreSQL's dialect: ENABLE ALWAYS and ENABLE REPLICA
+// triggers, and EXCLUDE constraints. The triggers' writes join the open transaction, and are not sent to other regions.
+
+import Histories
+import SQLExecution
+import SQLSyntax
+import SQLTypes
+import Simulation
+import Storage
+
+extension RegionEngine {
+  /// Applies a change with its triggers and exclusion constraints. A failure undoes the triggers' writes too.
+  func apply(_ values: [Datum], to key: Key?, table: Int, on storage: RegionStorage)
+    -> ApplyFailure?
+  {
+    let (model, start): (TableModel, Int) = (storage.schema.tables[table], cache.edits.count)
+    try? applier?.connection.execute("SAVEPOINT change")
+    defer { try? applier?.connection.execute("RELEASE change") }
+    do {
+      let proposed = AppliedRow(
+        table: table, old: try key.map { try model.row(from: row($0).values) },
+        new: values.isEmpty ? nil : try model.row(from: values))
+      guard let change = try runTriggers(on: storage, { try $0.fireBeforeTriggers(on: proposed) })
+      else { return nil }
+      if let failure = store(try change.new.map(model.data) ?? [], to: key, table: table) {
+        throw failure
+      }
+      if let new = change.new,
+        let (exclusion, _) = try storage.openSession().violatedExclusion(
+          by: new, replacing: change.old, in: table,
+          includesDeferrable: !run.options.skipsDeferrableKeysOnApply)
+      {
+        throw exclusion.violation
+      }
+      try runTriggers(on: storage) { try $0.fireAfterTriggers(on: change, deferred: false) }
+      if model.hasReplicaTriggers { appliedRows.append(change) }
+      return nil
+    } catch {
+      try? applier?.connection.execute("ROLLBACK TO change")
+      cache.discardEdits(from: start)
+      return applyFailure(error)
+    }
+  }
+
+  /// Fires the INITIALLY DEFERRED triggers of the open transaction.
+  func fireDeferredTriggers() -> ApplyFailure? {
+    guard let storage = applyStorage else { return nil }
+    do {
+      for change in appliedRows {
+        try runTriggers(on: storage) { try $0.fireAfterTriggers(on: change, deferred: true) }
+      }
+      return nil
+    } catch { return applyFailure(error) }
+  }
+
+  /// Runs triggers in a new session, and stores their writes.
+  private func runTriggers<Result>(on storage: RegionStorage, _ body: (SQLSession) throws -> Result)
+    throws -> Result
+  {
+    let session: SQLSession = storage.openSession()
+    let result: Result = try body(session)
+    for change in session.changes {
+      let values: [Datum] = try change.after.map(storage.schema.tables[change.table].data) ?? []
+      if let failure = store(
+        values, to: storage.key(ofRow: change.before, in: change.table), table: change.table)
+      {
+        // No conflict rule applies to a trigger's write, so the failure names no rivals.
+        throw ApplyFailure(message: failure.message, isRolledBack: failure.isRolledBack)
+      }
+    }
+    return result
+  }
+
+  private func applyFailure(_ error: any Error) -> ApplyFailure {
+    if let failure = error as? ApplyFailure { return failure }
+    let failure: SQLFailure = error as? SQLFailure ?? SQLFailure("\(error)", kind: .unsupported)
+    if failure.kind == .unsupported, run.exceededLimit == nil {
+      run.exceededLimit = "applying a replicated change: \(failure.message)"
+    }
+    return ApplyFailure(message: failure.message)
+  }
+}
+
+extension RegionStorage {
+  /// Returns the name of an exclusion constraint that a stored row violates, and the other row.
+  func violatedExclusion(by row: [Datum], in table: Int) throws -> (name: String, rival: [Datum])? {
+    let model: TableModel = schema.tables[table]
+    guard !model.exclusions.isEmpty, !row.isEmpty else { return nil }
+    return try openSession().violatedExclusion(by: model.row(from: row), in: table).map {
+      ($0.exclusion.timing.name, try model.data(of: $0.rival))
+    }
+  }
+}

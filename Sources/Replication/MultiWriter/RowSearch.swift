@@ -1,0 +1,49 @@
+// Finds the local row of a replicated update or delete by the table's replica identity, as `FindReplTupleInLocalRel` does.
+
+import Histories
+import Simulation
+
+extension SQLEngine {
+  /// Returns the row that has the old values of an edit in the columns of the replica identity.
+  ///
+  /// - Parameters:
+  ///   - edit: An update or a delete.
+  ///   - local: The row with the edit's old key.
+  ///   - acceptsFull: Whether the product supports REPLICA IDENTITY FULL.
+  func target(of edit: RowEdit, local: RowImage, acceptsFull: Bool) -> Key? {
+    let table: Int = edit.before.table
+    let columns: [Int]
+    if case .index(let indexed) = tables[table].replicaIdentity {
+      columns = indexed
+    } else if tables[table].hasPrimaryKey,
+      tables[table].hasReplicaIdentity(acceptsFull: acceptsFull)
+    {
+      return local.exists ? edit.oldKey : nil
+    } else {
+      columns = Array(tables[table].declaredColumns.indices)
+    }
+    let isEqual: Bool =
+      local.exists && columns.allSatisfy { local.values[$0] == edit.before.values[$0] }
+    return isEqual ? edit.oldKey : firstMatch(of: edit.before, in: columns)
+  }
+
+  /// Returns an update or a delete as it applies to the row that was found for it.
+  func retargeted(_ change: MultiWriter.Change, to key: Key) -> MultiWriter.Change {
+    guard key != change.edit.oldKey || !change.omitted.isEmpty else { return change }
+    let (edit, local): (RowEdit, RowImage) = (change.edit, row(key))
+    var (before, after, newKey): (RowImage, RowImage, Key) = (edit.before, edit.after, edit.key)
+    for column in change.omitted {
+      (before.values[column], after.values[column]) = (local.values[column], local.values[column])
+    }
+    if !after.exists {
+      newKey = key
+    } else if !tables[local.table].hasPrimaryKey, row(newKey).exists {
+      // A row ID is not a value of the user's, so it must not cause a conflict.
+      after.values[after.values.count - 1] = local.values[local.values.count - 1]
+      newKey = key
+    }
+    var result: MultiWriter.Change = change
+    result.edit = RowEdit(oldKey: key, key: newKey, before: before, after: after)
+    return result
+  }
+}
