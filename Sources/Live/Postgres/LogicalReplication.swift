@@ -94,10 +94,13 @@ final class LogicalReplication: LiveSystem {
   }
 
   private func publish(_ region: Region.ID, on control: PostgresConnection) throws {
-    let tables: [(name: String, hasKey: Bool)] =
-      PostgresSession.replicatedTables.map { (name: $0, hasKey: true) }
-      + zip(cluster.schema?.tableNames ?? [], cluster.schema?.database.tables ?? []).map {
-        ($0, $1.hasPrimaryKey)
+    // Neither product can publish an UNLOGGED table.
+    let tables: [(name: String, layout: SQLTable)] =
+      PostgresSession.replicatedTables.map { (name: $0, layout: SQLTable(name: $0)) }
+      + zip(cluster.schema?.tableNames ?? [], cluster.schema?.database.tables ?? []).filter {
+        !$1.isUnlogged
+      }.map {
+        (name: $0, layout: $1)
       }
     guard isPglogical else {
       try control.run(
@@ -110,10 +113,13 @@ final class LogicalReplication: LiveSystem {
     }
     try control.run("REVOKE USAGE ON SCHEMA pglogical FROM PUBLIC; CREATE EXTENSION pglogical")
     try control.run("SELECT pglogical.create_node('node\(region.index)', '\(address)')")
-    let additions = tables.map { name, hasKey in
-      let set = hasKey ? "default" : "default_insert_only"
-      return
-        "SELECT pglogical.replication_set_add_table('\(set)', \(name.quotedLiteral));"
+    let additions: [String] = tables.map { name, layout in
+      let set: String =
+        layout.hasReplicaIdentity(acceptsFull: false) ? "default" : "default_insert_only"
+      // pglogical replicates partitions, and not their parent.
+      return layout.isPartitioned
+        ? "SELECT pglogical.replication_set_add_table('\(set)', relid) FROM pg_partition_tree(\(name.quotedLiteral)) WHERE isleaf;"
+        : "SELECT pglogical.replication_set_add_table('\(set)', \(name.quotedLiteral));"
     }
     try control.run(additions.joined())
     let version = try control.value("SELECT pglogical.pglogical_version()") ?? ""

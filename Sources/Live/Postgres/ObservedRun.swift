@@ -144,10 +144,11 @@ struct ObservedRun {
           ? conflict(kind, .overwritten, (own.oldKey, own.before)) : nil
       }
       let local = (key: edit.oldKey, row: row(edit.oldKey, rows))
+      if tables[edit.after.table].isUnlogged { return conflict(.unloggedTable, .notSent, local) }
       guard edit.before.exists else {
         return conflict(kind, .skipped, rival(of: edit, rows) ?? local)
       }
-      guard tables[edit.after.table].hasPrimaryKey else {
+      guard tables[edit.after.table].hasReplicaIdentity(acceptsFull: product != .pglogical) else {
         return conflict(.noPrimaryKey, .notSent, local)
       }
       guard edit.after.exists else { return nil }

@@ -56,6 +56,10 @@ struct OriginalTransaction: Sendable {
         begin = statement.text()
         continue
       case .commit: continue
+      case .truncate:
+        throw SQLFailure(
+          "TRUNCATE cannot run live, because the journal does not see the rows that it deletes",
+          at: statement.offset)
       // GRANT, COMMENT and the like change no result, and the schema is frozen during the load.
       case .ignored where statement.text().prefixMatch(of: /(?i)set|select|lock/) == nil: continue
       default: break
