@@ -1,107 +1,144 @@
-// splitbrain audit: what happens to a schema's constraints when two regions write at the same time.
+// splitbrain audit: is an application ready for active-active replication?
 
 import ArgumentParser
-import Relational
 import Splitbrain
 
 struct AuditCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "audit",
-    abstract: "Find what breaks in a SQL schema under active-active replication.",
+    abstract: "Find what breaks in an application under active-active replication.",
     discussion: """
-      For each primary key, UNIQUE, foreign key, CHECK, trigger and table without a key, generates \
-      two concurrent transactions and runs them in two regions. The outcome is one of: preserved, \
-      write discarded, silently violated, diverges, replication stops, or not tested.
+      For each key, constraint and trigger of the schema, runs two concurrent transactions in two \
+      regions. With --log, it also runs the application's own transactions against each other. \
+      The verdict is: ready, ready under the stated assumptions, not ready, or incomplete.
 
       Examples:
         splitbrain audit schema.sql
-        splitbrain audit schema.sql --preset galera --html audit.html --out hazards
+        splitbrain audit schema.sql --preset pglogical --html audit.html --out hazards
+        splitbrain audit schema.sql --write-plan plan.yaml
+        splitbrain audit schema.sql --plan plan.yaml
 
-      Exit status: 1 if a hazard is demonstrated, and otherwise 0.
+      Exit status: 0 if it is ready, 1 if it is not, and 2 if the audit is incomplete.
       """)
 
   @Argument(
-    help: "DDL for SQLite, PostgreSQL or MySQL, or a SQLite database file.", completion: .file())
-  var schema: String
-  @Option(help: "A preset to test. Repeat it for several. Default: postgres-logical and pglogical.")
+    help: "DDL for PostgreSQL, MySQL or SQLite: files, a folder of migrations, or - for standard input.", completion: .file())
+  var schema: [String]
+  @OptionGroup var log: LogOptions
+  @Option(help: "A preset to test. Repeat it for several. Default: two that fit the schema's dialect.")
   var preset: [String] = []
   @Option(
     name: .customLong("set"),
     help: "Override an option of the presets: strategy.OPTION=value. May be repeated.")
   var settings: [String] = []
+  @OptionGroup(title: "Assumptions, each of which may be repeated") var assumptions: Assumptions
+  @Option(help: ArgumentHelp("Apply the DDL, settings and assumptions of a plan.", valueName: "file"), completion: .file())
+  var plan: String?
+  @Option(help: ArgumentHelp("Propose a plan with remedies, and verify it.", valueName: "file"), completion: .file())
+  var writePlan: String?
+  @Option(
+    help: ArgumentHelp("The JSON of an earlier audit. Only what it lacks fails this one.", valueName: "file"),
+    completion: .file(extensions: ["json"]))
+  var baseline: String?
   @Option(help: "Storage engine of the regions. Both give the same results. Default: memory.")
   var store: RunOptions.StoreKind?
   @Option(help: "Output format.") var format = OutputFormat.text
   @Option(help: ArgumentHelp("Write an HTML report.", valueName: "file"), completion: .file())
   var html: String?
+  @Option(help: ArgumentHelp("Write the hazards at their lines in the schema as SARIF.", valueName: "file"), completion: .file())
+  var sarif: String?
+  @Option(help: ArgumentHelp("Write a Markdown summary.", valueName: "file"), completion: .file())
+  var markdown: String?
   @Option(
     help: ArgumentHelp("Write a scenario for each hazard to this folder.", valueName: "dir"),
     completion: .directory)
   var out: String?
   @OptionGroup var cores: CoreOptions
 
+  struct Assumptions: ParsableArguments {
+    @Option(help: ArgumentHelp("One region makes all writes to these tables.", valueName: "table"))
+    var singleWriter: [String] = []
+    @Option(help: ArgumentHelp("Its rows are never updated or deleted.", valueName: "table"))
+    var insertOnly: [String] = []
+    @Option(help: ArgumentHelp("Its rows are never deleted.", valueName: "table"))
+    var noDeletes: [String] = []
+    @Option(help: ArgumentHelp("Its value decides the one region that writes a row.", valueName: "column"))
+    var homeColumn: [String] = []
+    @Option(help: ArgumentHelp("Accept discarded writes there, but no divergence.", valueName: "table"))
+    var lastWriterWins: [String] = []
+  }
+
   func validate() throws {
-    // The other keys make the two transactions concurrent, which the outcomes rely on.
     if let other = settings.first(where: { !$0.hasPrefix("strategy.") }) {
       throw ValidationError("--set \(other): audit can override only strategy.OPTION")
     }
+    if log.redact, log.log != nil, out != nil {
+      throw ValidationError("--out cannot be combined with --redact, because a scenario needs the logged values")
+    }
+    if (schema + [log.log, baseline]).count(where: { $0 == "-" }) > 1 {
+      throw ValidationError("only one input can come from standard input")
+    }
+    for name in preset where EmbeddedPreset.named(name)?.scenario(in: ScenarioInput.catalog)?.strategy.strategy is any SQLStrategy == false {
+      throw ValidationError(unknownName(name, "preset that runs SQL", among: AuditDesign.names(in: ScenarioInput.catalog)))
+    }
+  }
+
+  private var options: AuditOptions {
+    var options: AuditOptions = AuditOptions()
+    (options.presets, options.settings, options.baseline) = (preset.distinct, settings, baseline)
+    (options.log, options.data, options.redacts) = (log.log, log.data, log.redact)
+    (options.threads, options.store) = (cores.threads, store ?? .memory)
+    (options.assumptions.singleWriter, options.assumptions.insertOnly) = (assumptions.singleWriter, assumptions.insertOnly)
+    (options.assumptions.noDeletes, options.assumptions.homeColumns) = (assumptions.noDeletes, assumptions.homeColumn)
+    options.assumptions.lastWriterWins = assumptions.lastWriterWins
+    return options
   }
 
   func run() throws {
-    let names: [String] = preset.isEmpty ? Audit.defaultPresets : preset.distinct
-    let designs: [Audit.Design] = try names.map(Self.design)
-    let database: UserDatabase = try Self.read(schema).database
-    var paths: OutputPaths = OutputPaths(reading: [schema])
+    let source: SchemaSource = try LogOptions.reading { _ in try SchemaSource(paths: schema) }
+    var paths: OutputPaths = OutputPaths(reading: schema + [log.log, log.data, plan, baseline].compactMap(\.self))
     try paths.tryFolders(["--out": out])
-    try paths.tryFiles(["--html": html])
-    let audit: Audit
-    do {
-      audit = try Audit(
-        database, designs: designs, catalog: ScenarioInput.catalog, threads: cores.threads,
-        settings: settings, store: store ?? .memory)
-    } catch { throw Self.report(error, in: schema) }
-    guard audit.settingErrors.isEmpty else {
-      Terminal.error(audit.settingErrors.joined(separator: "\n"))
-      throw Status.badInput
+    try paths.tryFiles(["--html": html, "--sarif": sarif, "--markdown": markdown, "--write-plan": writePlan])
+    let (audit, proposal) = try LogOptions.reading { progress -> (Audit, (plan: AuditPlan, verification: Audit)?) in
+      var given: AuditOptions = options
+      given.progress = progress
+      var (planned, all): (SchemaSource, AuditOptions) = (source, given)
+      let start: AuditPlan? = try plan.map(AuditPlan.init)
+      start?.apply(to: &planned, &all)
+      return (
+        try Audit(planned, all, catalog: ScenarioInput.catalog),
+        writePlan == nil ? nil : try AuditPlan.propose(for: source, given, extending: start, catalog: ScenarioInput.catalog)
+      )
     }
-    let report: AuditReport = AuditReport(audit, file: schema, folder: out)
+    var report: AuditReport = AuditReport(audit, file: schema[0], folder: out)
+    if let writePlan, let proposal {
+      try WholeFile.write(proposal.plan.text, to: writePlan)
+      report.plan = (writePlan, proposal.verification)
+    }
+    try write(report, of: audit)
+    Terminal.out(format == .json ? report.json.text + "\n" : report.text)
+    if format == .text { Terminal.annotate(report.annotations) }
+    for complaint in audit.complaints { Terminal.error(complaint) }
+    if !audit.complaints.isEmpty { throw Status.ourBug }
+    if audit.validity != .holds { throw Status.of(audit.validity) }
+  }
+
+  private func write(_ report: AuditReport, of audit: Audit) throws {
     if let folder = out.map(OutputFolder.init) {
       defer { folder.save() }
       for (name, text) in report.scenarios { try folder.write(Array(text.utf8), named: name) }
       folder.removeOutdated(among: folder.earlierNames().filter { $0.hasSuffix(".yaml") })
     }
     if let html {
-      let command: String = ReplayLine.text(
-        "audit", schema,
-        names.flatMap { ["--preset", $0] } + ReplayLine.flags(settings, store: store))
-      try WholeFile.write(report.page(command: command), to: html)
+      let lists: [(String, [String?])] =
+        [("log", [log.log]), ("data", [log.data]), ("plan", [plan]), ("baseline", [baseline]), ("preset", audit.options.presets)]
+        + AuditAssumptions.lists.map { ($0.name, options.assumptions[keyPath: $0.path]) }
+      let words: [String] =
+        schema.dropFirst() + lists.flatMap { name, values in values.compactMap(\.self).flatMap { ["--\(name)", $0] } }
+        + (log.redact ? ["--redact"] : []) + ReplayLine.flags(settings, store: store)
+      try WholeFile.write(report.page(command: ReplayLine.text("audit", schema[0], words)), to: html)
     }
-    Terminal.out(format == .json ? report.json.text + "\n" : report.text)
-    for complaint in audit.complaints { Terminal.error(complaint) }
-    if !audit.complaints.isEmpty { throw Status.ourBug }
-    if !audit.hazards.isEmpty { throw Status.failed }
-  }
-
-  private static func design(_ name: String) throws -> Audit.Design {
-    if let design = Audit.Design(preset: name, catalog: ScenarioInput.catalog) { return design }
-    let known: [String] = EmbeddedPreset.all.map(\.name).filter {
-      Audit.Design(preset: $0, catalog: ScenarioInput.catalog) != nil
-    }
-    throw ValidationError(unknownName(name, "preset that runs SQL", among: known))
-  }
-
-  /// Reads a schema and leaves out what is not supported. Exits with 65 if the schema is invalid.
-  static func read(_ path: String) throws -> (text: String, database: UserDatabase) {
-    let text: String
-    do { text = try SQLFile.read(path) } catch { throw report(error, in: path) }
-    do { return (text, try UserDatabase(schema: text, isLenient: true)) } catch {
-      throw report(error.error, in: path)
-    }
-  }
-
-  /// Prints an error, and returns the exit status.
-  static func report(_ error: SQLError, in path: String) -> ExitCode {
-    Terminal.error("\(path):\(error.line):\(error.column): \(error.message.oneLine)")
-    return Status.badInput
+    if sarif != nil { try Repository.write(report.annotations, to: sarif) }
+    if let markdown { try WholeFile.write(Repository.summary(before: markdown) + report.markdown, to: markdown) }
   }
 }

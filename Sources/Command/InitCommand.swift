@@ -2,7 +2,6 @@
 
 import ArgumentParser
 import Foundation
-import Relational
 import Splitbrain
 
 struct InitCommand: ParsableCommand {
@@ -12,7 +11,7 @@ struct InitCommand: ParsableCommand {
       The starter template runs one strategy through a network partition. The decision template \
       compares active-passive and active-active designs. It has clients, routing, costs and \
       requirements. With --from-schema, the scenario has generated rows and transactions for your \
-      own tables. An existing file is never overwritten.
+      own tables, or with --log those of your application. An existing file is never overwritten.
 
       Examples:
         splitbrain init
@@ -30,10 +29,17 @@ struct InitCommand: ParsableCommand {
     help: ArgumentHelp("Propose a scenario for this SQL schema.", valueName: "file"),
     completion: .file())
   var fromSchema: String?
+  @OptionGroup var log: LogOptions
+  @Flag(help: "With --log, write its exact script instead of a workload.") var replay: Bool = false
 
   func validate() throws {
     if fromSchema != nil, template != .starter {
       throw ValidationError("--from-schema cannot be combined with --template")
+    }
+    if log.log != nil, fromSchema == nil { throw ValidationError("--log needs --from-schema") }
+    if replay, log.log == nil { throw ValidationError("--replay needs --log") }
+    if replay, log.redact {
+      throw ValidationError("--replay cannot be combined with --redact, because a script needs the logged values")
     }
   }
 
@@ -50,7 +56,10 @@ struct InitCommand: ParsableCommand {
     let (text, next) =
       switch (fromSchema, template) {
       case (let schema?, _):
-        (try Self.proposal(for: schema, name: title, at: path), ReplayLine.text(path, []))
+        (
+          try LogOptions.reading { try proposal(for: schema, name: title, at: path, progress: $0) },
+          ReplayLine.text(log.log == nil || replay ? "run" : "decide", path, [])
+        )
       case (nil, .starter):
         (StarterScenario.text(name: title, strategy: Quorum.name), ReplayLine.text(path, []))
       case (nil, .decision):
@@ -63,22 +72,28 @@ struct InitCommand: ParsableCommand {
     Terminal.out("Wrote \(path). Next:\n  \(next)\n")
   }
 
-  private static func proposal(for schema: String, name: String, at path: String) throws -> String {
-    let (text, database): (String, UserDatabase) = try AuditCommand.read(schema)
-    let proposed: ProposedScenario
-    do { proposed = try ProposedScenario(database, ddl: text) } catch {
-      throw AuditCommand.report(error, in: schema)
+  private func proposal(for file: String, name: String, at path: String, progress: (String, Double) -> Void) throws -> String {
+    let schema: AuditSchema = try AuditSchema(SchemaSource(paths: [file]), hasLog: log.log != nil)
+    let schemaPath: String? = schema.source.isOneFile && ScenarioInput.isFile(file) ? Self.relativePath(of: file, from: path) : nil
+    if let omission = schema.omissions.first(where: \.affectsBehavior) {
+      let place: (path: String, line: Int) = schema.source.position(ofLine: omission.line)
+      Terminal.error("warning: parts of the schema are left out, such as at \(place.path):\(place.line): \(omission.reason)")
     }
-    if let obstacle = proposed.obstacle {
-      Terminal.error(
-        "warning: the scenario is in SQLite's dialect, because dialect: postgresql refuses \(schema) (\(obstacle))"
-      )
+    guard let logPath = log.log else {
+      do { return try ProposedScenario(schema).draft.text(name: name, schemaPath: schemaPath) } catch {
+        throw schema.source.error(error)
+      }
     }
-    let isAccepted: Bool = proposed.runsPostgreSQL || (try? UserDatabase(schema: text)) != nil
-    return proposed.text(
-      name: name,
-      schemaPath: isAccepted && ScenarioInput.isFile(schema)
-        ? relativePath(of: schema, from: path) : nil)
+    let workload: LoggedWorkload = try LoggedWorkload(schema, log: logPath, data: log.data, redacts: log.redact, progress: progress)
+    for note in workload.coverage.notes { Terminal.error("warning: \(note)") }
+    for problem in workload.coverage.problems {
+      Terminal.error("warning: \(logPath):\(problem.line): left out, with \(problem.count - 1) more like it: \(problem.reason)")
+    }
+    let dataPath: String? = log.data.map { Self.relativePath(of: $0, from: path) }
+    guard !replay else { return workload.script(name: name, schemaPath: schemaPath, dataPath: dataPath) }
+    let (draft, marked): (ScenarioDraft, Int) = workload.draft(dataPath: dataPath)
+    if marked > 0 { Terminal.error("warning: review the statements that are marked CHECK (\(marked)). The log does not explain a value in them") }
+    return draft.text(name: name, schemaPath: schemaPath)
   }
 
   /// The path of a file as seen from the folder of a scenario.

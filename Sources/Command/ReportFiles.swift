@@ -95,17 +95,9 @@ struct ReportWriter {
     try write(files.evidence, report.evidence(source, date: date))
     try write(files.trace, try trace(of: shown.map(\.run)))
     try Repository.write(report.annotations(source), to: files.sarif)
-    try write(files.markdown, Self.summary(before: files.markdown) + report.markdown(source))
+    try write(files.markdown, Repository.summary(before: files.markdown) + report.markdown(source))
     try write(files.csv, report.csv)
     try write(files.metrics, report.metrics)
-  }
-
-  /// What stands in GitHub's summary of a step already: it is added to, not written over.
-  private static func summary(before path: String?) -> String {
-    guard let path, path == ProcessInfo.processInfo.environment["GITHUB_STEP_SUMMARY"] else {
-      return ""
-    }
-    return (try? String(contentsOfFile: path, encoding: .utf8)) ?? ""
   }
 
   private func page(of shown: [(run: Run, remedy: Remedy?)]) throws -> String {

@@ -14,6 +14,14 @@ enum Repository {
     if let path { try WholeFile.write(SARIF.text(placed(annotations)), to: path) }
   }
 
+  /// The text that GitHub's summary of a step already has. A report is added to it.
+  static func summary(before path: String?) -> String {
+    guard let path, path == ProcessInfo.processInfo.environment["GITHUB_STEP_SUMMARY"] else {
+      return ""
+    }
+    return (try? String(contentsOfFile: path, encoding: .utf8)) ?? ""
+  }
+
   /// Annotations with paths from the root, if that is known and has the file.
   static func placed(_ annotations: [Annotation]) -> [Annotation] {
     guard let root else { return annotations }

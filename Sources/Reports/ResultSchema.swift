@@ -319,39 +319,6 @@ package enum ResultSchema {
     .object(["value": .maybe(shape), "unknown": .maybe(.text)])
   }
 
-  private static let auditOutcome = SchemaShape.words(AuditOutcome.allCases.map(\.rawValue))
-
-  private static let audit: Members = [
-    "file": .text, "dialect": .text, "tables": .whole, "settings": settings,
-    "hazards": .told("The number of findings that demonstrate a hazard.", .whole),
-    "presets": .list(.object(["name": .text, "basis": .text])),
-    "findings": .told(
-      "One for each test and preset, with the worst outcome of its cases.",
-      .list(
-        .object([
-          "id": .text, "table": .text,
-          "constraint": .words(AuditTest.Kind.allCases.map(\.rawValue)), "subject": .text,
-          "preset": .text, "outcome": auditOutcome,
-          "cases": .list(
-            .object([
-              "race": .text, "outcome": auditOutcome, "transactions": .list(.text),
-              "evidence": .told(
-                "The counterexample, or the reason why the case was not tested.", .list(.text)),
-            ])),
-          "remedy": .maybe(.text),
-          "scenario": .told("For a hazard, the YAML that replays it.", .maybe(.text)),
-          "scenarioFile": .maybe(.text),
-        ]))),
-    "omissions": .told(
-      "The parts of the schema that are not modeled.",
-      .list(
-        .object([
-          "line": .whole, "column": .whole, "kind": .text, "name": .text, "reason": .text,
-          "affectsBehavior": .flag,
-        ]))),
-    "complaints": .list(.text),
-  ]
-
   private static let sweep: Members = [
     "scenario": .text, "file": .text, "outcome": outcome, "firstSeed": .whole, "seeds": .whole,
     "isSwarm": .told("Whether faults were drawn at random, and `expect:` was ignored.", .flag),

@@ -139,7 +139,7 @@ extension Scenario {
   package func running(_ sql: SQLWorkload, script: [ClientTurn], invariant: (name: String, sql: String)?) -> Scenario {
     var scenario: Scenario = self
     (scenario.workload.workload, scenario.script) = (sql, script)
-    scenario.invariants = invariant.map { [Invariant(name: $0.name, sql: $0.sql, expect: .none, mark: source.mark)] } ?? []
+    scenario.invariants = invariant.map { [Invariant(name: $0.name, sql: $0.sql, mark: source.mark)] } ?? []
     return scenario
   }
 

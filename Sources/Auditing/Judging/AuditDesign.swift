@@ -2,6 +2,7 @@
 
 import Analysis
 import Checking
+import Experiments
 import Relational
 import Running
 import SQLSyntax

@@ -51,14 +51,14 @@ final class Auditor {
     if let other = settings.first(where: { !$0.hasPrefix("strategy.") }) {
       throw AuditError("\(other): an audit can override only strategy.OPTION")
     }
-    let designs: [AuditDesign] = try presets.distinct.map { name throws(AuditError) in
+    let designs: [AuditDesign] = try presets.distinct.map { (name: String) throws(AuditError) -> AuditDesign in
       try AuditDesign(name, settings: settings, schema, catalog: catalog)
     }
     return Bench(designs: designs, named: schema.tables(in: settings.joined(separator: " ")))
   }
 
   func audit(_ settings: [String], _ assumptions: AuditAssumptions) throws(AuditError) -> Audit {
-    let bench: Bench = try benches[settings] ?? Self.bench(options.presets, settings, schema, catalog)
+    let bench: Bench = if let known = benches[settings] { known } else { try Self.bench(options.presets, settings, schema, catalog) }
     benches[settings] = bench
     let rules: WriteRules = try WriteRules(assumptions, schema)
     let homes: Homes? = replay.map { Homes(rules.homes, $0) }

@@ -46,7 +46,7 @@ extension Candidate {
 
   /// A query that returns a row if both transactions have left their first change behind.
   func bothCommitted(_ statements: LogStatements) -> String {
-    let effects: [String] = traces.compactMap(\.changes.first).map { change in
+    let effects: [String] = traces.flatMap { $0.changes.prefix(1) }.map { change in
       let table: AuditTable = statements.schema.tables[change.table]
       // Times and random defaults differ from run to run.
       let terms: [String] = table.types.indices.compactMap { column in

@@ -29,6 +29,8 @@ typealias SampleRow = [Int: Datum]
   /// The type of each column. It is empty in SQLite's dialect.
   private(set) var types: [SQLType] = []
 
+  var columns: [SQLTable.Column] { layout.columns }
+
   subscript<Value>(dynamicMember path: KeyPath<SQLTable, Value>) -> Value { layout[keyPath: path] }
 
   /// A table in SQLite's dialect. A translation writes the checks of types into the columns.
@@ -43,7 +45,7 @@ typealias SampleRow = [Int: Datum]
     (layout, self.declared, sqlName) = (SQLTable(model), declared, model.name.sqlPath)
     types = model.columns.map(\.type)
     let text: (Syntax.Expression) -> String = schema.definitions.text
-    layout.checks = [declared.partitionCondition].compactMap(\.self)
+    layout.checks = declared.partitionCondition.map { ["(\($0)) IS TRUE"] } ?? []
     for (index, column) in declared.columns.enumerated() {
       var own: SQLTable.Column = SQLTable.Column(name: column.name.last, type: types[index].sampleType)
       (own.isNotNull, own.isGenerated) = (model.columns[index].isNotNull, column.generated != nil)

@@ -187,7 +187,7 @@ struct SchemaDefinitions: Sendable {
     }
     let bounds: Part = Part(kind: "partition", name: table.name, offset: table.offset, table: table.name)
     if let condition = table.partitionCondition, !dropped.contains(bounds) {
-      definition.add(",\n  CONSTRAINT \(Self.boundsName) CHECK (\(condition))", as: bounds)
+      definition.add(",\n  CONSTRAINT \(Self.boundsName) CHECK ((\(condition)) IS TRUE)", as: bounds)
     }
     definition.add("\n);\n")
     for (sql, part) in indexes { definition.add(sql + ";\n", as: part) }

@@ -23,6 +23,8 @@ public struct SchemaSource: Sendable {
   /// Each file with the number of lines before it.
   package private(set) var files: [(path: String, linesBefore: Int)] = []
   private var lineCount: Int = 0
+  /// Whether a scenario that names its path gets the same text.
+  package private(set) var isOneFile: Bool = true
 
   /// - Parameters:
   ///   - text: DDL for PostgreSQL, MySQL or SQLite.
@@ -38,7 +40,9 @@ public struct SchemaSource: Sendable {
       for file in migrations ?? [path] {
         do {
           let text: String = try SQLFile.read(file == "-" ? "/dev/stdin" : file, skipsRows: true)
-          append(Self.withoutDownSection(text), from: file)
+          let forward: String = Self.withoutDownSection(text)
+          append(forward, from: file)
+          isOneFile = migrations == nil && files.count == 1 && forward.utf8.count == text.utf8.count
         } catch { throw AuditError(error, in: file) }
       }
     }
@@ -107,6 +111,6 @@ public struct SchemaSource: Sendable {
       }
       if isDown { lines[index] = line.prefix(0) }
     }
-    return String(decoding: lines.joined(separator: [10]), as: UTF8.self)
+    return String(decoding: Array(lines.joined(separator: [10])), as: UTF8.self)
   }
 }

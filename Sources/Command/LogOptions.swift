@@ -1,0 +1,51 @@
+// The options by which `audit` and `init` read an application's log.
+
+import ArgumentParser
+import Foundation
+import Splitbrain
+import Synchronization
+
+struct LogOptions: ParsableArguments {
+  @Option(
+    help: ArgumentHelp("A PostgreSQL statement log: stderr, csvlog or jsonlog, also gzipped.", valueName: "file"),
+    completion: .file())
+  var log: String?
+  @Option(
+    help: ArgumentHelp("The rows before the log, from pg_dump --data-only. Default: empty tables.", valueName: "file"),
+    completion: .file())
+  var data: String?
+  @Flag(help: "Keep the values of the log and the data out of every output.") var redact: Bool = false
+
+  func validate() throws {
+    if data != nil, log == nil { throw ValidationError("--data needs --log") }
+  }
+
+  /// Runs work that reads SQL, with a progress bar on a terminal. Exits with 65 if an input cannot be used.
+  static func reading<Result>(_ work: (_ progress: @escaping @Sendable (String, Double) -> Void) throws -> Result) throws -> Result {
+    let bar: StageBar = StageBar()
+    do {
+      defer { bar.end() }
+      return try work(bar.show)
+    } catch let error as AuditError {
+      Terminal.error(error.description)
+      throw Status.badInput
+    }
+  }
+}
+
+/// One line on a terminal, which appears after a second.
+private final class StageBar: Sendable {
+  private let isTerminal: Bool = isatty(STDERR_FILENO) == 1
+  private let state: Mutex<(next: Double, isShown: Bool)> = Mutex((Sweep.wallClock() + 1, false))
+
+  @Sendable func show(_ stage: String, _ share: Double) {
+    guard isTerminal else { return }
+    state.withLock { state in
+      guard case let now = Sweep.wallClock(), now >= state.next else { return }
+      state = (now + 0.1, true)
+      Terminal.status("\(RunBar.bar(share)) \(stage)")
+    }
+  }
+
+  func end() { if state.withLock({ $0.isShown }) { Terminal.status("") } }
+}

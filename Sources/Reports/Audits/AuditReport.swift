@@ -1,0 +1,162 @@
+// What all presentations of an audit share: the verdict in words, and the hazards grouped by their cause.
+
+import Auditing
+import Histories
+
+/// Presents an audit.
+package struct AuditReport {
+  /// One hazardous case.
+  typealias Entry = (finding: AuditFinding, trial: AuditTrial)
+
+  /// The hazards that one race causes.
+  struct Cause {
+    let race: AuditCase.Race
+    let entries: [Entry]
+
+    var title: String { race.rawValue.prefix(1).uppercased() + race.rawValue.dropFirst() }
+    var tables: [String] { entries.map(\.finding.table).distinct }
+    var outcome: AuditOutcome { entries.map(\.trial.outcome).max() ?? .preserved }
+    /// The entries that differ only in their preset, together.
+    var subjects: [[Entry]] { entries.grouped { [$0.finding.table, $0.finding.subject] } }
+  }
+
+  static let ranks: [String] = [
+    "Tables that cannot replicate as stated", "Any two writes break these", "These need a collision",
+  ]
+
+  let audit: Audit
+  /// The schema's path, as the user gave it.
+  let file: String
+  /// The folder that has the hazards' scenarios, if they were written.
+  let folder: String?
+  /// The file of the plan that was written, and its audit.
+  package var plan: (path: String, verification: Audit)?
+
+  package init(_ audit: Audit, file: String, folder: String? = nil) {
+    (self.audit, self.file, self.folder) = (audit, file, folder)
+  }
+
+  /// The scenario of each hazard, with the name of its file in `folder`.
+  package var scenarios: [(name: String, text: String)] {
+    audit.hazards.compactMap { finding in finding.worst.scenario.map { (finding.id + ".yaml", $0) } }
+  }
+
+  func path(of finding: AuditFinding) -> String? {
+    guard let folder, finding.worst.isBlocking, finding.worst.scenario != nil else { return nil }
+    return folder + (folder.hasSuffix("/") ? "" : "/") + finding.id + ".yaml"
+  }
+
+  // MARK: The verdict
+
+  /// The verdict and its reason.
+  var lead: String {
+    let presets: String = Phrase.list(audit.hazards.isEmpty ? audit.designs.map(\.name) : audit.hazards.map(\.preset).distinct, conjunction: "or")
+    switch audit.verdict {
+    case .ready: return "Ready: no hazard under \(presets)."
+    case .readyUnderAssumptions: return "Ready under the stated assumptions: no hazard under \(presets)."
+    case .incomplete:
+      let known: String = audit.validity == .holds ? " The baseline has the same." : ""
+      return "Incomplete: no hazard under \(presets), but \(Phrase.count(audit.gaps.count, "part")) could not be tested.\(known)"
+    case .notReady:
+      let all: [Cause] = causes(where: \.isBlocking)
+      let new: Int = causes.map(\.subjects.count).reduce(0, +)
+      let change: String = audit.options.baseline == nil ? "" : new == 0 ? " None is new." : " \(grouped(new)) \(new == 1 ? "is" : "are") new."
+      return "Not ready: \(Phrase.count(all.map(\.subjects.count).reduce(0, +), "hazard")) in "
+        + "\(all.flatMap(\.tables).distinct.count) of \(Phrase.count(audit.schema.tableNames.count, "table")) under \(presets).\(change)"
+    }
+  }
+
+  /// What the verdict rests on, a sentence each.
+  var scope: [String] {
+    var lines: [String] = []
+    if let log = audit.coverage {
+      let share: Int = log.committed == 0 ? 0 : 100 * log.replayed / log.committed
+      let hazardous: Int = audit.pairs.filter(\.worst.isBlocking).map(\.types).distinct.count
+      lines.append(
+        "The log: \(grouped(log.replayed)) of \(Phrase.count(log.committed, "committed transaction")) understood (\(share) %), in "
+          + "\(Phrase.count(audit.transactionTypes.count, "type")). Hazardous pairs of types: \(hazardous) of "
+          + "\(audit.pairs.count / audit.designs.count). The verdict covers only these types.")
+      lines += log.notes
+    }
+    if audit.verdict == .notReady, !audit.gaps.isEmpty { lines.append("Also, \(Phrase.count(audit.gaps.count, "part")) could not be tested.") }
+    if !audit.options.assumptions.isEmpty { lines.append(Self.writableTables(in: audit)) }
+    if let (path, verification) = plan {
+      lines.append("Wrote the plan \(path). With it, the verdict is: \(verification.verdict.rawValue). \(Self.writableTables(in: verification))")
+    }
+    return lines
+  }
+
+  private static func writableTables(in audit: Audit) -> String {
+    audit.writableEverywhere.isEmpty
+      ? "No table stays writable everywhere, so this plan is active-passive."
+      : "Tables that stay writable everywhere: \(audit.writableEverywhere.count) of \(audit.schema.tableNames.count)."
+  }
+
+  /// The settings and assumptions, as an option with its values.
+  var conditions: [(option: String, values: [String])] {
+    ([("set", audit.options.settings)] + AuditAssumptions.lists.map { ($0.name, audit.options.assumptions[keyPath: $0.path]) })
+      .filter { !$0.1.isEmpty }
+  }
+
+  // MARK: Causes
+
+  /// The hazards that count and that the baseline lacks, in the order in which to remove them.
+  var causes: [Cause] { causes { $0.status == .open && $0.outcome.isHazard } }
+
+  func causes(where isChosen: (AuditTrial) -> Bool) -> [Cause] {
+    // A pair's other cases vary the same transactions.
+    let entries: [Entry] =
+      audit.pairs.compactMap { pair in pair.trials.filter(isChosen).max { $0.outcome < $1.outcome }.map { (pair, $0) } }
+      + audit.findings.flatMap { finding in finding.trials.filter(isChosen).map { (finding, $0) } }
+    let byRace: [AuditCase.Race: [Entry]] = Dictionary(grouping: entries, by: \.trial.race)
+    return AuditCase.Race.allCases.compactMap { race in byRace[race].map { Cause(race: race, entries: $0) } }
+      .sorted { ($0.race.rank, $1.outcome) < ($1.race.rank, $0.outcome) }
+  }
+
+  /// The remedies of a cause. If they differ between the products, each names its own.
+  func remedies(for cause: Cause) -> [String] {
+    let all: [(preset: String, text: String)] = audit.designs.flatMap { design in
+      cause.entries.filter { $0.finding.preset == design.name }.map { design.remedy(for: $0.trial) }.distinct.map { (design.name, $0) }
+    }
+    let isShared: Bool = all.map(\.text).distinct.count == 1 || audit.designs.count == 1
+    return all.grouped(by: \.text).map { (isShared ? "" : "Under \(Phrase.list($0.map(\.preset))): ") + $0[0].text }
+  }
+
+  /// The hazards that do not count for one reason, as `table: subject`.
+  func setApart(_ status: AuditTrial.Status) -> [String] {
+    causes { $0.status == status && $0.outcome.isHazard }.flatMap { cause in
+      cause.subjects.map { "\(Self.name(of: $0[0].finding)): \(cause.race.rawValue)" }
+    }
+  }
+
+  static let setApartTitles: [(status: AuditTrial.Status, title: String)] = [
+    (.accepted, "Discarded writes that you accept"), (.known, "Hazards that the baseline has too"),
+    (.unreachable, "Hazards of the schema that no logged transaction reaches"),
+  ]
+
+  static func name(of finding: AuditFinding) -> String {
+    finding.kind == nil ? finding.subject : "\(finding.table): \(finding.subject)"
+  }
+
+  /// Such as "diverges under postgres-logical; write discarded under pglogical".
+  func outcomes(of entries: [Entry]) -> String {
+    entries.grouped(by: \.trial.outcome).map { same in
+      same[0].trial.outcome.rawValue + (audit.designs.count == 1 ? "" : " under \(Phrase.list(same.map(\.finding.preset).distinct))")
+    }.joined(separator: "; ")
+  }
+
+  /// Where the transaction of a region comes from.
+  static func origin(of trial: AuditTrial, region: Int) -> String {
+    "Region \(region == 0 ? "a" : "b")" + (region < trial.lines.count ? ", from line \(trial.lines[region]) of the log" : "")
+  }
+
+  static let adaptation: String = "Some values differ from the log, so that the two transactions meet."
+}
+
+extension Array {
+  /// The elements with equal keys together, in the order of their first appearance.
+  func grouped<Key: Hashable>(by key: (Element) -> Key) -> [[Element]] {
+    let groups: [Key: [Element]] = Dictionary(grouping: self, by: key)
+    return map(key).distinct.compactMap { groups[$0] }
+  }
+}
