@@ -60,7 +60,7 @@ extension RegionEngine {
     return keys(
       in: row.table, "WHERE \(condition) ORDER BY \(table.list(table.key)) LIMIT 1",
       columns.map { row.values[$0] }
-    ).first
+    ).first { self.row($0).exists }
   }
 
   private func keys(in table: Int, _ clauses: String, _ values: [Datum] = []) -> [Key] {

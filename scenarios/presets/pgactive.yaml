@@ -28,6 +28,7 @@ strategy:
   no-primary-key: refuse-updates
   replica-identity-full: false
   send-unchanged-toast: false
+  replica-triggers: never
 workload:
   kind: sql
   clients-per-region: 1

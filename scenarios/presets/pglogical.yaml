@@ -28,6 +28,8 @@ strategy:
   no-primary-key: inserts-only
   replica-identity-full: false
   send-unchanged-toast: false
+  replica-triggers: except-update-of
+  truncate-referenced-tables: false
 workload:
   kind: sql
   clients-per-region: 1

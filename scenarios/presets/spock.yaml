@@ -9,8 +9,8 @@ preset:
     pgEdge/spock v5.0.9, docs/conflicts.md and src/spock_apply_heap.c
   date: 2026-12
   limits: >-
-    DDL, Snowflake sequences, repeated lookups of a missing row, and frozen rows that have lost
-    their timestamp
+    DDL, Snowflake sequences, repeated lookups of a missing row, REPLICA IDENTITY FULL with delta
+    columns, and frozen rows that have lost their timestamp
 about: >-
   Spock keeps replicating after an apply error, but discards the whole transaction, so the nodes
   diverge. The later commit wins a conflict on the primary key. A conflict in another unique index

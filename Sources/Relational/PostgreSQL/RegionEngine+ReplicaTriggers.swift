@@ -13,15 +13,14 @@ extension RegionEngine {
   func apply(_ values: [Datum], to key: Key?, table: Int, on storage: RegionStorage)
     -> ApplyFailure?
   {
-    let (model, start): (TableModel, Int) = (storage.schema.tables[table], cache.edits.count)
-    try? applier?.connection.execute("SAVEPOINT change")
-    defer { try? applier?.connection.execute("RELEASE change") }
-    do {
-      let proposed = AppliedRow(
-        table: table, old: try key.map { try model.row(from: row($0).values) },
-        new: values.isEmpty ? nil : try model.row(from: values))
-      guard let change = try runTriggers(on: storage, { try $0.fireBeforeTriggers(on: proposed) })
-      else { return nil }
+    let model: TableModel = storage.schema.tables[table]
+    let firesTriggers: Bool = model.hasReplicaTriggers && run.options.replicaTriggers != .never
+    let result: Result<Void, ApplyFailure> = atomically {
+      let proposed: AppliedRow = try appliedRow(values, key, table, model)
+      guard
+        let change = firesTriggers
+          ? try runTriggers(on: storage, { try $0.fireBeforeTriggers(on: proposed) }) : proposed
+      else { return }
       if let failure = store(try change.new.map(model.data) ?? [], to: key, table: table) {
         throw failure
       }
@@ -32,13 +31,48 @@ extension RegionEngine {
       {
         throw exclusion.violation
       }
+      guard firesTriggers else { return }
       try runTriggers(on: storage) { try $0.fireAfterTriggers(on: change, deferred: false) }
-      if model.hasReplicaTriggers { appliedRows.append(change) }
-      return nil
-    } catch {
+      appliedRows.append(change)
+    }
+    guard case .failure(let failure) = result else { return nil }
+    return failure
+  }
+
+  func fireBeforeTriggers(_ values: [Datum], on key: Key?, table: Int) -> Result<
+    [Datum]?, ApplyFailure
+  > {
+    guard let storage = applyStorage, tables[table].hasReplicaTriggers else {
+      return .success(values)
+    }
+    let model: TableModel = storage.schema.tables[table]
+    return atomically {
+      let proposed: AppliedRow = try appliedRow(values, key, table, model)
+      let change: AppliedRow? = try runTriggers(on: storage) {
+        try $0.fireBeforeTriggers(on: proposed)
+      }
+      return try change?.new.map(model.data)
+    }
+  }
+
+  private func appliedRow(_ values: [Datum], _ key: Key?, _ table: Int, _ model: TableModel) throws
+    -> AppliedRow
+  {
+    AppliedRow(
+      table: table, old: try key.map { try model.row(from: row($0).values) },
+      new: values.isEmpty ? nil : try model.row(from: values),
+      setsColumns: run.options.replicaTriggers == .all)
+  }
+
+  /// Runs `body`, and undoes its writes if it fails.
+  private func atomically<Value>(_ body: () throws -> Value) -> Result<Value, ApplyFailure> {
+    let start: Int = cache.edits.count
+    try? applier?.connection.execute("SAVEPOINT change")
+    defer { try? applier?.connection.execute("RELEASE change") }
+    do { return .success(try body()) } catch {
       try? applier?.connection.execute("ROLLBACK TO change")
       cache.discardEdits(from: start)
-      return applyFailure(error)
+      return .failure(applyFailure(error))
     }
   }
 
@@ -54,11 +88,11 @@ extension RegionEngine {
   }
 
   /// Runs triggers in a new session, and stores their writes.
-  private func runTriggers<Result>(on storage: RegionStorage, _ body: (SQLSession) throws -> Result)
-    throws -> Result
+  private func runTriggers<Value>(on storage: RegionStorage, _ body: (SQLSession) throws -> Value)
+    throws -> Value
   {
     let session: SQLSession = storage.openSession()
-    let result: Result = try body(session)
+    let result: Value = try body(session)
     for change in session.changes {
       let values: [Datum] = try change.after.map(storage.schema.tables[change.table].data) ?? []
       if let failure = store(

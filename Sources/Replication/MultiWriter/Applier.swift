@@ -135,7 +135,17 @@ struct Applier {
   /// Deletes every row that the region has, whichever is the latest.
   private mutating func truncate(_ change: MultiWriter.Change, _ sql: any SQLEngine) throws(Failure)
   {
-    switch sql.applyTruncation(of: change.edit.after.table) {
+    let table: Int = change.edit.after.table
+    if !plan.truncatesReferencedTables,
+      sql.tables.enumerated().contains(where: {
+        $0 != table && $1.foreignKeys.contains { $0.parent == table }
+      })
+    {
+      throw Failure(
+        kind: .constraintViolation, key: change.edit.key,
+        message: "cannot truncate a table referenced in a foreign key constraint")
+    }
+    switch sql.applyTruncation(of: table) {
     case .failure(let failure):
       throw Failure(
         kind: .constraintViolation, key: change.edit.key, message: failure.message,
@@ -164,7 +174,10 @@ struct Applier {
         match = sql.firstMatch(
           of: edit.after, includingPartialIndexes: policy.insertMatch != .unique)
       }
-      if let match { return try overwrite(match, change, .insertExists, sql) }
+      if let match {
+        guard let change = try firingBeforeTriggers(change, on: nil, sql) else { return }
+        return try overwrite(match, change, .insertExists, sql)
+      }
     }
     _ = try write(edit.after.values, to: nil, change, sql)
   }
@@ -180,6 +193,9 @@ struct Applier {
     let isOwnRow = kind != .insertExists && (localStamp.origin == origin.index || isFromTrigger)
     let isConcurrent = kind == .insertExists || local.writer != edit.before.writer && !isFromTrigger
     let isWinner = isOwnRow ? true : try wins(change, kind, over: localStamp, at: key)
+    if !isWinner, kind == .updateOriginDiffers, change.cells.isEmpty, deltas[local.table].isEmpty {
+      _ = try firingBeforeTriggers(change, on: key, sql)
+    }
     let isMergeable = edit.after.exists && key == edit.oldKey
     guard isMergeable, !change.cells.isEmpty || !deltas[local.table].isEmpty
     else {
@@ -248,6 +264,24 @@ struct Applier {
     if let key { stamps.set(key, to: stamp(of: change)) }
     stamps.set(edit.key, to: stamp(of: change), cells: change.cells)
     return true
+  }
+
+  /// BEFORE triggers fire before a conflict is resolved, so also for a change that loses. Returns nil if they skip the change.
+  private func firingBeforeTriggers(
+    _ change: MultiWriter.Change, on key: Key?, _ sql: any SQLEngine
+  ) throws(Failure) -> MultiWriter.Change? {
+    guard firesTriggers else { return change }
+    let edit: RowEdit = change.edit
+    switch sql.fireBeforeTriggers(edit.after.values, on: key, table: edit.after.table) {
+    case .failure(let failure):
+      throw Failure(kind: .constraintViolation, key: edit.oldKey, message: failure.message)
+    case .success(let values):
+      guard let values else { return nil }
+      var (result, after): (MultiWriter.Change, RowImage) = (change, edit.after)
+      after.values = values
+      result.edit = RowEdit(oldKey: edit.oldKey, key: edit.key, before: edit.before, after: after)
+      return result
+    }
   }
 
   // MARK: Rules

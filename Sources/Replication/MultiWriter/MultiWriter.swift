@@ -43,6 +43,8 @@ package struct MultiWriter: Strategy {
   let policy: ConflictPolicy
   /// Whether a remote change is written one column at a time.
   let appliesByColumn: Bool
+  /// Whether a replicated TRUNCATE can empty a table that another table's foreign key refers to.
+  let truncatesReferencedTables: Bool
   let keyless: Keyless
   let unsupported: [Feature]
   let lag: Latency?
@@ -57,6 +59,16 @@ package struct MultiWriter: Strategy {
     )
     sqlOptions.firesTriggersOnApply = options.flag(
       "triggers-on-apply", default: false, "whether triggers fire for replicated changes")
+    sqlOptions.replicaTriggers = options.choice(
+      "replica-triggers", default: .all,
+      """
+      which ENABLE ALWAYS and ENABLE REPLICA triggers fire for replicated changes. \
+      except-update-of: a trigger with UPDATE OF does not fire for updates
+      """)
+    truncatesReferencedTables = options.flag(
+      "truncate-referenced-tables", default: true,
+      "whether a replicated TRUNCATE can empty a table that another table's foreign key refers to. If not, it is an apply error"
+    )
     sqlOptions.enforcesForeignKeysOnApply = options.flag(
       "foreign-keys-on-apply", default: false,
       "whether replicated changes are checked against foreign keys, and cascade")

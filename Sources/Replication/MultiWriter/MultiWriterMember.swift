@@ -42,7 +42,8 @@ extension MultiWriter {
       if let tables = sql?.tables {
         let columns = plan.policy.deltaColumns.compactMap(tables.column)
         deltas = tables.indices.map { table in columns.filter { $0.table == table }.map(\.column) }
-        hasReplicaTriggers = tables.contains(where: \.hasReplicaTriggers)
+        hasReplicaTriggers =
+          plan.sqlOptions.replicaTriggers != .never && tables.contains(where: \.hasReplicaTriggers)
       }
       for row in node.store.rows(Tables.positions) { subscriptions[Int(row[0])].applied = row[1] }
       latestTime = node.store.rows(Objects.registers).map { $0[2] }.max() ?? .min

@@ -9,9 +9,11 @@ package struct AppliedRow: Sendable {
   package let table: Int
   package let old: [SQLValue]?
   package var new: [SQLValue]?
+  /// Whether an update counts as setting every column for `UPDATE OF`. Otherwise it sets none.
+  let setsColumns: Bool
 
-  package init(table: Int, old: [SQLValue]?, new: [SQLValue]?) {
-    (self.table, self.old, self.new) = (table, old, new)
+  package init(table: Int, old: [SQLValue]?, new: [SQLValue]?, setsColumns: Bool) {
+    (self.table, self.old, self.new, self.setsColumns) = (table, old, new, setsColumns)
   }
 }
 
@@ -21,7 +23,7 @@ extension SQLSession {
     isReplica = true
     guard let write = try runBeforeTriggers(on: writing(row)) else { return nil }
     try setConstraints([], isDeferred: false)
-    return AppliedRow(table: row.table, old: row.old, new: write.new)
+    return AppliedRow(table: row.table, old: row.old, new: write.new, setsColumns: row.setsColumns)
   }
 
   /// - Parameters:
@@ -39,10 +41,9 @@ extension SQLSession {
     try setConstraints([], isDeferred: false)
   }
 
-  /// A replicated update sets every column.
   private func writing(_ row: AppliedRow) -> RowWriting {
     RowWriting(
       table: row.table, old: row.old.map { TableRow($0) }, new: row.new,
-      assigned: Array(schema.tables[row.table].columns.indices))
+      assigned: row.setsColumns ? Array(schema.tables[row.table].columns.indices) : [])
   }
 }

@@ -45,6 +45,10 @@ package protocol SQLEngine: AnyObject {
   func firstMatch(of row: RowImage, in columns: [Int]) -> Key?
   /// Deletes all rows of a table without firing its triggers, and returns them.
   func applyTruncation(of table: Int) -> Result<[(key: Key, row: RowImage)], ApplyFailure>
+  /// Fires the BEFORE triggers of an insert or an update without making it. Returns the new values, or nil if a trigger skips the row.
+  func fireBeforeTriggers(_ values: [Datum], on key: Key?, table: Int) -> Result<
+    [Datum]?, ApplyFailure
+  >
   /// Inserts a row if `key` is nil, deletes it if `values` is empty, and otherwise updates it. A failure changes nothing.
   func apply(_ values: [Datum], to key: Key?, table: Int) -> ApplyFailure?
   /// Returns the net writes of the transaction, including those of triggers and cascades.
@@ -97,6 +101,14 @@ package struct SQLOptions: Sendable {
     case interleaved
   }
 
+  /// The ENABLE ALWAYS and ENABLE REPLICA triggers that fire for a replicated change.
+  package enum ReplicaTriggers: String, Sendable, CaseIterable {
+    case all
+    /// A trigger on `UPDATE OF` some columns does not fire for updates.
+    case exceptUpdateOf = "except-update-of"
+    case never
+  }
+
   package var sequences = Sequences.replicated
   /// Whether a replicated sequence skips values after a rollback, a crash or a promotion. Only one region may execute each call.
   package var leavesSequenceGaps = false
@@ -107,6 +119,7 @@ package struct SQLOptions: Sendable {
   /// Whether every region that executes a call draws the same random numbers.
   package var sharesRandomness = true
   package var firesTriggersOnApply = false
+  package var replicaTriggers: ReplicaTriggers = .all
   package var enforcesForeignKeysOnApply = false
   /// Whether a replicated change may duplicate the values of a deferrable unique key.
   package var skipsDeferrableKeysOnApply = false
