@@ -217,6 +217,11 @@ struct SQLEvidence: Sendable {
     var lines = calls.map { "\(label($0)) = \(introduce(call: $0, showing: shown))" }
     lines += conflicts.map { entry in
       let conflict = entry.conflict
+      guard record.rows.isRow(Int64(conflict.remoteKey)) else {
+        return
+          "\(topology.name(of: entry.region)) received the TRUNCATE of \(record.rows.name(of: conflict.remoteKey)) "
+          + "from \(label(conflict.remote.writer)). \(reason(entry))"
+      }
       let other =
         conflict.remoteKey == conflict.localKey
         ? "" : record.rows.name(of: conflict.remoteKey) + " "

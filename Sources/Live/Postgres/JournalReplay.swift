@@ -24,9 +24,19 @@ final class RowIDs {
   /// The IDs of the initial rows.
   private(set) var initial: [RowContent: [Datum]] = [:]
   private var inserted: [Int64: (count: Int64, ids: [RowContent: [Datum]])] = [:]
+  /// The rows that each call inserted at its origin.
+  private(set) var originInserts: [Int64: Set<RowContent>] = [:]
 
-  init(_ schema: PostgresSchema) throws {
+  init(_ schema: PostgresSchema, _ journals: [Journal]) throws {
     let database: UserDatabase = schema.database
+    let keyless: [Int] = database.tables.indices.filter { !database.tables[$0].hasPrimaryKey }
+    for call in journals.flatMap({ journal in journal.calls.filter { $0.origin == journal.region } }
+    ) {
+      for entry in call.entries where entry.before == nil && keyless.contains(entry.table) {
+        let row: [Datum] = schema.row(entry.after ?? [], of: entry.table)
+        originInserts[call.number, default: []].insert(RowContent(row, in: entry.table, database))
+      }
+    }
     for (index, table) in database.tables.enumerated() where !table.hasPrimaryKey {
       for row in database.rows[index] {
         let stored: [Datum] = schema.row(try schema.fields(of: row, in: index), of: index)
@@ -169,8 +179,10 @@ struct JournalReplay {
       let oldID: Datum? = before.map { takeID(of: content($0, table)) }
       if let oldID { before?.append(oldID) }
       if let new = after.map({ content($0, table) }) {
-        // Only inserts into such a table replicate. pglogical applies one that violates a unique index as an update.
-        let id: Datum = (commit.isRemote ? nil : oldID) ?? newID(of: new, commit.number)
+        // pglogical applies an insert that violates a unique index as an update.
+        let isInsert: Bool =
+          commit.isRemote && rowIDs.originInserts[commit.number]?.contains(new) == true
+        let id: Datum = (isInsert ? nil : oldID) ?? newID(of: new, commit.number)
         keyless[new, default: []].append(id)
         after?.append(id)
       }

@@ -46,8 +46,9 @@ struct ObservedRun {
     (product, clock) = (testbed.plan.product, testbed.proxy.clock)
     let run = SQLRun(schema.database, workload.transactions, SQLOptions(), seed: 0)
     self.run = run
-    let rowIDs = try RowIDs(schema)
-    let replays: [JournalReplay] = (survivors.map(\.journal) + destroyed).map {
+    let journals: [Journal] = survivors.map(\.journal) + destroyed
+    let rowIDs = try RowIDs(schema, journals)
+    let replays: [JournalReplay] = journals.map {
       JournalReplay($0, isMultiWriter: testbed.plan.product.isMultiWriter, schema, run, rowIDs)
     }
     for (replay, survivor) in zip(replays, survivors) {
