@@ -1,9 +1,9 @@
 // swift-tools-version:6.1
-// libFuzzer on the readers of history files, plans and SQL schemas. Its own package, so that users of the library never build it.
+// libFuzzer on the readers of history files, plans, SQL schemas and logs. Its own package, so that users of the library never build it.
 // `make fuzz` runs it.
 import PackageDescription
 
-let aliases: [SwiftSetting] = ["SQLSyntax", "SQLSchema"].map {
+let aliases: [SwiftSetting] = ["SQLSyntax", "SQLSchema", "Support"].map {
   .unsafeFlags(["-module-alias", "\($0)=Fuzzed\($0)"])
 }
 
@@ -16,11 +16,19 @@ let package = Package(
     .target(name: "FuzzedSQLSyntax"),
     .target(
       name: "FuzzedSQLSchema", dependencies: ["FuzzedSQLSyntax"], swiftSettings: [aliases[0]]),
-    .target(name: "FuzzedSchemaImport", dependencies: ["FuzzedSQLSchema"], swiftSettings: aliases),
+    .target(
+      name: "FuzzedSchemaImport", dependencies: ["FuzzedSQLSchema"],
+      swiftSettings: Array(aliases.prefix(2))),
+    // The product brings zlib's module.
+    .target(
+      name: "FuzzedSupport", dependencies: [.product(name: "Checking", package: "splitbrain")]),
+    .target(
+      name: "FuzzedStatementLogs", dependencies: ["FuzzedSQLSyntax", "FuzzedSupport"],
+      swiftSettings: [aliases[0], aliases[2]]),
     .executableTarget(
       name: "fuzz",
       dependencies: [
-        "FuzzedSQLSyntax", "FuzzedSchemaImport",
+        "FuzzedSQLSyntax", "FuzzedSchemaImport", "FuzzedStatementLogs",
         .product(name: "Checking", package: "splitbrain"),
         .product(name: "Importing", package: "splitbrain"),
       ],

@@ -1,5 +1,5 @@
 // What libFuzzer calls with one input after another. The environment variable FUZZ_FORMAT says which reader
-// gets it: one of histories, `terraform`, `ddl` or `postgresql`. A history that can be read is also checked for defects, written,
+// gets it: one of histories, `terraform`, `ddl`, `postgresql` or `statement-log`. A history that can be read is also checked for defects, written,
 // and read again: a trap, a hang, or a history that comes back changed is a defect of ours.
 
 import Foundation
@@ -10,11 +10,11 @@ private let name: String = ProcessInfo.processInfo.environment["FUZZ_FORMAT"] ??
 
 /// Nil for a Terraform plan or SQL.
 private let format: HistoryFormat? = {
-  if ["terraform", "ddl", "postgresql"].contains(name) { return nil }
+  if ["terraform", "ddl", "postgresql", "statement-log"].contains(name) { return nil }
   if name == "csv" { return .jsonLines }
   guard let format = HistoryFormat(rawValue: name) else {
     fatalError(
-      "FUZZ_FORMAT must be terraform, ddl, postgresql or one of \(HistoryFormat.allCases.map(\.rawValue))"
+      "FUZZ_FORMAT must be terraform, ddl, postgresql, statement-log or one of \(HistoryFormat.allCases.map(\.rawValue))"
     )
   }
   return format
@@ -25,6 +25,10 @@ public func test(_ data: UnsafePointer<UInt8>?, _ size: Int) -> CInt {
   let bytes = Array(UnsafeBufferPointer(start: data, count: size))
   if name == "ddl" {
     fuzzDDL(bytes)
+    return 0
+  }
+  if name == "statement-log" {
+    fuzzStatementLog(bytes)
     return 0
   }
   if name == "postgresql" {
