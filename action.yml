@@ -1,21 +1,24 @@
-# Runs a scenario as a step of GitHub Actions. The job's machine or container needs Swift. See docs/ci.md.
+# Runs a scenario or an audit as a step of GitHub Actions. The job's machine or container needs Swift. See docs/ci.md.
 #   - uses: OWNER/splitbrain@REF
 #     with: {scenario: my.yaml, seeds: 200}
 name: splitbrain
-description: Runs a scenario on many seeds, and reports failures as annotations, a job summary, JUnit XML and SARIF.
+description: Runs a scenario on many seeds or audits a schema, and reports failures as annotations, a job summary, JUnit XML and SARIF.
 inputs:
   scenario:
     description: A scenario file, or the name of a built-in scenario.
-    required: true
+    default: ""
+  audit:
+    description: Instead of a scenario, a schema file or a folder of migrations to audit.
+    default: ""
   seeds:
     description: The number of seeds, starting at the scenario's seed.
     default: "100"
   options:
-    description: Further options of `splitbrain run`. Quotes and backslashes work as in a shell, but nothing is expanded.
+    description: Further options of `splitbrain run` or `splitbrain audit`. Quotes and backslashes work as in a shell, but nothing is expanded.
     default: ""
 outputs:
   junit:
-    description: The JUnit XML file, with a test case for each run.
+    description: The JUnit XML file, with a test case for each run. An audit writes none.
     value: ${{ steps.prepare.outputs.reports }}/splitbrain.xml
   sarif:
     description: The SARIF file, for code scanning.
@@ -63,7 +66,7 @@ runs:
       with:
         path: ${{ steps.prepare.outputs.tool }}
         key: ${{ steps.prepare.outputs.key }}
-    - name: Run ${{ inputs.scenario }}
+    - name: Run ${{ inputs.scenario }}${{ inputs.audit }}
       shell: bash
       run: |
         # Splits OPTIONS by the shell's quoting rules. `eval` would also run any commands in it.
@@ -90,11 +93,19 @@ runs:
           echo "::error::The input 'options' lacks a closing $quote"
           exit 64
         fi
+        if [[ -n $SCENARIO && -n $AUDIT || -z $SCENARIO$AUDIT ]]; then
+          echo "::error::Set one of the inputs 'scenario' and 'audit'"
+          exit 64
+        fi
+        if [[ -n $AUDIT ]]; then
+          exec "$TOOL" audit "$AUDIT" --markdown "$GITHUB_STEP_SUMMARY" --sarif "$REPORTS/splitbrain.sarif" "${words[@]}"
+        fi
         "$TOOL" run "$SCENARIO" --seeds "$SEEDS" --store memory --markdown "$GITHUB_STEP_SUMMARY" \
           --junit "$REPORTS/splitbrain.xml" --sarif "$REPORTS/splitbrain.sarif" "${words[@]}"
       env:
         TOOL: ${{ steps.prepare.outputs.tool }}
         REPORTS: ${{ steps.prepare.outputs.reports }}
         SCENARIO: ${{ inputs.scenario }}
+        AUDIT: ${{ inputs.audit }}
         SEEDS: ${{ inputs.seeds }}
         OPTIONS: ${{ inputs.options }}

@@ -97,7 +97,7 @@ class Job:
         log = self.temp / "builds"
         return log.read_text().count("built") if log.exists() else 0
 
-    def use(self, options: str) -> Result:
+    def use(self, options: str, audit: str = "") -> Result:
         action = yaml.safe_load((self.workspace / "action.yml").read_text())
         # Other expressions raise KeyError. In a container job, `runner.temp` and
         # `github.action_path` are wrong.
@@ -105,7 +105,8 @@ class Job:
             f"inputs.{name}": entry.get("default") for name, entry in action["inputs"].items()
         }
         context |= {
-            "inputs.scenario": "my scenario.yaml",
+            "inputs.scenario": "" if audit else "my scenario.yaml",
+            "inputs.audit": audit,
             "inputs.seeds": "2",
             "inputs.options": options,
         }
@@ -185,6 +186,17 @@ class ActionTests(unittest.TestCase):
             self.assertEqual(failures(result), [True, True])
             self.assertIn("converged", Path(result.outputs["sarif"]).read_text())
             self.assertIn("::error file=my scenario.yaml,line=7", result.log)
+
+    def test_an_audit_reports_at_the_lines_of_the_schema(self) -> None:
+        job = Job(self.folder, self.tool)
+        (job.workspace / "my schema.sql").write_text("\nCREATE TABLE t (id bigserial PRIMARY KEY);")
+        result = job.use("--preset pglogical", audit="my schema.sql")
+        self.assertEqual(result.status, 1, result.log)
+        self.assertIn("::error file=my schema.sql,line=2", result.log)
+        self.assertIn("my%20schema.sql", Path(result.outputs["sarif"]).read_text())
+        self.assertIn("Not ready", (job.temp / "summary").read_text())
+        passing = job.use("--single-writer t", audit="my schema.sql")
+        self.assertEqual(passing.status, 0, passing.log)
 
     def test_two_uses_share_the_build_and_not_the_reports(self) -> None:
         job = Job(self.folder, self.tool)

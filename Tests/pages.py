@@ -25,6 +25,7 @@ from selenium import webdriver
 from selenium.webdriver.common.action_chains import ActionChains
 from selenium.webdriver.common.by import By
 from selenium.webdriver.common.keys import Keys
+from selenium.webdriver.support.select import Select
 
 AXE = (pathlib.Path(axe_playwright_python.__file__).parent / "axe.min.js").read_text()
 QUICKSTART = "scenarios/quickstart.yaml"
@@ -43,6 +44,8 @@ PAGES = {
     "decide": ["decide", "TEMPLATE", "--seeds", "1", "--flip-seeds", "1", "--set", "cost.scale=25",
                "--html", "FILE"],
     "results": ["results", "RESULTS", "--html", "FILE"],
+    "audit": ["audit", "scenarios/sql/school.sql", "--data", "scenarios/sql/school-data.sql",
+              "--log", "scenarios/sql/school.log", "--preset", "pglogical", "--html", "FILE"],
     "check": ["check", "HISTORY", "--html", "FILE"],
 }
 SLIDER = """
@@ -130,7 +133,7 @@ def look(driver, name, address, folder):
 def reach(driver, name):
     """Every button, link and chart comes up as one tabs through the page."""
     wanted = driver.execute_script("""
-        const all = [...document.querySelectorAll('a[href], button, input, summary, canvas, [tabindex="0"]')];
+        const all = [...document.querySelectorAll('a[href], button, input, select, summary, canvas, [tabindex="0"]')];
         all.forEach((element, place) => element.dataset.place = place);
         return all.filter(element => element.checkVisibility()).length""")
     seen = set()
@@ -161,6 +164,22 @@ def zoom(driver, page):
         ActionChains(driver).move_to_element_with_offset(canvas, across, down).perform()
         told.add(driver.find_element(By.CSS_SELECTOR, ".chart output").text)
     expect(any(" key " in text for text in told), f"run: operations are told {sorted(told)[:3]}")
+
+
+def explore_audit(driver, page):
+    """The verdict comes first, the filter hides other tables, and a cell of the matrix opens its two regions side by side."""
+    driver.get(page.as_uri())
+    expect(driver.find_element(By.CSS_SELECTOR, ".lead").text.startswith("Not ready"), "audit: the verdict is first")
+    findings = driver.find_elements(By.CSS_SELECTOR, ".finding")
+    Select(driver.find_element(By.ID, "table-filter")).select_by_visible_text("drafts")
+    shown = [finding.text for finding in findings if finding.is_displayed()]
+    expect(len(shown) == 2 and all("drafts" in text for text in shown), f"audit: the filter leaves {shown}")
+    driver.find_element(By.CSS_SELECTOR, ".pairs a[aria-label*='update courses']").click()
+    left, right = driver.find_elements(By.CSS_SELECTOR, ".finding[open] .regions > div")
+    expect("seats_left" in left.text and "seats_left" in right.text, "audit: a cell opens its transactions")
+    expect(left.rect["y"] == right.rect["y"] and left.rect["x"] < right.rect["x"], "audit: the regions are side by side")
+    expect(barriers(driver) == [], "audit: an open finding is accessible")
+    driver.save_screenshot(str(page.with_name("audit-finding.png")))
 
 
 def slide(driver, tool, folder):
@@ -333,6 +352,7 @@ def main():
         for name, words in PAGES.items():
             look(driver, name, make(tool, name, words, folder, inputs).as_uri(), folder)
         zoom(driver, folder / "run.html")
+        explore_audit(driver, folder / "audit.html")
         slide(driver, tool, folder)
         browse(driver, tool, folder)
         trace(driver, tool, folder)
