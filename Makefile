@@ -6,7 +6,7 @@
 # make invariance  RPO, RTO and lost writes against closed forms for DESIGNS drawn incidents (2,000)
 # make swarm   every strategy in SWARM runs of random faults (2,000), each held to its promises
 # make mutants faults in the code of checkers or strategies, which the tests must find; MUTANTS=200 and FILES=... make it shorter
-# make fuzz    libFuzzer on each reader of history files and plans, FUZZ_SECONDS each (600)
+# make fuzz    libFuzzer on each reader of history files, plans, SQL and logs, FUZZ_SECONDS each (600)
 # make lint    formatting of Swift; ruff, mypy and shellcheck on scripts
 # make compat  fails if anything that a release offered is gone
 # make reference  documentation of the library, as a site in .build/reference
@@ -115,6 +115,7 @@ bench: build
 	python3 Benchmarks/long_run.py $(TOOL)
 	python3 Benchmarks/decision.py $(TOOL)
 	python3 -B Benchmarks/sql_speed.py $(TOOL)
+	python3 -B Benchmarks/audit_speed.py $(TOOL)
 
 lint:
 	$(SWIFT) format lint --strict --recursive $(SWIFT_FILES)
@@ -248,7 +249,7 @@ mutants:
 
 # What it finds is kept in Fuzzing/.build/FORMAT; inputs that were interesting too, for the next time.
 FUZZ_SECONDS ?= 600
-FORMATS ?= jsonl csv edn json etcd-log awdit plume dbcop terraform ddl postgresql
+FORMATS ?= jsonl csv edn json etcd-log awdit plume dbcop terraform ddl postgresql statement-log
 fuzz: sqlite
 	cd Fuzzing && $(SWIFT) build -c release --sanitize=fuzzer --product fuzz
 	cd Fuzzing && for format in $(FORMATS); do mkdir -p .build/$$format && \

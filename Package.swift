@@ -83,12 +83,14 @@ let package = Package(
         "Analysis", "Checking", "Histories", "Recordings", "Relational", "Running", "SQLSyntax",
         "ScenarioFile", "Simulation", "Storage", "Support", "Traffic", "Workloads",
       ]),
-    .target(name: "StatementLogs", dependencies: ["SQLSyntax", "SQLTypes", "Support"]),
+    .target(name: "StatementLogs", dependencies: ["SQLSyntax", "Support"]),
     .target(
       name: "Auditing",
       dependencies: [
-        "Analysis", "Checking", "Experiments", "Histories", "Relational", "Running", "SQLExecution",
-        "SQLSchema", "SQLSyntax", "SQLTypes", "ScenarioFile", "Simulation", "StatementLogs", "Support",
+        "Analysis", "Checking", "EmbeddedFiles", "Experiments", "Histories", "Relational",
+        "Running", "SQLExecution",
+        "SQLSchema", "SQLSyntax", "SQLTypes", "ScenarioFile", "Simulation", "StatementLogs",
+        "Support",
       ]),
     // The standard catalog, and one import for the six modules above.
     .target(
@@ -100,7 +102,8 @@ let package = Package(
     .target(
       name: "Reports",
       dependencies: [
-        "Analysis", "Auditing", "BuildIdentity", "Checking", "EmbeddedFiles", "Experiments", "Histories",
+        "Analysis", "Auditing", "BuildIdentity", "Checking", "EmbeddedFiles", "Experiments",
+        "Histories",
         "Recordings", "Relational", "Running", "SQLSyntax", "ScenarioFile", "Simulation", "Support",
         "Traffic",
         "Workloads",
@@ -109,7 +112,8 @@ let package = Package(
     .target(
       name: "Splitbrain",
       dependencies: [
-        "Auditing", "Checking", "Histories", "Importing", "Replication", "Reports", "Scenarios", "Simulation",
+        "Auditing", "Checking", "Histories", "Importing", "Replication", "Reports", "Scenarios",
+        "Simulation",
         "Storage", "Traffic",
       ],
       path: "Sources/Embedding"),
@@ -122,7 +126,8 @@ let package = Package(
       name: "SplitbrainCommand",
       // The parts are named besides the umbrella: an incremental build looks at direct ones only.
       dependencies: [
-        "Analysis", "Auditing", "Checking", "Experiments", "Histories", "Importing", "Recordings", "Relational",
+        "Analysis", "Auditing", "Checking", "Experiments", "Histories", "Importing", "Recordings",
+        "Relational",
         "Replication", "Reports", "Running", "ScenarioFile", "Scenarios", "Simulation",
         "Splitbrain", "Storage", "Support", "Traffic", "Workloads",
         .product(name: "ArgumentParser", package: "swift-argument-parser"),
@@ -192,6 +197,9 @@ let package = Package(
         "TestSupport",
       ]),
     .testTarget(name: "ExperimentsTests", dependencies: ["Splitbrain", "TestSupport"]),
+    .testTarget(
+      name: "AuditingTests",
+      dependencies: ["Auditing", "Reports", "Splitbrain", "StatementLogs", "Support"]),
     // These run the tool, so they are quick to compile.
     .testTarget(name: "CommandTests", dependencies: ["TestSupport"]),
     .testTarget(

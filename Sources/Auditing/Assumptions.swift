@@ -42,7 +42,8 @@ struct WriteRules {
   init(_ assumptions: AuditAssumptions, _ schema: AuditSchema) throws(AuditError) {
     func tables(_ names: [String], _ option: String) throws(AuditError) -> Set<Int> {
       if let unknown = names.first(where: { schema.table(named: $0) == nil }) {
-        throw AuditError("\(option): " + unknownName(unknown, "table of the schema", among: schema.tableNames))
+        throw AuditError(
+          "\(option): " + unknownName(unknown, "table of the schema", among: schema.tableNames))
       }
       return Set(names.compactMap(schema.table(named:)))
     }
@@ -64,12 +65,15 @@ struct WriteRules {
   /// A plain name stands for that column in every table, and for the key that it refers to, such as `tenants.id`.
   static func columns(named name: String, in schema: AuditSchema) -> [Int: Int] {
     if let dot = name.lastIndex(of: "."), let table = schema.table(named: String(name[..<dot])) {
-      return schema.tables[table].declared.column(String(name[dot...].dropFirst())).map { [table: $0] } ?? [:]
+      return schema.tables[table].declared.column(String(name[dot...].dropFirst())).map {
+        [table: $0]
+      } ?? [:]
     }
     var found: [Int: Int] = [:]
     for (index, table) in schema.tables.enumerated() { found[index] = table.declared.column(name) }
     for (index, column) in found.sorted(by: { $0.key < $1.key }) {
-      for key in schema.tables[index].foreignKeys where key.columns == [column] && found[key.parent] == nil {
+      for key in schema.tables[index].foreignKeys
+      where key.columns == [column] && found[key.parent] == nil {
         found[key.parent] = key.parentColumns[0]
       }
     }
@@ -95,7 +99,9 @@ struct WriteRules {
       case .orphan:
         table.foreignKeys.contains { key in
           key.columns == test.columns && key.parent == race.accesses[0].table
-            && zip(key.columns, key.parentColumns).contains { $0 == home && $1 == homes[key.parent] }
+            && zip(key.columns, key.parentColumns).contains {
+              $0 == home && $1 == homes[key.parent]
+            }
         }
       default: test.columns.contains(home) && !(race.race == .countedKeys && table.isCounted(home))
       }

@@ -75,12 +75,17 @@ public struct Audit: Sendable {
   /// Whether the application is ready.
   public var verdict: Verdict {
     if !hazards.isEmpty { return .notReady }
-    return !gaps.isEmpty ? .incomplete : options.assumptions.isEmpty ? .ready : .readyUnderAssumptions
+    return !gaps.isEmpty
+      ? .incomplete : options.assumptions.isEmpty ? .ready : .readyUnderAssumptions
   }
 
   /// The verdict for a check of a change: only what the baseline lacks counts.
   public var validity: Validity {
-    if (findings + pairs).contains(where: { $0.trials.contains { $0.status == .open && $0.outcome.isHazard } }) { return .violated }
+    if (findings + pairs).contains(where: {
+      $0.trials.contains { $0.status == .open && $0.outcome.isHazard }
+    }) {
+      return .violated
+    }
     return gaps.allSatisfy(\.isKnown) ? .holds : .unknown
   }
 
@@ -89,9 +94,12 @@ public struct Audit: Sendable {
   }
 
   /// Runs an audit.
-  public init(_ source: SchemaSource, _ options: AuditOptions = AuditOptions(), catalog: Catalog) throws(AuditError) {
+  public init(_ source: SchemaSource, _ options: AuditOptions = AuditOptions(), catalog: Catalog)
+    throws(AuditError)
+  {
     let baseline: Baseline? = try options.baseline.map(Baseline.init)
-    self = try Auditor(source, options, catalog: catalog).audit(options.settings, options.assumptions)
+    self = try Auditor(source, options, catalog: catalog).audit(
+      options.settings, options.assumptions)
     baseline?.mark(&self)
   }
 }

@@ -67,7 +67,9 @@ public struct AuditFinding: Sendable {
   public var outcome: AuditOutcome { worst.outcome }
 
   static func worst(of trials: [AuditTrial]) -> AuditTrial {
-    func weight(_ trial: AuditTrial) -> (Int, AuditOutcome) { (trial.counts && trial.outcome > .preserved ? 1 : 0, trial.outcome) }
+    func weight(_ trial: AuditTrial) -> (Int, AuditOutcome) {
+      (trial.counts && trial.outcome > .preserved ? 1 : 0, trial.outcome)
+    }
     return trials.reduce(trials[0]) { weight($1) > weight($0) ? $1 : $0 }
   }
 }

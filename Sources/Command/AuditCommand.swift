@@ -22,22 +22,30 @@ struct AuditCommand: ParsableCommand {
       """)
 
   @Argument(
-    help: "DDL for PostgreSQL, MySQL or SQLite: files, a folder of migrations, or - for standard input.", completion: .file())
+    help:
+      "DDL for PostgreSQL, MySQL or SQLite: files, a folder of migrations, or - for standard input.",
+    completion: .file())
   var schema: [String]
   @OptionGroup var log: LogOptions
-  @Option(help: "A preset to test. Repeat it for several. Default: two that fit the schema's dialect.")
+  @Option(
+    help: "A preset to test. Repeat it for several. Default: two that fit the schema's dialect.")
   var preset: [String] = []
   @Option(
     name: .customLong("set"),
     help: "Override an option of the presets: strategy.OPTION=value. May be repeated.")
   var settings: [String] = []
   @OptionGroup(title: "Assumptions, each of which may be repeated") var assumptions: Assumptions
-  @Option(help: ArgumentHelp("Apply the DDL, settings and assumptions of a plan.", valueName: "file"), completion: .file())
+  @Option(
+    help: ArgumentHelp("Apply the DDL, settings and assumptions of a plan.", valueName: "file"),
+    completion: .file())
   var plan: String?
-  @Option(help: ArgumentHelp("Propose a plan with remedies, and verify it.", valueName: "file"), completion: .file())
+  @Option(
+    help: ArgumentHelp("Propose a plan with remedies, and verify it.", valueName: "file"),
+    completion: .file())
   var writePlan: String?
   @Option(
-    help: ArgumentHelp("The JSON of an earlier audit. Only what it lacks fails this one.", valueName: "file"),
+    help: ArgumentHelp(
+      "The JSON of an earlier audit. Only what it lacks fails this one.", valueName: "file"),
     completion: .file(extensions: ["json"]))
   var baseline: String?
   @Option(help: "Storage engine of the regions. Both give the same results. Default: memory.")
@@ -45,7 +53,10 @@ struct AuditCommand: ParsableCommand {
   @Option(help: "Output format.") var format = OutputFormat.text
   @Option(help: ArgumentHelp("Write an HTML report.", valueName: "file"), completion: .file())
   var html: String?
-  @Option(help: ArgumentHelp("Write the hazards at their lines in the schema as SARIF.", valueName: "file"), completion: .file())
+  @Option(
+    help: ArgumentHelp(
+      "Write the hazards at their lines in the schema as SARIF.", valueName: "file"),
+    completion: .file())
   var sarif: String?
   @Option(help: ArgumentHelp("Write a Markdown summary.", valueName: "file"), completion: .file())
   var markdown: String?
@@ -62,9 +73,12 @@ struct AuditCommand: ParsableCommand {
     var insertOnly: [String] = []
     @Option(help: ArgumentHelp("Its rows are never deleted.", valueName: "table"))
     var noDeletes: [String] = []
-    @Option(help: ArgumentHelp("Its value decides the one region that writes a row.", valueName: "column"))
+    @Option(
+      help: ArgumentHelp("Its value decides the one region that writes a row.", valueName: "column")
+    )
     var homeColumn: [String] = []
-    @Option(help: ArgumentHelp("Accept discarded writes there, but no divergence.", valueName: "table"))
+    @Option(
+      help: ArgumentHelp("Accept discarded writes there, but no divergence.", valueName: "table"))
     var lastWriterWins: [String] = []
   }
 
@@ -73,13 +87,19 @@ struct AuditCommand: ParsableCommand {
       throw ValidationError("--set \(other): audit can override only strategy.OPTION")
     }
     if log.redact, log.log != nil, out != nil {
-      throw ValidationError("--out cannot be combined with --redact, because a scenario needs the logged values")
+      throw ValidationError(
+        "--out cannot be combined with --redact, because a scenario needs the logged values")
     }
     if (schema + [log.log, baseline]).count(where: { $0 == "-" }) > 1 {
       throw ValidationError("only one input can come from standard input")
     }
-    for name in preset where EmbeddedPreset.named(name)?.scenario(in: ScenarioInput.catalog)?.strategy.strategy is any SQLStrategy == false {
-      throw ValidationError(unknownName(name, "preset that runs SQL", among: AuditDesign.names(in: ScenarioInput.catalog)))
+    for name in preset
+    where EmbeddedPreset.named(name)?.scenario(in: ScenarioInput.catalog)?.strategy.strategy
+      is any SQLStrategy == false
+    {
+      throw ValidationError(
+        unknownName(
+          name, "preset that runs SQL", among: AuditDesign.names(in: ScenarioInput.catalog)))
     }
   }
 
@@ -88,18 +108,26 @@ struct AuditCommand: ParsableCommand {
     (options.presets, options.settings, options.baseline) = (preset.distinct, settings, baseline)
     (options.log, options.data, options.redacts) = (log.log, log.data, log.redact)
     (options.threads, options.store) = (cores.threads, store ?? .memory)
-    (options.assumptions.singleWriter, options.assumptions.insertOnly) = (assumptions.singleWriter, assumptions.insertOnly)
-    (options.assumptions.noDeletes, options.assumptions.homeColumns) = (assumptions.noDeletes, assumptions.homeColumn)
+    (options.assumptions.singleWriter, options.assumptions.insertOnly) = (
+      assumptions.singleWriter, assumptions.insertOnly
+    )
+    (options.assumptions.noDeletes, options.assumptions.homeColumns) = (
+      assumptions.noDeletes, assumptions.homeColumn
+    )
     options.assumptions.lastWriterWins = assumptions.lastWriterWins
     return options
   }
 
   func run() throws {
     let source: SchemaSource = try LogOptions.reading { _ in try SchemaSource(paths: schema) }
-    var paths: OutputPaths = OutputPaths(reading: schema + [log.log, log.data, plan, baseline].compactMap(\.self))
+    var paths: OutputPaths = OutputPaths(
+      reading: schema + [log.log, log.data, plan, baseline].compactMap(\.self))
     try paths.tryFolders(["--out": out])
-    try paths.tryFiles(["--html": html, "--sarif": sarif, "--markdown": markdown, "--write-plan": writePlan])
-    let (audit, proposal) = try LogOptions.reading { progress -> (Audit, (plan: AuditPlan, verification: Audit)?) in
+    try paths.tryFiles([
+      "--html": html, "--sarif": sarif, "--markdown": markdown, "--write-plan": writePlan,
+    ])
+    let (audit, proposal) = try LogOptions.reading {
+      progress -> (Audit, (plan: AuditPlan, verification: Audit)?) in
       var given: AuditOptions = options
       given.progress = progress
       var (planned, all): (SchemaSource, AuditOptions) = (source, given)
@@ -107,7 +135,10 @@ struct AuditCommand: ParsableCommand {
       start?.apply(to: &planned, &all)
       return (
         try Audit(planned, all, catalog: ScenarioInput.catalog),
-        writePlan == nil ? nil : try AuditPlan.propose(for: source, given, extending: start, catalog: ScenarioInput.catalog)
+        writePlan == nil
+          ? nil
+          : try AuditPlan.propose(
+            for: source, given, extending: start, catalog: ScenarioInput.catalog)
       )
     }
     var report: AuditReport = AuditReport(audit, file: schema[0], folder: out)
@@ -131,14 +162,21 @@ struct AuditCommand: ParsableCommand {
     }
     if let html {
       let lists: [(String, [String?])] =
-        [("log", [log.log]), ("data", [log.data]), ("plan", [plan]), ("baseline", [baseline]), ("preset", audit.options.presets)]
+        [
+          ("log", [log.log]), ("data", [log.data]), ("plan", [plan]), ("baseline", [baseline]),
+          ("preset", audit.options.presets),
+        ]
         + AuditAssumptions.lists.map { ($0.name, options.assumptions[keyPath: $0.path]) }
       let words: [String] =
-        schema.dropFirst() + lists.flatMap { name, values in values.compactMap(\.self).flatMap { ["--\(name)", $0] } }
+        schema.dropFirst()
+        + lists.flatMap { name, values in values.compactMap(\.self).flatMap { ["--\(name)", $0] } }
         + (log.redact ? ["--redact"] : []) + ReplayLine.flags(settings, store: store)
-      try WholeFile.write(report.page(command: ReplayLine.text("audit", schema[0], words)), to: html)
+      try WholeFile.write(
+        report.page(command: ReplayLine.text("audit", schema[0], words)), to: html)
     }
     if sarif != nil { try Repository.write(report.annotations, to: sarif) }
-    if let markdown { try WholeFile.write(Repository.summary(before: markdown) + report.markdown, to: markdown) }
+    if let markdown {
+      try WholeFile.write(Repository.summary(before: markdown) + report.markdown, to: markdown)
+    }
   }
 }

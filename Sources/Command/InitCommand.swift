@@ -39,7 +39,8 @@ struct InitCommand: ParsableCommand {
     if log.log != nil, fromSchema == nil { throw ValidationError("--log needs --from-schema") }
     if replay, log.log == nil { throw ValidationError("--replay needs --log") }
     if replay, log.redact {
-      throw ValidationError("--replay cannot be combined with --redact, because a script needs the logged values")
+      throw ValidationError(
+        "--replay cannot be combined with --redact, because a script needs the logged values")
     }
   }
 
@@ -72,27 +73,44 @@ struct InitCommand: ParsableCommand {
     Terminal.out("Wrote \(path). Next:\n  \(next)\n")
   }
 
-  private func proposal(for file: String, name: String, at path: String, progress: (String, Double) -> Void) throws -> String {
+  private func proposal(
+    for file: String, name: String, at path: String, progress: (String, Double) -> Void
+  ) throws -> String {
     let schema: AuditSchema = try AuditSchema(SchemaSource(paths: [file]), hasLog: log.log != nil)
-    let schemaPath: String? = schema.source.isOneFile && ScenarioInput.isFile(file) ? Self.relativePath(of: file, from: path) : nil
+    let schemaPath: String? =
+      schema.source.isOneFile && ScenarioInput.isFile(file)
+      ? Self.relativePath(of: file, from: path) : nil
     if let omission = schema.omissions.first(where: \.affectsBehavior) {
       let place: (path: String, line: Int) = schema.source.position(ofLine: omission.line)
-      Terminal.error("warning: parts of the schema are left out, such as at \(place.path):\(place.line): \(omission.reason)")
+      Terminal.error(
+        "warning: parts of the schema are left out, such as at \(place.path):\(place.line): \(omission.reason)"
+      )
     }
     guard let logPath = log.log else {
-      do { return try ProposedScenario(schema).draft.text(name: name, schemaPath: schemaPath) } catch {
+      do {
+        return try ProposedScenario(schema).draft.text(name: name, schemaPath: schemaPath)
+      } catch {
         throw schema.source.error(error)
       }
     }
-    let workload: LoggedWorkload = try LoggedWorkload(schema, log: logPath, data: log.data, redacts: log.redact, progress: progress)
+    let workload: LoggedWorkload = try LoggedWorkload(
+      schema, log: logPath, data: log.data, redacts: log.redact, progress: progress)
     for note in workload.coverage.notes { Terminal.error("warning: \(note)") }
     for problem in workload.coverage.problems {
-      Terminal.error("warning: \(logPath):\(problem.line): left out, with \(problem.count - 1) more like it: \(problem.reason)")
+      Terminal.error(
+        "warning: \(logPath):\(problem.line): left out, with \(problem.count - 1) more like it: \(problem.reason)"
+      )
     }
     let dataPath: String? = log.data.map { Self.relativePath(of: $0, from: path) }
-    guard !replay else { return workload.script(name: name, schemaPath: schemaPath, dataPath: dataPath) }
+    guard !replay else {
+      return workload.script(name: name, schemaPath: schemaPath, dataPath: dataPath)
+    }
     let (draft, marked): (ScenarioDraft, Int) = workload.draft(dataPath: dataPath)
-    if marked > 0 { Terminal.error("warning: review the statements that are marked CHECK (\(marked)). The log does not explain a value in them") }
+    if marked > 0 {
+      Terminal.error(
+        "warning: review the statements that are marked CHECK (\(marked)). The log does not explain a value in them"
+      )
+    }
     return draft.text(name: name, schemaPath: schemaPath)
   }
 

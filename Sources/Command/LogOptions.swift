@@ -7,21 +7,27 @@ import Synchronization
 
 struct LogOptions: ParsableArguments {
   @Option(
-    help: ArgumentHelp("A PostgreSQL statement log: stderr, csvlog or jsonlog, also gzipped.", valueName: "file"),
+    help: ArgumentHelp(
+      "A PostgreSQL statement log: stderr, csvlog or jsonlog, also gzipped.", valueName: "file"),
     completion: .file())
   var log: String?
   @Option(
-    help: ArgumentHelp("The rows before the log, from pg_dump --data-only. Default: empty tables.", valueName: "file"),
+    help: ArgumentHelp(
+      "The rows before the log, from pg_dump --data-only. Default: empty tables.", valueName: "file"
+    ),
     completion: .file())
   var data: String?
-  @Flag(help: "Keep the values of the log and the data out of every output.") var redact: Bool = false
+  @Flag(help: "Keep the values of the log and the data out of every output.") var redact: Bool =
+    false
 
   func validate() throws {
     if data != nil, log == nil { throw ValidationError("--data needs --log") }
   }
 
   /// Runs work that reads SQL, with a progress bar on a terminal. Exits with 65 if an input cannot be used.
-  static func reading<Result>(_ work: (_ progress: @escaping @Sendable (String, Double) -> Void) throws -> Result) throws -> Result {
+  static func reading<Result>(
+    _ work: (_ progress: @escaping @Sendable (String, Double) -> Void) throws -> Result
+  ) throws -> Result {
     let bar: StageBar = StageBar()
     do {
       defer { bar.end() }

@@ -37,6 +37,8 @@ final class RowCache {
   private var unresolved: (old: RoundedKey, key: Key?, after: RowImage)?
   @exclusivity(unchecked) private var changed: [Key: RowImage] = [:]
   private var writer: Int64 = 0
+  /// Whether an edit has a number that SQLite holds without its rounding.
+  private var hasRounded: Bool = false
   /// The next rowid for a table without a primary key, and the rowids that SQLite chose instead.
   private var nextRowID: Int64 = 0
   private var temporaryRowIDs: [RowIdentity: Int64] = [:]
@@ -161,7 +163,7 @@ final class RowCache {
   /// - Parameter rowIDs: The first rowid for new rows of tables without a primary key. It must be the same in every region that
   ///   runs the same call.
   func begin(writer: Int64, rowIDs: Int64) {
-    (self.writer, nextRowID) = (writer, rowIDs)
+    (self.writer, nextRowID, hasRounded) = (writer, rowIDs, false)
     sandbox.allow(steps: Sandbox.transactionSteps)
   }
 
@@ -186,7 +188,9 @@ final class RowCache {
       writes.append(write)
       guard isInSQLite else { return }
       invalidate(key)
-      (entries[Int(key)].row, entries[Int(key)].value) = (after, write.value)
+      (entries[Int(key)].row, entries[Int(key)].value) = (
+        after, hasRounded ? .integer(0) : write.value
+      )
     }
     for edit in edits {
       if edit.oldKey != edit.key { add(edit.oldKey) }
@@ -238,6 +242,12 @@ final class RowCache {
         }
         sqlite3_preupdate_new(handle, Int32(column), &value)
         let datum = Datum(sqliteValue: value)
+        if table.columns[column].scale != nil,
+          case let exact = table.columns[column].rounded(datum), exact != datum
+        {
+          hasRounded = true
+          return exact
+        }
         // SQLite stores a whole real as an integer.
         guard table.columns[column].affinity == .real, case .integer(let whole) = datum else {
           return datum

@@ -60,8 +60,10 @@ package struct SQLWorkload: Workload {
       "the transactions that clients draw from; not needed with script")
     let start: String? = options.text(
       "start-time", default: nil,
-      "with dialect: postgresql, the value of now() when the run starts (default: 2026-01-01 00:00:00+00)")
-    let startTime: Int64? = start.flatMap { try? SQLType.Kind.timestamptz.value(from: $0).integer }.flatMap { abs($0 / 1_000_000) < 1 << 37 ? $0 : nil }
+      "with dialect: postgresql, the value of now() when the run starts (default: 2026-01-01 00:00:00+00)"
+    )
+    let startTime: Int64? = start.flatMap { try? SQLType.Kind.timestamptz.value(from: $0).integer }
+      .flatMap { abs($0 / 1_000_000) < 1 << 37 ? $0 : nil }
     if start != nil, startTime == nil {
       options.reject("start-time", "start-time: expected a time such as 2026-03-01 09:00:00+00")
     }
@@ -111,14 +113,18 @@ package struct SQLWorkload: Workload {
   /// A workload in which each client runs one transaction that is already known to commit.
   package init(_ database: UserDatabase, script sql: [String]) throws {
     self.database = database
-    let checker: Connection? = database.model == nil ? try Sandbox().open(triggers: true, foreignKeys: false) : nil
+    let checker: Connection? =
+      database.model == nil ? try Sandbox().open(triggers: true, foreignKeys: false) : nil
     try checker?.restore(database.template)
     for (client, text) in sql.enumerated() {
       let source: SQLSource = SQLSource(text, mark: Mark(line: 1, column: 1))
       if let checker {
-        transactions.append(try SQLTransaction(name: Self.scriptName, source, parameters: [], database.tables, checker))
+        transactions.append(
+          try SQLTransaction(
+            name: Self.scriptName, source, parameters: [], database.tables, checker))
       } else if let model = database.model {
-        transactions.append(try SQLTransaction(name: Self.scriptName, source, parameters: [], model))
+        transactions.append(
+          try SQLTransaction(name: Self.scriptName, source, parameters: [], model))
       }
       script[client] = [client]
       parameters.append([])
@@ -166,12 +172,15 @@ package struct SQLWorkload: Workload {
   private static let lastLoaded = Mutex<(schema: String, data: String, database: UserDatabase)?>(
     nil)
 
-  private static func load(_ schema: String, _ data: String, _ dialect: Dialect, _ startTime: Int64?) throws(UserDatabase
+  private static func load(
+    _ schema: String, _ data: String, _ dialect: Dialect, _ startTime: Int64?
+  ) throws(UserDatabase
     .Failure)
     -> UserDatabase
   {
     if let last = lastLoaded.withLock({ $0 }), last.schema.utf8.elementsEqual(schema.utf8),
-      last.data.utf8.elementsEqual(data.utf8), last.database.startTime == startTime ?? UserDatabase.defaultStartTime,
+      last.data.utf8.elementsEqual(data.utf8),
+      last.database.startTime == startTime ?? UserDatabase.defaultStartTime,
       last.database.runsPostgreSQL == (dialect == .postgresql)
     {
       return last.database

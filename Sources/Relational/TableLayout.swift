@@ -16,7 +16,9 @@ extension DeclaredSchema {
   }
 
   /// The layout of each table of a schema in SQLite's dialect.
-  func layouts() throws(SQLError) -> [SQLTable] {
+  ///
+  /// - Parameter roundsNumbers: Whether `NUMERIC(12,2)` has its meaning in other databases. SQLite ignores the digits.
+  func layouts(roundsNumbers: Bool) throws(SQLError) -> [SQLTable] {
     // Only the conflict clause of NOT NULL is harmless here, because SQLite itself enforces it.
     let unread =
       (caveats + tables.flatMap { $0.caveats + $0.columns.flatMap(\.caveats) })
@@ -27,6 +29,13 @@ extension DeclaredSchema {
     }
     var layouts: [SQLTable] = tables.map(layout)
     for (index, table) in tables.enumerated() {
+      for (place, column) in table.columns.enumerated()
+      where roundsNumbers && column.type.name.hasPrefix("NUMERIC(")
+        && !layouts[index].key.contains(place)
+      {
+        layouts[index].columns[place].scale = Int(
+          column.type.name.drop { $0 != "," }.filter(\.isNumber))
+      }
       layouts[index].foreignKeys = table.constraints.compactMap {
         foreignKey($0, of: table, layouts)
       }

@@ -80,7 +80,7 @@ package final class UserDatabase: Sendable {
         "SELECT type, name, tbl_name, sql FROM sqlite_schema WHERE sql NOT NULL AND name NOT LIKE 'sqlite\\_%' ESCAPE '\\'"
       ).map { Object(kind: $0[0], name: $0[1], table: $0[2], sql: $0[3]) }
       let stored = try DeclaredSchema(stored: objects)
-      let tables = try stored.layouts()
+      let tables = try stored.layouts(roundsNumbers: dialect != .sqlite)
       guard !tables.isEmpty else { throw SQLError("the schema creates no table") }
       if dialect == .mysql { largestKeys = Self.autoIncrements(in: stored, tables) }
       isInData = true
@@ -110,9 +110,12 @@ package final class UserDatabase: Sendable {
   }
 
   /// Reads a schema and its data in PostgreSQL's dialect.
-  package convenience init(postgreSQL schema: String, data: String, startTime: Int64? = nil) throws(Failure) {
+  package convenience init(postgreSQL schema: String, data: String, startTime: Int64? = nil)
+    throws(Failure)
+  {
     let model: DatabaseSchema
-    do { model = try DatabaseSchema(DeclaredSchema(Array(schema.utf8), dialect: .postgres)) } catch {
+    do { model = try DatabaseSchema(DeclaredSchema(Array(schema.utf8), dialect: .postgres)) } catch
+    {
       throw Failure(error: SQLError(error, in: schema))
     }
     try self.init(model, data: data, startTime: startTime)
@@ -138,7 +141,9 @@ package final class UserDatabase: Sendable {
   }
 
   /// A time as the option `start-time` takes it.
-  package static func text(ofTime time: Int64) -> String { (try? SQLType.Kind.timestamptz.text(of: .integer(time))) ?? "" }
+  package static func text(ofTime time: Int64) -> String {
+    (try? SQLType.Kind.timestamptz.text(of: .integer(time))) ?? ""
+  }
 
   /// Whether transactions and invariants are in PostgreSQL's dialect.
   package var runsPostgreSQL: Bool { model != nil }

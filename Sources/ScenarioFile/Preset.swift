@@ -62,8 +62,10 @@ package struct Preset: Sendable {
       billing ?? Setting(.map([])), topology: options.topology, problems: options.problems)
     pricing = CostPlan.Pricing(&section)
     section.finish()
-    let audit: Setting? = options.setting("audit", "audit rules", "the product's rules for splitbrain audit")
-    section = Options(audit ?? Setting(.map([])), topology: options.topology, problems: options.problems)
+    let audit: Setting? = options.setting(
+      "audit", "audit rules", "the product's rules for splitbrain audit")
+    section = Options(
+      audit ?? Setting(.map([])), topology: options.topology, problems: options.problems)
     rules = AuditRules(&section)
     options.finish()
     regionCounts = (least ?? 1)...max(least ?? 1, most ?? Topology.most)

@@ -28,7 +28,11 @@ package enum SQLFile {
     do { bytes = Array(try file.read(upToCount: mostBytes + 1) ?? Data()) } catch {
       throw SQLError("the file cannot be read; check that it is not a directory")
     }
-    do { bytes = try bytes.withView { Gzip.isPacked($0) ? try Gzip.unpacked($0, most: mostBytes) : bytes } } catch {
+    do {
+      bytes = try bytes.withView {
+        Gzip.isPacked($0) ? try Gzip.unpacked($0, most: mostBytes) : bytes
+      }
+    } catch {
       throw SQLError((error as? HistoryError)?.message ?? "\(error)")
     }
     if bytes.starts(with: "PGDMP".utf8) {
@@ -64,16 +68,19 @@ package enum SQLFile {
   /// Empties the rows of `COPY`, and the lines of `INSERT` that are not text.
   private static func withoutRows(_ bytes: [UInt8]) -> [UInt8] {
     var isCopying: Bool = false
-    let lines: [ArraySlice<UInt8>] = bytes.split(separator: 10, omittingEmptySubsequences: false).map { line in
-      let text: ArraySlice<UInt8> = line.last == 13 ? line.dropLast() : line
-      if isCopying {
-        isCopying = !text.elementsEqual("\\.".utf8)
-        return isCopying ? [] : line
+    let lines: [ArraySlice<UInt8>] = bytes.split(separator: 10, omittingEmptySubsequences: false)
+      .map { line in
+        let text: ArraySlice<UInt8> = line.last == 13 ? line.dropLast() : line
+        if isCopying {
+          isCopying = !text.elementsEqual("\\.".utf8)
+          return isCopying ? [] : line
+        }
+        isCopying =
+          text.starts(with: "COPY ".utf8) && text.suffix(11).elementsEqual("FROM stdin;".utf8)
+        let isInsert: Bool = text.starts(with: "INSERT INTO ".utf8) && text.last == 59
+        return isInsert && (text.contains(0) || String(validating: text, as: UTF8.self) == nil)
+          ? [] : line
       }
-      isCopying = text.starts(with: "COPY ".utf8) && text.suffix(11).elementsEqual("FROM stdin;".utf8)
-      let isInsert: Bool = text.starts(with: "INSERT INTO ".utf8) && text.last == 59
-      return isInsert && (text.contains(0) || String(validating: text, as: UTF8.self) == nil) ? [] : line
-    }
     return Array(lines.joined(separator: [10]))
   }
 
@@ -136,10 +143,13 @@ extension Scenario {
   }
 
   /// Returns the scenario with another SQL workload, which already has the script's transactions. Its `source` stays as it was.
-  package func running(_ sql: SQLWorkload, script: [ClientTurn], invariant: (name: String, sql: String)?) -> Scenario {
+  package func running(
+    _ sql: SQLWorkload, script: [ClientTurn], invariant: (name: String, sql: String)?
+  ) -> Scenario {
     var scenario: Scenario = self
     (scenario.workload.workload, scenario.script) = (sql, script)
-    scenario.invariants = invariant.map { [Invariant(name: $0.name, sql: $0.sql, mark: source.mark)] } ?? []
+    scenario.invariants =
+      invariant.map { [Invariant(name: $0.name, sql: $0.sql, mark: source.mark)] } ?? []
     return scenario
   }
 

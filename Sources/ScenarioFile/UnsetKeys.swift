@@ -8,7 +8,9 @@ extension Setting {
   var isBlank: Bool { if case .scalar("", quoted: false) = content { true } else { false } }
 
   /// Whether it is `null` or `~`.
-  package var isNull: Bool { if case .scalar("null", quoted: false) = content { true } else { false } }
+  package var isNull: Bool {
+    if case .scalar("null", quoted: false) = content { true } else { false }
+  }
 
   /// Returns a scenario's tree without the keys that set nothing.
   ///

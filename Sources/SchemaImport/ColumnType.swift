@@ -18,6 +18,8 @@ struct ColumnType {
   /// The declared type in the output, which determines SQLite's affinity.
   var name: String
   var category: Category
+  /// The fractional digits to which an exact number is rounded.
+  var scale: Int?
   var ignoresCase: Bool = false
   /// The values of an enum.
   var labels: [String]?
@@ -72,7 +74,12 @@ struct ColumnType {
     case "int", "integer", "int2", "int4", "smallint", "tinyint", "mediumint", "year":
       return ColumnType("INT", .integer)
     case "real", "float", "float4", "float8", "double": return ColumnType("REAL", .fraction)
-    case "numeric", "decimal", "dec", "fixed", "money": return ColumnType("NUMERIC", .fraction)
+    case "numeric", "decimal", "dec", "fixed", "money":
+      type = ColumnType("NUMERIC", .fraction)
+      guard let precision = arguments.first, case let scale = arguments.dropFirst().first ?? 0,
+        (0...15).contains(scale)
+      else { break }
+      (type.name, type.scale) = ("NUMERIC(\(precision),\(scale))", scale)
     case "varchar", "nvarchar", "char", "nchar", "character", "bpchar":
       if let length = arguments.first { type.name = "VARCHAR(\(length))" }
     case "text", "tinytext", "mediumtext", "longtext", "name": break

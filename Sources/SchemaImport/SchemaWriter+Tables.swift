@@ -111,6 +111,7 @@ extension SchemaWriter {
   /// Returns the checks that a column's enum and domains impose.
   private func typeChecks(of column: OutputColumn, at offset: Int) -> String {
     let translator = Translator(schema, .row)
+    translator.roundsColumns = true
     let value = translator.reference(to: column, in: nil)
     translator.variables["value"] = value
     var text = ""
@@ -129,7 +130,9 @@ extension SchemaWriter {
 
   private func definition(of constraint: Syntax.Constraint, in table: Relation) throws -> String {
     if let condition = constraint.condition {
-      return "CHECK (\(try Translator(schema, .row, table: table).expression(condition).text))"
+      let translator: Translator = Translator(schema, .row, table: table)
+      translator.roundsColumns = true
+      return "CHECK (\(try translator.expression(condition).text))"
     }
     let columns = try table.list(constraint.columnNames)
     guard let reference = constraint.reference else {

@@ -37,6 +37,8 @@ final class Translator {
   /// The row that does not exist for the trigger's event. PostgreSQL reads its columns as NULL.
   var missingRow: String?
   var allowsAggregates: Bool = false
+  /// Whether exact numbers are read as they will be stored, as a CHECK needs.
+  var roundsColumns: Bool = false
   /// Counts the subqueries and volatile calls, whose values a write can change.
   var unstableReads: Int = 0
 
@@ -78,6 +80,10 @@ final class Translator {
     let prefix = source?.qualifier.map { "\($0)." } ?? ""
     var result = SQL(text: prefix + SQL.name(column.outputName), column.type.category)
     result.column = column
+    // SQLite checks a number before the engine rounds it.
+    if roundsColumns, let scale = column.type.scale {
+      result = SQL(text: "round(\(result.text), \(scale))", .fraction)
+    }
     return result
   }
 }

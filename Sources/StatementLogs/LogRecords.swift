@@ -1,6 +1,5 @@
 // Splits a PostgreSQL server log into messages. The format and the line prefix are detected.
 
-import SQLTypes
 import Support
 
 /// One message of the server, with its details.
@@ -15,8 +14,16 @@ struct LogRecord {
   /// For an error, the statement that failed.
   var statement: String?
   var database: String?
-  /// In microseconds since 1970.
-  var time: Int64?
+  /// The text that has its time.
+  var stamp: [UInt8] = []
+
+  /// The date and time in `stamp`, such as `2026-12-28 19:35:50.342 +01`, without the name of a zone.
+  var time: String? {
+    let text = stamp.drop { $0 &- 48 > 9 }.prefix(33).prefix {
+      $0 &- 48 < 10 || "-:. +".utf8.contains($0)
+    }
+    return text.count < 19 ? nil : String(decoding: text, as: UTF8.self)
+  }
 }
 
 /// Reads the messages of a stderr log, a csvlog or a jsonlog.
@@ -32,7 +39,6 @@ struct LogRecords {
   private var format: Format?
   private(set) var position: Int = 0
   private var line: Int = 1
-  private var lastTime: (text: [UInt8], value: Int64?) = ([], nil)
   /// The lines that are no message of the server.
   private(set) var foreignLines: Int = 0
   /// Whether the file ends inside a message.
@@ -76,20 +82,6 @@ struct LogRecords {
     return marker(in: range) == nil ? nil : .text
   }
 
-  /// Finds a date and a time, such as `2026-12-28 19:35:50.342 +01`. A zone's name is taken for UTC.
-  private mutating func time(in text: some Collection<UInt8>) -> Int64? {
-    let rest = text.drop { $0 &- 48 > 9 }
-    let stamp: [UInt8] = Array(rest.prefix(33).prefix { $0 &- 48 < 10 || "-:. +".utf8.contains($0) })
-    guard stamp.count >= 19 else { return nil }
-    if stamp != lastTime.text {
-      let value: SQLValue? = [stamp[...], stamp.prefix(19)].lazy.compactMap {
-        try? SQLType.Kind.timestamptz.value(from: String(decoding: $0, as: UTF8.self))
-      }.first
-      lastTime = (stamp, value?.integer)
-    }
-    return lastTime.value
-  }
-
   // MARK: stderr
 
   /// The bytes of the severity in `LOG:  `.
@@ -117,8 +109,9 @@ struct LogRecords {
         line: record.line, column: 1,
         message: "the line has no process ID; set log_line_prefix = '%m [%p] %q%u@%d '")
     }
-    (record.database, record.time) = (prefix.database, time(in: prefix.bytes))
-    while let next = marker(in: position..<end(ofLineAt: position)), case let name = bytes.text(next),
+    (record.database, record.stamp) = (prefix.database, prefix.bytes)
+    while let next = marker(in: position..<end(ofLineAt: position)),
+      case let name = bytes.text(next),
       ["DETAIL", "STATEMENT", "HINT", "CONTEXT", "QUERY", "LOCATION"].contains(name)
     {
       let text: String = message(from: next.upperBound + 3)
@@ -146,7 +139,9 @@ struct LogRecords {
       text.append(10)
       start = position + 1
     }
-    if text.last == 13 { text = text.indices.filter { !text[$0...].starts(with: [13, 10]) }.dropLast().map { text[$0] } }
+    if text.last == 13 {
+      text = text.indices.filter { !text[$0...].starts(with: [13, 10]) }.dropLast().map { text[$0] }
+    }
     // With log_error_verbosity = verbose, the SQLSTATE comes first.
     let hasCode: Bool =
       text.dropFirst(5).starts(with: [58, 32]) && text.first.map { $0 &- 48 < 10 } == true
@@ -194,7 +189,7 @@ struct LogRecords {
     }
     return LogRecord(
       line: first, process: field(3) ?? "", level: field(11) ?? "", message: field(13) ?? "",
-      detail: field(14) ?? "", statement: field(19), database: field(2), time: time(in: fields[0]))
+      detail: field(14) ?? "", statement: field(19), database: field(2), stamp: fields[0])
   }
 
   // MARK: jsonlog
@@ -216,6 +211,6 @@ struct LogRecords {
     return LogRecord(
       line: first, process: "\(process)", level: level, message: value["message"]?.word ?? "",
       detail: value["detail"]?.word ?? "", statement: value["statement"]?.word,
-      database: value["dbname"]?.word, time: time(in: (value["timestamp"]?.word ?? "").utf8))
+      database: value["dbname"]?.word, stamp: Array((value["timestamp"]?.word ?? "").utf8))
   }
 }

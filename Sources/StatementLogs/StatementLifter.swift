@@ -16,7 +16,8 @@ package struct StatementLifter {
 
   /// A literal after these words is a part of the syntax.
   private static let beforeConstants: Set<String> = [
-    "interval", "date", "time", "timestamp", "timestamptz", "zone", "uuid", "json", "jsonb", "escape",
+    "interval", "date", "time", "timestamp", "timestamptz", "zone", "uuid", "json", "jsonb",
+    "escape",
     "limit",
   ]
   private static let typesWithModifiers: Set<String> = [
@@ -35,7 +36,9 @@ package struct StatementLifter {
     }
   }
 
-  private mutating func lift(_ tokens: [Lexeme], _ source: [UInt8], _ parameters: [String?]) -> Lifted {
+  private mutating func lift(_ tokens: [Lexeme], _ source: [UInt8], _ parameters: [String?])
+    -> Lifted
+  {
     // The key is the text, with a zero and a kind in the place of each value.
     var key: [UInt8] = []
     key.reserveCapacity(source.count)

@@ -20,8 +20,8 @@ package struct LoggedTransaction: Sendable {
   package var statements: [LoggedStatement] = []
   /// Its first line, and that of its `COMMIT` or `ROLLBACK`.
   package var lines: ClosedRange<Int>
-  /// In microseconds since 1970, if the log has times.
-  package let time: Int64?
+  /// The date and time of its first line, if the log has them.
+  package let time: String?
   package let database: String?
   package var isCommitted: Bool = false
   /// Whether it began before the log.
@@ -45,7 +45,9 @@ package struct StatementLog: Sendable {
   ///   - progress: Receives the share that has been read.
   /// - Throws: `HistoryError` if it is none of these, or has no statement.
   package init(_ bytes: ByteView, progress: (Double) -> Void = { _ in }) throws {
-    var (records, assembler): (LogRecords, TransactionAssembler) = (LogRecords(bytes), TransactionAssembler())
+    var (records, assembler): (LogRecords, TransactionAssembler) = (
+      LogRecords(bytes), TransactionAssembler()
+    )
     var (count, released): (Int, Int) = (0, 0)
     while let record = try records.next() {
       assembler.add(record)
@@ -60,7 +62,8 @@ package struct StatementLog: Sendable {
     hasTransactionControl = assembler.hasTransactionControl
     guard transactions.isEmpty, unfinished == 0 else { return }
     let problem: String =
-      count == 0 ? "this is not a stderr log, csvlog or jsonlog of PostgreSQL" : "the log has no statements"
+      count == 0
+      ? "this is not a stderr log, csvlog or jsonlog of PostgreSQL" : "the log has no statements"
     throw HistoryError(
       line: 1, column: 1,
       message: problem + "; set log_statement = 'all' on the server, and run the application")

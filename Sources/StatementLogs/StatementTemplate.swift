@@ -110,7 +110,9 @@ package final class StatementTemplate: Sendable {
         ["null", "true", "false", "default"].contains(token.key) && previous != "is"
         && previous != "not"
       if isConstant || [.string, .number, .blob, .invalid].contains(token.kind) {
-        if previous == "-", index > 1, Self.precedesOperand(tokens[index - 2]) { words.removeLast() }
+        if previous == "-", index > 1, Self.precedesOperand(tokens[index - 2]) {
+          words.removeLast()
+        }
         words.append("?")
         continue
       }
@@ -128,7 +130,8 @@ package final class StatementTemplate: Sendable {
     }
     return words.reduce(into: "") { text, word in
       let isJoined: Bool =
-        text.isEmpty || [",", ")", ".", "::"].contains(word) || [".", "(", "::"].contains(where: text.hasSuffix)
+        text.isEmpty || [",", ")", ".", "::"].contains(word)
+        || [".", "(", "::"].contains(where: text.hasSuffix)
       text += isJoined ? word : " " + word
     }
   }

@@ -21,7 +21,8 @@ struct TransactionAssembler {
   /// Statements that read and change no rows of tables.
   private static let inert: Set<String> = [
     "set", "show", "reset", "deallocate", "discard", "listen", "unlisten", "notify", "vacuum",
-    "analyze", "checkpoint", "lock", "prepare", "fetch", "move", "close", "comment", "grant", "revoke",
+    "analyze", "checkpoint", "lock", "prepare", "fetch", "move", "close", "comment", "grant",
+    "revoke",
   ]
 
   private var lifter: StatementLifter = StatementLifter()
@@ -46,7 +47,9 @@ struct TransactionAssembler {
     {
       end(&connection, at: record.line, commits: false)
       if connection.partial != nil { closed.append(connection) }
-      let name: Substring? = record.message.split(separator: " ").first { $0.hasPrefix("database=") }
+      let name: Substring? = record.message.split(separator: " ").first {
+        $0.hasPrefix("database=")
+      }
       connection = Connection(database: name.map { String($0.dropFirst(9)) }, early: nil)
     }
   }
@@ -71,9 +74,11 @@ struct TransactionAssembler {
         begin()
         (connection.early, isImplicit, hasTransactionControl) = (nil, false, true)
       case "savepoint":
-        connection.savepoints.append((words[words.count - 1], connection.open?.statements.count ?? 0))
+        connection.savepoints.append(
+          (words[words.count - 1], connection.open?.statements.count ?? 0))
       case _ where verb == "release" || verb == "rollback" && words.contains("to"):
-        guard !hasFailed, let index = connection.savepoints.lastIndex(where: { $0.name == words.last })
+        guard !hasFailed,
+          let index = connection.savepoints.lastIndex(where: { $0.name == words.last })
         else { continue }
         if verb == "rollback", let count = connection.open?.statements.count {
           for undone in min(connection.savepoints[index].count, count)..<count {
@@ -131,14 +136,15 @@ struct TransactionAssembler {
 
   /// Returns the transactions that ended, and the number of the others.
   mutating func finish() -> (ended: [LoggedTransaction], open: Int) {
-    for case let (members, line, commits)? in (closed + connections.values).map(\.partial) {
+    for case (let members, let line, let commits)? in (closed + connections.values).map(\.partial) {
       guard let first = members.first else { continue }
       for member in members.dropFirst() {
         transactions[first].statements += transactions[member].statements
         transactions[member].statements = []
       }
       transactions[first].lines = transactions[first].lines.lowerBound...line
-      transactions[first].isCommitted = commits && members.allSatisfy { transactions[$0].isCommitted }
+      transactions[first].isCommitted =
+        commits && members.allSatisfy { transactions[$0].isCommitted }
       transactions[first].isPartial = true
     }
     transactions.removeAll { $0.statements.isEmpty }

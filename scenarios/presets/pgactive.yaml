@@ -5,7 +5,7 @@ preset:
   audit:
     database: postgres
     warns:
-      [narrow-sequence, counter, partitions, inheritance, materialized-view, foreign-table,
+      [no-key, narrow-sequence, counter, partitions, inheritance, materialized-view, foreign-table,
        temporary-table, large-object, rule, row-security, event-trigger, notify,
        unindexed-foreign-key, generated-column, volatile-default, enum, extension, tablespace]
     interleaving: >-

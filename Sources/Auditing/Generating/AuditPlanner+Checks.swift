@@ -23,11 +23,24 @@ extension AuditPlanner {
     let reason: String = "no two updates were found that are valid alone and invalid together"
     let update: Access = Access(table: index, kind: .update)
     let merged: AuditCase = AuditCase(
-      race: .columns, accesses: [update, update], plan: .failure(Untestable(reason)), needsMerging: true)
+      race: .columns, accesses: [update, update], plan: .failure(Untestable(reason)),
+      needsMerging: true)
     return AuditTest(
-      kind: .check, table: index, subject: "CHECK (\(check))",
+      kind: .check, table: index, subject: "CHECK (\(withoutParentheses(check)))",
       offset: schema.offset(of: index, .check, columns: table.columns(in: check)), columns: columns,
       cases: cases.isEmpty ? [merged] : cases)
+  }
+
+  /// pg_dump puts a second pair around a condition, and the name of a test must not depend on that.
+  private func withoutParentheses(_ sql: String) -> String {
+    var depth: Int = 0
+    let tokens: [Lexeme] = schema.tokens(sql)
+    let isEnclosed: Bool = tokens.dropLast().allSatisfy { token in
+      depth += token.key == "(" ? 1 : token.key == ")" ? -1 : 0
+      return depth > 0
+    }
+    return tokens.count > 2 && isEnclosed
+      ? withoutParentheses(sql[bytes: tokens[1].offset..<tokens[tokens.count - 1].offset]) : sql
   }
 
   private func violates(_ check: String, _ row: SampleRow, _ table: Int) -> Bool {

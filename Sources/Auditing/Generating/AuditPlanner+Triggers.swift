@@ -25,20 +25,27 @@ extension AuditPlanner {
     }
     let access: Access = Access(table: index, kind: trigger.events.first ?? .insert)
     let untested: AuditCase = AuditCase(
-      race: .firing, accesses: [access, access], plan: .failure(failure ?? Untestable("the trigger has no event")))
+      race: .firing, accesses: [access, access],
+      plan: .failure(failure ?? Untestable("the trigger has no event")))
     return AuditTest(
       kind: .trigger, table: index, subject: "TRIGGER \(trigger.name)",
-      offset: schema.offset(of: index, trigger: trigger.name), columns: schema.tables[index].columns(in: trigger.sql),
+      offset: schema.offset(of: index, trigger: trigger.name),
+      columns: schema.tables[index].columns(in: trigger.sql),
       cases: found.isEmpty ? [untested] : found)
   }
 
-  private func cases(of trigger: AuditTrigger, _ event: Syntax.Write.Kind, _ index: Int) throws(Untestable) -> [AuditCase] {
+  private func cases(of trigger: AuditTrigger, _ event: Syntax.Write.Kind, _ index: Int)
+    throws(Untestable) -> [AuditCase]
+  {
     let keys: [String] = schema.tokens(trigger.sql).map(\.key).drop { $0 != "begin" }.map(\.self)
     let levels: [String] = ["notice", "warning", "info", "log", "debug"]
-    let raises: Bool = zip(keys, keys.dropFirst()).contains { $0 == "raise" && !levels.contains($1) }
+    let raises: Bool = zip(keys, keys.dropFirst()).contains {
+      $0 == "raise" && !levels.contains($1)
+    }
     let writes: Bool = !schema.writes(of: trigger).isEmpty
     // A trigger that looks only at its own row cannot be broken by another row.
-    let isGuard: Bool = raises && zip(keys, keys.dropFirst()).contains { $0 != "distinct" && $1 == "from" }
+    let isGuard: Bool =
+      raises && zip(keys, keys.dropFirst()).contains { $0 != "distinct" && $1 == "from" }
     var (firing, guarded): (AuditCase?, AuditCase?) = (nil, nil)
     var (failure, anyCommits): (Untestable?, Bool) = (nil, false)
     try eachPair(for: trigger.sql, event, index, isGuard: isGuard) { pair in
@@ -47,7 +54,9 @@ extension AuditPlanner {
       do throws(Untestable) {
         effect = try fixture.attempt([one])
         anyCommits = true
-        guard effect.fired?.contains(trigger.name) != false || trigger.firesOnApply else { return true }
+        guard effect.fired?.contains(trigger.name) != false || trigger.firesOnApply else {
+          return true
+        }
         try fixture.attempt([other])
       } catch {
         failure = failure ?? error
@@ -66,10 +75,13 @@ extension AuditPlanner {
       }
       let hasEffect: Bool =
         writes && !trigger.firesOnApply
-        ? effect.changes > 1 && (try? fixture.attempt([one], without: trigger))?.changes != effect.changes
+        ? effect.changes > 1
+          && (try? fixture.attempt([one], without: trigger))?.changes != effect.changes
         : !isGuard
       if firing == nil, hasEffect, effect.changes > 0 {
-        firing = makeCase(.firing, on: index, event, event) { _ in try fixture.plan(one, other, on: index) }
+        firing = makeCase(.firing, on: index, event, event) { _ in
+          try fixture.plan(one, other, on: index)
+        }
       }
       return isGuard && guarded == nil || (writes || !isGuard) && firing == nil
     }
@@ -103,7 +115,8 @@ extension AuditPlanner {
     }
     let model: SampleRow = try base.prepare(RowRequest(table: index, number: 1))
     // The rows differ in one column of each unique index, and are otherwise equal.
-    let indexes: [[Int]] = [table.hasPrimaryKey ? table.key : []] + table.uniques.map(table.columns(of:))
+    let indexes: [[Int]] =
+      [table.hasPrimaryKey ? table.key : []] + table.uniques.map(table.columns(of:))
     let distinct: [Int] = indexes.compactMap { $0.last { !table.isReference($0) } ?? $0.last }
     let shared: SampleRow = model.filter { !distinct.contains($0.key) }
     var mentioned: [Int] = table.columns(in: sql).filter { !table.key.contains($0) }
@@ -139,15 +152,21 @@ extension AuditPlanner {
   private func literals(in sql: String, for index: Int) -> SampleRow {
     let (table, tokens): (AuditTable, [Lexeme]) = (schema.tables[index], schema.tokens(sql))
     var row: SampleRow = [:]
-    for (place, token) in tokens.enumerated().dropFirst(2) where token.kind == .string && tokens[place - 1].key == "=" {
-      guard let column = table.declared.column(tokens[place - 2].text), table.key.contains(column) else { continue }
-      row[column] = row[column] ?? (table.types.isEmpty ? .text(token.text) : table.types[column].accepting(.text(token.text)))
+    for (place, token) in tokens.enumerated().dropFirst(2)
+    where token.kind == .string && tokens[place - 1].key == "=" {
+      guard let column = table.declared.column(tokens[place - 2].text), table.key.contains(column)
+      else { continue }
+      row[column] =
+        row[column]
+        ?? (table.types.isEmpty
+          ? .text(token.text) : table.types[column].accepting(.text(token.text)))
     }
     return row
   }
 
   private func pair(
-    _ event: Syntax.Write.Kind, _ index: Int, _ base: Fixture, _ shared: SampleRow, _ variation: SampleRow,
+    _ event: Syntax.Write.Kind, _ index: Int, _ base: Fixture, _ shared: SampleRow,
+    _ variation: SampleRow,
     extraRows: Int
   ) throws(Untestable) -> Pair {
     let table: AuditTable = schema.tables[index]

@@ -11,7 +11,9 @@ struct AuditPlanner {
   /// A fixture without rows. Each case works on a copy.
   let empty: Fixture
 
-  init(_ schema: AuditSchema) throws(SQLError) { (self.schema, empty) = (schema, try Fixture(schema)) }
+  init(_ schema: AuditSchema) throws(SQLError) {
+    (self.schema, empty) = (schema, try Fixture(schema))
+  }
 
   func tests() -> [AuditTest] {
     var tests: [AuditTest] = []
@@ -32,13 +34,17 @@ struct AuditPlanner {
   ) -> AuditCase {
     let accesses: [Access] = zip([parent ?? table, table], kinds).map(Access.init)
     var fixture: Fixture = empty
-    do { return AuditCase(race: race, accesses: accesses, plan: .success(try body(&fixture))) } catch {
+    do {
+      return AuditCase(race: race, accesses: accesses, plan: .success(try body(&fixture)))
+    } catch {
       fixture = empty
       fixture.hasReserves = true
       if !schema.triggers.isEmpty, let plan = try? body(&fixture) {
         return AuditCase(race: race, accesses: accesses, plan: .success(plan))
       }
-      return AuditCase(race: race, accesses: accesses, plan: .failure(error as? Untestable ?? Untestable("\(error)")))
+      return AuditCase(
+        race: race, accesses: accesses,
+        plan: .failure(error as? Untestable ?? Untestable("\(error)")))
     }
   }
 
@@ -78,7 +84,9 @@ struct AuditPlanner {
           return try fixture.plan(table.update(of: row, column, to: values[0].literal), on: index)
         })
     }
-    return AuditTest(kind: .replication, table: index, subject: subject, offset: schema.offset(of: index), cases: cases)
+    return AuditTest(
+      kind: .replication, table: index, subject: subject, offset: schema.offset(of: index),
+      cases: cases)
   }
 
   // MARK: Keys
@@ -140,15 +148,20 @@ struct AuditPlanner {
       + (unique.predicate.map { " WHERE \($0)" } ?? "")
     // A column with a generated default gets its value from there, as in a primary key.
     let own: [Int] = columns.filter { !table.isReference($0) }
-    let (random, counted): ([Int], [Int]) = (own.filter(table.isRandom), own.filter(table.isCounted))
-    let race: AuditCase.Race = !random.isEmpty ? .randomKeys : counted.isEmpty ? .duplicateInserts : .countedKeys
+    let (random, counted): ([Int], [Int]) = (
+      own.filter(table.isRandom), own.filter(table.isCounted)
+    )
+    let race: AuditCase.Race =
+      !random.isEmpty ? .randomKeys : counted.isEmpty ? .duplicateInserts : .countedKeys
     var test: AuditTest = AuditTest(
-      kind: .unique, table: index, subject: subject, offset: schema.offset(of: index, .unique, columns: columns),
+      kind: .unique, table: index, subject: subject,
+      offset: schema.offset(of: index, .unique, columns: columns),
       columns: columns, cases: [])
     test.cases = [
       makeCase(race, on: index, .insert, .insert) { fixture in
         let one: SampleRow = try fixture.prepare(request(3))
-        let other: SampleRow = try fixture.prepare(request(4, one.only(columns.filter { !random.contains($0) })))
+        let other: SampleRow = try fixture.prepare(
+          request(4, one.only(columns.filter { !random.contains($0) })))
         let inserts: [String] = [one, other].map { row in
           table.insertion(of: row.filter { !(random + counted).contains($0.key) })
         }
@@ -173,31 +186,39 @@ struct AuditPlanner {
           table.update(of: other, column, to: value.literal), on: index)
       }
     }
-    test.cases += [updates.first { (try? $0.plan.get()) != nil } ?? updates.first].compactMap(\.self)
+    test.cases += [updates.first { (try? $0.plan.get()) != nil } ?? updates.first].compactMap(
+      \.self)
     return test
   }
 
   private func test(of exclusion: AuditTable.Exclusion, in index: Int) -> AuditTest {
     let table: AuditTable = schema.tables[index]
     var request: RowRequest = RowRequest(
-      table: index, number: 3, filled: Set(exclusion.columns), conditions: [exclusion.predicate].compactMap(\.self))
+      table: index, number: 3, filled: Set(exclusion.columns),
+      conditions: [exclusion.predicate].compactMap(\.self))
     let race: AuditCase = makeCase(.overlap, on: index, .insert, .insert) { fixture in
       let one: SampleRow = try fixture.prepare(request)
       (request.number, request.fixed) = (4, one.only(exclusion.columns))
       let inserts: [String] = [one, try fixture.prepare(request)].map(table.insertion(of:))
-      guard (try? fixture.attempt(inserts)) == nil else { throw Untestable("no two rows were found that exclude each other") }
+      guard (try? fixture.attempt(inserts)) == nil else {
+        throw Untestable("no two rows were found that exclude each other")
+      }
       return try fixture.plan(inserts[0], inserts[1], on: index)
     }
     return AuditTest(
       kind: .exclusion, table: index, subject: exclusion.subject,
-      offset: schema.offset(of: index, .exclusion, columns: exclusion.columns), columns: exclusion.columns, cases: [race])
+      offset: schema.offset(of: index, .exclusion, columns: exclusion.columns),
+      columns: exclusion.columns, cases: [race])
   }
 
   // MARK: Foreign keys
 
   private func test(of key: SQLTable.ForeignKey, in index: Int) -> AuditTest {
-    let (table, parent): (AuditTable, AuditTable) = (schema.tables[index], schema.tables[key.parent])
-    let race: AuditCase = makeCase(.orphan, on: index, .delete, .insert, parent: key.parent) { fixture in
+    let (table, parent): (AuditTable, AuditTable) = (
+      schema.tables[index], schema.tables[key.parent]
+    )
+    let race: AuditCase = makeCase(.orphan, on: index, .delete, .insert, parent: key.parent) {
+      fixture in
       // Other foreign keys refer to the first row, so the second can be deleted.
       let target: SampleRow = try fixture.store(RowRequest(table: key.parent, number: 2))
       let values: [Datum] = key.parentColumns.map { target[$0] ?? .null }
@@ -211,6 +232,7 @@ struct AuditPlanner {
     return AuditTest(
       kind: .foreignKey, table: index,
       subject: "FOREIGN KEY (\(table.names(key.columns))) REFERENCES \(parent.name)\(action)",
-      offset: schema.offset(of: index, .foreignKey, columns: key.columns), columns: key.columns, cases: [race])
+      offset: schema.offset(of: index, .foreignKey, columns: key.columns), columns: key.columns,
+      cases: [race])
   }
 }

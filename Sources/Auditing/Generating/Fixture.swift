@@ -105,7 +105,8 @@ struct Fixture {
     let table: AuditTable = schema.tables[index]
     let free: [Int] = table.declaredColumns.indices.filter {
       !table.columns[$0].isGenerated && !table.key.contains($0)
-        && !schema.referenced[index].contains($0) && table.declared.columns[$0].identity?.isAlways != true
+        && !schema.referenced[index].contains($0)
+        && table.declared.columns[$0].identity?.isAlways != true
     }
     func cost(_ column: Int) -> Int {
       (table.isReference(column) ? 4 : 0) + (schema.identifying[index].contains(column) ? 2 : 0)

@@ -33,7 +33,8 @@ struct PatternSample {
         branches.append("")
       } else {
         let unit: String = atom(character)
-        branches[branches.count - 1] += String(String(repeating: unit, count: repetitions()).prefix(300))
+        branches[branches.count - 1] += String(
+          String(repeating: unit, count: repetitions()).prefix(300))
       }
     }
     return branches[number % branches.count]
@@ -49,9 +50,15 @@ struct PatternSample {
     case "[":
       let members: [Character] = Array(rest.prefix { $0 != "]" })
       rest = rest.dropFirst(members.count + 1)
-      guard let first = members.first, first != "^", first != "[" else { return choice(from: "a", through: "z") }
-      if first == "\\" { return members.dropFirst().first == "d" ? choice(from: "0", through: "9") : choice(from: "a", through: "z") }
-      return members.count > 2 && members[1] == "-" ? choice(from: first, through: members[2]) : String(first)
+      guard let first = members.first, first != "^", first != "[" else {
+        return choice(from: "a", through: "z")
+      }
+      if first == "\\" {
+        return members.dropFirst().first == "d"
+          ? choice(from: "0", through: "9") : choice(from: "a", through: "z")
+      }
+      return members.count > 2 && members[1] == "-"
+        ? choice(from: first, through: members[2]) : String(first)
     case "\\":
       let escaped: Character = rest.popFirst() ?? "\\"
       let classes: [Character: String] = [
@@ -64,7 +71,9 @@ struct PatternSample {
   }
 
   private func choice(from first: Character, through last: Character) -> String {
-    guard let low = first.asciiValue, let high = last.asciiValue, low <= high else { return String(first) }
+    guard let low = first.asciiValue, let high = last.asciiValue, low <= high else {
+      return String(first)
+    }
     return String(Unicode.Scalar(low + UInt8(number % (Int(high - low) + 1))))
   }
 

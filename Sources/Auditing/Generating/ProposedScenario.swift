@@ -80,7 +80,8 @@ package struct ProposedScenario {
         source = Self.source(key.parentColumns[0], schema.tables[key.parent])
       } else if schema.identifying[index].contains(column), !table.isReference(column),
         !checked.contains(column), !own.isBoolean, !own.isTemporal,
-        own.isNumber || table.types.isEmpty || table.types[column].kind.isString || own.type == "UUID"
+        own.isNumber || table.types.isEmpty || table.types[column].kind.isString
+          || own.type == "UUID"
       {
         let isShort: Bool = !table.types.isEmpty && table.types[column].precision ?? 36 < 36
         source = own.isNumber ? "serial" : isShort ? "{format: \"{}\"}" : "uuid"
@@ -113,7 +114,9 @@ package struct ProposedScenario {
   /// The scenario, with the generated rows and transactions.
   package var draft: ScenarioDraft {
     ScenarioDraft(
-      schema, origin: "The rows and transactions are generated. Replace them with your application's.",
-      data: YAMLText.block(fixture.data.map { $0 + ";\n" }.joined(), indent: 4), transactions: transactions)
+      schema,
+      origin: "The rows and transactions are generated. Replace them with your application's.",
+      data: YAMLText.block(fixture.data.map { $0 + ";\n" }.joined(), indent: 4),
+      transactions: transactions)
   }
 }

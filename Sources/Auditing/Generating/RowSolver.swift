@@ -69,7 +69,8 @@ final class RowSolver {
       let keys: [Datum] = [number, number + 1, number + 2].map { sample(column, of: table, $0) }
       return keys + (own.isNotNull ? [] : [.null])
     }
-    return schema.tables[table].candidates(column, for: schema.tokens(sql), number: number,
+    return schema.tables[table].candidates(
+      column, for: schema.tokens(sql), number: number,
       isUnique: schema.identifying[table].contains(column))
   }
 
@@ -97,7 +98,9 @@ final class RowSolver {
       if table.isReference(place) {
         guard isWanted || column.isNotNull || column.defaultValue != nil else { continue }
         row[place] = sample(place, of: index, isIdentifying ? request.number : 1)
-      } else if isWanted && table.canWrite(place) || isIdentifying || (column.isNotNull && column.defaultValue == nil) {
+      } else if isWanted && table.canWrite(place) || isIdentifying
+        || (column.isNotNull && column.defaultValue == nil)
+      {
         row[place] = sample(place, of: index, request.number)
       }
     }

@@ -55,8 +55,10 @@ extension SQLTable.Column {
       let letter: String = String(Unicode.Scalar(UInt8(97 + number % 26)))
       for (index, token) in tokens.enumerated() where token.kind == .string {
         switch index > 0 ? tokens[index - 1].key : "" {
-        case "like", "ilike", "glob", "~~", "~~*": literals.append(.text(PatternSample.like(token.text, letter)))
-        case "~", "~*": literals += (0..<3).map { .text(PatternSample.regular(token.text, number + 10 * $0)) }
+        case "like", "ilike", "glob", "~~", "~~*":
+          literals.append(.text(PatternSample.like(token.text, letter)))
+        case "~", "~*":
+          literals += (0..<3).map { .text(PatternSample.regular(token.text, number + 10 * $0)) }
         default: literals.append(.text(token.text))
         }
       }
@@ -81,7 +83,8 @@ extension SQLTable.Column {
       let first: Int = (number - 1) % literals.count
       literals = Array(literals[first...] + literals[..<first])
     }
-    let isListed: Bool = !isUnique || !isNumber || tokens.contains { $0.key == "in" || $0.key == "any" }
+    let isListed: Bool =
+      !isUnique || !isNumber || tokens.contains { $0.key == "in" || $0.key == "any" }
     let all: [Datum] = isListed ? literals.prefix(12) + others : others + literals.prefix(12)
     return Array(all.distinct.prefix(30)) + (isNotNull ? [] : [.null])
   }

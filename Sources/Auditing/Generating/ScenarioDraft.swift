@@ -33,7 +33,8 @@ package struct ScenarioDraft {
       ? "The path is relative to this file."
       : "`splitbrain audit` lists any parts of the schema that were left out."
     let settings: [String?] = [
-      schema.runnable.map { _ in "dialect: postgresql" }, startTime.map { "start-time: \(Escape.json($0))" },
+      schema.runnable.map { _ in "dialect: postgresql" },
+      startTime.map { "start-time: \(Escape.json($0))" },
       "clients-per-region: 2", "rate: 10/s               # total over all clients", "# \(note)",
       "schema: \(path.map(Escape.json) ?? YAMLText.block(schema.slice(schema.tables.indices), indent: 4))",
       data.map { "# The initial rows of every region: a file, or the SQL itself.\n  data: \($0)" },

@@ -18,14 +18,18 @@ struct TrialEffect {
 /// An empty database with the user's schema. Used by one thread.
 protocol TrialEngine: AnyObject {
   /// Returns for each condition whether it is true of a row, without enforcing any constraint.
-  func evaluate(_ conditions: [String], on row: SampleRow, of table: AuditTable) throws(SQLError) -> [Bool]
+  func evaluate(_ conditions: [String], on row: SampleRow, of table: AuditTable) throws(SQLError)
+    -> [Bool]
   /// Loads rows, runs transactions one after another, and rolls everything back.
-  func attempt(_ transactions: [String], on data: [String], without trigger: AuditTrigger?) throws(Untestable) -> TrialEffect
+  func attempt(_ transactions: [String], on data: [String], without trigger: AuditTrigger?)
+    throws(Untestable) -> TrialEffect
 }
 
 extension Untestable {
   fileprivate init(_ message: String, isInData: Bool) {
-    self.init((isInData ? "the generated rows are refused: " : "a generated transaction fails by itself: ") + message)
+    self.init(
+      (isInData ? "the generated rows are refused: " : "a generated transaction fails by itself: ")
+        + message)
   }
 }
 
@@ -38,13 +42,17 @@ final class SQLiteTrials: TrialEngine {
     enforcing = try TrialDatabase(database, isEnforcing: true)
   }
 
-  func evaluate(_ conditions: [String], on row: SampleRow, of table: AuditTable) throws(SQLError) -> [Bool] {
+  func evaluate(_ conditions: [String], on row: SampleRow, of table: AuditTable) throws(SQLError)
+    -> [Bool]
+  {
     try scratch.execute("DELETE FROM \(table.sqlName); \(table.insertion(of: row))")
     let query: String = "SELECT \(conditions.joined(separator: ", ")) FROM \(table.sqlName)"
     return try scratch.values(query).first?.map { $0 == .integer(1) } ?? []
   }
 
-  func attempt(_ transactions: [String], on data: [String], without trigger: AuditTrigger?) throws(Untestable) -> TrialEffect {
+  func attempt(_ transactions: [String], on data: [String], without trigger: AuditTrigger?)
+    throws(Untestable) -> TrialEffect
+  {
     defer { enforcing.rollBack() }
     var (effect, isInData): (TrialEffect, Bool) = (TrialEffect(), true)
     do {
@@ -52,7 +60,9 @@ final class SQLiteTrials: TrialEngine {
       for sql in [data.joined(separator: ";\n")] + transactions {
         effect.changes = try enforcing.execute(sql)
         try enforcing.checkForeignKeys()
-        if isInData, let trigger { try enforcing.execute("DROP TRIGGER \(trigger.name.quotedName)") }
+        if isInData, let trigger {
+          try enforcing.execute("DROP TRIGGER \(trigger.name.quotedName)")
+        }
         isInData = false
       }
       return effect
@@ -66,10 +76,13 @@ final class PostgreSQLTrials: TrialEngine {
 
   init(_ schema: DatabaseSchema) { rows = VersionedRows(schema) }
 
-  private func prepared(_ sql: String, _ parameters: [SQLType.Field] = []) throws -> PreparedStatement {
+  private func prepared(_ sql: String, _ parameters: [SQLType.Field] = []) throws
+    -> PreparedStatement
+  {
     if let known = statements[sql] { return known }
     if statements.count > 2_000 { statements = [:] }
-    let statement: PreparedStatement = try PreparedStatement(sql, parameters: parameters, rows.schema)
+    let statement: PreparedStatement = try PreparedStatement(
+      sql, parameters: parameters, rows.schema)
     statements[sql] = statement
     return statement
   }
@@ -80,17 +93,23 @@ final class PostgreSQLTrials: TrialEngine {
     return snapshot.openSession()
   }
 
-  func evaluate(_ conditions: [String], on row: SampleRow, of table: AuditTable) throws(SQLError) -> [Bool] {
+  func evaluate(_ conditions: [String], on row: SampleRow, of table: AuditTable) throws(SQLError)
+    -> [Bool]
+  {
     let read: [Int] = table.columns(in: conditions.joined(separator: "\n"))
-    var (items, parameters, values): ([String], [SQLType.Field], [SQLValue]) = (["1 AS \" \""], [], [])
+    var (items, parameters, values): ([String], [SQLType.Field], [SQLValue]) = (
+      ["1 AS \" \""], [], []
+    )
     do {
       for column in read {
         var type: SQLType = table.types[column]
         type.domain = nil
         let name: String = ":v\(column)"
         guard row[column] != nil || table.columns[column].defaultValue == nil else {
-          let cast: String = table.declared.columns[column].sequence == nil ? "::" + type.sqlName : ""
-          items.append("(\(table.columns[column].defaultValue ?? ""))\(cast) AS \(table.sqlName(of: column))")
+          let cast: String =
+            table.declared.columns[column].sequence == nil ? "::" + type.sqlName : ""
+          items.append(
+            "(\(table.columns[column].defaultValue ?? ""))\(cast) AS \(table.sqlName(of: column))")
           continue
         }
         let value: Datum = row[column] ?? .null
@@ -102,15 +121,21 @@ final class PostgreSQLTrials: TrialEngine {
       let alias: String = table.declared.unqualifiedName.sqlName
       var source: String = "(SELECT \(items.joined(separator: ", "))) AS \(alias)"
       for column in table.declared.columns {
-        guard let value = column.generated, Set(table.columns(in: column.name.last.sqlName)).isSubset(of: read) else { continue }
-        source = "(SELECT *, \(rows.schema.declared.text(of: value)) AS \(column.name.last.sqlName) FROM \(source)) AS \(alias)"
+        guard let value = column.generated,
+          Set(table.columns(in: column.name.last.sqlName)).isSubset(of: read)
+        else { continue }
+        source =
+          "(SELECT *, \(rows.schema.declared.text(of: value)) AS \(column.name.last.sqlName) FROM \(source)) AS \(alias)"
       }
-      let sql: String = "SELECT \(conditions.joined(separator: ", ")) FROM \(source) /* \(table.declared.offset) */"
+      let sql: String =
+        "SELECT \(conditions.joined(separator: ", ")) FROM \(source) /* \(table.declared.offset) */"
       return try prepared(sql, parameters).run(values, in: openSession()).first?.map(\.isTrue) ?? []
     } catch { throw SQLError(error, in: "") }
   }
 
-  func attempt(_ transactions: [String], on data: [String], without trigger: AuditTrigger?) throws(Untestable) -> TrialEffect {
+  func attempt(_ transactions: [String], on data: [String], without trigger: AuditTrigger?)
+    throws(Untestable) -> TrialEffect
+  {
     let session: SQLSession = openSession()
     var (fired, isInData, before): (Set<String>, Bool, Int) = ([], true, 0)
     do {

@@ -25,8 +25,11 @@ extension SQLType {
     let literal: Datum =
       switch value {
       case .integer(let whole) where kind == .boolean: .text("\(whole != 0)")
-      case .blob(let bytes): .text("\\x" + bytes.map { String(256 + Int($0), radix: 16).dropFirst() }.joined())
-      case .integer where sampleType != "INT" && sampleType != "NUMERIC", .real where sampleType != "NUMERIC": .text(value.literal)
+      case .blob(let bytes):
+        .text("\\x" + bytes.map { String(256 + Int($0), radix: 16).dropFirst() }.joined())
+      case .integer where sampleType != "INT" && sampleType != "NUMERIC",
+        .real where sampleType != "NUMERIC":
+        .text(value.literal)
       default: value
       }
     if case .opaque = kind { return value.isNull ? value : nil }
@@ -36,38 +39,50 @@ extension SQLType {
 
   /// A value that differs for each number, for the types that take neither a plain number nor a plain text.
   func sample(_ number: Int) -> Datum? {
-    if case .enumeration(_, let labels) = kind, !labels.isEmpty { return .text(labels[(number - 1) % labels.count]) }
+    if case .enumeration(_, let labels) = kind, !labels.isEmpty {
+      return .text(labels[(number - 1) % labels.count])
+    }
     if let element {
       let column: SQLTable.Column = SQLTable.Column(name: "item", type: element.sampleType)
-      guard let value = element.accepting(column.sample(number)) ?? element.sample(number) else { return .text("{}") }
+      guard let value = element.accepting(column.sample(number)) ?? element.sample(number) else {
+        return .text("{}")
+      }
       let text: String = if case .text(let text) = value { text } else { value.literal }
       return .text("{\(Escape.json(text))}")
     }
     let year: Int = 2000 + number
     let texts: [String] = [
-      "\(number)", "0.\(number)", "0.0\(number)", "10.0.0.\(number)", "[\(year)-01-01,\(year)-02-01)",
+      "\(number)", "0.\(number)", "0.0\(number)", "10.0.0.\(number)",
+      "[\(year)-01-01,\(year)-02-01)",
       "[\(10 * number),\(10 * number + 5))", "0",
     ]
-    return (kind == .interval ? ["\(number) hours"] : texts).lazy.compactMap { accepting(.text($0)) }.first
+    return (kind == .interval ? ["\(number) hours"] : texts).lazy.compactMap {
+      accepting(.text($0))
+    }.first
   }
 }
 
 extension AuditTable {
   /// Whether a value of the column's type can be generated.
-  func canWrite(_ column: Int) -> Bool { types.isEmpty || types[column].accepting(sample(column, 1, isKey: false)) != nil }
+  func canWrite(_ column: Int) -> Bool {
+    types.isEmpty || types[column].accepting(sample(column, 1, isKey: false)) != nil
+  }
 
   /// A value of a column that differs for each `number`, as far as its type allows.
   func sample(_ column: Int, _ number: Int, isKey: Bool) -> Datum {
     let value: Datum = layout.columns[column].sample(number, isKey: isKey)
-    return types.isEmpty ? value : types[column].accepting(value) ?? types[column].sample(number) ?? value
+    return types.isEmpty
+      ? value : types[column].accepting(value) ?? types[column].sample(number) ?? value
   }
 
   /// Values of a column that might satisfy or break some SQL, the likeliest first.
   func candidates(_ column: Int, for tokens: [Lexeme], number: Int, isUnique: Bool) -> [Datum] {
-    let values: [Datum] = layout.columns[column].candidates(for: tokens, number: number, isUnique: isUnique)
+    let values: [Datum] = layout.columns[column].candidates(
+      for: tokens, number: number, isUnique: isUnique)
     guard !types.isEmpty else { return values }
     let fitting: [Datum] = values.compactMap(types[column].accepting)
-    let others: [Datum] = fitting.count > 3 ? [] : (0..<3).compactMap { types[column].sample(number + $0) }
+    let others: [Datum] =
+      fitting.count > 3 ? [] : (0..<3).compactMap { types[column].sample(number + $0) }
     return (fitting.filter { !$0.isNull } + others + fitting.filter(\.isNull)).distinct
   }
 }

@@ -43,6 +43,9 @@ struct LoadedExperiment: Sendable {
 package struct AuditDesign: Sendable {
   static let invariantName: String = "the trigger's rule"
 
+  /// The setting that gives each region its own values of a sequence.
+  static let interleaving: String = "strategy.sequences=interleaved"
+
   package let name: String
   package let preset: Preset
   /// A scenario whose workload and script each experiment replaces.
@@ -56,28 +59,40 @@ package struct AuditDesign: Sendable {
 
   /// The presets whose strategy runs SQL.
   package static func names(in catalog: Catalog) -> [String] {
-    EmbeddedPreset.all.filter { $0.scenario(in: catalog)?.strategy.strategy is any SQLStrategy }.map(\.name)
+    EmbeddedPreset.all.filter { $0.scenario(in: catalog)?.strategy.strategy is any SQLStrategy }
+      .map(\.name)
   }
 
-  init(_ name: String, settings: [String], _ schema: AuditSchema, catalog: Catalog) throws(AuditError) {
-    guard let scenario = EmbeddedPreset.named(name)?.scenario(in: catalog), scenario.strategy.strategy is any SQLStrategy,
+  init(_ name: String, settings: [String], _ schema: AuditSchema, catalog: Catalog)
+    throws(AuditError)
+  {
+    guard let scenario = EmbeddedPreset.named(name)?.scenario(in: catalog),
+      scenario.strategy.strategy is any SQLStrategy,
       let preset = scenario.preset
-    else { throw AuditError(unknownName(name, "preset that runs SQL", among: Self.names(in: catalog))) }
-    let regions: [String] = ["a", "b"] + (2..<max(2, preset.regionCounts.lowerBound)).map { "region-\($0 + 1)" }
+    else {
+      throw AuditError(unknownName(name, "preset that runs SQL", among: Self.names(in: catalog)))
+    }
+    let regions: [String] =
+      ["a", "b"] + (2..<max(2, preset.regionCounts.lowerBound)).map { "region-\($0 + 1)" }
     let named: [Int] = schema.tables(in: settings.joined(separator: " "))
     var workload: Setting = ["kind": "sql", "clients-per-region": 1]
     if schema.runnable != nil { workload = workload.with("dialect", "postgresql") }
-    let ddl: String = named.isEmpty ? "CREATE TABLE t (id int NOT NULL PRIMARY KEY)" : schema.slice(named)
+    let ddl: String =
+      named.isEmpty ? "CREATE TABLE t (id int NOT NULL PRIMARY KEY)" : schema.slice(named)
     let tree: Setting = [
       "name": "audit", "about": "", "seed": 2, "regions": Setting(list: regions.map(Setting.word)),
-      "network": ["latency": "40ms"], "strategy": ["preset": .word(name)], "workload": workload.with("schema", .word(ddl)),
-      "duration": "6s", "settle": "10s", "script": [["at": "5s", "client": "a/0", "sql": "SELECT 1"]],
+      "network": ["latency": "40ms"], "strategy": ["preset": .word(name)],
+      "workload": workload.with("schema", .word(ddl)),
+      "duration": "6s", "settle": "10s",
+      "script": [["at": "5s", "client": "a/0", "sql": "SELECT 1"]],
       "expect": ["no-lost-updates": "holds", "discarded-writes": "== 0"],
     ]
     do { template = try scenario.changed(to: tree, by: settings) } catch {
       throw AuditError(error.lines.map { "\(name): \($0)" }.joined(separator: "\n"))
     }
-    guard let strategy = template.strategy.strategy as? any SQLStrategy else { throw AuditError("\(name) cannot run SQL") }
+    guard let strategy = template.strategy.strategy as? any SQLStrategy else {
+      throw AuditError("\(name) cannot run SQL")
+    }
     (self.name, self.preset, self.strategy) = (name, preset, strategy)
   }
 
@@ -89,73 +104,105 @@ package struct AuditDesign: Sendable {
   // MARK: Running
 
   /// Both transactions commit before either region has received the other's.
-  private static let turns: [(at: Duration, client: String)] = [(.seconds(5), "a/0"), (.milliseconds(5_001), "b/0")]
+  private static let turns: [(at: Duration, client: String)] = [
+    (.seconds(5), "a/0"), (.milliseconds(5_001), "b/0"),
+  ]
 
-  func run(_ experiment: Experiment, _ workload: SQLWorkload, store: RunOptions.StoreKind) -> Observation {
+  func run(_ experiment: Experiment, _ workload: SQLWorkload, store: RunOptions.StoreKind)
+    -> Observation
+  {
     let refusals: [String] = strategy.validationErrors(for: workload.database?.tables ?? [])
-    guard refusals.isEmpty else { return Observation(outcome: .cannotReplicate, evidence: refusals) }
-    let script: [ClientTurn] = zip(experiment.transactions, Self.turns).enumerated().map { client, turn in
+    guard refusals.isEmpty else {
+      return Observation(outcome: .cannotReplicate, evidence: refusals)
+    }
+    let script: [ClientTurn] = zip(experiment.transactions, Self.turns).enumerated().map {
+      client, turn in
       var own: ClientTurn = ClientTurn(at: turn.1.at, client: client)
       own.sql = turn.0
       return own
     }
-    let scenario: Scenario = template.running(workload, script: script, invariant: experiment.invariant.map { (Self.invariantName, $0) })
+    let scenario: Scenario = template.running(
+      workload, script: script, invariant: experiment.invariant.map { (Self.invariantName, $0) })
     var options: RunOptions = RunOptions.forSearching
     (options.judgesDemandsAlone, options.store) = (true, store)
     do {
       let run: Run = try Runner.run(scenario, seed: scenario.seed, options).run
-      guard run.isBelievable else { return Observation(evidence: ["internal error in splitbrain"], complaints: run.complaints) }
+      guard run.isBelievable else {
+        return Observation(evidence: ["internal error in splitbrain"], complaints: run.complaints)
+      }
       var observation: Observation = Self.classify(run, isAlone: script.count == 1)
       observation.committed = run.sql?.transactions.map(\.committed).reduce(0, +) ?? 0
       return observation
     } catch {
-      return Observation(evidence: ["internal error in splitbrain"], complaints: ["internal error in splitbrain: \(error)"])
+      return Observation(
+        evidence: ["internal error in splitbrain"],
+        complaints: ["internal error in splitbrain: \(error)"])
     }
   }
 
   private static func classify(_ run: Run, isAlone: Bool) -> Observation {
     func violation(_ names: String...) -> [String]? {
-      let check: Check? = run.checks.first { names.contains($0.name) && $0.verdict.validity == .violated }
+      let check: Check? = run.checks.first {
+        names.contains($0.name) && $0.verdict.validity == .violated
+      }
       return check.map { $0.verdict.anomalies.first?.explanation ?? [$0.verdict.explanation] }
     }
     guard let sql = run.sql else { return Observation(evidence: ["the run has no SQL results"]) }
     let transactions: [TransactionCount] = sql.transactions
     guard transactions.contains(where: { $0.committed > 0 }) else {
-      let reason: String = transactions.flatMap { $0.failures.map(\.reason) }.first ?? "no reason is known"
+      let reason: String =
+        transactions.flatMap { $0.failures.map(\.reason) }.first ?? "no reason is known"
       return isAlone
         ? Observation(outcome: .cannotReplicate, evidence: ["the write fails: \(reason)"])
         : Observation(evidence: ["neither transaction commits: \(reason)"])
     }
     if let link = sql.stoppedLinks.first {
-      return Observation(outcome: .replicationStops, evidence: violation("no-stopped-links") ?? [link.reason])
+      return Observation(
+        outcome: .replicationStops, evidence: violation("no-stopped-links") ?? [link.reason])
     }
-    if let lines = violation("converged") { return Observation(outcome: isAlone ? .cannotReplicate : .diverges, evidence: lines) }
-    if let lines = violation("unique-constraints", "foreign-keys", "check-constraints", invariantName) {
+    if let lines = violation("converged") {
+      return Observation(outcome: isAlone ? .cannotReplicate : .diverges, evidence: lines)
+    }
+    if let lines = violation(
+      "unique-constraints", "foreign-keys", "check-constraints", invariantName)
+    {
       return Observation(outcome: .silentlyViolated, evidence: lines)
     }
     let discarded: [DiscardedChange] = sql.discarded
-    if let lines = violation("no-lost-updates") ?? (discarded.isEmpty ? nil : discarded.map(\.reason).distinct) {
-      return Observation(outcome: .writeDiscarded, evidence: lines, discardedIn: discarded.map(\.table).distinct)
+    if let lines = violation("no-lost-updates")
+      ?? (discarded.isEmpty ? nil : discarded.map(\.reason).distinct)
+    {
+      return Observation(
+        outcome: .writeDiscarded, evidence: lines, discardedIn: discarded.map(\.table).distinct)
     }
-    if let open = run.checks.first(where: { $0.name == "converged" && $0.verdict.validity == .unknown }) {
+    if let open = run.checks.first(where: {
+      $0.name == "converged" && $0.verdict.validity == .unknown
+    }) {
       return Observation(evidence: ["convergence is unknown: \(open.verdict.explanation)"])
     }
     return Observation(outcome: .preserved)
   }
 
   /// The scenario file that repeats an experiment.
-  func scenario(_ loaded: LoadedExperiment, name: String, about: String, invariant: (name: String, sql: String)?) -> String {
+  func scenario(
+    _ loaded: LoadedExperiment, name: String, about: String, invariant: (name: String, sql: String)?
+  ) -> String {
     func text(_ sql: String) -> Setting { .word(sql.hasSuffix("\n") ? sql : sql + "\n") }
     var workload: Setting = (template.source["workload"] ?? [:]).without(["schema"])
-    if let time = loaded.startTime { workload = workload.with("start-time", .word(UserDatabase.text(ofTime: time))) }
+    if let time = loaded.startTime {
+      workload = workload.with("start-time", .word(UserDatabase.text(ofTime: time)))
+    }
     workload = workload.with("schema", text(loaded.ddl))
     if !loaded.experiment.data.isEmpty { workload = workload.with("data", text(loaded.data)) }
     let script: [Setting] = zip(loaded.experiment.transactions, Self.turns).map {
       ["at": .word("\($1.at)"), "client": .word($1.client), "sql": text($0)]
     }
-    let tree: Setting = template.source.with("name", .word(name)).with("about", .word(about.oneLine))
-      .with("workload", workload).with("script", Setting(list: script))
+    let tree: Setting = template.source.with("name", .word(name)).with(
+      "about", .word(about.oneLine)
+    )
+    .with("workload", workload).with("script", Setting(list: script))
     guard let invariant else { return tree.document }
-    return tree.with("invariants", [["name": .word(invariant.name), "sql": text(invariant.sql)]]).document
+    return tree.with("invariants", [["name": .word(invariant.name), "sql": text(invariant.sql)]])
+      .document
   }
 }

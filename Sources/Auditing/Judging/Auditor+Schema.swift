@@ -7,7 +7,9 @@ import Support
 extension Auditor {
   func findings(_ bench: Bench, _ rules: WriteRules, _ homes: Homes?) -> [AuditFinding] {
     let needed: [Experiment] = tests.flatMap { test in
-      test.cases.filter { rules.exclusion(of: $0, in: test) == nil }.compactMap { try? $0.plan.get() }
+      test.cases.filter { rules.exclusion(of: $0, in: test) == nil }.compactMap {
+        try? $0.plan.get()
+      }
     }
     run(needed, on: bench, stage: "testing the schema")
     var all: [AuditFinding] = []
@@ -18,7 +20,8 @@ extension Auditor {
         let table: String = schema.tables[test.table].name
         let id: String = Self.identifier("\(number)", table, test.kind.rawValue, design.name)
         var finding: AuditFinding = AuditFinding(
-          id: id, table: table, subject: test.subject, preset: design.name, trials: trials(index, id),
+          id: id, table: table, subject: test.subject, preset: design.name,
+          trials: trials(index, id),
           position: lines.position(of: test.offset), kind: test.kind, types: [])
         guard !finding.trials.isEmpty else { continue }
         finding.remedy = finding.outcome.isHazard ? design.remedy(for: finding.worst) : nil
@@ -30,35 +33,61 @@ extension Auditor {
       add(test) { design, id in
         zip(test.cases, reachable).map { race, isReachable in
           var trial: AuditTrial = trial(of: race, in: test, design, id, bench, rules)
-          if !isReachable, trial.status == .open, trial.outcome > .preserved { trial.status = .unreachable }
+          if !isReachable, trial.status == .open, trial.outcome > .preserved {
+            trial.status = .unreachable
+          }
           return trial
         }
       }
     }
     for (feature, use) in ProductRules(schema).uses {
-      guard let table = use.table, bench.designs.contains(where: { $0.preset.rules.refuses.contains(feature) }) else { continue }
-      add(AuditTest(kind: .replication, table: table, subject: use.subject, offset: schema.offset(of: table), cases: [])) { design, _ in
+      guard let table = use.table,
+        bench.designs.contains(where: { $0.preset.rules.refuses.contains(feature) })
+      else { continue }
+      add(
+        AuditTest(
+          kind: .replication, table: table, subject: use.subject, offset: schema.offset(of: table),
+          cases: [])
+      ) { design, _ in
         bench.designs[design].preset.rules.refuses.contains(feature)
-          ? [AuditTrial(race: .product, outcome: .cannotReplicate, evidence: [feature.advice], tables: [table])] : []
+          ? [
+            AuditTrial(
+              race: .product, outcome: .cannotReplicate, evidence: [feature.advice], tables: [table]
+            )
+          ] : []
       }
     }
     for (table, subject, evidence) in contradictions(rules, homes) {
-      add(AuditTest(kind: .assumption, table: table, subject: subject, offset: schema.offset(of: table), cases: [])) { _, _ in
-        [AuditTrial(race: .contradiction, outcome: .contradicted, evidence: [evidence], tables: [table])]
+      add(
+        AuditTest(
+          kind: .assumption, table: table, subject: subject, offset: schema.offset(of: table),
+          cases: [])
+      ) { _, _ in
+        [
+          AuditTrial(
+            race: .contradiction, outcome: .contradicted, evidence: [evidence], tables: [table])
+        ]
       }
     }
     return all
   }
 
-  private func trial(of race: AuditCase, in test: AuditTest, _ index: Int, _ id: String, _ bench: Bench, _ rules: WriteRules) -> AuditTrial {
-    var trial: AuditTrial = AuditTrial(race: race.race, outcome: .preserved, tables: race.accesses.map(\.table).distinct)
+  private func trial(
+    of race: AuditCase, in test: AuditTest, _ index: Int, _ id: String, _ bench: Bench,
+    _ rules: WriteRules
+  ) -> AuditTrial {
+    var trial: AuditTrial = AuditTrial(
+      race: race.race, outcome: .preserved, tables: race.accesses.map(\.table).distinct)
     let design: AuditDesign = bench.designs[index]
     if let option = rules.exclusion(of: race, in: test) {
       (trial.status, trial.evidence) = (.ruledOut, ["ruled out by \(option)"])
       return trial
     }
     switch race.plan {
-    case .failure where race.needsMerging && !(design.options.mergesRows && (test.columns.count > 1 || bench.named.contains(test.table))):
+    case .failure
+    where race.needsMerging
+      && !(design.options.mergesRows
+        && (test.columns.count > 1 || bench.named.contains(test.table))):
       trial.evidence = ["the values that it checks always come from one valid row"]
     case .failure(let error): (trial.outcome, trial.evidence) = (.notTested, [error.reason])
     case .success(let experiment):
@@ -66,9 +95,12 @@ extension Auditor {
       record(observations[index], in: &trial, rules)
       trial.transactions = experiment.transactions
       guard trial.outcome.isHazard else { break }
-      trial.original = (experiment.data.map(inOwnDialect), experiment.transactions.map(inOwnDialect))
+      trial.original = (
+        experiment.data.map(inOwnDialect), experiment.transactions.map(inOwnDialect)
+      )
       trial.scenario = design.scenario(
-        loaded, name: id, about: "\(schema.tables[test.table].name), \(test.subject): \(race.race.rawValue).",
+        loaded, name: id,
+        about: "\(schema.tables[test.table].name), \(test.subject): \(race.race.rawValue).",
         invariant: experiment.invariant.map { (AuditDesign.invariantName, $0) })
     }
     return trial
@@ -85,7 +117,9 @@ extension Auditor {
   }
 
   /// Whether logged transactions make the writes of a case, and can do so in different regions. Without a log, any write can occur.
-  private func isReachable(_ race: AuditCase, in test: AuditTest, _ rules: WriteRules, _ homes: Homes?) -> Bool {
+  private func isReachable(
+    _ race: AuditCase, in test: AuditTest, _ rules: WriteRules, _ homes: Homes?
+  ) -> Bool {
     guard let homes else { return true }
     let sides: [[TypeProfile]] = race.accesses.enumerated().map { side, access in
       types.filter { type in
@@ -94,41 +128,66 @@ extension Auditor {
         case .orphan where side == 1: return type.mayRepeat(test.columns, in: test.table)
         case .sameKey, .duplicateInserts, .duplicateUpdates, .overlap:
           return makesAccess && type.mayRepeat(test.columns, in: test.table, by: access.kind)
-        case .increments, .columns: return makesAccess && test.columns.contains { type.mayRepeat([$0], in: test.table, by: .update) }
+        case .increments, .columns:
+          return makesAccess
+            && test.columns.contains { type.mayRepeat([$0], in: test.table, by: .update) }
         default: return makesAccess
         }
       }
     }
     if race.race == .orphan, homes.columns[race.accesses[0].table] != nil,
-      let index = schema.tables[test.table].foreignKeys.firstIndex(where: { $0.columns == test.columns }),
+      let index = schema.tables[test.table].foreignKeys.firstIndex(where: {
+        $0.columns == test.columns
+      }),
       !homes.crossing.contains(Homes.Key(table: test.table, index: index))
     {
       return false
     }
     return !sides.contains(where: \.isEmpty)
-      && (sides.count == 1 || sides.joined().contains { $0.writtenTables.isDisjoint(with: rules.singleWriter) })
+      && (sides.count == 1
+        || sides.joined().contains { $0.writtenTables.isDisjoint(with: rules.singleWriter) })
   }
 
   // MARK: Assumptions
 
-  private func contradictions(_ rules: WriteRules, _ homes: Homes?) -> [(table: Int, subject: String, evidence: String)] {
+  private func contradictions(_ rules: WriteRules, _ homes: Homes?) -> [(
+    table: Int, subject: String, evidence: String
+  )] {
     var all: [(table: Int, subject: String, evidence: String)] = []
     func add(_ table: Int, _ option: String, _ evidence: String) {
-      if !all.contains(where: { $0.table == table && $0.subject == option }) { all.append((table, option, evidence)) }
+      if !all.contains(where: { $0.table == table && $0.subject == option }) {
+        all.append((table, option, evidence))
+      }
     }
     func name(_ table: Int) -> String { schema.tables[table].name }
     for type in types {
       for entry in type.entries {
-        let place: String = "\(type.name), in line \(entry.transaction.lines.lowerBound) of the log,"
-        for access in entry.changes.map(\.access) + (entry.version == type.entries[0].version ? type.statedWrites : []) {
-          if let option = rules.prohibition(of: access) { add(access.table, option, "\(place) \(access.kind.rawValue)s rows of \(name(access.table))") }
+        let place: String =
+          "\(type.name), in line \(entry.transaction.lines.lowerBound) of the log,"
+        for access in entry.changes.map(\.access)
+          + (entry.version == type.entries[0].version ? type.statedWrites : [])
+        {
+          if let option = rules.prohibition(of: access) {
+            add(
+              access.table, option,
+              "\(place) \(access.kind.rawValue)s rows of \(name(access.table))")
+          }
         }
-        guard let homes, let homed = entry.changes.first(where: { homes.columns[$0.table] != nil })?.table else { continue }
+        guard let homes,
+          let homed = entry.changes.first(where: { homes.columns[$0.table] != nil })?.table
+        else { continue }
         let values: Set<SQLValue> = homes.of(entry.changes)
         if values.count > 1 || values.contains(.null) {
-          add(homed, "home-column", "\(place) writes rows \(values.count > 1 ? "of \(values.count) homes" : "without a home")")
-        } else if let pinned = entry.changes.first(where: { rules.singleWriter.contains($0.table) })?.table {
-          add(homed, "home-column", "\(place) writes \(name(homed)) in its home region and \(name(pinned)) in the single writer")
+          add(
+            homed, "home-column",
+            "\(place) writes rows \(values.count > 1 ? "of \(values.count) homes" : "without a home")"
+          )
+        } else if let pinned = entry.changes.first(where: { rules.singleWriter.contains($0.table) }
+        )?.table {
+          add(
+            homed, "home-column",
+            "\(place) writes \(name(homed)) in its home region and \(name(pinned)) in the single writer"
+          )
         }
       }
     }
@@ -136,11 +195,16 @@ extension Auditor {
     guard homes == nil else { return all }
     for trigger in schema.triggers {
       guard let table = schema.table(named: trigger.table),
-        trigger.events.contains(where: { rules.prohibition(of: Access(table: table, kind: $0)) == nil })
+        trigger.events.contains(where: {
+          rules.prohibition(of: Access(table: table, kind: $0)) == nil
+        })
       else { continue }
       for (target, kind) in schema.writes(of: trigger) {
-        let action: String = "the trigger \(trigger.name) on \(trigger.table) \(kind.rawValue)s rows of \(name(target))"
-        if let option = rules.prohibition(of: Access(table: target, kind: kind)) { add(target, option, action) }
+        let action: String =
+          "the trigger \(trigger.name) on \(trigger.table) \(kind.rawValue)s rows of \(name(target))"
+        if let option = rules.prohibition(of: Access(table: target, kind: kind)) {
+          add(target, option, action)
+        }
         if rules.singleWriter.contains(target), !rules.singleWriter.contains(table) {
           add(table, "single-writer", "\(action), which has a single writer")
         } else if rules.homes[target] != nil, rules.homes[table] == nil {
@@ -151,9 +215,13 @@ extension Auditor {
     for (index, table) in schema.tables.enumerated() {
       for key in table.foreignKeys where !["NO ACTION", "RESTRICT"].contains(key.onDelete) {
         guard rules.prohibition(of: Access(table: key.parent, kind: .delete)) == nil,
-          let option = rules.prohibition(of: Access(table: index, kind: key.onDelete == "CASCADE" ? .delete : .update))
+          let option = rules.prohibition(
+            of: Access(table: index, kind: key.onDelete == "CASCADE" ? .delete : .update))
         else { continue }
-        add(index, option, "a delete from \(name(key.parent)) changes rows of \(name(index)), by ON DELETE \(key.onDelete)")
+        add(
+          index, option,
+          "a delete from \(name(key.parent)) changes rows of \(name(index)), by ON DELETE \(key.onDelete)"
+        )
       }
     }
     return all

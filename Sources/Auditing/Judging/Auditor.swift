@@ -32,13 +32,17 @@ final class Auditor {
     schema = try AuditSchema(source, hasLog: options.log != nil)
     (self.options, self.catalog, lines) = (options, catalog, SchemaLines(schema))
     if options.presets.isEmpty {
-      self.options.presets = schema.dialect == .mysql ? ["galera", "mysql-group-replication"] : ["postgres-logical", "pglogical"]
+      self.options.presets =
+        schema.dialect == .mysql
+        ? ["galera", "mysql-group-replication"] : ["postgres-logical", "pglogical"]
     }
     // Errors in the options come before the work.
     _ = try WriteRules(options.assumptions, schema)
-    benches[options.settings] = try Self.bench(self.options.presets, options.settings, schema, catalog)
+    benches[options.settings] = try Self.bench(
+      self.options.presets, options.settings, schema, catalog)
     if let log = options.log {
-      replay = try LogReplay(schema, log: log, data: options.data, redacts: options.redacts, progress: options.progress)
+      replay = try LogReplay(
+        schema, log: log, data: options.data, redacts: options.redacts, progress: options.progress)
     } else {
       replay = nil
     }
@@ -46,20 +50,29 @@ final class Auditor {
     do { tests = try AuditPlanner(schema).tests() } catch { throw source.error(error) }
   }
 
-  private static func bench(_ presets: [String], _ settings: [String], _ schema: AuditSchema, _ catalog: Catalog) throws(AuditError) -> Bench {
+  func bench(for settings: [String]) throws(AuditError) -> Bench {
+    if let known = benches[settings] { return known }
+    let bench: Bench = try Self.bench(options.presets, settings, schema, catalog)
+    benches[settings] = bench
+    return bench
+  }
+
+  private static func bench(
+    _ presets: [String], _ settings: [String], _ schema: AuditSchema, _ catalog: Catalog
+  ) throws(AuditError) -> Bench {
     // The other keys make the two transactions concurrent, which the outcomes rely on.
     if let other = settings.first(where: { !$0.hasPrefix("strategy.") }) {
       throw AuditError("\(other): an audit can override only strategy.OPTION")
     }
-    let designs: [AuditDesign] = try presets.distinct.map { (name: String) throws(AuditError) -> AuditDesign in
+    let designs: [AuditDesign] = try presets.distinct.map {
+      (name: String) throws(AuditError) -> AuditDesign in
       try AuditDesign(name, settings: settings, schema, catalog: catalog)
     }
     return Bench(designs: designs, named: schema.tables(in: settings.joined(separator: " ")))
   }
 
   func audit(_ settings: [String], _ assumptions: AuditAssumptions) throws(AuditError) -> Audit {
-    let bench: Bench = if let known = benches[settings] { known } else { try Self.bench(options.presets, settings, schema, catalog) }
-    benches[settings] = bench
+    let bench: Bench = try bench(for: settings)
     let rules: WriteRules = try WriteRules(assumptions, schema)
     let homes: Homes? = replay.map { Homes(rules.homes, $0) }
     var own: AuditOptions = options
@@ -67,13 +80,20 @@ final class Auditor {
     var audit: Audit = Audit(own, schema, bench.designs)
     audit.findings = findings(bench, rules, homes)
     if let replay, let homes {
-      audit.pairs = pairs(bench, rules, replay, homes)
+      audit.pairs = pairs(settings, bench, rules, replay, homes)
       (audit.transactionTypes, audit.coverage) = (types.map(\.summary), replay.coverage)
     }
     audit.gaps = gaps(of: audit, rules)
     audit.warnings = ProductRules(schema).warnings(for: bench.designs, rules)
-    audit.writableEverywhere = schema.tables.indices.filter { !rules.singleWriter.contains($0) }.map { schema.tables[$0].name }
-    audit.complaints = bench.results.values.flatMap(\.observations).flatMap(\.complaints).sorted().distinct
+    audit.writableEverywhere = schema.tables.indices.filter { table in
+      // A table is also confined if every logged transaction that writes it must run in the single writer.
+      let writers: [TypeProfile] = types.filter { $0.writtenTables.contains(table) }
+      return !rules.singleWriter.contains(table)
+        && (writers.isEmpty
+          || writers.contains { $0.writtenTables.isDisjoint(with: rules.singleWriter) })
+    }.map { schema.tables[$0].name }
+    audit.complaints =
+      bench.results.values.flatMap(\.observations).flatMap(\.complaints).sorted().distinct
     return audit
   }
 
@@ -86,12 +106,17 @@ final class Auditor {
       work: { index, _ -> (LoadedExperiment, [Observation]) in
         let loaded: LoadedExperiment = LoadedExperiment(new[index], schema, always: named)
         do {
-          let database: UserDatabase = try schema.database(loaded.ddl, data: loaded.data, startTime: loaded.startTime)
+          let database: UserDatabase = try schema.database(
+            loaded.ddl, data: loaded.data, startTime: loaded.startTime)
           let workload: SQLWorkload = try SQLWorkload(database, script: new[index].transactions)
           return (loaded, designs.map { $0.run(new[index], workload, store: store) })
         } catch {
-          let reason: String = (error as? UserDatabase.Failure)?.error.message ?? SQLError(error, in: "").message
-          return (loaded, designs.map { _ in Observation(evidence: ["the test cannot be loaded: \(reason)"]) })
+          let reason: String =
+            (error as? UserDatabase.Failure)?.error.message ?? SQLError(error, in: "").message
+          return (
+            loaded,
+            designs.map { _ in Observation(evidence: ["the test cannot be loaded: \(reason)"]) }
+          )
         }
       },
       each: { index, result in
@@ -105,13 +130,18 @@ final class Auditor {
     (trial.outcome, trial.evidence) = (observation.outcome, observation.evidence)
     guard trial.outcome == .writeDiscarded else { return }
     let tables: [Int] = observation.discardedIn.compactMap(schema.table(named:))
-    if rules.lastWriterWins.isSuperset(of: tables.isEmpty ? trial.tables : tables) { trial.status = .accepted }
+    if rules.lastWriterWins.isSuperset(of: tables.isEmpty ? trial.tables : tables) {
+      trial.status = .accepted
+    }
   }
 
   /// A name for a file.
   static func identifier(_ parts: String...) -> String {
     parts.map { part in
-      String(part.lowercased().prefix(40).map { $0.isASCII && ($0.isLetter || $0.isNumber || $0 == "-") ? $0 : "_" })
+      String(
+        part.lowercased().prefix(40).map {
+          $0.isASCII && ($0.isLetter || $0.isNumber || $0 == "-") ? $0 : "_"
+        })
     }.joined(separator: "-")
   }
 
@@ -119,35 +149,53 @@ final class Auditor {
 
   /// The kinds of omission that can hide a hazard. The others change values, but not what the regions do with them.
   private static let ruleKinds: Set<String> = [
-    "trigger", "check", "unique", "primary key", "foreign key", "exclusion", "rule", "statement", "table", "constraint", "column",
+    "trigger", "check", "unique", "primary key", "foreign key", "exclusion", "rule", "statement",
+    "table", "constraint", "column",
     "inheritance",
   ]
 
   private func gaps(of audit: Audit, _ rules: WriteRules) -> [AuditGap] {
     var all: [AuditGap] = []
-    func add(_ subject: String, _ reason: String, at position: (String, Int), tables: [Int], identity: String? = nil) {
+    func add(
+      _ subject: String, _ reason: String, at position: (String, Int), tables: [Int],
+      identity: String? = nil
+    ) {
       let id: String = Array((identity ?? subject).utf8).checksum
-      if !all.contains(where: { $0.id == id }) { all.append(AuditGap(id: id, subject: subject, reason: reason, position: position, tables: tables)) }
+      if !all.contains(where: { $0.id == id }) {
+        all.append(
+          AuditGap(id: id, subject: subject, reason: reason, position: position, tables: tables))
+      }
     }
     let log: String = options.log ?? ""
     for problem in audit.coverage?.problems ?? [] where problem.writes {
       add(problem.statement, problem.reason, at: (log, problem.line), tables: [])
     }
     if replay != nil, all.isEmpty, !types.contains(where: \.writes) {
-      add("the log", "it has no committed write; record the application while it writes", at: (log, 1), tables: [])
+      add(
+        "the log", "it has no committed write; record the application while it writes",
+        at: (log, 1), tables: [])
     }
     for finding in audit.pairs + audit.findings {
       for trial in finding.trials where trial.counts && trial.outcome == .notTested {
-        let subject: String = finding.kind == nil ? finding.subject : "\(finding.table): \(finding.subject)"
-        add(subject, trial.evidence.joined(separator: " "), at: finding.position, tables: trial.tables)
+        let subject: String =
+          finding.kind == nil ? finding.subject : "\(finding.table): \(finding.subject)"
+        add(
+          subject, trial.evidence.joined(separator: " "), at: finding.position, tables: trial.tables
+        )
       }
     }
     let written: Set<Int> = Set(types.flatMap(\.writtenTables))
-    for omission in schema.omissions where omission.affectsBehavior && Self.ruleKinds.contains(omission.kind) {
-      let tables: [Int] = (omission.table.map { [$0] } ?? Array(schema.tables.indices)).filter { replay == nil || written.contains($0) }
+    for omission in schema.omissions
+    where omission.affectsBehavior && Self.ruleKinds.contains(omission.kind) {
+      let tables: [Int] = (omission.table.map { [$0] } ?? Array(schema.tables.indices)).filter {
+        replay == nil || written.contains($0)
+      }
       guard !rules.singleWriter.isSuperset(of: tables) else { continue }
-      let subject: String = (omission.table.map { schema.tables[$0].name + ": " } ?? "") + "\(omission.kind) \(omission.name)"
-      add(subject, omission.reason, at: schema.source.position(ofLine: omission.line), tables: tables)
+      let subject: String =
+        (omission.table.map { schema.tables[$0].name + ": " } ?? "")
+        + "\(omission.kind) \(omission.name)"
+      add(
+        subject, omission.reason, at: schema.source.position(ofLine: omission.line), tables: tables)
     }
     return all
   }
@@ -163,5 +211,7 @@ struct SchemaLines {
     ends = schema.original.source.enumerated().filter { $1 == 10 }.map(\.offset)
   }
 
-  func position(of offset: Int) -> (path: String, line: Int) { source.position(ofLine: ends.partition { $0 >= offset } + 1) }
+  func position(of offset: Int) -> (path: String, line: Int) {
+    source.position(ofLine: ends.partition { $0 >= offset } + 1)
+  }
 }

@@ -13,16 +13,24 @@ struct Baseline {
     do { read = try FileBytes.with(path) { try DataValue.json(Array($0[0..<$0.count])) } } catch {
       throw AuditError("\(path):\(error)")
     }
-    guard let report = read else { throw AuditError("\(path): the file does not exist or is not readable") }
+    guard let report = read else {
+      throw AuditError("\(path): the file does not exist or is not readable")
+    }
     guard report["kind"]?.word == "audit", let findings = report["findings"]?.elements else {
       throw AuditError("\(path):1:1: expected the output of `splitbrain audit --format json`")
     }
     for finding in findings + (report["pairs"]?.elements ?? []) {
       let subject: [String] =
-        finding["typeIds"]?.elements?.compactMap(\.word).sorted() ?? ["table", "constraint", "subject"].map { finding[$0]?.word ?? "" }
-      for trial in finding["cases"]?.elements ?? [] where ["open", "known"].contains(trial["status"]?.word ?? "open") {
+        finding["typeIds"]?.elements?.compactMap(\.word).sorted()
+        ?? ["table", "constraint", "subject"].map { finding[$0]?.word ?? "" }
+      for trial in finding["cases"]?.elements ?? []
+      where ["open", "known"].contains(trial["status"]?.word ?? "open") {
         guard let outcome = trial["outcome"]?.word.flatMap(AuditOutcome.init) else { continue }
-        let key: [String] = subject + [finding["preset"]?.word ?? "", finding["typeIds"] == nil ? trial["race"]?.word ?? "" : ""]
+        let key: [String] =
+          subject + [
+            finding["preset"]?.word ?? "",
+            finding["typeIds"] == nil ? trial["race"]?.word ?? "" : "",
+          ]
         outcomes[key] = max(outcome, outcomes[key] ?? .preserved)
       }
     }
@@ -34,15 +42,20 @@ struct Baseline {
   func mark(_ audit: inout Audit) {
     let ids: [String] = audit.transactionTypes.map(\.id)
     func marked(_ finding: AuditFinding) -> AuditFinding {
-      let subject: [String] = finding.kind.map { [finding.table, $0.rawValue, finding.subject] } ?? finding.types.map { ids[$0] }.sorted()
+      let subject: [String] =
+        finding.kind.map { [finding.table, $0.rawValue, finding.subject] }
+        ?? finding.types.map { ids[$0] }.sorted()
       var result: AuditFinding = finding
       for (index, trial) in finding.trials.enumerated() where trial.isBlocking {
-        let key: [String] = subject + [finding.preset, finding.kind == nil ? "" : trial.race.rawValue]
+        let key: [String] =
+          subject + [finding.preset, finding.kind == nil ? "" : trial.race.rawValue]
         if trial.outcome <= outcomes[key] ?? .preserved { result.trials[index].status = .known }
       }
       return result
     }
     (audit.findings, audit.pairs) = (audit.findings.map(marked), audit.pairs.map(marked))
-    for index in audit.gaps.indices { audit.gaps[index].isKnown = gaps.contains(audit.gaps[index].id) }
+    for index in audit.gaps.indices {
+      audit.gaps[index].isKnown = gaps.contains(audit.gaps[index].id)
+    }
   }
 }

@@ -16,22 +16,30 @@ struct ProductRules {
   init(_ schema: AuditSchema) {
     self.schema = schema
     for table in schema.original.tables where table.partitionOf == nil { addFeatures(of: table) }
-    var splitter: StatementSplitter = StatementSplitter(schema.original.source, dialect: schema.dialect)
+    var splitter: StatementSplitter = StatementSplitter(
+      schema.original.source, dialect: schema.dialect)
     while let tokens = try? splitter.next()?.tokens { addFeatures(ofStatement: tokens) }
     for (name, function) in schema.original.functions.sorted(by: { $0.key < $1.key })
-    where schema.tokens(function.body?.text ?? "").contains(where: { ["notify", "pg_notify"].contains($0.key) }) {
+    where schema.tokens(function.body?.text ?? "").contains(where: {
+      ["notify", "pg_notify"].contains($0.key)
+    }) {
       uses.append((.notify, (nil, name)))
     }
   }
 
   private mutating func addFeatures(of table: DeclaredTable) {
     guard let index = schema.table(named: table.name) else { return }
-    func add(_ feature: SchemaFeature, _ subject: String = "") { uses.append((feature, (index, subject))) }
+    func add(_ feature: SchemaFeature, _ subject: String = "") {
+      uses.append((feature, (index, subject)))
+    }
     let keys: [Syntax.Constraint] = table.constraints.filter { $0.isUnique || $0.kind == .index }
     let hasEquivalent: Bool = keys.contains { key in
-      key.isUnique && key.columnNames.count == key.terms.count && key.columnNames.compactMap(table.column).allSatisfy { table.columns[$0].isNotNull }
+      key.isUnique && key.columnNames.count == key.terms.count
+        && key.columnNames.compactMap(table.column).allSatisfy { table.columns[$0].isNotNull }
     }
-    if table.primaryKey == nil, !hasEquivalent { add(.noKey, "no primary key or unique NOT NULL index") }
+    if table.primaryKey == nil, !hasEquivalent {
+      add(.noKey, "no primary key or unique NOT NULL index")
+    }
     if let engine = table.engine { add(.engine, "ENGINE=\(engine.name)") }
     if table.isPartitioned { add(.partitions) }
     if table.caveats.contains(where: { $0.kind == "inheritance" }) { add(.inheritance) }
@@ -40,21 +48,40 @@ struct ProductRules {
     for key in table.constraints {
       guard let reference = key.reference else { continue }
       let names: String = key.columnNames.joined(separator: ", ")
-      if [reference.onDelete, reference.onUpdate].contains(.cascade) { add(.cascade, "FOREIGN KEY (\(names)) with CASCADE") }
-      if !keys.contains(where: { Set($0.columnNames.prefix(key.terms.count)) == Set(key.columnNames) }) { add(.unindexedForeignKey, names) }
+      if [reference.onDelete, reference.onUpdate].contains(.cascade) {
+        add(.cascade, "FOREIGN KEY (\(names)) with CASCADE")
+      }
+      if !keys.contains(where: {
+        Set($0.columnNames.prefix(key.terms.count)) == Set(key.columnNames)
+      }) {
+        add(.unindexedForeignKey, names)
+      }
     }
     for column in table.columns {
       let (name, type): (String, String) = (column.name.last, column.type.name.lowercased())
-      let calls: [String] = (column.defaultValue?.nodes ?? []).compactMap { if case .call(let call) = $0.kind { call.name } else { nil } }
-      let isSmall: Bool = ["int", "integer", "int4", "int2", "smallint", "mediumint", "tinyint"].contains(type)
+      let calls: [String] = (column.defaultValue?.nodes ?? []).compactMap {
+        if case .call(let call) = $0.kind { call.name } else { nil }
+      }
+      let isSmall: Bool = ["int", "integer", "int4", "int2", "smallint", "mediumint", "tinyint"]
+        .contains(type)
       if column.sequence != nil, isSmall { add(.narrowSequence, name) }
       if type == "oid" || type == "lo" { add(.largeObject, name) }
       if column.generated != nil { add(.generatedColumn, name) }
-      if calls.contains(where: ["now", "current_timestamp", "clock_timestamp", "statement_timestamp", "random"].contains) { add(.volatileDefault, name) }
+      if calls.contains(
+        where: ["now", "current_timestamp", "clock_timestamp", "statement_timestamp", "random"]
+          .contains)
+      {
+        add(.volatileDefault, name)
+      }
       if case .enumeration? = schema.original.types[column.type.name] { add(.enumeration, name) }
       let words: [Substring] = name.lowercased().split(separator: "_")
       let isNumber: Bool = isSmall || ["bigint", "int8", "numeric", "decimal"].contains(type)
-      if isNumber, ["count", "total", "balance", "stock", "credit", "views", "likes", "downloads"].contains(words.last) { add(.counter, name) }
+      if isNumber,
+        ["count", "total", "balance", "stock", "credit", "views", "likes", "downloads"].contains(
+          words.last)
+      {
+        add(.counter, name)
+      }
     }
   }
 
@@ -62,28 +89,41 @@ struct ProductRules {
     guard tokens[0].key == "create" || tokens[0].key == "set" else { return }
     let keys: [String] = tokens.prefix(4).map(\.key)
     let filler: Set<String> = [
-      "create", "materialized", "view", "foreign", "table", "temporary", "temp", "event", "trigger", "extension", "if", "not", "exists",
+      "create", "materialized", "view", "foreign", "table", "temporary", "temp", "event", "trigger",
+      "extension", "if", "not", "exists",
       "public", "unlogged", "index", "unique",
     ]
     let name: String = tokens.first { $0.isName && !filler.contains($0.key) }?.text ?? ""
     let features: [(feature: SchemaFeature, isUsed: Bool)] = [
-      (.materializedView, keys.contains("materialized")), (.foreignTable, keys.starts(with: ["create", "foreign", "table"])),
-      (.temporaryTable, keys.contains("table") && (keys.contains("temporary") || keys.contains("temp"))),
+      (.materializedView, keys.contains("materialized")),
+      (.foreignTable, keys.starts(with: ["create", "foreign", "table"])),
+      (
+        .temporaryTable,
+        keys.contains("table") && (keys.contains("temporary") || keys.contains("temp"))
+      ),
       (.eventTrigger, keys.starts(with: ["create", "event", "trigger"])),
       (.extension, keys.starts(with: ["create", "extension"]) && name != "plpgsql"),
     ]
     for (feature, isUsed) in features where isUsed { uses.append((feature, (nil, name))) }
-    for (word, next) in zip(tokens, tokens.dropFirst()) where word.key == "tablespace" && next.isName {
+    for (word, next) in zip(tokens, tokens.dropFirst())
+    where word.key == "tablespace" && next.isName {
       uses.append((.tablespace, (nil, next.text)))
     }
-    if keys.starts(with: ["set", "default_tablespace"]), let last = tokens.last, !last.text.isEmpty { uses.append((.tablespace, (nil, last.text))) }
+    if keys.starts(with: ["set", "default_tablespace"]), let last = tokens.last, !last.text.isEmpty
+    {
+      uses.append((.tablespace, (nil, last.text)))
+    }
   }
 
   func warnings(for designs: [AuditDesign], _ rules: WriteRules) -> [AuditWarning] {
-    let foreign: [AuditDesign] = designs.filter { $0.preset.rules.dialect.map { $0 != schema.dialect && schema.dialect != .sqlite } ?? false }
+    let foreign: [AuditDesign] = designs.filter {
+      $0.preset.rules.dialect.map { $0 != schema.dialect && schema.dialect != .sqlite } ?? false
+    }
     let mismatch: AuditWarning = AuditWarning(
       rule: "dialect", presets: foreign.map(\.name), subjects: foreign.map(\.name),
-      advice: "The schema is for another database than this product. For MySQL, use galera or mysql-group-replication.")
+      advice:
+        "The schema is for another database than this product. For MySQL, use galera or mysql-group-replication."
+    )
     return (foreign.isEmpty ? [] : [mismatch])
       + SchemaFeature.allCases.compactMap { feature in
         let concerned: [AuditDesign] = designs.filter { $0.preset.rules.warns.contains(feature) }
@@ -94,7 +134,9 @@ struct ProductRules {
         }
         guard !concerned.isEmpty, !subjects.isEmpty else { return nil }
         let own: [String] = feature == .counter ? concerned.compactMap(\.preset.rules.counters) : []
-        return AuditWarning(rule: feature.rawValue, presets: concerned.map(\.name), subjects: subjects.distinct, advice: ([feature.advice] + own).joined(separator: " "))
+        return AuditWarning(
+          rule: feature.rawValue, presets: concerned.map(\.name), subjects: subjects.distinct,
+          advice: ([feature.advice] + own).joined(separator: " "))
       }
   }
 }

@@ -15,7 +15,9 @@ struct Collision: Hashable {
   var tables: [Int] { [parent, table].compactMap(\.self).distinct }
 
   /// The collisions that the writes of two types allow, whatever their values.
-  static func possible(_ first: TypeProfile, _ second: TypeProfile, _ schema: AuditSchema, sharesSequences: Bool) -> [Collision] {
+  static func possible(
+    _ first: TypeProfile, _ second: TypeProfile, _ schema: AuditSchema, sharesSequences: Bool
+  ) -> [Collision] {
     var all: [Collision] = []
     func has(_ type: TypeProfile, _ kind: Syntax.Write.Kind, _ table: Int) -> Bool {
       type.accesses.contains(Access(table: table, kind: kind))
@@ -28,7 +30,9 @@ struct Collision: Hashable {
       for columns in table.distinctColumns {
         if first.mayRepeat(columns, in: index), second.mayRepeat(columns, in: index) {
           all.append(Collision(race: .duplicateInserts, table: index))
-        } else if sharesSequences, columns.contains(where: table.isCounted), has(first, .insert, index), has(second, .insert, index) {
+        } else if sharesSequences, columns.contains(where: table.isCounted),
+          has(first, .insert, index), has(second, .insert, index)
+        {
           all.append(Collision(race: .countedKeys, table: index))
         }
       }
@@ -41,45 +45,67 @@ struct Collision: Hashable {
         }
       }
     }
-    if let table = first.writtenTables.intersection(second.readTables).min(), !second.writtenTables.isDisjoint(with: first.readTables) {
+    if let table = first.writtenTables.intersection(second.readTables).min(),
+      !second.writtenTables.isDisjoint(with: first.readTables)
+    {
       all.append(Collision(race: .skew, table: table))
     }
     return all.distinct
   }
 
   /// The collisions of two sets of changes to the same rows.
-  static func between(_ first: [RowChange], _ second: [RowChange], _ schema: AuditSchema, _ session: SQLSession) -> [Collision] {
+  static func between(
+    _ first: [RowChange], _ second: [RowChange], _ schema: AuditSchema, _ session: SQLSession
+  ) -> [Collision] {
     guard let model = schema.runnable?.model else { return [] }
     var all: [Collision] = []
     for index in Set(first.map(\.table)).intersection(second.map(\.table)).sorted() {
-      let (table, sides): (TableModel, [[RowChange]]) = (model.tables[index], [first, second].map { $0.filter { $0.table == index } })
+      let (table, sides): (TableModel, [[RowChange]]) = (
+        model.tables[index], [first, second].map { $0.filter { $0.table == index } }
+      )
       func meetings(_ key: (RowChange) -> [SQLValue]?) -> [(RowChange, RowChange)] {
-        let known: [[SQLValue]: RowChange] = Dictionary(sides[0].compactMap { change in key(change).map { ($0, change) } }) { first, _ in first }
-        return sides[1].compactMap { change in key(change).flatMap { known[$0] }.map { ($0, change) } }
+        let known: [[SQLValue]: RowChange] = Dictionary(
+          sides[0].compactMap { change in key(change).map { ($0, change) } }
+        ) { first, _ in first }
+        return sides[1].compactMap { change in
+          key(change).flatMap { known[$0] }.map { ($0, change) }
+        }
       }
-      for (one, other) in meetings({ change in change.before.map { row in table.key.map { row[$0] } } }) {
-        all.append(Collision(race: one.after == nil || other.after == nil ? .updateAndDelete : .updates, table: index))
+      for (one, other) in meetings({ change in
+        change.before.map { row in table.key.map { row[$0] } }
+      }) {
+        all.append(
+          Collision(
+            race: one.after == nil || other.after == nil ? .updateAndDelete : .updates, table: index
+          ))
       }
       for unique in table.uniques {
         let columns: [Int] = unique.lookup.terms.flatMap(\.columns)
         let found: [(RowChange, RowChange)] = meetings { change in
-          change.after.flatMap { change.changes(columns) ? try? session.key(of: $0, in: unique.lookup) : nil }
+          change.after.flatMap {
+            change.changes(columns) ? try? session.key(of: $0, in: unique.lookup) : nil
+          }
         }
         for (one, other) in found where one.before == nil || one.before != other.before {
           let race: AuditCase.Race =
             columns.contains(where: schema.tables[index].isCounted)
-            ? .countedKeys : one.before != nil || other.before != nil ? .duplicateUpdates : columns == table.primaryKey ? .sameKey : .duplicateInserts
+            ? .countedKeys
+            : one.before != nil || other.before != nil
+              ? .duplicateUpdates : columns == table.primaryKey ? .sameKey : .duplicateInserts
           all.append(Collision(race: race, table: index))
         }
       }
-      if !schema.tables[index].exclusions.isEmpty { all.append(Collision(race: .overlap, table: index)) }
+      if !schema.tables[index].exclusions.isEmpty {
+        all.append(Collision(race: .overlap, table: index))
+      }
     }
     for (removed, written) in [(first, second), (second, first)] {
       for child in written {
         for key in schema.tables[child.table].foreignKeys where child.changes(key.columns) {
           guard let values = child.after.map({ row in key.columns.map { row[$0] } }),
             removed.contains(where: { parent in
-              parent.table == key.parent && parent.changes(key.parentColumns) && parent.before.map { row in key.parentColumns.map { row[$0] } } == values
+              parent.table == key.parent && parent.changes(key.parentColumns)
+                && parent.before.map { row in key.parentColumns.map { row[$0] } } == values
             })
           else { continue }
           all.append(Collision(race: .orphan, table: child.table, parent: key.parent))
@@ -93,6 +119,7 @@ struct Collision: Hashable {
 extension AuditTable {
   /// The columns of the primary key, of each unique index and of each EXCLUDE constraint.
   var distinctColumns: [[Int]] {
-    (layout.hasPrimaryKey ? [layout.key] : []) + layout.uniques.map(columns(of:)) + exclusions.map(\.columns)
+    (layout.hasPrimaryKey ? [layout.key] : []) + layout.uniques.map(columns(of:))
+      + exclusions.map(\.columns)
   }
 }

@@ -63,14 +63,18 @@ struct Dependences {
           let role: SlotRole = SlotRole(step.statement.template, slot)
           values[role, default: []].append(value)
           columns[role] = statements[step.statement.template].columns[slot]
-          if let value, index > 0 { uses[role, default: []].append(Use(trace: trace, step: index, value: value)) }
+          if let value, index > 0 {
+            uses[role, default: []].append(Use(trace: trace, step: index, value: value))
+          }
         }
       }
     }
     for (role, all) in uses { byRole[role] = Self.explain(role, columns[role], all, statements) }
   }
 
-  private static func explain(_ role: SlotRole, _ column: ColumnPlace?, _ uses: [Use], _ statements: LogStatements) -> Dependence? {
+  private static func explain(
+    _ role: SlotRole, _ column: ColumnPlace?, _ uses: [Use], _ statements: LogStatements
+  ) -> Dependence? {
     let first: Use = uses[0]
     let variety: Int = Set(uses.map(\.value)).count
     var found: [(dependence: Dependence, rank: Int)] = []
@@ -78,7 +82,9 @@ struct Dependences {
       for (index, field) in step.fields.enumerated() {
         var dependence: Dependence = Dependence(shape: step.shape, field: index)
         let results: [[SQLValue]] = uses.map { use in
-          dependence.source(in: use.trace.steps[..<use.step]).map { use.trace.steps[$0].rows.map { $0[index] } } ?? []
+          dependence.source(in: use.trace.steps[..<use.step]).map {
+            use.trace.steps[$0].rows.map { $0[index] }
+          } ?? []
         }
         let isNamed: Bool = column.map { names(field.name, of: step, $0, statements) } ?? false
         let isNumber: Bool = field.type.sampleType == "INT" || field.type.sampleType == "NUMERIC"
@@ -87,10 +93,15 @@ struct Dependences {
           return !elements.isEmpty && elements.allSatisfy(result.contains)
         }
         // A text that never varies is a constant of the application, such as a status.
-        if isSame, variety >= 3 || isNamed && (isNumber || variety > 1 || uses.count < 3 || field.type.kind == .uuid) {
+        if isSame,
+          variety >= 3
+            || isNamed && (isNumber || variety > 1 || uses.count < 3 || field.type.kind == .uuid)
+        {
           found.append((dependence, isNamed ? 0 : 1))
         } else if isNumber, role.use == .assigned || role.use == .inserted,
-          let kind = difference(uses, results, field.type, isNamed: isNamed && role.use == .assigned, isMaximum: step.shape.contains("max ("))
+          let kind = difference(
+            uses, results, field.type, isNamed: isNamed && role.use == .assigned,
+            isMaximum: step.shape.contains("max ("))
         {
           dependence.kind = kind
           found.append((dependence, kind == .unexplained ? 3 : 2))
@@ -101,7 +112,9 @@ struct Dependences {
   }
 
   /// Whether a result's column is, by its name, the given column or the key that it refers to.
-  private static func names(_ field: String, of step: Trace.Step, _ column: ColumnPlace, _ statements: LogStatements) -> Bool {
+  private static func names(
+    _ field: String, of step: Trace.Step, _ column: ColumnPlace, _ statements: LogStatements
+  ) -> Bool {
     field == "nextval"
       || [column, statements.root(of: column)].contains { place in
         let name: String = statements.schema.tables[place.table].columns[place.column].name
@@ -120,14 +133,20 @@ struct Dependences {
     value.flatMap { $0.isNull ? nil : try? type.kind.text(of: $0) }.flatMap(Decimal.init(exactly:))
   }
 
-  private static func difference(_ uses: [Use], _ results: [[SQLValue]], _ type: SQLType, isNamed: Bool, isMaximum: Bool) -> Dependence.Kind? {
-    let pairs: [(use: Use, read: Decimal, change: Decimal)] = zip(uses, results).compactMap { use, result in
-      guard result.count == 1, let read = number(result[0], type), let written = Decimal(exactly: use.value) else { return nil }
+  private static func difference(
+    _ uses: [Use], _ results: [[SQLValue]], _ type: SQLType, isNamed: Bool, isMaximum: Bool
+  ) -> Dependence.Kind? {
+    let pairs: [(use: Use, read: Decimal, change: Decimal)] = zip(uses, results).compactMap {
+      use, result in
+      guard result.count == 1, let read = number(result[0], type),
+        let written = Decimal(exactly: use.value)
+      else { return nil }
       return (use, read, written - read)
     }
     guard let first = pairs.first, pairs.count * 2 > uses.count else { return nil }
     if pairs.allSatisfy({ $0.change == first.change }),
-      Set(pairs.map(\.read)).count >= 3 || isNamed && (pairs.count > 1 || abs(first.change) == 1) || isMaximum && first.change == 1
+      Set(pairs.map(\.read)).count >= 3 || isNamed && (pairs.count > 1 || abs(first.change) == 1)
+        || isMaximum && first.change == 1
     {
       return .plus(first.change)
     }
@@ -136,7 +155,10 @@ struct Dependences {
       for slot in step.statement.values.indices {
         let role: SlotRole = SlotRole(step.statement.template, slot)
         for isNegated in [false, true]
-        where pairs.allSatisfy({ $0.use.trace.value(of: role).flatMap(Decimal.init(exactly:)) == (isNegated ? -$0.change : $0.change) })
+        where pairs.allSatisfy({
+          $0.use.trace.value(of: role).flatMap(Decimal.init(exactly:))
+            == (isNegated ? -$0.change : $0.change)
+        })
           && pairs.contains(where: { $0.read != 0 }) && Set(pairs.map(\.change)).count > 1
         { return .plusSlot(role, isNegated: isNegated) }
       }
@@ -147,8 +169,10 @@ struct Dependences {
   /// Changes the literals of a statement as the application would, if earlier results differ from those in the log.
   func adapt(_ statement: inout LoggedStatement, after steps: [Trace.Step], logged: Trace) {
     for (slot, value) in logged.steps[steps.count].statement.values.enumerated() {
-      guard let value, let dependence = byRole[SlotRole(statement.template, slot)], dependence.kind != .unexplained,
-        let source = dependence.source(in: steps), case let type = steps[source].fields[dependence.field].type
+      guard let value, let dependence = byRole[SlotRole(statement.template, slot)],
+        dependence.kind != .unexplained,
+        let source = dependence.source(in: steps),
+        case let type = steps[source].fields[dependence.field].type
       else { continue }
       let old: [SQLValue] = logged.steps[source].rows.map { $0[dependence.field] }
       let new: [SQLValue] = steps[source].rows.map { $0[dependence.field] }
@@ -175,8 +199,12 @@ struct Dependences {
 extension Trace {
   /// The first value of a slot.
   func value(of role: SlotRole) -> String? {
-    guard let statement = steps.first(where: { $0.shape == role.shape })?.statement else { return nil }
-    return statement.values.indices.first { SlotRole(statement.template, $0) == role }.flatMap { statement.values[$0] }
+    guard let statement = steps.first(where: { $0.shape == role.shape })?.statement else {
+      return nil
+    }
+    return statement.values.indices.first { SlotRole(statement.template, $0) == role }.flatMap {
+      statement.values[$0]
+    }
   }
 }
 

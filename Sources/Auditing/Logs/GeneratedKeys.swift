@@ -16,24 +16,34 @@ struct GeneratedKeys {
   private let rows: VersionedRows
   private var lifter: StatementLifter = StatementLifter()
   /// The templates with an explicit key, by the original.
-  private var rewritten: [ObjectIdentifier: (template: StatementTemplate, slot: Int, key: ColumnPlace)?] = [:]
+  private var rewritten:
+    [ObjectIdentifier: (template: StatementTemplate, slot: Int, key: ColumnPlace)?] = [:]
   /// The inserts whose key no statement has used yet.
   private var unclaimed: [ColumnPlace: [Place]] = [:]
   private var known: Set<SQLValue> = []
 
-  static func restore(in transactions: inout [LoggedTransaction], _ statements: LogStatements, _ rows: VersionedRows) {
-    guard statements.schema.tables.contains(where: { $0.keySource.race == .randomKeys && !$0.keySource.generated.isEmpty })
+  static func restore(
+    in transactions: inout [LoggedTransaction], _ statements: LogStatements, _ rows: VersionedRows
+  ) {
+    guard
+      statements.schema.tables.contains(where: {
+        $0.keySource.race == .randomKeys && !$0.keySource.generated.isEmpty
+      })
     else { return }
     var keys: GeneratedKeys = GeneratedKeys(statements: statements, rows: rows)
     for index in transactions.indices where transactions[index].isCommitted {
-      for place in transactions[index].statements.indices { keys.visit(index, place, &transactions) }
+      for place in transactions[index].statements.indices {
+        keys.visit(index, place, &transactions)
+      }
     }
   }
 
-  private mutating func visit(_ index: Int, _ place: Int, _ transactions: inout [LoggedTransaction]) {
+  private mutating func visit(_ index: Int, _ place: Int, _ transactions: inout [LoggedTransaction])
+  {
     var statement: LoggedStatement = transactions[index].statements[place]
     for (column, text) in zip(statements[statement.template].columns, statement.values) {
-      guard let column, let text, case let root = statements.root(of: column), statements.type(of: root).kind == .uuid,
+      guard let column, let text, case let root = statements.root(of: column),
+        statements.type(of: root).kind == .uuid,
         let value = try? SQLType.Kind.uuid.value(from: text), known.insert(value).inserted,
         column != root || statement.template.verb != "insert",
         rows.rows(of: root.table, where: [root.column], are: [value], at: rows.version).isEmpty,
@@ -44,7 +54,8 @@ struct GeneratedKeys {
       guard let insert = unclaimed[root]?.remove(at: waiting.count - max(1, own)) else { continue }
       transactions[insert.transaction].statements[insert.statement].values[insert.slot] = text
     }
-    guard !statement.isUndone, let (template, slot, key) = explicitForm(of: statement.template) else { return }
+    guard !statement.isUndone, let (template, slot, key) = explicitForm(of: statement.template)
+    else { return }
     let digits: String = String(UInt64(1 << 48 + index << 12 + place % 4096), radix: 16)
     statement.template = template
     statement.values.insert("00000000-0000-4000-8000-\(digits.suffix(12))", at: slot)
@@ -52,20 +63,25 @@ struct GeneratedKeys {
     unclaimed[key, default: []].append((index, place, slot))
   }
 
-  private mutating func explicitForm(of template: StatementTemplate) -> (template: StatementTemplate, slot: Int, key: ColumnPlace)? {
+  private mutating func explicitForm(of template: StatementTemplate) -> (
+    template: StatementTemplate, slot: Int, key: ColumnPlace
+  )? {
     if let known = rewritten[ObjectIdentifier(template)] { return known }
     let form = rewrite(template)
     rewritten[ObjectIdentifier(template)] = .some(form)
     return form
   }
 
-  private mutating func rewrite(_ template: StatementTemplate) -> (template: StatementTemplate, slot: Int, key: ColumnPlace)? {
+  private mutating func rewrite(_ template: StatementTemplate) -> (
+    template: StatementTemplate, slot: Int, key: ColumnPlace
+  )? {
     guard template.verb == "insert", let index = statements[template].prepared?.writes.first?.table,
       case let table = statements.schema.tables[index], table.keySource.race == .randomKeys,
       let column = table.keySource.generated.first, table.types[column].kind == .uuid
     else { return nil }
     let sql: String = template.text { ":p\($0) " }
-    guard case .query(let query)? = SQLParser.statement(sql, dialect: .postgres)?.kind, case .write(let write) = query.body,
+    guard case .query(let query)? = SQLParser.statement(sql, dialect: .postgres)?.kind,
+      case .write(let write) = query.body,
       !write.returning.isEmpty, case .values(let rows)? = write.rows?.body, rows.count == 1,
       let names = write.columns, names.count == rows[0].count
     else { return nil }
@@ -74,20 +90,29 @@ struct GeneratedKeys {
       guard case .defaultValue = rows[0][place].kind else { return nil }
       bytes.replaceSubrange(rows[0][place].offset..<rows[0][place].offset + 7, with: ":key".utf8)
     } else {
-      guard let open = Lexeme.all(in: sql, dialect: .postgres).drop(while: { $0.key != "values" }).dropFirst().first
+      guard
+        let open = Lexeme.all(in: sql, dialect: .postgres).drop(while: { $0.key != "values" })
+          .dropFirst().first
       else { return nil }
       bytes.insert(contentsOf: ":key, ".utf8, at: open.range.upperBound)
       bytes.insert(contentsOf: "\(table.sqlName(of: column)), ".utf8, at: names[0].offset)
     }
     // The lifter makes a template from literals, so each parameter becomes a literal of its kind.
-    let samples: [StatementTemplate.Slot.Kind: String] = [.integer: "1", .bigint: "10000000000", .numeric: "1.5"]
-    let parameters: [Lexeme] = Lexeme.all(in: String(decoding: bytes, as: UTF8.self), dialect: .postgres).filter { $0.kind == .parameter }
+    let samples: [StatementTemplate.Slot.Kind: String] = [
+      .integer: "1", .bigint: "10000000000", .numeric: "1.5",
+    ]
+    let parameters: [Lexeme] = Lexeme.all(
+      in: String(decoding: bytes, as: UTF8.self), dialect: .postgres
+    ).filter { $0.kind == .parameter }
     for parameter in parameters.reversed() {
-      let sample: String? = Int(parameter.text.dropFirst()).flatMap { samples[template.slots[$0].kind] }
+      let sample: String? = Int(parameter.text.dropFirst()).flatMap {
+        samples[template.slots[$0].kind]
+      }
       bytes.replaceSubrange(parameter.range, with: (sample ?? "$1").utf8)
     }
     guard let slot = parameters.firstIndex(where: { $0.text == "key" }),
-      let lifted = lifter.statements(in: String(decoding: bytes, as: UTF8.self), parameters: [""]).first,
+      let lifted = lifter.statements(in: String(decoding: bytes, as: UTF8.self), parameters: [""])
+        .first,
       lifted.template.slots.count == parameters.count
     else { return nil }
     return (lifted.template, slot, ColumnPlace(table: index, column: column))

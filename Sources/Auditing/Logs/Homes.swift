@@ -25,7 +25,10 @@ struct Homes {
 
   /// The homes of the rows that a transaction changes.
   func of(_ changes: [RowChange]) -> Set<SQLValue> {
-    Set(changes.flatMap { change in columns[change.table].map { [change.before?[$0], change.after?[$0]] } ?? [] }.compactMap(\.self))
+    Set(
+      changes.flatMap { change in
+        columns[change.table].map { [change.before?[$0], change.after?[$0]] } ?? []
+      }.compactMap(\.self))
   }
 
   func crossings(of changes: [RowChange], at version: Int) -> Set<Key> {
@@ -34,7 +37,10 @@ struct Homes {
     for change in changes {
       for (index, key) in replay.statements.schema.tables[change.table].foreignKeys.enumerated() {
         guard let home = columns[key.parent], let after = change.after, change.changes(key.columns),
-          let parent = replay.rows.rows(of: key.parent, where: key.parentColumns, are: key.columns.map { after[$0] }, at: version).first,
+          let parent = replay.rows.rows(
+            of: key.parent, where: key.parentColumns, are: key.columns.map { after[$0] },
+            at: version
+          ).first,
           !own.contains(parent[home])
         else { continue }
         found.insert(Key(table: change.table, index: index))

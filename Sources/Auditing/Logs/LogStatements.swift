@@ -21,8 +21,10 @@ struct ColumnPlace: Hashable, Comparable, Sendable {
 final class ResolvedTemplate {
   /// Nil if its values cannot be parameters, as in `GROUP BY a + 1`. Each statement is then prepared by itself.
   let prepared: PreparedStatement?
-  /// The tables that it names.
+  /// The tables that it names, and then those of its views and functions.
   let tables: [Int]
+  /// The template's shape, without the rows of a plain INSERT. An ORM writes one row and many rows differently.
+  let shape: String
   /// The column of each slot.
   let columns: [ColumnPlace?]
   /// False for queries of the catalog, and for those that use nothing of the schema.
@@ -32,35 +34,60 @@ final class ResolvedTemplate {
   let mayDraw: Bool
 
   init(_ template: StatementTemplate, _ schema: AuditSchema, _ model: DatabaseSchema) {
-    let kinds: [StatementTemplate.Slot.Kind: SQLType.Kind] = [.integer: .integer, .bigint: .bigint, .numeric: .numeric]
+    let kinds: [StatementTemplate.Slot.Kind: SQLType.Kind] = [
+      .integer: .integer, .bigint: .bigint, .numeric: .numeric,
+    ]
     let parameters: [SQLType.Field] = template.slots.enumerated().map {
       SQLType.Field("p\($0)", SQLType(kinds[$1.kind] ?? .unknown))
     }
-    let prepared = try? PreparedStatement(template.text { " :p\($0) " }, parameters: parameters, model)
-    let (names, tables): ([String], [Int]) = (template.names, schema.tables(named: template.names))
+    let prepared = try? PreparedStatement(
+      template.text { " :p\($0) " }, parameters: parameters, model)
+    let (names, tables): ([String], [Int]) = (
+      template.names,
+      schema.tables(named: template.names + (schema.runnable?.names(behind: template.names) ?? []))
+    )
     (self.prepared, self.tables) = (prepared, tables)
+    let head: Substring = template.shape.prefix { $0 != ")" }
+    let isPlainInsert: Bool =
+      template.verb == "insert" && tables.count == 1 && !names.contains("conflict")
+      && !head.contains("?") && !template.shape.contains(" where ")
+    shape = isPlainInsert && head.contains("(") ? head + ") ..." : template.shape
     let callsFunction: Bool = schema.original.functions.contains { name, function in
-      !function.returnsTrigger && template.shape.contains("\(name.split(separator: ".").last ?? "") (")
+      !function.returnsTrigger
+        && template.shape.contains("\(name.split(separator: ".").last ?? "") (")
     }
     let isQuery: Bool = ["select", "values", "table", "with", "declare"].contains(template.verb)
     let hasWrite: Bool =
       ["nextval", "setval"].contains(where: names.contains)
-      || template.verb == "with" && ["insert", "update", "delete", "merge"].contains(where: names.contains)
+      || template.verb == "with"
+        && ["insert", "update", "delete", "merge"].contains(where: names.contains)
     let isExport: Bool = template.verb == "copy" && template.shape.contains(" to ")
-    mayWrite = prepared.map { !$0.isReadOnly } ?? (!isQuery && !isExport || hasWrite || callsFunction)
+    // A trigger or a default may read the setting.
+    let configures: Bool = names.contains("set_config") && schema.readsSettings
+    mayWrite =
+      configures
+      || prepared.map { !$0.isReadOnly } ?? (!isQuery && !isExport || hasWrite || callsFunction)
     let isOfCatalog: Bool = names.contains {
       $0 == "information_schema" || $0.hasPrefix("pg_") && !template.shape.contains("\($0) (")
     }
-    isRelevant = mayWrite || !isOfCatalog && (!tables.isEmpty || names.contains("from"))
+    isRelevant =
+      mayWrite
+      || (prepared != nil
+        ? !tables.isEmpty : !isOfCatalog && (!tables.isEmpty || names.contains("from")))
     mayDraw =
       names.contains("nextval")
       || mayWrite && names.contains("insert")
-        && tables.contains { schema.tables[$0].columns.indices.contains(where: schema.tables[$0].isCounted) }
+        && tables.contains {
+          schema.tables[$0].columns.indices.contains(where: schema.tables[$0].isCounted)
+        }
     let target: Int? = prepared?.writes.first?.table
     columns = template.slots.map { slot in
-      let first: Int? = slot.use == .compared ? slot.qualifier.flatMap(schema.table(named:)) : target
+      let first: Int? =
+        slot.use == .compared ? slot.qualifier.flatMap(schema.table(named:)) : target
       return ([first].compactMap(\.self) + tables).lazy.compactMap { table in
-        slot.column.flatMap(schema.tables[table].declared.column).map { ColumnPlace(table: table, column: $0) }
+        slot.column.flatMap(schema.tables[table].declared.column).map {
+          ColumnPlace(table: table, column: $0)
+        }
       }.first
     }
   }
@@ -70,7 +97,8 @@ final class ResolvedTemplate {
 final class LogStatements {
   let schema: AuditSchema
   let model: DatabaseSchema
-  private var resolved: [ObjectIdentifier: (template: StatementTemplate, resolved: ResolvedTemplate)] = [:]
+  private var resolved:
+    [ObjectIdentifier: (template: StatementTemplate, resolved: ResolvedTemplate)] = [:]
   /// For a column in a foreign key, the column that it refers to in the end.
   private var roots: [ColumnPlace: ColumnPlace] = [:]
 
@@ -101,9 +129,14 @@ final class LogStatements {
     try self[statement.template].prepared ?? PreparedStatement(statement.text, model)
   }
 
-  @discardableResult func run(_ statement: LoggedStatement, in session: SQLSession) throws -> [[SQLValue]] {
-    guard let prepared = self[statement.template].prepared else { return try prepare(statement).run(in: session) }
-    let arguments: [SQLValue] = try zip(statement.template.slots, statement.values).map { slot, value in
+  @discardableResult func run(_ statement: LoggedStatement, in session: SQLSession) throws
+    -> [[SQLValue]]
+  {
+    guard let prepared = self[statement.template].prepared else {
+      return try prepare(statement).run(in: session)
+    }
+    let arguments: [SQLValue] = try zip(statement.template.slots, statement.values).map {
+      slot, value in
       guard let value else { return .null }
       switch slot.kind {
       case .text: return .text(value)

@@ -15,22 +15,32 @@ package struct LoggedWorkload {
 
   package var coverage: LogCoverage { replay.coverage }
 
-  package init(_ schema: AuditSchema, log: String, data: String?, redacts: Bool, progress: (String, Double) -> Void) throws(AuditError) {
+  package init(
+    _ schema: AuditSchema, log: String, data: String?, redacts: Bool,
+    progress: (String, Double) -> Void
+  ) throws(AuditError) {
     (self.schema, self.redacts) = (schema, redacts)
     replay = try LogReplay(schema, log: log, data: data, redacts: redacts, progress: progress)
     guard replay.entries.isEmpty else { return }
-    throw AuditError("\(log): no committed transaction can be run" + (coverage.problems.first.map { ": line \($0.line): \($0.reason)" } ?? ""))
+    throw AuditError(
+      "\(log): no committed transaction can be run"
+        + (coverage.problems.first.map { ": line \($0.line): \($0.reason)" } ?? ""))
   }
 
-  private var startTime: String? { redacts ? nil : replay.entries[0].transaction.time.map(UserDatabase.text(ofTime:)) }
+  private var startTime: String? {
+    redacts ? nil : UserDatabase.text(ofTime: replay.entries[0].time)
+  }
 
   /// A workload with one transaction for each type, and the number of its lines that the user should check.
   ///
   /// - Parameter dataPath: Relative to the scenario.
   package func draft(dataPath: String?) -> (draft: ScenarioDraft, marked: Int) {
-    let writers: [TransactionWriter] = TypeProfile.all(in: replay).compactMap { TransactionWriter($0, replay, redacts: redacts) }
+    let writers: [TransactionWriter] = TypeProfile.all(in: replay).compactMap {
+      TransactionWriter($0, replay, redacts: redacts)
+    }
     var draft: ScenarioDraft = ScenarioDraft(
-      schema, origin: "The transactions, their weights and their values come from your log.", data: dataPath.map(Escape.json),
+      schema, origin: "The transactions, their weights and their values come from your log.",
+      data: dataPath.map(Escape.json),
       transactions: writers.flatMap(\.lines))
     draft.startTime = startTime
     return (draft, writers.map(\.marked).reduce(0, +))
@@ -38,14 +48,17 @@ package struct LoggedWorkload {
 
   /// A scenario that runs every committed transaction in one region, in the order and at the times of the log.
   package func script(name: String, schemaPath: String?, dataPath: String?) -> String {
-    var (sequences, time, lines): ([String: Int64], Int64, [String]) = (replay.initialSequences, 0, [])
+    var (sequences, time, lines): ([String: Int64], Int64, [String]) = (
+      replay.initialSequences, 0, []
+    )
     for entry in replay.entries {
       var sql: String = ""
       for (place, statement) in entry.transaction.statements.enumerated() {
         var moved: Set<String> = []
         for draw in entry.draws where draw.statement == place {
           // Transactions that rolled back, or that committed in another order, have taken the values between.
-          let next: Int64 = (sequences[draw.sequence.name] ?? draw.sequence.initial) &+ draw.sequence.increment
+          let next: Int64 =
+            (sequences[draw.sequence.name] ?? draw.sequence.initial) &+ draw.sequence.increment
           if moved.insert(draw.sequence.name).inserted, next != draw.value {
             sql += "SELECT setval(\(draw.sequence.name.sqlPath.sqlString), \(draw.value), false);\n"
           }
@@ -54,7 +67,10 @@ package struct LoggedWorkload {
         sql += statement.text + ";\n"
       }
       time = max(time + 5, (entry.time - replay.entries[0].time) / 1_000)
-      lines += ["  # line \(entry.transaction.lines.lowerBound)", "  - at: \(time)ms", "    client: a/0", "    sql: \(YAMLText.block(sql, indent: 6))"]
+      lines += [
+        "  # line \(entry.transaction.lines.lowerBound)", "  - at: \(time)ms", "    client: a/0",
+        "    sql: \(YAMLText.block(sql, indent: 6))",
+      ]
     }
     let path: String? = schema.isAcceptedAsWritten ? schemaPath : nil
     let settings: [String?] = [

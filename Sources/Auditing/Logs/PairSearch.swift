@@ -43,20 +43,30 @@ struct PairSearch {
   private var statements: LogStatements { replay.statements }
 
   /// Returns one candidate for each kind of collision, and the possible collisions that no candidate could try.
-  func search(_ first: TypeProfile, _ second: TypeProfile) -> (found: [Candidate], untested: [Collision]) {
-    var untested: [Collision] = Collision.possible(first, second, statements.schema, sharesSequences: design.sharesSequences)
+  func search(_ first: TypeProfile, _ second: TypeProfile) -> (
+    found: [Candidate], untested: [Collision]
+  ) {
+    var untested: [Collision] = Collision.possible(
+      first, second, statements.schema, sharesSequences: design.sharesSequences)
     guard !untested.isEmpty else { return ([], []) }
     var found: [Candidate] = []
     for (one, other, version) in proposals(first, second) {
       guard let candidate = run([one, other], at: version) else { continue }
-      let shared: [Token] = Array(Set(tokens(of: candidate.traces[0])).intersection(tokens(of: candidate.traces[1])))
+      let shared: [Token] = Array(
+        Set(tokens(of: candidate.traces[0])).intersection(tokens(of: candidate.traces[1])))
       untested.removeAll { possible in
         guard candidate.traces.allSatisfy({ !$0.changes.isEmpty }) else { return false }
         let columns: Range<Int> = statements.schema.tables[possible.table].types.indices
-        return possible.race == .skew || candidate.collisions.contains { $0.table == possible.table }
-          || shared.contains { token in columns.contains { statements.root(of: ColumnPlace(table: possible.table, column: $0)) == token.root } }
+        return possible.race == .skew
+          || candidate.collisions.contains { $0.table == possible.table }
+          || shared.contains { token in
+            columns.contains {
+              statements.root(of: ColumnPlace(table: possible.table, column: $0)) == token.root
+            }
+          }
       }
-      guard !candidate.collisions.isEmpty, canRunApart(candidate), !found.contains(where: { $0.collisions == candidate.collisions })
+      guard !candidate.collisions.isEmpty, canRunApart(candidate),
+        !found.contains(where: { $0.collisions == candidate.collisions })
       else { continue }
       found.append(candidate)
       if found.count == Self.mostCandidates { break }
@@ -69,34 +79,57 @@ struct PairSearch {
     guard !homes.columns.isEmpty else { return true }
     let own: [Set<SQLValue>] = candidate.traces.map { homes.of($0.changes) }
     // Two new tenants can have the same key from a sequence, and still have different homes.
-    return (own[0].isDisjoint(with: own[1]) || candidate.collisions.contains { $0.race == .countedKeys && homes.columns[$0.table].map(statements.schema.tables[$0.table].isCounted) == true })
+    return
+      (own[0].isDisjoint(with: own[1])
+      || candidate.collisions.contains {
+        $0.race == .countedKeys
+          && homes.columns[$0.table].map(statements.schema.tables[$0.table].isCounted) == true
+      })
       && own.allSatisfy { $0.count <= 1 }
-      && candidate.traces.allSatisfy { homes.crossings(of: $0.changes, at: candidate.version).isSubset(of: homes.crossing) }
+      && candidate.traces.allSatisfy {
+        homes.crossings(of: $0.changes, at: candidate.version).isSubset(of: homes.crossing)
+      }
   }
 
   // MARK: Proposals
 
-  private func proposals(_ first: TypeProfile, _ second: TypeProfile) -> [(Side, Side, version: Int)] {
+  private func proposals(_ first: TypeProfile, _ second: TypeProfile) -> [(
+    Side, Side, version: Int
+  )] {
     let sets: [[Set<Token>]] = [first, second].map { $0.samples.map { Set(tokens(of: $0)) } }
     var pairs: [(one: Trace, other: Trace, shared: Int, distance: Int)] = []
     for (left, one) in first.samples.enumerated() {
       for (right, other) in second.samples.enumerated() where first !== second || left < right {
-        pairs.append((one, other, sets[0][left].intersection(sets[1][right]).count, abs(one.entry.version - other.entry.version)))
+        pairs.append(
+          (
+            one, other, sets[0][left].intersection(sets[1][right]).count,
+            abs(one.entry.version - other.entry.version)
+          ))
       }
     }
     let alike = pairs.sorted { ($1.shared, $0.distance) < ($0.shared, $1.distance) }.prefix(8)
     let near = pairs.sorted { $0.distance < $1.distance }.prefix(4)
     let unlike = pairs.sorted { ($0.shared, $0.distance) < ($1.shared, $1.distance) }.prefix(2)
-    func side(_ type: TypeProfile, _ sample: Trace) -> Side { (type, sample, sample.entry.transaction.statements) }
+    func side(_ type: TypeProfile, _ sample: Trace) -> Side {
+      (type, sample, sample.entry.transaction.statements)
+    }
     var all: [(Side, Side, version: Int)] = (alike + near).map {
-      (side(first, $0.one), side(second, $0.other), min($0.one.entry.version, $0.other.entry.version))
+      (
+        side(first, $0.one), side(second, $0.other),
+        min($0.one.entry.version, $0.other.entry.version)
+      )
     }
     for sample in first === second ? first.samples.prefix(3) : [] {
-      all.append((side(first, sample), (first, sample, copy(of: sample, first)), sample.entry.version))
+      all.append(
+        (side(first, sample), (first, sample, copy(of: sample, first)), sample.entry.version))
     }
     for (one, other, _, _) in near + unlike + alike.prefix(2) {
-      all += variants(of: other, second, towards: one).map { (side(first, one), (second, other, $0), one.entry.version) }
-      all += variants(of: one, first, towards: other).map { ((first, one, $0), side(second, other), other.entry.version) }
+      all += variants(of: other, second, towards: one).map {
+        (side(first, one), (second, other, $0), one.entry.version)
+      }
+      all += variants(of: one, first, towards: other).map {
+        ((first, one, $0), side(second, other), other.entry.version)
+      }
     }
     return all
   }
@@ -106,15 +139,24 @@ struct PairSearch {
     var all: [Token] = []
     for change in trace.changes.prefix(20) {
       let table: AuditTable = statements.schema.tables[change.table]
-      for column in table.types.indices where statements.schema.identifying[change.table].contains(column) || table.isReference(column) {
+      for column in table.types.indices
+      where statements.schema.identifying[change.table].contains(column)
+        || table.isReference(column)
+      {
         let place: ColumnPlace = ColumnPlace(table: change.table, column: column)
-        let texts: [String] = [change.after, change.before].compactMap { $0.flatMap { statements.text(of: $0[column], in: place) } }
+        let texts: [String] = [change.after, change.before].compactMap {
+          $0.flatMap { statements.text(of: $0[column], in: place) }
+        }
         all += texts.map { Token(root: statements.root(of: place), value: $0) }
       }
     }
     for statement in trace.steps.prefix(50).map(\.statement) {
-      for case (let place?, let text?) in zip(statements[statement.template].columns, statement.values).prefix(50) {
-        let canonical: String? = (try? statements.type(of: place).kind.value(from: text)).flatMap { statements.text(of: $0, in: place) }
+      for case (let place?, let text?) in zip(
+        statements[statement.template].columns, statement.values
+      ).prefix(50) {
+        let canonical: String? = (try? statements.type(of: place).kind.value(from: text)).flatMap {
+          statements.text(of: $0, in: place)
+        }
         all.append(Token(root: statements.root(of: place), value: canonical ?? text))
       }
     }
@@ -126,8 +168,10 @@ struct PairSearch {
     var random: Set<String> = []
     for statement in trace.entry.transaction.statements {
       for (slot, place) in statements[statement.template].columns.enumerated() {
-        guard let place, let value = statement.values[slot], value.looksRandom, type.freshColumns.contains(place),
-          statement.template.slots[slot].use != .compared, statements.schema.identifying[place.table].contains(place.column)
+        guard let place, let value = statement.values[slot], value.looksRandom,
+          type.freshColumns.contains(place),
+          statement.template.slots[slot].use != .compared,
+          statements.schema.identifying[place.table].contains(place.column)
         else { continue }
         random.insert(value)
       }
@@ -136,33 +180,49 @@ struct PairSearch {
   }
 
   /// The statements of a transaction with all values of another one, and with each of them alone.
-  private func variants(of trace: Trace, _ type: TypeProfile, towards model: Trace) -> [[LoggedStatement]] {
-    let wanted: [ColumnPlace: String] = Dictionary(tokens(of: model).map { ($0.root, $0.value) }) { first, _ in first }
+  private func variants(of trace: Trace, _ type: TypeProfile, towards model: Trace)
+    -> [[LoggedStatement]]
+  {
+    let wanted: [ColumnPlace: String] = Dictionary(tokens(of: model).map { ($0.root, $0.value) }) {
+      first, _ in first
+    }
     let fresh: Set<ColumnPlace> = Set(type.freshColumns.map(statements.root))
     var own: [Token] = []
     for statement in trace.entry.transaction.statements.prefix(50) {
       for (slot, place) in statements[statement.template].columns.enumerated() {
-        guard let place, let value = statement.values[slot], case let root = statements.root(of: place),
+        guard let place, let value = statement.values[slot],
+          case let root = statements.root(of: place),
           let other = wanted[root], other != value, !own.contains(where: { $0.root == root })
         else { continue }
         let isKey: Bool = statements.schema.tables[root.table].key == [root.column]
         let values: [String?] = type.dependences.values[SlotRole(statement.template, slot)] ?? []
-        let isConstant: Bool = Set(values).count == 1 && !isKey && (values.count > 2 || !statements.schema.identifying[root.table].contains(root.column))
+        let isConstant: Bool =
+          Set(values).count == 1 && !isKey
+          && (values.count > 2 || !statements.schema.identifying[root.table].contains(root.column))
         let selects: Bool = statement.template.slots[slot].use == .compared
-        let isLinked: Bool = root != place || statements.schema.identifying[root.table].contains(root.column)
-        if !isConstant, selects || isLinked && !fresh.contains(root) { own.append(Token(root: root, value: value)) }
+        let isLinked: Bool =
+          root != place || statements.schema.identifying[root.table].contains(root.column)
+        if !isConstant, selects || isLinked && !fresh.contains(root) {
+          own.append(Token(root: root, value: value))
+        }
       }
     }
-    let choices: [[Token]] = own.isEmpty ? [] : [own] + (own.count > 1 ? own.prefix(4).map { [$0] } : [])
+    let choices: [[Token]] =
+      own.isEmpty ? [] : [own] + (own.count > 1 ? own.prefix(4).map { [$0] } : [])
     return choices.map { chosen in
-      replacing(trace) { root, value in root.flatMap { chosen.contains(Token(root: $0, value: value)) ? wanted[$0] : nil } }
+      replacing(trace) { root, value in
+        root.flatMap { chosen.contains(Token(root: $0, value: value)) ? wanted[$0] : nil }
+      }
     }
   }
 
-  private func replacing(_ trace: Trace, _ change: (_ root: ColumnPlace?, _ value: String) -> String?) -> [LoggedStatement] {
+  private func replacing(
+    _ trace: Trace, _ change: (_ root: ColumnPlace?, _ value: String) -> String?
+  ) -> [LoggedStatement] {
     trace.entry.transaction.statements.map { logged in
       var statement: LoggedStatement = logged
-      statement.values = zip(statements[logged.template].columns, logged.values).map { place, value in
+      statement.values = zip(statements[logged.template].columns, logged.values).map {
+        place, value in
         value.map { change(place.map(statements.root), $0) ?? $0 }
       }
       return statement
@@ -183,26 +243,34 @@ struct PairSearch {
         if !sequences.contains(sequence.name) { sequences.append(sequence.name) }
         defer { counts[sequence.name, default: 0] += 1 }
         let steps: Int64 = design.steps(toValue: counts[sequence.name] ?? 0, inRegion: region)
-        return (replay.finalSequences[sequence.name] ?? sequence.initial) &+ sequence.increment &* steps
+        return (replay.finalSequences[sequence.name] ?? sequence.initial) &+ sequence.increment
+          &* steps
       }
     }
     var (traces, sessions): ([Trace], [SQLSession]) = ([], [])
     for (region, side) in sides.enumerated() {
       enter(region: region)
       sessions.append(snapshot.openSession())
-      let trace: Trace? = try? Trace(side.sample.entry, side.statements, statements, in: sessions[region]) {
+      let trace: Trace? = try? Trace(
+        side.sample.entry, side.statements, statements, in: sessions[region]
+      ) {
         side.type.dependences.adapt(&$0, after: $1, logged: side.sample)
       }
       guard let trace, isFaithful(trace, to: side) else { return nil }
       traces.append(trace)
     }
-    var collisions: [Collision] = Collision.between(traces[0].changes, traces[1].changes, statements.schema, sessions[0])
+    var collisions: [Collision] = Collision.between(
+      traces[0].changes, traces[1].changes, statements.schema, sessions[0])
     let disturbed: [Int?] = [1, 0].map { region in
       enter(region: region)
       return disturbedTable(of: traces[region], in: sessions[1 - region])
     }
-    if let table = disturbed[0], disturbed[1] != nil { collisions.append(Collision(race: .skew, table: table)) }
-    return Candidate(version: version, traces: traces, collisions: collisions, rows: snapshot.visited ?? [], sequences: sequences)
+    if let table = disturbed[0], disturbed[1] != nil {
+      collisions.append(Collision(race: .skew, table: table))
+    }
+    return Candidate(
+      version: version, traces: traces, collisions: collisions, rows: snapshot.visited ?? [],
+      sequences: sequences)
   }
 
   /// Whether the application would have sent the same statements: each finds rows if it did in the log, and the flags and
@@ -210,12 +278,23 @@ struct PairSearch {
   private func isFaithful(_ trace: Trace, to side: Side) -> Bool {
     zip(trace.steps, side.sample.steps).allSatisfy { step, logged in
       guard step.changes > 0 || logged.changes == 0 else { return false }
-      let all: [[[SQLValue]]] = side.type.samples.compactMap { sample in sample.steps.first { $0.shape == step.shape }?.rows }
-      guard step.changes > 0 || step.rows.isEmpty == logged.rows.isEmpty || Set(all.map(\.isEmpty)).count > 1 else { return false }
+      let all: [[[SQLValue]]] = side.type.samples.compactMap { sample in
+        sample.steps.first { $0.shape == step.shape }?.rows
+      }
+      guard
+        step.changes > 0 || step.rows.isEmpty == logged.rows.isEmpty
+          || Set(all.map(\.isEmpty)).count > 1
+      else { return false }
       return step.fields.indices.allSatisfy { field in
         let kind: SQLType.Kind = step.fields[field].type.kind
-        let isState: Bool = if case .enumeration = kind { true } else { kind == .boolean || ["status", "state"].contains(where: step.fields[field].name.hasSuffix) }
-        guard isState, step.changes == 0, all.count >= 3 || kind == .boolean && step.fields.count == 1 else { return true }
+        let isState: Bool =
+          if case .enumeration = kind { true } else {
+            kind == .boolean
+              || ["status", "state"].contains(where: step.fields[field].name.hasSuffix)
+          }
+        guard isState, step.changes == 0,
+          all.count >= 3 || kind == .boolean && step.fields.count == 1
+        else { return true }
         let seen: Set<SQLValue> = Set(all.joined().map { $0[field] })
         return step.rows.allSatisfy { seen.contains($0[field]) }
       }
@@ -226,13 +305,16 @@ struct PairSearch {
   /// explains the transaction.
   private func disturbedTable(of trace: Trace, in session: SQLSession) -> Int? {
     var table: Int? = trace.changes.first?.table
-    let again: Trace? = try? Trace(trace.entry, trace.steps.map(\.statement), statements, in: session) { statement, _ in
+    let again: Trace? = try? Trace(
+      trace.entry, trace.steps.map(\.statement), statements, in: session
+    ) { statement, _ in
       table = statements[statement.template].tables.first ?? table
     }
     guard let again else { return table.flatMap { tolerated.contains($0) ? nil : $0 } }
     return zip(trace.steps, again.steps).lazy.compactMap { before, after in
       let tables: [Int] = statements[before.statement.template].tables
-      return before.rows == after.rows && before.changes == after.changes ? nil : tables.first { !tolerated.contains($0) }
+      return before.rows == after.rows && before.changes == after.changes
+        ? nil : tables.first { !tolerated.contains($0) }
     }.first
   }
 }

@@ -21,7 +21,9 @@ struct Trace {
   var steps: [Step] = []
   var changes: [RowChange] = []
   /// Whether a value differs from the log's.
-  var isAdapted: Bool { zip(steps, entry.transaction.statements).contains { $0.statement.values != $1.values } }
+  var isAdapted: Bool {
+    zip(steps, entry.transaction.statements).contains { $0.statement.values != $1.values }
+  }
 
   var text: String { steps.map { $0.statement.text + ";\n" }.joined() }
 
@@ -29,7 +31,8 @@ struct Trace {
   ///
   /// - Parameter adapt: Changes a statement, given the steps before it.
   init(
-    _ entry: LogReplay.Entry, _ all: [LoggedStatement], _ statements: LogStatements, in session: SQLSession,
+    _ entry: LogReplay.Entry, _ all: [LoggedStatement], _ statements: LogStatements,
+    in session: SQLSession,
     adapt: (inout LoggedStatement, [Step]) -> Void = { _, _ in }
   ) throws {
     self.entry = entry
@@ -39,7 +42,9 @@ struct Trace {
       let before: Int = session.changes.count
       let rows: [[SQLValue]] = try statements.run(statement, in: session)
       steps.append(
-        Step(statement: statement, fields: try statements.prepare(statement).fields, rows: rows, changes: session.changes.count - before))
+        Step(
+          statement: statement, fields: try statements.prepare(statement).fields, rows: rows,
+          changes: session.changes.count - before))
     }
     try session.endTransaction()
     changes = RowChange.net(session.changes[first...], statements.model)
@@ -70,13 +75,16 @@ extension String {
     let switches: Int = zip(bytes, bytes.dropFirst()).count {
       isDigit($0) != isDigit($1) && $0 > 47 && $1 > 47 || $0 > 96 && $1 &- 65 < 26
     }
-    return bytes.count >= 16 && switches >= 4 && bytes.allSatisfy { $0 > 32 && $0 != 64 && $0 < 123 }
+    return bytes.count >= 16 && switches >= 4
+      && bytes.allSatisfy { $0 > 32 && $0 != 64 && $0 < 123 }
   }
 
   /// Another value of the same form.
   var varied: String {
     var bytes: [UInt8] = Array(utf8)
-    guard let place = bytes.lastIndex(where: { $0 &- 48 < 10 }) ?? bytes.indices.last else { return "1" }
+    guard let place = bytes.lastIndex(where: { $0 &- 48 < 10 }) ?? bytes.indices.last else {
+      return "1"
+    }
     bytes[place] = bytes[place] == 53 ? 54 : 53
     return String(decoding: bytes, as: UTF8.self)
   }

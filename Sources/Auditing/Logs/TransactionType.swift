@@ -7,7 +7,7 @@ import Support
 
 /// Logged transactions with the same statements, apart from their values and repetitions.
 public struct TransactionType: Sendable {
-  /// Unique within the audit, such as `update accounts, insert payments`.
+  /// Unique within the audit, such as `update accounts + insert payments`.
   public let name: String
   /// A checksum of its statements, which stays the same from log to log.
   public let id: String
@@ -46,36 +46,48 @@ final class TypeProfile {
   var writtenTables: Set<Int> { Set(accesses.map(\.table)) }
 
   var summary: TransactionType {
-    TransactionType(name: name, id: id, lines: entries.map(\.transaction.lines.lowerBound).sorted(), statements: shapes, writes: writes)
+    TransactionType(
+      name: name, id: id, lines: entries.map(\.transaction.lines.lowerBound).sorted(),
+      statements: shapes, writes: writes)
   }
   var id: String { Array(shapes.joined(separator: ";").utf8).checksum }
 
   private init(_ shapes: [String], _ entries: [LogReplay.Entry], _ replay: LogReplay) {
     (self.shapes, self.entries) = (shapes, entries)
-    let (statements, schema): (LogStatements, AuditSchema) = (replay.statements, replay.statements.schema)
+    let (statements, schema): (LogStatements, AuditSchema) = (
+      replay.statements, replay.statements.schema
+    )
     for statement in entries[0].transaction.statements {
       let writes = (try? statements.prepare(statement).writes) ?? []
       statedWrites = (statedWrites + writes.map { Access(table: $0.table, kind: $0.kind) }).distinct
-      let isPlainInsert: Bool = statement.template.verb == "insert" && !["select", "conflict"].contains(where: statement.template.names.contains)
+      let isPlainInsert: Bool =
+        statement.template.verb == "insert"
+        && !["select", "conflict"].contains(where: statement.template.names.contains)
       if !isPlainInsert { readTables.formUnion(statements[statement.template].tables) }
     }
     for change in entries.lazy.flatMap(\.changes) {
       accesses.insert(change.access)
       guard let after = change.after else { continue }
-      for column in schema.tables[change.table].types.indices where after[column] != change.before?[column] ?? .null {
+      for column in schema.tables[change.table].types.indices
+      where after[column] != change.before?[column] ?? .null {
         writtenColumns.insert(ColumnPlace(table: change.table, column: column))
-        if change.before != nil { updatedColumns.insert(ColumnPlace(table: change.table, column: column)) }
+        if change.before != nil {
+          updatedColumns.insert(ColumnPlace(table: change.table, column: column))
+        }
       }
     }
     accesses.formUnion(statedWrites)
-    for trigger in schema.triggers where accesses.contains(where: { $0.table == schema.table(named: trigger.table) }) {
+    for trigger in schema.triggers
+    where accesses.contains(where: { $0.table == schema.table(named: trigger.table) }) {
       readTables.formUnion(schema.tables(in: trigger.sql))
     }
     // The first transactions, and others from all over the log.
     let changing: [LogReplay.Entry] = entries.filter { !$0.changes.isEmpty }
     let pool: [LogReplay.Entry] = changing.isEmpty ? entries : changing
     let half: Int = Self.mostSamples / 2
-    let chosen: [Int] = (Array(pool.indices.prefix(half)) + (0..<half).map { $0 * pool.count / half }).distinct.sorted()
+    let chosen: [Int] =
+      (Array(pool.indices.prefix(half)) + (0..<half).map { $0 * pool.count / half }).distinct
+      .sorted()
     samples = chosen.compactMap { replay.trace(of: pool[$0]) }
     dependences = Dependences(samples, statements)
     findFreshColumns(statements)
@@ -91,15 +103,22 @@ final class TypeProfile {
         for column in table.types.indices where change.changes([column]) {
           guard let value = change.after?[column], !value.isNull else { continue }
           let place: ColumnPlace = ColumnPlace(table: change.table, column: column)
-          let isForeign: Bool = table.isReference(column) || table.hasPrimaryKey && table.key.count > 1 && table.key.contains(column) && table.types[column].kind == .uuid && !table.isRandom(column)
-          if !isForeign, drawn.contains(value) && table.isCounted(column) || statements.text(of: value, in: place)?.looksRandom == true {
+          let isForeign: Bool =
+            table.isReference(column)
+            || table.hasPrimaryKey && table.key.count > 1 && table.key.contains(column)
+              && table.types[column].kind == .uuid && !table.isRandom(column)
+          if !isForeign,
+            drawn.contains(value) && table.isCounted(column)
+              || statements.text(of: value, in: place)?.looksRandom == true
+          {
             fresh[place, default: []].insert(value)
           } else {
             others.append((place, value))
           }
         }
       }
-      for (place, value) in others where fresh[statements.root(of: place)]?.contains(value) != true { stale.insert(place) }
+      for (place, value) in others where fresh[statements.root(of: place)]?.contains(value) != true
+      { stale.insert(place) }
     }
     freshColumns = samples.isEmpty ? [] : writtenColumns.subtracting(stale)
   }
@@ -107,21 +126,25 @@ final class TypeProfile {
   /// Whether it can give some columns of a table values that another transaction has too.
   func mayRepeat(_ columns: [Int], in table: Int, by kind: Syntax.Write.Kind? = nil) -> Bool {
     let places: [ColumnPlace] = columns.map { ColumnPlace(table: table, column: $0) }
-    return places.contains(where: (kind == .update ? updatedColumns : writtenColumns).contains) && !places.contains(where: freshColumns.contains)
+    return places.contains(where: (kind == .update ? updatedColumns : writtenColumns).contains)
+      && !places.contains(where: freshColumns.contains)
   }
 
   /// Returns the types of a log, the most frequent first.
   static func all(in replay: LogReplay) -> [TypeProfile] {
     var (groups, order): ([[String]: [LogReplay.Entry]], [[String]]) = ([:], [])
-    for entry in replay.entries where !entry.transaction.isPartial {
-      let shapes: [String] = entry.transaction.statements.map(\.template.shape).distinct
+    for entry in replay.entries where entry.isTested {
+      let shapes: [String] = entry.transaction.statements.map {
+        replay.statements[$0.template].shape
+      }.distinct
       if groups[shapes] == nil { order.append(shapes) }
       groups[shapes, default: []].append(entry)
     }
     let all: [TypeProfile] = order.map { TypeProfile($0, groups[$0] ?? [], replay) }
     // Each level of detail is used only for the names that are still ambiguous.
     for detail in 0...3 {
-      for group in Dictionary(grouping: all, by: \.name).values where group.count > 1 || detail == 0 {
+      for group in Dictionary(grouping: all, by: \.name).values where group.count > 1 || detail == 0
+      {
         let names: [String] = group.map { $0.name(detail: detail, replay.statements) }
         guard detail % 3 == 0 || Set(names).count > 1 else { continue }
         for (type, name) in zip(group, names) { type.name = name }
@@ -132,24 +155,33 @@ final class TypeProfile {
 
   private func name(detail: Int, _ statements: LogStatements) -> String {
     guard detail < 3 else { return "\(name) #\(id.prefix(6))" }
-    func list(_ items: [String]) -> String {
-      items.prefix(3).joined(separator: ", ") + (items.count > 3 ? " and \(items.count - 3) more" : "")
+    func list(_ items: [String], separator: String = ", ") -> String {
+      (items.prefix(3) + (items.count > 3 ? ["\(items.count - 3) more"] : [])).joined(
+        separator: separator)
     }
     let all: [StatementTemplate] = entries[0].transaction.statements.map(\.template)
     let queries: [StatementTemplate] = all.filter { !statements[$0].mayWrite }
-    let read: [String] = queries.flatMap { statements[$0].tables }.distinct.map { statements.schema.tables[$0].name }
+    let read: [String] = queries.flatMap { statements[$0].tables }.distinct.map {
+      statements.schema.tables[$0].name
+    }
     guard !statedWrites.isEmpty else {
       let keys: [String] = queries.flatMap(\.slots).compactMap(\.column).distinct
       let verb: String = queries.count < all.count ? all[0].verb : "read"
-      let tables: [String] = all.flatMap { statements[$0].tables }.distinct.map { statements.schema.tables[$0].name }
-      return "\(verb) \(tables.isEmpty ? "no table" : list(tables))" + (detail > 0 && !keys.isEmpty ? " by \(list(keys))" : "")
+      let tables: [String] = all.flatMap { statements[$0].tables }.distinct.map {
+        statements.schema.tables[$0].name
+      }
+      return "\(verb) \(tables.isEmpty ? "no table" : list(tables))"
+        + (detail > 0 && !keys.isEmpty ? " by \(list(keys))" : "")
     }
     let parts: [String] = statedWrites.map { access in
       let table: AuditTable = statements.schema.tables[access.table]
-      let columns: [String] = updatedColumns.filter { $0.table == access.table }.sorted().map { table.columns[$0.column].name }
+      let columns: [String] = updatedColumns.filter { $0.table == access.table }.sorted().map {
+        table.columns[$0.column].name
+      }
       let isDetailed: Bool = detail > 0 && access.kind == .update && !columns.isEmpty
       return "\(access.kind.rawValue) \(table.name)" + (isDetailed ? " (\(list(columns)))" : "")
     }
-    return list(parts) + (detail > 1 && !read.isEmpty ? " after reading \(list(read))" : "")
+    return list(parts, separator: " + ")
+      + (detail > 1 && !read.isEmpty ? " after reading \(list(read))" : "")
   }
 }

@@ -24,27 +24,43 @@ struct TransactionWriter {
   private(set) var marked: Int = 0
 
   init?(_ type: TypeProfile, _ replay: LogReplay, redacts: Bool) {
-    let groups: [[ObjectIdentifier]: [Trace]] = Dictionary(grouping: type.samples) { $0.steps.map { ObjectIdentifier($0.statement.template) } }
-    guard let alike = groups.values.max(by: { ($0.count, $1[0].entry.transaction.lines.lowerBound) < ($1.count, $0[0].entry.transaction.lines.lowerBound) })
+    let groups: [[ObjectIdentifier]: [Trace]] = Dictionary(grouping: type.samples) {
+      $0.steps.map { ObjectIdentifier($0.statement.template) }
+    }
+    guard
+      let alike = groups.values.max(by: {
+        ($0.count, $1[0].entry.transaction.lines.lowerBound) < (
+          $1.count, $0[0].entry.transaction.lines.lowerBound
+        )
+      })
     else { return nil }
-    (self.type, self.replay, self.redacts, self.alike, model) = (type, replay, redacts, alike, alike[0])
+    (self.type, self.replay, self.redacts, self.alike, model) = (
+      type, replay, redacts, alike, alike[0]
+    )
     // Every column of a result is a variable, so no other may have its name.
     taken = Set(model.steps.flatMap(\.fields).map(\.name))
     var statements: [String] = []
     for (index, step) in model.steps.enumerated() {
       var notes: [String] = []
-      let values: [String] = step.statement.values.indices.map { expression(for: $0, of: index, &notes) }
+      let values: [String] = step.statement.values.indices.map {
+        expression(for: $0, of: index, &notes)
+      }
       if !notes.isEmpty { marked += 1 }
-      statements.append(notes.map { "-- CHECK: \($0)\n" }.joined() + step.statement.template.text { values[$0] } + ";\n")
+      statements.append(
+        notes.map { "-- CHECK: \($0)\n" }.joined() + step.statement.template.text { values[$0] }
+          + ";\n")
     }
     let sql: String = statements.indices.map { statements[$0] + epilogue(of: $0) }.joined()
     lines = ["    - name: \(Escape.json(type.name))", "      weight: \(type.entries.count)"]
-    if !parameters.isEmpty { lines += ["      params:"] + parameters.map { "        \($0.name): \($0.source)" } }
+    if !parameters.isEmpty {
+      lines += ["      params:"] + parameters.map { "        \($0.name): \($0.source)" }
+    }
     lines.append("      sql: \(YAMLText.block(sql, indent: 8))")
   }
 
   private mutating func newName(_ wanted: String, or prefix: String = "the") -> String {
-    let plain: String = String(wanted.lowercased().map { $0.isASCII && ($0.isLetter || $0.isNumber) ? $0 : "_" })
+    let plain: String = String(
+      wanted.lowercased().map { $0.isASCII && ($0.isLetter || $0.isNumber) ? $0 : "_" })
     let base: String = plain.first?.isLetter == true ? plain : "value"
     let all: [String] = [base, "\(prefix)_\(base)"] + (2...taken.count + 2).map { "\(base)_\($0)" }
     return all.first { taken.insert($0).inserted } ?? base
@@ -54,63 +70,93 @@ struct TransactionWriter {
   private func epilogue(of index: Int) -> String {
     let step: Trace.Step = model.steps[index]
     let used: [(key: Int, value: String)] = (results[index] ?? [:]).sorted { $0.key < $1.key }
-    let aliases: [String] = used.filter { $1 != step.fields[$0].name }.map { ":\(step.fields[$0].name) AS \($1)" }
+    let aliases: [String] = used.filter { $1 != step.fields[$0].name }.map {
+      ":\(step.fields[$0].name) AS \($1)"
+    }
     var text: String = aliases.isEmpty ? "" : "SELECT \(aliases.joined(separator: ", "));\n"
     let rows: [[[SQLValue]]] = alike.map { $0.steps[index].rows }
     guard type.writes, step.changes == 0, index < model.steps.count - 1,
-      let field = step.fields.indices.first(where: { column in isVariable(column, of: step) && rows.joined().allSatisfy { !$0[column].isNull } })
+      let field = step.fields.indices.first(where: { column in
+        isVariable(column, of: step) && rows.joined().allSatisfy { !$0[column].isNull }
+      })
     else { return text }
     if rows.allSatisfy(\.isEmpty) { text += "ABORT IF :\(step.fields[field].name) IS NOT NULL;\n" }
-    if rows.allSatisfy({ $0.count == 1 }), step.statement.template.names.contains("where") { text += "ABORT IF :\(step.fields[field].name) IS NULL;\n" }
+    if rows.allSatisfy({ $0.count == 1 }), step.statement.template.names.contains("where") {
+      text += "ABORT IF :\(step.fields[field].name) IS NULL;\n"
+    }
     return text
   }
 
   /// Whether `:name` stands for a column of a result.
   private func isVariable(_ field: Int, of step: Trace.Step) -> Bool {
     let name: String = step.fields[field].name
-    return name.first?.isLetter == true && name.allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber || $0 == "_") }
+    return name.first?.isLetter == true
+      && name.allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber || $0 == "_") }
       && step.fields.lastIndex { $0.name == name } == field
   }
 
-  private mutating func expression(for slot: Int, of index: Int, _ notes: inout [String]) -> String {
+  private mutating func expression(for slot: Int, of index: Int, _ notes: inout [String]) -> String
+  {
     let template: StatementTemplate = model.steps[index].statement.template
-    let (values, column): ([String?], String) = (alike.map { $0.steps[index].statement.values[slot] }, template.slots[slot].column ?? "value")
-    guard let dependence = type.dependences.byRole[SlotRole(template, slot)], let source = dependence.source(in: model.steps[..<index]),
+    let (values, column): ([String?], String) = (
+      alike.map { $0.steps[index].statement.values[slot] }, template.slots[slot].column ?? "value"
+    )
+    guard let dependence = type.dependences.byRole[SlotRole(template, slot)],
+      let source = dependence.source(in: model.steps[..<index]),
       let literal = values[0]
     else { return parameter(values, slot, of: index, named: column) }
     let (step, field): (Trace.Step, Int) = (model.steps[source], dependence.field)
     guard isVariable(field, of: step), alike.allSatisfy({ $0.steps[source].rows.count == 1 }) else {
-      notes.append("\(column) comes from the rows of statement \(source + 1). Here it is drawn from the log.")
+      notes.append(
+        "\(column) comes from the rows of statement \(source + 1). Here it is drawn from the log.")
       return parameter(values, slot, of: index, named: column)
     }
     let own: String = step.fields[field].name
-    let isHidden: Bool = model.steps[(source + 1)...].dropLast().contains { $0.fields.contains { $0.name == own } }
+    let isHidden: Bool = model.steps[(source + 1)...].dropLast().contains {
+      $0.fields.contains { $0.name == own }
+    }
     let name: String = results[source]?[field] ?? (isHidden ? newName(column) : own)
     results[source, default: [:]][field] = name
     switch dependence.kind {
     case .same:
-      guard (try? step.fields[field].type.kind.value(from: literal)) == nil else { return ":\(name)" }
-      return "ARRAY[\(literal.split(separator: ",").map { _ in ":\(name)" }.joined(separator: ", "))]"
-    case .plus(let change) where !redacts || abs(change) == 1: return "(:\(name) \(change < 0 ? "-" : "+") \(abs(change)))"
+      guard (try? step.fields[field].type.kind.value(from: literal)) == nil else {
+        return ":\(name)"
+      }
+      return
+        "ARRAY[\(literal.split(separator: ",").map { _ in ":\(name)" }.joined(separator: ", "))]"
+    case .plus(let change) where !redacts || abs(change) == 1:
+      return "(:\(name) \(change < 0 ? "-" : "+") \(abs(change)))"
     case .plusSlot(let role, let isNegated):
       let amounts: [String?] = alike.map { $0.value(of: role) }
-      return "(:\(name) \(isNegated ? "-" : "+") \(parameter(amounts, slot, of: index, named: role.name, isNumber: true)))"
+      return
+        "(:\(name) \(isNegated ? "-" : "+") \(parameter(amounts, slot, of: index, named: role.name, isNumber: true)))"
     case .plus, .unexplained:
       let changes: [String?] = zip(alike, values).map { trace, value in
-        let read: Decimal? = (try? step.fields[field].type.kind.text(of: trace.steps[source].rows[0][field])).flatMap(Decimal.init(exactly:))
+        let read: Decimal? =
+          (try? step.fields[field].type.kind.text(of: trace.steps[source].rows[0][field])).flatMap(
+            Decimal.init(exactly:))
         return "\((value.flatMap(Decimal.init(exactly:)) ?? 0) - (read ?? 0))"
       }
-      notes.append("\(column) is read and then written. The log does not show how the application computes it.")
-      return "(:\(name) + \(parameter(changes, slot, of: index, named: column + "_change", isNumber: true)))"
+      notes.append(
+        "\(column) is read and then written. The log does not show how the application computes it."
+      )
+      return
+        "(:\(name) + \(parameter(changes, slot, of: index, named: column + "_change", isNumber: true)))"
     }
   }
 
   /// Slots that had equal values in every sample share a parameter. A value that never changed stays a literal.
-  private mutating func parameter(_ values: [String?], _ slot: Int, of index: Int, named: String, isNumber: Bool = false) -> String {
+  private mutating func parameter(
+    _ values: [String?], _ slot: Int, of index: Int, named: String, isNumber: Bool = false
+  ) -> String {
     let template: StatementTemplate = model.steps[index].statement.template
     let place: ColumnPlace? = isNumber ? nil : replay.statements[template].columns[slot]
     let distinct: [String?] = values.distinct
-    let isFresh: Bool = place.map { type.freshColumns.contains($0) && replay.statements.schema.identifying[$0.table].contains($0.column) } ?? false
+    let isFresh: Bool =
+      place.map {
+        type.freshColumns.contains($0)
+          && replay.statements.schema.identifying[$0.table].contains($0.column)
+      } ?? false
     if distinct == [nil] || distinct.count == 1 && !redacts && !isFresh {
       return isNumber ? values[0] ?? "NULL" : template.literal(values[0], in: slot)
     }
@@ -121,23 +167,32 @@ struct TransactionWriter {
     return ":\(parameters[parameters.count - 1].name)"
   }
 
-  private func source(of values: [String?], in place: ColumnPlace?, isFresh: Bool, isPlain: Bool) -> String {
+  private func source(of values: [String?], in place: ColumnPlace?, isFresh: Bool, isPlain: Bool)
+    -> String
+  {
     let statements: LogStatements = replay.statements
     if let place, isFresh {
       let kind: SQLType.Kind = statements.type(of: place).kind
-      if kind == .uuid || kind.isString && statements.type(of: place).precision ?? 36 >= 36 { return "uuid" }
+      if kind == .uuid || kind.isString && statements.type(of: place).precision ?? 36 >= 36 {
+        return "uuid"
+      }
       if kind.isString { return "{format: \"{}\"}" }
       if kind.range != nil { return "serial" }
     }
     // Most rows that the log created do not exist in a new run, so a key is drawn from the initial rows.
     if let root = place.map(statements.root), case let table = statements.schema.tables[root.table],
-      table.key == [root.column] && (root != place || !type.accesses.contains(Access(table: root.table, kind: .insert))) || redacts,
-      replay.rows.rows(of: root.table, where: [], are: [], at: replay.entries[0].version).contains(where: { !$0[root.column].isNull })
+      table.key == [root.column]
+        && (root != place || !type.accesses.contains(Access(table: root.table, kind: .insert)))
+        || redacts,
+      replay.rows.rows(of: root.table, where: [], are: [], at: replay.entries[0].version).contains(
+        where: { !$0[root.column].isNull })
     {
       return "{from: \(Escape.json("\(table.name).\(table.columns[root.column].name)"))}"
     }
     var choices: [String?] = Array(values.prefix(Self.mostChoices))
-    if Set(choices).count * 2 > choices.count || Set(choices).count == 1 { choices = choices.distinct }
+    if Set(choices).count * 2 > choices.count || Set(choices).count == 1 {
+      choices = choices.distinct
+    }
     if redacts {
       choices = (1...max(1, min(5, Set(values).count))).map { number in
         guard let place else { return "\(number)" }
@@ -145,6 +200,7 @@ struct TransactionWriter {
         return if case .text(let text) = value { text } else { value.literal }
       }
     }
-    return "{choice: [\(choices.map { $0.map { isPlain ? $0 : Escape.json($0) } ?? "null" }.joined(separator: ", "))]}"
+    return
+      "{choice: [\(choices.map { $0.map { isPlain ? $0 : Escape.json($0) } ?? "null" }.joined(separator: ", "))]}"
   }
 }

@@ -33,10 +33,14 @@ public struct AuditPlan: Sendable {
     let problems: Problems = Problems(source: bytes)
     if let tree = SettingParser.parse(bytes, problems) {
       var options: Options = Options(tree, topology: Topology([]), problems: problems)
-      _ = options.integer("version", default: Self.version, in: 1...Self.version, "the version of the format")
+      _ = options.integer(
+        "version", default: Self.version, in: 1...Self.version, "the version of the format")
       func list(_ key: String) -> [String] {
-        guard let setting = options.setting(key, "list of words", ""), !setting.isNull else { return [] }
-        let elements: [Setting] = if case .list(let all) = setting.content { all } else { [setting] }
+        guard let setting = options.setting(key, "list of words", ""), !setting.isNull else {
+          return []
+        }
+        let elements: [Setting] =
+          if case .list(let all) = setting.content { all } else { [setting] }
         return elements.compactMap { element in
           if case .scalar(let text, _) = element.content { return text }
           problems.report(element.mark, "\(key): expected a name, found \(element.kind)")
@@ -46,35 +50,49 @@ public struct AuditPlan: Sendable {
       (presets, settings) = (list("presets"), list("set"))
       for (key, path) in AuditAssumptions.lists { assumptions[keyPath: path] = list(key) }
       if let setting = options.setting("ddl", "text", ""), !setting.isNull {
-        if case .scalar(let text, _) = setting.content { ddl = text } else { options.reject("ddl", "ddl: expected SQL, found \(setting.kind)") }
+        if case .scalar(let text, _) = setting.content {
+          ddl = text
+        } else {
+          options.reject("ddl", "ddl: expected SQL, found \(setting.kind)")
+        }
         origin = (path, setting.mark.line + 1)
       }
       options.finish()
     }
     guard problems.all.isEmpty else {
-      throw AuditError(problems.all.sorted().map { "\(path):\($0.mark.line):\($0.mark.column): \($0.message)" }.joined(separator: "\n"))
+      throw AuditError(
+        problems.all.sorted().map { "\(path):\($0.mark.line):\($0.mark.column): \($0.message)" }
+          .joined(separator: "\n"))
     }
   }
 
   /// Adds the plan to the inputs of an audit. Presets among the options take precedence.
   public func apply(to source: inout SchemaSource, _ options: inout AuditOptions) {
-    if !ddl.isEmpty { source.append(String(repeating: "\n", count: origin.line - 1) + ddl, from: origin.path) }
+    if !ddl.isEmpty {
+      source.append(String(repeating: "\n", count: origin.line - 1) + ddl, from: origin.path)
+    }
     if options.presets.isEmpty { options.presets = presets }
     options.settings = (settings + options.settings).distinct
     for (_, path) in AuditAssumptions.lists {
-      options.assumptions[keyPath: path] = (assumptions[keyPath: path] + options.assumptions[keyPath: path]).distinct
+      options.assumptions[keyPath: path] =
+        (assumptions[keyPath: path] + options.assumptions[keyPath: path]).distinct
     }
   }
 
   /// The text of its file.
   public var text: String {
-    func comment(_ key: String) -> [String] { [""] + (remarks[key] ?? []).map { "# " + $0.oneLine } }
+    func comment(_ key: String) -> [String] {
+      [""] + (remarks[key] ?? []).map { "# " + $0.oneLine }
+    }
     func list(_ key: String, _ values: [String]) -> [String] {
       comment(key) + ["\(key):\(values.isEmpty ? " []" : "")"]
-        + values.map { "  - \(Setting.word($0).flow)" + (reasons[[key, $0]].map { "  # " + $0.oneLine } ?? "") }
+        + values.map {
+          "  - \(Setting.word($0).flow)" + (reasons[[key, $0]].map { "  # " + $0.oneLine } ?? "")
+        }
     }
     let lines: [String] =
-      comment("version").dropFirst() + ["version: \(Self.version)"] + list("presets", presets) + list("set", settings)
+      comment("version").dropFirst() + ["version: \(Self.version)"] + list("presets", presets)
+      + list("set", settings)
       + comment("ddl") + ["ddl: \(ddl.isEmpty ? "\"\"" : YAMLText.block(ddl, indent: 2))"]
       + AuditAssumptions.lists.flatMap { list($0.name, assumptions[keyPath: $0.path]) }
     return lines.joined(separator: "\n") + "\n"

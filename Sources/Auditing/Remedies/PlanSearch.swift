@@ -12,7 +12,10 @@ extension AuditPlan {
   ///   - options: Its settings and assumptions become a part of the plan.
   ///   - start: An earlier plan to extend.
   ///   - catalog: The strategies of the presets.
-  public static func propose(for source: SchemaSource, _ options: AuditOptions, extending start: AuditPlan? = nil, catalog: Catalog)
+  public static func propose(
+    for source: SchemaSource, _ options: AuditOptions, extending start: AuditPlan? = nil,
+    catalog: Catalog
+  )
     throws(AuditError) -> (plan: AuditPlan, verification: Audit)
   {
     var plan: AuditPlan = start ?? AuditPlan()
@@ -23,24 +26,36 @@ extension AuditPlan {
       return (changed, own)
     }
     var auditor: Auditor = try Auditor(inputs(plan).source, inputs(plan).options, catalog: catalog)
-    (plan.presets, plan.settings, plan.assumptions) = (auditor.options.presets, auditor.options.settings, auditor.options.assumptions)
+    (plan.presets, plan.settings, plan.assumptions) = (
+      auditor.options.presets, auditor.options.settings, auditor.options.assumptions
+    )
     var audit: Audit = try auditor.audit(plan.settings, plan.assumptions)
-    let broken: [Int] = audit.blockingTrials.filter { $0.race == .loneWrite || $0.race == .product }.flatMap(\.tables).distinct
+    let broken: [Int] = audit.blockingTrials.filter { $0.race == .loneWrite || $0.race == .product }
+      .flatMap(\.tables).distinct
     let repairs: [String] = broken.flatMap(auditor.schema.repairs)
     if !repairs.isEmpty {
-      plan.ddl += (plan.ddl.isEmpty || plan.ddl.hasSuffix("\n") ? "" : "\n") + repairs.map { $0 + "\n" }.joined()
+      plan.ddl +=
+        (plan.ddl.isEmpty || plan.ddl.hasSuffix("\n") ? "" : "\n")
+        + repairs.map { $0 + "\n" }.joined()
       auditor = try Auditor(inputs(plan).source, inputs(plan).options, catalog: catalog)
       audit = try auditor.audit(plan.settings, plan.assumptions)
     }
     let commands: [String] = audit.designs.compactMap(\.preset.rules.interleaving)
-    if audit.blockingTrials.contains(where: { $0.race == .countedKeys }), commands.count == audit.designs.count {
-      plan.settings = plan.settings.filter { !$0.hasPrefix("strategy.sequences=") } + [interleaving]
-      plan.reasons[["set", interleaving]] = commands[0]
+    if audit.blockingTrials.contains(where: { $0.race == .countedKeys }),
+      commands.count == audit.designs.count
+    {
+      plan.settings =
+        plan.settings.filter { !$0.hasPrefix("strategy.sequences=") } + [AuditDesign.interleaving]
+      plan.reasons[["set", AuditDesign.interleaving]] = commands[0]
     }
     var best: (plan: AuditPlan, count: Int)?
     for home in [nil] + (plan.assumptions.homeColumns.isEmpty ? auditor.homeCandidates : []) {
       var search: PlanSearch = PlanSearch(auditor: auditor, start: plan, plan: plan)
-      if let home { search.add(home, to: "home-column", because: "check that each value of \(home) is written in one region only") }
+      if let home {
+        search.add(
+          home, to: "home-column",
+          because: "check that each value of \(home) is written in one region only")
+      }
       let count: Int = try search.run()
       if count > best?.count ?? -1 { best = (search.plan, count) }
     }
@@ -53,22 +68,30 @@ extension AuditPlan {
     return (plan, verification)
   }
 
-  private static let interleaving: String = "strategy.sequences=interleaved"
-
   private mutating func explain(_ audit: Audit) {
     let (count, total): (Int, Int) = (audit.writableEverywhere.count, audit.schema.tables.count)
     remarks = [
       "version": [
         "A plan from `splitbrain audit --write-plan`. Edit it, and check it with --plan.",
-        count == 0 ? "No table stays writable everywhere, so this plan is active-passive." : "Tables that stay writable everywhere: \(count) of \(total).",
+        count == 0
+          ? "No table stays writable everywhere, so this plan is active-passive."
+          : "Tables that stay writable everywhere: \(count) of \(total).",
         "The audit does not change your database or your application. You must.",
       ],
       "set": ["Settings of the product."],
-      "ddl": ["Run this in every region before replication starts."] + (ddl.contains("DROP FOREIGN KEY") ? ["The application must then do the work of the cascades."] : []),
-      "single-writer": ["Send every transaction that writes one of these tables to the same region."],
+      "ddl": ["Run this in every region before replication starts."]
+        + (ddl.contains("DROP FOREIGN KEY")
+          ? ["The application must then do the work of the cascades."] : []),
+      "single-writer": [
+        "Send every transaction that writes one of these tables to the same region."
+      ],
       "insert-only": ["The application never updates or deletes rows of these tables."],
-      "no-deletes": ["The application never deletes rows of these tables. It can mark them as deleted."],
-      "home-column": ["Send every transaction to the region of the value that its rows have in this column."],
+      "no-deletes": [
+        "The application never deletes rows of these tables. It can mark them as deleted."
+      ],
+      "home-column": [
+        "Send every transaction to the region of the value that its rows have in this column."
+      ],
       "last-writer-wins": ["Tables in which a concurrent write may be lost. Only you can add one."],
     ]
   }
@@ -84,7 +107,8 @@ private struct PlanSearch {
   private var schema: AuditSchema { auditor.schema }
 
   mutating func add(_ name: String, to key: String, because reason: String) {
-    guard let path = AuditAssumptions.lists.first(where: { $0.name == key })?.path, !plan.assumptions[keyPath: path].contains(name)
+    guard let path = AuditAssumptions.lists.first(where: { $0.name == key })?.path,
+      !plan.assumptions[keyPath: path].contains(name)
     else { return }
     plan.assumptions[keyPath: path].append(name)
     plan.reasons[[key, name]] = reason
@@ -100,8 +124,11 @@ private struct PlanSearch {
     }
     var refuted: Set<[String]> = []
     while true {
-      let (before, audit): (AuditAssumptions, Audit) = (plan.assumptions, try auditor.audit(plan.settings, plan.assumptions))
-      for finding in audit.hazards where finding.kind == .assumption && ["insert-only", "no-deletes"].contains(finding.subject) {
+      let (before, audit): (AuditAssumptions, Audit) = (
+        plan.assumptions, try auditor.audit(plan.settings, plan.assumptions)
+      )
+      for finding in audit.hazards
+      where finding.kind == .assumption && ["insert-only", "no-deletes"].contains(finding.subject) {
         refuted.insert([finding.subject, finding.table])
         remove(finding.table, from: finding.subject)
       }
@@ -114,7 +141,8 @@ private struct PlanSearch {
   }
 
   private mutating func remove(_ name: String, from key: String) {
-    for (own, path) in AuditAssumptions.lists where own == key && !start.assumptions[keyPath: path].contains(name) {
+    for (own, path) in AuditAssumptions.lists
+    where own == key && !start.assumptions[keyPath: path].contains(name) {
       plan.assumptions[keyPath: path].removeAll { $0 == name }
     }
   }
@@ -122,21 +150,29 @@ private struct PlanSearch {
   /// Gives a single writer to the tables of some hazards, and to those that could not be tested.
   private mutating func restrict(_ audit: Audit, _ isChosen: (AuditTrial) -> Bool) {
     for finding in audit.hazards {
-      for trial in finding.trials where trial.isBlocking && isChosen(trial) && trial.race != .loneWrite && trial.race != .product {
+      for trial in finding.trials
+      where trial.isBlocking && isChosen(trial) && trial.race != .loneWrite
+        && trial.race != .product
+      {
         // A pair runs in one region if each of its types writes such a table.
         let tables: [Int] =
           finding.types.isEmpty
           ? trial.tables
           : finding.types.compactMap { type in
             let written: Set<Int> = auditor.types[type].writtenTables
-            return written.first { plan.assumptions.singleWriter.contains(schema.tables[$0].name) } ?? trial.tables.last(where: written.contains) ?? written.min()
+            return written.first { plan.assumptions.singleWriter.contains(schema.tables[$0].name) }
+              ?? trial.tables.last(where: written.contains) ?? written.min()
           }
-        let reason: String = trial.race == .contradiction ? trial.evidence[0] : "\(trial.race.rawValue): \(trial.outcome.rawValue)"
+        let reason: String =
+          trial.race == .contradiction
+          ? trial.evidence[0] : "\(trial.race.rawValue): \(trial.outcome.rawValue)"
         for table in tables { add(schema.tables[table].name, to: "single-writer", because: reason) }
       }
     }
     for gap in audit.gaps {
-      for table in gap.tables { add(schema.tables[table].name, to: "single-writer", because: "not tested: \(gap.subject)") }
+      for table in gap.tables {
+        add(schema.tables[table].name, to: "single-writer", because: "not tested: \(gap.subject)")
+      }
     }
   }
 
@@ -152,14 +188,20 @@ private struct PlanSearch {
   /// Removes the proposals that buy nothing.
   private mutating func tidy(_ audit: Audit) throws(AuditError) -> Int {
     let rules: WriteRules = try WriteRules(plan.assumptions, schema)
-    if rules.homes.isEmpty { for name in plan.assumptions.homeColumns { remove(name, from: "home-column") } }
+    if rules.homes.isEmpty {
+      for name in plan.assumptions.homeColumns { remove(name, from: "home-column") }
+    }
     let wanted: AuditAssumptions = plan.assumptions
     for (index, table) in schema.tables.enumerated() where rules.singleWriter.contains(index) {
-      let children: [Int] = schema.tables.indices.filter { schema.tables[$0].foreignKeys.contains { $0.parent == index } }
+      let children: [Int] = schema.tables.indices.filter {
+        schema.tables[$0].foreignKeys.contains { $0.parent == index }
+      }
       guard rules.singleWriter.isSuperset(of: children) else { continue }
       for key in ["insert-only", "no-deletes"] { remove(table.name, from: key) }
     }
-    if try auditor.audit(plan.settings, plan.assumptions).validity != audit.validity { plan.assumptions = wanted }
+    if try auditor.audit(plan.settings, plan.assumptions).validity != audit.validity {
+      plan.assumptions = wanted
+    }
     plan.assumptions.singleWriter.sort()
     return audit.writableEverywhere.count
   }
@@ -175,10 +217,14 @@ extension Auditor {
     var counts: [String: Int] = [:]
     for table in schema.tables {
       for (index, column) in table.declaredColumns.enumerated()
-      where column.isNotNull && (table.isReference(index) || column.name.lowercased().hasSuffix("_id")) {
+      where column.isNotNull
+        && (table.isReference(index) || column.name.lowercased().hasSuffix("_id"))
+      {
         counts[column.name, default: 0] += 1
       }
     }
-    return counts.filter { $0.value > 1 }.sorted { ($1.value, $0.key) < ($0.value, $1.key) }.prefix(3).map(\.key)
+    return counts.filter { $0.value > 1 }.sorted { ($1.value, $0.key) < ($0.value, $1.key) }.prefix(
+      3
+    ).map(\.key)
   }
 }

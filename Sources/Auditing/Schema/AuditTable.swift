@@ -47,9 +47,11 @@ typealias SampleRow = [Int: Datum]
     let text: (Syntax.Expression) -> String = schema.definitions.text
     layout.checks = declared.partitionCondition.map { ["(\($0)) IS TRUE"] } ?? []
     for (index, column) in declared.columns.enumerated() {
-      var own: SQLTable.Column = SQLTable.Column(name: column.name.last, type: types[index].sampleType)
+      var own: SQLTable.Column = SQLTable.Column(
+        name: column.name.last, type: types[index].sampleType)
       (own.isNotNull, own.isGenerated) = (model.columns[index].isNotNull, column.generated != nil)
-      own.defaultValue = column.sequence.map { "nextval(\($0.sqlPath.sqlString))" } ?? column.defaultValue.map(text)
+      own.defaultValue =
+        column.sequence.map { "nextval(\($0.sqlPath.sqlString))" } ?? column.defaultValue.map(text)
       if case .domain(let base, let checks)? = schema.model.declared.types[column.type.name] {
         own.isNotNull = own.isNotNull || base.isNotNull
         layout.checks += checks.compactMap(\.condition).map { condition in
@@ -70,8 +72,11 @@ typealias SampleRow = [Int: Datum]
         exclusions.append(
           Exclusion(
             subject: "EXCLUDE \(schema.definitions.body(of: constraint))",
-            columns: declared.columns(in: constraint.terms.map(\.expression)), predicate: condition))
-      } else if constraint.kind == .unique || constraint.kind == .primaryKey && !layout.hasPrimaryKey {
+            columns: declared.columns(in: constraint.terms.map(\.expression)), predicate: condition)
+        )
+      } else if constraint.kind == .unique
+        || constraint.kind == .primaryKey && !layout.hasPrimaryKey
+      {
         var unique: SQLTable.Unique = SQLTable.Unique()
         unique.columns = constraint.columnNames.compactMap(declared.column)
         unique.terms =
@@ -83,9 +88,13 @@ typealias SampleRow = [Int: Datum]
     }
   }
 
-  func isReference(_ column: Int) -> Bool { layout.foreignKeys.contains { $0.columns.contains(column) } }
+  func isReference(_ column: Int) -> Bool {
+    layout.foreignKeys.contains { $0.columns.contains(column) }
+  }
 
-  func names(_ positions: [Int]) -> String { positions.map { layout.columns[$0].name }.joined(separator: ", ") }
+  func names(_ positions: [Int]) -> String {
+    positions.map { layout.columns[$0].name }.joined(separator: ", ")
+  }
 
   func sqlName(of column: Int) -> String {
     types.isEmpty ? layout.columns[column].name.quotedName : layout.columns[column].name.sqlName
@@ -97,7 +106,9 @@ typealias SampleRow = [Int: Datum]
     let own: [Int] = layout.key.filter { !isReference($0) }
     let (random, counted): ([Int], [Int]) = (own.filter(isRandom), own.filter(isCounted))
     // Without a default, a UUID in a composite key can come from another table or service.
-    if !random.isEmpty || layout.key.count == 1 && own.contains(where: { layout.columns[$0].type.contains("UUID") }) {
+    if !random.isEmpty
+      || layout.key.count == 1 && own.contains(where: { layout.columns[$0].type.contains("UUID") })
+    {
       return (.randomKeys, random)
     }
     if types.isEmpty, layout.keyIsRowID, !own.isEmpty { return (.countedKeys, own) }
@@ -106,7 +117,8 @@ typealias SampleRow = [Int: Datum]
 
   func isRandom(_ column: Int) -> Bool {
     let text: String = layout.columns[column].defaultValue?.lowercased() ?? ""
-    return text.contains("(") && !isCounted(column) && ["uuid", "random"].contains(where: text.contains)
+    return text.contains("(") && !isCounted(column)
+      && ["uuid", "random"].contains(where: text.contains)
       && !text.hasPrefix("'")
   }
 
@@ -121,7 +133,8 @@ typealias SampleRow = [Int: Datum]
   func insertion(ofSQL row: [Int: String]) -> String {
     guard !row.isEmpty else { return "INSERT INTO \(sqlName) DEFAULT VALUES" }
     let sorted: [(key: Int, value: String)] = row.sorted { $0.key < $1.key }
-    let overrides: Bool = !types.isEmpty && row.keys.contains { declared.columns[$0].identity?.isAlways == true }
+    let overrides: Bool =
+      !types.isEmpty && row.keys.contains { declared.columns[$0].identity?.isAlways == true }
     return "INSERT INTO \(sqlName) (\(sorted.map { sqlName(of: $0.key) }.joined(separator: ", "))) "
       + "\(overrides ? "OVERRIDING SYSTEM VALUE " : "")VALUES (\(sorted.map(\.value).joined(separator: ", ")))"
   }
@@ -129,7 +142,9 @@ typealias SampleRow = [Int: Datum]
   /// The condition that selects a row: by its key, or else by all its known values.
   func selection(of row: SampleRow) -> String {
     let known: [Int] = row.keys.sorted().filter { types.isEmpty || types[$0].kind.isComparable }
-    let terms: [String] = (layout.hasPrimaryKey ? layout.key : known).map { condition($0, is: row[$0] ?? .null) }
+    let terms: [String] = (layout.hasPrimaryKey ? layout.key : known).map {
+      condition($0, is: row[$0] ?? .null)
+    }
     return terms.isEmpty ? "true" : terms.joined(separator: " AND ")
   }
 
@@ -141,7 +156,9 @@ typealias SampleRow = [Int: Datum]
     "UPDATE \(sqlName) SET \(sqlName(of: column)) = \(sql) WHERE \(selection(of: row))"
   }
 
-  func deletion(of row: SampleRow) -> String { "DELETE FROM \(sqlName) WHERE \(selection(of: row))" }
+  func deletion(of row: SampleRow) -> String {
+    "DELETE FROM \(sqlName) WHERE \(selection(of: row))"
+  }
 }
 
 extension SampleRow {

@@ -29,13 +29,16 @@ final class RunnableSchema: Sendable {
     while model == nil {
       let all: [SchemaDefinitions.Definition] = SchemaDefinitions(declared, without: dropped).all
       do {
-        model = try DatabaseSchema(DeclaredSchema(Array(all.map(\.sql).joined().utf8), dialect: .postgres))
+        model = try DatabaseSchema(
+          DeclaredSchema(Array(all.map(\.sql).joined().utf8), dialect: .postgres))
       } catch let failure as SQLFailure {
         guard let part = Self.part(at: failure.offset ?? -1, in: all), dropped.insert(part).inserted
         else { throw SQLFailure(failure.message) }
         // A function or a view matters only through the triggers and statements that use it.
         let isHarmless: Bool = ["function", "view", "default"].contains(part.kind)
-        let cause: Loss? = losses.first { $0.part.kind == "function" && failure.unknown?.name == $0.part.name }
+        let cause: Loss? = losses.first {
+          $0.part.kind == "function" && failure.unknown?.name == $0.part.name
+        }
         losses.append((part, cause?.reason ?? failure.message, !isHarmless))
       }
     }
@@ -43,13 +46,18 @@ final class RunnableSchema: Sendable {
     self.model = model
     self.losses = isOriginal ? losses.map { ($0.part, $0.reason, false) } : losses
     let definitions: SchemaDefinitions = SchemaDefinitions(model.declared)
-    let byName: [String: [Int]] = Dictionary(grouping: definitions.all.indices) { definitions.all[$0].name }
+    let byName: [String: [Int]] = Dictionary(grouping: definitions.all.indices) {
+      definitions.all[$0].name
+    }
     uses = definitions.all.map { definition in
       let tokens: [Lexeme] = Lexeme.all(in: definition.sql + definition.body, dialect: .postgres)
       // `x.name` and `name type` in a table's definition are columns.
       let isTable: Bool = tokens.prefix(3).contains { $0.key == "table" }
       let names: [String] = tokens.compactMap {
-        $0.isName ? $0.text : $0.kind == .string && $0.text.utf8.count < 200 ? try? SQLParser.path(in: $0.text).last : nil
+        $0.isName
+          ? $0.text
+          : $0.kind == .string && $0.text.utf8.count < 200
+            ? try? SQLParser.path(in: $0.text).last : nil
       }
       return names.filter { name in
         byName[name] != nil && !(isTable && model.tables.contains { $0.name == name })
@@ -58,7 +66,9 @@ final class RunnableSchema: Sendable {
     (self.definitions, self.byName) = (definitions, byName)
   }
 
-  private static func part(at offset: Int, in all: [SchemaDefinitions.Definition]) -> SchemaDefinitions.Part? {
+  private static func part(at offset: Int, in all: [SchemaDefinitions.Definition])
+    -> SchemaDefinitions.Part?
+  {
     var rest: Int = offset
     for definition in all {
       if let found = definition.parts.last(where: { $0.range.contains(rest) }) { return found.part }
@@ -71,15 +81,18 @@ final class RunnableSchema: Sendable {
   private static func caveats(of declared: DeclaredSchema) -> [Loss] {
     func loss(_ caveat: Syntax.Caveat, in table: String?) -> Loss {
       (
-        .init(kind: caveat.kind, name: caveat.name, offset: caveat.failure.offset ?? 0, table: table),
+        .init(
+          kind: caveat.kind, name: caveat.name, offset: caveat.failure.offset ?? 0, table: table),
         caveat.failure.message, caveat.effect == .behavior
       )
     }
     return declared.caveats.filter { $0.kind != "function" }.map { loss($0, in: nil) }
       + declared.tables.flatMap { table -> [Loss] in
-        var all: [Syntax.Caveat] = table.caveats.filter { $0.effect != .translation } + table.columns.flatMap(\.caveats)
+        var all: [Syntax.Caveat] =
+          table.caveats.filter { $0.effect != .translation } + table.columns.flatMap(\.caveats)
         for constraint in table.constraints where constraint.kind != .index {
-          let own: [Syntax.Caveat] = constraint.caveats + [constraint.failure].compactMap { $0.map { .init("", "", $0) } }
+          let own: [Syntax.Caveat] =
+            constraint.caveats + [constraint.failure].compactMap { $0.map { .init("", "", $0) } }
           all += own.filter { $0.effect != .translation }.map {
             Syntax.Caveat(constraint.kind.rawValue, constraint.name ?? "", $0.failure, $0.effect)
           }
@@ -88,21 +101,39 @@ final class RunnableSchema: Sendable {
           all += [trigger.failure].compactMap { $0.map { .init("trigger", trigger.name.last, $0) } }
         }
         for column in table.columns where column.collation != nil {
-          let failure: SQLFailure = SQLFailure("text is compared by its bytes", at: column.name.offset)
+          let failure: SQLFailure = SQLFailure(
+            "text is compared by its bytes", at: column.name.offset)
           all.append(Syntax.Caveat("collation", column.name.last, failure, .none))
         }
         return all.map { loss($0, in: table.partitionOf ?? table.name) }
       }
   }
 
+  /// The names that some views and functions use, directly or through others.
+  func names(behind names: [String]) -> [String] {
+    var (all, next): ([String], Int) = (names, 0)
+    while next < all.count {
+      for index in byName[all[next]] ?? []
+      where ["view", "function"].contains(definitions.all[index].parts.first?.part.kind) {
+        all += uses[index].filter { !all.contains($0) }
+      }
+      next += 1
+    }
+    return Array(all[names.count...])
+  }
+
   /// Returns the DDL of some tables, with everything that they and their triggers use. A foreign key is left out if its parent is
   /// not needed, because its columns are then NULL in every row.
   func slice(_ tables: some Sequence<Int>, names: [String]) -> String {
-    var pending: [String] = (tables.map { model.tables[$0].name } + names).map { SchemaDefinitions.Definition($0).name }
+    var pending: [String] = (tables.map { model.tables[$0].name } + names).map {
+      SchemaDefinitions.Definition($0).name
+    }
     var needed: Set<String> = []
     while let name = pending.popLast() {
       guard needed.insert(name).inserted else { continue }
-      for index in byName[name] ?? [] where definitions.all[index].parent == nil { pending += uses[index] }
+      for index in byName[name] ?? [] where definitions.all[index].parent == nil {
+        pending += uses[index]
+      }
     }
     let chosen: [Int] = needed.flatMap { byName[$0] ?? [] }.sorted().filter {
       definitions.all[$0].parent.map(needed.contains) ?? true
@@ -115,7 +146,8 @@ final class RunnableSchema: Sendable {
   private func preamble(of sql: String, _ needed: Set<String>) -> String {
     let declared: DeclaredSchema = model.declared
     let names: [String] =
-      declared.tables.map(\.name) + declared.sequences.map(\.name) + declared.types.keys + declared.functions.keys
+      declared.tables.map(\.name) + declared.sequences.map(\.name) + declared.types.keys
+      + declared.functions.keys
     let schemas: Set<Substring> = Set(
       names.filter { $0.contains(".") }.map { $0.split(separator: ".", maxSplits: 1) }
         .filter { needed.contains(String($0[$0.count - 1])) }.map { $0[0] })
@@ -130,7 +162,8 @@ final class RunnableSchema: Sendable {
   /// Resolves a slice. Most are used by several tests.
   func model(of slice: String) throws -> DatabaseSchema {
     if let known = slices.withLock({ $0[slice] }) { return known }
-    let model: DatabaseSchema = try DatabaseSchema(DeclaredSchema(Array(slice.utf8), dialect: .postgres))
+    let model: DatabaseSchema = try DatabaseSchema(
+      DeclaredSchema(Array(slice.utf8), dialect: .postgres))
     slices.withLock { all in
       if all.count > 32 { all = [:] }
       all[slice] = model

@@ -54,7 +54,9 @@ struct SchemaDefinitions: Sendable {
     for (name, function) in declared.functions.sorted(by: { $0.key < $1.key }) {
       if let body = function.body { verbatim("function", name, at: body.offset, body: body.text) }
     }
-    let tables: [DeclaredTable] = declared.tables.filter { $0.partitionOf == nil && !$0.columns.isEmpty }
+    let tables: [DeclaredTable] = declared.tables.filter {
+      $0.partitionOf == nil && !$0.columns.isEmpty
+    }
     for table in tables { addTable(table) }
     for table in tables { addForeignKeys(of: table) }
     for view in declared.views where (try? view.syntax.query.get()) != nil {
@@ -63,7 +65,8 @@ struct SchemaDefinitions: Sendable {
     for table in tables { addTriggers(of: table) }
   }
 
-  private mutating func add(_ name: String, _ sql: String, as part: Part? = nil, body: String = "") {
+  private mutating func add(_ name: String, _ sql: String, as part: Part? = nil, body: String = "")
+  {
     var definition: Definition = Definition(name)
     definition.add(sql, as: part)
     definition.add(";\n")
@@ -76,7 +79,9 @@ struct SchemaDefinitions: Sendable {
   private mutating func addTypes() {
     let types = declared.types.sorted { $0.key < $1.key }
     for case (let name, .enumeration(let labels)) in types {
-      add(name, "CREATE TYPE \(name.sqlPath) AS ENUM (\(labels.map(\.sqlString).joined(separator: ", ")))")
+      add(
+        name,
+        "CREATE TYPE \(name.sqlPath) AS ENUM (\(labels.map(\.sqlString).joined(separator: ", ")))")
     }
     for case (let name, .domain(let column, let checks)) in types {
       let (base, rules): (Syntax.Column, [Syntax.Constraint]) = flattened(column, checks)
@@ -94,10 +99,13 @@ struct SchemaDefinitions: Sendable {
   }
 
   /// A domain over a domain has the type and the rules of both.
-  private func flattened(_ column: Syntax.Column, _ checks: [Syntax.Constraint]) -> (Syntax.Column, [Syntax.Constraint]) {
+  private func flattened(_ column: Syntax.Column, _ checks: [Syntax.Constraint]) -> (
+    Syntax.Column, [Syntax.Constraint]
+  ) {
     var (base, all): (Syntax.Column, [Syntax.Constraint]) = (column, checks)
     for _ in declared.types {
-      guard !base.type.isArray, case .domain(let inner, let more)? = declared.types[base.type.name] else { break }
+      guard !base.type.isArray, case .domain(let inner, let more)? = declared.types[base.type.name]
+      else { break }
       (base.type, base.isNotNull) = (inner.type, base.isNotNull || inner.isNotNull)
       (base.defaultValue, all) = (base.defaultValue ?? inner.defaultValue, all + more)
     }
@@ -105,13 +113,17 @@ struct SchemaDefinitions: Sendable {
   }
 
   private mutating func addSequences() {
-    let columns: [(table: DeclaredTable, column: Syntax.Column)] = declared.tables.flatMap { table in
+    let columns: [(table: DeclaredTable, column: Syntax.Column)] = declared.tables.flatMap {
+      table in
       table.columns.map { (table, $0) }
     }
-    let identities: Set<[String]> = Set(columns.filter { $0.column.identity != nil }.map { [$0.name, $1.name.last] })
+    let identities: Set<[String]> = Set(
+      columns.filter { $0.column.identity != nil }.map { [$0.name, $1.name.last] })
     for sequence in declared.sequences
     where !identities.contains(sequence.owner.map { [$0.table, $0.column] } ?? []) {
-      add(sequence.name, "CREATE SEQUENCE \(sequence.name.sqlPath)\(options(of: sequence, withType: true))")
+      add(
+        sequence.name,
+        "CREATE SEQUENCE \(sequence.name.sqlPath)\(options(of: sequence, withType: true))")
     }
     // Some tools dump a default without its sequence.
     var known: Set<String> = Set(declared.sequences.map(\.name))
@@ -140,30 +152,38 @@ struct SchemaDefinitions: Sendable {
       + (type.isArray ? "[]" : "")
   }
 
-  private func add(_ column: Syntax.Column, of table: DeclaredTable?, to definition: inout Definition) {
+  private func add(
+    _ column: Syntax.Column, of table: DeclaredTable?, to definition: inout Definition
+  ) {
     func part(_ kind: String) -> Part {
       Part(kind: kind, name: column.name.last, offset: column.name.offset, table: table?.name)
     }
     let isGenerated: Bool = column.generated != nil && !dropped.contains(part("generated column"))
-    definition.add(dropped.contains(part("type")) ? "text" : name(of: column.type), as: part("type"))
+    definition.add(
+      dropped.contains(part("type")) ? "text" : name(of: column.type), as: part("type"))
     if column.isNotNull, isGenerated == (column.generated != nil) { definition.add(" NOT NULL") }
     if isGenerated, let value = column.generated {
-      definition.add(" GENERATED ALWAYS AS (\(text(of: value))) STORED", as: part("generated column"))
+      definition.add(
+        " GENERATED ALWAYS AS (\(text(of: value))) STORED", as: part("generated column"))
     } else if let identity = column.identity,
-      let sequence = declared.sequences.first(where: { $0.owner ?? ("", "") == (table?.name, column.name.last) })
+      let sequence = declared.sequences.first(where: {
+        $0.owner ?? ("", "") == (table?.name, column.name.last)
+      })
     {
       definition.add(
         " GENERATED \(identity.isAlways ? "ALWAYS" : "BY DEFAULT") AS IDENTITY "
           + "(SEQUENCE NAME \(sequence.name.sqlPath)\(options(of: sequence, withType: false)))")
     } else if let value = column.defaultValue, !dropped.contains(part("default")) {
-      let sql: String = column.sequence.map { "nextval(\($0.sqlPath.sqlString))" } ?? text(of: value)
+      let sql: String =
+        column.sequence.map { "nextval(\($0.sqlPath.sqlString))" } ?? text(of: value)
       definition.add(" DEFAULT \(sql)", as: part("default"))
     }
   }
 
   private func part(_ constraint: Syntax.Constraint, of table: DeclaredTable) -> Part? {
     let part: Part = Part(
-      kind: constraint.kind.rawValue, name: constraint.name ?? "", offset: constraint.offset, table: table.name)
+      kind: constraint.kind.rawValue, name: constraint.name ?? "", offset: constraint.offset,
+      table: table.name)
     return constraint.failure != nil || dropped.contains(part) ? nil : part
   }
 
@@ -176,18 +196,22 @@ struct SchemaDefinitions: Sendable {
       add(column, of: table, to: &definition)
     }
     var indexes: [(sql: String, part: Part)] = []
-    for constraint in table.constraints where constraint.kind != .foreignKey && constraint.kind != .index {
+    for constraint in table.constraints
+    where constraint.kind != .foreignKey && constraint.kind != .index {
       guard let part = part(constraint, of: table) else { continue }
       let (label, body): (String, String) = ((constraint.name ?? "").sqlName, body(of: constraint))
       if constraint.kind == .unique, constraint.isIndex {
         indexes.append(("CREATE UNIQUE INDEX \(label) ON \(name) \(body)", part))
       } else {
-        definition.add(",\n  CONSTRAINT \(label) \(Self.keywords[constraint.kind] ?? "") \(body)", as: part)
+        definition.add(
+          ",\n  CONSTRAINT \(label) \(Self.keywords[constraint.kind] ?? "") \(body)", as: part)
       }
     }
-    let bounds: Part = Part(kind: "partition", name: table.name, offset: table.offset, table: table.name)
+    let bounds: Part = Part(
+      kind: "partition", name: table.name, offset: table.offset, table: table.name)
     if let condition = table.partitionCondition, !dropped.contains(bounds) {
-      definition.add(",\n  CONSTRAINT \(Self.boundsName) CHECK ((\(condition)) IS TRUE)", as: bounds)
+      definition.add(
+        ",\n  CONSTRAINT \(Self.boundsName) CHECK ((\(condition)) IS TRUE)", as: bounds)
     }
     definition.add("\n);\n")
     for (sql, part) in indexes { definition.add(sql + ";\n", as: part) }
@@ -196,13 +220,19 @@ struct SchemaDefinitions: Sendable {
         table.columns[column].identity == nil
       else { continue }
       definition.add(
-        "ALTER SEQUENCE \(sequence.name.sqlPath) OWNED BY \(name).\(table.columns[column].name.last.sqlName);\n")
+        "ALTER SEQUENCE \(sequence.name.sqlPath) OWNED BY \(name).\(table.columns[column].name.last.sqlName);\n"
+      )
     }
     if let (identity, offset) = table.replicaIdentity {
-      let part: Part = Part(kind: "replica identity", name: table.name, offset: offset, table: table.name)
+      let part: Part = Part(
+        kind: "replica identity", name: table.name, offset: offset, table: table.name)
       let clause: String =
-        if case .index(let index) = identity { "USING INDEX \(index.sqlName)" } else { "\(identity)".uppercased() }
-      if !dropped.contains(part) { definition.add("ALTER TABLE \(name) REPLICA IDENTITY \(clause);\n", as: part) }
+        if case .index(let index) = identity { "USING INDEX \(index.sqlName)" } else {
+          "\(identity)".uppercased()
+        }
+      if !dropped.contains(part) {
+        definition.add("ALTER TABLE \(name) REPLICA IDENTITY \(clause);\n", as: part)
+      }
     }
     all.append(definition)
   }
@@ -211,7 +241,8 @@ struct SchemaDefinitions: Sendable {
   static let boundsName: String = "partition_bounds"
 
   private static let keywords: [Syntax.Constraint.Kind: String] = [
-    .primaryKey: "PRIMARY KEY", .unique: "UNIQUE", .check: "CHECK", .exclusion: "EXCLUDE USING gist",
+    .primaryKey: "PRIMARY KEY", .unique: "UNIQUE", .check: "CHECK",
+    .exclusion: "EXCLUDE USING gist",
   ]
 
   /// The text of a constraint after its keyword.
@@ -223,7 +254,8 @@ struct SchemaDefinitions: Sendable {
     let condition: String? = constraint.condition.map { "(\(text(of: $0)))" }
     guard constraint.kind != .check else { return condition ?? "" }
     return "(\(terms.joined(separator: ", ")))" + (condition.map { " WHERE \($0)" } ?? "")
-      + (constraint.kind == .foreignKey ? "" : Self.deferral(constraint.isDeferrable, constraint.isDeferred))
+      + (constraint.kind == .foreignKey
+        ? "" : Self.deferral(constraint.isDeferrable, constraint.isDeferred))
   }
 
   private static func deferral(_ isDeferrable: Bool, _ isDeferred: Bool) -> String {
@@ -248,7 +280,8 @@ struct SchemaDefinitions: Sendable {
   private mutating func addTriggers(of table: DeclaredTable) {
     for (trigger, _) in table.triggers where trigger.failure == nil && trigger.mode != .disabled {
       let name: String = trigger.name.last
-      let part: Part = Part(kind: "trigger", name: name, offset: trigger.name.offset, table: table.name)
+      let part: Part = Part(
+        kind: "trigger", name: name, offset: trigger.name.offset, table: table.name)
       guard !dropped.contains(part), let function = trigger.function else { continue }
       let columns: String = trigger.columns.map(\.last.sqlName).joined(separator: ", ")
       let events: [String] = trigger.events.map {
@@ -257,7 +290,8 @@ struct SchemaDefinitions: Sendable {
       guard !events.isEmpty else { continue }
       let mode: String =
         trigger.mode == .origin
-        ? "" : ";\nALTER TABLE \(table.name.sqlPath) ENABLE \(trigger.mode.rawValue.uppercased()) TRIGGER \(name.sqlName)"
+        ? ""
+        : ";\nALTER TABLE \(table.name.sqlPath) ENABLE \(trigger.mode.rawValue.uppercased()) TRIGGER \(name.sqlName)"
       add(
         table.name,
         "CREATE \(trigger.isDeferrable ? "CONSTRAINT " : "")TRIGGER \(name.sqlName) \(trigger.timing.rawValue.uppercased()) "
@@ -277,11 +311,14 @@ struct SchemaDefinitions: Sendable {
     for node in expression.nodes.sorted(by: { $0.offset > $1.offset }) {
       guard case .column(let path) = node.kind, !node.range.isEmpty, node.range.upperBound <= last,
         node.range.lowerBound >= expression.range.lowerBound,
-        !Lexeme.all(in: declared.text(of: node), dialect: .postgres).contains(where: { $0.text == path.last })
+        !Lexeme.all(in: declared.text(of: node), dialect: .postgres).contains(where: {
+          $0.text == path.last
+        })
       else { continue }
       last = node.range.lowerBound
       let start: Int = last - expression.range.lowerBound
-      bytes.replaceSubrange(start..<start + node.range.count, with: path.map(\.sqlName).joined(separator: ".").utf8)
+      bytes.replaceSubrange(
+        start..<start + node.range.count, with: path.map(\.sqlName).joined(separator: ".").utf8)
     }
     return String(decoding: bytes, as: UTF8.self)
   }
@@ -302,7 +339,11 @@ extension String {
   var sqlName: String { SQLParser.isPlainName(self) ? self : quotedName }
 
   /// The same for a name that may have a schema.
-  var sqlPath: String { split(separator: ".", maxSplits: 1).map { String($0).sqlName }.joined(separator: ".") }
+  var sqlPath: String {
+    split(separator: ".", maxSplits: 1).map { String($0).sqlName }.joined(separator: ".")
+  }
 
-  var sqlString: String { "'" + String(decoding: utf8.flatMap { $0 == 39 ? [39, 39] : [$0] }, as: UTF8.self) + "'" }
+  var sqlString: String {
+    "'" + String(decoding: utf8.flatMap { $0 == 39 ? [39, 39] : [$0] }, as: UTF8.self) + "'"
+  }
 }

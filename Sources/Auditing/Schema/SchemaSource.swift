@@ -81,7 +81,8 @@ public struct SchemaSource: Sendable {
     let keyed: [(isLast: Bool, version: [Int], name: String)] = names.map { name in
       let file: Substring = name.split(separator: "/").last ?? ""
       let isFlyway: Bool = file.contains("__") && file.first?.isUppercase == true
-      let version: Substring = isFlyway ? file[..<(file.firstRange(of: "__")?.lowerBound ?? file.endIndex)] : name[...]
+      let version: Substring =
+        isFlyway ? file[..<(file.firstRange(of: "__")?.lowerBound ?? file.endIndex)] : name[...]
       let digits = version.drop { !$0.isNumber }.prefix { $0.isNumber || "._-".contains($0) }
       return (file.hasPrefix("R__"), digits.split { !$0.isNumber }.map { Int($0) ?? .max }, name)
     }
@@ -94,7 +95,9 @@ public struct SchemaSource: Sendable {
 
   private static func isUndo(_ path: String) -> Bool {
     let file: Substring = path.split(separator: "/").last ?? ""
-    let words: [Substring] = file.lowercased().split { "._-".contains($0) }.filter { $0 != "sql" && $0 != "gz" }
+    let words: [Substring] = file.lowercased().split { "._-".contains($0) }.filter {
+      $0 != "sql" && $0 != "gz"
+    }
     return ["down", "undo", "rollback"].contains(words.last)
       || file.first == "U" && file.dropFirst().first?.isNumber == true && file.contains("__")
   }
@@ -102,11 +105,14 @@ public struct SchemaSource: Sendable {
   /// goose, dbmate and sql-migrate put both directions into one file.
   private static func withoutDownSection(_ text: String) -> String {
     let markers: [String] = ["-- +goose Down", "-- migrate:down", "-- +migrate Down"]
-    var lines: [Substring.UTF8View] = text[...].utf8.split(separator: 10, omittingEmptySubsequences: false)
+    var lines: [Substring.UTF8View] = text[...].utf8.split(
+      separator: 10, omittingEmptySubsequences: false)
     var isDown: Bool = false
     for (index, line) in lines.enumerated() {
       if markers.contains(where: { line.starts(with: $0.utf8) }) { isDown = true }
-      if ["-- +goose Up", "-- migrate:up", "-- +migrate Up"].contains(where: { line.starts(with: $0.utf8) }) {
+      if ["-- +goose Up", "-- migrate:up", "-- +migrate Up"].contains(where: {
+        line.starts(with: $0.utf8)
+      }) {
         isDown = false
       }
       if isDown { lines[index] = line.prefix(0) }

@@ -36,7 +36,9 @@ struct InitialData {
       }
     } catch {
       throw UserDatabase.Failure(
-        error: SQLError(error, in: isInData ? data : String(decoding: schema.declared.source, as: UTF8.self)), isInData: isInData)
+        error: SQLError(
+          error, in: isInData ? data : String(decoding: schema.declared.source, as: UTF8.self)),
+        isInData: isInData)
     }
     for (index, key) in schema.tables.map(\.key).enumerated() {
       rows[index].sort { left, right in

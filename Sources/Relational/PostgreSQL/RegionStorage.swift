@@ -20,6 +20,8 @@ final class RegionStorage: SQLStorage {
   private let cache: RowCache
   private let run: SQLRun
   private let patterns = PatternCache()
+  /// What earlier transactions have left of the application's settings.
+  var settings: ApplicationSettings = ApplicationSettings()
   /// For each table, the query of each lookup.
   private var queries: [[[Int]: Statement]]
 
@@ -39,7 +41,7 @@ final class RegionStorage: SQLStorage {
   func openSession() -> SQLSession {
     forgetReads()
     let session = SQLSession(schema, storage: self, patterns: patterns)
-    session.tablesWithoutIdentity = run.tablesWithoutIdentity
+    (session.tablesWithoutIdentity, session.settings) = (run.tablesWithoutIdentity, settings)
     return session
   }
 

@@ -28,6 +28,10 @@ extension RegionEngine {
   {
     var execution = Execution()
     let (session, transaction) = (storage.openSession(), run.transactions[call.transaction])
+    defer {
+      storage.settings = session.settings
+      storage.settings.forgetValues()
+    }
     do {
       defer { execution.reads = storage.reads.map { ($0, cache.row($0).writer) } }
       try program.prepared.run(

@@ -5,7 +5,9 @@ import Histories
 
 extension AuditReport {
   package var json: JSON {
-    let presets: [JSON] = audit.designs.map { .object([("name", .string($0.name)), ("basis", .string($0.preset.basis))]) }
+    let presets: [JSON] = audit.designs.map {
+      .object([("name", .string($0.name)), ("basis", .string($0.preset.basis))])
+    }
     let omissions: [JSON] = audit.schema.omissions.map { omission in
       let (path, line): (String, Int) = audit.schema.source.position(ofLine: omission.line)
       return .object([
@@ -23,7 +25,8 @@ extension AuditReport {
     let gaps: [JSON] = audit.gaps.map { gap in
       .object([
         ("id", .string(gap.id)), ("subject", .string(gap.subject)), ("reason", .string(gap.reason)),
-        ("file", .string(gap.position.path)), ("line", .count(gap.position.line)), ("isKnown", .bool(gap.isKnown)),
+        ("file", .string(gap.position.path)), ("line", .count(gap.position.line)),
+        ("isKnown", .bool(gap.isKnown)),
       ])
     }
     let warnings: [JSON] = audit.warnings.map { warning in
@@ -32,7 +35,9 @@ extension AuditReport {
         ("subjects", .strings(warning.subjects)), ("advice", .string(warning.advice)),
       ])
     }
-    let assumptions: [(String, JSON)] = AuditAssumptions.lists.map { ($0.name, .strings(audit.options.assumptions[keyPath: $0.path])) }
+    let assumptions: [(String, JSON)] = AuditAssumptions.lists.map {
+      ($0.name, .strings(audit.options.assumptions[keyPath: $0.path]))
+    }
     let written: JSON? = plan.map { path, verification in
       .object([
         ("file", .string(path)), ("verdict", .string(verification.verdict.rawValue)),
@@ -42,12 +47,15 @@ extension AuditReport {
     return ToolVersion.object(
       "audit",
       [
-        ("verdict", .string(audit.verdict.rawValue)), ("file", .string(file)), ("dialect", .string("\(audit.schema.dialect)")),
-        ("tables", .count(audit.schema.tableNames.count)), ("hazards", .count(audit.hazards.count)), ("presets", .array(presets)),
+        ("verdict", .string(audit.verdict.rawValue)), ("file", .string(file)),
+        ("dialect", .string("\(audit.schema.dialect)")),
+        ("tables", .count(audit.schema.tableNames.count)), ("hazards", .count(audit.hazards.count)),
+        ("presets", .array(presets)),
         ("settings", .strings(audit.options.settings)), ("assumptions", .object(assumptions)),
         ("writableEverywhere", .strings(audit.writableEverywhere)), ("plan", written ?? .null),
         ("log", audit.coverage.map(json(of:)) ?? .null), ("transactionTypes", .array(types)),
-        ("pairs", .array(audit.pairs.map(json(of:)))), ("findings", .array(audit.findings.map(json(of:)))),
+        ("pairs", .array(audit.pairs.map(json(of:)))),
+        ("findings", .array(audit.findings.map(json(of:)))),
         ("gaps", .array(gaps)), ("warnings", .array(warnings)), ("omissions", .array(omissions)),
         ("complaints", .strings(audit.complaints)),
       ])
@@ -56,38 +64,49 @@ extension AuditReport {
   private func json(of log: LogCoverage) -> JSON {
     let problems: [JSON] = log.problems.map { problem in
       .object([
-        ("line", .count(problem.line)), ("count", .count(problem.count)), ("writes", .bool(problem.writes)),
+        ("line", .count(problem.line)), ("count", .count(problem.count)),
+        ("writes", .bool(problem.writes)),
         ("statement", .string(problem.statement)), ("reason", .string(problem.reason)),
       ])
     }
     return .object([
-      ("committed", .count(log.committed)), ("understood", .count(log.replayed)), ("rolledBack", .count(log.rolledBack)),
+      ("committed", .count(log.committed)), ("understood", .count(log.replayed)),
+      ("rolledBack", .count(log.rolledBack)),
       ("problems", .array(problems)), ("notes", .strings(log.notes)),
     ])
   }
 
   private func json(of finding: AuditFinding) -> JSON {
     let cases: [JSON] = finding.trials.map { trial in
-      let original: JSON? = trial.original.map { .object([("rows", .strings($0.rows)), ("transactions", .strings($0.transactions))]) }
+      let original: JSON? = trial.original.map {
+        .object([("rows", .strings($0.rows)), ("transactions", .strings($0.transactions))])
+      }
       let own: [(String, JSON)] =
         finding.kind == nil
-        ? [("lines", .array(trial.lines.map(JSON.count))), ("isAdapted", .bool(trial.isAdapted))] : [("original", original ?? .null)]
+        ? [("lines", .array(trial.lines.map(JSON.count))), ("isAdapted", .bool(trial.isAdapted))]
+        : [("original", original ?? .null)]
       return .object(
         [
-          ("race", .string(trial.race.rawValue)), ("outcome", .string(trial.outcome.rawValue)), ("status", .string(trial.status.rawValue)),
+          ("race", .string(trial.race.rawValue)), ("outcome", .string(trial.outcome.rawValue)),
+          ("status", .string(trial.status.rawValue)),
           ("transactions", .strings(trial.transactions)), ("evidence", .strings(trial.evidence)),
         ] + own)
     }
     let types: [TransactionType] = finding.types.map { audit.transactionTypes[$0] }
     let subject: [(String, JSON)] =
-      finding.kind.map { [("constraint", .string($0.rawValue)), ("subject", .string(finding.subject))] }
+      finding.kind.map {
+        [("constraint", .string($0.rawValue)), ("subject", .string(finding.subject))]
+      }
       ?? [("types", .strings(types.map(\.name))), ("typeIds", .strings(types.map(\.id)))]
     let worst: AuditTrial = finding.worst
     return .object(
       [("id", .string(finding.id)), ("table", .string(finding.table))] + subject + [
-        ("preset", .string(finding.preset)), ("outcome", .string(worst.outcome.rawValue)), ("status", .string(worst.status.rawValue)),
-        ("file", .string(finding.position.path)), ("line", .count(finding.position.line)), ("cases", .array(cases)),
-        ("remedy", .optional(finding.remedy)), ("scenario", .optional(worst.scenario)), ("scenarioFile", .optional(path(of: finding))),
+        ("preset", .string(finding.preset)), ("outcome", .string(worst.outcome.rawValue)),
+        ("status", .string(worst.status.rawValue)),
+        ("file", .string(finding.position.path)), ("line", .count(finding.position.line)),
+        ("cases", .array(cases)),
+        ("remedy", .optional(finding.remedy)), ("scenario", .optional(worst.scenario)),
+        ("scenarioFile", .optional(path(of: finding))),
       ])
   }
 }
@@ -98,8 +117,10 @@ extension ResultSchema {
   private static let auditStatus: SchemaShape = .told(
     "Only open and known results count towards the verdict, and only open ones towards the exit status.",
     .words(AuditTrial.Status.allCases.map(\.rawValue)))
-  private static let auditEvidence: SchemaShape = .told("The counterexample, or the reason for the outcome.", .list(.text))
-  private static let auditScenario: SchemaShape = .told("For a hazard, the YAML that replays it.", .maybe(.text))
+  private static let auditEvidence: SchemaShape = .told(
+    "The counterexample, or the reason for the outcome.", .list(.text))
+  private static let auditScenario: SchemaShape = .told(
+    "For a hazard, the YAML that replays it.", .maybe(.text))
 
   static let audit: SchemaShape.Members = [
     "verdict": auditVerdict, "file": .text, "dialect": .text, "tables": .whole,
@@ -107,7 +128,7 @@ extension ResultSchema {
     "hazards": .told("The number of findings and pairs with a hazard that counts.", .whole),
     "presets": .list(.object(["name": .text, "basis": .text])),
     "assumptions": .told("The values of each option, such as single-writer.", .map(.list(.text))),
-    "writableEverywhere": .told("The tables without a single writer.", .list(.text)),
+    "writableEverywhere": .told("The tables that every region may write.", .list(.text)),
     "plan": .told(
       "The result of `--write-plan`.",
       .maybe(.object(["file": .text, "verdict": auditVerdict, "writableEverywhere": .list(.text)]))),
@@ -116,7 +137,10 @@ extension ResultSchema {
       .maybe(
         .object([
           "committed": .whole, "understood": .whole, "rolledBack": .whole, "notes": .list(.text),
-          "problems": .list(.object(["line": .whole, "count": .whole, "writes": .flag, "statement": .text, "reason": .text])),
+          "problems": .list(
+            .object([
+              "line": .whole, "count": .whole, "writes": .flag, "statement": .text, "reason": .text,
+            ])),
         ]))),
     "transactionTypes": .list(
       .object([
@@ -127,11 +151,13 @@ extension ResultSchema {
       "One for each preset and each pair of types that write.",
       .list(
         .object([
-          "id": .text, "table": .text, "types": .list(.text), "typeIds": .list(.text), "preset": .text,
+          "id": .text, "table": .text, "types": .list(.text), "typeIds": .list(.text),
+          "preset": .text,
           "outcome": auditOutcome, "status": auditStatus, "file": .text, "line": .whole,
           "cases": .list(
             .object([
-              "race": .text, "outcome": auditOutcome, "status": auditStatus, "transactions": .list(.text),
+              "race": .text, "outcome": auditOutcome, "status": auditStatus,
+              "transactions": .list(.text),
               "evidence": auditEvidence, "lines": .list(.whole),
               "isAdapted": .told("Whether values differ from the log's.", .flag),
             ])),
@@ -141,11 +167,14 @@ extension ResultSchema {
       "One for each test and preset, with the worst outcome of its cases.",
       .list(
         .object([
-          "id": .text, "table": .text, "constraint": .words(AuditTest.Kind.allCases.map(\.rawValue)), "subject": .text,
-          "preset": .text, "outcome": auditOutcome, "status": auditStatus, "file": .text, "line": .whole,
+          "id": .text, "table": .text,
+          "constraint": .words(AuditTest.Kind.allCases.map(\.rawValue)), "subject": .text,
+          "preset": .text, "outcome": auditOutcome, "status": auditStatus, "file": .text,
+          "line": .whole,
           "cases": .list(
             .object([
-              "race": .text, "outcome": auditOutcome, "status": auditStatus, "transactions": .list(.text),
+              "race": .text, "outcome": auditOutcome, "status": auditStatus,
+              "transactions": .list(.text),
               "evidence": auditEvidence,
               "original": .told(
                 "For a hazard, its SQL in the schema's own dialect.",
@@ -155,13 +184,19 @@ extension ResultSchema {
         ]))),
     "gaps": .told(
       "What could not be tested.",
-      .list(.object(["id": .text, "subject": .text, "reason": .text, "file": .text, "line": .whole, "isKnown": .flag]))),
-    "warnings": .list(.object(["rule": .text, "presets": .list(.text), "subjects": .list(.text), "advice": .text])),
+      .list(
+        .object([
+          "id": .text, "subject": .text, "reason": .text, "file": .text, "line": .whole,
+          "isKnown": .flag,
+        ]))),
+    "warnings": .list(
+      .object(["rule": .text, "presets": .list(.text), "subjects": .list(.text), "advice": .text])),
     "omissions": .told(
       "The parts of the schema that are not modeled.",
       .list(
         .object([
-          "file": .text, "line": .whole, "column": .whole, "kind": .text, "name": .text, "reason": .text, "affectsBehavior": .flag,
+          "file": .text, "line": .whole, "column": .whole, "kind": .text, "name": .text,
+          "reason": .text, "affectsBehavior": .flag,
         ]))),
     "complaints": .list(.text),
   ]

@@ -21,7 +21,8 @@ package struct AuditReport {
   }
 
   static let ranks: [String] = [
-    "Tables that cannot replicate as stated", "Any two writes break these", "These need a collision",
+    "Tables that cannot replicate as stated", "Any two writes break these",
+    "These need a collision",
   ]
 
   let audit: Audit
@@ -38,7 +39,8 @@ package struct AuditReport {
 
   /// The scenario of each hazard, with the name of its file in `folder`.
   package var scenarios: [(name: String, text: String)] {
-    audit.hazards.compactMap { finding in finding.worst.scenario.map { (finding.id + ".yaml", $0) } }
+    audit.hazards.compactMap { finding in finding.worst.scenario.map { (finding.id + ".yaml", $0) }
+    }
   }
 
   func path(of finding: AuditFinding) -> String? {
@@ -50,17 +52,23 @@ package struct AuditReport {
 
   /// The verdict and its reason.
   var lead: String {
-    let presets: String = Phrase.list(audit.hazards.isEmpty ? audit.designs.map(\.name) : audit.hazards.map(\.preset).distinct, conjunction: "or")
+    let presets: String = Phrase.list(
+      audit.hazards.isEmpty ? audit.designs.map(\.name) : audit.hazards.map(\.preset).distinct,
+      conjunction: "or")
     switch audit.verdict {
     case .ready: return "Ready: no hazard under \(presets)."
-    case .readyUnderAssumptions: return "Ready under the stated assumptions: no hazard under \(presets)."
+    case .readyUnderAssumptions:
+      return "Ready under the stated assumptions: no hazard under \(presets)."
     case .incomplete:
       let known: String = audit.validity == .holds ? " The baseline has the same." : ""
-      return "Incomplete: no hazard under \(presets), but \(Phrase.count(audit.gaps.count, "part")) could not be tested.\(known)"
+      return
+        "Incomplete: no hazard under \(presets), but \(Phrase.count(audit.gaps.count, "part")) could not be tested.\(known)"
     case .notReady:
       let all: [Cause] = causes(where: \.isBlocking)
       let new: Int = causes.map(\.subjects.count).reduce(0, +)
-      let change: String = audit.options.baseline == nil ? "" : new == 0 ? " None is new." : " \(grouped(new)) \(new == 1 ? "is" : "are") new."
+      let change: String =
+        audit.options.baseline == nil
+        ? "" : new == 0 ? " None is new." : " \(grouped(new)) \(new == 1 ? "is" : "are") new."
       return "Not ready: \(Phrase.count(all.map(\.subjects.count).reduce(0, +), "hazard")) in "
         + "\(all.flatMap(\.tables).distinct.count) of \(Phrase.count(audit.schema.tableNames.count, "table")) under \(presets).\(change)"
     }
@@ -78,10 +86,14 @@ package struct AuditReport {
           + "\(audit.pairs.count / audit.designs.count). The verdict covers only these types.")
       lines += log.notes
     }
-    if audit.verdict == .notReady, !audit.gaps.isEmpty { lines.append("Also, \(Phrase.count(audit.gaps.count, "part")) could not be tested.") }
+    if audit.verdict == .notReady, !audit.gaps.isEmpty {
+      lines.append("Also, \(Phrase.count(audit.gaps.count, "part")) could not be tested.")
+    }
     if !audit.options.assumptions.isEmpty { lines.append(Self.writableTables(in: audit)) }
     if let (path, verification) = plan {
-      lines.append("Wrote the plan \(path). With it, the verdict is: \(verification.verdict.rawValue). \(Self.writableTables(in: verification))")
+      lines.append(
+        "Wrote the plan \(path). With it, the verdict is: \(verification.verdict.rawValue). \(Self.writableTables(in: verification))"
+      )
     }
     return lines
   }
@@ -94,7 +106,8 @@ package struct AuditReport {
 
   /// The settings and assumptions, as an option with its values.
   var conditions: [(option: String, values: [String])] {
-    ([("set", audit.options.settings)] + AuditAssumptions.lists.map { ($0.name, audit.options.assumptions[keyPath: $0.path]) })
+    ([("set", audit.options.settings)]
+      + AuditAssumptions.lists.map { ($0.name, audit.options.assumptions[keyPath: $0.path]) })
       .filter { !$0.1.isEmpty }
   }
 
@@ -104,22 +117,28 @@ package struct AuditReport {
   var causes: [Cause] { causes { $0.status == .open && $0.outcome.isHazard } }
 
   func causes(where isChosen: (AuditTrial) -> Bool) -> [Cause] {
-    // A pair's other cases vary the same transactions.
-    let entries: [Entry] =
-      audit.pairs.compactMap { pair in pair.trials.filter(isChosen).max { $0.outcome < $1.outcome }.map { (pair, $0) } }
-      + audit.findings.flatMap { finding in finding.trials.filter(isChosen).map { (finding, $0) } }
+    let entries: [Entry] = (audit.pairs + audit.findings).flatMap { finding in
+      finding.trials.filter(isChosen).grouped(by: \.race).compactMap {
+        $0.max { $0.outcome < $1.outcome }
+      }.map { (finding, $0) }
+    }
     let byRace: [AuditCase.Race: [Entry]] = Dictionary(grouping: entries, by: \.trial.race)
-    return AuditCase.Race.allCases.compactMap { race in byRace[race].map { Cause(race: race, entries: $0) } }
-      .sorted { ($0.race.rank, $1.outcome) < ($1.race.rank, $0.outcome) }
+    return AuditCase.Race.allCases.compactMap { race in
+      byRace[race].map { Cause(race: race, entries: $0) }
+    }
+    .sorted { ($0.race.rank, $1.outcome) < ($1.race.rank, $0.outcome) }
   }
 
   /// The remedies of a cause. If they differ between the products, each names its own.
   func remedies(for cause: Cause) -> [String] {
     let all: [(preset: String, text: String)] = audit.designs.flatMap { design in
-      cause.entries.filter { $0.finding.preset == design.name }.map { design.remedy(for: $0.trial) }.distinct.map { (design.name, $0) }
+      cause.entries.filter { $0.finding.preset == design.name }.map { design.remedy(for: $0.trial) }
+        .distinct.map { (design.name, $0) }
     }
     let isShared: Bool = all.map(\.text).distinct.count == 1 || audit.designs.count == 1
-    return all.grouped(by: \.text).map { (isShared ? "" : "Under \(Phrase.list($0.map(\.preset))): ") + $0[0].text }
+    return all.grouped(by: \.text).map {
+      (isShared ? "" : "Under \(Phrase.list($0.map(\.preset))): ") + $0[0].text
+    }
   }
 
   /// The hazards that do not count for one reason, as `table: subject`.
@@ -141,16 +160,20 @@ package struct AuditReport {
   /// Such as "diverges under postgres-logical; write discarded under pglogical".
   func outcomes(of entries: [Entry]) -> String {
     entries.grouped(by: \.trial.outcome).map { same in
-      same[0].trial.outcome.rawValue + (audit.designs.count == 1 ? "" : " under \(Phrase.list(same.map(\.finding.preset).distinct))")
+      same[0].trial.outcome.rawValue
+        + (audit.designs.count == 1
+          ? "" : " under \(Phrase.list(same.map(\.finding.preset).distinct))")
     }.joined(separator: "; ")
   }
 
   /// Where the transaction of a region comes from.
   static func origin(of trial: AuditTrial, region: Int) -> String {
-    "Region \(region == 0 ? "a" : "b")" + (region < trial.lines.count ? ", from line \(trial.lines[region]) of the log" : "")
+    "Region \(region == 0 ? "a" : "b")"
+      + (region < trial.lines.count ? ", from line \(trial.lines[region]) of the log" : "")
   }
 
-  static let adaptation: String = "Some values differ from the log, so that the two transactions meet."
+  static let adaptation: String =
+    "Some values differ from the log, so that the two transactions meet."
 }
 
 extension Array {

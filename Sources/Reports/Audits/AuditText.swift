@@ -12,51 +12,91 @@ extension AuditReport {
     let causes: [Cause] = causes
     var lines: [String] = Self.wrapped(lead, 0, 2) + scope.flatMap { Self.wrapped($0, 0, 2) }
     let rows: [[String]] = causes.enumerated().map { index, cause in
-      ["\(index + 1). \(cause.race.rawValue)", Phrase.count(cause.tables.count, "table"), cause.outcome.rawValue]
+      [
+        "\(index + 1). \(cause.race.rawValue)", Phrase.count(cause.tables.count, "table"),
+        cause.outcome.rawValue,
+      ]
     }
     for (index, line) in TextTable.lines(rows).enumerated() {
       if index == 0 { lines.append("") }
-      if index == 0 || causes[index - 1].race.rank != causes[index].race.rank { lines.append(Self.ranks[causes[index].race.rank]) }
+      if index == 0 || causes[index - 1].race.rank != causes[index].race.rank {
+        lines.append(Self.ranks[causes[index].race.rank])
+      }
       lines.append((" " + line).cut(to: Self.width))
     }
     if audit.validity != .holds, plan == nil {
-      lines += ["", "Next: --write-plan plan.yaml proposes remedies, and --html FILE shows each case."]
+      lines += [
+        "", "Next: --write-plan plan.yaml proposes remedies, and --html FILE shows each case.",
+      ]
     }
-    for (index, cause) in causes.enumerated() { lines += [""] + details(of: cause, number: index + 1) }
-    lines += gapLines + Self.setApartTitles.flatMap { Self.section($0.title, setApart($0.status), most: 6) }
+    for (index, cause) in causes.enumerated() {
+      lines += [""] + details(of: cause, number: index + 1)
+    }
+    lines +=
+      gapLines
+      + Self.setApartTitles.flatMap { Self.section($0.title, setApart($0.status), most: 6) }
     if !audit.warnings.isEmpty { lines += ["", "Also check"] }
     for warning in audit.warnings {
-      lines += Self.wrapped("\(warning.advice) See \(Phrase.list(warning.subjects, most: 3)).", 2, 4)
+      lines += Self.wrapped(
+        "\(warning.advice) See \(Phrase.list(warning.subjects, most: 3)).", 2, 4)
     }
-    lines += [""] + conditions.flatMap { Self.wrapped("\($0.option): \(Phrase.list($0.values, most: Self.mostListed))", 0, 2) }
+    lines +=
+      [""]
+      + conditions.flatMap {
+        Self.wrapped("\($0.option): \(Phrase.list($0.values, most: Self.mostListed))", 0, 2)
+      }
     lines += audit.designs.flatMap { Self.wrapped("\($0.name): \($0.preset.basis)", 0, 2) }
-    if !audit.schema.omissions.isEmpty {
-      lines += Self.wrapped("The model leaves out \(Phrase.count(audit.schema.omissions.count, "part")) of \(file). See --format json.", 0, 2)
+    let omitted: Int = audit.schema.omissions.count(where: \.affectsBehavior)
+    if omitted > 0 {
+      lines += Self.wrapped(
+        "The model leaves out \(Phrase.count(omitted, "part")) of \(file). See --format json.", 0, 2
+      )
     }
     if let first = audit.hazards.compactMap(path).first {
-      lines += ["", "Wrote \(Phrase.count(scenarios.count, "scenario")). To replay the first:", "  " + ReplayLine.text(first, [])]
+      lines += [
+        "", "Wrote \(Phrase.count(scenarios.count, "scenario")). To replay the first:",
+        "  " + ReplayLine.text(first, []),
+      ]
     }
     return lines.joined(separator: "\n") + "\n"
   }
 
   private func details(of cause: Cause, number: Int) -> [String] {
-    var lines: [String] = Self.wrapped("\(number). \(cause.title)", 0, 3) + remedies(for: cause).flatMap { Self.wrapped($0, 3, 3) }
+    var lines: [String] =
+      Self.wrapped("\(number). \(cause.title)", 0, 3)
+      + remedies(for: cause).flatMap { Self.wrapped($0, 3, 3) }
     let pairs: [[Entry]] = cause.subjects.filter { $0[0].finding.kind == nil }
     for entries in pairs {
       let trial: AuditTrial = entries[0].trial
       lines += [""] + Self.wrapped("\(entries[0].finding.subject): \(outcomes(of: entries))", 3, 5)
+      // The transactions of a pair are shown once, where they explain the most.
+      let others: [AuditTrial] = entries[0].finding.trials.filter {
+        $0.isBlocking && $0.race != .countedKeys
+      }
+      guard others.max(by: { $0.outcome < $1.outcome })?.race ?? trial.race == trial.race else {
+        continue
+      }
       for (region, sql) in trial.transactions.enumerated() {
         let statements: [Substring] = sql.split(separator: ";\n")
         lines.append("     \(Self.origin(of: trial, region: region)):")
-        lines += Self.shortened(statements.map(Self.brief), most: 6).map { "       " + $0.cut(to: Self.width - 7) }
+        lines += Self.shortened(statements.map(Self.brief), most: 6).map {
+          "       " + $0.cut(to: Self.width - 7)
+        }
       }
       if trial.isAdapted { lines += Self.wrapped(Self.adaptation, 5, 5) }
     }
     let others: [[Entry]] = cause.subjects.filter { $0[0].finding.kind != nil }
     for group in others.grouped(by: outcomes) {
-      lines += (pairs.isEmpty ? [] : [""]) + Self.wrapped("In the schema, \(outcomes(of: group[0])):", 3, 5)
-      let names: [String] = group.map { Self.name(of: $0[0].finding) + (cause.race == .contradiction ? ": " + $0[0].trial.evidence.joined() : "") }
-      lines += Self.shortened(names, most: Self.mostListed).flatMap { Self.wrapped($0.cut(to: 220), 5, 7) }
+      lines +=
+        (pairs.isEmpty ? [] : [""])
+        + Self.wrapped("In the schema, \(outcomes(of: group[0])):", 3, 5)
+      let names: [String] = group.map {
+        Self.name(of: $0[0].finding)
+          + (cause.race == .contradiction ? ": " + $0[0].trial.evidence.joined() : "")
+      }
+      lines += Self.shortened(names, most: Self.mostListed).flatMap {
+        Self.wrapped($0.cut(to: 220), 5, 7)
+      }
     }
     return lines
   }
@@ -64,7 +104,8 @@ extension AuditReport {
   /// A statement on one line, without a long select list.
   private static func brief(_ statement: Substring) -> String {
     let line: String = String(statement).oneLine.replacing("\"", with: "")
-    guard line.uppercased().hasPrefix("SELECT "), let from = line.firstRange(of: " FROM "), line[..<from.lowerBound].count > 30
+    guard line.uppercased().hasPrefix("SELECT "), let from = line.firstRange(of: " FROM "),
+      line[..<from.lowerBound].count > 30
     else { return line }
     return "SELECT ..." + line[from.lowerBound...]
   }
@@ -73,20 +114,26 @@ extension AuditReport {
     var lines: [String] = audit.gaps.isEmpty ? [] : ["", "Not tested"]
     for group in audit.gaps.grouped(by: \.reason).prefix(2 * Self.mostListed) {
       lines += Self.wrapped(group[0].reason.cut(to: 240), 2, 2)
-      let places: [String] = group.map { "\($0.position.path.split(separator: "/").last ?? ""):\($0.position.line): \($0.subject)" }
+      let places: [String] = group.map {
+        "\($0.position.path.split(separator: "/").last ?? ""):\($0.position.line): \($0.subject)"
+      }
       lines += Self.shortened(places, most: 6).map { "    " + $0.oneLine.cut(to: Self.width - 4) }
     }
-    let reads: [String] = (audit.coverage?.problems ?? []).filter { !$0.writes }.map { "line \($0.line): \($0.reason)" }
+    let reads: [String] = (audit.coverage?.problems ?? []).filter { !$0.writes }.map {
+      "line \($0.line): \($0.reason)"
+    }
     return lines + Self.section("Transactions that only read, and could not be run", reads, most: 4)
   }
 
   private static func section(_ title: String, _ items: [String], most: Int) -> [String] {
     guard !items.isEmpty else { return [] }
-    return ["", "\(title): \(grouped(items.count))"] + shortened(items, most: most).map { "  " + $0.oneLine.cut(to: width - 2) }
+    return ["", "\(title): \(grouped(items.count))"]
+      + shortened(items, most: most).map { "  " + $0.oneLine.cut(to: width - 2) }
   }
 
   private static func shortened(_ items: [String], most: Int) -> [String] {
-    items.count > most + 1 ? items.prefix(most) + ["and \(grouped(items.count - most)) more"] : items
+    items.count > most + 1
+      ? items.prefix(most) + ["and \(grouped(items.count - most)) more"] : items
   }
 
   private static func wrapped(_ text: String, _ indent: Int, _ later: Int) -> [String] {

@@ -24,7 +24,9 @@ package struct PreparedStatement: Sendable {
       let binder: Binder = Binder(schema)
       binder.variables = parameters
       let bound: BoundStatement = try binder.statement(query)
-      (body, fields, writes) = (.query(bound, slots: binder.slotCount), bound.query.fields, binder.writes)
+      (body, fields, writes) = (
+        .query(bound, slots: binder.slotCount), bound.query.fields, binder.writes
+      )
       isReadOnly = writes.isEmpty && !binder.changesSequences
     case .setConstraints(let names, let isDeferred):
       (body, isReadOnly) = (.setConstraints(names.map(\.last), isDeferred: isDeferred), false)
@@ -55,10 +57,10 @@ package struct PreparedStatement: Sendable {
 }
 
 extension SQLSession {
-  /// Makes the checks of a commit. The session can then run another transaction on top of its changes.
+  /// Makes the checks of a commit. The session can then run another transaction on top of its changes, as on a new connection.
   package func endTransaction() throws {
     try setConstraints([], isDeferred: false)
-    (modes, isLoading, stepsLeft) = ([], false, Self.mostSteps)
+    (modes, isLoading, stepsLeft, settings) = ([], false, Self.mostSteps, ApplicationSettings())
   }
 
   /// Defers all foreign keys until `endTransaction`, as for initial rows.

@@ -84,6 +84,7 @@ package final class SQLSession {
   /// The number of running triggers. The actions of foreign keys count as triggers.
   package internal(set) var triggerDepth: Int = 0
   package var orderedUUIDs: Int = 0
+  package var settings: ApplicationSettings = ApplicationSettings()
   private var (commands, depth) = (0, 0)
   private var drawn: [(sequence: String, value: Int64)] = []
 
@@ -231,6 +232,7 @@ package final class SQLSession {
 
   /// Undoes the changes after the first `count`.
   func rollBack(to count: Int) {
+    settings.forgetValues()
     while changes.count > count {
       let change = changes.removeLast()
       setReplacement(of: change, to: nil)

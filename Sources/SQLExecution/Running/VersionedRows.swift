@@ -29,7 +29,9 @@ package final class VersionedRows {
   fileprivate var rowIDs: Int64 = 0
 
   package init(_ schema: DatabaseSchema) {
-    (self.schema, tables, evaluator) = (schema, schema.tables.map { _ in Table() }, SQLSession(schema))
+    (self.schema, tables, evaluator) = (
+      schema, schema.tables.map { _ in Table() }, SQLSession(schema)
+    )
   }
 
   package func commit(_ changes: [SessionChange]) {
@@ -44,7 +46,9 @@ package final class VersionedRows {
   }
 
   private func set(_ row: [SQLValue], in index: Int, exists: Bool) {
-    let (table, key): (Table, [SQLValue]) = (tables[index], schema.tables[index].key.map { row[$0] })
+    let (table, key): (Table, [SQLValue]) = (
+      tables[index], schema.tables[index].key.map { row[$0] }
+    )
     let number: Int = table.byKey[key] ?? table.rows.count
     if number == table.rows.count {
       table.byKey[key] = number
@@ -53,10 +57,13 @@ package final class VersionedRows {
     if table.rows[number].last?.version == version { table.rows[number].removeLast() }
     let previous: [SQLValue]? = table.rows[number].last?.values
     table.rows[number].append((version, exists ? row : nil))
-    for index in table.indexes.values where exists { enter(row, after: previous, number, in: index) }
+    for index in table.indexes.values where exists {
+      enter(row, after: previous, number, in: index)
+    }
   }
 
-  private func enter(_ row: [SQLValue], after previous: [SQLValue]?, _ number: Int, in index: Index) {
+  private func enter(_ row: [SQLValue], after previous: [SQLValue]?, _ number: Int, in index: Index)
+  {
     if let previous, index.lookup.columns.allSatisfy({ previous[$0] == row[$0] }) { return }
     if let key = try? evaluator.key(of: row, in: index.lookup) {
       index.rows[key, default: []].append(number)
@@ -80,7 +87,9 @@ package final class VersionedRows {
       .filter { row in columns.map { row[$0] } == values }
   }
 
-  fileprivate func rows(of index: Int, matching lookup: RowLookup, _ wanted: [SQLValue], at version: Int)
+  fileprivate func rows(
+    of index: Int, matching lookup: RowLookup, _ wanted: [SQLValue], at version: Int
+  )
     -> [[SQLValue]]
   {
     let (table, key): (Table, [Int]) = (tables[index], schema.tables[index].key)
@@ -139,7 +148,8 @@ package final class RowSnapshot: SQLStorage {
     SQLSession(database.schema, storage: self, patterns: patterns)
   }
 
-  package func rows(of table: Int, matching lookup: RowLookup, _ values: [SQLValue]) -> [[SQLValue]] {
+  package func rows(of table: Int, matching lookup: RowLookup, _ values: [SQLValue]) -> [[SQLValue]]
+  {
     let rows: [[SQLValue]] = database.rows(of: table, matching: lookup, values, at: version)
     visited?.append(contentsOf: rows.map { (table, $0) })
     return rows

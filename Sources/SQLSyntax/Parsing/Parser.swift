@@ -79,8 +79,12 @@ package struct SQLParser {
   /// Whether PostgreSQL reads a name in the same way without quotes.
   package static func isPlainName(_ name: String) -> Bool {
     // These words are not reserved, but start a clause or an expression in some places.
-    let special: [String] = ["values", "set", "exclude", "time", "timestamp", "interval", "position", "row", "exists", "between", "partition", "if"]
-    return name.utf8.first.map { $0 &- 97 < 26 } == true && name.utf8.allSatisfy { $0 &- 97 < 26 || $0 &- 48 < 10 || $0 == 95 }
+    let special: [String] = [
+      "values", "set", "exclude", "time", "timestamp", "interval", "position", "row", "exists",
+      "between", "partition", "if",
+    ]
+    return name.utf8.first.map { $0 &- 97 < 26 } == true
+      && name.utf8.allSatisfy { $0 &- 97 < 26 || $0 &- 48 < 10 || $0 == 95 }
       && !reserved.contains(name) && !special.contains(name)
   }
 

@@ -124,6 +124,7 @@ package protocol SQLEnvironment: AnyObject {
   var triggerDepth: Int { get }
   /// The number of calls of `uuidv7` in the transaction.
   var orderedUUIDs: Int { get set }
+  var settings: ApplicationSettings { get set }
   func random() -> UInt64
   func nextValue(ofSequence name: String) throws -> Int64
   /// The value that this session drew last from a sequence, or from any if the name is nil.

@@ -43,16 +43,22 @@ extension Builtin {
   static let settings: [Builtin] = [
     Builtin("current_schema() text", .stable) { _ in .text("public") },
     Builtin("current_setting(text, boolean?) text", .stable) {
-      guard let value = fixedSettings[$0[0].text.lowercased()] else {
+      let name: String = $0[0].text.lowercased()
+      if let value = fixedSettings[name] { return .text(value) }
+      let own: ApplicationSettings = $0.environment.settings
+      if let value = own.values[name] { return .text(value) }
+      guard ApplicationSettings.isOwn(name), !own.uncertain.contains(name),
+        $0[optional: 1]?.isTrue == true
+      else {
         throw SQLFailure.unsupported("reading the setting \"\($0[0].text)\"")
       }
-      return .text(value)
+      return .null
     },
-    // An application's own setting cannot be read, so its value is not stored.
     Builtin("set_config(text, text, boolean) text", [.volatile, .takesNull]) {
-      guard $0[0].text.wholeMatch(of: /[A-Za-z_]\w*(\.[A-Za-z_]\w*)+/) != nil, !$0[1].isNull else {
+      guard ApplicationSettings.isOwn($0[0].text), !$0[1].isNull else {
         throw SQLFailure.unsupported("changing the setting \"\($0[0].text)\"")
       }
+      $0.environment.settings.values[$0[0].text.lowercased()] = $0[1].text
       return $0[1]
     },
   ]
@@ -87,5 +93,30 @@ extension Builtin {
     let digits = String(bits, radix: 16)
     return try SQLType.Kind.uuid.value(
       from: String(repeating: "0", count: 32 - digits.utf8.count) + digits)
+  }
+}
+
+/// An application's own settings, such as `app.tenant`, as one transaction sees them.
+package struct ApplicationSettings: Sendable {
+  /// The values that the transaction has set.
+  var values: [String: String] = [:]
+  /// The settings whose value depends on the connection, because an earlier transaction has set them.
+  var uncertain: Set<String> = []
+
+  package init() {}
+
+  /// Call it after a transaction, and after a part of one was undone.
+  package mutating func forgetValues() {
+    guard !values.isEmpty else { return }
+    uncertain.formUnion(values.keys)
+    values = [:]
+  }
+
+  static func isOwn(_ name: String) -> Bool {
+    let parts: [Substring] = name.split(separator: ".", omittingEmptySubsequences: false)
+    return parts.count > 1
+      && parts.allSatisfy {
+        $0.first?.isNumber == false && $0.allSatisfy { $0 == "_" || $0.isLetter || $0.isNumber }
+      }
   }
 }

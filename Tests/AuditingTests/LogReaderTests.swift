@@ -1,0 +1,103 @@
+// The three formats of PostgreSQL's log, and the transactions in them.
+
+import Splitbrain
+import StatementLogs
+import Support
+import Testing
+
+@Suite struct LogReaderTests {
+  private func read(_ text: String) throws -> StatementLog {
+    try Array(text.utf8).withView { try StatementLog($0) }
+  }
+
+  /// The statements that took effect, for each committed transaction.
+  private func committed(_ text: String) throws -> [[String]] {
+    try read(text).transactions.filter(\.isCommitted).map {
+      $0.statements.filter { !$0.isUndone }.map(\.text)
+    }
+  }
+
+  private static let value = "a''b\n$2; COMMIT; \"q\", LOG:  statement: x"
+  private static let expected = [["INSERT INTO t VALUES ('\(value)', NULL)"]]
+
+  @Test(arguments: [
+    "2026-03-01 09:00:00.123 UTC [7] ", "2026-03-01 09:00:00 UTC:10.0.0.1(5):app@shop:[7]:",
+    "2026-03-01 09:00:00 UTC [7]: [3-1] user=app,db=shop,app=[unknown] ",
+    "2026-03-01 09:00:00 UTC-69a40010.7-", "pid=7 ",
+  ])
+  func anyUsualPrefix(prefix: String) throws {
+    let text = """
+      \(prefix)LOG:  duration: 0.1 ms  bind <unnamed>: INSERT INTO t VALUES ($1, $2)
+      \(prefix)LOG:  duration: 0.1 ms  execute S_1/C_2: INSERT INTO t VALUES ($1, $2)
+      \(prefix)DETAIL:  parameters: $1 = '\(Self.value.replacing("\n", with: "\n\t"))', $2 = NULL
+
+      """
+    #expect(try committed(text) == Self.expected)
+    #expect(try committed(text.replacing("\n", with: "\r\n")) == Self.expected)
+  }
+
+  @Test func csvlogAndJsonlog() throws {
+    let (message, detail) = (
+      "execute <unnamed>: INSERT INTO t VALUES ($1, $2)",
+      "Parameters: $1 = '\(Self.value)', $2 = NULL"
+    )
+    let csv =
+      "2026-03-01 09:00:00.123 UTC,\"app\",\"shop\",7,,s,1,,,,0,LOG,00000,\"\(message)\",\"\(detail.replacing("\"", with: "\"\""))\",,,,,,,,\"\"\n"
+    let json =
+      "{\"pid\":7,\"error_severity\":\"LOG\",\"message\":\"\(message)\",\"detail\":\(Escape.json(detail))}\n"
+    for text in [csv, json] {
+      #expect(try committed(text) == Self.expected)
+      let cut = try read(text.suffix(30) + text + text.prefix(90))
+      #expect(cut.transactions.count == 1 && cut.isCut && cut.foreignLines > 0)
+    }
+  }
+
+  @Test func transactionsEndInTheOrderOfTheirCommits() throws {
+    let text = log([
+      (1, "BEGIN"), (1, "DELETE FROM a"), (2, "DELETE FROM b; DELETE FROM c"), (1, "SAVEPOINT s"),
+      (1, "DELETE FROM d"),
+      (1, "DELETE FROM e"), (1, "ERROR:  no"), (1, "STATEMENT:  DELETE FROM e"),
+      (1, "ROLLBACK TO SAVEPOINT s"), (1, "SET x = 1"),
+      (1, "COMMIT"), (2, "BEGIN"), (2, "DELETE FROM f"), (2, "COMMIT"), (2, "ERROR:  deferred"),
+      (2, "STATEMENT:  COMMIT"),
+      (1, "DELETE FROM g"), (1, "ERROR:  no"), (3, "BEGIN"), (3, "DELETE FROM h"),
+      (3, "ERROR:  syntax"), (3, "STATEMENT:  SELEC"),
+      (3, "COMMIT"),
+    ])
+    #expect(try committed(text) == [["DELETE FROM b", "DELETE FROM c"], ["DELETE FROM a"]])
+  }
+
+  @Test func aLogCanStartAndEndInsideTransactions() throws {
+    let cut = try read(
+      log([
+        (1, "DELETE FROM a"), (2, "DELETE FROM x"), (1, "DELETE FROM b"), (1, "COMMIT"),
+        (2, "BEGIN"), (2, "DELETE FROM c"),
+      ]))
+    #expect(
+      cut.transactions.map { "\($0.statements.count) \($0.isPartial)" } == ["1 false", "2 true"])
+    #expect(cut.unfinished == 1)
+  }
+
+  @Test func shapesHaveNoValues() throws {
+    let text = log([
+      (1, "SELECT a FROM t WHERE b IN (1, -2) AND c = 'x' /* user=7 */ ORDER BY 1"),
+      (1, "SELECT a FROM t WHERE b IN (3) AND c = NULL ORDER BY 1"),
+      (1, "INSERT INTO t (a, b) VALUES (1, 'x'), (2, DEFAULT)"),
+    ])
+    let templates = try read(text).transactions.map(\.statements[0].template)
+    #expect(templates[0].shape == templates[1].shape && templates[0].parts.last == " ORDER BY 1")
+    #expect(templates[2].shape == "insert into t (a, b) values (?, ?)")
+    #expect(templates.flatMap(\.slots).map(\.column) == ["b", "b", "c", "b", "a", "b", "a"])
+  }
+
+  @Test(arguments: [
+    ("hello\n", "not a stderr log"),
+    (log([(1, "LOG:  checkpoint starting")]), "log_statement = 'all'"),
+    ("2026-03-01 09:00:00 UTC LOG:  statement: SELECT 1\n", "log_line_prefix"),
+    ("{\"pid\": 1,,}\n{}\n", "1:"),
+  ])
+  func aUselessLogNamesTheRemedy(text: String, expected: String) {
+    let error = #expect(throws: HistoryError.self) { try read(text) }
+    #expect("\(error.map(String.init(describing:)) ?? "")".contains(expected))
+  }
+}
