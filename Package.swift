@@ -64,17 +64,21 @@ let package = Package(
       ]),
     .target(
       name: "Recordings",
-      dependencies: ["Histories", "Relational", "Simulation", "Support", "Traffic", "Workloads"]),
+      dependencies: [
+        "Histories", "Relational", "SQLSyntax", "Simulation", "Support", "Traffic", "Workloads",
+      ]),
     .target(
       name: "Running",
       dependencies: [
-        "Checking", "Histories", "Recordings", "Relational", "ScenarioFile", "Simulation",
+        "Checking", "Histories", "Recordings", "Relational", "SQLSyntax", "ScenarioFile",
+        "Simulation",
         "Storage", "Support", "Traffic", "Workloads",
       ]),
     .target(
       name: "Analysis",
       dependencies: [
-        "Checking", "Histories", "Recordings", "Relational", "ScenarioFile", "Simulation",
+        "Checking", "Histories", "Recordings", "Relational", "SQLSyntax", "ScenarioFile",
+        "Simulation",
         "Storage", "Support", "Traffic", "Workloads",
       ]),
     .target(
@@ -205,7 +209,8 @@ let package = Package(
     .testTarget(
       name: "RelationalTests",
       dependencies: [
-        "Analysis", "Checking", "Experiments", "Histories", "Recordings", "Relational", "Running",
+        "Analysis", "Auditing", "Checking", "Experiments", "Histories", "Recordings", "Relational",
+        "Running",
         "SQLSyntax", "SQLTypes",
         "ScenarioFile", "Scenarios", "Simulation", "Storage", "TestSupport",
       ]),

@@ -15,6 +15,8 @@ public struct Anomaly: Sendable {
   public internal(set) var isPartial = false
   /// Whether the reasons introduce the operations themselves, so that `explanation` does not list them.
   package var isSelfContained = false
+  /// For SQL transactions that overlapped, a table of their statements: the headings, and then the time and a cell for each.
+  package var interleaving: [[String]] = []
   /// By which row the reasons know each operation: that of the history which the checker had, a part or a view of the whole.
   private let rowsInReasons: [Int]
 

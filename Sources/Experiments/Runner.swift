@@ -32,6 +32,7 @@ public enum Runner {
       wallClock: wallClock)
     return RunResult(
       run: run, trail: simulated.trail, described: simulated.described, turns: simulated.turns,
+      steppedTurns: simulated.steppedTurns,
       coverage: simulated.coverage)
   }
 }
@@ -46,5 +47,7 @@ public struct RunResult: Sendable {
   package let described: [String]
   /// The load as a script, if that was asked for: a turn for each of the history's first rows.
   let turns: [ClientTurn]
+  /// The same with a step for each SQL statement; empty unless it is short and has an isolation level.
+  let steppedTurns: [ClientTurn]
   let coverage: Coverage?
 }

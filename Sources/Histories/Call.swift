@@ -1,49 +1,111 @@
-// A request to run one of the user's SQL transactions.
+// A request to run one of the user's SQL transactions, or one of its statements.
 //
 // A call travels as a write to a reserved key. `Operation` is a public enum that other packages switch over, so it cannot gain a
 // case, and logs and messages carry a write without knowing what its value means.
 
 /// One invocation of a SQL transaction.
 package struct Call: Sendable, Hashable {
-  private static var updateKey: Key { .min }
-  static var queryKey: Key { .min + 1 }
+  /// What the key of a call says about it.
+  package struct Traits: OptionSet, Sendable, Hashable {
+    package let rawValue: Key
+    package init(rawValue: Key) { self.rawValue = rawValue }
+
+    package static let readOnly: Traits = Traits(rawValue: 1)
+    /// The transaction runs statement by statement, and this is one of its requests.
+    package static let stepwise: Traits = Traits(rawValue: 2)
+    /// An earlier request has opened the transaction.
+    package static let continues: Traits = Traits(rawValue: 4)
+    /// A later request will end the transaction.
+    package static let staysOpen: Traits = Traits(rawValue: 8)
+    /// A standby cannot run it, although it may be read-only.
+    package static let needsPrimary: Traits = Traits(rawValue: 16)
+    fileprivate static let limit: Key = .min + 32
+  }
+
+  /// One request of a transaction that runs statement by statement.
+  package struct Step: Sendable, Hashable {
+    package let client: Int
+    /// The number of earlier attempts of the call.
+    package let attempt: Int
+    /// The number of earlier requests of the attempt.
+    package let index: Int
+    /// The most nanoseconds that the client pauses between the response and its next request.
+    package let pause: Int64
+
+    package init(client: Int, attempt: Int, index: Int, pause: Int64) {
+      (self.client, self.attempt, self.index, self.pause) = (client, attempt, index, pause)
+    }
+  }
 
   /// Unique in its run, from 1. Rows record the number of the call that wrote them.
   package let number: Int64
   /// The transaction's position in its workload.
   package let transaction: Int
   package let arguments: [Datum]
-  package let isReadOnly: Bool
+  package private(set) var traits: Traits
+  /// Nil if the whole transaction runs at once.
+  package private(set) var step: Step?
   /// The wall clock reading, in nanoseconds, that the transaction sees. A region sets it.
   package var now: Int64?
 
+  package var isReadOnly: Bool { traits.contains(.readOnly) }
+
   package init(number: Int64, transaction: Int, arguments: [Datum], isReadOnly: Bool) {
     (self.number, self.transaction) = (number, transaction)
-    (self.arguments, self.isReadOnly) = (arguments, isReadOnly)
+    (self.arguments, traits) = (arguments, isReadOnly ? .readOnly : [])
   }
 
   /// Returns nil if the operation is not a call.
   package init?(_ operation: Operation) {
-    guard operation.isCall, case .write(let key, let value) = operation,
-      let (number, transaction, values) = value.unpacked, let time = values.last
+    guard let traits = operation.callTraits, case .write(_, let value) = operation,
+      let (number, transaction, all) = value.unpacked, let time = all.last
     else { return nil }
-    self.init(
-      number: number, transaction: Int(transaction), arguments: values.dropLast(),
-      isReadOnly: key == Self.queryKey)
-    now = time.integer
+    var values: ArraySlice<Datum> = all.dropLast()
+    if traits.contains(.stepwise), values.count >= 4 {
+      func field(_ place: Int) -> Int64 { values[values.count - 4 + place].integer ?? 0 }
+      step = Step(
+        client: Int(field(0)), attempt: Int(field(1)), index: Int(field(2)), pause: field(3))
+      values.removeLast(4)
+    }
+    (self.number, self.transaction, arguments) = (number, Int(transaction), Array(values))
+    (self.traits, now) = (traits, time.integer)
+  }
+
+  /// Returns one of its requests.
+  package func request(_ step: Step, _ traits: Traits) -> Call {
+    var call: Call = self
+    call.step = step
+    call.traits.formUnion(traits.union(step.index > 0 ? [.stepwise, .continues] : .stepwise))
+    return call
   }
 
   package var operation: Operation {
-    let values = arguments + [now.map(Datum.integer) ?? .null]
-    return .write(
-      isReadOnly ? Self.queryKey : Self.updateKey,
-      Datum(packing: number, Int64(transaction), values))
+    var values: [Datum] = []
+    values.reserveCapacity(arguments.count + 5)
+    values += arguments
+    if let step {
+      for field in [Int64(step.client), Int64(step.attempt), Int64(step.index), step.pause] {
+        values.append(.integer(field))
+      }
+    }
+    values.append(now.map(Datum.integer) ?? .null)
+    return .write(.min + traits.rawValue, Datum(packing: number, Int64(transaction), values))
   }
 }
 
 extension Operation {
-  /// Whether it carries a `Call`.
-  package var isCall: Bool {
-    if case .write(let key, _) = self { key <= Call.queryKey } else { false }
+  /// Nil unless it carries a `Call`.
+  package var callTraits: Call.Traits? {
+    if case .write(let key, _) = self, key < Call.Traits.limit {
+      Call.Traits(rawValue: key - .min)
+    } else {
+      nil
+    }
   }
+
+  /// Whether it carries a `Call`.
+  package var isCall: Bool { callTraits != nil }
+
+  /// Whether it is a call with a trait.
+  package func has(_ trait: Call.Traits) -> Bool { callTraits?.contains(trait) == true }
 }

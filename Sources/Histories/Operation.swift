@@ -57,7 +57,7 @@ public enum Operation: Sendable, Hashable, Codable {
   public var isReadOnly: Bool {
     switch self {
     case .read: true
-    case .write(let key, _): key == Call.queryKey
+    case .write: has(.readOnly)
     case .transaction(let steps): steps.allSatisfy(\.isReadOnly)
     default: false
     }

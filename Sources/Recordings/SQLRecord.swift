@@ -3,6 +3,7 @@
 
 import Histories
 import Relational
+import SQLSyntax
 import Simulation
 
 /// The calls of a run, with their executions.
@@ -17,11 +18,23 @@ package struct SQLRecord: Sendable {
   package let exceededLimit: String?
   /// The surviving regions of a real system. Nil in a simulation, which records the regions' storage.
   package var observed: [ObservedRegion]?
+  /// For a real system, the calls of which it is not known whether they lost an update.
+  package var unexplainedCalls: Set<Int64> = []
+  /// The isolation levels of the transactions, the weakest first. Empty if they ran one at a time.
+  package let levels: [IsolationLevel]
+  /// Nil unless simulated transactions ran statement by statement.
+  package let contention: Contention?
+  private let traces: [TransactionTrace?]
   private let registerTables: [Int]
+
+  package var isolation: IsolationLevel? { levels.first }
 
   package init(_ run: SQLRun, _ workload: SQLWorkload) {
     (rows, executions, exceededLimit) = (run.rows, run.executions, run.exceededLimit)
     (transactions, calls) = (workload.transactions, workload.calls)
+    (levels, contention, traces) = (
+      workload.levels, run.isolation == nil ? nil : run.contention, run.traces
+    )
     registerTables = run.options.registerTables
     chosen = zip(calls, workload.answers).map { call, answer in
       answer ?? (call.number < run.lastExecutions.count ? run.lastExecutions[Int(call.number)] : -1)
@@ -31,6 +44,11 @@ package struct SQLRecord: Sendable {
   /// The execution of a history row's call.
   package func execution(of row: Int) -> Execution? {
     chosen.indices.contains(row) && chosen[row] >= 0 ? executions[chosen[row]] : nil
+  }
+
+  /// The statements of a call's last attempt, if it ran statement by statement.
+  package func trace(of call: Int64) -> TransactionTrace? {
+    call < traces.count ? traces[Int(call)] : nil
   }
 
   /// The steps of a call. A step's value is the number of the call that wrote the row, because column values repeat.
@@ -43,7 +61,11 @@ package struct SQLRecord: Sendable {
         ? [] : [Step(function: .write, key: key, shape: .scalar, value: own)]
     }
     var reads = execution.writes.map { (key: $0.key, writer: $0.before.writer) }
-    if execution.reads.count > 8 {
+    if contention != nil {
+      // A transaction can see several versions of a row, and their order matters.
+      let seen: Set<SIMD2<Int64>> = Set(execution.reads.map { [Int64($0.key), $0.writer] })
+      reads = execution.reads + reads.filter { !seen.contains([Int64($0.key), $0.writer]) }
+    } else if execution.reads.count > 8 {
       var seen = Set(reads.map(\.key))
       reads += execution.reads.filter { seen.insert($0.key).inserted }
     } else {

@@ -137,6 +137,8 @@ extension RegionEngine {
     }
   }
 
+  var appliedEdits: [RowEdit] { cache.edits }
+
   func commitApply() -> Result<[RowWrite], ApplyFailure> {
     if let failure = fireDeferredTriggers() {
       rollBackApply()

@@ -30,6 +30,10 @@ final class RegionEngine: SQLEngine {
   private unowned var view: any Store
   /// The statement that ran last, for errors at validation.
   var lastStatement = 0
+  /// If the run retains details, the rows that each statement of the last call used.
+  var lastUses: [RowUse] = []
+  private(set) var openTransactions: RegionSessions?
+  var sessions: (any SQLSessions)? { openTransactions }
 
   /// A connection with its statements for transaction control.
   final class Session {
@@ -61,6 +65,10 @@ final class RegionEngine: SQLEngine {
       return sequences.next(of: name, above: largest)
     }
     sequences.register = { [unowned self] in register($0)?.integer }
+    if let storage, let isolation = run.isolation {
+      openTransactions = RegionSessions(self, storage, isolation)
+    }
+    cache.versions = openTransactions?.versions
   }
 
   func noteRegister(_ key: Int64, _ value: Datum?) {
@@ -69,6 +77,7 @@ final class RegionEngine: SQLEngine {
   }
 
   func invalidateRegisters() {
+    openTransactions?.crash()
     cache.invalidateAll()
     sequences.forgetReservations()
   }
@@ -85,20 +94,20 @@ final class RegionEngine: SQLEngine {
     let execution = execute(call)
     for key in overridden { cache.invalidate(key) }
     self.view = base
-    return (execution, run.record(execution, of: call))
+    let hasEnded: Bool = execution.progress == .ended || execution.progress == .conflict
+    return (execution, hasEnded ? run.record(execution, of: call) : -1)
   }
 
   /// Runs a call on the rows that the cache holds.
   func execute(_ call: Call) -> Execution {
+    if let step = call.step, let openTransactions { return openTransactions.execute(call, step) }
     var execution = Execution()
     guard run.exceededLimit == nil else {
       execution.failure = "not run, because a transaction exceeded a limit"
       return execution
     }
     let transaction = run.transactions[call.transaction]
-    let salt = run.options.sharesRandomness ? 0 : UInt64(region + 1) << 56
-    cache.sandbox.generator.random = Random(
-      seed: run.seed &* 0x9e37_79b9 &+ UInt64(call.number) ^ salt)
+    (cache.sandbox.generator.random, lastUses) = (run.random(of: call, in: region), [])
     cache.sandbox.vfs.now = call.now ?? 0
     cache.begin(writer: call.number, rowIDs: call.number << 28)
     sequences.begin(call)
@@ -116,7 +125,7 @@ final class RegionEngine: SQLEngine {
       execution.edits = cache.edits
       execution.writes = cache.commit()
       try saveAutoincrement(transaction)
-      execution.sequences = sequences.advanced
+      execution.sequences = sequences.draws.advanced
     } catch {
       execution.failure = reason(error, in: transaction)
       cache.sandbox.allow(steps: Sandbox.transactionSteps)
@@ -156,6 +165,7 @@ final class RegionEngine: SQLEngine {
     for index in transaction.statements.indices {
       let (plan, statement) = (transaction.statements[index], statements[call.transaction][index])
       lastStatement = index
+      let (earlierReads, earlierEdits): (Int, Int) = (reads.count, cache.edits.count)
       if run.options.refusesKeylessUpdates, let table = plan.updatedKeylessTable {
         throw Rollback(reason: "cannot update or delete from \(table), which has no primary key")
       }
@@ -183,6 +193,11 @@ final class RegionEngine: SQLEngine {
       }
       guard code == SQLITE_DONE else { throw connection.error() }
       cache.resolveLastEdit()
+      if run.keepsDetails {
+        let keys: [Key] =
+          reads[earlierReads...].map(\.key) + cache.edits[earlierEdits...].map(\.oldKey)
+        lastUses += keys.map { RowUse(statement: index, key: $0, row: cache.row($0)) }
+      }
       try checkDeferrableKeys(includesDeferred: false, on: connection)
     }
   }
@@ -213,7 +228,7 @@ final class RegionEngine: SQLEngine {
         "SELECT seq FROM sqlite_sequence WHERE name = ?", [.text(name)])
       let key = sequences.key(of: name)
       if let value = rows.first?[0].integer, value != register(key)?.integer {
-        sequences.advanced.append((key, value))
+        sequences.draws.advanced.append((key, value))
       }
     }
   }

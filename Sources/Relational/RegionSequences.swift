@@ -7,16 +7,22 @@ import Simulation
 final class RegionSequences {
   /// Returns the value of a register, as the open transaction sees it.
   var register: (Key) -> Int64? = { _ in nil }
-  /// The replicated sequences that the open transaction advanced.
-  var advanced: [(key: Key, value: Int64)] = []
+  /// What one transaction has taken.
+  struct Draws {
+    let call: Int64
+    /// The number of values from each sequence, if they are pinned.
+    var taken: [String: Int] = [:]
+    /// The replicated sequences that it advanced.
+    var advanced: [(key: Key, value: Int64)] = []
+  }
+
+  /// Those of the transaction that runs.
+  var draws: Draws = Draws(call: 0)
   private let run: SQLRun
   private let region: Int64
   private let regions: Int64
   /// Sequences that are not replicated. Like PostgreSQL's, they survive crashes and rollbacks.
   private var local: [String: (start: Int64, count: Int64)] = [:]
-  /// The open call, and how many values it has taken from each sequence.
-  private var call: Int64 = 0
-  private var taken: [String: Int] = [:]
   /// What a primary has in memory: the last value that it issued, and the last one that it may issue without a new register.
   private var reserved: [Int64: (last: Int64, limit: Int64)] = [:]
   /// The number of sequence values that PostgreSQL logs ahead (SEQ_LOG_VALS). After a crash or a promotion, it continues beyond them.
@@ -26,7 +32,12 @@ final class RegionSequences {
     (self.run, self.region, self.regions) = (run, Int64(region), Int64(regions))
   }
 
-  func begin(_ call: Call) { (self.call, advanced, taken) = (call.number, [], [:]) }
+  func begin(_ call: Call) { draws = Draws(call: call.number) }
+
+  /// The registers that a commit must write. Other transactions may have advanced its sequences further.
+  func registers(after draws: Draws) -> [(key: Key, value: Int64)] {
+    draws.advanced.map { ($0, reserved[Int64($0)]?.limit ?? $1) }
+  }
 
   func key(of name: String) -> Key {
     run.rows.key(of: RowIdentity(table: RowIdentity.sequences, key: .text(name)))
@@ -41,13 +52,13 @@ final class RegionSequences {
     -> Int64
   {
     guard run.options.pinsSequenceValues else { return draw(name, initial, increment, largest) }
-    let position: Int = taken[name, default: 0]
-    taken[name] = position + 1
-    if let values = run.sequenceValues[call]?[name], position < values.count {
+    let position: Int = draws.taken[name, default: 0]
+    draws.taken[name] = position + 1
+    if let values = run.sequenceValues[draws.call]?[name], position < values.count {
       return values[position]
     }
     let value: Int64 = draw(name, initial, increment, largest)
-    run.sequenceValues[call, default: [:]][name, default: []].append(value)
+    run.sequenceValues[draws.call, default: [:]][name, default: []].append(value)
     return value
   }
 
@@ -66,7 +77,7 @@ final class RegionSequences {
     }
     let key = key(of: name)
     let (stored, own) = (
-      advanced.last { $0.key == key }?.value ?? register(key), reserved[Int64(key)]
+      draws.advanced.last { $0.key == key }?.value ?? register(key), reserved[Int64(key)]
     )
     let value = max(own?.last ?? stored ?? first, largest ?? .min) &+ increment
     var limit = value
@@ -85,13 +96,13 @@ final class RegionSequences {
   func set(_ name: String, to value: Int64) {
     guard run.options.sequences == .replicated else { return local[name] = (value, 0) }
     let key = key(of: name)
-    reserved[Int64(key)] = nil
+    reserved[Int64(key)] = run.options.leavesSequenceGaps ? (value, value) : nil
     advance(key, to: value)
   }
 
   private func advance(_ key: Key, to value: Int64) {
-    advanced.removeAll { $0.key == key }
-    advanced.append((key, value))
+    draws.advanced.removeAll { $0.key == key }
+    draws.advanced.append((key, value))
   }
 
   /// A register has a new value. If that is not this region's own, another primary has used the sequence.

@@ -6,6 +6,7 @@
 
 import CSQLite
 import Histories
+import SQLSyntax
 import Simulation
 import Storage
 
@@ -28,6 +29,8 @@ final class RowCache {
   @exclusivity(unchecked) private var entries: [Entry] = []
   @exclusivity(unchecked) private var stale: [Key] = []
   private var loads: [(insert: Statement, delete: Statement)?]
+  /// Gets the committed rows that it replaces. Nil unless transactions overlap.
+  var versions: RowVersions?
   /// The rows of the store that a UNIQUE constraint keeps out of SQLite.
   private(set) var rejected: [(key: Key, row: RowImage)] = []
 
@@ -99,6 +102,7 @@ final class RowCache {
     }
     stale.removeAll(keepingCapacity: true)
     guard !incoming.isEmpty else { return }
+    versions?.retain(incoming.lazy.map { ($0.key, self.row($0.key)) })
     sandbox.allow(steps: .max)
     _ = try? loader.cached("BEGIN").run()
     // All deletes come first, because rows can have swapped their unique values.
@@ -195,6 +199,10 @@ final class RowCache {
     for edit in edits {
       if edit.oldKey != edit.key { add(edit.oldKey) }
       add(edit.key)
+    }
+    if isInSQLite, let versions {
+      versions.expect(edits) { _ in true }
+      versions.retain(writes.lazy.map { ($0.key, $0.before) })
     }
     for (identity, rowID) in temporaryRowIDs {
       let name = tables[identity.table].name.quotedName
@@ -306,6 +314,12 @@ final class RowCache {
 
   /// A transaction that changes more rows is interrupted.
   static let mostEdits = 500_000
+
+  static func requireFewEdits(_ count: Int) throws {
+    if count > mostEdits {
+      throw SQLFailure.unsupported("changing more than \(grouped(mostEdits)) rows")
+    }
+  }
 
   private func remember(_ edit: RowEdit) {
     if edit.oldKey != edit.key {

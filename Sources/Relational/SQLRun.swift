@@ -9,6 +9,15 @@ import Simulation
 package final class SQLRun {
   let transactions: [SQLTransaction]
   package let options: SQLOptions
+  /// Nil if each region runs one transaction at a time.
+  package let isolation: IsolationOptions?
+  /// Whether a transaction locks whole tables. Otherwise no statement needs a lock on its tables.
+  let locksTables: Bool
+  /// Whether the results of statements, and the rows that each used, are retained.
+  let keepsDetails: Bool
+  @exclusivity(unchecked) package internal(set) var contention: Contention = Contention()
+  /// For each call, by its number, its last attempt that ended.
+  @exclusivity(unchecked) package private(set) var traces: [TransactionTrace?] = []
   let seed: UInt64
   /// Whether the regions store their tables as `InterleavedKeys` describes.
   let interleavesKeys: Bool
@@ -35,8 +44,11 @@ package final class SQLRun {
   private var bulkBytes = 0
 
   package init(
-    _ database: UserDatabase, _ transactions: [SQLTransaction], _ options: SQLOptions, seed: UInt64
+    _ database: UserDatabase, _ transactions: [SQLTransaction], _ options: SQLOptions,
+    isolation: IsolationOptions? = nil, keepsDetails: Bool = false, seed: UInt64
   ) {
+    (self.isolation, self.keepsDetails) = (isolation, keepsDetails)
+    locksTables = transactions.contains { $0.program?.prepared.locksTables == true }
     (self.transactions, self.options, self.seed) = (transactions, options, seed)
     rows = RowDirectory(database)
     hasDeferrableKeys = database.tables.contains(where: \.hasDeferrableKey)
@@ -57,6 +69,21 @@ package final class SQLRun {
       self, base, registers: schema.tables[0], region: region.index, of: topology.count)
     return ObservedStore(base, of: region, sql: engine)
   }
+
+  /// The source of a call's random values in a region.
+  func random(of call: Call, in region: Int) -> Random {
+    let salt: UInt64 = options.sharesRandomness ? 0 : UInt64(region + 1) << 56
+    return Random(
+      seed: seed &* 0x9e37_79b9 &+ UInt64(call.number) ^ salt ^ UInt64(call.step?.attempt ?? 0)
+        << 40)
+  }
+
+  func record(_ trace: TransactionTrace, of call: Call) {
+    while traces.count <= call.number { traces.append(nil) }
+    traces[Int(call.number)] = trace
+  }
+
+  func trace(of call: Int64) -> TransactionTrace? { call < traces.count ? traces[Int(call)] : nil }
 
   /// Returns the number of an execution. Regions that run the same call with the same result share one.
   func record(_ execution: Execution, of call: Call) -> Int {

@@ -27,6 +27,24 @@ package struct SQLSource: Sendable {
   /// The file that it was read from, or nil if the scenario has the SQL itself.
   package let file: String?
   package let mark: Mark
+  /// The steps of a script that it is made of. Empty for any other SQL.
+  private(set) var parts: [SQLSource] = []
+  private static let separator: String = "\n;\n"
+
+  /// The steps of one transaction.
+  package init(joining parts: [SQLSource]) {
+    self.init(parts.map(\.text).joined(separator: Self.separator), mark: parts[0].mark)
+    self.parts = parts
+  }
+
+  /// The position of the part that has a byte.
+  func part(at offset: Int) -> Int {
+    var end: Int = 0
+    return parts.firstIndex { part in
+      end += part.text.utf8.count + Self.separator.utf8.count
+      return offset < end
+    } ?? 0
+  }
 
   package init(_ text: String, file: String? = nil, mark: Mark) {
     (self.text, self.file, self.mark) = (text, file, mark)
@@ -45,6 +63,14 @@ package struct SQLSource: Sendable {
 
   /// Reports an error at its position in the SQL file, or else in the scenario.
   package func report(_ error: SQLError, _ problems: Problems) {
+    var line: Int = error.line
+    for part in parts {
+      let count: Int = (part.text + Self.separator).utf8.count { $0 == UInt8(ascii: "\n") }
+      if line <= count {
+        return part.report(SQLError(line: line, column: error.column, error.message), problems)
+      }
+      line -= count
+    }
     let origin = file.map { "\($0):\(error.line):\(error.column)" }
     problems.report(
       file == nil ? position(of: error, in: problems.source) : mark, error.message, origin: origin)

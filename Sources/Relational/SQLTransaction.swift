@@ -35,8 +35,12 @@ package struct SQLTransaction: Sendable {
   package private(set) var isReadOnly = true
   /// The double-quoted texts that are not names.
   private(set) var quotedStrings: [String] = []
-  /// Whether an UPDATE or a DELETE uses the result of an earlier statement.
-  package private(set) var writesWhatItRead = false
+  /// Its own isolation level, if it has one.
+  package private(set) var level: IsolationLevel?
+  /// The statements of each request, if it runs statement by statement.
+  package private(set) var requests: [Range<Int>] = []
+  /// Its updates that can lose a concurrent one.
+  private(set) var overwrites: [Overwrite] = []
   /// The parameters, and then the results that later statements use.
   private(set) var variables: [String]
   private(set) var statements: [Step] = []
@@ -59,7 +63,10 @@ package struct SQLTransaction: Sendable {
   }
 
   /// Reads a transaction in PostgreSQL's dialect.
-  init(name: String, _ source: SQLSource, parameters: [SQLType.Field], _ schema: DatabaseSchema)
+  init(
+    name: String, _ source: SQLSource, parameters: [SQLType.Field], level: IsolationLevel? = nil,
+    _ tables: [SQLTable], _ schema: DatabaseSchema
+  )
     throws(SQLError)
   {
     let program = try Program(source.text, parameters: parameters, schema)
@@ -68,10 +75,12 @@ package struct SQLTransaction: Sendable {
     )
     (self.program, isReadOnly) = (program, program.prepared.isReadOnly)
     syntax = program.prepared.statements
-    writesWhatItRead =
-      !program.prepared.updatedTables.isEmpty
-      && syntax.flatMap(\.parameters).contains { use in !parameters.contains { $0.name == use.text }
-      }
+    (self.level, requests) = (
+      program.prepared.modes.level ?? level,
+      Self.requests(for: syntax, hasBegin: program.prepared.hasBegin)
+    )
+    overwrites = Overwrite.all(
+      in: syntax, parameters: self.parameters, isScript: name == SQLWorkload.scriptName, tables)
     statements = syntax.map { statement in
       let sql = source.text[bytes: statement.range]
       return Step(
@@ -96,6 +105,8 @@ package struct SQLTransaction: Sendable {
     if ["commit", "end"].contains(parts.last?.text.tokens[0].key) { parts.removeLast() }
     guard !parts.isEmpty else { throw SQLError("sql: the transaction has no statement") }
     syntax = Array(parts)
+    overwrites = Overwrite.all(
+      in: syntax, parameters: parameters, isScript: name == SQLWorkload.scriptName, tables)
     var produced: [(name: String, statement: Int, column: Int32)] = []
     for part in parts {
       let (tokens, offset, text) = (
@@ -130,9 +141,6 @@ package struct SQLTransaction: Sendable {
       step.reads = ObservedReads(guarded, part.kind, variables, tables)
       step.updatedKeylessTable =
         tables.first { !$0.hasPrimaryKey && guarded.updates.contains($0.name.lowercased()) }?.name
-      if !guarded.updates.isEmpty, step.bindings.contains(where: { $0 >= parameters.count }) {
-        writesWhatItRead = true
-      }
       isReadOnly = isReadOnly && guarded.statement.isReadOnly
       for (column, name) in guarded.statement.columns.enumerated() where !isAbort {
         produced.append((name, statements.count, Int32(column)))
@@ -162,9 +170,12 @@ package struct SQLTransaction: Sendable {
   }
 
   /// The SQL with the parameters replaced by their values.
-  package func literal(_ arguments: [Datum]) -> String {
-    var text = source.text
-    let uses = syntax.flatMap(\.parameters).map { ($0.text, $0.range) }
+  package func literal(_ arguments: [Datum], in part: Range<Int>? = nil) -> String {
+    var text = part.map { source.text[bytes: $0] } ?? source.text
+    let start: Int = part?.lowerBound ?? 0
+    let uses = syntax.flatMap(\.parameters).filter { part?.contains($0.offset) ?? true }.map {
+      ($0.text, $0.range.lowerBound - start..<$0.range.upperBound - start)
+    }
     for (name, range) in uses.reversed() {
       guard let index = parameters.firstIndex(of: name) else { continue }
       let value =
@@ -178,6 +189,9 @@ package struct SQLTransaction: Sendable {
 
   /// `checkout(item=3, qty=2)`, or the SQL of a scripted transaction.
   package func describe(_ arguments: [Datum]) -> String {
+    if !source.parts.isEmpty, source.mark.line > 1 {
+      return "the script's transaction from line \(source.mark.line)"
+    }
     guard name != SQLWorkload.scriptName else {
       return statements.map(\.text).joined(separator: "; ")
     }

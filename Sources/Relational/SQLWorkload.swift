@@ -2,6 +2,7 @@
 
 import Checking
 import Histories
+import SQLSyntax
 import SQLTypes
 import Simulation
 import Storage
@@ -31,6 +32,13 @@ package struct SQLWorkload: Workload {
   package private(set) var answers: [Int?] = []
   /// The double-quoted texts in the invariants that are not names.
   package var quotedStringsOfInvariants: [String] = []
+  /// Nil if each region runs one transaction at a time.
+  package private(set) var isolation: IsolationOptions?
+  /// What the options say, before the strategy is known.
+  package private(set) var isolationChoice: IsolationChoice = .serial
+  private var isolationOptions: IsolationOptions = IsolationOptions()
+  /// For a transaction whose script gives each statement its own step, the time of each request.
+  private var times: [Int: [Duration]] = [:]
   private var lastCalls: [Int: Int] = [:]
   private var parameters: [[SQLParameter]] = []
   private var weights: [Int] = []
@@ -39,6 +47,11 @@ package struct SQLWorkload: Workload {
   private var serial: Int64 = 0
   /// For each client, the transactions that its script has left. Nil stands for a drawn one.
   private var script: [Int: ArraySlice<Int?>] = [:]
+
+  /// A transaction as the scenario has it.
+  private typealias Source = (
+    name: String, source: SQLSource, parameters: [String], level: IsolationLevel?
+  )
 
   package enum Dialect: String, CaseIterable, Sendable { case sqlite, postgresql }
 
@@ -68,6 +81,12 @@ package struct SQLWorkload: Workload {
       options.reject("start-time", "start-time: expected a time such as 2026-03-01 09:00:00+00")
     }
     options.needs("start-time", dialect == .postgresql, "dialect: postgresql")
+    isolationChoice = options.choice(
+      "isolation", default: IsolationChoice.default,
+      "the level at which transactions overlap; the default is read-committed with dialect: postgresql and a PostgreSQL preset, and otherwise serial"
+    )
+    isolationOptions = IsolationOptions(
+      &options, isPostgreSQL: dialect == .postgresql || isolationChoice == .serial)
     let problems = options.problems
     guard let schema else {
       options.reject("schema", "schema: is missing; add the path of a SQL file")
@@ -89,11 +108,13 @@ package struct SQLWorkload: Workload {
         "transactions", "transactions: expected a list of transactions, found \(list.kind)")
       return
     }
-    var sources: [(name: String, source: SQLSource, parameters: [String])] = []
+    var sources: [Source] = []
     var written: [Weight] = []
     for entry in entries {
       var own = Options(entry, topology: options.topology, problems: problems)
-      let (name, weight, declared, sql) = Self.read(&own, number: sources.count + 1)
+      let (name, weight, declared, sql, level) = Self.read(&own, number: sources.count + 1)
+      own.needs("isolation", dialect == .postgresql, "dialect: postgresql")
+      if level != nil, isolationChoice == .default { isolationChoice = .readCommitted }
       if name == Self.scriptName || sources.contains(where: { $0.name == name }) {
         own.reject("name", "the name '\(name)' is taken; rename the transaction")
       }
@@ -101,7 +122,7 @@ package struct SQLWorkload: Workload {
       written.append(weight)
       parameters.append(
         declared.map { SQLParameter($0.value, database, topology: options.topology, problems) })
-      sources.append((name, source, declared.map(\.name)))
+      sources.append((name, source, declared.map(\.name), level))
     }
     weights = Weight.integers(written)
     if !weights.isEmpty, weights.allSatisfy({ $0 == 0 }) {
@@ -124,7 +145,7 @@ package struct SQLWorkload: Workload {
             name: Self.scriptName, source, parameters: [], database.tables, checker))
       } else if let model = database.model {
         transactions.append(
-          try SQLTransaction(name: Self.scriptName, source, parameters: [], model))
+          try SQLTransaction(name: Self.scriptName, source, parameters: [], database.tables, model))
       }
       script[client] = [client]
       parameters.append([])
@@ -149,7 +170,10 @@ package struct SQLWorkload: Workload {
 
   /// Reads one entry of `transactions`.
   package static func read(_ options: inout Options, number: Int)
-    -> (name: String, weight: Weight, parameters: [Setting.Entry], sql: Setting?)
+    -> (
+      name: String, weight: Weight, parameters: [Setting.Entry], sql: Setting?,
+      level: IsolationLevel?
+    )
   {
     let name = options.text("name", default: nil, "the transaction's name in reports")
     let weight = options.weight(
@@ -157,6 +181,9 @@ package struct SQLWorkload: Workload {
     let declared = options.setting(
       "params", "parameters", "how each :parameter is drawn: uuid, serial, client, or a map")
     let sql = options.setting("sql", "text", "the statements, separated by semicolons")
+    let level: IsolationLevel = options.choice(
+      "isolation", default: IsolationLevel.readCommitted,
+      "its own isolation level; without this key it has the workload's")
     options.finish()
     if sql == nil { options.reject("sql", "sql: is missing; a transaction needs its statements") }
     var parameters: [Setting.Entry] = []
@@ -165,7 +192,10 @@ package struct SQLWorkload: Workload {
     } else if let declared {
       options.reject("params", "params: expected a map, found \(declared.kind)")
     }
-    return (name ?? "transaction \(number)", weight, parameters, sql)
+    return (
+      name ?? "transaction \(number)", weight, parameters, sql,
+      options.has("isolation") ? level : nil
+    )
   }
 
   /// Variants, sweeps and shrinking read the same schema and data many times.
@@ -193,62 +223,107 @@ package struct SQLWorkload: Workload {
     return database
   }
 
+  /// Makes transactions overlap.
+  ///
+  /// - Parameters:
+  ///   - level: The level of those that have none of their own.
+  ///   - timeout: How long a client waits for each statement.
+  package mutating func interleave(at level: IsolationLevel, timeout: Duration) {
+    (isolationOptions.level, isolationOptions.clientTimeout) = (level, timeout)
+    isolation = isolationOptions
+  }
+
+  /// The levels of its transactions, the weakest first. Empty if they run one at a time.
+  package var levels: [IsolationLevel] {
+    guard let isolation else { return [] }
+    return transactions.isEmpty
+      ? [isolation.level] : Set(transactions.map { $0.level ?? isolation.level }).sorted()
+  }
+
+  package var weakestLevel: IsolationLevel? { levels.first }
+
+  package var forgoes: Set<Guarantee> {
+    switch weakestLevel {
+    case .readCommitted:
+      Set(Guarantee.isolation + [.noLostUpdates]).subtracting([.readCommitted, .readUncommitted])
+    // PostgreSQL's repeatable read is snapshot isolation, which allows the write skew that Adya's level of that name forbids.
+    case .repeatableRead:
+      [.strictSerializable, .strongSessionSerializable, .serializable, .repeatableRead]
+    case .serializable, nil: []
+    }
+  }
+
   /// Makes clients run the SQL of a script.
   ///
   /// - Parameters:
-  ///   - turns: In the order of time. A turn without SQL draws one of `transactions`.
+  ///   - turns: In the order of time, each with its steps. A turn without any draws one of `transactions`.
   ///   - problems: Receives the errors.
-  package mutating func follow(_ turns: [(client: Int, sql: SQLSource?)], _ problems: Problems) {
-    var sources: [(name: String, source: SQLSource, parameters: [String])] = []
-    for (client, sql) in turns {
-      script[client, default: []].append(sql == nil ? nil : transactions.count + sources.count)
-      if let sql { sources.append((Self.scriptName, sql, [])) }
+  package mutating func follow(
+    _ turns: [(client: Int, steps: [(at: Duration, sql: SQLSource)])], _ problems: Problems
+  ) {
+    let (first, written) = (transactions.count, turns.filter { !$0.steps.isEmpty })
+    var next: Int = first
+    for (client, steps) in turns {
+      script[client, default: []].append(steps.isEmpty ? nil : next)
+      if !steps.isEmpty { next += 1 }
     }
-    parameters += sources.map { _ in [] }
-    add(sources, problems)
+    parameters += written.map { _ in [] }
+    add(
+      written.map {
+        (Self.scriptName, $1.count == 1 ? $1[0].sql : SQLSource(joining: $1.map(\.sql)), [], nil)
+      }, problems)
+    guard transactions.count == next else { return }
+    for (index, turn) in zip(first..., written) where turn.steps.count > 1 {
+      times[index] = transactions[index].stepsOfRequests.map { turn.steps[$0].at }
+    }
   }
 
-  /// Checks transactions, and runs each once on the initial data to find those that exceed a limit.
-  private mutating func add(
-    _ sources: [(name: String, source: SQLSource, parameters: [String])], _ problems: Problems
-  ) {
+  /// Checks transactions against the schema.
+  private mutating func add(_ sources: [Source], _ problems: Problems) {
     guard let database, !sources.isEmpty else { return }
-    let first = transactions.count
     do {
       let checker = try Sandbox().open(triggers: true, foreignKeys: false)
       if database.model == nil { try checker.restore(database.template) }
-      for ((name, source, names), declared) in zip(sources, parameters.suffix(sources.count)) {
+      for ((name, source, names, level), declared) in zip(sources, parameters.suffix(sources.count))
+      {
         do throws(SQLError) {
           if let model = database.model {
             let fields = zip(names, declared).map { SQLType.Field($0, $1.type) }
-            transactions.append(try SQLTransaction(name: name, source, parameters: fields, model))
+            transactions.append(
+              try SQLTransaction(
+                name: name, source, parameters: fields, level: level, database.tables, model))
           } else {
             transactions.append(
               try SQLTransaction(name: name, source, parameters: names, database.tables, checker))
           }
         } catch { source.report(error, problems) }
       }
-      guard problems.all.isEmpty else { return }
-      let run = SQLRun(database, transactions, SQLOptions(), seed: 0)
-      let registers = Table(0, "registers", key: ["key"], columns: [Column("value", .any)])
-      let store = MemoryStore(Schema(tables: [registers], views: []))
-      let engine = try RegionEngine(run, store, registers: registers, region: 0, of: 1)
+    } catch {
+      problems.report(sources[0].source.mark, "sql: \(error)")
+    }
+  }
+
+  /// Runs each transaction once on the initial data, to find those that exceed a limit.
+  package mutating func tryTransactions(_ problems: Problems) {
+    guard let database, problems.all.isEmpty, !transactions.isEmpty else { return }
+    do {
+      let run = SQLRun(database, transactions, SQLOptions(), isolation: isolation, seed: 0)
+      let region: LoneRegion = try LoneRegion(run)
       var (trial, random) = (self, Random(seed: 0))
-      for (index, transaction) in transactions.enumerated().dropFirst(first) {
-        engine.refresh()
-        let execution = engine.execute(trial.call(index, client: 0, &random))
+      for (index, transaction) in transactions.enumerated() {
+        let execution = region.attempt(trial.call(index, client: 0, &random))
         let failure = execution.failure ?? ""
         bulkBytes.append(execution.bulkBytes)
         // A foreign key that SQLite cannot use fails every statement on its table.
         let isSchemaError =
           failure.hasPrefix("foreign key mismatch") || failure.hasPrefix("no such table")
         guard run.exceededLimit != nil || isSchemaError else { continue }
-        let offset = isSchemaError ? 0 : transaction.statements[engine.lastStatement].offset
+        let offset = isSchemaError ? 0 : transaction.statements[region.engine.lastStatement].offset
         return transaction.source.report(
           SQLError(at: offset, in: transaction.source.text, failure), problems)
       }
     } catch {
-      problems.report(sources[0].source.mark, "sql: \(error)")
+      problems.report(transactions[0].source.mark, "sql: \(error)")
     }
   }
 
@@ -286,10 +361,19 @@ package struct SQLWorkload: Workload {
   ) -> Intent {
     let scripted = script.isEmpty ? nil : script[client]?.popFirst()?.flatMap(\.self)
     let call = call(scripted ?? random.place(weighted: weights), client: client, &random)
-    return Intent(
-      function: .transaction, key: 0,
-      steps: call.isReadOnly ? [] : [.write(0, .integer(call.number))],
-      procedure: Procedure(.single(call.operation)))
+    let steps: [Operation] = call.isReadOnly ? [] : [.write(0, .integer(call.number))]
+    var intent: Intent = Intent(
+      function: .transaction, key: 0, steps: steps, procedure: Procedure(.single(call.operation)))
+    guard let isolation else { return intent }
+    // A hot standby takes no row locks, and refuses serializable transactions.
+    let needsPrimary: Bool =
+      transactions[call.transaction].program?.prepared.takesLocks == true
+      || transactions[call.transaction].level ?? isolation.level == .serializable
+    intent.statements = StatementPlan(
+      call, count: transactions[call.transaction].requests.count, needsPrimary: needsPrimary,
+      delay: isolation.statementDelay,
+      times: times[call.transaction] ?? [], retries: isolation.retries)
+    return intent
   }
 
   package mutating func heard(_ answer: Answer, to intent: Intent, by client: Int) {

@@ -177,6 +177,7 @@ public enum JSONReport {
       ("argument", anomaly.argument),
       ("partial", .bool(anomaly.isPartial)),
       ("explanation", .array(anomaly.explanation.map { .string($0) })),
+      ("interleaving", InterleavingTable(anomaly.interleaving).json),
       (
         "links",
         .array(

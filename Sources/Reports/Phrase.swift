@@ -28,8 +28,3 @@ enum Phrase {
     return first == last ? "seed \(first)" : "seeds \(first) to \(last)"
   }
 }
-
-extension String {
-  /// Returns at most `most` characters, ending in an ellipsis if any were removed.
-  func cut(to most: Int) -> String { count > most ? prefix(most - 1) + "\u{2026}" : self }
-}

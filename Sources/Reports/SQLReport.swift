@@ -3,6 +3,8 @@
 import Analysis
 import Histories
 import Relational
+import SQLSyntax
+import ScenarioFile
 import Simulation
 
 /// The transactions, stopped links and discarded changes of a run.
@@ -10,11 +12,36 @@ package struct SQLReport {
   private let transactions: [TransactionCount]
   private let links: [StoppedLink]
   private let discarded: [DiscardedChange]
+  /// The name of the isolation level, and a sentence on it.
+  private let isolation: (name: String, text: String)?
 
   /// Empty unless the workload is SQL.
   package init(_ run: Run) {
     (transactions, links) = (run.sql?.transactions ?? [], run.sql?.stoppedLinks ?? [])
     discarded = run.sql?.discarded ?? []
+    isolation = run.sql.map { sql in
+      guard let level = sql.isolation else {
+        return (
+          "serial",
+          run.isSimulated
+            ? "Assumes serial execution: each region runs one transaction at a time."
+            : "The servers ran at read committed."
+        )
+      }
+      let figures: [String] = Measure.ofIsolation.compactMap { measure in
+        run.measures.amount(of: measure).flatMap {
+          $0 == 0 ? nil : "\(measure.name) \(measure.text($0))"
+        }
+      }
+      // The model of the same name forbids write skew.
+      let meaning: String =
+        level == .repeatableRead ? " (PostgreSQL's allows write skew)" : ""
+      return (
+        level.rawValue,
+        (["Isolation: \(sql.levels.map(\.words).joined(separator: " and "))\(meaning)"] + figures)
+          .joined(separator: ", ")
+      )
+    }
   }
 
   private func outcomes(_ count: TransactionCount) -> String {
@@ -25,7 +52,9 @@ package struct SQLReport {
 
   /// - Parameter listsAll: Whether to list every discarded change, instead of counting them by table and conflict.
   func lines(listsAll: Bool) -> [String] {
-    var lines = transactions.map { "  \($0.name): \(outcomes($0))" }
+    var lines =
+      (isolation.map { ["  " + $0.text] } ?? [])
+      + transactions.map { "  \($0.name): \(outcomes($0))" }
     lines += links.map(\.reason).distinct.map { reason in
       let names = links.filter { $0.reason == reason }.map { "\($0.from) to \($0.to)" }
       return "  Blocked: \(Phrase.list(names, most: listsAll ? .max : 2)). \(reason)"
@@ -92,7 +121,8 @@ package struct SQLReport {
       ])
     }
     return [
-      ("stoppedLinks", .array(stopped)), ("discardedChanges", .array(changes)),
+      ("isolation", isolation.map { .string($0.name) } ?? .null), ("stoppedLinks", .array(stopped)),
+      ("discardedChanges", .array(changes)),
       ("transactions", .array(counts)),
     ]
   }
@@ -110,8 +140,9 @@ package struct SQLReport {
     let rest =
       discarded.count > rows.count
       ? "These are the first \(grouped(rows.count)). `run --out` writes all as CSV." : ""
-    return Markup.table(
-      ["Transaction", "Outcomes"], text: transactions.map { [$0.name, outcomes($0)] })
+    return Markup.paragraph(isolation?.text ?? "")
+      + .table(
+        ["Transaction", "Outcomes"], text: transactions.map { [$0.name, outcomes($0)] })
       + .subsection(
         "Stopped links",
         .table(

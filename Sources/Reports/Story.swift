@@ -88,7 +88,10 @@ package struct Story {
     if Measures.isOverloaded(run.measures.unasked) {
       lines += wrapped(
         "  Overloaded: \(percentText(run.measures.unasked)) of the requests had no free client or "
-          + "no response, and the metrics exclude them. Add clients or capacity, or lower the rate."
+          + "no response, and the metrics exclude them. "
+          + (run.measures["lock-waits"] ?? 0 > 0
+            ? "Statements waited for locks, which can be the cause."
+            : "Add clients or capacity, or lower the rate.")
       )
     }
     let wrong = run.checks.filter { $0.basis != .observed && $0.outcome != .holds }
@@ -155,6 +158,7 @@ package struct Story {
       "... \($0) more lines (see --details)"
     }
     return told.flatMap { wrapped("      " + $0) }
+      + InterleavingTable(anomaly?.interleaving ?? []).lines(width: width, indent: 6)
   }
 
   /// The arguments that prevent a run's lost writes, and their cost.

@@ -92,7 +92,8 @@ public struct TextReport {
       let count =
         check.verdict.anomalyCount > 1 ? " (1 of \(grouped(check.verdict.anomalyCount)))" : ""
       return ["  \(bold(check.name)): \(anomaly.name)\(count)"]
-        + anomaly.explanation.map { "      \($0)" } + [""]
+        + anomaly.explanation.map { "      \($0)" }
+        + InterleavingTable(anomaly.interleaving).lines(width: 80, indent: 6) + [""]
     }
   }
 

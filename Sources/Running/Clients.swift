@@ -78,6 +78,8 @@ final class Clients {
     /// The position of its present request in `record.writes`, if that request writes.
     var write: Int?
     var failures = 0
+    /// Nil unless its operation is a SQL transaction that it sends statement by statement.
+    var cursor: StatementCursor?
   }
 
   init(_ scenario: Scenario, workers: [(home: Region.ID, place: Int?)], seed: UInt64) {
@@ -164,7 +166,8 @@ final class Clients {
         isFinal: role == .reader(isFinal: true))
     }
     setTimeout(client, &world)
-    let first = intent.procedure.begin()
+    clients[client].cursor = intent.statements.map(StatementCursor.init)
+    let first = nextStatement(of: client, at: world.now) ?? intent.procedure.begin()
     clients[client].intent = consume intent
     ask(first, client, at: region, &world)
   }
@@ -173,7 +176,13 @@ final class Clients {
   func alarm(_ client: Int, _ token: Int64, _ world: inout some ClientHost & ~Copyable) -> Ending? {
     guard clients[client].operation == token >> 2, !isIdle(client) else { return nil }
     switch Alarm(rawValue: token & 3) {
-    case .timeout: return giveUp(client, isLate: true, &world)
+    case .timeout:
+      // Each statement has the whole timeout. Moving the deadline is cheaper than an alarm for each.
+      guard let deadline = clients[client].cursor?.deadline, deadline > world.now else {
+        return giveUp(client, isLate: true, &world)
+      }
+      set(.timeout, client, after: deadline - world.now, &world)
+      return nil
     case .retry: return sendAgain(client, &world)
     case .noRegion: return sendLater(client, &world) ? nil : fail(client, at: world.now)
     case .next, nil: return nil
@@ -186,6 +195,10 @@ final class Clients {
   {
     let client = Int(request.client)
     guard awaits(request) else { return nil }
+    if case .ok = outcome, clients[client].cursor?.isAtLast == false {
+      clients[client].cursor?.advance()
+      return sendStatement(client, &world)
+    }
     if let write = clients[client].write {
       // The refusal of a repeated request says nothing about its first attempt.
       let isOpen = if case .fail = outcome { clients[client].firstAttempt != nil } else { false }
@@ -206,6 +219,10 @@ final class Clients {
     case .fail(.unsupported):
       return fail(client, at: world.now)
     case .fail(let refusal):
+      if refusal == .aborted, isLoadOn, clients[client].cursor?.retry() == true {
+        record.transactionRetries += 1
+        return sendStatement(client, &world)
+      }
       if refusal != .aborted { noteFailure(client) }
       return sendLater(client, &world) ? nil : fail(client, at: world.now)
     case .info:
@@ -284,11 +301,47 @@ final class Clients {
     return Ending(client: client, intent: intent, completion: completion, answer: answer)
   }
 
+  // MARK: Statements
+
+  private func elapsed(at now: Instant) -> Duration {
+    .nanoseconds(now.nanoseconds - record.history.startsAt)
+  }
+
+  private func nextStatement(of client: Int, at now: Instant) -> Operation? {
+    clients[client].cursor?.operation(of: client, elapsed: elapsed(at: now))
+  }
+
+  /// Sends the statement at the client's cursor, after the application's pause.
+  private func sendStatement(_ client: Int, _ world: inout some ClientHost & ~Copyable) -> Ending? {
+    guard let cursor = clients[client].cursor else { return nil }
+    let pause: Duration = cursor.plan.pause(before: cursor.index, elapsed: elapsed(at: world.now))
+    if pause > .zero {
+      sendLater(client, after: pause, &world)
+    } else {
+      ask(cursor.operation(of: client, elapsed: elapsed(at: world.now)), client, &world)
+    }
+    return nil
+  }
+
+  /// The application runs in the region that the transaction began in, so only its first request comes from the client's place.
+  private func continueTransaction(
+    _ operation: Operation, _ client: Int, at region: Region.ID,
+    _ world: inout some ClientHost & ~Copyable
+  ) {
+    let id: Request.ID = world.request(
+      operation, from: UInt32(client), living: nil, at: region, again: nil)
+    (clients[client].asked, clients[client].request) = (operation, id.number)
+    guard let write = clients[client].write, !operation.has(.staysOpen) else { return }
+    record.writes[write] = WriteRequest(
+      row: clients[client].row, id: id, operation, region: region, sent: record.writes[write].sent)
+  }
+
   // MARK: One request
 
   /// Has a client send its present request again after a pause; false if it does not.
   private func sendLater(_ client: Int, _ world: inout some ClientHost & ~Copyable) -> Bool {
     guard isLoadOn, client < workers, let pause = retries?.pause(client) else { return false }
+    clients[client].cursor?.restart()
     if load.retries?.goesOn == true {
       clients[client].region = Region.ID((clients[client].region.index + 1) % world.topology.count)
     }
@@ -306,7 +359,10 @@ final class Clients {
   }
 
   private func sendAgain(_ client: Int, _ world: inout some ClientHost & ~Copyable) -> Ending? {
-    guard isLoadOn, let operation = clients[client].asked else {
+    // An open transaction goes on after the load has ended.
+    guard isLoadOn || clients[client].cursor?.index ?? 0 > 0,
+      let operation = nextStatement(of: client, at: world.now) ?? clients[client].asked
+    else {
       return fail(client, at: world.now)
     }
     setTimeout(client, &world)
@@ -346,7 +402,11 @@ final class Clients {
   private func ask(
     _ operation: Operation, _ client: Int, _ world: inout some ClientHost & ~Copyable
   ) {
-    ask(operation, client, at: direct(client, world.now), &world)
+    guard operation.has(.continues), let region = clients[client].cursor?.region else {
+      return ask(operation, client, at: direct(client, world.now), &world)
+    }
+    clients[client].cursor?.deadline = world.now + load.timeout
+    continueTransaction(operation, client, at: region, &world)
   }
 
   private func ask(
@@ -354,6 +414,8 @@ final class Clients {
     _ world: inout some ClientHost & ~Copyable
   ) {
     clients[client].asked = operation
+    clients[client].cursor?.region = region
+    clients[client].cursor?.deadline = world.now + load.timeout
     guard let region else {
       // A lookup in vain takes its time; then the client is told that there is no such name.
       clients[client].request = -1

@@ -72,7 +72,9 @@ struct RunExecution: ~Copyable {
     }
     let sql = scenario.sql.flatMap { workload in
       let options = (strategy as? any SQLStrategy)?.sqlOptions ?? SQLOptions()
-      return workload.database.map { SQLRun($0, workload.transactions, options, seed: seed) }
+      return workload.database.map {
+        SQLRun($0, workload.transactions, options, isolation: workload.isolation, seed: seed)
+      }
     }
     let replicaStores = try zip(stores, topology.ids).map {
       try sql?.store(over: $0, schema, region: $1, of: topology) ?? $0

@@ -16,6 +16,9 @@ package struct SimulatedRun: Sendable {
   package let described: [String]
   /// The load as a script.
   package let turns: [ClientTurn]
+  /// The same with a step for each statement, if there are few SQL transactions and they ran statement by statement.
+  package let steppedTurns: [ClientTurn]
+  private static let mostSteppedTurns: Int = 16
   package let coverage: Coverage?
 
   /// - Parameter notice: Reports which run and region a trap happened in.
@@ -49,12 +52,12 @@ package struct SimulatedRun: Sendable {
     let recording = execution.recording()
     self.recording = recording
     (trail, described) = (execution.trail, execution.described)
-    turns = execution.driver.load.turns.enumerated().map { row, turn in
-      guard let sql = recording.sql, turn.sql == nil, options.recordsTurns else { return turn }
-      var turn = turn
-      turn.sql = sql.transactions[sql.calls[row].transaction].literal(sql.calls[row].arguments)
-      return turn
-    }
+    let turns: [ClientTurn] = execution.driver.load.turns
+    let sql: SQLRecord? = options.recordsTurns ? recording.sql : nil
+    self.turns = turns.enumerated().map { sql?.written($1, row: $0) ?? $1 }
+    steppedTurns =
+      turns.count > Self.mostSteppedTurns
+      ? [] : turns.enumerated().compactMap { sql?.stepped($1, row: $0) }
     coverage = execution.coverage?.coverage(of: recording)
   }
 

@@ -76,7 +76,9 @@ package struct DeclaredSchema: Sendable {
       (defaultSchema, currentSchema) = (defaultSchema ?? name, name)
       note(
         name == nil ? harmless : .unsupported("this search path"), name == nil ? .none : .dialect)
-    case .ignored, .begin, .commit, .setConstraints: note(harmless, .none)
+    case .ignored, .begin, .commit, .setConstraints, .setTransaction, .setTimeout, .lock:
+      note(harmless, .none)
+    case .rollBack: note(.unsupported("ROLLBACK"), .behavior)
     case .unparsed(let failure) where !Self.dataVerbs.contains(verb):
       let command = statement.text.tokens[0]
       let isHarmless =

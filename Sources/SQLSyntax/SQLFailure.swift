@@ -17,6 +17,9 @@ package struct SQLFailure: Error, Sendable {
     case check = "check_violation"
     case notNull = "not_null_violation"
     case divisionByZero = "division_by_zero"
+    case serialization = "serialization_failure"
+    case deadlock = "deadlock_detected"
+    case lockNotAvailable = "lock_not_available"
     /// From `RAISE`, which can give its error any name.
     case raised = ""
   }

@@ -3,6 +3,7 @@
 
 import Checking
 import Histories
+import Relational
 import Simulation
 
 /// Whether what is expected and required can be judged.
@@ -72,6 +73,8 @@ struct Demands {
     case .updates:
       return checked.contains(.noLostUpdates)
         ? nil : "\(name): workload \(workload.name) has no read-modify-write updates"
+    case .isolation:
+      return workload.workload is SQLWorkload ? nil : "\(name) needs a workload with kind: sql"
     case .cost: return hasCost ? nil : "\(name) needs a cost model; add cost:"
     case .capacity: return hasCapacity ? nil : "\(name) needs an app tier; add capacity:"
     case .retries:

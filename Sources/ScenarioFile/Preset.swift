@@ -1,6 +1,8 @@
 // The `preset` section of a scenario that models a managed database: the vendor's claim, its sources, the limits of the model,
 // and how the preset applies to other regions.
 
+import Relational
+import SQLSyntax
 import Simulation
 
 /// What a preset scenario models.
@@ -16,6 +18,8 @@ package struct Preset: Sendable {
   package let measured: String?
   /// The behavior of the product that the model leaves out.
   package let limits: String?
+  /// The product's default level for transactions in PostgreSQL's dialect.
+  let isolation: IsolationLevel?
   /// The numbers of regions that the product allows.
   package let regionCounts: ClosedRange<Int>
   /// Why the product allows no other number.
@@ -46,6 +50,11 @@ package struct Preset: Sendable {
       "the product version that the model was compared with; without it, the model is from documentation"
     )
     limits = options.text("limits", default: nil, "the behavior that the preset does not model")
+    isolation =
+      options.choice(
+        "isolation", default: IsolationChoice.serial,
+        "the default of workload.isolation with dialect: postgresql"
+      ).level
     let all = 1...Topology.most
     let least = options.integer(
       "min-regions", in: all, "the fewest regions that the product allows")

@@ -9,7 +9,7 @@ import Simulation
 /// One operation of one client.
 package struct ClientTurn: Sendable, Hashable {
   /// When it begins, or as soon after that as its client is free.
-  package let at: Duration
+  package var at: Duration
   /// Its client's place in `Scenario.clientNames`.
   package let client: Int
   /// How many numbers of its client's stream come before those that it is made of.
@@ -19,6 +19,8 @@ package struct ClientTurn: Sendable, Hashable {
   /// With a SQL workload, the statements to run instead of a drawn transaction, and where the scenario has them.
   package var sql: String?
   var sqlMark = Mark(line: 1, column: 1)
+  /// If `sql` opens a transaction, the client's later steps up to its end.
+  package var laterSteps: [ClientTurn] = []
 
   package init(at: Duration, client: Int, draw: Int = 0, arrival: Int? = nil) {
     (self.at, self.client, self.draw, self.arrival) = (at, client, draw, arrival)
@@ -96,6 +98,49 @@ extension ClientTurn {
   }
 }
 
+extension ClientTurn {
+  var source: SQLSource? { sql.map { SQLSource($0, mark: sqlMark) } }
+
+  /// Makes the steps of a client from `BEGIN` to `COMMIT` or `ROLLBACK` one turn. Without an end, a step is a transaction by itself.
+  static func joiningTransactions(_ steps: [ClientTurn], isInterleaved: Bool, _ problems: Problems)
+    -> [ClientTurn]
+  {
+    let bounds: [(begins: Bool, ends: Bool, count: Int)?] = steps.map { $0.source?.bounds }
+    var (turns, open): ([ClientTurn?], [Int: [Int]]) = (steps, [:])
+    for (index, step) in steps.enumerated() where isInterleaved {
+      if bounds[index]?.begins == true, let first = open[step.client]?.first,
+        bounds[first]?.count == 1
+      {
+        problems.report(
+          step.sqlMark,
+          "sql: this BEGIN is inside a transaction of its client; end that with COMMIT or ROLLBACK")
+        turns[first] = nil
+      }
+      if let own = bounds[index], own.ends, own.count == 1, open[step.client] == nil {
+        problems.report(
+          step.sqlMark, "sql: its client has no open transaction; add a step with BEGIN")
+      }
+      if bounds[index]?.begins != false { open[step.client] = bounds[index] == nil ? nil : [] }
+      open[step.client]?.append(index)
+      guard bounds[index]?.ends == true, let members = open.removeValue(forKey: step.client) else {
+        continue
+      }
+      turns[members[0]]?.laterSteps = members.dropFirst().map { steps[$0] }
+      for member in members.dropFirst() { turns[member] = nil }
+    }
+    for case (let turn?, let own?) in zip(turns, bounds)
+    where own.begins && own.count == 1 && turn.laterSteps.isEmpty {
+      problems.report(
+        turn.sqlMark,
+        isInterleaved
+          ? "sql: this transaction never ends; add a step of its client with COMMIT or ROLLBACK"
+          : "sql: a transaction of several steps needs workload.isolation, and async-primary or multi-writer"
+      )
+    }
+    return turns.compactMap(\.self)
+  }
+}
+
 extension Scenario {
   /// The clients that make the load, in their order: "eu/0" is the first of a region or a place.
   var clientNames: [String] {
@@ -112,7 +157,7 @@ extension Scenario {
   /// - Parameter seed: Of the run that they are from.
   package func scripted(_ turns: [ClientTurn], seed: UInt64) -> Setting {
     let clients = clientNames
-    let entries = turns.map { turn in
+    let entries = turns.flatMap { [$0] + $0.laterSteps }.sorted { $0.at < $1.at }.map { turn in
       let entry = Setting(.map([])).with("at", .word("\(turn.at)")).with(
         "client", .word(clients[turn.client]))
       if let sql = turn.sql { return entry.with("sql", .word(sql)) }

@@ -183,6 +183,11 @@ package enum Escape {
   }
 }
 
+extension String {
+  /// Returns at most `most` characters, ending in an ellipsis if any were removed.
+  package func cut(to most: Int) -> String { count > most ? prefix(most - 1) + "\u{2026}" : self }
+}
+
 extension StringProtocol {
   /// The text's words with one space between them, escaped for a terminal.
   package var oneLine: String {

@@ -21,6 +21,8 @@ public struct Intent: Sendable {
   public var list: [Datum] = []
   /// How it is carried out.
   public var procedure: Procedure
+  /// For a SQL transaction that is sent statement by statement, the requests that replace those of `procedure`.
+  package var statements: StatementPlan?
 
   public init(
     function: Function, key: Key, value: Datum = 0, extra: Datum = 0, steps: [Operation] = [],

@@ -8,6 +8,7 @@ preset:
   source: >-
     Amazon Aurora User Guide, "Using switchover or failover in Amazon Aurora Global Database"
   date: 2026-12
+  isolation: read-committed
   limits: >-
     the best-effort write fencing of a failover, the time that a failover takes, the rebuilding of
     secondary Regions, rds.global_db_rpo, or failover within a Region

@@ -7,6 +7,7 @@ preset:
   source: >-
     Amazon RDS User Guide, "Handling conflicts in active-active replication" (pgactive)
   date: 2026-11
+  isolation: read-committed
   limits: >-
     SQL, constraints and apply errors, for which there is the preset pgactive. Changes arrive in
     causal order and the regions always converge. In the product, clock skew can leave nodes with

@@ -10,10 +10,10 @@ preset:
     (wal_sender_timeout and wal_receiver_timeout, 60 s by default); PostgreSQL source,
     RecordTransactionCommit in xact.c
   date: 2026-12
+  isolation: read-committed
   measured: "PostgreSQL 18.6"
   limits: >-
-    replay delay, WAL retention, max_connections, TCP congestion control, or the anomalies of READ
-    COMMITTED, because transactions run one at a time. After a promotion, the other standbys follow
+    replay delay, WAL retention, max_connections or TCP congestion control. After a promotion, the other standbys follow
     the new primary at once. Reconnecting takes three round trips, as with md5 passwords
     and without TLS
 about: >-

@@ -48,8 +48,12 @@ extension Judge {
     let promised = promised
     guard !recording.emulatesUpdates else { return [] }
     if sql != nil {
-      return promised.contains(.serializable)
-        ? Guarantee.ofSQL.map(\.guarantee) + [.noLostUpdates] : []
+      // One server enforces its constraints at every isolation level.
+      let isOneServer: Bool =
+        promised.contains(.readCommitted)
+        && scenario.strategy.promises(in: scenario.topology).contains(.serializable)
+      return (promised.contains(.serializable) ? [.noLostUpdates] : [])
+        + (isOneServer || promised.contains(.serializable) ? Guarantee.ofSQL.map(\.guarantee) : [])
     }
     // An update of a register is one compare-and-set. Other workloads update in several steps.
     let isAtomic = !promised.isDisjoint(with: [.linearizable, .serializable, .snapshotIsolation])

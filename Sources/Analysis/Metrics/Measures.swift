@@ -3,6 +3,7 @@
 import Checking
 import Histories
 import Recordings
+import Relational
 import ScenarioFile
 import Simulation
 import Traffic
@@ -84,6 +85,10 @@ public struct Measures: Sendable {
   package let openOutage: Duration?
   /// Updates that started from the same value as another; nil if the workload has none.
   public let lostUpdates: Int?
+  /// Nil unless simulated SQL transactions ran statement by statement.
+  package let contention: Contention?
+  /// Nil unless SQL transactions ran statement by statement.
+  package let transactionRetries: Int?
   /// When clients could write again after a fault, and what was lost.
   public let recovery: Recovery
   /// Packets that were sent: messages between regions, requests and answers.
@@ -219,6 +224,9 @@ extension Measures {
     lostUpdates =
       sql?.unobservedLostUpdates != nil
       ? nil : sql?.lostUpdates.count ?? Self.lostUpdates(history, facts, scenario)
+
+    contention = recording.sql?.contention
+    transactionRetries = recording.sql?.isolation == nil ? nil : clients.transactionRetries
 
     let links = simulation?.links ?? []
     messages = links.reduce(0) { $0 + $1.sent }

@@ -7,16 +7,17 @@ import Simulation
 
 extension Measure {
   /// In the order in which reports have them.
-  package static let standard: [Measure] = [
-    .rto, .rtoFirst, .rtoP50, .rtoLast, .rpo, .rpoExposure, .availability, .finalAvailability,
-    .servedRequests,
-    .errorTime, .finalLoad, .queueDepth, .shed, .wasted, .retries, .failoverTime, .runbookTime,
-    .unverifiedSteps, .recordRegressions, .throughput, .lostAcknowledgedWrites, .discardedWrites,
-    .lostUpdates,
-    .conflicts, .refusedReads, .p50, .p95, .p99, .max, .readP99, .writeP99, .responseP99,
-    .steadyP50, .steadyP99, .steadyWriteP99, .staleness, .versionStaleness, .staleReads, .cost,
-    .costPerMillion,
-  ]
+  package static let standard: [Measure] =
+    [
+      .rto, .rtoFirst, .rtoP50, .rtoLast, .rpo, .rpoExposure, .availability, .finalAvailability,
+      .servedRequests,
+      .errorTime, .finalLoad, .queueDepth, .shed, .wasted, .retries, .failoverTime, .runbookTime,
+      .unverifiedSteps, .recordRegressions, .throughput, .lostAcknowledgedWrites, .discardedWrites,
+      .lostUpdates,
+      .conflicts, .refusedReads, .p50, .p95, .p99, .max, .readP99, .writeP99, .responseP99,
+      .steadyP50, .steadyP99, .steadyWriteP99, .staleness, .versionStaleness, .staleReads, .cost,
+      .costPerMillion,
+    ] + ofIsolation
 
   /// The metric `rto`.
   public static let rto = Measure(
@@ -335,6 +336,8 @@ extension Measures {
       case .rto, .rtoFirst, .rtoP50, .rtoLast: unknownRecovery
       case .rpo, .lostAcknowledgedWrites, .discardedWrites: unknownLosses
       case .rpoExposure: exposure.unknownReason
+      case _ where measure.prerequisite == .isolation && transactionRetries == nil:
+        "it needs SQL transactions with an isolation level"
       case .staleness, .versionStaleness, .staleReads: unknownStaleness
       default: String?.none
       }

@@ -62,10 +62,29 @@ struct SQLEvidence: Sendable {
       classify(logs, versions)
     }
     dropped = options.mergesRows ? droppedFromColumns() : droppedFromRows(versions)
-    lostUpdates =
-      options.mergesRows
-      ? droppedUpdates
-      : versions.updatesOnLosingBranches { key in regions.indices.map { row(key, in: $0).writer } }
+    lostUpdates = findLostUpdates(versions)
+  }
+
+  private func findLostUpdates(_ versions: VersionTree) -> [(key: Key, calls: [Int64])] {
+    // A write that rests on an older version than it replaces loses an update inside one region.
+    let stale: [(key: Key, calls: [Int64])] = record.calls.indices.flatMap {
+      row -> [(key: Key, calls: [Int64])] in
+      guard let execution = record.execution(of: row), !execution.staleWrites.isEmpty else {
+        return []
+      }
+      return execution.writes.filter { write in
+        execution.staleWrites.contains { $0.key == write.key }
+      }.map {
+        ($0.key, [$0.after.writer, $0.before.writer])
+      }
+    }
+    guard !options.mergesRows else {
+      return droppedUpdates + stale.filter { $0.calls.allSatisfy(isAcknowledged) }
+    }
+    let tree: VersionTree =
+      stale.isEmpty
+      ? versions : VersionTree(record, followsReads: true, isAcknowledged: isAcknowledged)
+    return tree.updatesOnLosingBranches { key in regions.indices.map { row(key, in: $0).writer } }
   }
 
   private mutating func classify(_ logs: [(Region.ID, [Conflict])], _ versions: VersionTree) {
@@ -181,9 +200,36 @@ struct SQLEvidence: Sendable {
     let lines = rows.enumerated().map {
       "T\($0 + 1) = call \($1 + 1), \(introduce(call: Int64($1 + 1)))"
     }
-    return Anomaly(
-      anomaly.name, rows, of: history,
-      stating: (lines + anomaly.sentences).map { Escape.terminal($0) })
+    let table: [[String]] = interleaving(of: rows.map { Int64($0 + 1) })
+    // The checkers see only versions. On one server, a transaction that reads the row again or adds to it loses nothing.
+    let losesNothing: Bool =
+      !table.isEmpty && rows.allSatisfy { record.execution(of: $0)?.staleWrites.isEmpty != false }
+    let sentences: [String] = anomaly.sentences.map {
+      losesNothing
+        ? $0.replacing(
+          "one update is lost", with: "one changed the row after the other had read it") : $0
+    }
+    var restated: Anomaly = Anomaly(
+      anomaly.name, rows, of: history, stating: (lines + sentences).map { Escape.terminal($0) })
+    restated.interleaving = table
+    return restated
+  }
+
+  /// The statements of the first two calls that overlapped in one region. The calls are named T1, T2 and so on.
+  private func interleaving(of calls: [Int64]) -> [[String]] {
+    let sides: [(trace: TransactionTrace, side: Interleaving.Side)] = calls.enumerated().compactMap
+    { index, number in
+      let call: Call = record.calls[Int(number) - 1]
+      return record.trace(of: number).map {
+        ($0, Interleaving.Side("T\(index + 1)", call, record.transactions[call.transaction], $0))
+      }
+    }
+    for (index, first) in sides.enumerated() {
+      guard let second = sides[(index + 1)...].first(where: { $0.trace.overlaps(first.trace) })
+      else { continue }
+      return Interleaving([first.side, second.side]).rows
+    }
+    return []
   }
 
   /// A counterexample: the transactions, their changes to some rows, and how each region resolved their conflicts.
@@ -232,8 +278,10 @@ struct SQLEvidence: Sendable {
     if conflicts.isEmpty, stopped.isEmpty, calls.count > 1, name != "lost-update" {
       lines.append("No conflict was detected between these transactions")
     }
-    return Anomaly(
+    var anomaly: Anomaly = Anomaly(
       name, calls.map { Int($0) - 1 }, of: history,
       stating: (lines + [conclusion]).map { Escape.terminal($0) })
+    anomaly.interleaving = interleaving(of: calls)
+    return anomaly
   }
 }

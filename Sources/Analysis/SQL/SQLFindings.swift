@@ -3,6 +3,7 @@
 import Histories
 import Recordings
 import Relational
+import SQLSyntax
 import Simulation
 
 /// A change that one region dropped or overwrote.
@@ -52,6 +53,10 @@ package struct SQLFindings: Sendable {
     (self.evidence, self.clients) = (evidence, clients)
   }
 
+  /// The weakest level of any transaction. Nil if they ran one at a time.
+  package var isolation: IsolationLevel? { evidence.record.isolation }
+  package var levels: [IsolationLevel] { evidence.record.levels }
+
   package var discarded: [DiscardedChange] {
     evidence.discarded.map { entry in
       let (conflict, rows) = (entry.conflict, evidence.record.rows)
@@ -95,7 +100,11 @@ package struct SQLFindings: Sendable {
         let refusal = refusals[row]?.map {
           $0 == .aborted ? "aborted by a conflict" : "region \($0.rawValue)"
         }
-        let own = clients.refusedByCondition[row] ? record.execution(of: row)?.failure : nil
+        let execution: Execution? = record.execution(of: row)
+        let isOwn: Bool =
+          clients.refusedByCondition[row]
+          || execution?.progress == .conflict && refusals[row] ?? .aborted == .aborted
+        let own = isOwn ? execution?.failure : nil
         failures[place][own ?? refusal ?? "region not serving", default: 0] += 1
       }
     }

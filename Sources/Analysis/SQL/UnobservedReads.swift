@@ -44,17 +44,18 @@ extension SQLEvidence {
     }
   }
 
-  /// Why updates may have been lost although none was found. A real server's journal has the version that an UPDATE replaced, and
-  /// not the one that an earlier statement read.
+  /// Why updates may have been lost although none was found. For some calls on a real server, it is not known which rows they read.
   var unobservedLostUpdates: String? {
-    guard record.observed != nil, lostUpdates.isEmpty else { return nil }
+    guard !record.unexplainedCalls.isEmpty, lostUpdates.isEmpty else { return nil }
     var lastReturns: [Key: Int64] = [:]
     for (row, call) in record.calls.enumerated() {
       let transaction = record.transactions[call.transaction]
       for write in record.execution(of: row)?.writes ?? [] {
-        if transaction.writesWhatItRead, history.calls[row] < lastReturns[write.key] ?? .min {
+        if record.unexplainedCalls.contains(call.number),
+          history.calls[row] < lastReturns[write.key] ?? .min
+        {
           return
-            "\(transaction.name) writes what it read while another transaction changes the row, and a real server's reads cannot be observed"
+            "\(transaction.name) writes what it read while another transaction changes the row, and the version that it read on the real server is not known"
         }
         lastReturns[write.key] = max(lastReturns[write.key] ?? .min, history.returns[row])
       }

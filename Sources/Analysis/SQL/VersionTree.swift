@@ -31,11 +31,15 @@ struct VersionTree {
   /// All nodes, depth first.
   private var order: [Int] = []
 
-  init(_ record: SQLRecord, isAcknowledged: (Int64) -> Bool) {
+  /// - Parameter followsReads: Whether a version that was computed from an older one than it replaced descends from that one.
+  init(_ record: SQLRecord, followsReads: Bool = false, isAcknowledged: (Int64) -> Bool) {
     for row in record.calls.indices {
-      for write in record.execution(of: row)?.writes ?? [] {
+      guard let execution = record.execution(of: row) else { continue }
+      for write in execution.writes {
+        let stale: Int64? =
+          followsReads ? execution.staleWrites.first { $0.key == write.key }?.writer : nil
         let (parent, node) = (
-          add(write.key, write.before.writer), add(write.key, write.after.writer)
+          add(write.key, stale ?? write.before.writer), add(write.key, write.after.writer)
         )
         nodes[node].isAcknowledged = isAcknowledged(write.after.writer)
         (nodes[node].existed, nodes[node].exists) = (write.before.exists, write.after.exists)

@@ -47,6 +47,7 @@ package struct Shrinker {
     let history: History
     /// One for each of the history's first rows.
     let turns: [ClientTurn]
+    let steppedTurns: [ClientTurn]
     /// The operations that show it.
     let witness: History
     /// Whether nothing else came out otherwise than its file says.
@@ -120,6 +121,7 @@ package struct Shrinker {
     runs most: Int, isInterrupted: () -> Bool = { false },
     told: (Small, _ runs: Int) -> Void = { _, _ in }
   ) {
+    defer { if !isInterrupted() { spellOutStatements() } }
     while !isSmallest {
       let size = best.size
       for pass in ShrinkPass.allCases {
@@ -142,6 +144,30 @@ package struct Shrinker {
       isSmallest = seeds >= Shrinker.mostSeeds
       seeds *= 4
       tried = []
+    }
+  }
+
+  /// Gives each SQL statement its own step, so that the script shows how the transactions overlap. Even steps are tried first.
+  private mutating func spellOutStatements() {
+    let exact: [ClientTurn] = best.steppedTurns
+    guard exact.contains(where: { !$0.laterSteps.isEmpty }) else { return }
+    let times: [Duration] = Set(exact.flatMap { [$0] + $0.laterSteps }.map(\.at)).sorted()
+    func spaced(_ turn: ClientTurn) -> ClientTurn {
+      var turn: ClientTurn = turn
+      (turn.at, turn.laterSteps) = (
+        .milliseconds(100) * (times.firstIndex(of: turn.at) ?? 0), turn.laterSteps.map(spaced)
+      )
+      return turn
+    }
+    for turns in [exact.map(spaced), exact] {
+      let end: Duration = turns.map { ($0.laterSteps.last ?? $0).at }.max() ?? .zero
+      var tree: Setting = best.scenario.scripted(turns, seed: best.seed)
+      if end >= best.scenario.duration {
+        tree = tree.with("duration", .word("\(end + .milliseconds(100))"))
+      }
+      let plain: Setting =
+        tree["workload"].map { tree.with("workload", $0.without(["statement-delay"])) } ?? tree
+      if let small = attempt(plain, seeds: 1, orLarger: true) { return best = small }
     }
   }
 
@@ -183,7 +209,7 @@ extension Shrinker.Small {
     self.init(
       scenario: scenario, seed: result.run.seed,
       size: Shrinker.Size(scenario, operations: scenario.script?.count ?? result.turns.count),
-      history: result.run.history, turns: result.turns,
+      history: result.run.history, turns: result.turns, steppedTurns: result.steppedTurns,
       witness: result.run.anomaly(of: signature)?.operations ?? History(),
       isAsExpected: isAsExpected)
   }

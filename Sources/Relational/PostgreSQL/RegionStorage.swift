@@ -21,7 +21,9 @@ final class RegionStorage: SQLStorage {
   private let run: SQLRun
   private let patterns = PatternCache()
   /// What earlier transactions have left of the application's settings.
-  var settings: ApplicationSettings = ApplicationSettings()
+  private var settings: ApplicationSettings = ApplicationSettings()
+  /// The tables that were found to be large. They count as that from then on.
+  private var largeTables: Set<Int> = []
   /// For each table, the query of each lookup.
   private var queries: [[[Int]: Statement]]
 
@@ -38,11 +40,36 @@ final class RegionStorage: SQLStorage {
     )
   }
 
-  func openSession() -> SQLSession {
+  /// - Parameter transaction: The concurrency control, if other transactions may be open.
+  func openSession(on transaction: OpenTransaction? = nil) -> SQLSession {
     forgetReads()
-    let session = SQLSession(schema, storage: self, patterns: patterns)
+    let session = SQLSession(
+      schema, storage: transaction ?? self, patterns: patterns, concurrency: transaction)
     (session.tablesWithoutIdentity, session.settings) = (run.tablesWithoutIdentity, settings)
     return session
+  }
+
+  /// Takes over the settings of a transaction that has ended.
+  func retain(_ settings: ApplicationSettings) {
+    self.settings = settings
+    self.settings.forgetValues()
+  }
+
+  /// Whether a table has at least a number of rows. It must always be asked for the same number.
+  func has(_ count: Int, rowsIn table: Int) -> Bool {
+    guard !largeTables.contains(table) else { return true }
+    let sql: String =
+      "SELECT 1 FROM \(cache.tables[table].name.quotedName) LIMIT 1 OFFSET \(count - 1)"
+    guard cache.sandbox.unlimited({ try? connection.values(sql, []).isEmpty }) == false else {
+      return false
+    }
+    largeTables.insert(table)
+    return true
+  }
+
+  func isPrimaryKey(_ lookup: RowLookup, of table: Int) -> Bool {
+    !schema.tables[table].primaryKey.isEmpty
+      && lookup.identity == schema.tables[table].uniques[0].lookup.identity
   }
 
   /// Records a session's changes in the cache, as edits of its open transaction.
@@ -84,7 +111,7 @@ final class RegionStorage: SQLStorage {
   }
 
   /// Returns nil if no row can have the key.
-  private func key(of table: Int, _ values: [SQLValue]) -> Key? {
+  func key(of table: Int, _ values: [SQLValue]) -> Key? {
     if let last, last.table == table, last.values == values { return last.key }
     let key = find(in: table, values)
     last = (table, values, key)
@@ -110,7 +137,7 @@ final class RegionStorage: SQLStorage {
   func rows(of table: Int, matching lookup: RowLookup, _ values: [SQLValue]) throws -> [[SQLValue]]
   {
     let model = schema.tables[table]
-    if !model.primaryKey.isEmpty, lookup.identity == model.uniques[0].lookup.identity {
+    if isPrimaryKey(lookup, of: table) {
       guard let row = key(of: table, values).map(cache.row), row.exists else { return [] }
       return [try model.row(from: row.values)]
     }

@@ -18,6 +18,10 @@ extension SQLTransaction {
       } catch { throw SQLError(error, in: text) }
       parameterTypes = parameters.map(\.type)
     }
+
+    func values(of call: Call) throws -> [SQLValue] {
+      try zip(parameterTypes, call.arguments).map { try $0.value(of: $1) }
+    }
   }
 }
 
@@ -28,32 +32,31 @@ extension RegionEngine {
   {
     var execution = Execution()
     let (session, transaction) = (storage.openSession(), run.transactions[call.transaction])
-    defer {
-      storage.settings = session.settings
-      storage.settings.forgetValues()
-    }
+    defer { storage.retain(session.settings) }
     do {
       defer { execution.reads = storage.reads.map { ($0, cache.row($0).writer) } }
-      try program.prepared.run(
-        zip(program.parameterTypes, call.arguments).map { try $0.value(of: $1) }, in: session)
-      guard session.changes.count <= RowCache.mostEdits else {
-        throw SQLFailure.unsupported("changing more than \(grouped(RowCache.mostEdits)) rows")
-      }
+      try program.prepared.run(program.values(of: call), in: session)
+      try RowCache.requireFewEdits(session.changes.count)
     } catch {
-      let failure = error as? SQLFailure ?? SQLFailure("\(error)", kind: .unsupported)
-      lastStatement = transaction.statements.lastIndex { $0.offset <= failure.offset ?? 0 } ?? 0
-      if failure.kind == .unsupported {
-        run.exceededLimit = "\(transaction.name): \(failure.message)"
-      }
-      execution.failure = failure.message
+      execution.failure = note(error, in: transaction).message
       return execution
     }
     do { try storage.record(session.changes, of: call, in: &execution) } catch {
       run.exceededLimit = "\(transaction.name): \(error)"
     }
-    (execution.edits, execution.sequences) = (cache.edits, sequences.advanced)
+    (execution.edits, execution.sequences) = (cache.edits, sequences.draws.advanced)
     execution.writes = cache.commit(isInSQLite: false)
     return execution
+  }
+
+  /// Notes where a transaction has failed. An error that PostgreSQL would not have had ends the run.
+  func note(_ error: any Error, in transaction: SQLTransaction) -> SQLFailure {
+    let failure = error as? SQLFailure ?? SQLFailure("\(error)", kind: .unsupported)
+    lastStatement = transaction.statements.lastIndex { $0.offset <= failure.offset ?? 0 } ?? 0
+    if failure.kind == .unsupported {
+      run.exceededLimit = "\(transaction.name): \(failure.message)"
+    }
+    return failure
   }
 }
 

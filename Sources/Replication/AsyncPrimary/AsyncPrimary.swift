@@ -388,7 +388,7 @@ package struct AsyncPrimary: Strategy {
 extension AsyncPrimary: SQLStrategy {
   package var sqlOptions: SQLOptions {
     var options = SQLOptions()
-    options.leavesSequenceGaps = true
+    (options.leavesSequenceGaps, options.interleavesTransactions) = (true, variant == .sound)
     return options
   }
 

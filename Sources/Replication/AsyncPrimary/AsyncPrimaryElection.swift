@@ -230,6 +230,7 @@ extension AsyncPrimary.Group {
     }
     acknowledged = max(acknowledged, min(leaderState.acknowledged, log.last))
     leaderState = AsyncPrimary.LeaderState()
+    if sessions != nil { abortTransactions(&node) }
   }
 
   /// Makes an epoch the one it belongs to.

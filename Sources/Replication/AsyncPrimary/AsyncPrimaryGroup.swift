@@ -76,6 +76,8 @@ extension AsyncPrimary {
     var resigned: Int64 = 0
 
     var leaderState = LeaderState()
+    /// Nil unless SQL transactions run statement by statement.
+    var sessions: Sessions?
 
     init(_ plan: AsyncPrimary, home: Int, _ me: Region.ID, _ topology: Topology) {
       _plan = Constant(wrappedValue: plan)
@@ -211,6 +213,7 @@ extension AsyncPrimary {
     var unfinished: String? {
       if let snapshotProgress { return snapshotProgress }
       if offers != nil { return "has lost its disk, and waits for a copy from its standbys" }
+      if sessions?.hasOpenTransactions == true { return "has open transactions" }
       if orphans > 0 { return "has \(orphans) entries to reapply" }
       switch role {
       case .candidate: return "is a candidate in epoch \(candidacy.epoch)"

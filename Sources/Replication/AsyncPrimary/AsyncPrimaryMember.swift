@@ -11,6 +11,8 @@ extension AsyncPrimary {
     @Constant var me: Region.ID
     /// By home.
     private(set) var groups: [Group]
+    /// Whether SQL transactions run statement by statement. There is only one home then.
+    private var hasSessions: Bool = false
 
     init(_ plan: AsyncPrimary, _ me: Region.ID, _ topology: Topology) {
       _plan = Constant(wrappedValue: plan)
@@ -19,7 +21,18 @@ extension AsyncPrimary {
     }
 
     package mutating func start(_ node: inout Node<Envelope>) {
+      hasSessions = node.sqlSessions() != nil
+      if hasSessions { groups[0].sessions = Sessions() }
       for home in groups.indices { groups[home].start(&node) }
+    }
+
+    /// Takes an input, and then runs the statements that it has let go on.
+    @inline(__always) private mutating func take(
+      _ node: inout Node<Envelope>, _ input: (inout [Group], inout Node<Envelope>) -> Void
+    ) {
+      let sessions: (any SQLSessions)? = hasSessions ? node.sqlSessions() : nil
+      input(&groups, &node)
+      if let sessions { groups[0].resumeStatements(sessions, &node) }
     }
 
     package mutating func handle(_ request: Request, _ node: inout Node<Envelope>) {
@@ -29,20 +42,23 @@ extension AsyncPrimary {
         node.reply(to: request.id, .fail(.unsupported))
         return
       }
-      groups[home].handle(request, &node)
+      take(&node) { $0[home].handle(request, &$1) }
     }
 
     package mutating func receive(
       _ envelope: Envelope, from sender: Region.ID, _ node: inout Node<Envelope>
     ) {
-      groups[envelope.home].receive(envelope.message, from: sender, &node)
+      take(&node) { $0[envelope.home].receive(envelope.message, from: sender, &$1) }
     }
 
     package mutating func wake(_ timer: TimerID, _ node: inout Node<Envelope>) {
       // `Group.shipping`.
       if timer.number < 0 { return groups[Int(-1 - timer.number)].ship(&node) }
       let (home, kind) = Int(timer.number).quotientAndRemainder(dividingBy: Group.Timer.kinds)
-      groups[home].wake(kind, &node)
+      take(&node) { groups, node in
+        guard timer == WaitingStatements.timer else { return groups[home].wake(kind, &node) }
+        if let sessions = node.sqlSessions() { groups[0].sessions?.waiting.wake(sessions) }
+      }
     }
 
     package mutating func handle(_ command: Command, _ node: inout Node<Envelope>) {
@@ -50,7 +66,7 @@ extension AsyncPrimary {
         node.ignoresOrders = true
         return
       }
-      for home in groups.indices { groups[home].handle(command, &node) }
+      for home in groups.indices { take(&node) { $0[home].handle(command, &$1) } }
     }
 
     package var isPrimary: Bool { groups.indices.contains { groups[$0].role == .primary } }

@@ -125,13 +125,19 @@ extension AsyncPrimary.Group {
     role == .primary ? max(acknowledged, leaderState.acknowledged) : acknowledged
   }
 
-  private mutating func answer(_ request: Request, _ node: inout Host) {
+  mutating func answer(_ request: Request, _ node: inout Host) {
     let now = node.now
     let visible = plan.shows == .applied ? lastVisible : seen
     let store = visible.map { log.past(before: $0, node.store) } ?? node.store
     var attempt = Attempt(rules.view(of: store, sight(now, node)))
     let answer = attempt.perform(node.stamped(request.operation))
-    node.reply(to: request.id, answer.map { .ok($0, attempt.version) } ?? .fail(.conditionFailed))
+    if let outcome = answer.map({ Outcome.ok($0, attempt.version) })
+      ?? attempt.refusal.map(Outcome.fail)
+    {
+      node.reply(to: request.id, outcome)
+    }
+    sessions?.waiting.add(
+      WaitingStatements.Entry(request: request, isLocalRead: true), after: attempt)
   }
 
   /// What a variant may look at.

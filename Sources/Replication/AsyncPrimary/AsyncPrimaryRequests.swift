@@ -6,7 +6,11 @@ import Simulation
 extension AsyncPrimary.Group {
   mutating func handle(_ request: Request, _ node: inout Host) {
     guard !isWitness, offers == nil else { return node.reply(to: request.id, .fail(.notServing)) }
-    if request.operation.isReadOnly, readsHere(request, &node) { return }
+    if request.operation.isReadOnly, !request.operation.has(.needsPrimary),
+      readsHere(request, &node)
+    {
+      return
+    }
     guard role != .primary, let primary, primary != me else {
       execute(request, for: nil, &node)
       return
@@ -26,31 +30,42 @@ extension AsyncPrimary.Group {
     perform(request, for: origin, &node)
   }
 
-  /// Executes a request that is new, or whose row locks were released.
+  /// Executes a request that is new, or that has waited for locks.
   mutating func perform(_ request: Request, for origin: Region.ID?, _ node: inout Host) {
     let now = node.now
     let isRead = request.operation.isReadOnly
     guard serves(now), isRead || !isThrottled(now) else {
+      if let call = Call(request.operation) { node.sqlSessions()?.abort(call) }
       respond(to: request.id, .fail(.notServing), origin, &node)
       return
     }
-    let visible = isRead ? lastVisible : nil
+    let isStepwise: Bool = request.operation.has(.stepwise)
+    let visible = isStepwise ? lastVisibleToStatements : isRead ? lastVisible : nil
     var attempt = Attempt(visible.map { log.past(before: $0, node.store) } ?? node.store)
     let answer = rules.perform(node.stamped(request.operation), &attempt, sight(now, node))
     // SQL can read any row.
     var position = attempt.sql == nil ? attempt.version?.minor ?? 0 : visible ?? log.last
     guard let answer else {
+      guard let refusal = attempt.refusal else {
+        node.reach(AsyncPrimary.Mark.waitsForLock)
+        sessions?.waiting.add(
+          WaitingStatements.Entry(request: request, origin: origin), after: attempt)
+        return
+      }
       // A refusal shows a value, too, which must be there to stay.
       wait(
         AsyncPrimary.Waiting(
           position: position, request: request.id, origin: origin,
-          outcome: .fail(.conditionFailed), isRead: true), &node)
+          outcome: .fail(refusal), isRead: true), &node)
       return
+    }
+    guard !request.operation.has(.staysOpen) else {
+      return respond(to: request.id, .ok(answer, nil), origin, &node)
     }
     // What it shows must be there to stay, also a row that an earlier primary wrote.
     var version = attempt.version
     if !attempt.changes.isEmpty {
-      if plan.locksRows {
+      if plan.locksRows, !isStepwise {
         let write = AsyncPrimary.BlockedWrite(
           request: request, origin: origin, rows: attempt.lockedRows)
         guard lock(write, &node) else { return }
@@ -60,6 +75,10 @@ extension AsyncPrimary.Group {
         &node)
       position = log.last
       version = Version(epoch, log.last)
+      if isStepwise, let call = attempt.sql?.call {
+        sessions?.commits.append(
+          AsyncPrimary.Sessions.Commit(position: position, call: call.number))
+      }
     }
     wait(
       AsyncPrimary.Waiting(
@@ -117,9 +136,10 @@ extension AsyncPrimary.Group {
 
   // MARK: What is noted of clients
 
-  /// Records a write's number. Returns false for a second copy of it. Reads may be answered twice.
+  /// Records a write's number. Returns false for a second copy of it. Reads may be answered twice, and the SQL engine recognizes
+  /// the statements of an open transaction itself.
   private func noteIfNew(_ request: Request, _ node: Host) -> Bool {
-    guard !request.operation.isReadOnly else { return true }
+    guard !request.operation.isReadOnly, !request.operation.has(.staysOpen) else { return true }
     let old = client(request.id.client, node)
     guard request.id.number > old[0] else { return false }
     store(request.id.number, Place(epoch: old[1], position: old[2]), of: request.id.client, node)

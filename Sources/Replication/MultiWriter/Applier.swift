@@ -42,12 +42,15 @@ struct Applier {
     stamps = RowStamps(store, plan.policy)
   }
 
-  /// Returns false if the transaction blocks its link.
-  mutating func apply(_ transaction: MultiWriter.Transaction) -> Bool {
+  /// Returns false if the transaction blocks its link, and nil if it has to wait for a lock.
+  mutating func apply(_ transaction: MultiWriter.Transaction) -> Bool? {
     guard let first = transaction.changes.first else { return true }
     guard let sql, !first.edit.isOfRegister else {
       applyRegister(first)
       return true
+    }
+    guard sql.sessions?.lock(transaction.changes.map(\.edit), from: origin.index) != false else {
+      return nil
     }
     sql.beginApply(writer: first.edit.after.writer)
     for change in transaction.changes {
@@ -59,6 +62,11 @@ struct Applier {
         sql.rollBackApply()
         return fail(transaction, at: change, error, sql)
       }
+    }
+    // Triggers and the resolution of a conflict can change rows that the transaction does not name.
+    guard sql.sessions?.lock(sql.appliedEdits, from: origin.index) != false else {
+      sql.rollBackApply()
+      return nil
     }
     switch sql.commitApply() {
     case .failure(let error):

@@ -108,6 +108,7 @@ package struct MultiWriter: Strategy {
       "retransmit", default: .seconds(1), in: .milliseconds(10)...Duration.seconds(600),
       "how long an origin waits for an acknowledgement before it sends a transaction again")
     sqlOptions.sequences = sequences == .local ? .local : .interleaved
+    sqlOptions.interleavesTransactions = true
     sqlOptions.refusesKeylessUpdates = keyless == .refuseUpdates
     sqlOptions.mergesRows = policy.granularity == .column || !policy.deltaColumns.isEmpty
   }

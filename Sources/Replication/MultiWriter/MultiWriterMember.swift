@@ -14,6 +14,8 @@ extension MultiWriter {
       /// The value of `changeCount` when the next transaction last failed, or nil if the link runs.
       var blockedAt: Int?
       var owesAcknowledgement = false
+      /// Whether the next transaction waits for a lock.
+      var isLockedOut: Bool = false
     }
 
     let plan: MultiWriter
@@ -22,6 +24,9 @@ extension MultiWriter {
     var isTimerSet = false
     var subscriptions: [Subscription]
     private var sql: (any SQLEngine)?
+    /// Nil unless transactions run statement by statement.
+    private var sessions: (any SQLSessions)?
+    private var waiting: WaitingStatements = WaitingStatements()
     /// The delta columns of each table.
     private var deltas: [[Int]] = []
     /// Whether triggers fire when a replicated change is applied in PostgreSQL's dialect.
@@ -39,6 +44,7 @@ extension MultiWriter {
 
     package mutating func start(_ node: inout Node<Message>) {
       sql = (node.store as? any SQLStore)?.sql
+      sessions = sql?.sessions
       if let tables = sql?.tables {
         let columns = plan.policy.deltaColumns.compactMap(tables.column)
         deltas = tables.indices.map { table in columns.filter { $0.table == table }.map(\.column) }
@@ -60,12 +66,20 @@ extension MultiWriter {
       }
       // A duplicated request must not commit twice. Clients of SQL databases use TCP, so memory is enough.
       guard request.operation.isReadOnly || outbox.admits(request.id) else { return }
+      sessions?.now = node.now
+      perform(request, &node)
+      resumeWaiters(&node)
+    }
+
+    private mutating func perform(_ request: Request, _ node: inout Node<Message>) {
       var attempt = Attempt(node.store)
       guard let answer = attempt.perform(node.stamped(request.operation)) else {
-        return node.reply(to: request.id, .fail(.conditionFailed))
+        if let refusal = attempt.refusal { node.reply(to: request.id, .fail(refusal)) }
+        return waiting.add(WaitingStatements.Entry(request: request), after: attempt)
       }
-      if let execution = attempt.sql?.execution {
+      if let (call, execution) = attempt.sql {
         commit(execution, attempt.changes, &node)
+        sessions?.release(call.number)
       } else if let change = attempt.changes.first {
         let row = RowImage(table: RowEdit.registerTable, writer: 0, values: [change.value])
         let key = Key(change.key)
@@ -74,6 +88,28 @@ extension MultiWriter {
         commit(execution, [change], &node)
       }
       node.reply(to: request.id, .ok(answer, nil))
+    }
+
+    /// Runs the statements and the applies that have stopped waiting.
+    private mutating func resumeWaiters(_ node: inout Node<Message>) {
+      guard let sessions else { return }
+      while let waiter = sessions.nextRunnable() {
+        switch waiter {
+        case .call(let call):
+          if let entry = waiting.entries.removeValue(forKey: call) { perform(entry.request, &node) }
+        case .apply(let origin):
+          subscriptions[origin].isLockedOut = false
+          catchUp(with: Region.ID(origin), from: subscriptions[origin].applied, &node)
+          setTimer(&node)
+        }
+      }
+      waiting.setTimer(sessions, &node)
+    }
+
+    mutating func expireWaiters(_ node: inout Node<Message>) {
+      guard let sessions = node.sqlSessions() else { return }
+      waiting.wake(sessions)
+      resumeWaiters(&node)
     }
 
     private mutating func commit(
@@ -158,23 +194,33 @@ extension MultiWriter {
         where sequence > subscriptions[sender.index].applied {
           subscriptions[sender.index].waiting[sequence] = transaction
         }
-        applyWaiting(from: sender, &node)
-        let applied = subscriptions[sender.index].applied
-        if applied > before { node.store.put(Tables.positions, [Int64(sender.index)], [applied]) }
-        subscriptions[sender.index].owesAcknowledgement = true
+        sessions?.now = node.now
+        catchUp(with: sender, from: before, &node)
+        resumeWaiters(&node)
         // Steady traffic is acknowledged by the timer.
         if transactions.count > 1 { acknowledge(sender, &node) } else { setTimer(&node) }
       }
     }
 
+    /// - Parameter stored: The position that the store has.
+    private mutating func catchUp(
+      with origin: Region.ID, from stored: Int64, _ node: inout Node<Message>
+    ) {
+      applyWaiting(from: origin, &node)
+      let applied: Int64 = subscriptions[origin.index].applied
+      if applied > stored { node.store.put(Tables.positions, [Int64(origin.index)], [applied]) }
+      subscriptions[origin.index].owesAcknowledgement = true
+    }
+
     private mutating func applyWaiting(from origin: Region.ID, _ node: inout Node<Message>) {
-      while subscriptions[origin.index].blockedAt != changeCount {
+      while subscriptions[origin.index].blockedAt != changeCount,
+        !subscriptions[origin.index].isLockedOut
+      {
         let sequence = subscriptions[origin.index].applied + 1
         guard let transaction = subscriptions[origin.index].waiting[sequence] else { return }
         // The record of an earlier failure, which a restart does not remember.
         let stale: Row = [Int64(origin.index), sequence, 0]
         let isRetry = node.store.get(Conflict.table, stale) != nil
-        if isRetry { node.store.delete(Conflict.table, stale) }
         let expiry = plan.policy.tombstoneLifetime.map {
           $0 == .zero ? Int64.max : node.wallClock.nanoseconds - $0.nanoseconds
         }
@@ -183,7 +229,11 @@ extension MultiWriter {
           plan, sql, node.store, from: origin, deltas: deltas,
           tombstonesExpireUntil: expiry ?? .min, firesTriggers: hasReplicaTriggers
         )
-        let isApplied = applier.apply(transaction)
+        guard let isApplied = applier.apply(transaction) else {
+          return subscriptions[origin.index].isLockedOut = true
+        }
+        sessions?.finishApply(from: origin.index)
+        if isRetry { node.store.delete(Conflict.table, stale) }
         node.log(applier.conflicts, sequence: sequence)
         if isApplied || !isRetry { node.tally(.conflicts, applier.conflicts.count) }
         guard isApplied else { return subscriptions[origin.index].blockedAt = changeCount }
@@ -202,7 +252,7 @@ extension MultiWriter {
       if subscriptions.contains(where: { $0.blockedAt ?? changeCount != changeCount }) {
         return "has to retry a blocked transaction"
       }
-      return outbox.unfinished
+      return sessions?.hasOpenTransactions == true ? "has open transactions" : outbox.unfinished
     }
   }
 }

@@ -141,6 +141,7 @@ extension MultiWriter.Member {
   }
 
   package mutating func wake(_ timer: TimerID, _ node: inout Node<Message>) {
+    if timer == WaitingStatements.timer { return expireWaiters(&node) }
     let now = node.now
     if timer == Self.release {
       outbox.held.release(at: now)

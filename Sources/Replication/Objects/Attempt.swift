@@ -16,6 +16,16 @@ public struct Attempt {
   /// The SQL call that it ran, and what that did.
   private(set) var sql: (call: Call, execution: Execution)?
 
+  /// Why `perform` returned nil. Nil if a statement waits or is a duplicate, and gets no response now.
+  var refusal: Refusal? {
+    switch sql?.execution.progress {
+    case .conflict: .aborted
+    case .lost: .unavailable
+    case .waiting, .duplicate: nil
+    case .ended, .open, nil: .conditionFailed
+    }
+  }
+
   /// An attempt on the data of a region.
   public init(_ store: any Store) { self.store = store }
 
@@ -63,7 +73,8 @@ public struct Attempt {
     guard let view = store as? any SQLStore, let engine = view.sql else { return nil }
     let (execution, number) = engine.execute(call, on: view)
     sql = (call, execution)
-    guard execution.failure == nil else { return nil }
+    if execution.progress == .open { return .done }
+    guard execution.progress == .ended, execution.failure == nil else { return nil }
     for write in execution.writes { stage(.put, write.key, write.value) }
     for (key, value) in execution.sequences { stage(.put, key, .integer(value)) }
     return .value(.integer(Int64(number)))

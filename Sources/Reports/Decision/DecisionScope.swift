@@ -3,6 +3,8 @@
 import Analysis
 import Experiments
 import Histories
+import Relational
+import SQLSyntax
 import ScenarioFile
 import Simulation
 
@@ -41,7 +43,7 @@ package struct DecisionScope {
       + "region's nodes and others, drops \(Quantity.text(GrayFailure.defaultLoss)) of them, and adds "
       + "\(Self.time(GrayFailure.defaultSync)) to each disk sync."
     return sentences(Self.load) + sentences(Self.operatorTime) + sentences(Self.runbookTime)
-      + sentences(Self.lag)
+      + sentences(Self.lag) + sentences(Self.isolation)
       + (kinds.contains(where: \.isPermanent) ? ["A lost zone or region never returns."] : [])
       + healingTimes + (kinds.contains(.gray) ? [gray] : []) + sentences(Self.statedDuration)
   }
@@ -77,6 +79,15 @@ package struct DecisionScope {
       $0 == .zero
         ? "Writes are shipped as soon as they are acknowledged, because lag: is not set"
         : "Replication lags as lag: states"
+    }
+  }
+
+  private static func isolation(of design: Candidate) -> String? {
+    design.scenario.sql.map { sql in
+      sql.weakestLevel.map {
+        "Transactions run at \($0.words), with a round trip for each statement"
+      }
+        ?? "Transactions run serially, each in one round trip"
     }
   }
 

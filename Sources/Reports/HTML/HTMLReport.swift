@@ -166,7 +166,9 @@ package struct HTMLReport {
     Self.counterexamples(run).map { example in
       var figures = example.figure
       if example.anomaly.isSelfContained {
-        figures = .list(example.anomaly.explanation.map { Markup(text: $0) })
+        figures =
+          .list(example.anomaly.explanation.map { Markup(text: $0) })
+          + InterleavingTable(example.anomaly.interleaving).markup
       }
       if let messages {
         figures += .drawing(

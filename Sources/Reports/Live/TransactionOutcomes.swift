@@ -4,6 +4,7 @@ import Foundation
 import Histories
 import Recordings
 import Relational
+import Simulation
 
 /// The calls of one transaction that a region ran.
 struct TransactionOutcomes {
@@ -24,7 +25,9 @@ struct TransactionOutcomes {
     for (row, call) in record.calls.enumerated() {
       if recording.clients.history.completions[row] == .ok {
         all[call.transaction].committed += 1
-      } else if recording.clients.refusedByCondition[row] {
+      } else if recording.clients.refusedByCondition[row]
+        || record.execution(of: row)?.progress == .conflict
+      {
         all[call.transaction].failed += 1
         all[call.transaction].firstFailure =
           all[call.transaction].firstFailure ?? record.execution(of: row)?.failure

@@ -250,6 +250,7 @@ extension Binder {
       return try nullIfEqual(bind(operands[0]), bind(operands[1]))
     case "greatest" where !operands.isEmpty, "least" where !operands.isEmpty:
       return try extreme(operands, sign: call.name == "least" ? -1 : 1)
+    case let name where name.hasPrefix("pg_") && name.contains("_advisory_"): takesLocks = true
     case "nextval", "setval", "currval":
       changesSequences = changesSequences || call.name != "currval"
       if let first = operands.first, case .text(let name)? = try bind(first).constant {

@@ -90,6 +90,7 @@ extension Binder {
     if callee.volatileCalls > 0 || !callee.writes.isEmpty { volatileCalls += 1 }
     isImmutable = isImmutable && callee.isImmutable && callee.tableUses == 0
     changesSequences = changesSequences || callee.changesSequences
+    takesLocks = takesLocks || callee.takesLocks
     tableUses += callee.tableUses
     scannedTables += callee.scannedTables
     writes += callee.writes

@@ -13,7 +13,9 @@ extension Binder {
 
   func select(_ syntax: Syntax.Select, _ query: Syntax.Query, isLazy: Bool) throws -> BoundQuery {
     let input = try syntax.from.map(source)
-    let scan = try scan(input, where: syntax.condition)
+    let earlierCalls: Int = volatileCalls
+    var scan = try scan(input, where: syntax.condition)
+    let hasVolatileCondition: Bool = volatileCalls > earlierCalls
     var outputs = try outputs(syntax.items)
     let names = outputs.map(\.name)
     var grouping = Grouping(aggregateSlot: newSlot(), windowSlot: newSlot())
@@ -36,10 +38,15 @@ extension Binder {
     let having = try syntax.having.map { try bind($0, as: .boolean) }
     grouping = scope.grouping.take() ?? grouping
     let isGrouped = !groups.isEmpty || !grouping.aggregates.isEmpty || having != nil
-    if let names = query.locked {
+    var locking: RowLocking?
+    if !query.locks.isEmpty {
       guard !isGrouped, distinct == nil, grouping.windows.isEmpty, !columns.contains(where: \.isSet)
       else { throw SQLFailure("FOR UPDATE is not allowed with aggregates, DISTINCT or windows") }
-      try requireLockable(names, in: input, scan.condition?.equalities ?? [])
+      for clause in query.locks {
+        try requireLockable(clause.tables, in: input, scan.condition?.equalities ?? [])
+      }
+      locking = rowLocking(query.locks, from: syntax.from)
+      (scan.lockedSlots, takesLocks) = (locking?.targets.map(\.slot) ?? [], true)
     }
     if isGrouped { try requireGrouped(from: firstReference, by: groups) }
     for index in order + (distinct ?? []) where columns[index].type.kind == .unknown {
@@ -58,8 +65,34 @@ extension Binder {
       aggregates: grouping.aggregates, having: having, windows: grouping.windows, columns: columns,
       visible: names.count,
       sortColumns: order, order: query.order.map(SortOrder.init), distinct: distinct,
-      skip: limits[0], limit: limits[1], isLazy: isLazy)
+      skip: limits[0], limit: limits[1], isLazy: isLazy, locking: locking,
+      hasVolatileCondition: hasVolatileCondition)
     return BoundQuery(fields: zip(names, columns).map { SQLType.Field($0, $1.type) }, run: plan.run)
+  }
+
+  /// A table that several clauses name gets the strongest mode, and the policy that waits least.
+  private func rowLocking(_ clauses: [Syntax.Locking], from source: Syntax.Source?) -> RowLocking {
+    func applying(to name: String) -> [Syntax.Locking] {
+      clauses.filter { $0.tables.isEmpty || $0.tables.contains { $0.last == name } }
+    }
+    var locking: RowLocking = RowLocking()
+    for relation in scope.relations {
+      let own: [Syntax.Locking] = applying(to: relation.name)
+      guard let table = relation.table,
+        let mode = own.map(\.mode).max(by: { $0.rawValue < $1.rawValue }),
+        let policy = own.map(\.policy).max(by: { $0.rawValue < $1.rawValue })
+      else { continue }
+      locking.targets.append((relation.slot, table, mode, policy))
+    }
+    locking.reachesSubquery = (source?.nodes ?? []).contains { node in
+      switch node {
+      case .query(_, let alias, _): !applying(to: alias?.name ?? "").isEmpty
+      case .table(let name, let alias):
+        schema.views[name.text] != nil && !applying(to: alias?.name ?? name.last).isEmpty
+      case .function, .join: false
+      }
+    }
+    return locking
   }
 
   /// An equality on the optional side makes an outer join an inner one.

@@ -18,6 +18,7 @@ extension Binder {
       plan.scan = try scan(
         syntax.from.map { .join(own, try source($0), isOuter: false, nil) } ?? own,
         where: syntax.condition)
+      plan.scan?.lockedSlots = [target.slot]
       plan.assignments = try assignments(syntax, table)
     }
     if !isProcedural, syntax.returning.contains(where: { $0.expression.usesRowVersions }) {

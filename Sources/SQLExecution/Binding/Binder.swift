@@ -65,6 +65,8 @@ final class Binder {
   var scannedTables: [Int] = []
   var writes: [(table: Int, kind: Syntax.Write.Kind)] = []
   var changesSequences = false
+  /// Whether a statement locks rows without writing them, or takes an advisory lock.
+  var takesLocks: Bool = false
   /// The number of queries, and of views, domains and functions, around the current expression.
   var (queryDepth, definitionDepth) = (0, 0)
   /// The number of loops of PL/pgSQL around the current statement.

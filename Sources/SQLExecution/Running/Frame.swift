@@ -6,7 +6,7 @@ import SQLTypes
 /// A row of a table or of a query's result.
 struct TableRow: Sendable {
   /// A committed row that a result depends on.
-  typealias Origin = (table: Int, values: [SQLValue])
+  typealias Origin = (table: Int, values: [SQLValue], version: Int)
 
   var values: [SQLValue]
   var origins: [Origin] = []
@@ -22,6 +22,14 @@ struct TableRow: Sendable {
   }
 }
 
+/// The rows that a command sees.
+struct Snapshot {
+  /// The number of the transaction's own changes.
+  var changes: Int = .max
+  /// The version of the committed rows. It means nothing without concurrency control.
+  var version: Int = 0
+}
+
 /// The state of one transaction's statements, or of one call of a trigger or a function.
 final class Frame {
   let session: SQLSession
@@ -30,16 +38,17 @@ final class Frame {
   @exclusivity(unchecked) var variables: [SQLValue] = []
   /// The results of queries that run only once, by slot.
   var cache: [Int: [TableRow]] = [:]
-  /// The number of the transaction's changes that the running statement sees.
-  var snapshot: Int {
+  var snapshot: Snapshot {
     get { callerSnapshot ?? ownSnapshot }
     set { ownSnapshot = newValue }
   }
-  private var ownSnapshot: Int = 0
+  private var ownSnapshot: Snapshot = Snapshot(changes: 0)
   /// A function that is not volatile sees the same rows as the statement that calls it.
-  var callerSnapshot: Int?
+  var callerSnapshot: Snapshot?
   /// The number of the running statement among all of its transaction, including those of triggers.
   var command = 0
+  /// The number of rows that scans have found to lock.
+  var lockableRows: Int = 0
 
   init(_ session: SQLSession, slots: Int) {
     (self.session, rows) = (session, Array(repeating: TableRow([]), count: slots))
@@ -64,9 +73,9 @@ final class Frame {
   /// Records that the transaction has read the rows that a result depends on.
   @discardableResult func observing(_ rows: [TableRow]) -> [TableRow] {
     for row in rows {
-      for (table, values) in row.origins {
-        session.storage?.noteRead(
-          of: table, key: session.schema.tables[table].key.map { values[$0] })
+      for (table, values, version) in row.origins {
+        session.noteRead(
+          of: table, key: session.schema.tables[table].key.map { values[$0] }, at: version)
       }
     }
     return rows

@@ -16,6 +16,8 @@ package struct PreparedStatement: Sendable {
   /// The tables that it writes itself, without those of triggers and cascades.
   package private(set) var writes: [(table: Int, kind: Syntax.Write.Kind)] = []
   package let isReadOnly: Bool
+  /// Whether it takes locks other than by writing.
+  package private(set) var takesLocks: Bool = false
 
   package init(_ sql: String, parameters: [SQLType.Field] = [], _ schema: DatabaseSchema) throws {
     var parser: SQLParser = SQLParser(Array(sql.utf8))
@@ -27,12 +29,14 @@ package struct PreparedStatement: Sendable {
       (body, fields, writes) = (
         .query(bound, slots: binder.slotCount), bound.query.fields, binder.writes
       )
-      isReadOnly = writes.isEmpty && !binder.changesSequences
+      (isReadOnly, takesLocks) = (
+        binder.writes.isEmpty && !binder.changesSequences, binder.takesLocks
+      )
     case .setConstraints(let names, let isDeferred):
       (body, isReadOnly) = (.setConstraints(names.map(\.last), isDeferred: isDeferred), false)
     default:
       let other = try PreparedTransaction(Array(sql.utf8), parameters: parameters, schema)
-      (body, isReadOnly) = (.other(other), other.isReadOnly)
+      (body, isReadOnly, takesLocks) = (.other(other), other.isReadOnly, other.takesLocks)
     }
   }
 

@@ -1,4 +1,4 @@
-// One of the user's transactions: its statements, savepoints and parameters.
+// One of the user's transactions, with its statements resolved. `TransactionRun` runs it.
 //
 // A statement's result columns become parameters of later statements, with the values of the first row, or NULL without a row.
 
@@ -7,19 +7,14 @@ import SQLTypes
 
 /// A transaction that is resolved against a schema.
 package struct PreparedTransaction: Sendable {
-  private enum Step: Sendable {
+  enum Step: Sendable {
     /// The variable of each result column, unless a declared parameter hides it.
     case query(BoundStatement, variables: [Int?])
     case abort(BoundExpression, when: Bool, text: String)
     case truncate(TruncatePlan)
+    case lock([Int], LockMode, WaitPolicy)
+    case setTimeout(String, milliseconds: Int64?)
     case control(Syntax.Statement.Kind)
-  }
-
-  private struct Savepoint {
-    let name: String
-    let changes: Int
-    let deferredEvents: [RowEvent]
-    let modes: [(name: String?, isDeferred: Bool)]
   }
 
   /// The syntax of its statements, without `BEGIN` and `COMMIT`.
@@ -27,22 +22,43 @@ package struct PreparedTransaction: Sendable {
   package let isReadOnly: Bool
   /// The tables that it reads other than by their primary key. A row that such a read did not find cannot be observed.
   package let scannedTables: [Int]
-  /// The tables in which its statements update or delete.
-  package let updatedTables: [Int]
-  private let steps: [(step: Step, offset: Int)]
-  private let slots: Int
-  private let variables: Int
+  /// Whether it begins with `BEGIN`.
+  package let hasBegin: Bool
+  /// What `BEGIN` and `SET TRANSACTION` say.
+  package private(set) var modes: Syntax.TransactionModes = Syntax.TransactionModes()
+  /// Whether it takes locks other than by writing, and whether it locks whole tables.
+  package let takesLocks: Bool
+  package let locksTables: Bool
+  /// The parameters, and then the result columns of its statements.
+  package let variables: [SQLType.Field]
+  let steps: [(step: Step, offset: Int)]
+  let slots: Int
 
   package init(_ source: [UInt8], parameters: [SQLType.Field], _ schema: DatabaseSchema) throws {
     var (parser, all) = (SQLParser(source), ArraySlice<Syntax.Statement>())
     while let statement = try parser.next() { all.append(statement) }
-    let promise = all.first {
-      switch $0.kind {
-      case .readOnly, .begin(isReadOnly: true): true
-      default: false
+    var (promise, hasQuery): (Syntax.Statement?, Bool) = (nil, false)
+    for statement in all {
+      switch statement.kind {
+      case .begin(let own), .setTransaction(let own):
+        guard own.level == nil || !hasQuery else {
+          throw SQLFailure(
+            "the isolation level must be set before any query", at: statement.range.lowerBound)
+        }
+        (modes.level, modes.isDeferrable) = (
+          own.level ?? modes.level, own.isDeferrable || modes.isDeferrable
+        )
+        if own.isReadOnly { (promise, modes.isReadOnly) = (statement, true) }
+      case .query: hasQuery = true
+      case .rollBack where statement.range != all.last?.range:
+        throw SQLFailure(
+          "ROLLBACK can only be the last statement; write ABORT IF and a condition",
+          at: statement.range.lowerBound)
+      default: break
       }
     }
-    if case .begin? = all.first?.kind { all.removeFirst() }
+    hasBegin = if case .begin? = all.first?.kind { true } else { false }
+    if hasBegin { all.removeFirst() }
     if case .commit? = all.last?.kind { all.removeLast() }
     guard !all.isEmpty else { throw SQLFailure("the transaction has no statement", at: 0) }
     let binder = Binder(schema)
@@ -55,12 +71,18 @@ package struct PreparedTransaction: Sendable {
         }, offset
       )
     }
-    (statements, slots, variables) = (Array(all), binder.slotCount, binder.variables.count)
+    (statements, slots, variables) = (Array(all), binder.slotCount, binder.variables)
     isReadOnly = binder.writes.isEmpty && !binder.changesSequences
     if let promise, !isReadOnly {
       throw SQLFailure("a READ ONLY transaction cannot write", at: promise.range.lowerBound)
     }
-    updatedTables = binder.writes.filter { $0.kind != .insert }.map(\.table)
+    locksTables = steps.contains {
+      switch $0.step {
+      case .lock, .truncate: true
+      default: false
+      }
+    }
+    takesLocks = binder.takesLocks || locksTables
     let mayFireTriggers = binder.writes.contains { table, kind in
       !schema.tables[table].triggers.isEmpty
         || kind != .insert && !schema.tables[table].references.isEmpty
@@ -107,7 +129,11 @@ package struct PreparedTransaction: Sendable {
         throw SQLFailure.missing("deferrable constraint", name.last, among: known, at: name.offset)
       }
       return .control(statement.kind)
-    case .savepoint, .release, .rollBackTo, .readOnly, .ignored, .use(schema: nil):
+    case .lock(let names, let mode, let policy):
+      return .lock(try names.map(binder.schema.table), mode, policy)
+    case .setTimeout(let name, let value):
+      return .setTimeout(name, milliseconds: milliseconds(in: value))
+    case .savepoint, .release, .rollBackTo, .rollBack, .setTransaction, .ignored, .use(schema: nil):
       return .control(statement.kind)
     case .use: throw SQLFailure.unsupported("this search path")
     case .unparsed(let failure): throw failure
@@ -117,70 +143,32 @@ package struct PreparedTransaction: Sendable {
     }
   }
 
+  /// Reads a setting such as `500`, `2s` or `default`.
+  private static func milliseconds(in text: String) -> Int64? {
+    let digits: Substring = text.prefix(while: \.isNumber)
+    let units: [String: Int64] = ["": 1, "ms": 1, "s": 1_000, "min": 60_000, "h": 3_600_000]
+    guard let number = Int32(digits),
+      let unit = units[text.dropFirst(digits.count).filter { $0 != " " }]
+    else {
+      return text == "default" ? 0 : nil
+    }
+    return min(Int64(number) * unit, Int64(Int32.max))
+  }
+
+  /// The variables that hold the results of a statement.
+  package func resultVariables(of statement: Int) -> [Int] {
+    if case .query(_, let variables) = steps[statement].step {
+      variables.compactMap(\.self)
+    } else {
+      []
+    }
+  }
+
   /// Runs it up to and including the checks at commit. The session then has its changes.
   ///
   /// - Throws: `SQLFailure` if it rolls back.
   package func run(_ arguments: [SQLValue], in session: SQLSession) throws {
-    let frame = Frame(session, slots: slots)
-    frame.variables = arguments + repeatElement(.null, count: variables - arguments.count)
-    var savepoints: [Savepoint] = []
-    // After an error, statements are skipped until `ROLLBACK TO SAVEPOINT`.
-    var failure: SQLFailure?
-    for (step, offset) in steps {
-      if case .control(.rollBackTo) = step { failure = nil }
-      guard failure == nil else { continue }
-      do {
-        if let reason = try SQLFailure.locating(
-          at: offset, { try perform(step, frame, &savepoints) })
-        {
-          (failure, savepoints) = (SQLFailure(reason, at: offset), [])
-        }
-      } catch let error as SQLFailure where error.kind == .error {
-        failure = error
-      }
-      if let failure, savepoints.isEmpty { throw failure }
-    }
-    if let failure { throw failure }
-    try session.setConstraints([], isDeferred: false)
-  }
-
-  /// Returns the text of an `ABORT` statement that aborts.
-  private func perform(_ step: Step, _ frame: Frame, _ savepoints: inout [Savepoint]) throws
-    -> String?
-  {
-    let session = frame.session
-    func position(of name: String) throws -> Int {
-      guard let index = savepoints.lastIndex(where: { $0.name == name }) else {
-        throw SQLFailure("savepoint \"\(name)\" does not exist")
-      }
-      return index
-    }
-    switch step {
-    case .query(let statement, let variables):
-      let first = try session.execute(statement, in: frame).first
-      for case (let column, let variable?) in variables.enumerated() {
-        frame.variables[variable] = first?.values[column] ?? .null
-      }
-    case .abort(let condition, let when, let text):
-      if try session.command(in: frame, { try frame.satisfies(condition) }) == when { return text }
-    case .truncate(let plan): try session.truncate(plan)
-    case .control(.savepoint(let name)):
-      savepoints.append(
-        Savepoint(
-          name: name, changes: session.changes.count, deferredEvents: session.deferredEvents,
-          modes: session.modes))
-    case .control(.release(let name)): savepoints = Array(savepoints.prefix(try position(of: name)))
-    case .control(.rollBackTo(let name)):
-      let index = try position(of: name)
-      savepoints = Array(savepoints[...index])
-      session.rollBack(to: savepoints[index].changes)
-      (session.deferredEvents, session.modes) = (
-        savepoints[index].deferredEvents, savepoints[index].modes
-      )
-    case .control(.setConstraints(let names, let isDeferred)):
-      try session.setConstraints(names.map(\.last), isDeferred: isDeferred)
-    case .control: break
-    }
-    return nil
+    var run: TransactionRun = TransactionRun(self, arguments, in: session)
+    while !run.isFinished { try run.step() }
   }
 }

@@ -127,7 +127,7 @@ enum Procedure {
   {
     { frame in
       let session = frame.session
-      let (changes, events) = (session.changes.count, session.deferredEvents)
+      let savepoint: SQLSession.Savepoint = session.savepoint()
       do { return try body(frame) } catch let failure as SQLFailure where failure.kind == .error {
         for (conditions, handler) in handlers {
           if failure.condition == .raised, !conditions.isEmpty {
@@ -135,8 +135,7 @@ enum Procedure {
           }
           guard conditions.isEmpty || conditions.contains(where: { $0 == failure.condition })
           else { continue }
-          session.rollBack(to: changes)
-          session.deferredEvents = events
+          session.rollBack(to: savepoint)
           return try handler(frame)
         }
         throw failure

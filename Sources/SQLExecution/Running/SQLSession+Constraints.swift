@@ -105,6 +105,13 @@ extension SQLSession {
   /// Makes a prepared write.
   func store(_ write: RowWriting, command: Int) throws {
     let (table, change) = (schema.tables[write.table], changes.count)
+    if let concurrency {
+      try concurrency.lock(table: write.table, .rowExclusive, .wait)
+      // The caller has locked the row. A trigger or a later statement may need a stronger lock.
+      if let old = write.old, lockMode(for: write) == .forUpdate {
+        _ = try lock(old, of: write.table, .forUpdate)
+      }
+    }
     try append(
       SessionChange(
         table: write.table, after: write.new, old: write.old, command: command,
@@ -120,13 +127,15 @@ extension SQLSession {
     }
     // An update of the transaction's own row takes over the checks that wait for that row.
     let isOwn = write.old?.change != nil
-    for unique in table.uniques where write.new != nil {
+    for (position, unique) in table.uniques.enumerated() where write.new != nil {
       if unique.timing.isDeferrable {
         wait(for: .checkUnique(unique), unique.timing)
       } else if write.old == nil || differs(in: unique.lookup.columns) {
+        uniqueCheck = (change, position)
         try check(unique, change)
       }
     }
+    uniqueCheck = nil
     for exclusion in table.exclusions where write.new != nil {
       if exclusion.timing.isDeferrable {
         wait(for: .checkExclusion(exclusion), exclusion.timing)
@@ -216,7 +225,10 @@ extension SQLSession {
     case .findParent(let key):
       let values = key.columns.compactMap { change.after?[$0] }
       guard change.isCurrent, !values.contains(where: \.isNull),
-        try rows(of: key.parent, matching: key.lookups.parent, values).isEmpty
+        try lockedRows(
+          of: key.parent, matching: key.lookups.parent, values,
+          at: concurrency?.commandVersion() ?? 0, .forKeyShare
+        ).isEmpty
       else { return }
       throw violation(of: key, by: "insert or update on", key.child)
     }
@@ -232,7 +244,7 @@ extension SQLSession {
   private func check(_ unique: UniqueKey, _ position: Int) throws {
     let change = changes[position]
     guard let key = try change.after.flatMap({ try key(of: $0, in: unique.lookup) }),
-      try rows(of: change.table, matching: unique.lookup, key).count > 1
+      try settledRows(of: change.table, matching: unique.lookup, key).count > 1
     else { return }
     throw SQLFailure(
       "duplicate key value violates unique constraint \"\(unique.timing.name)\"", condition: .unique
@@ -251,21 +263,31 @@ extension SQLSession {
   ) throws {
     let old = key.parentColumns.compactMap { change.before?[$0] }
     guard !old.contains(where: \.isNull) else { return }
-    if action == .noAction, try !rows(of: key.parent, matching: key.lookups.parent, old).isEmpty {
+    let version: Int = concurrency?.latestVersion() ?? 0
+    if action == .noAction,
+      try !lockedRows(of: key.parent, matching: key.lookups.parent, old, at: version, .forKeyShare)
+        .isEmpty
+    {
       return
     }
-    if action != .noAction, action != .restrict { try requireReplicaIdentity(of: key.child) }
+    let changesChildren: Bool = action != .noAction && action != .restrict
+    if changesChildren { try requireReplicaIdentity(of: key.child) }
     let command = nextCommand()
     triggerDepth += 1
     defer { triggerDepth -= 1 }
-    for child in try rows(of: key.child, matching: key.lookups.children, old)
+    let mode: LockMode =
+      !changesChildren
+      ? .forKeyShare : action == .cascade && change.after == nil ? .forUpdate : .forNoKeyUpdate
+    for child in try lockedRows(
+      of: key.child, matching: key.lookups.children, old, at: version, mode)
     where try isCurrent(child, of: key.child, command: command) {
-      guard action != .noAction, action != .restrict else {
+      guard changesChildren else {
         var failure = violation(of: key, by: "update or delete on", key.parent)
         // PostgreSQL 18 has a name of its own for this error.
         if action == .restrict { failure.condition = nil }
         throw failure
       }
+      if child.change == nil { try concurrency?.requireInSnapshot(child.values, of: key.child) }
       var new = action == .cascade && change.after == nil ? nil : child.values
       for (column, parentColumn) in zip(key.columns, key.parentColumns) {
         let model = schema.tables[key.child].columns[column]

@@ -28,11 +28,13 @@ extension SQLSession {
         try copy(rows, into: schema.table(named: target ?? name), columns ?? own, binder)
       case .truncate(let names, let cascades):
         try truncate(TruncatePlan(names, cascades: cascades, schema))
-      case .begin, .commit, .ignored, .setConstraints, .use(schema: nil): break
+      case .begin, .commit, .ignored, .setConstraints, .setTransaction, .setTimeout, .lock,
+        .use(schema: nil):
+        break
       case .unparsed(let failure): throw failure
       case .definition:
         throw SQLFailure("the data cannot change the schema; write it with pg_dump --data-only")
-      case .abort, .readOnly, .savepoint, .release, .rollBackTo, .use:
+      case .abort, .rollBack, .savepoint, .release, .rollBackTo, .use:
         throw SQLFailure.unsupported("this statement in the data")
       }
     }

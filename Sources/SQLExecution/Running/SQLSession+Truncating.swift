@@ -32,6 +32,7 @@ struct TruncatePlan: Sendable {
 extension SQLSession {
   func truncate(_ plan: TruncatePlan) throws {
     for table in plan.tables {
+      try concurrency?.lock(table: table, .accessExclusive, .wait)
       let model: TableModel = schema.tables[table]
       if let key = model.references.first(where: { !plan.tables.contains($0.child) }) {
         throw SQLFailure(
@@ -47,7 +48,7 @@ extension SQLSession {
     }
     let command: Int = nextCommand()
     for table in plan.tables {
-      let old: [TableRow] = try rows(of: table, matching: RowLookup(terms: []), [])
+      let old: [TableRow] = try settledRows(of: table, matching: RowLookup(terms: []), [])
       try append(
         SessionChange(table: table, after: nil, old: nil, command: command, kind: .truncation))
       for row in old {

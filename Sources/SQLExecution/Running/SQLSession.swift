@@ -64,6 +64,10 @@ package final class SQLSession {
   let schema: DatabaseSchema
   /// Nil for a session that only evaluates expressions.
   let storage: (any SQLStorage)?
+  /// Nil if no other transaction is open while this one runs.
+  let concurrency: (any SQLConcurrency)?
+  /// The change whose unique indexes are being checked, and the position of the present one.
+  var uniqueCheck: (change: Int, unique: Int)?
   package let patterns: PatternCache
   /// In the order of execution, including those of triggers and cascades.
   @exclusivity(unchecked) package private(set) var changes: [SessionChange] = []
@@ -86,12 +90,13 @@ package final class SQLSession {
   package var orderedUUIDs: Int = 0
   package var settings: ApplicationSettings = ApplicationSettings()
   private var (commands, depth) = (0, 0)
-  private var drawn: [(sequence: String, value: Int64)] = []
+  var drawn: [(sequence: String, value: Int64)] = []
 
   package init(
     _ schema: DatabaseSchema, storage: (any SQLStorage)? = nil,
-    patterns: PatternCache = PatternCache()
+    patterns: PatternCache = PatternCache(), concurrency: (any SQLConcurrency)? = nil
   ) {
+    self.concurrency = concurrency
     (self.schema, self.storage, self.patterns) = (schema, storage, patterns)
   }
 
@@ -115,7 +120,8 @@ package final class SQLSession {
     let outer = events
     (events, depth) = ([], depth + 1)
     defer { (events, depth) = (outer, depth - 1) }
-    (frame.cache, frame.snapshot, frame.command) = ([:], changes.count, nextCommand())
+    frame.snapshot = Snapshot(changes: changes.count, version: concurrency?.commandVersion() ?? 0)
+    (frame.cache, frame.command) = ([:], nextCommand())
     let result = try body()
     try fireEvents()
     return result
@@ -152,28 +158,35 @@ package final class SQLSession {
     return key.contains(where: \.isNull) ? nil : key
   }
 
-  /// - Parameter snapshot: The number of the transaction's changes that are visible.
-  func rows(of table: Int, matching lookup: RowLookup, _ values: [SQLValue], snapshot: Int = .max)
+  func noteRead(of table: Int, key: [SQLValue], at version: Int) {
+    guard let concurrency else {
+      storage?.noteRead(of: table, key: key)
+      return
+    }
+    concurrency.noteRead(of: table, key: key, at: version)
+  }
+
+  func rows(of table: Int, matching lookup: RowLookup, _ values: [SQLValue], snapshot: Snapshot)
     throws -> [TableRow]
   {
     var rows: [TableRow] = []
-    for stored in try storage?.rows(of: table, matching: lookup, values) ?? []
-    where try matches(stored, lookup, values) {
-      let row = TableRow(stored, origins: [(table, stored)])
-      if replacement(of: row, in: table) ?? .max >= snapshot { rows.append(row) }
+    let committed: [[SQLValue]]? =
+      try concurrency?.rows(of: table, matching: lookup, values, at: snapshot.version)
+      ?? storage?.rows(of: table, matching: lookup, values)
+    for stored in committed ?? [] where try matches(stored, lookup, values) {
+      let row = TableRow(stored, origins: [(table, stored, snapshot.version)])
+      if replacement(of: row, in: table) ?? .max >= snapshot.changes { rows.append(row) }
     }
-    guard let count = overlays[table]?.written.count else { return rows }
-    for change in try written(in: table, count: count, matching: lookup, values) {
+    for change in try written(in: table, matching: lookup, values) {
       try countStep()
-      if change < snapshot, changes[change].replacement ?? .max >= snapshot {
+      if change < snapshot.changes, changes[change].replacement ?? .max >= snapshot.changes {
         rows.append(TableRow(changes[change].after ?? [], change: change))
       }
     }
     return rows
   }
 
-  private func matches(_ row: [SQLValue], _ lookup: RowLookup, _ values: [SQLValue]) throws -> Bool
-  {
+  func matches(_ row: [SQLValue], _ lookup: RowLookup, _ values: [SQLValue]) throws -> Bool {
     guard try lookup.predicate.map({ try evaluate($0, on: row).isTrue }) ?? true else {
       return false
     }
@@ -185,9 +198,8 @@ package final class SQLSession {
   }
 
   /// Returns the changes that wrote a matching row. Most transactions write so few rows that an index would cost more than it saves.
-  private func written(in table: Int, count: Int, matching lookup: RowLookup, _ values: [SQLValue])
-    throws -> [Int]
-  {
+  func written(in table: Int, matching lookup: RowLookup, _ values: [SQLValue]) throws -> [Int] {
+    guard let count = overlays[table]?.written.count else { return [] }
     guard count > 8 else {
       return try overlays[table]?.written.filter {
         try matches(changes[$0].after ?? [], lookup, values)
@@ -205,7 +217,9 @@ package final class SQLSession {
     return overlays[table]?.indexes[lookup.identity]?.rows[values] ?? []
   }
 
-  private func replacement(of row: TableRow, in table: Int) -> Int? {
+  package func hasChanged(_ table: Int) -> Bool { overlays[table] != nil }
+
+  func replacement(of row: TableRow, in table: Int) -> Int? {
     if let change = row.change { return changes[change].replacement }
     guard overlays[table]?.hidden.isEmpty == false else { return nil }
     return overlays[table]?.hidden[schema.tables[table].key.map { row.values[$0] }]
@@ -223,6 +237,7 @@ package final class SQLSession {
 
   func append(_ change: SessionChange) throws {
     try countStep()
+    try concurrency?.note(change)
     setReplacement(of: change, to: changes.count)
     if change.after != nil {
       overlays[change.table, default: Overlay()].written.append(changes.count)
@@ -230,9 +245,44 @@ package final class SQLSession {
     changes.append(change)
   }
 
-  /// Undoes the changes after the first `count`.
-  func rollBack(to count: Int) {
+  /// A point of the transaction to return to.
+  struct Savepoint {
+    fileprivate let changes: Int
+    fileprivate let locks: Int
+    fileprivate let deferredEvents: [RowEvent]
+    fileprivate let modes: [(name: String?, isDeferred: Bool)]
+  }
+
+  func savepoint() -> Savepoint {
+    Savepoint(
+      changes: changes.count, locks: concurrency?.lockCount() ?? 0, deferredEvents: deferredEvents,
+      modes: modes)
+  }
+
+  func rollBack(to savepoint: Savepoint) {
     settings.forgetValues()
+    undoChanges(after: savepoint.changes)
+    (deferredEvents, modes) = (savepoint.deferredEvents, savepoint.modes)
+    concurrency?.releaseLocks(after: savepoint.locks)
+  }
+
+  /// Returns a function that undoes a statement, so that it can run again. Its locks stay.
+  func undoing() -> (SQLSession) -> Void {
+    let (count, state) = (
+      changes.count, (deferredEvents, modes, settings, drawn, orderedUUIDs, stepsLeft)
+    )
+    return { session in
+      session.undoChanges(after: count)
+      (
+        session.deferredEvents, session.modes, session.settings, session.drawn,
+        session.orderedUUIDs, session.stepsLeft
+      ) = state
+      session.events = []
+    }
+  }
+
+  private func undoChanges(after count: Int) {
+    uniqueCheck = nil
     while changes.count > count {
       let change = changes.removeLast()
       setReplacement(of: change, to: nil)
@@ -249,53 +299,5 @@ package final class SQLSession {
       overlays[change.table, default: Overlay()].hidden[
         schema.tables[change.table].key.map { old.values[$0] }] = position
     }
-  }
-}
-
-extension SQLSession: SQLEnvironment {
-  package var now: Int64 { storage?.now ?? 0 }
-
-  package func random() -> UInt64 { storage?.random() ?? 0 }
-
-  package func nextValue(ofSequence name: String) throws -> Int64 {
-    let sequence = try schema.sequence(named: name)
-    guard let value = storage?.advance(sequence), sequence.range.contains(value) else {
-      throw SQLFailure("the sequence \"\(name)\" has reached its limit")
-    }
-    remember(value, of: name)
-    return value
-  }
-
-  private func remember(_ value: Int64, of sequence: String) {
-    drawn.removeAll { $0.sequence == sequence }
-    drawn.append((sequence, value))
-  }
-
-  package func currentValue(ofSequence name: String?) throws -> Int64 {
-    guard let found = drawn.last(where: { name == nil || $0.sequence == name }) else {
-      // The value depends on what the connection did before.
-      throw SQLFailure.unsupported("currval or lastval before nextval in the same transaction")
-    }
-    return found.value
-  }
-
-  package func setValue(ofSequence name: String, to value: Int64, isUsed: Bool) throws {
-    let sequence = try schema.sequence(named: name)
-    guard sequence.range.contains(value) else {
-      throw SQLFailure("\(value) is out of bounds for the sequence \"\(name)\"")
-    }
-    storage?.setLastValue(isUsed ? value : value &- sequence.increment, of: sequence)
-    if isUsed { remember(value, of: name) }
-  }
-
-  package func sequence(ofTable table: String, column: String) throws -> String? {
-    guard
-      let found = schema.tables.first(where: { $0.name == table })?.columns.first(where: {
-        $0.name == column
-      })
-    else {
-      throw SQLFailure("column \"\(column)\" of relation \"\(table)\" does not exist")
-    }
-    return found.sequence
   }
 }

@@ -18,14 +18,48 @@ struct Scan: Sendable {
   let root: Node?
   let condition: BoundExpression?
   let slots: [Int]
+  /// The slots whose rows the statement locks. It reads the version that it has locked, which may be newer than the one found here.
+  var lockedSlots: [Int] = []
+
+  private struct Enough: Error {}
 
   /// Returns the rows of the slots, for each combination that satisfies the condition.
-  func states(_ frame: Frame) throws -> [[TableRow]] {
+  func states(_ frame: Frame, most: Int = .max) throws -> [[TableRow]] {
     guard let root else { return try frame.satisfies(condition) ? [[]] : [] }
     for slot in slots { frame.cache[slot] = nil }
     var states: [[TableRow]] = []
-    try each(root, frame) { if try frame.satisfies(condition) { states.append(frame.save(slots)) } }
+    do {
+      try each(root, frame) {
+        guard try frame.satisfies(condition) else { return }
+        states.append(frame.save(slots))
+        if !lockedSlots.isEmpty { frame.lockableRows += 1 }
+        if states.count == most { throw Enough() }
+      }
+    } catch is Enough {}
     return states
+  }
+
+  /// Tests the frame's rows again, after one was replaced by its newest version. No other combination of rows is tried.
+  func stillMatches(_ frame: Frame) throws -> Bool {
+    func joins(_ node: Node?) throws -> Bool {
+      guard case .join(let left, let right, let condition, let padding)? = node else { return true }
+      guard try joins(left) else { return false }
+      if try padding?.allSatisfy({ frame.rows[$0.slot].isPadding }) == true
+        || joins(right) && frame.satisfies(condition)
+      {
+        return true
+      }
+      Self.pad(padding ?? [], frame)
+      return padding != nil
+    }
+    return try joins(root) && frame.satisfies(condition)
+  }
+
+  private static func pad(_ slots: [(slot: Int, width: Int)], _ frame: Frame) {
+    for (slot, width) in slots {
+      frame.rows[slot] = TableRow(Array(repeating: .null, count: width))
+      frame.rows[slot].isPadding = true
+    }
   }
 
   private func each(
@@ -43,10 +77,16 @@ struct Scan: Sendable {
       try visit(
         isLateral ? query.run(frame) : frame.cached(slot) { try query.run(frame) }, in: slot)
     case .table(let table, let slot, let lookup, let equalities, let isByKey):
+      let (session, snapshot): (SQLSession, Snapshot) = (frame.session, frame.snapshot)
+      let isLocked: Bool = session.concurrency != nil && lockedSlots.contains(slot)
       for key in try keys(equalities, frame) {
-        if isByKey { frame.session.storage?.noteRead(of: table, key: key) }
-        try visit(
-          frame.session.rows(of: table, matching: lookup, key, snapshot: frame.snapshot), in: slot)
+        if isByKey, !isLocked { session.noteRead(of: table, key: key, at: snapshot.version) }
+        try session.concurrency?.noteSearch(of: table, matching: lookup, key)
+        let earlier: Int = frame.lockableRows
+        try visit(session.rows(of: table, matching: lookup, key, snapshot: snapshot), in: slot)
+        if isByKey, isLocked, frame.lockableRows == earlier {
+          session.noteRead(of: table, key: key, at: snapshot.version)
+        }
       }
     case .fullJoin(let left, let right):
       try each(left, frame, body)
@@ -60,10 +100,7 @@ struct Scan: Sendable {
           if !skipsMatches { try body() }
         }
         guard let padding, !isMatched else { return }
-        for (slot, width) in padding {
-          frame.rows[slot] = TableRow(Array(repeating: .null, count: width))
-          frame.rows[slot].isPadding = true
-        }
+        Self.pad(padding, frame)
         try body()
       }
     }

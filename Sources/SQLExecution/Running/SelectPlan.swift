@@ -45,17 +45,28 @@ struct SelectPlan: Sendable {
   let limit: BoundExpression?
   /// Whether it is a subquery whose columns PostgreSQL computes only where the outer query uses them.
   let isLazy: Bool
+  let locking: RowLocking?
+  /// Whether its condition has effects, such as taking an advisory lock. It is then not tested beyond the limit.
+  let hasVolatileCondition: Bool
 
   @Sendable func run(_ frame: Frame) throws -> [TableRow] {
     let (skipped, count) = (try size(skip, frame) ?? 0, try size(limit, frame) ?? .max)
     guard count > 0 else { return [] }
-    var states = try scan.states(frame)
-    if let groups { states = try grouped(states, by: groups, frame) }
-    if !windows.isEmpty { try addWindows(to: &states, frame) }
     let hasSets = columns.contains(where: \.isSet)
     let (isStreaming, keys) = (
       order.isEmpty && distinct == nil && !hasSets, sortColumns + (distinct ?? [])
     )
+    let needed: Int = min(count, .max - skipped) + skipped
+    let locking: RowLocking? = frame.session.concurrency == nil ? nil : locking
+    if let concurrency = frame.session.concurrency { try locking?.lockTables(concurrency) }
+    let stopsEarly: Bool =
+      hasVolatileCondition && isStreaming && groups == nil && windows.isEmpty && locking == nil
+    var states = try scan.states(frame, most: stopsEarly ? needed : .max)
+    if let groups { states = try grouped(states, by: groups, frame) }
+    if !windows.isEmpty { try addWindows(to: &states, frame) }
+    if isStreaming, let locking {
+      states = try locking.lock(states, most: needed, of: scan, frame).map { $1 ?? states[$0] }
+    }
     if isStreaming { states = Array(states.dropFirst(skipped).prefix(count)) }
     // Volatile columns are computed after sorting, so that `nextval` numbers the rows in their order.
     let late =
@@ -81,6 +92,14 @@ struct SelectPlan: Sendable {
     if let distinct {
       var seen: Set<[SQLValue]> = []
       rows = rows.filter { _, row in seen.insert(distinct.map { row.values[$0] }).inserted }
+    }
+    if !isStreaming, let locking {
+      rows = try locking.lock(rows.lazy.map(\.state), most: needed, of: scan, frame).map {
+        index, changed in
+        guard let changed else { return rows[index] }
+        frame.restore(changed, to: slots)
+        return (changed, try project(frame, skipping: late, needing: keys))
+      }
     }
     let kept = isStreaming ? rows[...] : rows.dropFirst(skipped).prefix(count)
     if let failure {

@@ -42,6 +42,7 @@ struct WritePlan: Sendable {
     if insertion == nil || conflict?.assignments.isEmpty == false {
       try frame.session.requireReplicaIdentity(of: table)
     }
+    try frame.session.concurrency?.lock(table: table, .rowExclusive, .wait)
     var results: [TableRow] = []
     func finish(_ versions: Versions) throws {
       let (old, written) = versions
@@ -68,7 +69,7 @@ struct WritePlan: Sendable {
       let key = session.schema.tables[table].key
       var pending: [(state: [TableRow], write: RowWriting)] = []
       for state in states {
-        frame.restore(frame.observing(state), to: scan.slots)
+        frame.restore(session.concurrency == nil ? frame.observing(state) : state, to: scan.slots)
         guard try session.isCurrent(frame.rows[slot], of: table, command: frame.command),
           scan.slots.count == 1 || matched.insert(key.map { frame.rows[slot].values[$0] }).inserted
         else { continue }
@@ -77,10 +78,41 @@ struct WritePlan: Sendable {
       if pending.count > 1 { try session.requireOrderIndependence(of: pending.map(\.write)) }
       for (state, write) in pending {
         frame.restore(state, to: scan.slots)
-        try finish((write.old?.values, session.perform(write, command: frame.command)))
+        try finish(
+          session.concurrency == nil
+            ? (write.old?.values, session.perform(write, command: frame.command))
+            : lockAndPerform(write, scan, frame))
       }
     }
     return results
+  }
+
+  /// If another transaction has changed the row meanwhile, the condition and the new values are computed again on that version.
+  private func lockAndPerform(_ proposed: RowWriting, _ scan: Scan, _ frame: Frame) throws
+    -> Versions
+  {
+    let session: SQLSession = frame.session
+    // PostgreSQL checks the new row before it waits, unless it has to lock the old one for a BEFORE trigger.
+    let prepared: RowWriting? =
+      session.schema.tables[table].triggers.contains(where: \.syntax.isBefore)
+      ? nil : try session.prepare(proposed)
+    guard
+      let (row, isChanged) = try session.lock(
+        frame.rows[slot], of: table, session.lockMode(for: prepared ?? proposed))
+    else { return (nil, nil) }
+    frame.rows[slot] = row
+    guard try !isChanged || scan.stillMatches(frame) else { return (nil, nil) }
+    frame.observing(frame.save(scan.slots))
+    guard let prepared, !isChanged else {
+      return (
+        row.values,
+        try session.perform(
+          isChanged ? change(row, by: assignments, frame) : proposed, command: frame.command)
+      )
+    }
+    guard try session.isCurrent(row, of: table, command: frame.command) else { return (nil, nil) }
+    try session.store(prepared, command: frame.command)
+    return (row.values, prepared.new ?? row.values)
   }
 
   private func change(_ old: TableRow, by assignments: Assignments, _ frame: Frame) throws
@@ -116,11 +148,35 @@ struct WritePlan: Sendable {
     return (existing.values, try session.perform(update, command: frame.command))
   }
 
+  /// Returns the row that an insert conflicts with. For `DO UPDATE` it is locked.
   private func rival(of new: [SQLValue], _ conflict: Conflict, _ frame: Frame) throws -> TableRow? {
+    let session: SQLSession = frame.session
+    while let existing = try search(for: new, conflict, frame) {
+      guard let concurrency = session.concurrency, existing.change == nil else { return existing }
+      let setsKey: Bool = session.schema.tables[table].uniques.contains { unique in
+        conflict.assignments.contains { unique.lookup.columns.contains($0.column) }
+      }
+      if try conflict.assignments.isEmpty
+        || session.lock(existing, of: table, setsKey ? .forUpdate : .forNoKeyUpdate)?.isChanged
+          == false
+      {
+        try concurrency.requireInSnapshot(existing.values, of: table)
+        return existing
+      }
+    }
+    return nil
+  }
+
+  private func search(for new: [SQLValue], _ conflict: Conflict, _ frame: Frame) throws -> TableRow?
+  {
+    let session: SQLSession = frame.session
     for lookup in conflict.arbiters {
-      guard let key = try frame.session.key(of: new, in: lookup) else { continue }
-      if conflict.isByKey { frame.session.storage?.noteRead(of: table, key: key) }
-      if let existing = try frame.session.rows(of: table, matching: lookup, key).first {
+      guard let key = try session.key(of: new, in: lookup) else { continue }
+      if conflict.isByKey, session.concurrency == nil {
+        session.noteRead(of: table, key: key, at: 0)
+      }
+      if let existing = try session.settledRows(of: table, matching: lookup, key).first {
+        try session.concurrency?.noteSearch(of: table, matching: lookup, key)
         return existing
       }
     }

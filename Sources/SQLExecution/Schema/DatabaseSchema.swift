@@ -156,7 +156,7 @@ package final class RowLookup: Sendable {
   /// Equal for equal searches of one table.
   package let identity: [Int]
   /// The columns that its terms and its condition read.
-  let columns: [Int]
+  package let columns: [Int]
 
   init(terms: [RowExpression], predicate: RowExpression? = nil) {
     (self.terms, self.predicate) = (terms, predicate)

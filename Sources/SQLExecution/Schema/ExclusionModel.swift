@@ -56,18 +56,26 @@ extension SQLSession {
   func rival(of row: [SQLValue], in table: Int, _ exclusion: ExclusionModel, isStored: Bool = true)
     throws -> TableRow?
   {
-    guard let terms = try key(of: row, in: exclusion.terms),
+    guard try key(of: row, in: exclusion.terms) != nil,
       let values = try key(of: row, in: exclusion.candidates)
     else { return nil }
-    let (frame, identity): (Frame, [Int]) = (Frame(self, slots: 2), schema.tables[table].key)
-    frame.rows[0].values = terms
-    return try rows(of: table, matching: exclusion.candidates, values).first { other in
-      guard !isStored || identity.contains(where: { other.values[$0] != row[$0] }),
-        let others = try key(of: other.values, in: exclusion.terms)
-      else { return false }
-      frame.rows[1].values = others
-      return try exclusion.operators.allSatisfy { try $0.evaluate(frame).isTrue }
+    let identity: [Int] = schema.tables[table].key
+    func conflicts(_ other: [SQLValue]) throws -> Bool {
+      try (!isStored || identity.contains { other[$0] != row[$0] })
+        && exclude(row, other, exclusion)
     }
+    return try settledRows(of: table, matching: exclusion.candidates, values, where: conflicts)
+      .first { try conflicts($0.values) }
+  }
+
+  /// Whether two rows conflict.
+  func exclude(_ row: [SQLValue], _ other: [SQLValue], _ exclusion: ExclusionModel) throws -> Bool {
+    guard let terms = try key(of: row, in: exclusion.terms),
+      let others = try key(of: other, in: exclusion.terms)
+    else { return false }
+    let frame: Frame = Frame(self, slots: 2)
+    (frame.rows[0].values, frame.rows[1].values) = (terms, others)
+    return try exclusion.operators.allSatisfy { try $0.evaluate(frame).isTrue }
   }
 
   /// Returns the first exclusion constraint that a stored row violates, with the other row.

@@ -35,7 +35,7 @@ extension SQLParser {
     query.order = try orderBy()
     while try limit(of: &query) || lockingClause(of: &query) {}
     if case .select = query.body { return query }
-    if query.locked != nil { throw SQLFailure.unsupported("FOR UPDATE on this query", at: start) }
+    if !query.locks.isEmpty { throw SQLFailure.unsupported("FOR UPDATE on this query", at: start) }
     if query.order.isEmpty, query.limit == nil, query.skip == nil { return query }
     let inner = Syntax.Query(body: query.body, offset: start)
     let all = Syntax.Item(expression: Expression(.star([]), at: start))
@@ -141,16 +141,18 @@ extension SQLParser {
     return true
   }
 
-  /// Reads `FOR UPDATE` and its kin. A region runs one transaction at a time, so no row is ever locked.
+  /// Reads `FOR UPDATE` and its kin.
   private mutating func lockingClause(of query: inout Syntax.Query) throws -> Bool {
     guard accept("for") else { return false }
-    if !(accept("update") || accept("no", "key", "update") || accept("key", "share")) {
-      try expect("share")
-    }
+    let mode: LockMode =
+      if accept("update") { .forUpdate } else if accept("no", "key", "update") {
+        .forNoKeyUpdate
+      } else if accept("key") { .forKeyShare } else { .forShare }
+    if mode == .forKeyShare || mode == .forShare { try expect("share") }
     let names: [Syntax.Name] = accept("of") ? try list { try $0.name() } : []
-    query.locked =
-      names.isEmpty || query.locked?.isEmpty == true ? [] : (query.locked ?? []) + names
-    _ = accept("nowait") || accept("skip", "locked")
+    let policy: WaitPolicy =
+      accept("nowait") ? .noWait : accept("skip", "locked") ? .skipLocked : .wait
+    query.locks.append(Syntax.Locking(mode: mode, tables: names, policy: policy))
     return true
   }
 

@@ -1,4 +1,4 @@
-// Transaction control, settings, COPY and TRUNCATE.
+// Transaction control, locks, settings, COPY and TRUNCATE.
 
 extension SQLParser {
   /// The settings that cannot change a result.
@@ -6,8 +6,8 @@ extension SQLParser {
     "application_name", "check_function_bodies", "client_min_messages",
     "default_table_access_method",
     "default_tablespace", "default_with_oids", "escape_string_warning", "extra_float_digits",
-    "idle_in_transaction_session_timeout", "jit", "lock_timeout", "row_security",
-    "statement_timeout", "transaction_timeout", "work_mem", "xmloption",
+    "idle_in_transaction_session_timeout", "jit", "row_security", "transaction_timeout", "work_mem",
+    "xmloption",
   ]
   /// The values that other settings always have.
   private static let fixedSettings: [String: [String]] = [
@@ -33,7 +33,7 @@ extension SQLParser {
       let when = advance().text == "if"
       return .abort(try expression(), when: when)
     case "begin", "start":
-      return .begin(isReadOnly: try transactionModes())
+      return .begin(try transactionModes())
     case "commit", "end":
       advance()
       accept(anyOf: "work", "transaction")
@@ -45,6 +45,7 @@ extension SQLParser {
     case "create", "alter", "drop", "rename":
       return try definition().map { .definition($0) } ?? .ignored
     case "do" where dialect == .postgres: return .definition(try guardedDefinition())
+    case "lock" where dialect == .postgres: return try lock()
     case "grant", "revoke", "notify", "comment", "analyze", "lock", "deallocate":
       skipRest()
       return .ignored
@@ -54,25 +55,56 @@ extension SQLParser {
     }
   }
 
-  /// Skips the isolation level. A region runs one transaction at a time, which every level allows.
-  ///
-  /// - Returns: Whether the transaction is `READ ONLY`.
-  private mutating func transactionModes() throws -> Bool {
-    var isReadOnly = false
+  private mutating func transactionModes() throws -> Syntax.TransactionModes {
+    var modes: Syntax.TransactionModes = Syntax.TransactionModes()
     while current.kind != .end {
       try refuse("snapshot")
-      if advance().text == "only" { isReadOnly = true }
+      switch advance().text {
+      case "only": modes.isReadOnly = true
+      case "not": accept("deferrable")
+      case "deferrable": modes.isDeferrable = true
+      case "level":
+        if accept("serializable") {
+          modes.level = .serializable
+        } else if accept("repeatable", "read") {
+          modes.level = .repeatableRead
+        } else if accept("read", "committed") || accept("read", "uncommitted") {
+          modes.level = .readCommitted
+        } else {
+          throw unexpected()
+        }
+      default: break
+      }
     }
-    return isReadOnly
+    return modes
+  }
+
+  private mutating func lock() throws -> Syntax.Statement.Kind {
+    try expect("lock")
+    accept("table")
+    let tables: [Syntax.Name] = try list { parser in
+      parser.accept("only")
+      return try parser.qualifiedName()
+    }
+    var mode: LockMode = .accessExclusive
+    if accept("in") {
+      let start: Int = offset
+      var words: [String] = []
+      while current.kind != .end, keyword != "mode" { words.append(advance().text) }
+      try expect("mode")
+      guard let index = LockMode.names.firstIndex(of: words.joined(separator: " ")) else {
+        throw SQLFailure("expected a lock mode, such as SHARE or EXCLUSIVE", at: start)
+      }
+      mode = LockMode.allCases[index]
+    }
+    return .lock(tables, mode, accept("nowait") ? .noWait : .wait)
   }
 
   private mutating func savepoint() throws -> Syntax.Statement.Kind {
-    let (start, word) = (offset, advance().text)
+    let word = advance().text
     if word == "rollback" {
       accept(anyOf: "work", "transaction")
-      guard accept("to") else {
-        throw SQLFailure("write ABORT IF true in place of ROLLBACK", at: start)
-      }
+      guard accept("to") else { return .rollBack }
     }
     if word != "savepoint" { accept("savepoint") }
     let name = try identifier()
@@ -88,9 +120,13 @@ extension SQLParser {
       try expect("immediate")
       return .setConstraints(names, isDeferred: false)
     }
-    if keyword == "transaction" { return try transactionModes() ? .readOnly : .ignored }
+    if keyword == "transaction" { return .setTransaction(try transactionModes()) }
     accept(anyOf: "local", "session")
     let start = offset
+    if keyword == "characteristics" {
+      throw SQLFailure.unsupported(
+        "SET SESSION CHARACTERISTICS (use workload.isolation)", at: start)
+    }
     let name = accept("time", "zone") ? "timezone" : try qualifiedName().text
     accept(anyOf: "=", "to")
     return try setting(name, values: try list { $0.advance().text }, at: start)
@@ -107,6 +143,10 @@ extension SQLParser {
       guard !schemas.isEmpty else { return .use(schema: nil) }
       let first = values.first { $0 == "public" || $0 == schemas[0] && !$0.contains(",") }
       return .use(schema: first ?? "public")
+    }
+    if name == "lock_timeout" || name == "statement_timeout" {
+      skipRest()
+      return .setTimeout(name, value: values.joined())
     }
     guard
       Self.harmlessSettings.contains(name)

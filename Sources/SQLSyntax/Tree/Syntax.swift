@@ -125,8 +125,7 @@ package enum Syntax {
     package var order: [Ordering] = []
     package var limit: Expression?
     package var skip: Expression?
-    /// The tables of `FOR UPDATE OF` and its kin. No names stand for all tables.
-    package var locked: [Name]?
+    package var locks: [Locking] = []
     package let offset: Int
   }
 
@@ -215,10 +214,12 @@ package enum Syntax {
       case query(Query)
       /// `ABORT IF` or `ABORT UNLESS`.
       case abort(Expression, when: Bool)
-      case begin(isReadOnly: Bool)
-      /// `SET TRANSACTION READ ONLY`.
-      case readOnly
-      case commit
+      case begin(TransactionModes)
+      case setTransaction(TransactionModes)
+      case commit, rollBack
+      case lock([Name], LockMode, WaitPolicy)
+      /// `SET lock_timeout` or `SET statement_timeout`.
+      case setTimeout(String, value: String)
       case savepoint(String)
       case release(String)
       case rollBackTo(String)

@@ -132,4 +132,8 @@ package protocol SQLEnvironment: AnyObject {
   func setValue(ofSequence name: String, to value: Int64, isUsed: Bool) throws
   /// The sequence of a serial or identity column.
   func sequence(ofTable table: String, column: String) throws -> String?
+  /// Returns false if another connection has the lock, and the policy is not to wait.
+  func acquire(_ lock: AdvisoryLock, _ policy: WaitPolicy) throws -> Bool
+  /// Returns false if the connection does not have the lock.
+  func release(_ lock: AdvisoryLock) throws -> Bool
 }

@@ -1,44 +1,45 @@
-// Sequences, random values, advisory locks and settings.
+// Sequences, random values and settings.
 
 import SQLSyntax
 
 extension Builtin {
-  static let system: [Builtin] = [
-    Builtin("nextval(text) bigint", .volatile) {
-      .integer(try $0.environment.nextValue(ofSequence: SQLParser.name(in: $0[0].text)))
-    },
-    Builtin("currval(text) bigint", .volatile) {
-      .integer(try $0.environment.currentValue(ofSequence: SQLParser.name(in: $0[0].text)))
-    },
-    Builtin("lastval() bigint", .volatile) {
-      .integer(try $0.environment.currentValue(ofSequence: nil))
-    },
-    Builtin("setval(text, bigint, boolean?) bigint", .volatile) {
-      try $0.environment.setValue(
-        ofSequence: SQLParser.name(in: $0[0].text), to: $0[1].integer,
-        isUsed: $0[optional: 2]?.isTrue ?? true)
-      return $0[1]
-    },
-    Builtin("pg_get_serial_sequence(text, text) text", .stable) {
-      let name = try $0.environment.sequence(
-        ofTable: SQLParser.name(in: $0[0].text), column: $0[1].text)
-      return name.map { .text($0.split(separator: ".").map { "\"\($0)\"" }.joined(separator: ".")) }
-        ?? .null
-    },
-    Builtin("random() double", .volatile) {
-      .float(Double($0.environment.random() >> 11) * 0x1p-53)
-    },
-    Builtin("gen_random_uuid() uuid", .volatile, randomUUID),
-    Builtin("uuid_generate_v4() uuid", .volatile, randomUUID),
-    Builtin("uuidv4() uuid", .volatile, randomUUID),
-    Builtin("uuidv7() uuid", .volatile, orderedUUID),
-    Builtin("pg_trigger_depth() integer", .stable) { .integer(Int64($0.environment.triggerDepth)) },
-    // A region runs one transaction at a time, so a lock is always free.
-    Builtin("pg_advisory_xact_lock(bigint) void", .volatile) { _ in .text("") },
-    Builtin("pg_advisory_xact_lock(integer, integer) void", .volatile) { _ in .text("") },
-    Builtin("pg_try_advisory_xact_lock(bigint) boolean", .volatile) { _ in .boolean(true) },
-    Builtin("pg_notify(text, text) void", .volatile) { _ in .text("") },
-  ]
+  static let system: [Builtin] =
+    [
+      Builtin("nextval(text) bigint", .volatile) {
+        .integer(try $0.environment.nextValue(ofSequence: SQLParser.name(in: $0[0].text)))
+      },
+      Builtin("currval(text) bigint", .volatile) {
+        .integer(try $0.environment.currentValue(ofSequence: SQLParser.name(in: $0[0].text)))
+      },
+      Builtin("lastval() bigint", .volatile) {
+        .integer(try $0.environment.currentValue(ofSequence: nil))
+      },
+      Builtin("setval(text, bigint, boolean?) bigint", .volatile) {
+        try $0.environment.setValue(
+          ofSequence: SQLParser.name(in: $0[0].text), to: $0[1].integer,
+          isUsed: $0[optional: 2]?.isTrue ?? true)
+        return $0[1]
+      },
+      Builtin("pg_get_serial_sequence(text, text) text", .stable) {
+        let name = try $0.environment.sequence(
+          ofTable: SQLParser.name(in: $0[0].text), column: $0[1].text)
+        return name.map {
+          .text($0.split(separator: ".").map { "\"\($0)\"" }.joined(separator: "."))
+        }
+          ?? .null
+      },
+      Builtin("random() double", .volatile) {
+        .float(Double($0.environment.random() >> 11) * 0x1p-53)
+      },
+      Builtin("gen_random_uuid() uuid", .volatile, randomUUID),
+      Builtin("uuid_generate_v4() uuid", .volatile, randomUUID),
+      Builtin("uuidv4() uuid", .volatile, randomUUID),
+      Builtin("uuidv7() uuid", .volatile, orderedUUID),
+      Builtin("pg_trigger_depth() integer", .stable) {
+        .integer(Int64($0.environment.triggerDepth))
+      },
+      Builtin("pg_notify(text, text) void", .volatile) { _ in .text("") },
+    ] + advisoryLocks
 
   static let settings: [Builtin] = [
     Builtin("current_schema() text", .stable) { _ in .text("public") },

@@ -177,7 +177,8 @@ extension World {
       }
       return
     }
-    if admission != nil, let request = requests.peek(slot) {
+    // The statements of an open transaction come from the app tier itself.
+    if admission != nil, let request = requests.peek(slot), !request.operation.has(.continues) {
       messageTrace?.keep(request.id)
       offer(.request(request.id, slot: slot), at: region)
     } else {
@@ -291,7 +292,9 @@ extension World {
   /// - Parameter losing: How many of the last commits are gone for certain.
   mutating func crash(_ region: Int, losing: Int = 0) -> Int {
     guard servers[region].isUp else { return 0 }
-    let caught = servers[region].outstanding
+    let isInTransaction =
+      (stores[region] as? any SQLStore)?.sql?.sessions?.hasOpenTransactions == true
+    let caught = servers[region].outstanding + (isInTransaction ? 1 : 0)
     for input in servers[region].inbox.waiting {
       if isTraced { messageTrace?.lose(Int(input.traced) - 1, .crashed) }
       switch input.kind {

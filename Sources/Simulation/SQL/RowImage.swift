@@ -71,11 +71,29 @@ package struct Truncation: Sendable {
 
 /// What a call did in one region.
 package struct Execution: Sendable {
+  /// What became of a request of a transaction that runs statement by statement.
+  package enum Progress: Sendable {
+    /// The transaction has committed or failed.
+    case ended
+    /// It has failed to serialize, or was the victim of a deadlock. Another attempt may succeed.
+    case conflict
+    /// The statement has ended, and the transaction is open.
+    case open
+    case waiting
+    /// The region does not have the transaction, after a crash, a failover or a timeout.
+    case lost
+    /// The region has had the request before.
+    case duplicate
+  }
+
+  package var progress: Progress = .ended
   /// The rows that it is known to have read, each with the call that had written it.
   package var reads: [(key: Key, writer: Int64)] = []
   /// In the order of execution, including those of triggers and cascades.
   package var edits: [RowEdit] = []
   package var writes: [RowWrite] = []
+  /// The rows that it overwrote with values computed from an older version, each with the call that had written that version.
+  package var staleWrites: [(key: Key, writer: Int64)] = []
   /// In the order of execution.
   package var truncations: [Truncation] = []
   /// With `omitsUnchangedToast`, the TOASTed columns that each update left alone, by the position of its edit.
@@ -85,5 +103,5 @@ package struct Execution: Sendable {
   /// Why it rolled back, or nil if it committed.
   package var failure: String?
 
-  package init() {}
+  package init(_ progress: Progress = .ended) { self.progress = progress }
 }

@@ -13,13 +13,15 @@ package protocol SQLStore: Store {
 /// Runs SQL on the rows in a region's store. It never changes the store: the strategy stores the writes that it returns.
 package protocol SQLEngine: AnyObject {
   var tables: [SQLTable] { get }
+  /// Nil unless transactions run statement by statement.
+  var sessions: (any SQLSessions)? { get }
 
   /// The store has a new value for a register, or none.
   func noteRegister(_ key: Int64, _ value: Datum?)
   /// Any register may have changed.
   func invalidateRegisters()
 
-  /// Runs a call on a view of the region's store.
+  /// Runs a call, or one of its requests, on a view of the region's store.
   ///
   /// - Returns: The execution, and the number by which the answer to the client identifies it.
   func execute(_ call: Call, on view: any SQLStore) -> (execution: Execution, number: Int)
@@ -51,6 +53,8 @@ package protocol SQLEngine: AnyObject {
   >
   /// Inserts a row if `key` is nil, deletes it if `values` is empty, and otherwise updates it. A failure changes nothing.
   func apply(_ values: [Datum], to key: Key?, table: Int) -> ApplyFailure?
+  /// The changes that the transaction has made so far.
+  var appliedEdits: [RowEdit] { get }
   /// Returns the net writes of the transaction, including those of triggers and cascades.
   func commitApply() -> Result<[RowWrite], ApplyFailure>
   func rollBackApply()
@@ -109,6 +113,8 @@ package struct SQLOptions: Sendable {
     case never
   }
 
+  /// Whether the strategy drives `SQLSessions`, so that transactions can have an isolation level.
+  package var interleavesTransactions: Bool = false
   package var sequences = Sequences.replicated
   /// Whether a replicated sequence skips values after a rollback, a crash or a promotion. Only one region may execute each call.
   package var leavesSequenceGaps = false
@@ -140,7 +146,8 @@ package struct SQLOptions: Sendable {
 extension Node {
   /// Gives a call this region's time, unless it has a time already. Other operations stay as they are.
   package mutating func stamped(_ operation: Operation) -> Operation {
-    guard operation.isCall, var call = Call(operation), call.now == nil else { return operation }
+    guard operation.isCall, !operation.has(.continues), var call = Call(operation), call.now == nil
+    else { return operation }
     call.now = wallClock.nanoseconds
     return call.operation
   }

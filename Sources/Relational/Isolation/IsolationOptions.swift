@@ -1,0 +1,59 @@
+// The options that make the transactions of a region overlap.
+
+import SQLSyntax
+import Simulation
+
+/// How transactions run statement by statement.
+package struct IsolationOptions: Sendable {
+  /// The level of the transactions that have none of their own.
+  package var level: IsolationLevel = .readCommitted
+  /// The application's time between a response and its next statement.
+  package var statementDelay: Duration = .zero
+  package var retries: Int = 0
+  package var deadlockTimeout: Duration = .seconds(1)
+  /// How long a client waits for each statement.
+  package var clientTimeout: Duration = .seconds(2)
+
+  package init() {}
+
+  /// Reads all options of a workload but `isolation` itself.
+  init(_ options: inout Options, isPostgreSQL: Bool) {
+    let range: ClosedRange<Duration> = .zero...Duration.seconds(3_600)
+    statementDelay = options.duration(
+      "statement-delay", default: .zero, in: range,
+      "with an isolation level, the application's time between the statements of a transaction")
+    retries = options.integer(
+      "transaction-retries", default: 0, in: 0...1_000,
+      "with an isolation level, how often a transaction starts again after a serialization failure or a deadlock"
+    )
+    deadlockTimeout = options.duration(
+      "deadlock-timeout", default: deadlockTimeout, in: .milliseconds(1)...range.upperBound,
+      "with an isolation level, how long a statement waits for a lock before it looks for a deadlock"
+    )
+    for name in ["isolation", "statement-delay", "transaction-retries", "deadlock-timeout"] {
+      options.needs(name, isPostgreSQL, "dialect: postgresql")
+    }
+  }
+}
+
+/// The value of the option `isolation`.
+package enum IsolationChoice: String, Sendable, CaseIterable {
+  /// The product's default level with PostgreSQL's dialect and a PostgreSQL preset, and otherwise `serial`.
+  case `default`
+  /// Each region runs one transaction at a time.
+  case serial
+  case readCommitted = "read-committed"
+  case repeatableRead = "repeatable-read"
+  case serializable
+
+  package var level: IsolationLevel? { IsolationLevel(rawValue: rawValue) }
+}
+
+/// How much the transactions of a run were in each other's way, over all regions.
+package struct Contention: Sendable {
+  /// The statements and replicated transactions that waited.
+  package internal(set) var lockWaits: Int = 0
+  package internal(set) var longestLockWait: Duration = .zero
+  package internal(set) var deadlocks: Int = 0
+  package internal(set) var serializationFailures: Int = 0
+}

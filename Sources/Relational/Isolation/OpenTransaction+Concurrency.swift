@@ -1,0 +1,241 @@
+// What a transaction sees, and what it waits for, at each of PostgreSQL's isolation levels.
+
+import Histories
+import SQLExecution
+import SQLSyntax
+import SQLTypes
+import Simulation
+
+extension OpenTransaction: SQLConcurrency {
+  private var versions: RowVersions { region.versions }
+
+  private static func serializationFailure(_ cause: String) -> SQLFailure {
+    SQLFailure("could not serialize access due to \(cause)", condition: .serialization)
+  }
+
+  // MARK: Snapshots
+
+  func commandVersion() -> Int {
+    guard level != .readCommitted else { return latestVersion() }
+    pinSnapshot()
+    return pinnedVersion ?? 0
+  }
+
+  func latestVersion() -> Int {
+    pinSnapshot()
+    return Int(rememberingNumber { Int64(versions.current) })
+  }
+
+  private func pinSnapshot() {
+    guard pinnedVersion == nil else { return }
+    pinnedVersion = versions.current
+    if level == .serializable {
+      serializable = region.conflicts.begin(
+        isReadOnly: definition.program?.prepared.modes.isReadOnly == true)
+    }
+  }
+
+  func rows(of table: Int, matching lookup: RowLookup, _ values: [SQLValue], at version: Int) throws
+    -> [[SQLValue]]
+  {
+    if version != .max { try lock(table: table, .accessShare, .wait) }
+    let (storage, model): (RegionStorage, TableModel) = (
+      region.storage, region.storage.schema.tables[table]
+    )
+    if version < versions.current, storage.isPrimaryKey(lookup, of: table) {
+      guard
+        let old = storage.key(of: table, values).flatMap({
+          versions.row($0, in: table, at: version)
+        })
+      else {
+        return try rows(of: table, matching: lookup, values)
+      }
+      return old.exists ? [try model.row(from: old.values)] : []
+    }
+    let (present, old): ([[SQLValue]], [Key: RowImage]) = (
+      try rows(of: table, matching: lookup, values), versions.rows(of: table, at: version)
+    )
+    guard !old.isEmpty else { return present }
+    let unchanged: [[SQLValue]] = present.filter {
+      storage.key(ofRow: $0, in: table).flatMap { old[$0] } == nil
+    }
+    return try (unchanged + old.values.filter(\.exists).map { try model.row(from: $0.values) })
+      .sorted { left, right in
+        model.key.lazy.map { left[$0].compare(right[$0]) }.first { $0 != 0 } ?? 0 < 0
+      }
+  }
+
+  func requireInSnapshot(_ row: [SQLValue], of table: Int) throws {
+    guard level != .readCommitted, let snapshot = pinnedVersion,
+      let key = region.storage.key(ofRow: row, in: table)
+    else { return }
+    _ = try remembering {
+      if versions.row(key, in: table, at: snapshot) != nil {
+        throw Self.serializationFailure("concurrent update")
+      }
+      return .number(0)
+    }
+  }
+
+  // MARK: Reads and writes
+
+  func noteRead(of table: Int, key values: [SQLValue], at version: Int) {
+    guard let key = region.storage.key(of: table, values) else { return }
+    use(key, versions.row(key, in: table, at: version))
+  }
+
+  /// - Parameter old: The version of the row, unless it is the present one.
+  private func use(_ key: Key, _ old: RowImage? = nil) {
+    let row: RowImage = old ?? region.engine.cache.row(key)
+    if let last = uses.last,
+      (last.statement, last.key, last.row.writer) == (statement, key, row.writer)
+    {
+      return
+    }
+    uses.append(RowUse(statement: statement, key: key, row: row))
+  }
+
+  func noteSearch(of table: Int, matching lookup: RowLookup, _ values: [SQLValue]) throws {
+    guard let serializable, !journal.isReplaying else { return }
+    region.conflicts.noteSearch(by: serializable, of: table, matching: lookup, values)
+    try requireSerializable()
+  }
+
+  func note(_ change: SessionChange) throws {
+    guard !journal.isReplaying else { return }
+    if !definition.overwrites.isEmpty,
+      let key = region.storage.key(ofRow: change.before, in: change.table)
+    {
+      use(key)
+    }
+    guard let serializable else { return }
+    region.conflicts.note(change, by: serializable)
+    try requireSerializable()
+  }
+
+  func requireSerializable() throws {
+    if serializable?.isDoomed == true {
+      throw Self.serializationFailure("read/write dependencies among transactions")
+    }
+  }
+
+  // MARK: Locks
+
+  /// Returns false if the lock is taken, and the policy is to skip.
+  private func acquire(
+    _ lock: Lock, _ policy: WaitPolicy, outlastsTransaction: Bool = false,
+    _ name: @autoclosure () -> String
+  ) throws -> Bool {
+    guard let obstacle = region.locks.obstacle(to: lock, for: backend) else {
+      region.locks.grant(lock, to: backend, outlastsTransaction: outlastsTransaction)
+      return true
+    }
+    switch policy {
+    case .skipLocked: return false
+    case .noWait:
+      throw SQLFailure("could not obtain lock on \(name())", condition: .lockNotAvailable)
+    case .wait: throw wait(behind: obstacle, for: lock)
+    }
+  }
+
+  private func wait(behind obstacle: (blocker: Backend, isQueued: Bool), for lock: Lock?)
+    -> any Error
+  {
+    if let failure = interruption.take() {
+      region.endWait(of: self)
+      return failure
+    }
+    region.block(backend, behind: obstacle, for: lock)
+    return LockWait()
+  }
+
+  func lock(
+    _ row: [SQLValue], of table: Int, readAt version: Int, _ mode: LockMode, _ policy: WaitPolicy
+  ) throws -> LockedRow {
+    journal.hasEffects = true
+    return try remembering {
+      guard let key = region.storage.key(ofRow: row, in: table) else { return .row(.gone) }
+      let model: TableModel = region.storage.schema.tables[table]
+      var fate: RowVersions.Fate? = versions.fate(of: key, in: table, since: version)
+      // An update that leaves the key alone does not concern a foreign key's check.
+      if mode == .forKeyShare, fate?.wasExclusive == false { fate = nil }
+      if let fate, level != .readCommitted {
+        throw Self.serializationFailure(fate.key == nil ? "concurrent delete" : "concurrent update")
+      }
+      guard let newest = fate.map(\.key) ?? key else {
+        use(key)
+        return .row(.gone)
+      }
+      guard
+        try acquire(
+          Lock(resource: .row(newest), mode: mode), policy, "row in relation \"\(model.name)\"")
+      else { return .row(.gone) }
+      guard fate != nil else { return .row(.unchanged) }
+      use(newest)
+      return .row(
+        .changed(
+          try model.row(from: region.engine.cache.row(newest).values), version: versions.current))
+    }.row
+  }
+
+  func lock(table: Int, _ mode: LockMode, _ policy: WaitPolicy) throws {
+    guard region.run.locksTables else { return }
+    do {
+      _ = try remembering {
+        _ = try acquire(
+          Lock(resource: .table(table), mode: mode), policy,
+          "relation \"\(region.storage.schema.tables[table].name)\"")
+        return .number(0)
+      }
+    } catch let wait as LockWait {
+      // PostgreSQL locks a statement's tables before it takes the snapshot of read committed.
+      if !journal.hasEffects { journal.clear() }
+      throw wait
+    }
+  }
+
+  func acquire(_ lock: AdvisoryLock, _ policy: WaitPolicy) throws -> Bool {
+    journal.hasEffects = true
+    return try remembering {
+      .number(
+        try acquire(
+          Lock(lock), policy, outlastsTransaction: lock.outlastsTransaction, "an advisory key")
+          ? 1 : 0)
+    }.number == 1
+  }
+
+  func release(_ lock: AdvisoryLock) -> Bool {
+    journal.hasEffects = true
+    return rememberingNumber { region.locks.release(Lock(lock), of: backend) ? 1 : 0 } == 1
+  }
+
+  func awaitWriters(of table: Int, where isInTheWay: (SQLSession) throws -> Bool) throws {
+    _ = try remembering {
+      guard let other = try region.writer(of: table, except: self, where: isInTheWay) else {
+        return .number(0)
+      }
+      throw wait(behind: (other, false), for: nil)
+    }
+  }
+
+  func setTimeout(_ name: String, milliseconds: Int64) {
+    let limit: Duration? = milliseconds == 0 ? nil : .nanoseconds(milliseconds * 1_000_000)
+    if name == "lock_timeout" { lockTimeout = limit } else { statementTimeout = limit }
+  }
+
+  func lockCount() -> Int { Int(rememberingNumber { Int64(backend.locks.count) }) }
+
+  func releaseLocks(after count: Int) {
+    journal.hasEffects = true
+    _ = rememberingNumber {
+      region.locks.release(backend, after: count)
+      return 0
+    }
+  }
+}
+
+extension Lock {
+  fileprivate init(_ lock: AdvisoryLock) {
+    self.init(resource: .advisory(lock.key, isPair: lock.isPair), mode: lock.mode)
+  }
+}

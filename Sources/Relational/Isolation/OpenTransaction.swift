@@ -1,0 +1,137 @@
+// One transaction between its first request and its end. This file has its state, and OpenTransaction+Concurrency.swift its reads and locks.
+
+import Histories
+import SQLExecution
+import SQLSyntax
+import SQLTypes
+import Simulation
+
+/// A call that runs statement by statement.
+final class OpenTransaction {
+  let call: Call
+  let level: IsolationLevel
+  let backend: Backend
+  unowned let region: RegionSessions
+  /// Nil after its end, because they refer to it.
+  private(set) var session: SQLSession?
+  @exclusivity(unchecked) var run: TransactionRun?
+  var isCommitted: Bool = false
+  var trace: TransactionTrace
+  /// When its client will have given up.
+  var expiresAt: Instant = .never
+  var lockTimeout: Duration?
+  var statementTimeout: Duration?
+  /// The error that ends its wait.
+  var interruption: SQLFailure?
+
+  /// The position of the running statement, and the rows that it and the earlier ones have used.
+  var statement: Int = 0
+  var uses: [RowUse] = []
+  var journal: StatementJournal = StatementJournal()
+  var draws: RegionSequences.Draws
+  /// The oldest version that it can still read.
+  var pinnedVersion: Int? {
+    didSet { region.versions.readers += (pinnedVersion == nil ? 0 : 1) - (oldValue == nil ? 0 : 1) }
+  }
+  var serializable: ReadWriteConflicts.Member?
+  /// The generator and the last row ID, now and at the start of the statement.
+  private var fresh: (random: Random, rowID: Int64)
+  private var freshAtStart: (random: Random, rowID: Int64)
+  let now: Int64
+
+  var definition: SQLTransaction { region.run.transactions[call.transaction] }
+
+  init(_ call: Call, on backend: Backend, in region: RegionSessions) {
+    let run: SQLRun = region.run
+    (self.call, self.backend, self.region) = (call, backend, region)
+    level = run.transactions[call.transaction].level ?? region.isolation.level
+    fresh = (run.random(of: call, in: region.engine.region), call.number << 28)
+    (freshAtStart, draws) = (fresh, RegionSequences.Draws(call: call.number))
+    (now, trace) = (
+      run.rows.database.startTime + (call.now ?? 0) / 1_000,
+      TransactionTrace(region: region.engine.region)
+    )
+  }
+
+  /// Runs its statements up to a position. The one after the last statement stands for the checks at commit.
+  ///
+  /// - Throws: `SQLFailure` if it must roll back, or `LockWait`.
+  func advance(to end: Int) throws {
+    if session == nil, let program = definition.program {
+      let session: SQLSession = region.storage.openSession(on: self)
+      self.session = session
+      guard !program.prepared.modes.isDeferrable || level != .serializable else {
+        throw SQLFailure.unsupported("a DEFERRABLE transaction")
+      }
+      run = TransactionRun(program.prepared, try program.values(of: call), in: session)
+    }
+    swap(&draws, &region.engine.sequences.draws)
+    defer { swap(&draws, &region.engine.sequences.draws) }
+    while let next = run?.next, next < end {
+      statement = next
+      try run?.step()
+      if level == .readCommitted { pinnedVersion = nil }
+    }
+  }
+
+  func close() { (session, run) = (nil, nil) }
+
+  func beginStatement(isRepeated: Bool) {
+    if isRepeated {
+      journal.rewind()
+      fresh = freshAtStart
+    } else {
+      journal.clear()
+      freshAtStart = fresh
+    }
+  }
+
+  /// Asks a question, unless the statement has had its answer before it waited.
+  func remembering(_ ask: () throws -> StatementJournal.Answer) throws -> StatementJournal.Answer {
+    var answer: StatementJournal.Answer
+    if let known = journal.replayed() {
+      answer = known
+    } else {
+      do { answer = try ask() } catch let failure as SQLFailure { answer = .failure(failure) }
+      journal.append(answer)
+    }
+    if case .failure(let failure) = answer { throw failure }
+    return answer
+  }
+
+  func rememberingNumber(_ ask: () -> Int64) -> Int64 {
+    if let known = journal.replayed() { return known.number }
+    let number: Int64 = ask()
+    journal.append(.number(number))
+    return number
+  }
+}
+
+extension OpenTransaction: SQLStorage {
+  func rows(of table: Int, matching lookup: RowLookup, _ values: [SQLValue]) throws -> [[SQLValue]]
+  {
+    try region.storage.rows(of: table, matching: lookup, values)
+  }
+
+  func noteRead(of table: Int, key: [SQLValue]) { noteRead(of: table, key: key, at: .max) }
+  func forgetReads() { uses = [] }
+  func random() -> UInt64 { fresh.random.next() }
+
+  func newRowID() -> Int64 {
+    fresh.rowID += 1
+    return fresh.rowID
+  }
+
+  func advance(_ sequence: SequenceModel) -> Int64 {
+    journal.hasEffects = true
+    return rememberingNumber { region.storage.advance(sequence) }
+  }
+
+  func setLastValue(_ value: Int64, of sequence: SequenceModel) {
+    journal.hasEffects = true
+    _ = rememberingNumber {
+      region.storage.setLastValue(value, of: sequence)
+      return value
+    }
+  }
+}

@@ -1,0 +1,240 @@
+// The connections of one region. It runs each request on its client's transaction, and commits or rolls back.
+
+import Histories
+import SQLExecution
+import SQLSyntax
+import Simulation
+
+/// The open transactions of one region.
+final class RegionSessions: SQLSessions {
+  private struct Client {
+    var backend: Backend
+    var transaction: OpenTransaction?
+    /// Its last request: the call, the attempt and the position.
+    var request: (Int64, Int, Int)
+  }
+
+  /// The entries that a leaf page of an index on integers has room for.
+  private static let entriesOnIndexPage: Int = 367
+
+  unowned let engine: RegionEngine
+  let run: SQLRun
+  let storage: RegionStorage
+  let isolation: IsolationOptions
+  let versions: RowVersions
+  let conflicts: ReadWriteConflicts
+  let locks: LockTable = LockTable()
+  var now: Instant = .zero
+  var nextDeadline: Instant?
+  /// In the order of their start. It has commits that are not visible yet, too.
+  private(set) var open: [OpenTransaction] = []
+  /// The process that applies each region's transactions.
+  var appliers: [Int: Backend] = [:]
+  private var clients: [Int: Client] = [:]
+  /// The call that `nextRunnable` has named.
+  private var resumed: Int64?
+  /// Orders the events of one instant.
+  private var events: Int = 0
+  private var versionsAtNextSweep: Int = 0
+
+  init(_ engine: RegionEngine, _ storage: RegionStorage, _ isolation: IsolationOptions) {
+    (self.engine, run, self.storage, self.isolation) = (engine, engine.run, storage, isolation)
+    versions = RowVersions(tables: engine.tables.count)
+    conflicts = ReadWriteConflicts(storage.schema) {
+      !storage.has(Self.entriesOnIndexPage, rowsIn: $0)
+    }
+  }
+
+  deinit { for transaction in open { transaction.close() } }
+
+  var hasOpenTransactions: Bool { !open.isEmpty }
+
+  func nextRunnable() -> LockWaiter? {
+    let waiter: LockWaiter? = locks.runnable.popFirst()
+    resumed = if case .call(let call)? = waiter { call } else { nil }
+    return waiter
+  }
+
+  func moment() -> TransactionTrace.Moment {
+    events += 1
+    return TransactionTrace.Moment(time: now, order: events)
+  }
+
+  // MARK: Requests
+
+  /// Runs one request on the rows that the cache holds.
+  func execute(_ call: Call, _ step: Call.Step) -> Execution {
+    let (request, isResumed) = (
+      (call.number, step.attempt, step.index), resumed.take() == call.number
+    )
+    if !isResumed {
+      if let last = clients[step.client]?.request, request <= last { return Execution(.duplicate) }
+      if step.index == 0 { begin(call, step) }
+    }
+    guard let transaction = transaction(of: call), !transaction.isCommitted else {
+      return Execution(.lost)
+    }
+    if !isResumed {
+      clients[step.client]?.request = request
+      transaction.trace.begin(at: moment())
+      setExpiry(of: transaction, after: .zero)
+    }
+    let (statements, staysOpen): (Range<Int>, Bool) = (
+      transaction.definition.requests[step.index], call.traits.contains(.staysOpen)
+    )
+    var execution: Execution = Execution(.open)
+    do {
+      if run.exceededLimit != nil {
+        throw SQLFailure("not run, because a transaction exceeded a limit")
+      }
+      try transaction.advance(to: statements.upperBound)
+      transaction.trace.noteResults(
+        count: transaction.run?.resultCount ?? 0, changes: transaction.session?.changes.count ?? 0,
+        rows: run.keepsDetails ? transaction.run?.results : nil)
+      if !staysOpen {
+        try transaction.advance(to: statements.upperBound + 1)
+        execution = try commit(transaction)
+      }
+    } catch is LockWait {
+      return Execution(.waiting)
+    } catch {
+      execution = failure(error, of: transaction)
+    }
+    endWait(of: transaction)
+    transaction.trace.end(
+      at: moment(), failure: execution.failure ?? transaction.run?.failure?.message)
+    if execution.progress == .open {
+      setExpiry(of: transaction, after: .nanoseconds(step.pause))
+    } else {
+      transaction.trace.variables = transaction.run?.variables ?? []
+      run.record(transaction.trace, of: call)
+      if run.keepsDetails { engine.lastUses = transaction.uses }
+      if execution.writes.isEmpty { end(transaction) }
+    }
+    return execution
+  }
+
+  /// Returns nil unless the call's attempt is its client's present transaction.
+  private func transaction(of call: Call) -> OpenTransaction? {
+    guard let step = call.step, let transaction = clients[step.client]?.transaction,
+      transaction.call.number == call.number,
+      transaction.call.step?.attempt == step.attempt
+    else { return nil }
+    return transaction
+  }
+
+  private func begin(_ call: Call, _ step: Call.Step) {
+    // A client that has given up on a transaction has closed that connection.
+    let abandoned: OpenTransaction? = clients[step.client]?.transaction
+    if let abandoned { disconnect(abandoned) }
+    let backend: Backend =
+      (abandoned == nil ? clients[step.client]?.backend : nil) ?? Backend(.call(call.number))
+    backend.identity = .call(call.number)
+    let transaction: OpenTransaction = OpenTransaction(call, on: backend, in: self)
+    clients[step.client] = Client(
+      backend: backend, transaction: transaction, request: (call.number, step.attempt, 0))
+    open.append(transaction)
+  }
+
+  private func setExpiry(of transaction: OpenTransaction, after pause: Duration) {
+    transaction.expiresAt = now + pause + isolation.clientTimeout
+    nextDeadline = min(nextDeadline ?? .never, transaction.expiresAt)
+  }
+
+  // MARK: Endings
+
+  private func commit(_ transaction: OpenTransaction) throws -> Execution {
+    let (cache, changes): (RowCache, [SessionChange]) = (
+      engine.cache, transaction.session?.changes ?? []
+    )
+    try transaction.requireSerializable()
+    try RowCache.requireFewEdits(changes.count)
+    var execution: Execution = Execution()
+    cache.begin(writer: transaction.call.number, rowIDs: 0)
+    try storage.record(changes, of: transaction.call, in: &execution)
+    versions.expect(cache.edits) {
+      locks.holds(Lock(resource: .row($0), mode: .forUpdate), transaction.backend)
+    }
+    (execution.edits, execution.reads) = (cache.edits, RowUse.distinctReads(transaction.uses))
+    execution.writes = cache.commit(isInSQLite: false)
+    execution.staleWrites = transaction.definition.staleWrites(
+      among: execution.writes, transaction.uses)
+    execution.sequences = engine.sequences.registers(after: transaction.draws)
+    if let member = transaction.serializable { conflicts.commit(member) }
+    (transaction.isCommitted, transaction.expiresAt) = (true, .never)
+    return execution
+  }
+
+  private func failure(_ error: any Error, of transaction: OpenTransaction) -> Execution {
+    let failure: SQLFailure = engine.note(error, in: transaction.definition)
+    var execution: Execution = Execution(
+      failure.condition == .serialization || failure.condition == .deadlock ? .conflict : .ended)
+    if failure.condition == .serialization { run.contention.serializationFailures += 1 }
+    (execution.failure, execution.reads) = (failure.message, RowUse.distinctReads(transaction.uses))
+    engine.cache.discardEdits()
+    return execution
+  }
+
+  /// Forgets a transaction, and lets those go on that wait for it.
+  private func end(_ transaction: OpenTransaction) {
+    if let settings = transaction.session?.settings { storage.retain(settings) }
+    transaction.close()
+    transaction.pinnedVersion = nil
+    if let index = open.firstIndex(where: { $0 === transaction }) { open.remove(at: index) }
+    if let client = transaction.call.step?.client, clients[client]?.transaction === transaction {
+      clients[client]?.transaction = nil
+    }
+    if let member = transaction.serializable { conflicts.end(member) }
+    locks.release(transaction.backend)
+    guard versions.count > versionsAtNextSweep else { return }
+    versions.discard(before: open.compactMap(\.pinnedVersion).min() ?? .max)
+    versionsAtNextSweep = 2 * versions.count + 32
+  }
+
+  /// A commit stays open until it is visible. A request that waits runs once more, and finds its transaction lost.
+  func disconnect(_ transaction: OpenTransaction) {
+    locks.disconnect(transaction.backend)
+    guard !transaction.isCommitted else { return }
+    locks.wake(transaction.backend)
+    endWait(of: transaction)
+    end(transaction)
+  }
+
+  func release(_ call: Int64) {
+    if let transaction = open.first(where: { $0.isCommitted && $0.call.number == call }) {
+      end(transaction)
+    }
+  }
+
+  func abort(_ call: Call) {
+    if let transaction = transaction(of: call) { disconnect(transaction) }
+  }
+
+  func abortAll() {
+    for transaction in open {
+      disconnect(transaction)
+      if transaction.isCommitted { end(transaction) }
+    }
+    for (_, client) in clients.sorted(by: { $0.key < $1.key }) { locks.disconnect(client.backend) }
+    for origin in appliers.keys.sorted() { finishApply(from: origin) }
+    versions.forgetExpectations()
+  }
+
+  /// The server has crashed, so nobody has the waiting requests any more.
+  func crash() {
+    abortAll()
+    (clients, locks.runnable, nextDeadline) = ([:], [], nil)
+  }
+
+  /// Returns the first other transaction that has changed a table and meets a condition.
+  func writer(
+    of table: Int, except own: OpenTransaction?, where isInTheWay: (SQLSession) throws -> Bool
+  ) rethrows -> Backend? {
+    try open.first { other in
+      guard other !== own, let session = other.session, session.hasChanged(table) else {
+        return false
+      }
+      return try isInTheWay(session)
+    }?.backend
+  }
+}

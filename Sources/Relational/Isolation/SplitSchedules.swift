@@ -1,0 +1,152 @@
+// Interleaves two transactions on one server: one runs up to a statement, the other runs as far as it can, and the first goes on.
+//
+// At read committed, two transactions that have any schedule which is not serializable have such a split schedule (Vandevoort,
+// Ketsman, Koch and Neven, "Robustness against Read Committed for Transaction Templates", 2021).
+
+import Histories
+import SQLSyntax
+import SQLTypes
+import Simulation
+
+/// Two transactions whose values are literals.
+package struct SplitSchedules {
+  /// A schedule in which both commit, and each statement has the result that it has when its transaction runs alone, although no
+  /// serial order gives those results and its final rows.
+  package struct Schedule: Sendable {
+    package let interleaving: Interleaving
+    /// Each request with its transaction, in the order of their start.
+    package let steps: [(client: Int, sql: String)]
+    /// Whether the transactions also get the same values from one sequence that they get alone.
+    package let isReplayable: Bool
+  }
+
+  private let database: UserDatabase
+  private var transactions: [SQLTransaction] = []
+  private let calls: [Call]
+
+  package init(_ database: UserDatabase, _ texts: [String], levels: [IsolationLevel]) throws {
+    self.database = database
+    for (text, level) in zip(texts, levels) {
+      guard let model = database.model else { break }
+      // With BEGIN, even a single statement holds its locks until a later request.
+      let source: SQLSource = SQLSource("BEGIN;\n" + text, mark: Mark(line: 1, column: 1))
+      transactions.append(
+        try SQLTransaction(
+          name: SQLWorkload.scriptName, source, parameters: [],
+          level: level == .readCommitted ? nil : level, database.tables, model))
+    }
+    calls = transactions.indices.map {
+      Call(number: Int64($0 + 1), transaction: $0, arguments: [], isReadOnly: false)
+    }
+  }
+
+  private func makeRun(pinsSequenceValues: Bool) -> SQLRun {
+    var options: SQLOptions = SQLOptions()
+    (options.sequences, options.pinsSequenceValues) = (.local, pinsSequenceValues)
+    return SQLRun(
+      database, transactions, options, isolation: IsolationOptions(), keepsDetails: true, seed: 0)
+  }
+
+  /// What both transactions did in one schedule.
+  private struct Outcome {
+    var traces: [TransactionTrace] = []
+    var rows: [Key: [Datum]] = [:]
+  }
+
+  /// Returns a schedule that is not serializable, or nil if there is none.
+  ///
+  /// - Throws: If one of the transactions does not commit alone.
+  package func anomaly() throws -> Schedule? {
+    let run: SQLRun = makeRun(pinsSequenceValues: true)
+    let region: LoneRegion = try LoneRegion(run)
+    let alone: [TransactionTrace] = try calls.map { call in
+      if let failure = region.attempt(call).failure { throw SQLError(failure) }
+      return run.trace(of: call.number) ?? TransactionTrace(region: 0)
+    }
+    /// Returns nil if a transaction notices the other. The application would then send other statements, or try again.
+    func unnoticed(_ first: Int, after count: Int) throws -> Outcome? {
+      guard let outcome = try split(first, after: count, in: run) else { return nil }
+      let isSame: Bool = zip(outcome.traces, alone).allSatisfy {
+        $0.rows == $1.rows && $0.requests.map(\.changes) == $1.requests.map(\.changes)
+      }
+      return isSame ? outcome : nil
+    }
+    let serial: [[Key: [Datum]]] = try [0, 1].compactMap { try unnoticed($0, after: .max)?.rows }
+    var found: Schedule?
+    for first in [0, 1] {
+      // Only a statement that reads can be overtaken.
+      for count in transactions[first].requests.indices.dropFirst(2)
+      where mayRead(inRequest: count - 1, of: first) {
+        guard let outcome = try unnoticed(first, after: count), !serial.contains(outcome.rows)
+        else { continue }
+        let schedule: Schedule = schedule(
+          outcome.traces,
+          isReplayable: try split(first, after: count, in: makeRun(pinsSequenceValues: false))
+            != nil)
+        if schedule.isReplayable { return schedule }
+        found = found ?? schedule
+      }
+    }
+    return found
+  }
+
+  private func mayRead(inRequest index: Int, of transaction: Int) -> Bool {
+    let own: SQLTransaction = transactions[transaction]
+    return own.syntax[own.requests[index]].contains { statement in
+      guard case .query(let query) = statement.kind, case .write(let write) = query.body,
+        write.kind == .insert,
+        case .values? = write.rows?.body
+      else { return true }
+      return query.nodes.count > 2
+        || database.model?.tables.contains { $0.name == write.table.text && $0.hasTriggers } == true
+    }
+  }
+
+  /// Returns nil unless both commit.
+  private func split(_ first: Int, after count: Int, in run: SQLRun) throws -> Outcome? {
+    let region: LoneRegion = try LoneRegion(run)
+    guard let sessions = region.engine.openTransactions else { return nil }
+    var outcome: Outcome = Outcome()
+    var (next, waits): ([Int], [Bool]) = ([0, 0], [false, false])
+    /// Returns false if the transaction fails.
+    func advance(_ own: Int, to end: Int = .max) -> Bool {
+      while next[own] < min(end, transactions[own].requests.count) {
+        if waits[own], sessions.nextRunnable() == nil { return true }
+        sessions.now = sessions.now + .milliseconds(1)
+        let execution: Execution = region.send(calls[own], index: next[own], client: own)
+        waits[own] = execution.progress == .waiting
+        guard !waits[own] else { return true }
+        guard execution.failure == nil else { return false }
+        for write in execution.writes {
+          region.store(write.after, at: write.key)
+          outcome.rows[write.key] = write.after.values
+        }
+        sessions.release(calls[own].number)
+        next[own] += 1
+      }
+      return true
+    }
+    guard advance(first, to: count), advance(1 - first), advance(first), advance(1 - first),
+      !waits.contains(true)
+    else { return nil }
+    outcome.traces = calls.compactMap { run.trace(of: $0.number) }
+    return outcome
+  }
+
+  private func schedule(_ traces: [TransactionTrace], isReplayable: Bool) -> Schedule {
+    let starts: [(order: Int, client: Int, sql: String)] = traces.enumerated().flatMap {
+      client, trace in
+      trace.requests.enumerated().map {
+        (
+          $1.start.order, client,
+          transactions[client].statements(ofRequest: $0, []).joined(separator: ";\n")
+        )
+      }
+    }
+    return Schedule(
+      interleaving: Interleaving(
+        [0, 1].map { Interleaving.Side("T\($0 + 1)", calls[$0], transactions[$0], traces[$0]) }),
+      steps: starts.sorted { $0.order < $1.order }.map { ($0.client, $0.sql) },
+      isReplayable: isReplayable)
+  }
+}

@@ -1,0 +1,136 @@
+// When each statement of a transaction ran, what it waited for and what it returned. Counterexamples show two of these side by side.
+
+import Histories
+import SQLSyntax
+import SQLTypes
+import Simulation
+
+/// The requests of one attempt of a call.
+package struct TransactionTrace: Sendable {
+  package struct Moment: Sendable {
+    /// By the clock of the region.
+    package let time: Instant
+    let order: Int
+  }
+
+  package struct Request: Sendable {
+    package let start: Moment
+    fileprivate var end: Moment
+    fileprivate var blocker: LockWaiter?
+    fileprivate var results: Int = 0
+    /// The transaction's changes so far.
+    var changes: Int = 0
+    fileprivate var failure: String?
+  }
+
+  package let region: Int
+  package private(set) var requests: [Request] = []
+  /// The parameters and the results, as the transaction left them.
+  var variables: [SQLValue] = []
+  /// The rows that each request returned, if the run retains details.
+  private(set) var rows: [[[SQLValue]]] = []
+
+  init(region: Int) {
+    self.region = region
+    requests.reserveCapacity(6)
+  }
+
+  mutating func begin(at moment: Moment) { requests.append(Request(start: moment, end: moment)) }
+
+  mutating func noteWait(for blocker: LockWaiter) {
+    requests[requests.count - 1].blocker = requests[requests.count - 1].blocker ?? blocker
+  }
+
+  mutating func noteResults(count: Int, changes: Int, rows: [[SQLValue]]?) {
+    (requests[requests.count - 1].results, requests[requests.count - 1].changes) = (count, changes)
+    if let rows, self.rows.count < requests.count { self.rows.append(rows) }
+  }
+
+  mutating func end(at moment: Moment, failure: String?) {
+    (requests[requests.count - 1].end, requests[requests.count - 1].failure) = (moment, failure)
+  }
+
+  /// Whether two transactions were open in one region at the same time.
+  package func overlaps(_ other: TransactionTrace) -> Bool {
+    guard region == other.region, let end = requests.last?.end,
+      let otherEnd = other.requests.last?.end
+    else { return false }
+    return requests[0].start.order < otherEnd.order && other.requests[0].start.order < end.order
+  }
+}
+
+/// The statements of two transactions in the order in which they ran.
+package struct Interleaving: Sendable {
+  package struct Side {
+    let label: String
+    let call: Call
+    let transaction: SQLTransaction
+    let trace: TransactionTrace
+
+    package init(
+      _ label: String, _ call: Call, _ transaction: SQLTransaction, _ trace: TransactionTrace
+    ) {
+      (self.label, self.call, self.transaction, self.trace) = (label, call, transaction, trace)
+    }
+  }
+
+  /// The headings, and then a row for each event: its time, and the cell of each transaction. A cell can have two lines.
+  package let rows: [[String]]
+
+  package init(_ sides: [Side]) {
+    var events: [(moment: TransactionTrace.Moment, side: Int, text: String)] = []
+    for (place, side) in sides.enumerated() {
+      for (index, request) in side.trace.requests.enumerated() {
+        let sql: String = side.transaction.text(ofRequest: index, side.call.arguments).cut(to: 200)
+        let result: String? = Self.result(ofRequest: index, side)
+        guard let blocker = request.blocker else {
+          events.append((request.start, place, sql + (result.map { "\n-> " + $0 } ?? "")))
+          continue
+        }
+        let other: String =
+          switch blocker {
+          case .call(let call): sides.first { $0.call.number == call }?.label ?? "call \(call)"
+          case .apply: "a replicated change"
+          }
+        events += [
+          (request.start, place, "\(sql)\n-> waits for \(other)"),
+          (request.end, place, "-> \(result ?? "goes on")"),
+        ]
+      }
+    }
+    events.sort { $0.moment.order < $1.moment.order }
+    rows =
+      [["ms"] + sides.map(\.label)]
+      + events.map { event in
+        [fixed((event.moment.time - events[0].moment.time).seconds * 1_000, 1)]
+          + sides.indices.map { $0 == event.side ? event.text : "" }
+      }
+  }
+
+  private static func result(ofRequest index: Int, _ side: Side) -> String? {
+    let request: TransactionTrace.Request = side.trace.requests[index]
+    if let failure = request.failure { return failure == "ROLLBACK" ? nil : "fails: \(failure)" }
+    guard let statement = side.transaction.requests[index].last,
+      case .query(let query) = side.transaction.syntax[statement].kind,
+      let prepared = side.transaction.program?.prepared
+    else { return nil }
+    let values: [String] = prepared.resultVariables(of: statement).map { variable in
+      let (field, value): (SQLType.Field, SQLValue) = (
+        prepared.variables[variable], side.trace.variables[variable]
+      )
+      return
+        "\(field.name) = \(value.isNull ? "NULL" : ((try? field.type.kind.text(of: value)) ?? "").cut(to: 24))"
+    }
+    guard request.results > 0, !values.isEmpty else {
+      guard case .write = query.body else {
+        return request.results == 1 ? "1 row" : "\(request.results) rows"
+      }
+      let count: Int = request.changes - (index == 0 ? 0 : side.trace.requests[index - 1].changes)
+      return "\(count) row\(count == 1 ? "" : "s") changed"
+    }
+    return
+      (values.prefix(4) + (values.count > 4 ? ["..."] : [])
+      + (request.results > 1 ? ["and \(request.results - 1) more rows"] : [])).joined(
+        separator: ", ")
+  }
+}

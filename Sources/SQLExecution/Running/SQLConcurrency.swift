@@ -1,0 +1,58 @@
+// What a transaction needs to run beside others: snapshots, locks, and the tracking of its reads and writes.
+//
+// A statement that must wait throws `LockWait`. It is later undone and run again from its start. The concurrency control then gives
+// the same answers as before, up to the call that waited, so the statement in effect continues where it stopped.
+
+import SQLSyntax
+import SQLTypes
+
+/// Thrown by a statement that waits for another transaction.
+package struct LockWait: Error {
+  package init() {}
+}
+
+/// The result of locking a row.
+package enum LockedRow: Sendable {
+  case unchanged
+  /// Another transaction has committed a change since the row was read. These are its values at that version of the database.
+  case changed([SQLValue], version: Int)
+  /// Another transaction has deleted it, or has the lock and the policy is to skip.
+  case gone
+}
+
+/// The concurrency control of one transaction. A version is a number for a state of the committed rows.
+package protocol SQLConcurrency: AnyObject {
+  /// A statement starts, or starts again after a wait.
+  func beginStatement(isRepeated: Bool)
+  /// Returns the version that a new command reads at the transaction's isolation level.
+  func commandVersion() -> Int
+  /// Returns the newest version, which constraints are checked against.
+  func latestVersion() -> Int
+  /// Returns at least the committed rows whose terms have the given values. `Int.max` is the present version.
+  func rows(of table: Int, matching lookup: RowLookup, _ values: [SQLValue], at version: Int) throws
+    -> [[SQLValue]]
+
+  /// Notes that a result depends on one version of a row, or on its absence.
+  func noteRead(of table: Int, key: [SQLValue], at version: Int)
+  /// Notes that a result depends on which rows match.
+  func noteSearch(of table: Int, matching lookup: RowLookup, _ values: [SQLValue]) throws
+  func note(_ change: SessionChange) throws
+
+  /// - Throws: A serialization failure if the row has changed and the isolation level does not allow that.
+  func lock(
+    _ row: [SQLValue], of table: Int, readAt version: Int, _ mode: LockMode, _ policy: WaitPolicy
+  ) throws -> LockedRow
+  func lock(table: Int, _ mode: LockMode, _ policy: WaitPolicy) throws
+  func acquire(_ lock: AdvisoryLock, _ policy: WaitPolicy) throws -> Bool
+  func release(_ lock: AdvisoryLock) throws -> Bool
+  /// Throws a serialization failure if the transaction has one snapshot, and that lacks the row's newest version.
+  func requireInSnapshot(_ row: [SQLValue], of table: Int) throws
+  /// Waits for the open transactions that have changed a table and meet a condition.
+  func awaitWriters(of table: Int, where isInTheWay: (SQLSession) throws -> Bool) throws
+  /// Sets `lock_timeout` or `statement_timeout`. Zero turns it off.
+  func setTimeout(_ name: String, milliseconds: Int64)
+
+  /// Returns the number of locks that the transaction holds.
+  func lockCount() -> Int
+  func releaseLocks(after count: Int)
+}

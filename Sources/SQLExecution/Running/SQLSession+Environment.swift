@@ -1,0 +1,52 @@
+// The clock, the random numbers and the sequences that functions use.
+
+import SQLSyntax
+import SQLTypes
+
+extension SQLSession: SQLEnvironment {
+  package var now: Int64 { storage?.now ?? 0 }
+
+  package func random() -> UInt64 { storage?.random() ?? 0 }
+
+  package func nextValue(ofSequence name: String) throws -> Int64 {
+    let sequence = try schema.sequence(named: name)
+    guard let value = storage?.advance(sequence), sequence.range.contains(value) else {
+      throw SQLFailure("the sequence \"\(name)\" has reached its limit")
+    }
+    remember(value, of: name)
+    return value
+  }
+
+  private func remember(_ value: Int64, of sequence: String) {
+    drawn.removeAll { $0.sequence == sequence }
+    drawn.append((sequence, value))
+  }
+
+  package func currentValue(ofSequence name: String?) throws -> Int64 {
+    guard let found = drawn.last(where: { name == nil || $0.sequence == name }) else {
+      // The value depends on what the connection did before.
+      throw SQLFailure.unsupported("currval or lastval before nextval in the same transaction")
+    }
+    return found.value
+  }
+
+  package func setValue(ofSequence name: String, to value: Int64, isUsed: Bool) throws {
+    let sequence = try schema.sequence(named: name)
+    guard sequence.range.contains(value) else {
+      throw SQLFailure("\(value) is out of bounds for the sequence \"\(name)\"")
+    }
+    storage?.setLastValue(isUsed ? value : value &- sequence.increment, of: sequence)
+    if isUsed { remember(value, of: name) }
+  }
+
+  package func sequence(ofTable table: String, column: String) throws -> String? {
+    guard
+      let found = schema.tables.first(where: { $0.name == table })?.columns.first(where: {
+        $0.name == column
+      })
+    else {
+      throw SQLFailure("column \"\(column)\" of relation \"\(table)\" does not exist")
+    }
+    return found.sequence
+  }
+}

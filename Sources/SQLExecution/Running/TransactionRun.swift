@@ -1,0 +1,103 @@
+// Runs the statements of a transaction one by one, with its savepoints and parameters.
+
+import SQLSyntax
+import SQLTypes
+
+/// A transaction in progress.
+package struct TransactionRun {
+  private let steps: [(step: PreparedTransaction.Step, offset: Int)]
+  private let frame: Frame
+  /// The position of the next statement. After the last one come the checks at commit.
+  package private(set) var next: Int = 0
+  /// The rows that the last statement returned.
+  package var results: [[SQLValue]] { rows.map(\.values) }
+  package var resultCount: Int { rows.count }
+  private var rows: [TableRow] = []
+  private var savepoints: [(name: String, state: SQLSession.Savepoint)] = []
+  /// After an error, statements are skipped until `ROLLBACK TO SAVEPOINT`.
+  package private(set) var failure: SQLFailure?
+  /// Undoes the statement that waits.
+  private var undo: ((SQLSession) -> Void)?
+
+  package init(_ transaction: PreparedTransaction, _ arguments: [SQLValue], in session: SQLSession)
+  {
+    (steps, frame) = (transaction.steps, Frame(session, slots: transaction.slots))
+    frame.variables =
+      arguments + repeatElement(.null, count: transaction.variables.count - arguments.count)
+  }
+
+  package var isFinished: Bool { next > steps.count }
+  package var variables: [SQLValue] { frame.variables }
+
+  /// Runs the next statement, or the checks at commit.
+  ///
+  /// - Throws: `SQLFailure` if the transaction rolls back, and `LockWait` if this must be called again for the same statement.
+  package mutating func step() throws {
+    let session: SQLSession = frame.session
+    if let concurrency = session.concurrency {
+      concurrency.beginStatement(isRepeated: undo != nil)
+      if let undo { undo(session) } else { undo = session.undoing() }
+    }
+    rows = []
+    if next == steps.count {
+      if let failure { throw failure }
+      try session.setConstraints([], isDeferred: false)
+    } else {
+      let (step, offset) = steps[next]
+      if case .control(.rollBackTo) = step { failure = nil }
+      do {
+        if failure == nil { try SQLFailure.locating(at: offset) { try perform(step) } }
+      } catch let error as SQLFailure where error.kind == .error {
+        guard let savepoint = savepoints.last else { throw error }
+        failure = error
+        session.rollBack(to: savepoint.state)
+      }
+    }
+    (next, undo) = (next + 1, nil)
+  }
+
+  private mutating func perform(_ step: PreparedTransaction.Step) throws {
+    let (frame, session): (Frame, SQLSession) = (frame, frame.session)
+    switch step {
+    case .query(let statement, let variables):
+      rows = try session.execute(statement, in: frame)
+      for case (let column, let variable?) in variables.enumerated() {
+        frame.variables[variable] = rows.first?.values[column] ?? .null
+      }
+    case .abort(let condition, let when, let text):
+      if try session.command(in: frame, { try frame.satisfies(condition) }) == when {
+        try abort(text)
+      }
+    case .control(.rollBack): try abort("ROLLBACK")
+    case .truncate(let plan): try session.truncate(plan)
+    case .lock(let tables, let mode, let policy):
+      for table in tables { try session.concurrency?.lock(table: table, mode, policy) }
+    case .setTimeout(let name, let milliseconds):
+      guard let concurrency = session.concurrency else { break }
+      guard let milliseconds else { throw SQLFailure.unsupported("this value of \(name)") }
+      concurrency.setTimeout(name, milliseconds: milliseconds)
+    case .control(.savepoint(let name)): savepoints.append((name, session.savepoint()))
+    case .control(.release(let name)): savepoints.removeSubrange(try position(of: name)...)
+    case .control(.rollBackTo(let name)):
+      let index: Int = try position(of: name)
+      savepoints.removeSubrange((index + 1)...)
+      session.rollBack(to: savepoints[index].state)
+    case .control(.setConstraints(let names, let isDeferred)):
+      try session.setConstraints(names.map(\.last), isDeferred: isDeferred)
+    case .control: break
+    }
+  }
+
+  /// No savepoint can catch the application's own decision to roll back.
+  private mutating func abort(_ reason: String) throws {
+    savepoints = []
+    throw SQLFailure(reason)
+  }
+
+  private func position(of name: String) throws -> Int {
+    guard let index = savepoints.lastIndex(where: { $0.name == name }) else {
+      throw SQLFailure("savepoint \"\(name)\" does not exist")
+    }
+    return index
+  }
+}

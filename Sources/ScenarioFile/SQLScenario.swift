@@ -1,0 +1,107 @@
+// What a scenario needs beyond its own sections if its workload is SQL.
+
+import Relational
+import SQLSyntax
+import Simulation
+
+extension Scenario {
+  /// The workload, if it is SQL.
+  package var sql: SQLWorkload? { workload.workload as? SQLWorkload }
+
+  /// The SQL files that it was read from.
+  package var sqlFiles: [SQLSource] {
+    ["schema", "data"].compactMap { key in
+      source["workload"]?[key].flatMap { SQLSource($0, named: key, Problems()) }
+    }.filter { $0.file != nil }
+  }
+
+  /// Returns the scenario with another SQL workload, which already has the script's transactions. Its `source` stays as it was.
+  package func running(
+    _ sql: SQLWorkload, script: [ClientTurn], invariant: (name: String, sql: String)?
+  ) -> Scenario {
+    var scenario: Scenario = self
+    (scenario.workload.workload, scenario.script) = (sql, script)
+    scenario.invariants =
+      invariant.map { [Invariant(name: $0.name, sql: $0.sql, mark: source.mark)] } ?? []
+    return scenario
+  }
+
+  /// Returns nil if each region runs one transaction at a time.
+  private func isolationLevel(of sql: SQLWorkload, _ options: SQLOptions, _ problems: Problems)
+    -> IsolationLevel?
+  {
+    guard sql.database?.runsPostgreSQL == true else { return nil }
+    if options.interleavesTransactions {
+      return sql.isolationChoice == .default
+        ? presetUse?.preset.isolation : sql.isolationChoice.level
+    }
+    guard sql.isolationChoice.level != nil else { return nil }
+    let places: [Setting?] =
+      [source["workload"]] + (source["workload"]?["transactions"]?.elements ?? [])
+    problems.report(
+      places.lazy.compactMap { $0?.mark(of: "isolation") }.first ?? source.mark,
+      "isolation: \(strategy.name) cannot run transactions statement by statement; use async-primary, multi-writer or isolation: serial"
+    )
+    return sql.isolationChoice.level
+  }
+
+  /// Checks that the strategy can run a SQL workload, and gives the workload its script.
+  mutating func prepareSQL(_ problems: Problems) {
+    let entries = source["script"]?.elements ?? []
+    guard var sql else {
+      for mark in entries.compactMap({ $0.mark(of: "sql") }) {
+        problems.report(mark, "sql: needs a workload with kind: sql")
+      }
+      return
+    }
+    let mark = source["strategy"]?.mark ?? source.mark
+    guard let strategy = strategy.strategy as? any SQLStrategy else {
+      let names = catalog.strategies.filter { $0 is any SQLStrategy.Type }.map { $0.name }
+      return problems.report(
+        mark,
+        "strategy: \(self.strategy.name) cannot run SQL; use one of \(names.joined(separator: ", "))"
+      )
+    }
+    guard let database = sql.database else { return }
+    for error in strategy.validationErrors(for: database.tables) { problems.report(mark, error) }
+    if database.hasProcedures, strategy.sqlOptions.firesTriggersOnApply {
+      problems.report(mark, "triggers-on-apply: is not supported with dialect: postgresql")
+    }
+    if source["workload"]?["transactions"] == nil, script?.allSatisfy({ $0.sql != nil }) != true {
+      problems.report(
+        source["workload"]?.mark ?? mark,
+        "transactions: is missing; add it, or add a script in which every entry has sql:")
+    }
+    if let level = isolationLevel(of: sql, strategy.sqlOptions, problems) {
+      sql.interleave(at: level, timeout: workload.load.timeout)
+    }
+    let earlier: Int = problems.all.count
+    if database.runsPostgreSQL {
+      script = script.map {
+        ClientTurn.joiningTransactions($0, isInterleaved: sql.isolation != nil, problems)
+      }
+    }
+    guard problems.all.count == earlier else { return }
+    let turns = (script ?? []).map { turn in
+      (
+        turn.client,
+        ([turn] + turn.laterSteps).compactMap { step in step.source.map { (step.at, $0) } }
+      )
+    }
+    sql.follow(turns, problems)
+    sql.tryTransactions(problems)
+    if script == nil, case .open(let every) = workload.load.arrival {
+      sql.checkBulkChanges(calls: duration.seconds / every.seconds, problems)
+    }
+    defer { workload.workload = sql }
+    guard !invariants.isEmpty, let tables = try? FinalTables(database) else { return }
+    for (invariant, entry) in zip(invariants, source["invariants"]?.elements ?? [])
+    where !invariant.sql.isEmpty {
+      do {
+        sql.quotedStringsOfInvariants += try tables.query(invariant.sql, limit: 1).quotedStrings
+      } catch {
+        SQLSource(invariant.sql, mark: entry["sql"]?.mark ?? invariant.mark).report(error, problems)
+      }
+    }
+  }
+}

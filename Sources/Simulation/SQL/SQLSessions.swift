@@ -1,0 +1,37 @@
+// The open transactions of a region, as a strategy drives them.
+//
+// The strategy runs each request as a call. If the statement waits for a lock, the strategy retains the request, and runs it again
+// when `nextRunnable` names its call.
+
+import Histories
+
+/// Something that has waited for a lock.
+package enum LockWaiter: Sendable, Hashable {
+  case call(Int64)
+  /// The apply of a transaction from another region.
+  case apply(origin: Int)
+}
+
+/// The connections of one region.
+package protocol SQLSessions: AnyObject {
+  /// The region's monotonic time. The strategy sets it before each input.
+  var now: Instant { get set }
+  /// When a wait or a client may time out next.
+  var nextDeadline: Instant? { get }
+  var hasOpenTransactions: Bool { get }
+
+  /// Looks for deadlocks, and ends the waits and the transactions whose time is up.
+  func expire()
+  /// Returns a waiter that must be run again, before anything else.
+  func nextRunnable() -> LockWaiter?
+  /// A call's commit has become visible, so its locks are released.
+  func release(_ call: Int64)
+  /// Rolls back a call, because the region has refused one of its requests.
+  func abort(_ call: Call)
+  /// Rolls back all transactions, and closes their connections.
+  func abortAll()
+
+  /// Takes the locks of replicated changes. Returns false if the apply must wait.
+  func lock(_ edits: [RowEdit], from origin: Int) -> Bool
+  func finishApply(from origin: Int)
+}

@@ -1,0 +1,40 @@
+// How a client sends a SQL transaction statement by statement.
+
+import Histories
+import Simulation
+
+/// The requests of one call.
+package final class StatementPlan: Sendable {
+  package let call: Call
+  package let count: Int
+  /// The most new attempts after a serialization failure or a deadlock.
+  package let retries: Int
+  private let needsPrimary: Bool
+  private let delay: Duration
+  private let times: [Duration]
+
+  /// - Parameters:
+  ///   - delay: The application's time between a response and its next request.
+  ///   - times: For a script, the earliest time of each request, from the start of the load. Otherwise it is empty.
+  package init(
+    _ call: Call, count: Int, needsPrimary: Bool, delay: Duration, times: [Duration], retries: Int
+  ) {
+    (self.call, self.count, self.needsPrimary) = (call, count, needsPrimary)
+    (self.delay, self.times, self.retries) = (delay, times, retries)
+  }
+
+  /// The pause before a request.
+  ///
+  /// - Parameter elapsed: The time since the start of the load.
+  package func pause(before index: Int, elapsed: Duration) -> Duration {
+    index < times.count ? max(delay, times[index] - elapsed) : delay
+  }
+
+  package func operation(_ index: Int, attempt: Int, client: Int, elapsed: Duration) -> Operation {
+    let step = Call.Step(
+      client: client, attempt: attempt, index: index,
+      pause: pause(before: index + 1, elapsed: elapsed).nanoseconds)
+    let traits: Call.Traits = index < count - 1 ? .staysOpen : []
+    return call.request(step, needsPrimary ? traits.union(.needsPrimary) : traits).operation
+  }
+}
