@@ -15,6 +15,13 @@ public struct AuditAssumptions: Sendable, Equatable {
   /// Discarded writes are accepted in these tables, as long as the regions agree.
   public var lastWriterWins: [String] = []
 
+  /// These transaction types lock each row that they read and may then change, with `FOR UPDATE`. `all` stands for every type.
+  public var lockReads: [String] = []
+  /// These transaction types run at repeatable read, whatever the log shows.
+  public var repeatableRead: [String] = []
+  /// These transaction types run at serializable.
+  public var serializable: [String] = []
+
   /// No assumption.
   public init() {}
 
@@ -23,7 +30,14 @@ public struct AuditAssumptions: Sendable, Equatable {
     [
       ("single-writer", \.singleWriter), ("insert-only", \.insertOnly), ("no-deletes", \.noDeletes),
       ("home-column", \.homeColumns), ("last-writer-wins", \.lastWriterWins),
+      ("lock-reads", \.lockReads), ("repeatable-read", \.repeatableRead),
+      ("serializable", \.serializable),
     ]
+  }
+
+  /// The transaction types that are stated to use a protection.
+  func types(with protection: Protection) -> [String] {
+    Self.lists.first { $0.name == protection.rawValue }.map { self[keyPath: $0.path] } ?? []
   }
 
   package var isEmpty: Bool { self == AuditAssumptions() }

@@ -34,6 +34,9 @@ public struct AuditTrial: Sendable {
   /// For logged transactions, their first lines, and whether values were changed to make them collide.
   package internal(set) var lines: [Int] = []
   package internal(set) var isAdapted: Bool = false
+  /// For a race on one server, the table of its statements, and what prevents it.
+  package internal(set) var interleaving: [[String]] = []
+  package internal(set) var protection: Protection?
 
   package var counts: Bool { status == .open || status == .known }
   /// Whether it is a hazard that counts.
@@ -45,7 +48,7 @@ public struct AuditFinding: Sendable {
   /// Unique within the audit, and safe as a file name.
   public let id: String
   /// The name of the table. For a pair, it is the one in which its worst case collides.
-  public let table: String
+  public internal(set) var table: String
   /// The constraint as SQL, or the names of the two types.
   public let subject: String
   /// The name of the preset.
@@ -63,7 +66,9 @@ public struct AuditFinding: Sendable {
 
   /// The first case with the worst outcome. Cases that count take precedence.
   public var worst: AuditTrial { Self.worst(of: trials) }
-  /// The outcome of that case.
+  /// For a pair, whether the application already has a race between its types on one server. A single writer does not prevent that.
+  public var occursOnOneServer: Bool { trials.contains { $0.race == .oneServer } }
+  /// The outcome of the worst case.
   public var outcome: AuditOutcome { worst.outcome }
 
   static func worst(of trials: [AuditTrial]) -> AuditTrial {

@@ -54,12 +54,14 @@ package struct AuditCase: Sendable {
     case guarded = "two writes that the trigger rejects together"
     case firing = "the trigger fires in both regions"
     case skew = "each transaction changes what the other has read"
+    case oneServer = "two transactions overlap on one server"
 
-    /// 0 if the table cannot replicate, 1 if any two writes break it, and 2 if that needs a collision.
+    /// 0 if the table cannot replicate, 1 if any two writes break it, 2 if that needs a collision, and 3 if one server has it too.
     package var rank: Int {
       switch self {
       case .product, .loneWrite, .contradiction: 0
       case .countedKeys, .randomKeys, .inserts: 1
+      case .oneServer: 3
       default: 2
       }
     }

@@ -80,6 +80,15 @@ struct AuditCommand: ParsableCommand {
     @Option(
       help: ArgumentHelp("Accept discarded writes there, but no divergence.", valueName: "table"))
     var lastWriterWins: [String] = []
+    @Option(
+      help: ArgumentHelp(
+        "It reads the rows that it changes with FOR UPDATE. A type's name or id, or all.",
+        valueName: "type"))
+    var lockReads: [String] = []
+    @Option(help: ArgumentHelp("It runs at repeatable read.", valueName: "type"))
+    var repeatableRead: [String] = []
+    @Option(help: ArgumentHelp("It runs at serializable.", valueName: "type"))
+    var serializable: [String] = []
   }
 
   func validate() throws {
@@ -114,7 +123,12 @@ struct AuditCommand: ParsableCommand {
     (options.assumptions.noDeletes, options.assumptions.homeColumns) = (
       assumptions.noDeletes, assumptions.homeColumn
     )
-    options.assumptions.lastWriterWins = assumptions.lastWriterWins
+    (options.assumptions.lastWriterWins, options.assumptions.lockReads) = (
+      assumptions.lastWriterWins, assumptions.lockReads
+    )
+    (options.assumptions.repeatableRead, options.assumptions.serializable) = (
+      assumptions.repeatableRead, assumptions.serializable
+    )
     return options
   }
 

@@ -1,5 +1,6 @@
 // The transactions in a PostgreSQL statement log.
 
+import SQLSyntax
 import Support
 
 /// One execution of a statement.
@@ -23,6 +24,10 @@ package struct LoggedTransaction: Sendable {
   /// The date and time of its first line, if the log has them.
   package let time: String?
   package let database: String?
+  /// The number of its connection.
+  package let connection: Int
+  /// The level that the log shows for it or for its connection.
+  package var isolation: IsolationLevel?
   package var isCommitted: Bool = false
   /// Whether it began before the log.
   package var isPartial: Bool = false

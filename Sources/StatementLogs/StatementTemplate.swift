@@ -79,6 +79,9 @@ package final class StatementTemplate: Sendable {
   private static func slot(_ kind: Slot.Kind, at position: Int, _ tokens: [Lexeme]) -> Slot {
     var slot: Slot = Slot(kind: kind)
     var index: Int = position - 1
+    if index > 1, tokens[index].key == "-", [",", "("].contains(tokens[index - 1].key) {
+      index -= 1
+    }
     if index > 0, tokens[index].key == "," {
       index = tokens[..<index].suffix(400).lastIndex { $0.key == "(" } ?? 0
       guard index > 0, tokens[index - 1].key == "in" else { return slot }

@@ -1,9 +1,14 @@
 // Follows each connection of a log through BEGIN, savepoints, errors and COMMIT.
 
+import SQLSyntax
+
 /// Groups the statements of a log into transactions.
 struct TransactionAssembler {
   private struct Connection {
+    let number: Int
     var database: String?
+    /// The default of its transactions, if it has set one.
+    var isolation: IsolationLevel?
     var open: LoggedTransaction?
     var savepoints: [(name: String, count: Int)] = []
     /// Whether an error has aborted the open transaction.
@@ -21,7 +26,7 @@ struct TransactionAssembler {
   /// Statements that read and change no rows of tables.
   private static let inert: Set<String> = [
     "set", "show", "reset", "deallocate", "discard", "listen", "unlisten", "notify", "vacuum",
-    "analyze", "checkpoint", "lock", "prepare", "fetch", "move", "close", "comment", "grant",
+    "analyze", "checkpoint", "prepare", "fetch", "move", "close", "comment", "grant",
     "revoke",
   ]
 
@@ -32,7 +37,8 @@ struct TransactionAssembler {
   private(set) var hasTransactionControl: Bool = false
 
   mutating func add(_ record: LogRecord) {
-    var connection: Connection = connections.removeValue(forKey: record.process) ?? Connection()
+    var connection: Connection =
+      connections.removeValue(forKey: record.process) ?? Connection(number: record.line)
     defer { connections[record.process] = connection }
     connection.database = record.database ?? connection.database
     if record.level == "LOG", let message = LogMessage(record.message) {
@@ -50,7 +56,8 @@ struct TransactionAssembler {
       let name: Substring? = record.message.split(separator: " ").first {
         $0.hasPrefix("database=")
       }
-      connection = Connection(database: name.map { String($0.dropFirst(9)) }, early: nil)
+      connection = Connection(
+        number: record.line, database: name.map { String($0.dropFirst(9)) }, early: nil)
     }
   }
 
@@ -65,7 +72,8 @@ struct TransactionAssembler {
       connection.open =
         connection.open
         ?? LoggedTransaction(
-          lines: record.line...record.line, time: record.time, database: connection.database)
+          lines: record.line...record.line, time: record.time, database: connection.database,
+          connection: connection.number, isolation: connection.isolation)
     }
     for lifted in lifter.statements(in: sql, parameters: parameters) {
       let (verb, words): (String, [String]) = (lifted.template.verb, lifted.words)
@@ -73,6 +81,15 @@ struct TransactionAssembler {
       case "begin", "start":
         begin()
         (connection.early, isImplicit, hasTransactionControl) = (nil, false, true)
+        if let level = Self.level(in: lifted) { connection.open?.isolation = level }
+      case "set" where !hasFailed && lifted.template.shape.contains("isolation"):
+        let isDefault: Bool = ["characteristics", "default_transaction_isolation"].contains(
+          where: lifted.template.names.contains)
+        if isDefault {
+          connection.isolation = Self.level(in: lifted)
+        } else {
+          connection.open?.isolation = Self.level(in: lifted)
+        }
       case "savepoint":
         connection.savepoints.append(
           (words[words.count - 1], connection.open?.statements.count ?? 0))
@@ -108,6 +125,13 @@ struct TransactionAssembler {
     guard isImplicit else { return }
     end(&connection, at: record.line, commits: !hasFailed)
     connection.early? += connection.ended
+  }
+
+  private static func level(in statement: StatementLifter.Lifted) -> IsolationLevel? {
+    guard statement.template.shape.contains("isolation") else { return nil }
+    let text: String = statement.template.text(statement.values).lowercased()
+    return text.contains("serializable")
+      ? .serializable : text.contains("repeatable") ? .repeatableRead : .readCommitted
   }
 
   private mutating func end(_ connection: inout Connection, at line: Int, commits: Bool) {

@@ -36,7 +36,9 @@ import Testing
       }
     }
     #expect(
-      try result(Shop.sales + Shop.holds) { $0.homeColumns = ["shop_id"] }.verdict
+      try result(Shop.sales + Shop.holds) {
+        ($0.homeColumns, $0.serializable) = (["shop_id"], ["insert holds"])
+      }.verdict
         == .readyUnderAssumptions)
     let contradictions = [
       try result([["UPDATE items SET stock = 0"]]) { $0.homeColumns = ["shop_id"] },
@@ -119,6 +121,9 @@ import Testing
     #expect(moved.verdict == .notReady && moved.validity == .holds)
     let grown = try audit(Shop.schema, data: Shop.data, log: more) { $0.baseline = known }
     #expect(grown.validity == .violated)
-    #expect(AuditReport(grown, file: "s.sql").annotations.count == 1)
+    let annotations = AuditReport(grown, file: "s.sql").annotations.map { "\($0)" }
+    #expect(
+      !annotations.isEmpty && annotations.allSatisfy { $0.contains("insert holds") },
+      "\(annotations)")
   }
 }

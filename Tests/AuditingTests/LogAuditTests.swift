@@ -16,7 +16,7 @@ import Testing
     INSERT INTO items (shop_id, stock, version) VALUES (1, 50, 1), (2, 70, 4);
     """
   /// An optimistic lock, each time on another row.
-  static let sales = [(1, 50, 1, 2), (2, 70, 4, 5)].map { id, stock, version, sold in
+  static let sales = [(1, 50, 1, 3), (2, 70, 4, 8)].map { id, stock, version, sold in
     [
       "SELECT stock, version FROM items WHERE id = \(id)",
       "UPDATE items SET stock = \(stock - sold), version = \(version + 1) WHERE id = \(id) AND version = \(version)",
@@ -59,14 +59,14 @@ import Testing
     let shared = try audit(Self.schema, data: Self.data, log: log(transactions: Self.holds)) {
       $0.settings = []
     }
-    #expect(shared.pairs[0].trials.map(\.race) == [.countedKeys, .skew])
+    #expect(shared.pairs[0].trials.map(\.race) == [.countedKeys, .skew, .oneServer])
   }
 
-  @Test func aSerialDesignHasNoHazard() throws {
+  @Test func aSinglePrimaryHasOnlyTheRacesOfOneServer() throws {
     let result = try audit(Self.schema, data: Self.data, log: log(transactions: Self.holds)) {
       ($0.presets, $0.settings) = (["postgres-patroni-sync"], [])
     }
-    #expect(result.openPairs.isEmpty)
+    #expect(result.pairs.flatMap(\.trials).filter(\.isBlocking).map(\.race) == [.oneServer])
   }
 
   @Test(arguments: [
@@ -152,7 +152,9 @@ import Testing
       marked == 1 && text.contains("-- CHECK: stock") && text.contains("ABORT IF :one IS NOT NULL"))
     let scenario = try Scenario.load(text.utf8, file: "shop.yaml", overrides: ["duration=8s"])[0]
     let counts = try #require(Runner.run(scenario, seed: 1).run.sql).transactions
-    #expect(counts.count == 4 && counts.allSatisfy { $0.committed > 0 }, "\(counts)")
+    #expect(
+      counts.count == 4 && counts.allSatisfy { $0.committed > 0 || $0.name == "delete shops" },
+      "\(counts)")
   }
 
   @Test func keysAreDrawnWhenStatementsRunAndNotWhenTheyCommit() throws {

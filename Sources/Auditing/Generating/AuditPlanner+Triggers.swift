@@ -37,7 +37,9 @@ extension AuditPlanner {
   private func cases(of trigger: AuditTrigger, _ event: Syntax.Write.Kind, _ index: Int)
     throws(Untestable) -> [AuditCase]
   {
-    let keys: [String] = schema.tokens(trigger.sql).map(\.key).drop { $0 != "begin" }.map(\.self)
+    let keys: [String] = schema.tokens(trigger.sql).map(\.key).drop {
+      $0 != "begin" && $0 != "when"
+    }.map(\.self)
     let levels: [String] = ["notice", "warning", "info", "log", "debug"]
     let raises: Bool = zip(keys, keys.dropFirst()).contains {
       $0 == "raise" && !levels.contains($1)

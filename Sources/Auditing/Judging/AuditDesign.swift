@@ -22,23 +22,6 @@ struct Observation: Sendable {
   var complaints: [String] = []
 }
 
-/// An experiment with its database, which all designs share.
-struct LoadedExperiment: Sendable {
-  let experiment: Experiment
-  let ddl: String
-  let isPostgreSQL: Bool
-
-  /// - Parameter always: Tables that the designs' options name.
-  init(_ experiment: Experiment, _ schema: AuditSchema, always: [Int]) {
-    (self.experiment, isPostgreSQL) = (experiment, schema.runnable != nil)
-    ddl = schema.slice(experiment.tables + always, names: experiment.names)
-  }
-
-  var data: String { experiment.data.map { $0 + ($0.hasSuffix("\n\\.") ? "\n" : ";\n") }.joined() }
-  /// The transactions start 5 s into the run, when a strategy has its leader.
-  var startTime: Int64? { experiment.time.map { $0 - 5_000_000 } }
-}
-
 /// A preset that can run SQL, with the user's changes to its options.
 package struct AuditDesign: Sendable {
   static let invariantName: String = "the trigger's rule"
@@ -53,9 +36,9 @@ package struct AuditDesign: Sendable {
   private let strategy: any SQLStrategy
 
   var options: SQLOptions { strategy.sqlOptions }
-  var regions: Int { template.topology.count }
-  /// Whether two regions take the same values from a sequence.
-  var sharesSequences: Bool { options.sequences == .local }
+  var numbering: KeyNumbering {
+    options.sequences == .local ? .shared : .interleaved(regions: template.topology.count)
+  }
 
   /// The presets whose strategy runs SQL.
   package static func names(in catalog: Catalog) -> [String] {
@@ -94,11 +77,6 @@ package struct AuditDesign: Sendable {
       throw AuditError("\(name) cannot run SQL")
     }
     (self.name, self.preset, self.strategy) = (name, preset, strategy)
-  }
-
-  /// The distance from a sequence's last value to the value that a region takes after `count` others.
-  func steps(toValue count: Int64, inRegion region: Int) -> Int64 {
-    sharesSequences ? 1 + count : 1 + count * Int64(regions) + Int64(region)
   }
 
   // MARK: Running
@@ -187,22 +165,26 @@ package struct AuditDesign: Sendable {
   func scenario(
     _ loaded: LoadedExperiment, name: String, about: String, invariant: (name: String, sql: String)?
   ) -> String {
-    func text(_ sql: String) -> Setting { .word(sql.hasSuffix("\n") ? sql : sql + "\n") }
-    var workload: Setting = (template.source["workload"] ?? [:]).without(["schema"])
-    if let time = loaded.startTime {
-      workload = workload.with("start-time", .word(UserDatabase.text(ofTime: time)))
+    let steps: [LoadedExperiment.Step] = zip(loaded.experiment.transactions, Self.turns).map {
+      ($1.at, $1.client, $0)
     }
-    workload = workload.with("schema", text(loaded.ddl))
-    if !loaded.experiment.data.isEmpty { workload = workload.with("data", text(loaded.data)) }
-    let script: [Setting] = zip(loaded.experiment.transactions, Self.turns).map {
-      ["at": .word("\($1.at)"), "client": .word($1.client), "sql": text($0)]
+    return loaded.scenario(
+      like: template.source, steps, name: name, about: about, invariant: invariant)
+  }
+
+  /// The scenario file in which two clients of one server take turns.
+  func scenario(
+    _ loaded: LoadedExperiment, _ schedule: SplitSchedules.Schedule, name: String, about: String,
+    invariant: (name: String, sql: String)
+  ) -> String {
+    let steps: [LoadedExperiment.Step] = schedule.steps.enumerated().map {
+      (.seconds(5) + .milliseconds(10) * $0, "a/\($1.client)", $1.sql)
     }
-    let tree: Setting = template.source.with("name", .word(name)).with(
-      "about", .word(about.oneLine)
+    let tree: Setting = template.source.with("regions", ["a"]).with(
+      "strategy", ["preset": "postgres-streaming"]
     )
-    .with("workload", workload).with("script", Setting(list: script))
-    guard let invariant else { return tree.document }
-    return tree.with("invariants", [["name": .word(invariant.name), "sql": text(invariant.sql)]])
-      .document
+    .with("workload", (template.source["workload"] ?? [:]).with("clients-per-region", 2))
+    .with("duration", .word("\(6 + steps.count / 100 + 1)s")).without(["network", "expect"])
+    return loaded.scenario(like: tree, steps, name: name, about: about, invariant: invariant)
   }
 }

@@ -54,6 +54,17 @@ extension AuditDesign {
     case .guarded:
       return
         "A trigger sees only its own region's rows. Send the writes that it guards to one region."
+    case .oneServer:
+      let cure: String =
+        switch trial.protection {
+        case .lockReads:
+          "Read the rows that the transactions then change with FOR UPDATE (--lock-reads)."
+        case .repeatableRead:
+          "Run both at repeatable read, and retry after a serialization failure (--repeatable-read)."
+        case .serializable, nil:
+          "Run both at serializable, and retry after a serialization failure (--serializable)."
+        }
+      return "A single writer does not prevent this. " + cure
     case .skew:
       return
         "Each region decides by rows that the other is changing, and locks are local. Run both transactions in one region."

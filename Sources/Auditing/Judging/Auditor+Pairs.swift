@@ -3,6 +3,9 @@
 import Support
 
 extension Auditor {
+  /// The name of the invariant that a replay of two transactions violates.
+  static let serialOrder: String = "serial order"
+
   private struct Search {
     let types: [Int]
     /// The option under which both types run in one region.
@@ -60,14 +63,13 @@ extension Auditor {
       }
       for (place, design) in bench.designs.enumerated() {
         // The search depends only on how a design numbers its keys.
-        if let same = bench.designs[..<place].firstIndex(where: {
-          ($0.sharesSequences, $0.regions) == (design.sharesSequences, design.regions)
-        }) {
+        if let same = bench.designs[..<place].firstIndex(where: { $0.numbering == design.numbering }
+        ) {
           searches[index].results.append(searches[index].results[same])
           continue
         }
         let (found, untested) = PairSearch(
-          replay: replay, design: design, homes: homes, tolerated: rules.lastWriterWins
+          replay: replay, numbering: design.numbering, homes: homes, tolerated: rules.lastWriterWins
         ).search(first, second)
         searches[index].results.append((found.map { ($0, $0.experiment(replay)) }, untested))
       }
@@ -105,7 +107,7 @@ extension Auditor {
         guard trial.outcome.isHazard, !options.redacts else { return trial }
         let invariant: (String, String)? =
           trial.outcome == .notSerializable
-          ? ("a serial order exists", candidate.bothCommitted(replay.statements)) : nil
+          ? (Self.serialOrder, candidate.bothCommitted(replay.statements)) : nil
         trial.scenario = design.scenario(
           loaded, name: id, about: "\(subject): \(trial.race.rawValue).", invariant: invariant)
         return trial
@@ -116,6 +118,9 @@ extension Auditor {
           idle.map {
             "no logged transaction of \($0.name) changes a row\(options.data == nil ? "; add --data with the rows from before the log" : "")"
           }
+          ?? (collision.race == .skew && own.contains(where: \.hasHiddenLimit)
+            ? "a write tests an aggregate, and the log never reaches its limit; record a write that reaches it"
+            : nil)
           ?? "no two transactions were found that meet in \(schema.tables[collision.table].name) and can run on the same rows"
         return AuditTrial(
           race: collision.race, outcome: .notTested, evidence: [reason], tables: collision.tables)
@@ -169,6 +174,15 @@ extension Auditor {
       trial = AuditTrial(
         race: .skew, outcome: .notSerializable, evidence: [sentence], tables: [skew.table])
     }
+    describe(candidate, in: &trial)
+    if options.redacts, trial.outcome != .notSerializable {
+      trial.evidence = ["\(cause.race.rawValue), in \(schema.tables[cause.table].name)"]
+    }
+    return trial
+  }
+
+  /// Gives a trial its two transactions.
+  func describe(_ candidate: Candidate, in trial: inout AuditTrial) {
     (trial.lines, trial.isAdapted) = (
       candidate.traces.map(\.entry.transaction.lines.lowerBound),
       candidate.traces.contains(where: \.isAdapted)
@@ -176,9 +190,5 @@ extension Auditor {
     trial.transactions = candidate.traces.map { trace in
       options.redacts ? trace.steps.map { $0.shape + ";\n" }.joined() : trace.text
     }
-    if options.redacts, trial.outcome != .notSerializable {
-      trial.evidence = ["\(cause.race.rawValue), in \(schema.tables[cause.table].name)"]
-    }
-    return trial
   }
 }

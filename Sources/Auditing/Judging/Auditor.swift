@@ -25,6 +25,7 @@ final class Auditor {
   let replay: LogReplay?
   let types: [TypeProfile]
   let lines: SchemaLines
+  let oneServer: OneServerSearch?
   private let catalog: Catalog
   private var benches: [[String]: Bench] = [:]
 
@@ -46,7 +47,7 @@ final class Auditor {
     } else {
       replay = nil
     }
-    types = replay.map(TypeProfile.all) ?? []
+    (types, oneServer) = (replay.map(TypeProfile.all) ?? [], replay.map(OneServerSearch.init))
     do { tests = try AuditPlanner(schema).tests() } catch { throw source.error(error) }
   }
 
@@ -81,10 +82,12 @@ final class Auditor {
     audit.findings = findings(bench, rules, homes)
     if let replay, let homes {
       audit.pairs = pairs(settings, bench, rules, replay, homes)
+      addOneServerRaces(to: &audit.pairs, assumptions, bench, rules, replay)
       (audit.transactionTypes, audit.coverage) = (types.map(\.summary), replay.coverage)
     }
-    audit.gaps = gaps(of: audit, rules)
-    audit.warnings = ProductRules(schema).warnings(for: bench.designs, rules)
+    audit.gaps = gaps(of: audit, rules, homes)
+    audit.warnings =
+      ProductRules(schema).warnings(for: bench.designs, rules) + unknownTypes(in: assumptions)
     audit.writableEverywhere = schema.tables.indices.filter { table in
       // A table is also confined if every logged transaction that writes it must run in the single writer.
       let writers: [TypeProfile] = types.filter { $0.writtenTables.contains(table) }
@@ -143,61 +146,6 @@ final class Auditor {
           $0.isASCII && ($0.isLetter || $0.isNumber || $0 == "-") ? $0 : "_"
         })
     }.joined(separator: "-")
-  }
-
-  // MARK: Gaps
-
-  /// The kinds of omission that can hide a hazard. The others change values, but not what the regions do with them.
-  private static let ruleKinds: Set<String> = [
-    "trigger", "check", "unique", "primary key", "foreign key", "exclusion", "rule", "statement",
-    "table", "constraint", "column",
-    "inheritance",
-  ]
-
-  private func gaps(of audit: Audit, _ rules: WriteRules) -> [AuditGap] {
-    var all: [AuditGap] = []
-    func add(
-      _ subject: String, _ reason: String, at position: (String, Int), tables: [Int],
-      identity: String? = nil
-    ) {
-      let id: String = Array((identity ?? subject).utf8).checksum
-      if !all.contains(where: { $0.id == id }) {
-        all.append(
-          AuditGap(id: id, subject: subject, reason: reason, position: position, tables: tables))
-      }
-    }
-    let log: String = options.log ?? ""
-    for problem in audit.coverage?.problems ?? [] where problem.writes {
-      add(problem.statement, problem.reason, at: (log, problem.line), tables: [])
-    }
-    if replay != nil, all.isEmpty, !types.contains(where: \.writes) {
-      add(
-        "the log", "it has no committed write; record the application while it writes",
-        at: (log, 1), tables: [])
-    }
-    for finding in audit.pairs + audit.findings {
-      for trial in finding.trials where trial.counts && trial.outcome == .notTested {
-        let subject: String =
-          finding.kind == nil ? finding.subject : "\(finding.table): \(finding.subject)"
-        add(
-          subject, trial.evidence.joined(separator: " "), at: finding.position, tables: trial.tables
-        )
-      }
-    }
-    let written: Set<Int> = Set(types.flatMap(\.writtenTables))
-    for omission in schema.omissions
-    where omission.affectsBehavior && Self.ruleKinds.contains(omission.kind) {
-      let tables: [Int] = (omission.table.map { [$0] } ?? Array(schema.tables.indices)).filter {
-        replay == nil || written.contains($0)
-      }
-      guard !rules.singleWriter.isSuperset(of: tables) else { continue }
-      let subject: String =
-        (omission.table.map { schema.tables[$0].name + ": " } ?? "")
-        + "\(omission.kind) \(omission.name)"
-      add(
-        subject, omission.reason, at: schema.source.position(ofLine: omission.line), tables: tables)
-    }
-    return all
   }
 }
 

@@ -11,7 +11,8 @@ struct Baseline {
   init(_ path: String) throws(AuditError) {
     let read: DataValue?
     do { read = try FileBytes.with(path) { try DataValue.json(Array($0[0..<$0.count])) } } catch {
-      throw AuditError("\(path):\(error)")
+      throw AuditError(
+        "\(path):\(error); a baseline is the output of `splitbrain audit --format json`")
     }
     guard let report = read else {
       throw AuditError("\(path): the file does not exist or is not readable")

@@ -63,7 +63,8 @@ extension Candidate {
       let table: AuditTable = statements.schema.tables[change.table]
       // Times and random defaults differ from run to run.
       let terms: [String] = table.types.indices.compactMap { column in
-        guard !table.isRandom(column), !table.columns[column].isTemporal,
+        guard !table.isRandom(column) || change.before != nil && table.key.contains(column),
+          !table.columns[column].isTemporal,
           table.types[column].hasCanonicalText,
           table.key.contains(column) || change.after != nil && change.changes([column]),
           let text = (change.after ?? change.before).flatMap({

@@ -15,11 +15,16 @@ struct Homes {
   private let replay: LogReplay
   /// The foreign keys through which a logged transaction refers to a row of another home than its own.
   private(set) var crossing: Set<Key> = []
+  /// The first two homes that the log writes.
+  private(set) var logged: [SQLValue] = []
 
   init(_ columns: [Int: Int], _ replay: LogReplay) {
     (self.columns, self.replay) = (columns, replay)
     for entry in columns.isEmpty ? [] : replay.entries {
       crossing.formUnion(crossings(of: entry.changes, at: entry.version))
+      if logged.count < 2 {
+        logged += of(entry.changes).subtracting(logged + [.null]).sorted { $0.compare($1) < 0 }
+      }
     }
   }
 

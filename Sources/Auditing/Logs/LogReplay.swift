@@ -83,6 +83,8 @@ final class LogReplay {
     let changes: [RowChange]
     /// False if it began before the log, or is the clean-up of a test suite.
     let isTested: Bool
+    /// The position of its connection's previous entry.
+    let previous: Int?
 
     var time: Int64 { transaction.start }
   }
@@ -97,6 +99,8 @@ final class LogReplay {
   private let redacts: Bool
   private let startsEmpty: Bool
   private var problems: [[String]: Int] = [:]
+  /// The last entry of each connection.
+  private var lastEntries: [Int: Int] = [:]
 
   /// The furthest value that each has reached in the log.
   private(set) var finalSequences: [String: Int64] = [:]
@@ -114,7 +118,11 @@ final class LogReplay {
     if let data { try Self.load(data, into: rows, snapshot, redacts: redacts) }
     initialSequences = snapshot.sequences
     var transactions: [LoggedTransaction] = try relevantTransactions(path, progress)
-    GeneratedKeys.restore(in: &transactions, statements, rows)
+    let guessed: Int = GeneratedKeys.restore(in: &transactions, statements, rows)
+    if guessed > 0 {
+      coverage.notes.append(
+        "A log has no results, so the rows of generated UUIDs were guessed. Guesses: \(guessed).")
+    }
     replay(&transactions, progress)
   }
 
@@ -175,7 +183,9 @@ final class LogReplay {
       if transaction.database ?? chosen == chosen { kept.append(transaction) } else { foreign += 1 }
     }
     let setup: Int = statements.removeSetup(from: &kept)
-    let reads: Bool = kept.contains { $0.statements.contains { !statements[$0.template].mayWrite } }
+    let reads: Bool = kept.contains {
+      $0.statements.contains { ["select", "with"].contains($0.template.verb) }
+    }
     let notes: [(count: Int, text: String)] = [
       (foreign, "transactions in other databases than \(chosen ?? "") were skipped"),
       (
@@ -315,10 +325,12 @@ final class LogReplay {
     }
     if !transaction.statements.isEmpty {
       let changes: [RowChange] = RowChange.net(session.changes, statements.model)
+      let previous: Int? = lastEntries.updateValue(entries.count, forKey: logged.connection)
       entries.append(
         Entry(
           transaction: transaction, version: rows.version, draws: draws, changes: changes,
-          isTested: !logged.isPartial && !(startsEmpty && statements.isCleanup(transaction))))
+          isTested: !logged.isPartial && !(startsEmpty && statements.isCleanup(transaction)),
+          previous: previous))
     }
     if isUnderstood, !logged.isPartial { coverage.replayed += 1 }
     if !session.changes.isEmpty { rows.commit(session.changes) }

@@ -56,7 +56,8 @@ final class ResolvedTemplate {
       !function.returnsTrigger
         && template.shape.contains("\(name.split(separator: ".").last ?? "") (")
     }
-    let isQuery: Bool = ["select", "values", "table", "with", "declare"].contains(template.verb)
+    let isQuery: Bool = ["select", "values", "table", "with", "declare", "lock"].contains(
+      template.verb)
     let hasWrite: Bool =
       ["nextval", "setval"].contains(where: names.contains)
       || template.verb == "with"
@@ -71,7 +72,7 @@ final class ResolvedTemplate {
       $0 == "information_schema" || $0.hasPrefix("pg_") && !template.shape.contains("\($0) (")
     }
     isRelevant =
-      mayWrite
+      mayWrite || prepared != nil && names.contains { $0.contains("advisory_xact_lock") }
       || (prepared != nil
         ? !tables.isEmpty : !isOfCatalog && (!tables.isEmpty || names.contains("from")))
     mayDraw =
@@ -99,7 +100,7 @@ final class LogStatements {
   let model: DatabaseSchema
   private var resolved:
     [ObjectIdentifier: (template: StatementTemplate, resolved: ResolvedTemplate)] = [:]
-  /// For a column in a foreign key, the column that it refers to in the end.
+  /// For a column in a foreign key, or one that is named like it, the column that it refers to in the end.
   private var roots: [ColumnPlace: ColumnPlace] = [:]
 
   init(_ schema: AuditSchema, _ model: DatabaseSchema) {
@@ -111,6 +112,34 @@ final class LogStatements {
           let parent: ColumnPlace = root(of: ColumnPlace(table: key.parent, column: target))
           if child != parent { roots[child] = parent }
         }
+      }
+    }
+    addUndeclaredReferences()
+  }
+
+  /// Many applications enforce their references themselves. A column such as `user_id` or `userId` then refers to the key of `users`.
+  private func addUndeclaredReferences() {
+    func plain(_ name: String) -> String {
+      (name.split(separator: ".").last ?? "").lowercased().filter { $0 != "_" }
+    }
+    var keys: [String: ColumnPlace] = [:]
+    for (index, table) in schema.tables.enumerated()
+    where table.hasPrimaryKey && table.key.count == 1 {
+      let name: String = plain(table.name)
+      let singulars: [String] = [("", ""), ("s", ""), ("es", ""), ("ies", "y")].filter {
+        name.hasSuffix($0.0)
+      }.map { name.dropLast($0.count) + $1 }
+      for singular in singulars {
+        keys[singular + "id"] = root(of: ColumnPlace(table: index, column: table.key[0]))
+      }
+    }
+    for (index, table) in schema.tables.enumerated() {
+      for column in table.types.indices where !table.isReference(column) {
+        let place: ColumnPlace = ColumnPlace(table: index, column: column)
+        guard let key = keys[plain(table.columns[column].name)].map(root), key != place,
+          type(of: key).sampleType == type(of: place).sampleType
+        else { continue }
+        roots[place] = key
       }
     }
   }

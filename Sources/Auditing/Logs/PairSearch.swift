@@ -21,7 +21,16 @@ struct Candidate {
   var time: Int64 { traces.map(\.entry.time).min() ?? 0 }
 }
 
-/// Tries pairs of transactions under one design. Used by one thread.
+/// How two transactions take values from a sequence.
+enum KeyNumbering: Equatable {
+  /// Both take the same values.
+  case shared
+  case interleaved(regions: Int)
+  /// The second continues after the first, as on one server.
+  case consecutive
+}
+
+/// Tries pairs of transactions under one numbering of keys. Used by one thread.
 struct PairSearch {
   /// A value in the columns that share a root.
   private struct Token: Hashable {
@@ -36,7 +45,7 @@ struct PairSearch {
   private static let mostCandidates: Int = 6
 
   let replay: LogReplay
-  let design: AuditDesign
+  let numbering: KeyNumbering
   let homes: Homes
   /// The tables whose reads may change without a hazard.
   let tolerated: Set<Int>
@@ -47,7 +56,7 @@ struct PairSearch {
     found: [Candidate], untested: [Collision]
   ) {
     var untested: [Collision] = Collision.possible(
-      first, second, statements.schema, sharesSequences: design.sharesSequences)
+      first, second, statements.schema, sharesSequences: numbering == .shared)
     guard !untested.isEmpty else { return ([], []) }
     var found: [Candidate] = []
     for (one, other, version) in proposals(first, second) {
@@ -57,8 +66,11 @@ struct PairSearch {
       untested.removeAll { possible in
         guard candidate.traces.allSatisfy({ !$0.changes.isEmpty }) else { return false }
         let columns: Range<Int> = statements.schema.tables[possible.table].types.indices
-        return possible.race == .skew
-          || candidate.collisions.contains { $0.table == possible.table }
+        if possible.race == .skew {
+          return !first.hasHiddenLimit && !second.hasHiddenLimit || !candidate.collisions.isEmpty
+            || !homes.columns.isEmpty && canRunApart(candidate)
+        }
+        return candidate.collisions.contains { $0.table == possible.table }
           || shared.contains { token in
             columns.contains {
               statements.root(of: ColumnPlace(table: possible.table, column: $0)) == token.root
@@ -123,6 +135,14 @@ struct PairSearch {
       all.append(
         (side(first, sample), (first, sample, copy(of: sample, first)), sample.entry.version))
     }
+    // The transactions of one tenant can also meet those of another.
+    for (one, other, _, _) in pairs.isEmpty
+      ? first.samples.prefix(1).map({ ($0, $0, 0, 0) }) : Array(near.prefix(1))
+    {
+      if let moved = moved(other) {
+        all.append((side(first, one), (second, other, moved), one.entry.version))
+      }
+    }
     for (one, other, _, _) in near + unlike + alike.prefix(2) {
       all += variants(of: other, second, towards: one).map {
         (side(first, one), (second, other, $0), one.entry.version)
@@ -177,6 +197,20 @@ struct PairSearch {
       }
     }
     return replacing(trace) { _, value in random.contains(value) ? value.varied : nil }
+  }
+
+  /// The statements of a transaction for another home.
+  private func moved(_ trace: Trace) -> [LoggedStatement]? {
+    guard let own = homes.of(trace.changes).min(by: { $0.compare($1) < 0 }),
+      let other = homes.logged.first(where: { $0 != own }),
+      let table = trace.changes.first(where: { homes.columns[$0.table] != nil })?.table,
+      let column = homes.columns[table]
+    else { return nil }
+    let place: ColumnPlace = ColumnPlace(table: table, column: column)
+    return replacing(trace) { root, value in
+      root == statements.root(of: place) && value == statements.text(of: own, in: place)
+        ? statements.text(of: other, in: place) : nil
+    }
   }
 
   /// The statements of a transaction with all values of another one, and with each of them alone.
@@ -234,15 +268,24 @@ struct PairSearch {
   private func run(_ sides: [Side], at version: Int) -> Candidate? {
     let snapshot: RowSnapshot = RowSnapshot(replay.rows, at: version)
     (snapshot.now, snapshot.visited) = (sides.map(\.sample.entry.time).min() ?? 0, [])
-    var sequences: [String] = []
+    var (sequences, takenByFirst): ([String], [String: Int64]) = ([], [:])
     // Each region continues after the log's last value, so that no logged key is in the way.
     func enter(region: Int) {
       var counts: [String: Int64] = [:]
       snapshot.seed = UInt64(region + 1) << 60
       snapshot.draw = { sequence in
         if !sequences.contains(sequence.name) { sequences.append(sequence.name) }
-        defer { counts[sequence.name, default: 0] += 1 }
-        let steps: Int64 = design.steps(toValue: counts[sequence.name] ?? 0, inRegion: region)
+        let count: Int64 = counts[sequence.name] ?? 0
+        counts[sequence.name] = count + 1
+        if region == 0 {
+          takenByFirst[sequence.name] = max(count + 1, takenByFirst[sequence.name] ?? 0)
+        }
+        let steps: Int64 =
+          switch numbering {
+          case .shared: 1 + count
+          case .interleaved(let regions): 1 + count * Int64(regions) + Int64(region)
+          case .consecutive: 1 + count + (region == 0 ? 0 : takenByFirst[sequence.name] ?? 0)
+          }
         return (replay.finalSequences[sequence.name] ?? sequence.initial) &+ sequence.increment
           &* steps
       }
@@ -265,12 +308,20 @@ struct PairSearch {
       enter(region: region)
       return disturbedTable(of: traces[region], in: sessions[1 - region])
     }
-    if let table = disturbed[0], disturbed[1] != nil {
+    if let table = disturbed[0], disturbed[1] != nil, !Self.deleteTheSameRows(traces) {
       collisions.append(Collision(race: .skew, table: table))
     }
     return Candidate(
       version: version, traces: traces, collisions: collisions, rows: snapshot.visited ?? [],
       sequences: sequences)
+  }
+
+  /// Two transactions that only delete the same rows, and return none of them, end as either does alone.
+  private static func deleteTheSameRows(_ traces: [Trace]) -> Bool {
+    traces[0].changes.elementsEqual(traces[1].changes) {
+      $0.table == $1.table && $0.before == $1.before && $0.after == nil && $1.after == nil
+    }
+      && traces.allSatisfy { $0.steps.allSatisfy { $0.changes == 0 || $0.fields.isEmpty } }
   }
 
   /// Whether the application would have sent the same statements: each finds rows if it did in the log, and the flags and
@@ -311,6 +362,17 @@ struct PairSearch {
       table = statements[statement.template].tables.first ?? table
     }
     guard let again else { return table.flatMap { tolerated.contains($0) ? nil : $0 } }
+    // An insert can compute its values from other rows, as in `SELECT max(n) + 1`.
+    let inserts: [[RowChange]] = [trace, again].map {
+      $0.changes.filter { $0.before == nil && !tolerated.contains($0.table) }
+    }
+    for (before, after) in zip(inserts[0], inserts[1])
+    where before.table == after.table
+      && before.after?.prefix(statements.schema.tables[before.table].types.count)
+        != after.after?.prefix(statements.schema.tables[before.table].types.count)
+    {
+      return before.table
+    }
     return zip(trace.steps, again.steps).lazy.compactMap { before, after in
       let tables: [Int] = statements[before.statement.template].tables
       return before.rows == after.rows && before.changes == after.changes

@@ -42,6 +42,11 @@ final class TypeProfile {
   /// The columns in which it writes only new values: from a sequence, random ones, or keys of its own new rows.
   private(set) var freshColumns: Set<ColumnPlace> = []
 
+  /// The columns in which it inserts a value that its connection has just looked for, in a transaction of its own.
+  private(set) var columnsCheckedBefore: Set<ColumnPlace> = []
+  /// The weakest level of its transactions.
+  let isolation: IsolationLevel
+
   var writes: Bool { !accesses.isEmpty }
   var writtenTables: Set<Int> { Set(accesses.map(\.table)) }
 
@@ -54,6 +59,8 @@ final class TypeProfile {
 
   private init(_ shapes: [String], _ entries: [LogReplay.Entry], _ replay: LogReplay) {
     (self.shapes, self.entries) = (shapes, entries)
+    isolation =
+      entries.lazy.map { $0.transaction.isolation ?? .readCommitted }.min() ?? .readCommitted
     let (statements, schema): (LogStatements, AuditSchema) = (
       replay.statements, replay.statements.schema
     )
@@ -91,6 +98,69 @@ final class TypeProfile {
     samples = chosen.compactMap { replay.trace(of: pool[$0]) }
     dependences = Dependences(samples, statements)
     findFreshColumns(statements)
+    findLookups(replay)
+  }
+
+  /// A value that the application looks for before it inserts it can exist already, however random it seems.
+  private func findLookups(_ replay: LogReplay) {
+    func values(in statement: LoggedStatement, _ use: StatementTemplate.Slot.Use) -> [(
+      place: ColumnPlace, value: String
+    )] {
+      replay.statements[statement.template].columns.enumerated().compactMap { slot, place in
+        guard statement.template.slots[slot].use == use, let place,
+          let value = statement.values[slot]
+        else { return nil }
+        return (place, value)
+      }
+    }
+    func lookups(in all: some Sequence<LoggedStatement>) -> [(place: ColumnPlace, value: String)] {
+      all.filter { $0.template.verb == "select" }.flatMap { values(in: $0, .compared) }
+    }
+    for entry in samples.map(\.entry) {
+      let own: [LoggedStatement] = Array(entry.transaction.statements.prefix(50))
+      let earlier: LogReplay.Entry? = entry.previous.map { replay.entries[$0] }
+      let before: [(place: ColumnPlace, value: String)] =
+        earlier?.changes.isEmpty == true
+        ? lookups(in: earlier?.transaction.statements.suffix(1) ?? []) : []
+      for (index, statement) in own.enumerated() where statement.template.verb == "insert" {
+        let inside: [(place: ColumnPlace, value: String)] = lookups(in: own[..<index])
+        let inserted: [(place: ColumnPlace, value: String)] = values(in: statement, .inserted)
+        let arbiters: Substring =
+          statement.template.shape.firstRange(of: "on conflict (").map {
+            statement.template.shape[$0.upperBound...].prefix { $0 != ")" }
+          } ?? ""
+        // A query for the children of a parent is not a check that the new row is missing.
+        if !before.isEmpty, before.allSatisfy({ lookup in inserted.contains { $0 == lookup } }),
+          before.contains(where: { replay.statements.root(of: $0.place) == $0.place })
+            || before.count > 1
+        {
+          columnsCheckedBefore.formUnion(before.map(\.place))
+        }
+        for pair in inserted
+        where !replay.statements.schema.tables[pair.place.table].isRandom(pair.place.column) {
+          let name: String = replay.statements.schema.tables[pair.place.table].columns[
+            pair.place.column
+          ].name
+          let isArbiter: Bool = arbiters.split { !$0.isLetter && !$0.isNumber && $0 != "_" }
+            .contains { $0 == name }
+          if isArbiter || (inside + before).contains(where: { $0 == pair }),
+            replay.statements.root(of: pair.place) == pair.place
+          {
+            freshColumns.remove(pair.place)
+          }
+        }
+      }
+    }
+  }
+
+  /// Whether one of its writes tests an aggregate, which shows in its result only at the limit.
+  var hasHiddenLimit: Bool {
+    shapes.contains { shape in
+      !shape.hasPrefix("select")
+        && shape.firstRange(of: " where ").map { start in
+          ["count (", "sum ("].contains { shape[start.upperBound...].contains($0) }
+        } == true
+    }
   }
 
   private func findFreshColumns(_ statements: LogStatements) {
@@ -104,7 +174,7 @@ final class TypeProfile {
           guard let value = change.after?[column], !value.isNull else { continue }
           let place: ColumnPlace = ColumnPlace(table: change.table, column: column)
           let isForeign: Bool =
-            table.isReference(column)
+            statements.root(of: place) != place
             || table.hasPrimaryKey && table.key.count > 1 && table.key.contains(column)
               && table.types[column].kind == .uuid && !table.isRandom(column)
           if !isForeign,

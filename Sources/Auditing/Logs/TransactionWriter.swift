@@ -1,6 +1,7 @@
 // Writes one transaction type of a log as an entry of a workload, with parameters in the place of its literals.
 
 import Foundation
+import SQLSyntax
 import SQLTypes
 import StatementLogs
 import Support
@@ -45,12 +46,19 @@ struct TransactionWriter {
       let values: [String] = step.statement.values.indices.map {
         expression(for: $0, of: index, &notes)
       }
+      if let name = untestedAggregate(of: index) {
+        notes.append("the application may test \(name) here. If so, add ABORT IF after this query.")
+      }
       if !notes.isEmpty { marked += 1 }
       statements.append(
-        notes.map { "-- CHECK: \($0)\n" }.joined() + step.statement.template.text { values[$0] }
+        notes.distinct.map { "-- CHECK: \($0)\n" }.joined()
+          + step.statement.template.text { values[$0] }
           + ";\n")
     }
-    let sql: String = statements.indices.map { statements[$0] + epilogue(of: $0) }.joined()
+    let level: String =
+      type.isolation == .readCommitted
+      ? "" : "SET TRANSACTION ISOLATION LEVEL \(type.isolation.words.uppercased());\n"
+    let sql: String = level + statements.indices.map { statements[$0] + epilogue(of: $0) }.joined()
     lines = ["    - name: \(Escape.json(type.name))", "      weight: \(type.entries.count)"]
     if !parameters.isEmpty {
       lines += ["      params:"] + parameters.map { "        \($0.name): \($0.source)" }
@@ -80,11 +88,41 @@ struct TransactionWriter {
         isVariable(column, of: step) && rows.joined().allSatisfy { !$0[column].isNull }
       })
     else { return text }
+    if let test = constantTest(of: index) { return text + "ABORT \(test);\n" }
+    guard !isAggregate(step) else { return text }
     if rows.allSatisfy(\.isEmpty) { text += "ABORT IF :\(step.fields[field].name) IS NOT NULL;\n" }
     if rows.allSatisfy({ $0.count == 1 }), step.statement.template.names.contains("where") {
       text += "ABORT IF :\(step.fields[field].name) IS NULL;\n"
     }
     return text
+  }
+
+  private func isAggregate(_ step: Trace.Step) -> Bool {
+    step.changes == 0 && ["count (", "sum (", "exists ("].contains(where: step.shape.contains)
+      && alike.allSatisfy { $0.steps.contains { $0.shape == step.shape && $0.rows.count == 1 } }
+  }
+
+  /// The condition that aborts, if a query's one result was always the same truth value, or a count of zero.
+  private func constantTest(of index: Int) -> String? {
+    let step: Trace.Step = model.steps[index]
+    guard step.fields.count == 1, isVariable(0, of: step), step.rows.count == 1,
+      alike.allSatisfy({ $0.steps[index].rows == step.rows })
+    else { return nil }
+    switch step.rows[0][0] {
+    case .boolean(let truth): return "\(truth ? "UNLESS" : "IF") :\(step.fields[0].name)"
+    case .integer(0) where step.shape.contains("count (") && alike.count > 2:
+      return "IF :\(step.fields[0].name) > 0"
+    default: return nil
+    }
+  }
+
+  /// The name of an aggregate that a transaction reads before it writes, if the log does not show what it does with it.
+  private func untestedAggregate(of index: Int) -> String? {
+    let step: Trace.Step = model.steps[index]
+    guard model.steps[(index + 1)...].contains(where: { $0.changes > 0 }), isAggregate(step),
+      constantTest(of: index) == nil
+    else { return nil }
+    return step.fields.first?.name
   }
 
   /// Whether `:name` stands for a column of a result.
@@ -195,7 +233,19 @@ struct TransactionWriter {
     }
     if redacts {
       choices = (1...max(1, min(5, Set(values).count))).map { number in
-        guard let place else { return "\(number)" }
+        let logged: String = values.lazy.compactMap(\.self).first ?? ""
+        if logged.count >= 10,
+          (try? SQLType.Kind.date.value(from: String(logged.prefix(10)))) != nil
+        {
+          return "2026-01-0\(number)"
+        }
+        if logged.count >= 32, (try? SQLType.Kind.uuid.value(from: logged)) != nil {
+          return "00000000-0000-4000-8000-00000000000\(number)"
+        }
+        guard let place else {
+          return ["t", "f", "true", "false"].contains(logged)
+            ? "\(number == 1)" : logged.hasPrefix("{") ? "{}" : "\(number)"
+        }
         let value = statements.schema.tables[place.table].sample(place.column, number, isKey: false)
         return if case .text(let text) = value { text } else { value.literal }
       }

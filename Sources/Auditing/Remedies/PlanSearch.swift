@@ -92,6 +92,11 @@ extension AuditPlan {
       "home-column": [
         "Send every transaction to the region of the value that its rows have in this column."
       ],
+      "lock-reads": [
+        "These transactions need FOR UPDATE on each query of a table that they then change, even on one server."
+      ],
+      "repeatable-read": ["These need REPEATABLE READ, and a retry after a serialization failure."],
+      "serializable": ["These need SERIALIZABLE, and a retry after a serialization failure."],
       "last-writer-wins": ["Tables in which a concurrent write may be lost. Only you can add one."],
     ]
   }
@@ -154,6 +159,14 @@ private struct PlanSearch {
       where trial.isBlocking && isChosen(trial) && trial.race != .loneWrite
         && trial.race != .product
       {
+        guard trial.race != .oneServer else {
+          for type in finding.types {
+            add(
+              auditor.types[type].name, to: (trial.protection ?? .serializable).rawValue,
+              because: "against \(auditor.types[finding.types.reduce(0, +) - type].name)")
+          }
+          continue
+        }
         // A pair runs in one region if each of its types writes such a table.
         let tables: [Int] =
           finding.types.isEmpty
@@ -203,6 +216,9 @@ private struct PlanSearch {
       plan.assumptions = wanted
     }
     plan.assumptions.singleWriter.sort()
+    for name in plan.assumptions.serializable {
+      remove(name, from: Protection.repeatableRead.rawValue)
+    }
     return audit.writableEverywhere.count
   }
 }

@@ -97,7 +97,11 @@ extension AuditReport {
       finding.kind.map {
         [("constraint", .string($0.rawValue)), ("subject", .string(finding.subject))]
       }
-      ?? [("types", .strings(types.map(\.name))), ("typeIds", .strings(types.map(\.id)))]
+      ?? [
+        ("types", .strings(types.map(\.name))), ("typeIds", .strings(types.map(\.id))),
+        ("occursOnOneServer", .bool(finding.occursOnOneServer)),
+        ("preventedBy", .optional(finding.trials.lazy.compactMap(\.protection).first?.rawValue)),
+      ]
     let worst: AuditTrial = finding.worst
     return .object(
       [("id", .string(finding.id)), ("table", .string(finding.table))] + subject + [
@@ -152,6 +156,11 @@ extension ResultSchema {
       .list(
         .object([
           "id": .text, "table": .text, "types": .list(.text), "typeIds": .list(.text),
+          "occursOnOneServer": .told(
+            "Whether the two types already have a race on one server.", .flag),
+          "preventedBy": .told(
+            "For such a race, the assumption that prevents it.",
+            .maybe(.words(Protection.allCases.map(\.rawValue)))),
           "preset": .text,
           "outcome": auditOutcome, "status": auditStatus, "file": .text, "line": .whole,
           "cases": .list(

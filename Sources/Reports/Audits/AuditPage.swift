@@ -146,6 +146,9 @@ extension AuditReport {
     let regions: [Markup] = trial.transactions.enumerated().map {
       "<div><h4>\(Self.origin(of: trial, region: $0))</h4><pre class=\"wrapped\">\($1)</pre></div>"
     }
+    let sides: Markup =
+      trial.interleaving.isEmpty
+      ? "<div class=\"regions\">\(regions)</div>" : InterleavingTable(trial.interleaving).markup
     let results: [Markup] = entries.map { own, trial in
       let anchor: Markup = own.kind == nil ? " id=\"\(Self.anchor(of: own, trial))\"" : ""
       return
@@ -159,8 +162,8 @@ extension AuditReport {
       } ?? ""
     return """
       <details class="finding" data-tables="\(entries.flatMap(\.trial.tables).distinct.map(String.init).joined(separator: " "))">\
-      <summary>\(Self.name(of: finding).cut(to: 200)) \(Markup.badge(entries.map(\.trial.outcome).max()?.rawValue ?? "", .violated))</summary>
-      <div class="regions">\(regions)</div>\(Markup.paragraph(trial.isAdapted ? Self.adaptation : ""))\(results)\(scenario)</details>
+      <summary>\(Self.name(of: finding).cut(to: 200))\(Self.prevention(of: trial)) \(Markup.badge(entries.map(\.trial.outcome).max()?.rawValue ?? "", .violated))</summary>
+      \(sides)\(Markup.paragraph(trial.isAdapted ? Self.adaptation : ""))\(results)\(scenario)</details>
 
       """
   }

@@ -22,7 +22,7 @@ package struct AuditReport {
 
   static let ranks: [String] = [
     "Tables that cannot replicate as stated", "Any two writes break these",
-    "These need a collision",
+    "These need a collision", "The application has these on one server too",
   ]
 
   let audit: Audit
@@ -65,11 +65,14 @@ package struct AuditReport {
         "Incomplete: no hazard under \(presets), but \(Phrase.count(audit.gaps.count, "part")) could not be tested.\(known)"
     case .notReady:
       let all: [Cause] = causes(where: \.isBlocking)
-      let new: Int = causes.map(\.subjects.count).reduce(0, +)
+      func count(_ causes: [Cause]) -> Int {
+        causes.flatMap(\.entries).map { Self.name(of: $0.finding) }.distinct.count
+      }
+      let new: Int = count(causes)
       let change: String =
         audit.options.baseline == nil
         ? "" : new == 0 ? " None is new." : " \(grouped(new)) \(new == 1 ? "is" : "are") new."
-      return "Not ready: \(Phrase.count(all.map(\.subjects.count).reduce(0, +), "hazard")) in "
+      return "Not ready: \(Phrase.count(count(all), "hazard")) in "
         + "\(all.flatMap(\.tables).distinct.count) of \(Phrase.count(audit.schema.tableNames.count, "table")) under \(presets).\(change)"
     }
   }
@@ -84,6 +87,12 @@ package struct AuditReport {
         "The log: \(grouped(log.replayed)) of \(Phrase.count(log.committed, "committed transaction")) understood (\(share) %), in "
           + "\(Phrase.count(audit.transactionTypes.count, "type")). Hazardous pairs of types: \(hazardous) of "
           + "\(audit.pairs.count / audit.designs.count). The verdict covers only these types.")
+      let local: Int = audit.pairs.filter(\.occursOnOneServer).map(\.types).distinct.count
+      if hazardous > 0 {
+        lines.append(
+          "Active-active introduces \(hazardous - local) of those pairs. The application already has \(local) on one server."
+        )
+      }
       lines += log.notes
     }
     if audit.verdict == .notReady, !audit.gaps.isEmpty {
@@ -168,8 +177,13 @@ package struct AuditReport {
 
   /// Where the transaction of a region comes from.
   static func origin(of trial: AuditTrial, region: Int) -> String {
-    "Region \(region == 0 ? "a" : "b")"
+    (trial.race == .oneServer ? "T\(region + 1)" : "Region \(region == 0 ? "a" : "b")")
       + (region < trial.lines.count ? ", from line \(trial.lines[region]) of the log" : "")
+  }
+
+  /// For a race on one server, the option that prevents it.
+  static func prevention(of trial: AuditTrial) -> String {
+    trial.protection.map { ", prevented by \($0.rawValue)" } ?? ""
   }
 
   static let adaptation: String =

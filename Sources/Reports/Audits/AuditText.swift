@@ -17,12 +17,17 @@ extension AuditReport {
         cause.outcome.rawValue,
       ]
     }
-    for (index, line) in TextTable.lines(rows).enumerated() {
+    let table: [String] = TextTable.lines(rows)
+    let fits: Bool = table.allSatisfy { $0.count < Self.width }
+    for (index, line) in table.enumerated() {
       if index == 0 { lines.append("") }
       if index == 0 || causes[index - 1].race.rank != causes[index].race.rank {
         lines.append(Self.ranks[causes[index].race.rank])
       }
-      lines.append((" " + line).cut(to: Self.width))
+      lines +=
+        fits
+        ? [" " + line]
+        : Self.wrapped("\(rows[index][0]): \(rows[index][1]), \(rows[index][2])", 3, 6)
     }
     if audit.validity != .holds, plan == nil {
       lines += [
@@ -68,7 +73,24 @@ extension AuditReport {
     let pairs: [[Entry]] = cause.subjects.filter { $0[0].finding.kind == nil }
     for entries in pairs {
       let trial: AuditTrial = entries[0].trial
-      lines += [""] + Self.wrapped("\(entries[0].finding.subject): \(outcomes(of: entries))", 3, 5)
+      lines +=
+        [""]
+        + Self.wrapped(
+          "\(entries[0].finding.subject): \(outcomes(of: entries))\(Self.prevention(of: trial))", 3,
+          5)
+      // One example of overlapping statements is enough here. The page has all.
+      if trial.race == .oneServer, !trial.interleaving.isEmpty {
+        if entries[0].finding.id == pairs[0][0].finding.id {
+          let rows: [[String]] = trial.interleaving.map {
+            [""]
+              + $0.dropFirst().map {
+                $0.split(separator: "\n").map(Self.brief).joined(separator: "\n")
+              }
+          }
+          lines += InterleavingTable(rows).lines(width: Self.width, indent: 3)
+        }
+        continue
+      }
       // The transactions of a pair are shown once, where they explain the most.
       let others: [AuditTrial] = entries[0].finding.trials.filter {
         $0.isBlocking && $0.race != .countedKeys
@@ -89,7 +111,8 @@ extension AuditReport {
     for group in others.grouped(by: outcomes) {
       lines +=
         (pairs.isEmpty ? [] : [""])
-        + Self.wrapped("In the schema, \(outcomes(of: group[0])):", 3, 5)
+        + (cause.race == .contradiction
+          ? [] : Self.wrapped("In the schema, \(outcomes(of: group[0])):", 3, 5))
       let names: [String] = group.map {
         Self.name(of: $0[0].finding)
           + (cause.race == .contradiction ? ": " + $0[0].trial.evidence.joined() : "")

@@ -1,0 +1,66 @@
+// Adds the races that one server has too. They count wherever the transactions run, so no assumption on regions rules them out.
+
+import Support
+
+extension Auditor {
+  private func isNamed(_ type: TypeProfile, by name: String) -> Bool {
+    [type.name, type.id, "all"].contains(name)
+  }
+
+  func addOneServerRaces(
+    to pairs: inout [AuditFinding], _ assumptions: AuditAssumptions, _ bench: Bench,
+    _ rules: WriteRules, _ replay: LogReplay
+  ) {
+    let protections: [Set<Protection>] = types.map { type in
+      Set(
+        Protection.allCases.filter {
+          assumptions.types(with: $0).contains { isNamed(type, by: $0) }
+        })
+    }
+    for (index, pair) in pairs.enumerated() {
+      options.progress("interleaving pairs", Double(index) / Double(pairs.count))
+      guard let design = bench.designs.first(where: { $0.name == pair.preset }),
+        let race = oneServer?.race(
+          of: pair.types.map { types[$0] }, pair.types.map { protections[$0] },
+          tolerated: rules.lastWriterWins)
+      else { continue }
+      let tables: [Int] = race.candidate.collisions.map(\.table).distinct
+      let names: String = tables.map { schema.tables[$0].name }.joined(separator: ", ")
+      var trial: AuditTrial = AuditTrial(
+        race: .oneServer, outcome: .notSerializable,
+        evidence: [
+          "both transactions commit without noticing each other, and no serial order gives their results in \(names)"
+        ], tables: tables)
+      describe(race.candidate, in: &trial)
+      (trial.interleaving, trial.protection) = (
+        options.redacts ? [] : race.schedule.interleaving.rows, race.remedy
+      )
+      if !options.redacts, race.schedule.isReplayable {
+        trial.scenario = design.scenario(
+          race.loaded, race.schedule, name: pair.id,
+          about: "\(pair.subject): \(trial.race.rawValue).",
+          invariant: (Self.serialOrder, race.candidate.bothCommitted(replay.statements)))
+      }
+      pairs[index].trials =
+        pair.trials.filter { $0.outcome != .preserved || $0.status != .open } + [trial]
+      let remedies: [String] = [pairs[index].worst, trial].map(design.remedy)
+      (pairs[index].table, pairs[index].remedy) = (
+        pair.outcome.isHazard ? pair.table : schema.tables[tables[0]].name,
+        remedies.distinct.joined(separator: " ")
+      )
+    }
+  }
+
+  /// A plan outlives the log that it was made from, so a type that is missing is no error.
+  func unknownTypes(in assumptions: AuditAssumptions) -> [AuditWarning] {
+    let names: [String] = Protection.allCases.flatMap(assumptions.types).distinct.filter { name in
+      !types.contains { isNamed($0, by: name) }
+    }
+    guard replay != nil, !names.isEmpty else { return [] }
+    return [
+      AuditWarning(
+        rule: "unknown-type", presets: options.presets, subjects: names,
+        advice: "An assumption names a transaction type that this log lacks. Check its spelling.")
+    ]
+  }
+}

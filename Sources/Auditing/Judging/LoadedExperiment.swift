@@ -1,0 +1,48 @@
+// An experiment with the part of the schema that it needs, and the scenario file that repeats it.
+
+import Relational
+import Simulation
+import Support
+
+/// An experiment with its database, which all designs share.
+struct LoadedExperiment: Sendable {
+  let experiment: Experiment
+  let ddl: String
+  let isPostgreSQL: Bool
+
+  /// - Parameter always: Tables that the designs' options name.
+  init(_ experiment: Experiment, _ schema: AuditSchema, always: [Int]) {
+    (self.experiment, isPostgreSQL) = (experiment, schema.runnable != nil)
+    ddl = schema.slice(experiment.tables + always, names: experiment.names)
+  }
+
+  var data: String { experiment.data.map { $0 + ($0.hasSuffix("\n\\.") ? "\n" : ";\n") }.joined() }
+  /// The transactions start 5 s into the run, when a strategy has its leader.
+  var startTime: Int64? { experiment.time.map { $0 - 5_000_000 } }
+
+  typealias Step = (at: Duration, client: String, sql: String)
+
+  func scenario(
+    like template: Setting, _ steps: [Step], name: String, about: String,
+    invariant: (name: String, sql: String)?
+  ) -> String {
+    func text(_ sql: String) -> Setting {
+      .word(sql.hasSuffix("\n") || !sql.contains("\n") && steps.count > 2 ? sql : sql + "\n")
+    }
+    var workload: Setting = (template["workload"] ?? [:]).without(["schema"])
+    if let startTime {
+      workload = workload.with("start-time", .word(UserDatabase.text(ofTime: startTime)))
+    }
+    workload = workload.with("schema", text(ddl))
+    if !experiment.data.isEmpty { workload = workload.with("data", text(data)) }
+    let script: [Setting] = steps.map {
+      ["at": .word("\($0.at)"), "client": .word($0.client), "sql": text($0.sql)]
+    }
+    let tree: Setting = template.with("name", .word(name)).with("about", .word(about.oneLine)).with(
+      "workload", workload
+    ).with("script", Setting(list: script))
+    guard let invariant else { return tree.document }
+    return tree.with("invariants", [["name": .word(invariant.name), "sql": text(invariant.sql)]])
+      .document
+  }
+}

@@ -1,0 +1,123 @@
+// The races that an application has on one server, and the lock or the isolation level that prevents each.
+
+import Relational
+import SQLExecution
+import SQLSyntax
+import StatementLogs
+import Support
+
+/// What keeps two transactions of one server apart, from the least to the most intrusive.
+package enum Protection: String, Sendable, CaseIterable {
+  /// Each query of a table that its transaction then updates or deletes from gets `FOR UPDATE`.
+  case lockReads = "lock-reads"
+  case repeatableRead = "repeatable-read"
+  case serializable
+}
+
+/// Interleaves the colliding transactions of two types. It remembers its results, because a plan is found by several audits.
+final class OneServerSearch {
+  struct Race {
+    let candidate: Candidate
+    let loaded: LoadedExperiment
+    let schedule: SplitSchedules.Schedule
+    /// The first protection under which the types have no race.
+    var remedy: Protection?
+  }
+
+  /// A colliding pair with its database.
+  private struct Trial {
+    let candidate: Candidate
+    let loaded: LoadedExperiment
+    let database: UserDatabase
+  }
+
+  private struct Key: Hashable {
+    let types: [ObjectIdentifier]
+    let tolerated: Set<Int>
+    var protections: [Set<Protection>] = []
+  }
+
+  private let replay: LogReplay
+  private var trials: [Key: [Trial]] = [:]
+  private var races: [Key: Race?] = [:]
+
+  init(_ replay: LogReplay) { self.replay = replay }
+
+  /// - Parameters:
+  ///   - types: Two types, or the same one twice.
+  ///   - protections: What each type is stated to use, beyond what the log shows.
+  ///   - tolerated: The tables in which the user accepts lost writes.
+  func race(of types: [TypeProfile], _ protections: [Set<Protection>], tolerated: Set<Int>) -> Race?
+  {
+    let key: Key = Key(
+      types: types.map(ObjectIdentifier.init), tolerated: tolerated, protections: protections)
+    if let known = races[key] { return known }
+    let all: [Trial] = trials(of: types, tolerated: tolerated)
+    var race: Race? = firstRace(in: all, types, protections)
+    if race != nil {
+      race?.remedy = Protection.allCases.first { added in
+        firstRace(in: all, types, protections.map { $0.union([added]) }) == nil
+      }
+    }
+    races[key] = .some(race)
+    return race
+  }
+
+  private func trials(of types: [TypeProfile], tolerated: Set<Int>) -> [Trial] {
+    let key: Key = Key(types: types.map(ObjectIdentifier.init), tolerated: tolerated)
+    if let known = trials[key] { return known }
+    let schema: AuditSchema = replay.statements.schema
+    let search: PairSearch = PairSearch(
+      replay: replay, numbering: .consecutive, homes: Homes([:], replay), tolerated: tolerated)
+    // Constraints hold at every level, so only a transaction that reads what the other writes can go wrong.
+    let mayRace: Bool =
+      !types[0].readTables.isDisjoint(with: types[1].writtenTables)
+      || !types[1].readTables.isDisjoint(with: types[0].writtenTables)
+    let all: [Trial] = (mayRace ? search.search(types[0], types[1]).found : []).compactMap {
+      candidate in
+      guard
+        candidate.collisions.contains(where: {
+          [.updates, .updateAndDelete, .skew].contains($0.race) && !tolerated.contains($0.table)
+        })
+      else { return nil }
+      let loaded: LoadedExperiment = LoadedExperiment(
+        candidate.experiment(replay), schema, always: [])
+      return
+        (try? schema.database(loaded.ddl, data: loaded.data, startTime: loaded.experiment.time)).map
+      { Trial(candidate: candidate, loaded: loaded, database: $0) }
+    }
+    trials[key] = all
+    return all
+  }
+
+  private func firstRace(
+    in trials: [Trial], _ types: [TypeProfile], _ protections: [Set<Protection>]
+  ) -> Race? {
+    let levels: [IsolationLevel] = zip(types, protections).map { type, own in
+      own.compactMap { IsolationLevel(rawValue: $0.rawValue) }.reduce(type.isolation, max)
+    }
+    for trial in trials {
+      let texts: [String] = trial.candidate.traces.indices.map { side in
+        protections[side].contains(.lockReads)
+          ? lockingReads(of: trial.candidate.traces[side], types[side])
+          : trial.candidate.traces[side].text
+      }
+      if let schedule = try? SplitSchedules(trial.database, texts, levels: levels).anomaly() {
+        return Race(candidate: trial.candidate, loaded: trial.loaded, schedule: schedule)
+      }
+    }
+    return nil
+  }
+
+  private func lockingReads(of trace: Trace, _ type: TypeProfile) -> String {
+    let changed: Set<Int> = Set(type.accesses.filter { $0.kind != .insert }.map(\.table))
+    return trace.steps.map { step in
+      let locking: String = step.statement.text + " FOR UPDATE"
+      let isLockable: Bool =
+        step.statement.template.verb == "select"
+        && !changed.isDisjoint(with: replay.statements[step.statement.template].tables)
+        && (try? PreparedStatement(locking, replay.statements.model)) != nil
+      return (isLockable ? locking : step.statement.text) + ";\n"
+    }.joined()
+  }
+}

@@ -1,0 +1,96 @@
+// Races that an application has on one server, and what removes them.
+
+import Splitbrain
+import Testing
+
+@Suite struct OneServerTests {
+  private typealias Shop = LogAuditTests
+
+  private func sales(_ begin: [String] = [], lock: String = "") -> String {
+    log(
+      transactions: [(1, 48), (2, 65)].map { id, left in
+        begin + [
+          "SELECT stock FROM items WHERE id = \(id)\(lock)",
+          "UPDATE items SET stock = \(left) WHERE id = \(id)",
+        ]
+      })
+  }
+
+  private func result(_ log: String, _ change: (inout AuditAssumptions) -> Void = { _ in }) throws
+    -> Audit
+  {
+    try audit(Shop.schema, data: Shop.data, log: log) {
+      $0.assumptions.singleWriter = ["items", "holds", "shops"]
+      change(&$0.assumptions)
+    }
+  }
+
+  @Test func aSingleWriterDoesNotPreventALostUpdate() throws {
+    let racing = try result(sales())
+    #expect(racing.verdict == .notReady && racing.pairs.map(\.occursOnOneServer) == [true])
+    #expect(try verdict(of: racing.pairs[0].worst.scenario) == .violated)
+    let safe = [
+      try result(sales(lock: " FOR UPDATE")),
+      try result(sales(["SET TRANSACTION ISOLATION LEVEL REPEATABLE READ"])),
+      try result(sales()) { $0.lockReads = ["update items"] },
+      try result(log(transactions: Shop.sales)),
+    ]
+    #expect(safe.allSatisfy { $0.verdict == .readyUnderAssumptions })
+  }
+
+  @Test func aCheckBeforeAnInsertNeedsSerializable() throws {
+    let holds = log(transactions: Shop.holds)
+    #expect(
+      try result(holds) { ($0.lockReads, $0.repeatableRead) = (["all"], ["all"]) }.verdict
+        == .notReady)
+    #expect(try result(holds) { $0.serializable = ["all"] }.verdict == .readyUnderAssumptions)
+    // No level reaches another region.
+    #expect(
+      try result(holds) { ($0.singleWriter, $0.serializable) = ([], ["all"]) }.verdict == .notReady)
+  }
+
+  @Test func aPlanAddsTheLeastThatIsNeeded() throws {
+    let folder = Folder()
+    var options = AuditOptions()
+    options.presets = ["pglogical"]
+    (options.log, options.data) = (
+      try folder.write("log", sales() + log(transactions: Shop.holds)),
+      try folder.write("data.sql", Shop.data)
+    )
+    let (plan, verification) = try AuditPlan.propose(
+      for: SchemaSource(text: Shop.schema), options, catalog: .standard)
+    #expect(verification.verdict == .readyUnderAssumptions)
+    #expect(
+      plan.assumptions.lockReads == ["update items"]
+        && plan.assumptions.serializable == ["insert holds"])
+    #expect(
+      try AuditPlan(path: folder.write("plan.yaml", plan.text)).assumptions == plan.assumptions)
+  }
+
+  @Test func aCheckOutsideItsTransactionPreventsReady() throws {
+    let outside = try audit(
+      Shop.schema, data: Shop.data, log: log(Shop.holds.joined().map { (1, $0) }))
+    #expect(
+      outside.verdict == .incomplete
+        && outside.gaps.contains { $0.reason.contains("outside the transaction") })
+  }
+
+  @Test func aReferenceWithoutAForeignKeyIsFollowed() throws {
+    let schema =
+      "CREATE TABLE teams (id uuid PRIMARY KEY); CREATE TABLE members (id uuid PRIMARY KEY DEFAULT gen_random_uuid(), team_id uuid);"
+    let teams = (1...2).map { "'7f3a9c1e-52b4-4d6e-9a10-00000000000\($0)'" }
+    let text = log(transactions: [
+      [
+        "SELECT 1 AS one FROM teams WHERE id = \(teams[0])",
+        "INSERT INTO members (team_id) VALUES (\(teams[0]))",
+      ],
+      [
+        "SELECT 1 AS one FROM members WHERE team_id = \(teams[1])",
+        "DELETE FROM teams WHERE id = \(teams[1])",
+      ],
+    ])
+    let found = try audit(
+      schema, data: "INSERT INTO teams VALUES (\(teams[0])), (\(teams[1]));", log: text)
+    #expect(found.openPairs[["delete teams", "insert members"]] == .notSerializable)
+  }
+}
