@@ -135,7 +135,7 @@ struct LiveRunCommand: ParsableCommand {
     let seconds = Date().timeIntervalSince(began)
     let limit = maxLateness ?? plan.tolerableLateness
     let withheld: String? =
-      if plan.isLockstep {
+      if plan.isLockstep(like: prediction) {
         "the script ran in lockstep, not in real time"
       } else if live.lateness > limit {
         "1 % of the timers fired \(timeText(live.lateness.seconds)) late or more, and the limit is "

@@ -92,7 +92,8 @@ final class LiveHost: ClientHost, @unchecked Sendable {
     guard !isLockstep else {
       let deadline = Deadline()
       let outcome = pool.perform(operation, on: path) { deadline.hasPassed }
-      let sync = operation.isReadOnly ? .zero : testbed.scenario.machine.sync
+      let sync =
+        operation.isReadOnly || operation.has(.staysOpen) ? .zero : testbed.scenario.machine.sync
       return scheduler.schedule(at: now + roundTrip + sync) { self.finish(attempt, outcome) }
     }
     Thread.detachNewThread { [pool, scheduler] in

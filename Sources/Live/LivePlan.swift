@@ -1,5 +1,6 @@
 // Decides which real system a scenario describes, and refuses whatever that system or the proxy cannot do.
 
+import Recordings
 import Relational
 import ScenarioFile
 import Simulation
@@ -107,10 +108,10 @@ struct LivePlan: Sendable {
   }
 
   /// Whether the clock waits for the servers. A script's operations then commit in their order and cross the same changes as in the
-  /// simulation, however slow the machine is. That is possible if no operation waits for the network or for a server.
-  var isLockstep: Bool {
+  /// simulation, however slow the machine is. That is possible if no operation waits for the network, a server or a lock.
+  func isLockstep(like prediction: Recording) -> Bool {
     let needsTime =
-      scenario.dependsOnRecovery
+      scenario.dependsOnRecovery || prediction.sql?.contention?.lockWaits ?? 0 > 0
       || scenario.faults.contains { ["crash", "outage", "pause", "cut-clients"].contains($0.kind) }
     return product.isMultiWriter && scenario.script != nil && !needsTime
   }
@@ -185,10 +186,11 @@ struct LivePlan: Sendable {
         "\(fault.kind): cannot be injected into real \(product.rawValue); use \(product.faults.joined(separator: ", "))"
       )
     }
-    if !(2...Self.mostRegions).contains(scenario.topology.count) {
+    let fewest: Int = product == .streaming ? 1 : 2
+    if !(fewest...Self.mostRegions).contains(scenario.topology.count) {
       problems.report(
         source["regions"]?.mark ?? source.mark,
-        "regions: a live run needs 2 to \(Self.mostRegions) regions")
+        "regions: a live run of \(product.rawValue) needs \(fewest) to \(Self.mostRegions) regions")
     }
   }
 

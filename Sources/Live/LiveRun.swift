@@ -66,7 +66,7 @@ struct LiveRun {
       }
       try openSessions()
       faults.watchRoles()
-      host.isLockstep = testbed.plan.isLockstep
+      host.isLockstep = testbed.plan.isLockstep(like: testbed.prediction)
       if host.isLockstep { proxy.clock.stop(at: proxy.clock.now) }
       try proxy.set(host.isLockstep ? .lockstep : .timed)
       try scheduler.runDueWork()
@@ -102,7 +102,8 @@ struct LiveRun {
     }
 
     private func openSessions() throws {
-      let probes = scenario.faults.isEmpty || testbed.plan.isLockstep ? 0 : 2
+      let probes =
+        scenario.faults.isEmpty || testbed.plan.isLockstep(like: testbed.prediction) ? 0 : 2
       for region in testbed.topology.ids {
         let servers = [Operation.read(0, .register), .write(0, 0)].map {
           system.server(for: $0, from: region)

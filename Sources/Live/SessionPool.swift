@@ -11,9 +11,16 @@ final class SessionPool: Sendable {
     let server: Region.ID
   }
 
+  private struct Owner: Hashable {
+    let client: Int
+    let path: Path
+  }
+
   private let system: any LiveSystem
   private let ports: [Path: Int]
   private let idle = Mutex<[Path: [any Session]]>([:])
+  /// A client that sends statements one by one retains its session, which has its transaction and its advisory locks.
+  private let owned = Mutex<[Owner: any Session]>([:])
 
   init(_ system: any LiveSystem, _ testbed: Testbed) throws {
     var ports: [Path: Int] = [:]
@@ -40,17 +47,29 @@ final class SessionPool: Sendable {
     }
   }
 
-  func closeAll() { idle.withLock { $0 = [:] } }
+  func closeAll() {
+    idle.withLock { $0 = [:] }
+    owned.withLock { $0 = [:] }
+  }
 
   /// Blocks until the operation has an outcome, or its client abandons it.
   func perform(_ operation: Operation, on path: Path, isAbandoned: () -> Bool) -> Outcome {
+    let owner: Owner? = Call(operation)?.step.map { Owner(client: $0.client, path: path) }
+    let own: (any Session)? = owner.flatMap { owner in
+      owned.withLock { $0.removeValue(forKey: owner) }
+    }
     guard
-      let session = takeIdle(path)
+      let session = own.flatMap({ $0.isOpen ? $0 : nil }) ?? takeIdle(path)
         ?? (try? system.connect(port: ports[path] ?? 0, isAbandoned: isAbandoned))
     else { return .fail(.unavailable) }
     let outcome = session.perform(operation, isAbandoned: isAbandoned)
     // After an unknown outcome a response may still arrive, so the session is not used again.
-    if outcome != .info, session.isOpen { idle.withLock { $0[path, default: []].append(session) } }
+    guard outcome != .info, session.isOpen else { return outcome }
+    if let owner {
+      owned.withLock { $0[owner] = session }
+    } else {
+      idle.withLock { $0[path, default: []].append(session) }
+    }
     return outcome
   }
 

@@ -1,6 +1,6 @@
 """Runs random transactions on real PostgreSQL and in the simulator, and compares their results.
 
-usage: dialect.py TOOL BIN_DIR [COUNT [FIRST_SEED]]
+usage: PYTHONPATH=Validation dialect.py TOOL BIN_DIR [COUNT [FIRST_SEED]]
 
 The simulator may refuse a transaction. The test fails if one that it runs has another result, or
 if it refuses more than a tenth of those that PostgreSQL commits.
@@ -9,45 +9,19 @@ if it refuses more than a tenth of those that PostgreSQL commits.
 import collections
 import contextlib
 import json
-import os
 import re
-import shutil
 import sqlite3
 import subprocess
 import sys
 import tempfile
-from collections.abc import Iterator
 from pathlib import Path
 
 from random_sql import SCHEMA, Generator
+from server import server
 
 BATCH = 100
 Transactions = dict[int, list[str]]
 Results = dict[int, list[str | None]]
-
-
-@contextlib.contextmanager
-def server(programs: Path) -> Iterator[list[str]]:
-    """Starts a server that listens only on a socket file, and yields the command of its client."""
-    folder = Path(tempfile.mkdtemp())
-    user = "nobody" if os.geteuid() == 0 else None
-    if user:
-        shutil.chown(folder, user)
-
-    def run(program: str, *words: str) -> None:
-        command = [programs / program, "-D", folder / "data", *words]
-        subprocess.run(command, check=True, user=user, cwd=folder, stdout=subprocess.DEVNULL)
-
-    try:
-        run("initdb", "-U", "test", "--locale=C.UTF-8", "-E", "UTF8", "-A", "trust", "--no-sync")
-        options = f"-k {folder} -c listen_addresses= -c timezone=UTC -c fsync=off -c jit=off"
-        run("pg_ctl", "-o", options, "-l", str(folder / "log"), "-w", "start")
-        try:
-            yield [str(programs / "psql"), "-XqAt", "-h", str(folder), "-U", "test", "postgres"]
-        finally:
-            run("pg_ctl", "-m", "immediate", "stop")
-    finally:
-        shutil.rmtree(folder)
 
 
 def grouped(rows: list[tuple[int, str | None]]) -> Results:
@@ -103,7 +77,9 @@ def main() -> None:
     first = int(sys.argv[4]) if len(sys.argv) > 4 else 0
     totals: collections.Counter[str] = collections.Counter()
     reasons: collections.Counter[str] = collections.Counter()
-    with server(Path(sys.argv[2]).resolve()) as psql:
+    programs = Path(sys.argv[2]).resolve()
+    with server(programs) as socket:
+        psql = [str(programs / "psql"), "-XqAt", "-h", str(socket), "-U", "test", "postgres"]
         for seed in range(first, first + count // BATCH):
             generator = Generator(seed)
             data = generator.data()

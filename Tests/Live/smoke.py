@@ -147,16 +147,39 @@ class Presets(LiveTest):
         report = json.loads(self.run_tool(self.write(scenario), "--format", "json", status=3)[0])
         self.assertRegex(" ".join(report["differences"]), r"(\d+) of \1 calls failed, predicted 0")
 
-    def test_updates_that_depend_on_unseen_reads_are_not_confirmed(self) -> None:
+    def test_updates_that_are_lost_on_one_server_are_counted(self) -> None:
         scenario = COUNTER.replace("UPDATE", "SELECT n FROM counter; UPDATE")
         scenario = scenario.replace("{sql: ", "{sql: '").replace("1}]", "1'}]")
         scenario = scenario.replace("n + 1", ":n + 1").replace("region: 2", "region: 8")
         scenario += "expect: {no-lost-updates: holds}\n"
-        for dialect in ["sqlite", "postgresql"]:
+        # Only PostgreSQL's dialect predicts them.
+        for dialect, status in [("sqlite", 3), ("postgresql", 1)]:
             with self.subTest(dialect):
-                options = ["--set", f"workload.dialect={dialect}", "--format", "json"]
-                report = json.loads(self.run_tool(self.write(scenario), *options, status=2)[0])
-                self.assert_verdicts(report, {"no-lost-updates": "unknown"})
+                options = ["--set", f"workload.dialect={dialect}", "--format", "json", *PATIENT]
+                report = json.loads(self.run_tool(self.write(scenario), *options, status=status)[0])
+                real = report["real"]
+                commits = sum(each["committed"] for each in real["transactions"])
+                lost = commits - real["rows"]["a"]["counter"][0][1]
+                self.assertEqual(report["metrics"]["lost-updates"]["real"], lost)
+                self.assertEqual(
+                    report["checks"]["no-lost-updates"]["real"] == "violated", lost > 0
+                )
+
+    def test_a_schedule_runs_at_each_level(self) -> None:
+        read, write = "SELECT n FROM counter", "UPDATE counter SET n = :n + {}"
+        steps = [
+            (client, sql.format(10**client))
+            for sql in ["BEGIN", read, write, "COMMIT"]
+            for client in (0, 1)
+        ]
+        scenario = re.sub(r"  transactions: .*", "  dialect: postgresql", COUNTER) + "script:\n"
+        for place, (client, sql) in enumerate(steps):
+            scenario += f'  - {{at: {400 * place}ms, client: a/{client}, sql: "{sql}"}}\n'
+        for level, value in [("read-committed", 10), ("repeatable-read", 1), ("serializable", 1)]:
+            with self.subTest(level):
+                settings = ["--set", f"workload.isolation={level}", "--set", "regions=[a]"]
+                report = self.confirm(self.write(scenario), *settings, *PATIENT)
+                self.assertEqual(report["real"]["rows"]["a"], {"counter": [[1, value]]})
 
     def test_an_insert_after_a_delete_loses_no_write(self) -> None:
         turns = """\

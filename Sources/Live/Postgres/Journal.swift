@@ -13,6 +13,8 @@ import Simulation
 struct JournalEntry: Sendable {
   /// The value of `table` for a row of `splitbrain.calls`.
   static let callsTable = -1
+  /// The value of `table` for the snapshot of a query. `before` has the statement's position, and `after` the snapshot.
+  static let snapshots = -2
   static let selectAll =
     "SELECT xid, relation, before, after, extract(epoch FROM at) FROM splitbrain.journal ORDER BY id"
 
@@ -63,12 +65,22 @@ struct JournalEntry: Sendable {
     """
   }
 
+  /// Returns PL/pgSQL that records a snapshot. A query without rows returns none, and gets the present one.
+  static func recording(_ snapshot: String, ofStatement position: Int) -> String {
+    "INSERT INTO splitbrain.journal (relation, before, after) "
+      + "VALUES (\(snapshots), '(\(position))', '(\"' || coalesce(\(snapshot), pg_current_snapshot()::text) || '\")');"
+  }
+
   /// Ends a call, and returns a row if the call has changed something.
-  static func finish(call: Int64) -> String {
-    """
-    INSERT INTO splitbrain.calls (number) SELECT \(call)
-    WHERE EXISTS (SELECT FROM splitbrain.journal WHERE xid = pg_current_xact_id_if_assigned()) RETURNING number
-    """
+  ///
+  /// - Parameter isSerializable: If so, reading the journal would conflict with other calls. A call then counts if it has locked a row.
+  static func finish(call: Int64, isSerializable: Bool) -> String {
+    let own: String = "pg_current_xact_id_if_assigned()"
+    let condition: String =
+      isSerializable
+      ? "\(own) IS NOT NULL" : "EXISTS (SELECT FROM splitbrain.journal WHERE xid = \(own))"
+    return
+      "INSERT INTO splitbrain.calls (number) SELECT \(call) WHERE \(condition) RETURNING number"
   }
 
   /// Splits the text of a row, such as `(1,"a b",)`. An empty field without quotes is NULL.
@@ -100,7 +112,8 @@ struct Journal {
   let region: Region.ID
   /// The entries of each call that committed here, in the order of the commits.
   private(set) var calls:
-    [(number: Int64, origin: Region.ID, entries: [JournalEntry], date: Date)] = []
+    [(number: Int64, origin: Region.ID, entries: [JournalEntry], date: Date, transaction: UInt64)] =
+      []
 
   init(_ region: Region.ID, on connection: PostgresConnection) throws {
     self.region = region
@@ -113,7 +126,11 @@ struct Journal {
       let numbers = (entry.after ?? []).compactMap { $0.flatMap { Int($0) } }
       guard numbers.count == 2 else { continue }
       let entries = open.removeValue(forKey: entry.transaction) ?? []
-      calls.append((Int64(numbers[0]), Region.ID(numbers[1]), entries, entry.date))
+      calls.append(
+        (
+          Int64(numbers[0]), Region.ID(numbers[1]), entries, entry.date,
+          UInt64(entry.transaction) ?? 0
+        ))
     }
   }
 }

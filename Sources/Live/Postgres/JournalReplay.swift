@@ -64,6 +64,9 @@ struct JournalReplay {
     /// Whether logical replication applied it.
     let isRemote: Bool
     let date: Date
+    /// The server's transaction id, and the recorded snapshots by the position of their statement.
+    let transaction: UInt64
+    var snapshots: [Int: ServerSnapshot] = [:]
     var edits: [RowEdit] = []
     /// The net effect of the edits on each row.
     var writes: [RowWrite] = []
@@ -102,9 +105,14 @@ struct JournalReplay {
           table: entry.table, before: entry.before.map { schema.row($0, of: entry.table) },
           after: entry.after.map { schema.row($0, of: entry.table) })
       }
-      let commit = Commit(
+      var commit = Commit(
         number: call.number, origin: call.origin, isRemote: isMultiWriter && call.origin != region,
-        date: call.date)
+        date: call.date, transaction: call.transaction)
+      for entry in call.entries where entry.table == JournalEntry.snapshots {
+        if let position = entry.before?[0].flatMap({ Int($0) }) {
+          commit.snapshots[position] = entry.after?[0].flatMap(ServerSnapshot.init)
+        }
+      }
       replay(changes, as: commit)
     }
   }

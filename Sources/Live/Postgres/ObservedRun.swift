@@ -26,6 +26,8 @@ struct ObservedRun {
   private let clock: RunClock
   /// The changes of each call at its origin.
   private var edits: [Int64: [RowEdit]] = [:]
+  /// The calls of which it is not known whether they lost an update.
+  private var unexplained: Set<Int64> = []
 
   private var tables: [SQLTable] { run.rows.database.tables }
 
@@ -61,14 +63,24 @@ struct ObservedRun {
     }
     let own: [JournalReplay.Commit] = replays.flatMap(\.commits).filter { !$0.isRemote }
     let commits = Dictionary(own.map { ($0.number, $0) }) { first, _ in first }
+    var stale: [Int64: [(key: Key, writer: Int64)]?] = [:]
+    for replay in replays
+    where replay.commits.contains(where: { !$0.isRemote && stale[$0.number] == nil }) {
+      stale.merge(try replay.staleWrites(of: workload, run.rows)) { first, _ in first }
+    }
     for call in workload.calls {
       var execution = Execution()
+      if let known = stale[call.number] {
+        execution.staleWrites = known ?? []
+        if known == nil { unexplained.insert(call.number) }
+      }
       switch (commits[call.number], results[call.number]) {
       case (let commit?, _): (execution.edits, execution.writes) = (commit.edits, commit.writes)
       case (nil, .committed(hasWritten: true)?):
         throw LiveError.failed("call \(call.number) committed, but is in no server's journal")
       case (nil, .committed?): break
-      case (nil, .failed(let reason)?): execution.failure = reason
+      case (nil, .failed(let reason, let isConflict)?):
+        (execution.failure, execution.progress) = (reason, isConflict ? .conflict : .ended)
       case (nil, nil): continue
       }
       edits[call.number] = execution.edits
@@ -79,7 +91,7 @@ struct ObservedRun {
   var record: SQLRecord {
     let observed = regions.map { observe($0.replay, $0.rows) }
     var record = SQLRecord(run, workload)
-    record.observed = observed
+    (record.observed, record.unexplainedCalls) = (observed, unexplained)
     return record
   }
 

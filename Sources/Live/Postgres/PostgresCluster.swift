@@ -165,6 +165,7 @@ final class PostgresCluster: Sendable {
       "fsync=off", "full_page_writes=off", "autovacuum=off", "jit=off", "shared_buffers=32MB",
       "max_connections=\(workload * 2 + 400)", "dynamic_shared_memory_type=mmap",
       "client_connection_check_interval=500ms", "log_line_prefix=%n|%p|%e|",
+      "deadlock_timeout=\((testbed.scenario.sql?.isolation ?? IsolationOptions()).deadlockTimeout.nanoseconds / 1_000_000)ms",
     ]
     try servers[region.index].start(
       [program("postgres"), "-D", servers[region.index].dataFolder]

@@ -3,6 +3,7 @@
 import Histories
 import Recordings
 import Relational
+import SQLSyntax
 import ScenarioFile
 import Simulation
 
@@ -52,11 +53,33 @@ struct PostgresSchema: Sendable {
     }
   }
 
-  /// Returns the statements of a call. Their last result has a row if the call wrote something.
+  /// Returns the statements of a call, or of its request. At the end of the call, their last result has a row if it wrote something.
   func pipeline(of call: Call) -> PostgresConnection.Pipeline {
-    dialect.pipeline(
-      of: call, endingWith: call.isReadOnly ? [] : [JournalEntry.finish(call: call.number)])
+    let level: IsolationLevel? =
+      transactions[call.transaction].level ?? scenario.sql?.isolation?.level
+    return dialect.pipeline(
+      of: call,
+      endingWith: call.isReadOnly
+        ? [] : [JournalEntry.finish(call: call.number, isSerializable: level == .serializable)])
   }
+
+  /// Whether a later request of a call has a `ROLLBACK TO`, which clears an error of this one.
+  func canRecover(after call: Call) -> Bool {
+    guard let step = call.step, case let transaction = transactions[call.transaction] else {
+      return false
+    }
+    return transaction.syntax[transaction.requests[step.index].upperBound...].contains {
+      if case .rollBackTo = $0.kind { true } else { false }
+    }
+  }
+
+  func hasSavepoint(_ call: Call) -> Bool {
+    transactions[call.transaction].syntax.contains {
+      if case .savepoint = $0.kind { true } else { false }
+    }
+  }
+
+  private var transactions: [SQLTransaction] { scenario.sql?.transactions ?? [] }
 
   /// Returns the refusal of the schema as a whole.
   func refusal(_ message: String) -> LiveError {

@@ -1,4 +1,4 @@
-// A client's operations on PostgreSQL. Each is one transaction and one round trip.
+// A client's operations on PostgreSQL. Each is one round trip: a transaction, or one of its statements.
 
 import Histories
 import Relational
@@ -10,7 +10,7 @@ import Synchronization
 final class CallResults: Sendable {
   enum Result {
     case committed(hasWritten: Bool)
-    case failed(String)
+    case failed(String, isConflict: Bool)
   }
 
   private let results = Mutex<[Int64: Result]>([:])
@@ -21,7 +21,8 @@ final class CallResults: Sendable {
   func set(_ result: Result, of call: Call) { results.withLock { $0[call.number] = result } }
 }
 
-final class PostgresSession: Session {
+/// Used by one thread at a time.
+final class PostgresSession: Session, @unchecked Sendable {
   /// The tool's tables that replicate.
   static let replicatedTables = ["registers", "elements", "calls", "markers"].map {
     "splitbrain." + $0
@@ -30,6 +31,10 @@ final class PostgresSession: Session {
   private let connection: PostgresConnection
   private let schema: PostgresSchema?
   private let calls: CallResults
+  /// The call and the attempt of its open transaction.
+  private var open: (Int64, Int)?
+  /// The last error that a `ROLLBACK TO` could clear.
+  private var pendingError: PostgresError?
 
   init(_ connection: PostgresConnection, _ schema: PostgresSchema?, _ calls: CallResults) {
     (self.connection, self.schema, self.calls) = (connection, schema, calls)
@@ -60,17 +65,35 @@ final class PostgresSession: Session {
     else {
       return .fail(.unsupported)
     }
+    let attempt: (Int64, Int) = (call?.number ?? 0, call?.step?.attempt ?? 0)
+    // After a change of the primary, the statement reaches a server that does not have its transaction.
+    guard !operation.has(.continues) || open.map({ $0 == attempt }) == true else {
+      return .fail(.unavailable)
+    }
+    open = operation.has(.staysOpen) ? attempt : nil
     do {
       let rows = try connection.query(pipeline, isAbandoned: isAbandoned)
       guard let call else { return Self.outcome(of: operation, rows) }
-      calls.set(.committed(hasWritten: !call.isReadOnly && !rows.isEmpty), of: call)
-      return .ok(.done, nil)
-    } catch {
-      guard let error = error as? PostgresError, let refusal = Self.refusal(for: error) else {
-        return .info
+      if open == nil {
+        calls.set(.committed(hasWritten: !call.isReadOnly && !rows.isEmpty), of: call)
       }
-      if let call, refusal == .conditionFailed { calls.set(.failed(error.description), of: call) }
+      return .ok(.done, nil)
+    } catch let error as PostgresError {
+      // 25P02 says only that an earlier statement has failed.
+      let cause: PostgresError = error.state == "25P02" ? pendingError ?? error : error
+      guard let refusal = Self.refusal(for: cause) else { return .info }
+      guard let call, let schema, refusal != .notServing else { return .fail(refusal) }
+      pendingError = cause
+      if schema.canRecover(after: call) { return .ok(.done, nil) }
+      open = nil
+      calls.set(.failed(cause.description, isConflict: refusal == .aborted), of: call)
+      // An error releases only the locks that were taken since the last savepoint.
+      if call.step != nil, schema.hasSavepoint(call) {
+        _ = try? connection.query([["ROLLBACK"]], isAbandoned: isAbandoned)
+      }
       return .fail(refusal)
+    } catch {
+      return .info
     }
   }
 
@@ -78,6 +101,7 @@ final class PostgresSession: Session {
   private static func refusal(for error: PostgresError) -> Refusal? {
     if error.state == "25006" { return .notServing }
     if ["40001", "40P01"].contains(error.state) { return .aborted }
+    if error.state == "57014" { return .conditionFailed }
     // Errors of connections, resources, operators and the system can occur during a commit. A trigger can raise any other class.
     let indefinite: [String] = ["", "08", "40", "53", "57", "58", "F0", "XX"]
     return indefinite.contains(error.stateClass) ? nil : .conditionFailed

@@ -47,7 +47,8 @@ final class StreamingReplication: LiveSystem {
   func server(for operation: Operation, from region: Region.ID) -> Region.ID {
     let isLocal =
       operation.isReadOnly
-      ? testbed.plan.option("reads") == "local" : !testbed.plan.flag("forwarding", default: true)
+      ? testbed.plan.option("reads") == "local" && !operation.has(.needsPrimary)
+      : !testbed.plan.flag("forwarding", default: true)
     return isLocal ? region : upstream(of: region)
   }
 

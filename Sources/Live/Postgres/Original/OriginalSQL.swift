@@ -43,7 +43,7 @@ final class OriginalSQL: ServerDialect {
   func createSchema(on connection: PostgresConnection) throws {
     for statement in try OriginalStatement.all(in: schema.text) {
       switch statement.kind {
-      case .ignored, .definition(.other):
+      case .ignored, .setTimeout, .definition(.other):
         // Owners, privileges, settings and extensions may need roles, rights or files that this server lacks. If the schema depends
         // on a statement that fails here, a later definition is refused.
         let owner = /(?is)^(create\s+schema\s.*\S)\s+authorization\s+\S+$/
@@ -66,7 +66,8 @@ final class OriginalSQL: ServerDialect {
     var (all, problems): ([OriginalTransaction], [Problem]) = ([], [])
     for transaction in transactions {
       do {
-        all.append(try OriginalTransaction(transaction, on: connection))
+        all.append(
+          try OriginalTransaction(transaction, isolation: scenario.sql?.isolation, on: connection))
       } catch let failure as SQLFailure {
         problems += transaction.source.refusal(
           at: failure.offset ?? 0, failure.message, in: scenario.text)
@@ -77,6 +78,6 @@ final class OriginalSQL: ServerDialect {
   }
 
   func pipeline(of call: Call, endingWith last: [String]) -> PostgresConnection.Pipeline {
-    prepared.withLock { $0[call.transaction] }.pipeline(call.arguments, endingWith: last)
+    prepared.withLock { $0[call.transaction] }.pipeline(of: call, endingWith: last)
   }
 }

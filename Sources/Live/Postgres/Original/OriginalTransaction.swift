@@ -1,4 +1,4 @@
-// Runs a transaction in PostgreSQL's dialect in one round trip.
+// Runs a transaction in PostgreSQL's dialect: in one round trip, or in one for each of its requests.
 //
 // Its statements are sent as a pipeline, so BEGIN, savepoints and SET CONSTRAINTS are the server's own. After an error the server
 // skips the rest of a group, and each ROLLBACK TO begins a new group.
@@ -16,6 +16,8 @@ import Simulation
 struct OriginalTransaction: Sendable {
   private struct Step: Sendable {
     let statement: OriginalStatement
+    /// Its position among the transaction's statements.
+    let position: Int
     /// The SQL that loads each result of an earlier statement that this one uses.
     var inputs: [String: String] = [:]
     /// The result columns that later statements use.
@@ -40,14 +42,17 @@ struct OriginalTransaction: Sendable {
   private static let raiseIfAborted: String = "SELECT splitbrain.raise_if_aborted()"
 
   private let transaction: SQLTransaction
+  private let level: IsolationLevel?
   private var begin: String = "BEGIN"
   private var steps: [Step] = []
 
   /// Asks the server for the names and types of each statement's result columns.
   ///
   /// - Throws: `SQLFailure` for a statement that PostgreSQL rejects.
-  init(_ transaction: SQLTransaction, on connection: PostgresConnection) throws {
-    self.transaction = transaction
+  init(
+    _ transaction: SQLTransaction, isolation: IsolationOptions?, on connection: PostgresConnection
+  ) throws {
+    (self.transaction, level) = (transaction, isolation.map { transaction.level ?? $0.level })
     let nulls: [String: String] = parameters(transaction.parameters.map { _ in .null })
     var results: [String: (step: Int, column: Int, type: String)] = [:]
     for statement in try OriginalStatement.all(in: transaction.source.text) {
@@ -61,10 +66,12 @@ struct OriginalTransaction: Sendable {
           "TRUNCATE cannot run live, because the journal does not see the rows that it deletes",
           at: statement.offset)
       // GRANT, COMMENT and the like change no result, and the schema is frozen during the load.
-      case .ignored where statement.text().prefixMatch(of: /(?i)set|select|lock/) == nil: continue
+      case .ignored where statement.text().prefixMatch(of: /(?i)set|select/) == nil: continue
       default: break
       }
-      var step = Step(statement: statement)
+      var step = Step(
+        statement: statement,
+        position: transaction.syntax.firstIndex { $0.range.lowerBound == statement.offset } ?? 0)
       for name in statement.parameterNames where nulls[name] == nil {
         guard let (source, column, type) = results[name] else { continue }
         steps[source].outputs.insert(column)
@@ -88,34 +95,41 @@ struct OriginalTransaction: Sendable {
     Dictionary(zip(transaction.parameters, transaction.typedLiterals(arguments))) { $1 }
   }
 
-  /// Returns the statements of one call.
-  func pipeline(_ arguments: [Datum], endingWith last: [String]) -> PostgresConnection.Pipeline {
-    let parameters: [String: String] = parameters(arguments)
-    var (groups, group): (PostgresConnection.Pipeline, [String]) = ([], [begin])
-    var hasOldVariables: Bool = true
-    for (index, step) in steps.enumerated() {
+  /// Returns the statements of a call, or of its request.
+  func pipeline(of call: Call, endingWith last: [String]) -> PostgresConnection.Pipeline {
+    let parameters: [String: String] = parameters(call.arguments)
+    let positions: Range<Int> =
+      call.step.map { transaction.requests[$0.index] } ?? transaction.syntax.indices
+    var (groups, group): (PostgresConnection.Pipeline, [String]) = ([], [])
+    if !call.traits.contains(.continues) {
+      // A client's last transaction may have failed. DEALLOCATE takes a snapshot, so it must precede BEGIN.
+      groups = [(call.step == nil ? [] : ["ROLLBACK"]) + ["DEALLOCATE ALL"]]
+      group = [begin] + (level.map { ["SET TRANSACTION ISOLATION LEVEL \($0.words)"] } ?? [])
+    }
+    for (index, step) in steps.enumerated() where positions.contains(step.position) {
       let sql: String = Self.sql(of: step, parameters)
       switch step.statement.kind {
-      // DEALLOCATE takes a snapshot, so it must follow a leading SET TRANSACTION or LOCK.
-      case .ignored, .use, .readOnly: break
-      default:
-        if hasOldVariables { group.append("DEALLOCATE ALL") }
-        hasOldVariables = false
-      }
-      switch step.statement.kind {
-      case .abort: group += [sql, Self.raiseIfAborted]
+      case .abort, .rollBack: group += [sql, Self.raiseIfAborted]
       case .rollBackTo:
         groups.append(group)
         group = [sql, Self.raiseIfAborted]
-      default: group.append(Self.storing(step.outputs, of: sql, step: index))
+      default:
+        group.append(
+          Self.storing(
+            step.outputs, of: sql, step: index,
+            snapshotOf: transaction.needsSnapshot(of: step.position) ? step.position : nil))
       }
     }
+    guard !call.traits.contains(.staysOpen) else { return groups + [group, []] }
     // Deferred triggers may still change rows, and the next call on this connection must not inherit a setting.
     return groups + [group + ["SET CONSTRAINTS ALL IMMEDIATE", "RESET ALL"] + last, ["COMMIT"]]
   }
 
   private static func sql(of step: Step, _ parameters: [String: String]) -> String {
     let text: String = step.statement.text(parameters.merging(step.inputs) { own, _ in own })
+    if case .rollBack = step.statement.kind {
+      return "SELECT splitbrain.store('abort', 'ROLLBACK')"
+    }
     guard case .abort(_, let when) = step.statement.kind else { return text }
     let words: [Substring] = step.statement.text().split(whereSeparator: \.isWhitespace)
     return "SELECT splitbrain.store('abort', \(words.joined(separator: " ").quotedLiteral)) "
@@ -129,14 +143,22 @@ struct OriginalTransaction: Sendable {
   }
 
   /// Returns a statement that runs `sql`, and stores some columns of its first row.
-  private static func storing(_ columns: Set<Int>, of sql: String, step: Int) -> String {
-    guard let last = columns.max() else { return sql }
-    let variables: [String] = (0...last).map { "c\($0)" }
+  ///
+  /// - Parameter position: If given, the journal gets the query's snapshot under this position.
+  private static func storing(
+    _ columns: Set<Int>, of sql: String, step: Int, snapshotOf position: Int?
+  ) -> String {
+    guard position != nil || !columns.isEmpty else { return sql }
+    let variables: [String] =
+      (position == nil ? [] : ["snapshot"]) + (0..<(columns.max() ?? -1) + 1).map { "c\($0)" }
+    let query: String =
+      position == nil ? sql : "SELECT pg_current_snapshot()::text, * FROM (\(sql)\n) AS query"
     let block: String = """
       DECLARE \(variables.map { "\($0) text;" }.joined(separator: " "))
       BEGIN
-        EXECUTE \(sql.quotedLiteral) INTO \(variables.joined(separator: ", "));
-        PERFORM \(columns.sorted().map { "splitbrain.store('\(step).\($0)', c\($0))" }.joined(separator: ", "));
+        EXECUTE \(query.quotedLiteral) INTO \(variables.joined(separator: ", "));
+        \(columns.sorted().map { "PERFORM splitbrain.store('\(step).\($0)', c\($0));" }.joined(separator: " "))
+        \(position.map { JournalEntry.recording("snapshot", ofStatement: $0) } ?? "")
       END
       """
     return "DO \(block.quotedLiteral)"

@@ -192,8 +192,15 @@ struct TranslatedSQL: ServerDialect {
         printer.parameters[name] = "splitbrain_result_\(place).c\(column)"
       }
       let columns = (0...part.results.map(\.column).reduce(0, max)).map { "c\($0)" }
-      return "WITH q (\(columns.joined(separator: ", "))) AS (\(sql)) "
-        + "SELECT * INTO splitbrain_result_\(place) FROM q;"
+      let (head, record): (String, String) = (
+        "WITH q (\(columns.joined(separator: ", "))) AS (\(sql))", "splitbrain_result_\(place)"
+      )
+      guard transaction.needsSnapshot(of: place) else {
+        return "\(head) SELECT * INTO \(record) FROM q;"
+      }
+      return
+        "\(head) SELECT *, pg_current_snapshot()::text AS splitbrain_snapshot INTO \(record) FROM q; "
+        + JournalEntry.recording("\(record).splitbrain_snapshot", ofStatement: place)
     }
   }
 }
