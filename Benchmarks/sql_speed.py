@@ -1,4 +1,4 @@
-"""Times the shop in both dialects beside release 0.2.0, and the loading of large dumps.
+"""Times the shop in both dialects, at read committed and in release 0.2.0, and large dumps.
 
 usage: sql_speed.py TOOL
 
@@ -20,7 +20,7 @@ ROUNDS = 7
 SIZES = {"as shipped": [], "60 s, 5 times the rate": ["duration=60s", "workload.think=30ms"]}
 # The changes that make the shop valid PostgreSQL.
 DIALECT = {
-    "kind: sql": "kind: sql\n  dialect: postgresql",
+    "kind: sql": "kind: sql\n  dialect: postgresql\n  isolation: serial",
     "ABORT IF :used;": "ABORT IF :used = 1;",
     "HAVING sold": "HAVING sum(quantity)",
     "HAVING uses": "HAVING count(*)",
@@ -71,6 +71,27 @@ def shop(tool: Path, scratch: Path) -> None:
         )
 
 
+def isolation(tool: Path, scratch: Path) -> None:
+    """Needs the files that `shop` writes."""
+
+    def command(level: str, preset: str, seconds: int) -> list[str]:
+        settings = [f"workload.isolation={level}", f"duration={seconds}s", "expect={}"]
+        options = [f"--set={each}" for each in [*settings, f"strategy.preset={preset}"]]
+        options += ["--variant", "last-writer-wins", "--jobs", "1", "--format", "json"]
+        return [str(tool), "run", str(scratch / "dialect.yaml"), *options]
+
+    print(f"the shop at read committed: CPU time, median of {ROUNDS} alternating rounds")
+    for preset in ("pglogical", "postgres-streaming"):
+        commands = [command(level, preset, 60) for level in ("serial", "read-committed")]
+        rounds = [[measure(each)[0] for each in commands] for _ in range(ROUNDS)]
+        serial, now = (statistics.median(times) for times in zip(*rounds, strict=True))
+        short, long = (measure(command("read-committed", preset, s))[1] for s in (60, 600))
+        print(
+            f"  {preset}: {now:.2f} s, {now / serial:.2f} times the serial {serial:.2f} s; "
+            f"{short} MB for 60 s, and {long} MB for 600 s"
+        )
+
+
 def dumps(tool: Path, scratch: Path) -> None:
     (scratch / "dump.yaml").write_text(DUMP_SCENARIO)
     print("loading a dump with `validate`")
@@ -91,6 +112,7 @@ def main() -> None:
         sys.exit(__doc__)
     with tempfile.TemporaryDirectory() as scratch:
         shop(Path(sys.argv[1]).resolve(), Path(scratch))
+        isolation(Path(sys.argv[1]).resolve(), Path(scratch))
         dumps(Path(sys.argv[1]).resolve(), Path(scratch))
 
 

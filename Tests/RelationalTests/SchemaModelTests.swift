@@ -1,6 +1,6 @@
 // One schema model serves PostgreSQL's dialect and the translation to SQLite.
 
-import Experiments
+import Auditing
 import Relational
 import Testing
 
@@ -44,7 +44,7 @@ import Testing
   }
 
   private func proposal(_ ddl: String) throws -> ProposedScenario {
-    try ProposedScenario(UserDatabase(schema: ddl, isLenient: true), ddl: ddl)
+    try ProposedScenario(AuditSchema(SchemaSource(text: ddl)))
   }
 
   @Test func aProposalForPostgreSQLIsInItsDialect() throws {
@@ -58,7 +58,7 @@ import Testing
         buyer bigint NOT NULL REFERENCES shop."Users" ON DELETE CASCADE);
 
       """
-    ).text(name: "shop", schemaPath: nil)
+    ).draft.text(name: "shop", schemaPath: nil)
     #expect(text.contains("dialect: postgresql"))
     let variants = try #require(text.firstRange(of: "# Active-active"))
     let run = try simulate(text[..<variants.lowerBound] + "strategy: {kind: async-primary}")
@@ -66,10 +66,11 @@ import Testing
     #expect(committed?.count == 6, "\(committed ?? [])")
   }
 
-  @Test func aProposalSaysWhyItCannotUseTheDialect() throws {
-    let proposed = try proposal(
-      "CREATE TABLE t (id serial PRIMARY KEY, x int);\nALTER TABLE t ENABLE ROW LEVEL SECURITY")
-    #expect(proposed.obstacle == "line 2: row-level security is not supported")
-    #expect(!proposed.text(name: "t", schemaPath: nil).contains("dialect:"))
+  @Test func aProposalLeavesOutWhatTheDialectRefuses() throws {
+    let text = try proposal(
+      "CREATE TABLE t (id serial PRIMARY KEY, x int);\nALTER TABLE t ENABLE ROW LEVEL SECURITY"
+    ).draft.text(name: "t", schemaPath: "t.sql")
+    #expect(text.contains("dialect: postgresql") && text.contains("were left out"))
+    #expect(!text.contains("t.sql") && !text.contains("SECURITY"))
   }
 }
