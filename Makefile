@@ -95,8 +95,14 @@ TOOL_TESTS = Scenarios Command Reports Experiments
 debug-tests: sqlite $(if $(filter $(TOOL_TESTS),$(or $(ONLY),Scenarios)),debug-tool)
 	$(DEBUG_TESTS) $(SWIFT) build $(DEBUG) --product splitbrainPackageTests
 
+# `swift test` would wait for any build in progress. On macOS the tests are a bundle, which needs it.
+ifeq ($(shell uname),Darwin)
+QUICK_TESTS = $(DEBUG_TESTS) $(SWIFT) test $(DEBUG) --skip-build
+else
+QUICK_TESTS = .build/debug/splitbrainPackageTests.xctest --testing-library swift-testing
+endif
 test: debug-tests
-	$(DEBUG_TESTS) $(SWIFT) test $(DEBUG) --skip-build $(if $(FILTER),--filter '$(FILTER)')
+	$(QUICK_TESTS) $(if $(FILTER),--filter '$(FILTER)')
 	@$(if $(ONLY)$(FILTER),:,sh Tests/skipped.sh quick)
 
 FULL_TESTS = .build/release/tests --testing-library swift-testing
@@ -132,8 +138,9 @@ format:
 	$(SWIFT) format --in-place --recursive $(SWIFT_FILES)
 
 # Two builds, since both must make the same runs.
+SEEDS ?= 4
 check: build examples
-	sh Tests/scenarios.sh $(TOOL) .build/debug/viewstamped
+	sh Tests/scenarios.sh $(TOOL) .build/debug/viewstamped $(SEEDS)
 
 # The examples use the library's debug build. SwiftPM must not take one package's build plan for the other's.
 EXAMPLES = $(DEBUG) --package-path Examples --scratch-path .build --disable-build-manifest-caching
@@ -200,7 +207,7 @@ test-live: live test-dialect
 TRANSACTIONS ?= 500
 .PHONY: test-dialect
 test-dialect: build live-servers
-	@if [ -x $(POSTGRES_18)/bin/postgres ]; then python3 -B Tests/Live/dialect.py $(TOOL) $(POSTGRES_18)/bin $(TRANSACTIONS); \
+	@if [ -x $(POSTGRES_18)/bin/postgres ]; then PYTHONPATH=Validation python3 -B Tests/Live/dialect.py $(TOOL) $(POSTGRES_18)/bin $(TRANSACTIONS); \
 	else .ci/skip "the comparison with PostgreSQL 18" "install micromamba, or set POSTGRES_18 to its folder"; fi
 
 clean:
@@ -215,12 +222,12 @@ DESIGNS ?= 2000
 invariance: tests
 	SPLITBRAIN_DESIGNS=$(DESIGNS) $(FULL_TESTS) --filter InvarianceTests
 
-# Each half also runs alone. CASES: conflict cases for each preset, by SEED. RESUME=1: reuse the reports of an earlier run.
+# Each part also runs alone. CASES: conflict cases for each preset, and schedules, by SEED. RESUME=1: reuse the reports of an earlier run.
 CASES ?= 200
 VALIDATE = python3 -B Validation/validate.py $(if $(RESUME),--resume) .build/release/splitbrain-live $(POSTGRES_18)/bin
-.PHONY: validate validate-timing validate-conflicts
+.PHONY: validate validate-timing validate-conflicts validate-isolation
 validate: validate-timing
-	$(MAKE) validate-conflicts
+	$(MAKE) validate-conflicts validate-isolation
 
 # The priority keeps timers punctual. Without root, nice warns and carries on.
 validate-timing: live live-servers
@@ -228,6 +235,9 @@ validate-timing: live live-servers
 
 validate-conflicts: live live-servers
 	nice -n 5 $(VALIDATE) conflicts --cases $(CASES) --seed $(SEED)
+
+validate-isolation: build live-servers
+	python3 -B Validation/isolation.py $(TOOL) $(POSTGRES_18)/bin --cases $(CASES) --seed $(SEED)
 
 # Every strategy against random faults inside its fault model; SPLITBRAIN_STRATEGY=NAME for one alone.
 SWARM ?= 2000

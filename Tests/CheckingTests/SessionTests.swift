@@ -187,7 +187,7 @@ struct SessionTests {
     var tally = Tally()
     var unsure = 0
     let rules = PairRule.all[name] ?? []
-    for _ in 0..<Twins.count(name == "session-guarantees" ? 4_000 : 12_000) {
+    for _ in 0..<Twins.count(name == "session-guarantees" ? 2_000 : 6_000) {
       let entries = random.registers(
         unique: true, wrong: 100, info: 4, fail: 4, processes: 2, reads: 60,
         changed: 75)

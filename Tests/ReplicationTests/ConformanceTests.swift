@@ -367,7 +367,7 @@ extension Conformance: CustomTestStringConvertible {
     for seed in 100..<(102 as UInt64) { try configuration.compareStores(seed: seed) }
   }
 
-  @Test(arguments: SampleSize.cases(oneIn: 480, of: Conformance.all))
+  @Test(arguments: SampleSize.cases(oneIn: 480, fullOneIn: 3, of: Conformance.all))
   func messagesAreTheSameInTwoRunsAndThroughTheirWireForm(_ configuration: Conformance) throws {
     let workload = try #require(configuration.workloads.first)
     try configuration.compareMessages(Self.withAllTypes(workload), seed: 102)

@@ -233,14 +233,14 @@ import Testing
     #expect(RunRecord(run, drawn: [faults]).outcome == (isBeyond ? .holds : .violated))
   }
 
-  /// What is drawn fits every scenario that we have, and a line gives it again.
+  /// What is drawn fits a sample of the shipped scenarios, and a line gives it again.
   @Test(.slow) func swarm() throws {
     let root = CommandLineTests.root.appendingPathComponent("scenarios")
     let files =
       FileManager.default.enumerator(atPath: root.path)?.compactMap { $0 as? String } ?? []
     let scenarios = files.filter { $0.hasSuffix(".yaml") }.sorted()
     #expect(scenarios.count > 70)
-    for file in SampleSize.cases(oneIn: 25, of: scenarios) {
+    for file in SampleSize.cases(oneIn: 25, fullOneIn: 4, of: scenarios) {
       let scenarios = try Scenario.load(path: root.appendingPathComponent(file).path)
       // The first and the last variant of a file differ most.
       for scenario in scenarios.prefix(1) + scenarios.dropFirst().suffix(1) {

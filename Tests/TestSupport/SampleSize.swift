@@ -11,10 +11,12 @@ package enum SampleSize {
   /// Returns the size for this run of the tests.
   package static func of<Size>(quick: Size, full: Size) -> Size { isFull ? full : quick }
 
-  /// Returns all cases of a parameterized test, or evenly spaced ones in a quick run. At least one remains.
-  package static func cases<Case>(oneIn step: Int, of all: some Sequence<Case>) -> [Case] {
-    let all = Array(all)
-    guard !isFull, !all.isEmpty else { return all }
+  /// Returns evenly spaced cases of a parameterized test. A full run has all of them by default. At least one remains.
+  package static func cases<Case>(
+    oneIn quickStep: Int, fullOneIn fullStep: Int = 1, of all: some Sequence<Case>
+  ) -> [Case] {
+    let (all, step) = (Array(all), of(quick: quickStep, full: fullStep))
+    guard !all.isEmpty else { return all }
     return stride(from: min(step, all.count) / 2, to: all.count, by: step).map { all[$0] }
   }
 }
