@@ -26,7 +26,9 @@ public struct AuditTrial: Sendable {
   /// The SQL of the regions a and b.
   public internal(set) var transactions: [String] = []
   /// For a hazard, the text of a scenario that replays it.
-  public internal(set) var scenario: String?
+  public var scenario: String? { writeScenario?() }
+  /// Most scenarios are never asked for, and they are long.
+  package internal(set) var writeScenario: (@Sendable () -> String)?
   /// The tables in which the transactions meet.
   package internal(set) var tables: [Int]
   /// The initial rows and the transactions, in the schema's own dialect.

@@ -90,6 +90,8 @@ struct Experiment: Sendable, Hashable {
   var names: [String] = []
   /// The statements that load the rows.
   let data: [String]
+  /// For generated rows, the table of each statement of `data`.
+  var dataTables: [Int]?
   /// The transactions of the regions a and b.
   let transactions: [String]
   /// A query that returns a row only if a rule of the schema is broken.

@@ -170,7 +170,9 @@ struct LogRecords {
       position += 1
       if byte == 10 { line += 1 }
       if byte == 34 {
-        if !isQuoted, bytes[position - 2] == 34 { fields[fields.count - 1].append(34) }
+        if !isQuoted, position > 1, bytes[position - 2] == 34 {
+          fields[fields.count - 1].append(34)
+        }
         isQuoted.toggle()
       } else if isQuoted || byte != 44 && byte != 10 {
         fields[fields.count - 1].append(byte)

@@ -50,6 +50,7 @@ import Testing
       let cut = try read(text.suffix(30) + text + text.prefix(90))
       #expect(cut.transactions.count == 1 && cut.isCut && cut.foreignLines > 0)
     }
+    #expect(try read("\"" + csv.dropFirst()).transactions.isEmpty)
   }
 
   @Test func transactionsEndInTheOrderOfTheirCommits() throws {

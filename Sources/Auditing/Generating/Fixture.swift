@@ -17,6 +17,7 @@ struct Fixture {
   private var rows: [(table: Int, number: Int, values: SampleRow)] = []
   /// Their INSERT statements, parents first.
   private(set) var data: [String] = []
+  private var dataTables: [Int] = []
 
   var schema: AuditSchema { solver.schema }
 
@@ -44,6 +45,7 @@ struct Fixture {
     rows.append((request.table, request.number, row))
     try storeParents(of: row, in: request.table)
     data.append(table.insertion(of: row))
+    dataTables.append(request.table)
     return row
   }
 
@@ -96,7 +98,8 @@ struct Fixture {
       throw Untestable("a generated transaction changes no row")
     }
     return Experiment(
-      tables: Set(rows.map(\.table) + [table]).sorted(), data: data, transactions: transactions,
+      tables: Set(rows.map(\.table) + [table]).sorted(), data: data, dataTables: dataTables,
+      transactions: transactions,
       invariant: invariant)
   }
 

@@ -109,6 +109,7 @@ package struct AuditDesign: Sendable {
         return Observation(evidence: ["internal error in splitbrain"], complaints: run.complaints)
       }
       var observation: Observation = Self.classify(run, isAlone: script.count == 1)
+      observation.evidence = observation.evidence.map(Self.countingNulls)
       observation.committed = run.sql?.transactions.map(\.committed).reduce(0, +) ?? 0
       return observation
     } catch {
@@ -116,6 +117,22 @@ package struct AuditDesign: Sendable {
         evidence: ["internal error in splitbrain"],
         complaints: ["internal error in splitbrain: \(error)"])
     }
+  }
+
+  /// Generated rows leave most columns NULL. A sequence of three or more becomes a count.
+  private static func countingNulls(in line: String) -> String {
+    var (parts, nulls): ([Substring], [Substring]) = ([], [])
+    for part in line.utf8.split(separator: 44, omittingEmptySubsequences: false).map(Substring.init)
+      + [""]
+    {
+      if part.hasSuffix("=NULL"), part.utf8.lastIndex(of: 32) == part.startIndex {
+        nulls.append(part)
+      } else {
+        parts += (nulls.count < 3 ? nulls : [" \(nulls.count) NULLs"]) + [part]
+        nulls = []
+      }
+    }
+    return parts.dropLast().joined(separator: ",")
   }
 
   private static func classify(_ run: Run, isAlone: Bool) -> Observation {
@@ -161,22 +178,22 @@ package struct AuditDesign: Sendable {
     return Observation(outcome: .preserved)
   }
 
-  /// The scenario file that repeats an experiment.
+  /// Writes the scenario file that repeats an experiment.
   func scenario(
     _ loaded: LoadedExperiment, name: String, about: String, invariant: (name: String, sql: String)?
-  ) -> String {
+  ) -> @Sendable () -> String {
     let steps: [LoadedExperiment.Step] = zip(loaded.experiment.transactions, Self.turns).map {
       ($1.at, $1.client, $0)
     }
-    return loaded.scenario(
-      like: template.source, steps, name: name, about: about, invariant: invariant)
+    let tree: Setting = template.source
+    return { loaded.scenario(like: tree, steps, name: name, about: about, invariant: invariant) }
   }
 
-  /// The scenario file in which two clients of one server take turns.
+  /// Writes the scenario file in which two clients of one server take turns.
   func scenario(
     _ loaded: LoadedExperiment, _ schedule: SplitSchedules.Schedule, name: String, about: String,
     invariant: (name: String, sql: String)
-  ) -> String {
+  ) -> @Sendable () -> String {
     let steps: [LoadedExperiment.Step] = schedule.steps.enumerated().map {
       (.seconds(5) + .milliseconds(10) * $0, "a/\($1.client)", $1.sql)
     }
@@ -185,6 +202,6 @@ package struct AuditDesign: Sendable {
     )
     .with("workload", (template.source["workload"] ?? [:]).with("clients-per-region", 2))
     .with("duration", .word("\(6 + steps.count / 100 + 1)s")).without(["network", "expect"])
-    return loaded.scenario(like: tree, steps, name: name, about: about, invariant: invariant)
+    return { loaded.scenario(like: tree, steps, name: name, about: about, invariant: invariant) }
   }
 }

@@ -36,7 +36,7 @@ extension Auditor {
         options.redacts ? [] : race.schedule.interleaving.rows, race.remedy
       )
       if !options.redacts, race.schedule.isReplayable {
-        trial.scenario = design.scenario(
+        trial.writeScenario = design.scenario(
           race.loaded, race.schedule, name: pair.id,
           about: "\(pair.subject): \(trial.race.rawValue).",
           invariant: (Self.serialOrder, race.candidate.bothCommitted(replay.statements)))

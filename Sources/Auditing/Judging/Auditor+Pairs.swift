@@ -108,7 +108,7 @@ extension Auditor {
         let invariant: (String, String)? =
           trial.outcome == .notSerializable
           ? (Self.serialOrder, candidate.bothCommitted(replay.statements)) : nil
-        trial.scenario = design.scenario(
+        trial.writeScenario = design.scenario(
           loaded, name: id, about: "\(subject): \(trial.race.rawValue).", invariant: invariant)
         return trial
       }

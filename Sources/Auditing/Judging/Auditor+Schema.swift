@@ -98,7 +98,7 @@ extension Auditor {
       trial.original = (
         experiment.data.map(inOwnDialect), experiment.transactions.map(inOwnDialect)
       )
-      trial.scenario = design.scenario(
+      trial.writeScenario = design.scenario(
         loaded, name: id,
         about: "\(schema.tables[test.table].name), \(test.subject): \(race.race.rawValue).",
         invariant: experiment.invariant.map { (AuditDesign.invariantName, $0) })

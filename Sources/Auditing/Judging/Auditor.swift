@@ -109,8 +109,9 @@ final class Auditor {
       work: { index, _ -> (LoadedExperiment, [Observation]) in
         let loaded: LoadedExperiment = LoadedExperiment(new[index], schema, always: named)
         do {
+          let narrow: LoadedExperiment = loaded.narrowed(schema, always: named)
           let database: UserDatabase = try schema.database(
-            loaded.ddl, data: loaded.data, startTime: loaded.startTime)
+            narrow.ddl, data: narrow.data, startTime: narrow.startTime)
           let workload: SQLWorkload = try SQLWorkload(database, script: new[index].transactions)
           return (loaded, designs.map { $0.run(new[index], workload, store: store) })
         } catch {

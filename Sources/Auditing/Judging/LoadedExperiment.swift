@@ -16,6 +16,27 @@ struct LoadedExperiment: Sendable {
     ddl = schema.slice(experiment.tables + always, names: experiment.names)
   }
 
+  /// The same test without the distant ancestors of its rows, which neither transaction can touch. It runs twice as fast.
+  /// Triggers and functions can reach any table, so a test with one stays whole.
+  func narrowed(_ schema: AuditSchema, always: [Int]) -> LoadedExperiment {
+    guard isPostgreSQL, let dataTables = experiment.dataTables,
+      !ddl.lowercased().containsBytes(of: "function")
+    else { return self }
+    func parents(of table: Int) -> [Int] { schema.tables[table].foreignKeys.map(\.parent) }
+    var written: Set<Int> = Set(experiment.transactions.flatMap(schema.tables(in:)))
+    while let child = experiment.tables.first(where: {
+      !written.contains($0) && !written.isDisjoint(with: parents(of: $0))
+    }) {
+      written.insert(child)
+    }
+    let needed: Set<Int> = written.union(written.flatMap(parents) + always)
+    let narrow: Experiment = Experiment(
+      tables: experiment.tables.filter(needed.contains),
+      data: zip(dataTables, experiment.data).filter { needed.contains($0.0) }.map(\.1),
+      transactions: experiment.transactions)
+    return LoadedExperiment(narrow, schema, always: always)
+  }
+
   var data: String { experiment.data.map { $0 + ($0.hasSuffix("\n\\.") ? "\n" : ";\n") }.joined() }
   /// The transactions start 5 s into the run, when a strategy has its leader.
   var startTime: Int64? { experiment.time.map { $0 - 5_000_000 } }

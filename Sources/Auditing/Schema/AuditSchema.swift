@@ -196,7 +196,7 @@ package final class AuditSchema: Sendable {
   }
 
   var readsSettings: Bool {
-    runnable?.definitions.all.contains { $0.sql.utf8.firstRange(of: "current_setting".utf8) != nil }
+    runnable?.definitions.all.contains { $0.sql.containsBytes(of: "current_setting") }
       ?? false
   }
 

@@ -155,7 +155,7 @@ final class RunnableSchema: Sendable {
       ("citext", "citext"), ("btree_gist", "EXCLUDE USING"), ("\"uuid-ossp\"", "uuid_generate_v4"),
     ]
     return schemas.sorted().map { "CREATE SCHEMA \(String($0).sqlName);\n" }.joined()
-      + extensions.filter { sql.utf8.firstRange(of: $0.sign.utf8) != nil }
+      + extensions.filter { sql.containsBytes(of: $0.sign) }
       .map { "CREATE EXTENSION IF NOT EXISTS \($0.name);\n" }.joined()
   }
 

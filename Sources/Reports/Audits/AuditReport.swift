@@ -44,7 +44,9 @@ package struct AuditReport {
   }
 
   func path(of finding: AuditFinding) -> String? {
-    guard let folder, finding.worst.isBlocking, finding.worst.scenario != nil else { return nil }
+    guard let folder, finding.worst.isBlocking, finding.worst.writeScenario != nil else {
+      return nil
+    }
     return folder + (folder.hasSuffix("/") ? "" : "/") + finding.id + ".yaml"
   }
 
