@@ -17,12 +17,12 @@ from validate import ROOT, replace_section
 
 Case = dict[str, Any]
 EVENTS = {
-    "wait": "a statement waits",
+    "wait": "a wait for a lock",
     "40001": "a serialization failure",
     "40P01": "a deadlock",
-    "55P03": "`NOWAIT` fails",
+    "55P03": "a failed `NOWAIT`",
     "23505": "a duplicate key",
-    "23503": "a foreign key fails",
+    "23503": "a failed foreign key",
 }
 
 
@@ -73,7 +73,7 @@ def section(cases: list[Case], version: str) -> str:
         return [label, *(f"{sum(c['agrees'] for c in each)} of {len(each)}" for each in columns)]
 
     def event_row(event: str) -> list[str]:
-        return row(f"in which {EVENTS[event]}", lambda case: event in case["events"])
+        return row(f"with {EVENTS[event]}", lambda case: event in case["events"])
 
     others = ", ".join(f"`schedule-{case['seed']}`" for case in cases if not case["agrees"])
     header = ["schedules", *(level.replace("-", " ") for level in levels)]

@@ -181,9 +181,8 @@ package struct SQLWorkload: Workload {
     let declared = options.setting(
       "params", "parameters", "how each :parameter is drawn: uuid, serial, client, or a map")
     let sql = options.setting("sql", "text", "the statements, separated by semicolons")
-    let level: IsolationLevel = options.choice(
-      "isolation", default: IsolationLevel.readCommitted,
-      "its own isolation level; without this key it has the workload's")
+    let level: OwnIsolation = options.choice(
+      "isolation", default: OwnIsolation.workload, "its own isolation level, or the workload's")
     options.finish()
     if sql == nil { options.reject("sql", "sql: is missing; a transaction needs its statements") }
     var parameters: [Setting.Entry] = []
@@ -194,7 +193,7 @@ package struct SQLWorkload: Workload {
     }
     return (
       name ?? "transaction \(number)", weight, parameters, sql,
-      options.has("isolation") ? level : nil
+      IsolationLevel(rawValue: level.rawValue)
     )
   }
 

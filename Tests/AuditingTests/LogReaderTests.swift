@@ -50,7 +50,7 @@ import Testing
       let cut = try read(text.suffix(30) + text + text.prefix(90))
       #expect(cut.transactions.count == 1 && cut.isCut && cut.foreignLines > 0)
     }
-    #expect(try read("\"" + csv.dropFirst()).transactions.isEmpty)
+    #expect(throws: (any Error).self) { try read("\"" + csv.dropFirst()) }
   }
 
   @Test func transactionsEndInTheOrderOfTheirCommits() throws {

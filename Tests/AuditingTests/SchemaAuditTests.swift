@@ -53,6 +53,13 @@ import Testing
     #expect(result.outcomes(.guarded) == [.silentlyViolated])
   }
 
+  @Test func theRowsOfASchemaLeaveNoGap() throws {
+    let result = try audit(
+      "CREATE TABLE `t` (`id` int NOT NULL PRIMARY KEY) ENGINE=InnoDB; INSERT INTO `t` VALUES (1);"
+    ) { $0.presets = ["galera"] }
+    #expect(result.verdict == .ready)
+  }
+
   @Test func cyclicForeignKeysAreTested() throws {
     let result = try audit(
       """

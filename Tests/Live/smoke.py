@@ -147,23 +147,22 @@ class Presets(LiveTest):
         report = json.loads(self.run_tool(self.write(scenario), "--format", "json", status=3)[0])
         self.assertRegex(" ".join(report["differences"]), r"(\d+) of \1 calls failed, predicted 0")
 
-    def test_updates_that_are_lost_on_one_server_are_counted(self) -> None:
-        scenario = COUNTER.replace("UPDATE", "SELECT n FROM counter; UPDATE")
-        scenario = scenario.replace("{sql: ", "{sql: '").replace("1}]", "1'}]")
-        scenario = scenario.replace("n + 1", ":n + 1").replace("region: 2", "region: 8")
-        scenario += "expect: {no-lost-updates: holds}\n"
-        # Only PostgreSQL's dialect predicts them.
-        for dialect, status in [("sqlite", 3), ("postgresql", 1)]:
-            with self.subTest(dialect):
-                options = ["--set", f"workload.dialect={dialect}", "--format", "json", *PATIENT]
-                report = json.loads(self.run_tool(self.write(scenario), *options, status=status)[0])
-                real = report["real"]
-                commits = sum(each["committed"] for each in real["transactions"])
-                lost = commits - real["rows"]["a"]["counter"][0][1]
-                self.assertEqual(report["metrics"]["lost-updates"]["real"], lost)
-                self.assertEqual(
-                    report["checks"]["no-lost-updates"]["real"] == "violated", lost > 0
-                )
+    def test_updates_that_are_lost_on_one_server_never_pass(self) -> None:
+        """SQLite's dialect observes only reads by key, and predicts no races."""
+        for dialect, key in [("sqlite", ""), ("sqlite", "WHERE id = 1"), ("postgresql", "")]:
+            scenario = COUNTER.replace("UPDATE", f"SELECT n FROM counter {key}; UPDATE")
+            scenario = scenario.replace("{sql: ", "{sql: '").replace("1}]", "1'}]")
+            scenario = scenario.replace("n + 1", ":n + 1").replace("region: 2", "region: 8")
+            scenario += "expect: {no-lost-updates: holds}\n"
+            options = ["--set", f"workload.dialect={dialect}", "--format", "json", *PATIENT]
+            with self.subTest(dialect + key), self.start(self.write(scenario), *options) as tool:
+                report = json.loads(tool.communicate()[0])
+                commits = report["real"]["run"]["transactions"][0]["committed"]
+                lost = commits - report["real"]["rows"]["a"]["counter"][0][1]
+                verdict = report["checks"]["no-lost-updates"]["real"]
+                self.assertEqual(verdict == "holds", lost == 0)
+                if key or dialect == "postgresql":
+                    self.assertEqual(report["metrics"]["lost-updates"]["real"], lost)
 
     def test_a_schedule_runs_at_each_level(self) -> None:
         read, write = "SELECT n FROM counter", "UPDATE counter SET n = :n + {}"

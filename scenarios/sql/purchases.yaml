@@ -15,7 +15,6 @@ workload: &workload
   data: INSERT INTO accounts SELECT id, 1000 FROM generate_series(1, 5) AS id
   clients-per-region: 2
   think: 100ms
-  statement-delay: 5ms
   transactions:
     - name: purchase
       params: {account: {range: [1, 5]}, id: uuid}
@@ -42,7 +41,7 @@ variants:
             INSERT INTO purchases VALUES (:id, :account);
     expect: {every purchase is charged: holds}
   - name: repeatable-read
-    workload: {<<: *workload, isolation: repeatable-read, transaction-retries: 5}
+    workload: {<<: *workload, isolation: repeatable-read, transaction-retries: 5, statement-delay: 5ms}
     expect: {every purchase is charged: holds}
   - name: for-update-active-active
     strategy: {preset: pglogical}

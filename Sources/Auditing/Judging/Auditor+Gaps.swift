@@ -64,6 +64,12 @@ extension Auditor {
     let written: Set<Int> = Set(types.flatMap(\.writtenTables))
     for omission in schema.omissions
     where omission.affectsBehavior && Self.ruleKinds.contains(omission.kind) {
+      // The tests bring their own rows.
+      if omission.kind == "statement",
+        ["insert ", "replace ", "copy "].contains(where: omission.name.hasPrefix)
+      {
+        continue
+      }
       let tables: [Int] = (omission.table.map { [$0] } ?? Array(schema.tables.indices)).filter {
         replay == nil || written.contains($0)
       }

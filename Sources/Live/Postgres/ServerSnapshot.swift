@@ -32,14 +32,24 @@ extension JournalReplay {
       )
     for commit in commits {
       if !commit.isRemote, workload.calls.indices.contains(Int(commit.number) - 1) {
-        found[commit.number] = .some(
-          overwrites.staleWrites(of: workload.calls[Int(commit.number) - 1], commit.writes) {
-            statement, write in
-            commit.snapshots[statement].map { snapshot in
-              versions[write.key]?.last { snapshot.shows($0.transaction) }?.row
-                ?? rows.initial[Int(write.key)]
+        func version(of key: Key, in snapshot: ServerSnapshot) -> RowImage {
+          versions[key]?.last { snapshot.shows($0.transaction) }?.row ?? rows.initial[Int(key)]
+        }
+        var users: [Key: Set<Int>] = [:]
+        let stale: [(key: Key, writer: Int64)]? = overwrites.staleWrites(
+          of: workload.calls[Int(commit.number) - 1], commit.writes
+        ) { statement, write in
+          users[write.key, default: []].insert(statement)
+          return commit.snapshots[statement].map { version(of: write.key, in: $0) }
+        }
+        // A query can have read a row unobserved. That matters if the row changed between the query and its update.
+        let isUncertain: Bool = commit.writes.contains { write in
+          users[write.key]?.count == 1
+            && commit.snapshots.values.contains {
+              version(of: write.key, in: $0).writer != write.before.writer
             }
-          })
+        }
+        found[commit.number] = .some(stale?.isEmpty == true && isUncertain ? nil : stale)
       }
       overwrites.commit(commit.writes)
       for write in commit.writes {

@@ -49,6 +49,14 @@ package enum IsolationChoice: String, Sendable, CaseIterable {
   package var level: IsolationLevel? { IsolationLevel(rawValue: rawValue) }
 }
 
+/// The value of a transaction's option `isolation`.
+enum OwnIsolation: String, CaseIterable {
+  case workload
+  case readCommitted = "read-committed"
+  case repeatableRead = "repeatable-read"
+  case serializable
+}
+
 /// How much the transactions of a run were in each other's way, over all regions.
 package struct Contention: Sendable {
   /// The statements and replicated transactions that waited.
