@@ -27,6 +27,8 @@ package struct Recording: Sendable {
   package var downtimes: [Downtime] = []
   /// The regions that failed permanently.
   package var lostRegions: [Region.ID] = []
+  /// The regions that are not members at the end, although they run.
+  package var departedRegions: [Region.ID] = []
   /// The recovery probes; nil if none were sent.
   package var probes: ProbeRecord?
   /// The tracer writes; nil if RPO exposure was not measured.

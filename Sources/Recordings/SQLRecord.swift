@@ -82,12 +82,13 @@ package struct SQLRecord: Sendable {
 }
 
 extension SQLRecord {
-  /// The registers of a region that hold rows.
+  /// The registers of a region that hold rows, and the version of its schema.
   package func registers(of database: DatabaseContents) -> [Key: Datum] {
     var registers = [Key: Datum](minimumCapacity: database.tables[0].count)
     var versions: [Key: Int64] = [:]
     for table in registerTables {
-      for row in database.tables[table] where rows.isRow(row[0]) {
+      for row in database.tables[table]
+      where rows.isRow(row[0]) || row[0] == rows.schemaKey.map(Int64.init) {
         let key = Key(row[0])
         // Two shards have a row while its tablet moves.
         if registerTables.count > 1 {

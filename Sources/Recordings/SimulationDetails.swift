@@ -23,6 +23,10 @@ package struct SimulationDetails: Sendable {
   package var tallies: [Int?] = []
   /// When each coverage mark was first reached.
   package var marks: [String: Instant] = [:]
+  /// Nil unless the strategy has replication links.
+  package var linkLog: LinkLog?
+  /// By region, its links at the end. Nil if it has none, or has failed permanently.
+  package var linkStatuses: [LinkStatus?] = []
   /// The failovers that the strategy reported.
   package var succession = Succession()
   /// The final databases of the regions that did not fail permanently.

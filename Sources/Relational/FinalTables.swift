@@ -16,7 +16,8 @@ package final class FinalTables {
 
   private let cache: RowCache
   private let run: SQLRun
-  private var tables: [SQLTable] { cache.tables }
+  private let database: UserDatabase
+  package var tables: [SQLTable] { cache.tables }
 
   /// - Parameters:
   ///   - rows: The run's rows.
@@ -25,7 +26,10 @@ package final class FinalTables {
   package init(_ rows: RowDirectory, registers: [Key: Datum], now: Int64 = 0) throws {
     run = SQLRun(rows.database, [], SQLOptions(), seed: 0)
     run.rows = rows
-    cache = try RowCache(run, registers: Table(0, "", key: [], columns: []))
+    database = rows.schema(in: registers)
+    cache = try RowCache(
+      run, registers: Table(0, "", key: [], columns: []),
+      version: Int(rows.schemaKey.flatMap { registers[$0]?.integer } ?? 0))
     cache.sandbox.vfs.now = now
     cache.invalidateAll()
     cache.refresh { registers[$0] }
@@ -79,7 +83,7 @@ package final class FinalTables {
   }
 
   private func exclusionViolations() throws -> [Violation] {
-    guard let model = run.rows.database.model else { return [] }
+    guard let model = database.model else { return [] }
     let storage = RegionStorage(model, cache, run)
     var (violations, reported): ([Violation], Set<Key>) = ([], [])
     for (index, table) in tables.enumerated() where !table.exclusions.isEmpty {
@@ -121,7 +125,8 @@ package final class FinalTables {
           return Violation(
             description:
               "\(child.name) refers to \(parent.name)(\(reference)), which does not exist",
-            keys: [child.key] + [run.rows.key(of: missing, in: key.parent)].compactMap(\.self))
+            keys: [child.key]
+              + [run.rows.key(of: missing, in: key.parent, layout: parent)].compactMap(\.self))
         }
       }
     }
@@ -130,7 +135,7 @@ package final class FinalTables {
   package func checkViolations() throws -> [Violation] {
     try tables.enumerated().flatMap { index, table in
       try table.checks.enumerated().flatMap { number, check in
-        let text = run.rows.database.model?.tables[index].checks[number].condition.text ?? check
+        let text = database.model?.tables[index].checks[number].condition.text ?? check
         return try values("\(table.select) WHERE NOT (\(check)\n)").map { row in
           let row = name(row, in: index)
           return Violation(description: "\(row.name) violates CHECK (\(text))", keys: [row.key])
@@ -155,7 +160,7 @@ package final class FinalTables {
 
   package func query(_ sql: String, limit: Int, seed: UInt64 = 0) throws(SQLError) -> QueryResult {
     cache.sandbox.generator.random = Random(seed: seed, stream: "sql")
-    if let model = run.rows.database.model {
+    if let model = database.model {
       return try QueryResult(sql, limit: limit, model, RegionStorage(model, cache, run))
     }
     do {
@@ -200,9 +205,9 @@ package final class FinalTables {
 
   /// Writes a SQLite file with the user's own DDL, or with the tables of a PostgreSQL schema.
   package func export(to path: String) throws {
-    let rows = try tables.map { try values($0.selectAll) }
-    var (objects, tables) = (run.rows.database.objects, tables)
-    if let model = run.rows.database.model {
+    let rows = try tables.map { $0.isAbsent ? [] : try values($0.selectAll) }
+    var (objects, tables) = (database.objects, tables)
+    if let model = database.model {
       objects = model.sqliteObjects(isPortable: true)
       for table in tables.indices {
         for (column, _) in model.tables[table].generated {

@@ -11,13 +11,19 @@ final class RegionEngine: SQLEngine {
   /// A transaction that rolled back.
   private struct Rollback: Error { let reason: String }
 
-  let cache: RowCache
+  @exclusivity(unchecked) private(set) var cache: RowCache
+  /// The version of the schema that `cache` has.
+  private(set) var version: Int = 0
+  /// The writes of an open transaction with DDL.
+  @exclusivity(unchecked) var staged: [Key: Datum] = [:]
+  /// By the table and the layout of a remote row.
+  var mappings: [Int64: RowMapping] = [:]
   let run: SQLRun
   let region: Int
   var tables: [SQLTable] { cache.tables }
   let sequences: RegionSequences
   private let base: any Store
-  private let front: Session
+  private var front: Session
   var applier: Session?
   /// The rows as `applier` sees them. Nil unless a table has replica triggers or exclusion constraints.
   var applyStorage: RegionStorage?
@@ -25,7 +31,7 @@ final class RegionEngine: SQLEngine {
   var appliedRows: [AppliedRow] = []
   private var statements: [[Statement]]
   /// Nil in SQLite's dialect.
-  let storage: RegionStorage?
+  @exclusivity(unchecked) private(set) var storage: RegionStorage?
   /// The store that the open transaction runs on.
   private unowned var view: any Store
   /// The statement that ran last, for errors at validation.
@@ -82,9 +88,35 @@ final class RegionEngine: SQLEngine {
     sequences.forgetReservations()
   }
 
-  func refresh() { cache.refresh(register) }
+  func refresh() {
+    if let key = run.rows.schemaKey, case let stored = Int(register(key)?.integer ?? 0),
+      stored != version
+    {
+      do { try install(stored) } catch {
+        run.exceededLimit = "a changed schema cannot be loaded: \(error)"
+      }
+    }
+    cache.refresh(register)
+  }
 
-  func register(_ key: Key) -> Datum? { view.get(cache.registers, [Int64(key)])?[datum: 0] }
+  /// Replaces the cache with one that has another version of the schema.
+  private func install(_ version: Int) throws {
+    let new: RowCache = try RowCache(run, registers: cache.registers, version: version)
+    new.invalidateAll()
+    new.refresh(register)
+    (applyStorage, applier, mappings) = (nil, nil, [:])
+    front = try Session(new, triggers: true, foreignKeys: true)
+    new.sandbox.vfs.now = cache.sandbox.vfs.now
+    (cache, self.version) = (new, version)
+    storage = run.rows.versions[version].model.map { RegionStorage($0, new, run) }
+    storage?.sequences = sequences
+    if let storage { openTransactions?.adopt(storage) }
+    new.versions = openTransactions?.versions
+  }
+
+  func register(_ key: Key) -> Datum? {
+    (staged.isEmpty ? nil : staged[key]) ?? view.get(cache.registers, [Int64(key)])?[datum: 0]
+  }
 
   func execute(_ call: Call, on view: any SQLStore) -> (execution: Execution, number: Int) {
     let overridden = view.overriddenRegisters
@@ -106,7 +138,12 @@ final class RegionEngine: SQLEngine {
       execution.failure = "not run, because a transaction exceeded a limit"
       return execution
     }
-    let transaction = run.transactions[call.transaction]
+    guard run.transactions[call.transaction].migration.isEmpty else { return migrate(call) }
+    let transaction: SQLTransaction
+    do { transaction = try run.transaction(call.transaction, in: version) } catch {
+      execution.failure = note(error, in: run.transactions[call.transaction]).message
+      return execution
+    }
     (cache.sandbox.generator.random, lastUses) = (run.random(of: call, in: region), [])
     cache.sandbox.vfs.now = call.now ?? 0
     cache.begin(writer: call.number, rowIDs: call.number << 28)

@@ -1,6 +1,7 @@
 // The sequences of one region: replicated with the rows, local, or interleaved with those of the other regions.
 
 import Histories
+import SQLExecution
 import Simulation
 
 /// Issues the values of `nextval`.
@@ -91,6 +92,19 @@ final class RegionSequences {
     }
     if limit != stored { advance(key, to: limit) }
     return value
+  }
+
+  /// A value after which a sequence can continue.
+  func lastValue(of sequence: SequenceModel) -> Int64 {
+    let first: Int64 = run.rows.database.sequences[sequence.name] ?? sequence.initial
+    guard run.options.sequences == .replicated else {
+      let (start, count): (Int64, Int64) = local[sequence.name] ?? (first, 0)
+      return start &+ sequence.increment &* count
+        &* (run.options.sequences == .interleaved ? regions : 1)
+    }
+    let key: Key = key(of: sequence.name)
+    return reserved[Int64(key)]?.last ?? draws.advanced.last { $0.key == key }?.value ?? register(
+      key) ?? first
   }
 
   func set(_ name: String, to value: Int64) {

@@ -50,14 +50,21 @@ final class RowCache {
   private var observed: [Connection] = []
   private var tableNames: [(name: UnsafePointer<CChar>, table: Int?)] = []
 
-  init(_ run: SQLRun, registers: Table) throws {
-    (self.run, self.registers, tables) = (run, registers, run.rows.database.tables)
-    sandbox = Sandbox(run.rows.database.model)
+  /// - Parameter version: The version of the schema. Its rows are loaded by the next `refresh`.
+  init(_ run: SQLRun, registers: Table, version: Int = 0) throws {
+    let database: UserDatabase = run.rows.versions[version]
+    (self.run, self.registers, tables) = (run, registers, database.tables)
+    sandbox = Sandbox(database.model)
     storedColumns = tables.map(\.storedColumns)
     loads = tables.map { _ in nil }
     loader = try sandbox.open(triggers: false, foreignKeys: false, checks: false)
-    let database = run.rows.database
     try loader.restore(run.interleavesKeys ? database.interleavedTemplate() : database.template)
+    guard version > 0 else { return }
+    run.rows.numberInitialRows()
+    entries = run.rows.initial.map {
+      Entry(row: RowImage(table: $0.table, writer: 0, values: []), value: .integer(0))
+    }
+    invalidateAll()
   }
 
   // MARK: Following the store
@@ -110,6 +117,11 @@ final class RowCache {
     for (key, value) in incoming {
       var image = RowImage(packed: value) ?? run.rows.initial[Int(key)]
       var value = value
+      if image.exists, image.layout != tables[image.table].layout || tables[image.table].isAbsent {
+        run.exceededLimit =
+          "a write was stored after the DDL that changed its table, which is not supported"
+        image.values = []
+      }
       if image.exists, !insert(image) {
         rejected.append((key, image))
         (image.values, value) = ([], .integer(0))
@@ -228,7 +240,7 @@ final class RowCache {
     _ operation: Int32, on handle: OpaquePointer?, table name: UnsafePointer<CChar>,
     _ oldRowID: Int64, _ newRowID: Int64
   ) {
-    // The schema never changes, so a table's name stays at one address.
+    // A cache has one version of the schema, so a table's name stays at one address.
     if !tableNames.contains(where: { $0.name == name }) {
       tableNames.append((name, tables.table(named: String(cString: name))))
     }
@@ -240,9 +252,9 @@ final class RowCache {
     if !table.hasPrimaryKey {
       rowID = .integer(logicalRowID(operation, index, oldRowID, newRowID, handle))
     }
-    var after = RowImage(table: index, writer: writer, values: [])
+    var values: [Datum] = []
     if operation != SQLITE_DELETE {
-      after.values = table.columns.indices.map { column in
+      values = table.columns.indices.map { column in
         if !table.hasPrimaryKey, column == table.key[0] {
           // A replicated update can give its row the rowid that it has at the origin.
           return operation == SQLITE_UPDATE && setsRowID && newRowID != oldRowID
@@ -263,6 +275,8 @@ final class RowCache {
         return .real(Double(whole))
       }
     }
+    let after: RowImage = RowImage(
+      table: index, writer: writer, values: values, layout: table.layout)
     if run.interleavesKeys, operation == SQLITE_INSERT, table.keyIsRowID {
       sqlite3_set_last_insert_rowid(handle, after.values[table.key[0]].integer ?? 0)
     }
@@ -301,7 +315,9 @@ final class RowCache {
 
   /// Records an edit that SQLite has not made. A delete has no values.
   func append(from oldKey: Key, to newKey: Key?, values: [Datum], table: Int) {
-    append(from: oldKey, to: newKey, RowImage(table: table, writer: writer, values: values))
+    append(
+      from: oldKey, to: newKey,
+      RowImage(table: table, writer: writer, values: values, layout: tables[table].layout))
   }
 
   private func append(from oldKey: Key, to newKey: Key?, _ after: RowImage) {

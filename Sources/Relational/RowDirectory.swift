@@ -5,9 +5,10 @@ import Simulation
 
 /// A table and a primary key.
 struct RowIdentity: Hashable, Sendable {
-  /// The pseudo-tables of sequences, by name, and of whole tables, by position.
+  /// The pseudo-tables of sequences, by name, of whole tables, by position, and of the schema's version.
   static let sequences = -1
   static let wholeTables = -2
+  static let schema: RowIdentity = RowIdentity(table: -3, key: .null)
 
   let table: Int
   /// The key's value, or its packed values if it has several columns.
@@ -45,10 +46,34 @@ package struct RowDirectory: Sendable {
   package let database: UserDatabase
   private var keys: [RowIdentity: Key] = [:]
   private var identities: [RowIdentity] = []
+  private var hasAllInitialRows: Bool = false
   /// For each key, the row before any transaction. Its table is negative for a register that is no row.
   package private(set) var initial: [RowImage] = []
 
-  init(_ database: UserDatabase) { self.database = database }
+  /// The schemas that DDL has made in any region.
+  package internal(set) var versions: SchemaVersions
+  /// The register that holds the version of a region's schema. Nil unless the run has DDL.
+  package private(set) var schemaKey: Key?
+
+  init(_ database: UserDatabase) {
+    (self.database, versions) = (database, SchemaVersions(database))
+  }
+
+  mutating func allowSchemaChanges() { schemaKey = key(of: .schema) }
+
+  /// Gives every initial row a register, although no transaction has touched it.
+  mutating func numberInitialRows() {
+    guard !hasAllInitialRows else { return }
+    hasAllInitialRows = true
+    for (table, rows) in database.rows.enumerated() {
+      for row in rows { _ = key(of: RowIdentity(row, in: table, database.tables[table])) }
+    }
+  }
+
+  /// The schema of a region that has some registers.
+  package func schema(in registers: [Key: Datum]) -> UserDatabase {
+    versions[Int(schemaKey.flatMap { registers[$0]?.integer } ?? 0)]
+  }
 
   package var count: Int { identities.count }
 
@@ -68,8 +93,8 @@ package struct RowDirectory: Sendable {
   }
 
   /// The key of a whole row, or nil if no transaction touched it.
-  package func key(of row: [Datum], in table: Int) -> Key? {
-    keys[RowIdentity(row, in: table, database.tables[table])]
+  package func key(of row: [Datum], in table: Int, layout: SQLTable? = nil) -> Key? {
+    keys[RowIdentity(row, in: table, layout ?? database.tables[table])]
   }
 
   /// Whether a register holds a row.
@@ -83,13 +108,14 @@ package struct RowDirectory: Sendable {
     if identity.table == RowIdentity.wholeTables, let table = identity.key.integer {
       return database.tables[Int(table)].name
     }
+    guard identity != .schema else { return "the schema" }
     guard identity.table >= 0 else { return "sequence \(identity.key.literal)" }
-    let table = database.tables[identity.table]
+    let table: SQLTable = versions.firstLayout(of: identity.table)
     guard table.hasPrimaryKey else {
       let (call, number) = (identity.key.integer ?? 0).quotientAndRemainder(dividingBy: 1 << 28)
       return "\(table.name)(row \(call == 0 ? "" : "\(call).")\(number))"
     }
-    let values = table.key.count == 1 ? [identity.key] : identity.key.unpacked?.values ?? []
+    let values = (table.key.count == 1 ? nil : identity.key.unpacked?.values) ?? [identity.key]
     return "\(table.name)(\(values.map(\.literal).joined(separator: ", ")))"
   }
 }

@@ -22,8 +22,10 @@ package final class SQLRun {
   /// Whether the regions store their tables as `InterleavedKeys` describes.
   let interleavesKeys: Bool
   let hasDeferrableKeys: Bool
-  /// The tables that refuse UPDATE and DELETE in PostgreSQL's dialect.
-  let tablesWithoutIdentity: [Int]
+  /// The first columns that any region stored for each register and writer. Nil unless regions convert or copy rows.
+  var originals: [SIMD2<Int64>: Row]?
+  /// The transactions as they resolve against later versions of the schema, by position and version.
+  private var resolved: [SIMD2<Int>: Result<SQLTransaction, SQLError>] = [:]
   /// For each transaction, whether it can commit although a constraint has rejected one of its rows.
   private(set) lazy var survivesFailures: [Bool] = {
     let schemaIgnores: Bool = rows.database.objects.contains { object in
@@ -45,17 +47,17 @@ package final class SQLRun {
 
   package init(
     _ database: UserDatabase, _ transactions: [SQLTransaction], _ options: SQLOptions,
-    isolation: IsolationOptions? = nil, keepsDetails: Bool = false, seed: UInt64
+    isolation: IsolationOptions? = nil, keepsDetails: Bool = false, copiesRows: Bool = false,
+    seed: UInt64
   ) {
     (self.isolation, self.keepsDetails) = (isolation, keepsDetails)
     locksTables = transactions.contains { $0.program?.prepared.locksTables == true }
     (self.transactions, self.options, self.seed) = (transactions, options, seed)
     rows = RowDirectory(database)
-    hasDeferrableKeys = database.tables.contains(where: \.hasDeferrableKey)
-    tablesWithoutIdentity = database.tables.indices.filter {
-      options.refusesKeylessUpdates && !database.tables[$0].isUnlogged
-        && !database.tables[$0].hasReplicaIdentity(acceptsFull: options.acceptsFullIdentity)
-    }
+    let changesSchema: Bool = transactions.contains { !$0.migration.isEmpty }
+    if changesSchema { rows.allowSchemaChanges() }
+    originals = copiesRows || changesSchema && options.ddl == .local ? [:] : nil
+    hasDeferrableKeys = changesSchema || database.tables.contains(where: \.hasDeferrableKey)
     interleavesKeys =
       InterleavedKeys.areNeeded(in: database, options)
       && InterleavedKeys.obstacle(in: database, transactions) == nil
@@ -70,12 +72,29 @@ package final class SQLRun {
     return ObservedStore(base, of: region, sql: engine)
   }
 
+  /// Returns a transaction as it runs on a version of the schema.
+  ///
+  /// - Throws: `SQLFailure` if it does not fit that version.
+  func transaction(_ position: Int, in version: Int) throws -> SQLTransaction {
+    let own: SQLTransaction = transactions[position]
+    guard version > 0 || !own.fitsInitialSchema, let model = rows.versions[version].model else {
+      return own
+    }
+    let result: Result<SQLTransaction, SQLError> =
+      resolved[[position, version]]
+      ?? Result { () throws(SQLError) in try own.resolved(rows.versions[version].tables, model) }
+    resolved[[position, version]] = result
+    do { return try result.get() } catch { throw SQLFailure(error.message) }
+  }
+
   /// The source of a call's random values in a region.
   func random(of call: Call, in region: Int) -> Random {
+    Random(seed: randomSeed(of: call, in: region))
+  }
+
+  func randomSeed(of call: Call, in region: Int) -> UInt64 {
     let salt: UInt64 = options.sharesRandomness ? 0 : UInt64(region + 1) << 56
-    return Random(
-      seed: seed &* 0x9e37_79b9 &+ UInt64(call.number) ^ salt ^ UInt64(call.step?.attempt ?? 0)
-        << 40)
+    return seed &* 0x9e37_79b9 &+ UInt64(call.number) ^ salt ^ UInt64(call.step?.attempt ?? 0) << 40
   }
 
   func record(_ trace: TransactionTrace, of call: Call) {

@@ -1,6 +1,7 @@
 // Names and values as SQL text.
 
 import Histories
+import SQLSyntax
 
 extension String {
   /// The text in a range of its UTF-8 bytes.
@@ -10,6 +11,16 @@ extension String {
 
   /// This name as a quoted SQL identifier.
   package var quotedName: String { Escape.sqlName(self) }
+
+  /// This name in SQL, with quotes only if PostgreSQL needs them.
+  package var sqlName: String { SQLParser.isPlainName(self) ? self : quotedName }
+
+  /// The same for a name that may have a schema.
+  package var sqlPath: String {
+    split(separator: ".", maxSplits: 1).map { String($0).sqlName }.joined(separator: ".")
+  }
+
+  package var sqlString: String { Datum.text(self).literal }
 }
 
 extension Datum {

@@ -48,6 +48,10 @@ package struct SQLTransaction: Sendable {
   package private(set) var syntax: [Syntax.Statement] = []
   /// Nil in SQLite's dialect.
   private(set) var program: Program?
+  /// Empty unless it has DDL. It then has no program.
+  package private(set) var migration: [MigrationPart] = []
+  /// If not, `program` is resolved against a schema that DDL makes.
+  package internal(set) var fitsInitialSchema: Bool = true
 
   /// The tables that it reads by a range, an aggregate, a view or a trigger.
   package var unobservedTables: [Int] {
@@ -87,6 +91,27 @@ package struct SQLTransaction: Sendable {
         text: sql.split(whereSeparator: \.isWhitespace).joined(separator: " "), sql: sql,
         offset: statement.range.lowerBound)
     }
+  }
+
+  /// A transaction with DDL. It is one request.
+  init(name: String, _ source: SQLSource, migration: [MigrationPart]) {
+    (self.name, self.source, self.migration, parameters, variables) = (
+      name, source, migration, [], []
+    )
+    statements = migration.map {
+      Step(
+        text: $0.sql.split(whereSeparator: \.isWhitespace).joined(separator: " "), sql: $0.sql,
+        offset: $0.offset)
+    }
+    (isReadOnly, requests) = (false, [0..<0])
+  }
+
+  /// The same transaction on another version of the schema.
+  func resolved(_ tables: [SQLTable], _ schema: DatabaseSchema) throws(SQLError) -> SQLTransaction {
+    try SQLTransaction(
+      name: name, source,
+      parameters: zip(parameters, program?.parameterTypes ?? []).map { SQLType.Field($0, $1) },
+      level: level, tables, schema)
   }
 
   /// - Parameter checker: A connection to the schema with triggers on and foreign keys off, whose checks are not reads.

@@ -47,6 +47,10 @@ package struct SQLWorkload: Workload {
   private var serial: Int64 = 0
   /// For each client, the transactions that its script has left. Nil stands for a drawn one.
   private var script: [Int: ArraySlice<Int?>] = [:]
+  /// The schemas that the script's DDL can make. Nil in SQLite's dialect.
+  package private(set) var schemas: SchemaVersions?
+  /// The entries of `transactions`, until `follow` knows those schemas.
+  private var unchecked: [Source] = []
 
   /// A transaction as the scenario has it.
   private typealias Source = (
@@ -128,7 +132,7 @@ package struct SQLWorkload: Workload {
     if !weights.isEmpty, weights.allSatisfy({ $0 == 0 }) {
       options.reject("transactions", "transactions: at least one needs a weight above 0")
     }
-    add(sources, problems)
+    if dialect == .postgresql { unchecked = sources } else { add(sources, problems) }
   }
 
   /// A workload in which each client runs one transaction that is already known to commit.
@@ -260,20 +264,53 @@ package struct SQLWorkload: Workload {
   package mutating func follow(
     _ turns: [(client: Int, steps: [(at: Duration, sql: SQLSource)])], _ problems: Problems
   ) {
-    let (first, written) = (transactions.count, turns.filter { !$0.steps.isEmpty })
+    let written = turns.filter { !$0.steps.isEmpty }
+    let sources: [SQLSource] = written.map {
+      $1.count == 1 ? $1[0].sql : SQLSource(joining: $1.map(\.sql))
+    }
+    guard findSchemas(of: sources, problems) else { return }
+    add(unchecked, problems)
+    unchecked = []
+    let first: Int = transactions.count
     var next: Int = first
     for (client, steps) in turns {
       script[client, default: []].append(steps.isEmpty ? nil : next)
       if !steps.isEmpty { next += 1 }
     }
     parameters += written.map { _ in [] }
-    add(
-      written.map {
-        (Self.scriptName, $1.count == 1 ? $1[0].sql : SQLSource(joining: $1.map(\.sql)), [], nil)
-      }, problems)
+    add(sources.map { (Self.scriptName, $0, [], nil) }, problems)
     guard transactions.count == next else { return }
     for (index, turn) in zip(first..., written) where turn.steps.count > 1 {
       times[index] = transactions[index].stepsOfRequests.map { turn.steps[$0].at }
+    }
+  }
+
+  /// Applies the DDL of a script. Returns false after an error.
+  private mutating func findSchemas(of sources: [SQLSource], _ problems: Problems) -> Bool {
+    guard let initial = database, initial.runsPostgreSQL else { return true }
+    var current: SQLSource?
+    do {
+      let migrations: [(source: SQLSource, parts: [MigrationPart])] = try sources.compactMap {
+        source in
+        current = source
+        let parts: [MigrationPart] = try MigrationPart.all(in: source.text)
+        guard source.parts.isEmpty || parts.isEmpty else {
+          throw SQLFailure(
+            "a transaction with DDL must be one step of the script", at: parts[0].offset)
+        }
+        return parts.isEmpty ? nil : (source, parts)
+      }
+      let database: UserDatabase = try initial.reserving(
+        migrations.flatMap(\.parts).flatMap(\.newTables))
+      (self.database, schemas) = (database, SchemaVersions(database))
+      for (source, parts) in migrations {
+        current = source
+        try schemas?.add(parts)
+      }
+      return true
+    } catch {
+      current?.report(SQLError(error, in: current?.text ?? ""), problems)
+      return false
     }
   }
 
@@ -286,11 +323,14 @@ package struct SQLWorkload: Workload {
       for ((name, source, names, level), declared) in zip(sources, parameters.suffix(sources.count))
       {
         do throws(SQLError) {
-          if let model = database.model {
+          if name == Self.scriptName, schemas?.count ?? 0 > 1,
+            let parts = try? MigrationPart.all(in: source.text), !parts.isEmpty
+          {
+            transactions.append(SQLTransaction(name: name, source, migration: parts))
+          } else if let schemas {
             let fields = zip(names, declared).map { SQLType.Field($0, $1.type) }
             transactions.append(
-              try SQLTransaction(
-                name: name, source, parameters: fields, level: level, database.tables, model))
+              try schemas.transaction(name: name, source, parameters: fields, level: level))
           } else {
             transactions.append(
               try SQLTransaction(name: name, source, parameters: names, database.tables, checker))

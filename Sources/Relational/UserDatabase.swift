@@ -140,6 +140,22 @@ package final class UserDatabase: Sendable {
     }
   }
 
+  /// Another version of a database's schema.
+  ///
+  /// - Parameter keepsRows: Whether it only adds absent tables, and so has the same rows. Otherwise it is empty.
+  init(_ schema: DatabaseSchema, tables: [SQLTable], like base: UserDatabase, keepsRows: Bool)
+    throws
+  {
+    (dialect, model, omissions, largestKeys) = (.postgres, schema, [], [:])
+    (self.tables, startTime, sequences) = (tables, base.startTime, base.sequences)
+    rows = tables.indices.map { keepsRows && $0 < base.rows.count ? base.rows[$0] : [] }
+    (objects, initial) = (schema.sqliteObjects(isPortable: false), keepsRows ? base.initial : [:])
+    template =
+      keepsRows
+      ? base.template
+      : try Self.copy(objects, tables, rows, isForRegions: false, model) { try $0.serialized() }
+  }
+
   /// A time as the option `start-time` takes it.
   package static func text(ofTime time: Int64) -> String {
     (try? SQLType.Kind.timestamptz.text(of: .integer(time))) ?? ""

@@ -98,6 +98,8 @@ package enum ResultSchema {
           "from": .text, "to": .text, "transaction": .text, "row": .text, "conflict": .text,
           "reason": .text,
         ]))),
+    "schemaDifferences?": .told(
+      "With SQL, how the regions' schemas differ at the end.", .list(.text)),
     "discardedChanges": .told(
       "With SQL, every row change that a region dropped or overwrote, once for each such region.",
       .list(

@@ -33,6 +33,15 @@ extension Run {
     let late = faults.first(where: \.isLate)
     return "\(subject) \(Phrase.list(findings))\(serviceClause)"
       + (late.map { ", but the load ended before \($0.kind) took effect" } ?? "") + "."
+      + lostDiskSentence
+  }
+
+  private var lostDiskSentence: String {
+    guard !measures.regionsWithoutData.isEmpty,
+      violatedGuarantees.contains(where: { $0.name == Guarantee.converged.rawValue })
+    else { return "" }
+    return
+      " The regions diverge because \(Phrase.list(measures.regionsWithoutData.map(topology.name))) lost a disk, and no copy has restored the data."
   }
 
   /// The reason why the run failed or is inconclusive; nil if it passed.

@@ -19,6 +19,7 @@ struct RunbookCommands {
   let topology: Topology
   /// Whether AWS's databases are RDS read replicas, which are promoted; those of an Aurora global cluster fail over.
   let hasReadReplicas: Bool
+  let links: LinkCommands
 
   init(_ scenario: Scenario) {
     cloud = scenario.network.preset
@@ -27,6 +28,7 @@ struct RunbookCommands {
     ttl = scenario.traffic?.routing.ttl ?? .zero
     strategy = scenario.strategy.name
     topology = scenario.topology
+    links = LinkCommands(preset: scenario.presetUse?.name, topology: topology)
     let orders = scenario.runbook?.runbook.parts.flatMap { $0.steps.map(\.order.action) } ?? []
     hasReadReplicas = orders.contains(.promote)
   }
@@ -59,6 +61,13 @@ struct RunbookCommands {
     case .scale:
       return Instruction(
         text: "\(kubectl(region)) scale deployment/<DEPLOYMENT> --replicas=\(order.replicas)")
+    case .skipTransaction, .resync, .subscribe, .refreshSubscription, .invalidateSlot,
+      .removeMember:
+      let commands: [String] = order.link.map(links.commands) ?? links.removal(of: order.region)
+      return commands.isEmpty
+        ? Instruction(
+          text: "Use your product's command for: \(order.text(in: topology)).", isCommand: false)
+        : Instruction(text: commands.joined(separator: "\n"))
     case .wait: return Instruction(text: "Wait.", isCommand: false)
     case .verify: return Instruction(text: "No action. Check only.", isCommand: false)
     }
@@ -218,6 +227,7 @@ struct RunbookCommands {
     case .healthy, .unhealthy: return health(region, condition.what == .healthy)
     case .primary: return primary(region)
     case .caughtUp: return lag(region)
+    case .drained, .stopped, .removed: return links.look(condition)
     case .ready:
       return Look(
         command: "\(kubectl(region)) get deployment/<DEPLOYMENT>"

@@ -78,12 +78,20 @@ extension RunbookDocument {
     let instruction = commands.instruction(row.step.order)
     var lines =
       instruction.isCommand
-      ? ["**\(verb)**†:", ""] + Markdown.fenced([instruction.text], "sh") + [""]
+      ? ["**\(verb)**†:", ""]
+        + Markdown.fenced(instruction.text.split(separator: "\n").map(String.init), "sh") + [""]
       : ["**\(verb)**†: \(instruction.text)", ""]
     let region = scenario.topology.name(of: row.step.order.region)
     if action == .failOver {
       lines += [
         "†After this step, writes that only the old primary has are missing, possibly permanently. See What to expect.",
+        "",
+      ]
+    } else if action == .skipTransaction || action == .resync {
+      lines += [
+        action == .resync
+          ? "†This discards the rows that only \(region) has in that table. Save them first."
+          : "†\(region) never gets any row of the skipped transaction. Note what it wrote, and repair those rows.",
         "",
       ]
     } else if action == .fence {
@@ -121,7 +129,9 @@ extension RunbookDocument {
       row.words.otherwise.map { "**If the check fails:** \(Markdown.prose($0)) Roll back†:" }
         ?? "**If the check fails**†: \(again)roll back:", "",
     ]
-      + (instruction.isCommand ? Markdown.fenced([instruction.text], "sh") : [instruction.text])
+      + (instruction.isCommand
+        ? Markdown.fenced(instruction.text.split(separator: "\n").map(String.init), "sh")
+        : [instruction.text])
       + ["", "Expected result (\(tried)):", ""] + rollback.then.map(plain) + ["", stop, ""]
   }
 

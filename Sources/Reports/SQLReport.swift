@@ -12,13 +12,14 @@ package struct SQLReport {
   private let transactions: [TransactionCount]
   private let links: [StoppedLink]
   private let discarded: [DiscardedChange]
+  private let schemaDifferences: [String]
   /// The name of the isolation level, and a sentence on it.
   private let isolation: (name: String, text: String)?
 
   /// Empty unless the workload is SQL.
   package init(_ run: Run) {
     (transactions, links) = (run.sql?.transactions ?? [], run.sql?.stoppedLinks ?? [])
-    discarded = run.sql?.discarded ?? []
+    (discarded, schemaDifferences) = (run.sql?.discarded ?? [], run.sql?.schemaDifferences ?? [])
     isolation = run.sql.map { sql in
       guard let level = sql.isolation else {
         return (
@@ -59,6 +60,7 @@ package struct SQLReport {
       let names = links.filter { $0.reason == reason }.map { "\($0.from) to \($0.to)" }
       return "  Blocked: \(Phrase.list(names, most: listsAll ? .max : 2)). \(reason)"
     }
+    lines += schemaDifferences.map { "  The schemas differ: \($0)" }
     if listsAll, !discarded.isEmpty {
       lines += ["", "  Discarded changes"]
       lines += discarded.map {
@@ -122,7 +124,7 @@ package struct SQLReport {
     }
     return [
       ("isolation", isolation.map { .string($0.name) } ?? .null), ("stoppedLinks", .array(stopped)),
-      ("discardedChanges", .array(changes)),
+      ("schemaDifferences", .strings(schemaDifferences)), ("discardedChanges", .array(changes)),
       ("transactions", .array(counts)),
     ]
   }
@@ -148,6 +150,8 @@ package struct SQLReport {
         .table(
           ["From", "To", "Transaction", "Row", "Reason"],
           text: links.map { [$0.from, $0.to, $0.transaction, $0.row, $0.reason] }))
+      + .subsection(
+        "Different schemas", .table(["Difference"], text: schemaDifferences.map { [$0] }))
       + .details(
         "Discarded row changes (\(grouped(discarded.count)))",
         .table(

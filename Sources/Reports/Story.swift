@@ -117,6 +117,7 @@ package struct Story {
     let shown: [Measure] =
       [.availability, .rto] + (run.measures.losses.isEmpty ? [] : [.rpo])
       + (run.measures.discardedWrites ?? 0 > 0 ? [.discardedWrites] : []) + [.readP99, .writeP99]
+      + (run.measures.amount(of: .linkStops) ?? 0 > 0 ? [.retainedLog] : [])
       + run.measures.added.map(\.measure)
     let texts = shown.compactMap { measure in
       run.measures.amount(of: measure).map { "\(measure.name) \(measure.text($0))" }

@@ -26,7 +26,8 @@ struct Timeline {
     clock = TimelineClock(run)
     // When the load ends, the harness heals all faults. That is not part of the scenario.
     let end = run.loadEnded - run.start
-    let duringLoad = Self.faults(run, clock) + Self.roles(run) + Self.failovers(run)
+    let duringLoad =
+      Self.faults(run, clock) + Self.roles(run) + Self.failovers(run) + Self.links(run)
     let all = duringLoad.filter { $0.at < end } + Self.losses(run)
     events = all.enumerated().sorted { ($0.element.at, $0.offset) < ($1.element.at, $1.offset) }
       .map(\.element)
@@ -126,6 +127,21 @@ struct Timeline {
         (gone.last.map { since + $0 }, "all clients of \(episode.region) have failed over"),
       ]
       return steps.compactMap { at, text in at.map { Event(at: $0, text: text) } }
+    }
+  }
+
+  /// The stops and the copies of replication links.
+  private static func links(_ run: Run) -> [Event] {
+    (run.measures.linkLog?.events ?? []).map { event in
+      let link: String = event.link.text(in: run.topology)
+      let text: String =
+        switch event.kind {
+        case .stopped: "replication from \(link) stops: \(event.detail)"
+        case .resumed: "replication from \(link) resumes"
+        case .copied: "the copy from \(link) is complete: \(event.detail)"
+        case .other: event.detail
+        }
+      return Event(at: max(.zero, event.at - run.start), text: Escape.terminal(text))
     }
   }
 

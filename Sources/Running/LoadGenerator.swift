@@ -30,6 +30,9 @@ struct LoadGenerator {
   private var begun = 0
   private var player: TurnPlayer?
   private var recorder: TurnRecorder?
+  /// The clients of a script that runs beside the load come last. Each has the turns that it has left, the last one first.
+  private let firstSideClient: Int
+  private var sideTurns: [[ClientTurn]]
 
   init(_ scenario: Scenario, seed: UInt64) {
     let strategy = scenario.strategy.strategy
@@ -53,6 +56,11 @@ struct LoadGenerator {
         }
       }
     }
+    firstSideClient = workers.count
+    sideTurns = scenario.sideClients.map { client in
+      scenario.sideScript.filter { $0.client == client }.reversed()
+    }
+    workers += scenario.sideClients.map { ("script/\($0)", workers[$0].home, workers[$0].place) }
     streams = workers.map { Random(seed: load.seed ?? seed, stream: "client/\($0.name)") }
     backlogs = workers.map { _ in [] }
     self.seed = load.seed ?? seed
@@ -75,11 +83,15 @@ struct LoadGenerator {
     } else {
       if recordsTurns { recorder = TurnRecorder(streams, start: world.now) }
       if case .open(let every) = load.arrival, !streams.isEmpty {
-        openLoop = OpenLoop(every: every, homes: clients.record.homes, seed: seed)
+        openLoop = OpenLoop(
+          every: every, homes: Array(clients.record.homes.prefix(firstSideClient)), seed: seed)
         openLoop?.reusesClients = reusesClients
         awaitArrival(after: arrivalDelay, &world)
       }
-      for client in streams.indices { think(client, &world) }
+      for client in 0..<firstSideClient { think(client, &world) }
+      for (client, turns) in zip(firstSideClient..., sideTurns) {
+        for turn in turns.reversed() { clients.wake(client, to: .next, after: turn.at, &world) }
+      }
     }
   }
 
@@ -100,7 +112,7 @@ struct LoadGenerator {
 
   mutating func wake(_ client: Int, _ world: inout some ClientHost & ~Copyable) {
     guard clients.isLoadOn else { return }
-    if openLoop != nil {
+    if openLoop != nil, client < firstSideClient {
       // Arrivals end with the last operation. Otherwise they would queue for the rest of the run.
       guard begun < load.operations ?? .max else { return }
       awaitArrival(&world)
@@ -121,7 +133,7 @@ struct LoadGenerator {
     } else {
       workload.failed(ending.intent, by: client)
     }
-    if let arrival = openLoop?.release(client) {
+    if client < firstSideClient, let arrival = openLoop?.release(client) {
       begin(arrival, for: client, &world)
     } else if !backlogs[client].isEmpty {
       beginNext(client, intendedAt: backlogs[client].removeFirst(), &world)
@@ -132,7 +144,9 @@ struct LoadGenerator {
 
   /// In a closed loop, sets the alarm for a client's next operation.
   private mutating func think(_ client: Int, _ world: inout some ClientHost & ~Copyable) {
-    guard clients.isLoadOn, player == nil, case .closed(let mean) = load.arrival else { return }
+    guard clients.isLoadOn, player == nil, client < firstSideClient,
+      case .closed(let mean) = load.arrival
+    else { return }
     clients.wake(client, to: .next, after: streams[client].interval(mean: mean), &world)
   }
 
@@ -153,6 +167,12 @@ struct LoadGenerator {
     _ client: Int, intendedAt: Int64, arrival: Int? = nil,
     _ world: inout some ClientHost & ~Copyable
   ) {
+    if client >= firstSideClient {
+      let turn: ClientTurn = sideTurns[client - firstSideClient].removeLast()
+      recorder?.note(turn, at: world.now)
+      let intent: Intent = workload.next(for: client, supports, &streams[client])
+      return clients.begin(intent, for: client, intendedAt: intendedAt, &world)
+    }
     guard begun < load.operations ?? .max else { return }
     begun += 1
     let turn = player?.next(of: client)

@@ -32,6 +32,7 @@ extension RunExecution {
     recording.faultTimes = scenario.faultTimes(seed: seed, start: start)
     recording.downtimes = downtimes
     recording.lostRegions = scenario.topology.ids.filter { !world.survivors.contains($0) }
+    recording.departedRegions = departedRegions
     recording.roles = world.succession.roles
     recording.unfinished = unfinished
     recording.simulation = details
@@ -62,6 +63,8 @@ extension RunExecution {
     details.tiers = tiers?.record ?? []
     details.tallies = world.tallies
     details.marks = world.marks
+    details.linkLog = world.linkLog
+    details.linkStatuses = scenario.topology.ids.map { world.linkStatus(of: $0) }
     details.succession = world.succession
     details.clockError = world.clockError
     details.disksReplaced = world.disksReplaced

@@ -73,7 +73,9 @@ struct RunExecution: ~Copyable {
     let sql = scenario.sql.flatMap { workload in
       let options = (strategy as? any SQLStrategy)?.sqlOptions ?? SQLOptions()
       return workload.database.map {
-        SQLRun($0, workload.transactions, options, isolation: workload.isolation, seed: seed)
+        SQLRun(
+          $0, workload.transactions, options, isolation: workload.isolation,
+          copiesRows: scenario.operatesLinks, seed: seed)
       }
     }
     let replicaStores = try zip(stores, topology.ids).map {
@@ -347,10 +349,20 @@ struct RunExecution: ~Copyable {
     }
   }
 
+  /// The regions that an operator has removed, or that have never joined.
+  var departedRegions: [Region.ID] {
+    let all: [Region.ID] = scenario.topology.ids.filter {
+      world.linkStatus(of: $0)?.isMember == false
+    }
+    return all.count < world.survivors.count ? all : []
+  }
+
   private mutating func readEverything(isFinal: Bool) {
+    let departed: [Region.ID] = departedRegions
     let starting = driver.finalReads.begin(
       driver.load.workload.finalReads(strategy.supports),
-      in: driver.load.regions.filter(world.survivors.contains), isFinal: isFinal,
+      in: driver.load.regions.filter(world.survivors.contains).filter { !departed.contains($0) },
+      isFinal: isFinal,
       cpu: scenario.machine.cpu, &world)
     wait(atMost: starting + (hasLostRegion ? .seconds(30) : patience)) {
       $0.finalReads.unanswered == 0

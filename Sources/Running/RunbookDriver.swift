@@ -26,6 +26,8 @@ struct RunbookDriver {
   /// Where each client was last sent, and how many resolutions that takes into account.
   private var sent: [Region.ID?]
   private var seen = 0
+  /// For each link, when the wait for it to drain began, and its origin's position then.
+  private var marks: [ReplicationLink: (since: Instant, position: Int64)] = [:]
 
   /// Registers that no workload uses.
   static let key: Key = 2_000_000_000
@@ -51,11 +53,14 @@ struct RunbookDriver {
 
   mutating func wake(_ world: inout World) {
     execution.wake(look(clients.router, world), at: world.now)
-    let actions = execution.orders.compactMap { action($0) }
+    let now: Instant = world.now
+    let actions: [TimedAction] = execution.orders.compactMap { order in
+      order.link.map { TimedAction(now, $0) } ?? action(order).map { TimedAction(now, $0) }
+    }
     // What an order does is not to be probed before it is done.
     let regions = execution.orders.isEmpty ? execution.probes : []
     execution.orders = []
-    world.schedule(actions.map { TimedAction(world.now, $0) }, fault: number)
+    world.schedule(actions, fault: number)
     for region in regions where probed[region.index] == nil { probe(region, &world) }
     setAlarm(&world)
   }
@@ -87,6 +92,7 @@ struct RunbookDriver {
     for region in sights.indices {
       sights[region].acknowledged = clients.lastAcknowledged[region]
     }
+    var (drained, stopped): (Set<ReplicationLink>, Set<ReplicationLink>) = ([], [])
     for condition in execution.sought {
       let region = condition.region
       sights[region.index].isUp = world.isUp(region) && !world.isPaused(region)
@@ -97,10 +103,23 @@ struct RunbookDriver {
       case .caughtUp: sights[region.index].isCaughtUp = world.isCaughtUp(region)
       case .traffic: sights[region.index].share = share(of: region, router)
       case .ready: sights[region.index].replicas = world.replicas(of: region)
+      case .drained: if let link = condition.link, isDrained(link, world) { drained.insert(link) }
+      case .stopped: if let link = condition.link, world.isStopped(link) { stopped.insert(link) }
+      case .removed: sights[region.index].isRemoved = world.hasNoLinks(with: region)
       case .up, .down, .writes, .fenced: break
       }
     }
-    return RunbookView(regions: sights)
+    var view: RunbookView = RunbookView(regions: sights)
+    (view.drained, view.stopped) = (drained, stopped)
+    return view
+  }
+
+  private mutating func isDrained(_ link: ReplicationLink, _ world: borrowing World) -> Bool {
+    guard let origin = world.linkStatus(of: link.from) else { return false }
+    if marks[link]?.since != execution.since { marks[link] = (execution.since, origin.position) }
+    return origin.slots[link.to.index] == .active
+      && origin.confirmed[link.to.index] >= marks[link]?.position ?? .max
+      && world.linkStatus(of: link.to)?.subscriptions[link.from.index] == .running
   }
 
   /// Of all clients that were sent anywhere, those last sent to a region.
@@ -136,7 +155,10 @@ struct RunbookDriver {
     case .routeBack:
       return flip(&isAway[region.index], to: false, .end(.traffic(.away(from: region))))
     case .scale: return .scale(region, to: order.replicas)
-    case .wait, .verify: return nil
+    case .removeMember: return .command(.removeMember(region), .primary(remember: tag))
+    case .wait, .verify, .skipTransaction, .resync, .subscribe, .refreshSubscription,
+      .invalidateSlot:
+      return nil
     }
   }
 }

@@ -16,6 +16,11 @@ struct TurnRecorder {
     self.start = start
   }
 
+  mutating func note(_ scripted: ClientTurn, at now: Instant) {
+    turns.append(scripted)
+    turns[turns.count - 1].at = now - start
+  }
+
   mutating func note(_ client: Int, drawingFrom random: Random, arrival: Int?, at now: Instant) {
     if let arrival {
       return turns.append(ClientTurn(at: now - start, client: client, arrival: arrival))

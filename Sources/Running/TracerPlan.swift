@@ -93,7 +93,7 @@ struct TracerPlan {
     }
     var failures: [ClosedRange<Instant>] = []
     let changed = faults.map { actions in
-      var changed = actions.map { TimedAction(delay($0.at), $0.action) }
+      var changed = actions.map { $0.moved(to: delay($0.at)) }
       for timed in actions {
         guard let target = timed.action.stoppedServer else { continue }
         failures.append(timed.at...delay(timed.at))

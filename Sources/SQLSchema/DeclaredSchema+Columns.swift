@@ -56,7 +56,7 @@ extension DeclaredSchema {
     switch action {
     case .setDefault(let value): if column.identity == nil { column.defaultValue = value }
     case .setNotNull(let isNotNull): column.isNotNull = isNotNull
-    case .setType(let type, let collation):
+    case .setType(let type, let collation, _):
       (column.type, column.collation) = (qualified(type), collation)
     case .restart(let value):
       let owner = (tables[table].name, column.name.last)

@@ -64,6 +64,7 @@ extension DeclaredSchema {
       if ifExists, tables[table].constraint(name.last) == nil { return }
       let index = try tables[table].existingConstraint(name, isForeignKey: isForeignKey)
       tables[table].constraints.remove(at: index)
+    case .validateConstraint: break
     case .dropPrimaryKey: tables[table].constraints.removeAll { $0.kind == .primaryKey }
     case .renameConstraint(let name, let new):
       let index =

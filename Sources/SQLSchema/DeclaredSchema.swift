@@ -27,7 +27,7 @@ package struct DeclaredSchema: Sendable {
 
   package let dialect: SQLDialect
   /// The text that all offsets refer to.
-  package let source: [UInt8]
+  package private(set) var source: [UInt8]
   /// In the order of their creation, like the sequences and the views.
   package internal(set) var tables: [DeclaredTable] = []
   package internal(set) var sequences: [SequenceObject] = []
@@ -55,6 +55,17 @@ package struct DeclaredSchema: Sendable {
     var parser = SQLParser(source, dialect: dialect)
     while let statement = try parser.next() { apply(statement) }
     resolvePartitions()
+  }
+
+  /// Returns the schema after one more statement, and its tree. Its text is appended to `source`.
+  package func applying(_ sql: String) throws -> (DeclaredSchema, Syntax.Statement?) {
+    var next: DeclaredSchema = self
+    (next.source, next.seeds, next.currentSchema) = (source + [10] + sql.utf8, SeedRows(), nil)
+    var parser: SQLParser = SQLParser(Array(repeating: 32, count: source.count + 1) + sql.utf8)
+    let statement: Syntax.Statement? = try parser.next()
+    if let statement { next.apply(statement) }
+    next.resolvePartitions()
+    return (next, statement)
   }
 
   private mutating func apply(_ statement: Syntax.Statement) {

@@ -82,7 +82,7 @@ package struct SeedRows: Sendable {
       return !hasStar && !hasCall && !firedTrigger && column.identity == nil
         && !column.type.name.contains("serial")
     case .addConstraint, .promoteIndex, .setDeferral, .renameConstraint, .setReplicaIdentity,
-      .setLogged, .caveat, .attachPartition, .alterColumn(_, .setNotNull):
+      .setLogged, .validateConstraint, .caveat, .attachPartition, .alterColumn(_, .setNotNull):
       return true
     // pg_dump can disable triggers around its rows.
     case .setTriggerMode, .setForeignKeyChecks: return !firedTrigger

@@ -75,6 +75,8 @@ struct Demands {
         ? nil : "\(name): workload \(workload.name) has no read-modify-write updates"
     case .isolation:
       return workload.workload is SQLWorkload ? nil : "\(name) needs a workload with kind: sql"
+    case .links:
+      return strategy.strategy is any LinkedStrategy ? nil : "\(name) \(Scenario.needsLinks)"
     case .cost: return hasCost ? nil : "\(name) needs a cost model; add cost:"
     case .capacity: return hasCapacity ? nil : "\(name) needs an app tier; add capacity:"
     case .retries:

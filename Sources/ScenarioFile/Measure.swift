@@ -22,7 +22,7 @@ public struct Measure: Sendable, Hashable {
   /// A part of a scenario without which a metric does not exist.
   package enum Prerequisite: Sendable {
     case faults, updates, cost, capacity, retries, routing, recordPlans, runbook, refusedReads
-    case isolation
+    case isolation, links
   }
 
   package init(

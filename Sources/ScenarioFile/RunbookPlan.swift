@@ -25,8 +25,11 @@ package struct RunbookPlan: Sendable {
     let offersWrites: Bool
     /// Whether regions have app tiers.
     let hasCapacity: Bool
+    /// Whether the strategy has replication links that an operator can change.
+    let hasLinks: Bool
 
-    package static let none = Surroundings(routing: nil, offersWrites: false, hasCapacity: false)
+    package static let none = Surroundings(
+      routing: nil, offersWrites: false, hasCapacity: false, hasLinks: false)
   }
 
   static let mostSteps = 50

@@ -35,6 +35,8 @@ package struct RunbookWords: Sendable {
     var step = RunbookStep(
       order, level: level, takes: order.action.acts ? level.step(of: acting) : .constant(.zero))
     if order.action.acts { step.errors = level.errors(of: acting) }
+    // Each further attempt would lose another transaction.
+    if order.action == .skipTransaction { step.attempts = 1 }
     options.readTime(&step)
     step.require = options.conditions("require", "preconditions of the step", surroundings)
     step.then = options.conditions(
@@ -46,7 +48,7 @@ package struct RunbookWords: Sendable {
       "how long to wait for the conditions")
     step.attempts = options.integer(
       "attempts", default: step.attempts, in: 1...RunbookPlan.mostAttempts,
-      "maximum number of attempts")
+      "maximum number of attempts; skip-transaction has 1 by default")
     if let setting = options.setting(
       "rollback", "rollback",
       "the action to take after the last attempt fails, and the conditions that verify it")
@@ -82,6 +84,7 @@ extension RunbookOrder {
   /// "promote eu-west-1", or "verify".
   package func text(in topology: Topology) -> String {
     guard action.acts else { return action.rawValue }
+    if let link { return link.text(in: topology) }
     let what = "\(action.rawValue) \(topology.name(of: region))"
     return action == .scale ? "\(what) to \(replicas) replicas" : what
   }
@@ -94,6 +97,9 @@ extension Options {
     let region = self.region(
       "region", default: Region.ID(0), "the region that the action applies to")
     if !has("do") { reject("do", "do: is missing; add an action, such as do: promote") }
+    if let link = linkOrder(for: action, surroundings) {
+      return RunbookOrder(action, link.link.to, link: link)
+    }
     if action.acts, !has("region") {
       reject("region", "region: is missing; \(action.rawValue) needs a region")
     } else if !action.acts, has("region") {
@@ -103,6 +109,24 @@ extension Options {
       requireRecords(of: region, at: "do", action.rawValue, surroundings)
     }
     return RunbookOrder(action, region, replicas: replicas(for: action, surroundings))
+  }
+
+  /// Returns nil unless the action is about a replication link.
+  private mutating func linkOrder(
+    for action: RunbookAction, _ surroundings: RunbookPlan.Surroundings
+  ) -> LinkOrder? {
+    let (own, link): (LinkOrder.Action?, ReplicationLink?) = (
+      LinkOrder.Action(rawValue: action.rawValue),
+      link("link", "the replication link that the action applies to")
+    )
+    let order: LinkOrder = LinkOrder(own, link, &self)
+    guard own != nil else { return nil }
+    if link == nil {
+      reject("link", "link: is missing; \(action.rawValue) needs link: {from: REGION, to: REGION}")
+    }
+    if has("region") { reject("region", "region does not apply to \(action.rawValue); use link") }
+    if !surroundings.hasLinks { reject("do", "\(action.rawValue): \(Scenario.needsLinks)") }
+    return order
   }
 
   /// How many replicas a step orders.
@@ -170,7 +194,10 @@ extension Options {
     }
     return RunbookCondition.What.allCases.compactMap { what in
       let name = what.rawValue
-      let region = self.region(name, default: Region.ID(0), what.about)
+      let link: ReplicationLink? = what.isOfLink ? link(name, what.about) : nil
+      let region =
+        what.isOfLink
+        ? link?.to ?? Region.ID(0) : self.region(name, default: Region.ID(0), what.about)
       guard has(name) else { return nil }
       switch what {
       case .healthy, .unhealthy: requireRecords(of: region, at: name, name, surroundings)
@@ -183,11 +210,15 @@ extension Options {
         }
       case .ready where !surroundings.hasCapacity:
         reject(name, "ready: needs an app tier; add capacity: {replicas: ..., rate: ...}")
+      case .drained, .stopped, .removed:
+        if !surroundings.hasLinks { reject(name, "\(name): \(Scenario.needsLinks)") }
       case .up, .down, .primary, .caughtUp, .traffic, .ready: break
       }
-      return RunbookCondition(
+      var condition: RunbookCondition = RunbookCondition(
         what, region, atLeast: what == .traffic ? least : .never,
         replicas: what == .ready ? replicas : 0)
+      condition.link = link
+      return condition
     }
   }
 
@@ -222,6 +253,10 @@ extension RunbookCondition.What {
         + "there"
     case .ready: "enough application replicas are ready in the region"
     case .traffic: "clients were most recently routed to the region"
+    case .drained:
+      "the link has applied all that its origin had committed when the wait began, and waits for no copy"
+    case .stopped: "the link cannot apply its next transaction, or has lost its slot"
+    case .removed: "no running region has a replication link from or to the region"
     }
   }
 }

@@ -45,6 +45,23 @@ extension Scenario {
     return sql.isolationChoice.level
   }
 
+  /// Reports the first DDL that the design cannot run.
+  private func checkDDL(of sql: SQLWorkload, _ options: SQLOptions, _ problems: Problems) {
+    let design: String = presetUse?.name ?? strategy.name
+    for transaction in sql.transactions {
+      for part in transaction.migration where part.kind != .statements {
+        guard options.ddl == .unknown || part.kind == .replicated && !options.hasReplicatedDDL
+        else { continue }
+        let message: String =
+          options.ddl == .unknown
+          ? "DDL is refused, because it is not known what \(design) does with it; use postgres-logical, pglogical, async-primary or raft"
+          : "\(design) has no replicate_ddl_command; run the DDL in each region"
+        return transaction.source.report(
+          SQLError(at: part.offset, in: transaction.source.text, message), problems)
+      }
+    }
+  }
+
   /// Checks that the strategy can run a SQL workload, and gives the workload its script.
   mutating func prepareSQL(_ problems: Problems) {
     let entries = source["script"]?.elements ?? []
@@ -82,13 +99,22 @@ extension Scenario {
       }
     }
     guard problems.all.count == earlier else { return }
-    let turns = (script ?? []).map { turn in
+    let hasDDL: Bool =
+      database.runsPostgreSQL && script?.contains { $0.source?.changesSchema == true } == true
+    if let setting = source["script"], canRunBesideLoad(setting),
+      hasDDL || Load.pace.contains(where: { source["workload"]?[$0] != nil })
+    {
+      (sideScript, script) = (script ?? [], nil)
+    }
+    let (side, first): ([Int], Int) = (sideClients, clientNames.count)
+    let turns = (script ?? sideScript).map { turn in
       (
-        turn.client,
+        side.firstIndex(of: turn.client).map { first + $0 } ?? turn.client,
         ([turn] + turn.laterSteps).compactMap { step in step.source.map { (step.at, $0) } }
       )
     }
     sql.follow(turns, problems)
+    checkDDL(of: sql, strategy.sqlOptions, problems)
     sql.tryTransactions(problems)
     if script == nil, case .open(let every) = workload.load.arrival {
       sql.checkBulkChanges(calls: duration.seconds / every.seconds, problems)
@@ -100,6 +126,10 @@ extension Scenario {
       do {
         sql.quotedStringsOfInvariants += try tables.query(invariant.sql, limit: 1).quotedStrings
       } catch {
+        let last: UserDatabase? = sql.schemas.map { $0[$0.count - 1] }
+        if hasDDL, (try? last.map(FinalTables.init)?.query(invariant.sql, limit: 1)) != nil {
+          continue
+        }
         SQLSource(invariant.sql, mark: entry["sql"]?.mark ?? invariant.mark).report(error, problems)
       }
     }

@@ -30,6 +30,8 @@ public struct Scenario: Sendable {
   package internal(set) var workload: WorkloadPlan
   /// When which client asks, in the order of time; nil: the load is drawn.
   package var script: [ClientTurn]?
+  /// A script that runs beside the load. Each client that it names gets one more connection for it.
+  package var sideScript: [ClientTurn] = []
   /// Where clients live and how they find a region; nil: each beside the region that it asks.
   package internal(set) var traffic: TrafficPlan?
   /// What regions' app tiers can serve; nil: whatever comes.

@@ -114,7 +114,7 @@ package struct ScenarioReader {
         &options,
         RunbookPlan.Surroundings(
           routing: traffic?.routing, offersWrites: strategy.strategy.supports(.write(0, 0)),
-          hasCapacity: capacity != nil))
+          hasCapacity: capacity != nil, hasLinks: strategy.strategy is any LinkedStrategy))
     }
     guard let workload else { return nil }
     for need in workload.workload.needs where !strategy.strategy.supports(need.operation) {
@@ -163,6 +163,7 @@ package struct ScenarioReader {
     scenario.script = sections.script.map { ClientTurn.list($0, of: scenario, problems) }
     scenario.presetUse = presetUse
     scenario.prepareSQL(problems)
+    scenario.checkLinkOrders(problems)
     // After an error, the scenario has defaults in place of the user's values.
     if problems.all.count == earlier { RunSize(scenario).reportExceededLimit(problems) }
     guard let cell = sections.cell, problems.all.count == earlier else { return scenario }
@@ -345,7 +346,8 @@ struct Sections {
     capacity = top.setting("capacity", "capacity", "the capacity of each region's app tier")
     script = top.setting(
       "script", "script",
-      "an explicit schedule of client operations, instead of a random load; shrink writes one")
+      "an explicit schedule of client operations, instead of a random load; shrink writes one. A script of SQL runs beside the workload's transactions if it has DDL, or if the workload sets rate or think"
+    )
     faults = top.setting("faults", "faults", "the faults to inject, and their timing")
     invariants = top.setting(
       "invariants", "invariants", "SQL queries that are checked on every region's database")

@@ -360,6 +360,7 @@ package struct ScenarioSchema {
     case "text": return .string
     case "level": return .any([.string, .object([("type", .text("integer"))])])
     case "lists of regions": return .list(of: .list(of: .region, from: 1), from: 1)
+    case "link": return .properties([("from", .region), ("to", .region)])
     case "map" where name == OneWayCut.name:
       return .properties([("from", .string), ("to", .string)])
     case "map", "counts by region":

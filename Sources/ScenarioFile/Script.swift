@@ -77,7 +77,7 @@ extension ClientTurn {
   package static func list(_ setting: Setting, of scenario: Scenario, _ problems: Problems)
     -> [ClientTurn]
   {
-    for name in Load.pace {
+    for name in Load.pace where !scenario.canRunBesideLoad(setting) {
       guard let mark = scenario.source["workload"]?.mark(of: name) else { continue }
       problems.report(
         mark, "\(name) has no effect with script:, which sets the time of each operation; remove it"
@@ -151,6 +151,15 @@ extension Scenario {
       }
     return homes.flatMap { name, count in (0..<count).map { "\(name)/\($0)" } }
   }
+
+  /// Whether a script needs nothing from the workload's transactions, so that those could run as well.
+  func canRunBesideLoad(_ script: Setting) -> Bool {
+    sql != nil && source["workload"]?["transactions"] != nil
+      && script.elements.allSatisfy { $0["sql"] != nil }
+  }
+
+  /// The clients that `sideScript` names. Their connections follow those of the load, in this order.
+  package var sideClients: [Int] { sideScript.map(\.client).distinct }
 
   /// Its tree with these turns in place of its load.
   ///

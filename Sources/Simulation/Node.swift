@@ -27,6 +27,9 @@ public struct Node<Message: Payload> {
   @usableFromInline var timers: [(timer: TimerID, after: Duration)] = []
   /// Whether its replica knows of no orders: those who give them are told that they did nothing.
   @usableFromInline package var ignoresOrders = false
+  /// The order on a replication link that the present command stands for.
+  @usableFromInline package var linkOrder: NumberedLinkOrder?
+  @usableFromInline package var linkLog: LinkLog = LinkLog()
   /// By shard, the last position that monitoring saw a primary acknowledge, if the strategy needs monitoring.
   @usableFromInline package var monitoredPositions: [Int: Version] = [:]
   /// By region, the time that messages wait for bandwidth. Empty if no link has a limit.

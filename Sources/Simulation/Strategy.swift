@@ -113,6 +113,7 @@ extension Strategy {
       unfinished: { replicas.pointer.pointee.unfinished($0) },
       tallies: { replicas.pointer.pointee.tallies },
       marks: { replicas.pointer.pointee.marks },
+      linkLog: { replicas.pointer.pointee.linkLog },
       clockReadings: { replicas.pointer.pointee.hosts[$0].node.clockReadings },
       clockError: { replicas.pointer.pointee.hosts[$0].node.clockError })
   }
@@ -145,6 +146,8 @@ public struct Cluster {
   let unfinished: (Int) -> String?
   let tallies: () -> [Int?]
   let marks: () -> [String: Instant]
+  let hasLinks: Bool
+  let linkLog: () -> LinkLog
   let clockReadings: (Int) -> Int
   let clockError: (Int) -> Duration
 
@@ -155,7 +158,7 @@ public struct Cluster {
     discard: @escaping (Int) -> Void, payload: @escaping (Int) -> (any Payload)?,
     isPrimary: @escaping (Int) -> Bool, unfinished: @escaping (Int) -> String?,
     tallies: @escaping () -> [Int?], marks: @escaping () -> [String: Instant],
-    clockReadings: @escaping (Int) -> Int,
+    linkLog: @escaping () -> LinkLog, clockReadings: @escaping (Int) -> Int,
     clockError: @escaping (Int) -> Duration
   ) {
     environment = strategy as? any EnvironmentOptions
@@ -170,6 +173,7 @@ public struct Cluster {
     self.unfinished = unfinished
     self.tallies = tallies
     self.marks = marks
+    (hasLinks, self.linkLog) = (strategy is any LinkedStrategy, linkLog)
     self.clockReadings = clockReadings
     self.clockError = clockError
   }

@@ -17,6 +17,12 @@ package enum RunbookAction: String, CaseIterable, Sendable {
   case routeBack = "route-back"
   /// So many replicas are ordered for a region's app tier.
   case scale
+  /// An operator's command on a replication link, as the fault of the same name.
+  case skipTransaction = "skip-transaction"
+  case resync, subscribe
+  case refreshSubscription = "refresh-subscription"
+  case invalidateSlot = "invalidate-slot"
+  case removeMember = "remove-member"
   /// Nothing but time passes.
   case wait
   /// Nothing but looking.
@@ -32,9 +38,13 @@ package struct RunbookOrder: Sendable, Equatable {
   package let region: Region.ID
   /// Of `scale`: how many.
   package let replicas: Int
+  /// Nil unless the action is about a link. The region is then its subscriber.
+  package let link: LinkOrder?
 
-  package init(_ action: RunbookAction, _ region: Region.ID, replicas: Int = 0) {
-    self.action = action
+  package init(
+    _ action: RunbookAction, _ region: Region.ID, replicas: Int = 0, link: LinkOrder? = nil
+  ) {
+    (self.action, self.link) = (action, link)
     self.region = region
     self.replicas = replicas
   }

@@ -23,6 +23,14 @@ package struct RunbookCondition: Sendable, Equatable {
     case traffic
     /// So many replicas of its app tier can serve.
     case ready
+    /// A link to it has applied all that its origin had committed when the wait began, and waits for no copy.
+    case drained
+    /// A link to it cannot apply its next transaction, or has lost its slot.
+    case stopped
+    /// No running region has a link from or to it.
+    case removed
+
+    package var isOfLink: Bool { self == .drained || self == .stopped }
   }
   package let what: What
   package let region: Region.ID
@@ -30,6 +38,8 @@ package struct RunbookCondition: Sendable, Equatable {
   package let least: Ratio
   /// For `ready`: the least number of replicas.
   package let replicas: Int
+  /// For `drained` and `stopped`: the link, which leads to `region`.
+  package var link: ReplicationLink?
 
   package init(
     _ what: What, _ region: Region.ID, atLeast least: Ratio = .never, replicas: Int = 0
@@ -55,6 +65,9 @@ package struct RunbookCondition: Sendable, Equatable {
     case .caughtUp: return sight.isCaughtUp
     case .traffic: return sight.share >= least
     case .ready: return sight.isUp && sight.replicas >= replicas
+    case .drained, .stopped:
+      return link.map(what == .drained ? view.drained.contains : view.stopped.contains) == true
+    case .removed: return sight.isRemoved
     case .writes, .fenced:
       guard let probe = sight.probe, probe.asked >= since else { return false }
       if what == .writes { return probe.isAccepted }
@@ -82,6 +95,7 @@ package struct RunbookView: Sendable {
     package var isHealthy = true
     package var isPrimary = false
     package var isCaughtUp = false
+    package var isRemoved: Bool = false
     /// The last probe that has ended.
     package var probe: RunbookProbe?
     /// When a client's write was last acknowledged.
@@ -94,6 +108,8 @@ package struct RunbookView: Sendable {
     package init() {}
   }
   package var regions: [Sight]
+  package var drained: Set<ReplicationLink> = []
+  package var stopped: Set<ReplicationLink> = []
 
   package init(regions: [Sight]) { self.regions = regions }
 }

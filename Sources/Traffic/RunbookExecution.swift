@@ -28,7 +28,7 @@ package struct RunbookExecution: Sendable {
   private var part = 0
   private var step = 0
   /// When it began to look for what it is looking for.
-  private var since: Instant
+  package private(set) var since: Instant
   /// What of it was not to be seen when it looked last.
   private var missing: [RunbookCondition] = []
   /// Regions that look fenced, but are down.

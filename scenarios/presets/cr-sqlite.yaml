@@ -25,6 +25,7 @@ regions: [us-east-1, eu-west-1]
 network: {preset: aws}
 strategy:
   kind: multi-writer
+  ddl: unknown
   granularity: column
   clock: count
   apply-by-column: true

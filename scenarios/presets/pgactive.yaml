@@ -29,6 +29,7 @@ regions: [us-east-1, eu-west-1]
 network: {preset: aws}
 strategy:
   kind: multi-writer
+  ddl: unknown
   clock: wall
   tombstones: false
   update_missing: skip

@@ -18,7 +18,7 @@ preset:
   isolation: read-committed
   measured: "pglogical 2.4.2, last_update_wins"
   limits: >-
-    DDL, sequence synchronization or equal commit timestamps. With three or more nodes, changes from
+    sequence synchronization or equal commit timestamps. With three or more nodes, changes from
     two peers that arrive together race on real servers, and a run shows only one of the orders
 about: >-
   pglogical with last_update_wins stays available during a partition, but discards concurrent
@@ -39,6 +39,10 @@ strategy:
   send-unchanged-toast: false
   replica-triggers: except-update-of
   truncate-referenced-tables: false
+  replicate-ddl-command: true
+  binary-values: true
+  new-tables: origin
+  atomic-copy: true
 workload:
   kind: sql
   clients-per-region: 1

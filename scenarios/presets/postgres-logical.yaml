@@ -20,7 +20,7 @@ preset:
   isolation: read-committed
   measured: "PostgreSQL 18.6"
   limits: >-
-    DDL, row filters or publish_via_partition_root. With three or more nodes, changes from two peers
+    row filters or publish_via_partition_root. With three or more nodes, changes from two peers
     that arrive together race on real servers, and a run shows only one of the orders
 about: >-
   Two PostgreSQL nodes that subscribe to each other converge only if they never write the same row.

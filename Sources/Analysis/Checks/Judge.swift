@@ -134,7 +134,8 @@ struct Judge {
   private func views() throws -> RegionViews? {
     guard unfinished.isEmpty, let databases = recording.simulation?.databases else { return nil }
     return try RegionViews(
-      databases, of: scenario.strategy.strategy, scenario.topology, history)
+      databases.filter { !recording.departedRegions.contains($0.region) },
+      of: scenario.strategy.strategy, scenario.topology, history)
   }
 
   /// Staleness is bounded in two ways; each is judged.

@@ -22,6 +22,7 @@ extension Judge {
     {
       return "a region failed permanently, and acknowledged writes were lost with it"
     }
+    if scenario.operatesLinks { return "an operator changed replication links" }
     if disksReplaced > 1 { return "\(disksReplaced) damaged disks were replaced by empty ones" }
     if disksReplaced == 1, !scenario.strategy.strategy.survivesDiskLoss(in: scenario.topology) {
       return "a damaged disk was replaced by an empty one"

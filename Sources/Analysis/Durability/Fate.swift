@@ -103,14 +103,14 @@ struct KeyAndValue: Hashable {
 
 /// Which regions were primaries, and which survived.
 struct RegionStates {
-  /// The regions that did not fail permanently and are not replaced primaries, a bit each.
+  /// The regions that did not fail permanently, are members and are not replaced primaries, a bit each.
   let survivors: UInt64
   /// Whether a region failed permanently or a primary stepped down.
   let hasFailure: Bool
   private let roles: [[RoleChange]]
 
   init(_ recording: Recording, _ topology: Topology) {
-    let gone = recording.lostRegions + recording.replacedPrimaries
+    let gone = recording.lostRegions + recording.departedRegions + recording.replacedPrimaries
     survivors = topology.ids.reduce(0) { gone.contains($1) ? $0 : $0 | 1 << $1.raw }
     hasFailure = !gone.isEmpty || recording.roles.contains { !$0.isPrimary }
     roles = topology.ids.map { region in recording.roles.filter { $0.region == region } }

@@ -89,6 +89,10 @@ public struct Measures: Sendable {
   package let contention: Contention?
   /// Nil unless SQL transactions ran statement by statement.
   package let transactionRetries: Int?
+  /// Nil unless a simulated strategy has replication links.
+  package let linkLog: LinkLog?
+  /// The regions that have lost their disk, and have had no copy since.
+  package let regionsWithoutData: [Region.ID]
   /// When clients could write again after a fault, and what was lost.
   public let recovery: Recovery
   /// Packets that were sent: messages between regions, requests and answers.
@@ -226,6 +230,7 @@ extension Measures {
       ? nil : sql?.lostUpdates.count ?? Self.lostUpdates(history, facts, scenario)
 
     contention = recording.sql?.contention
+    (linkLog, regionsWithoutData) = (simulation?.linkLog, recording.regionsWithoutData)
     transactionRetries = recording.sql?.isolation == nil ? nil : clients.transactionRetries
 
     let links = simulation?.links ?? []

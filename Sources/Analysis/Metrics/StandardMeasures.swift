@@ -17,7 +17,7 @@ extension Measure {
       .conflicts, .refusedReads, .p50, .p95, .p99, .max, .readP99, .writeP99, .responseP99,
       .steadyP50, .steadyP99, .steadyWriteP99, .staleness, .versionStaleness, .staleReads, .cost,
       .costPerMillion,
-    ] + ofIsolation
+    ] + ofIsolation + ofLinks
 
   /// The metric `rto`.
   public static let rto = Measure(
@@ -338,6 +338,7 @@ extension Measures {
       case .rpoExposure: exposure.unknownReason
       case _ where measure.prerequisite == .isolation && transactionRetries == nil:
         "it needs SQL transactions with an isolation level"
+      case _ where measure.prerequisite == .links: "it needs the simulated links of multi-writer"
       case .staleness, .versionStaleness, .staleReads: unknownStaleness
       default: String?.none
       }

@@ -19,7 +19,9 @@ extension SQLEvidence {
       let write = KeyAndValue(
         key: writes[place].key, value: .integer(Int64(requests[writes[place].request].row + 1)))
       if writes[place].fate == .stranded, arrived.contains(write) { writes[place].fate = .survived }
-      if let fate = fates[write] {
+      if destroyed.contains(write) {
+        writes[place].fate = max(writes[place].fate, .lostToEarlierWrite)
+      } else if let fate = fates[write] {
         writes[place].fate = max(writes[place].fate, fate)
       } else if options.mergesRows, writes[place].fate <= .lostToEarlierWrite {
         // A merged row replaces the versions that it contains.
@@ -35,6 +37,31 @@ extension SQLEvidence {
         versions.descends(row(entry.key, in: $0).writer, from: entry.loser, at: entry.key)
       }
     }
+  }
+
+  /// The changes that a skip or a resync removed, with the earlier ones of their rows, if no region has them and no rule dropped them.
+  func destroyedByOperators(_ versions: VersionTree) -> Set<KeyAndValue> {
+    let kinds: [Conflict.Kind] = [.operatorSkip, .resync]
+    let removed: [Entry] = dropped.filter { kinds.contains($0.conflict.kind) }
+    guard !removed.isEmpty else { return [] }
+    let resolved: Set<KeyAndValue> = Set(
+      discarded.filter { !(kinds + [.notSubscribed]).contains($0.conflict.kind) }.map(\.change))
+    var all: Set<KeyAndValue> = []
+    for entry in removed {
+      var call: Int64 = entry.loser
+      while call > 0, case let change = KeyAndValue(key: entry.key, value: .integer(call)),
+        !resolved.contains(change),
+        !regions.indices.contains(where: {
+          versions.descends(row(entry.key, in: $0).writer, from: call, at: entry.key)
+        }),
+        all.insert(change).inserted
+      {
+        call =
+          record.execution(of: Int(call) - 1)?.writes.first { $0.key == entry.key }?.before.writer
+          ?? 0
+      }
+    }
+    return all
   }
 
   /// The same for merged rows. A change survives if surviving changes went on from each column that it wrote.
@@ -79,7 +106,8 @@ extension SQLEvidence {
     // In a merged row, the last writer need not have written the column that was overwritten.
     let isResolved =
       conflict.outcome == .skipped || conflict.outcome == .overwritten && !options.mergesRows
-    return isResolved && conflict.rule != .error && isAcknowledged(entry.winner)
+    return isResolved && conflict.rule != .error && conflict.kind != .resync
+      && isAcknowledged(entry.winner)
       && history.returns[Int(entry.winner) - 1] < history.calls[Int(entry.loser) - 1]
   }
 }

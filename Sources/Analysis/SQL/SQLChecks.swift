@@ -14,9 +14,12 @@ struct SQLChecks {
   private let seed: UInt64
   /// The rows on which the regions disagree.
   private let diverged: [Key]
+  private let schemaDifferences: [String]
   /// One database for each region, or one for all if they agree.
   private let databases: [(regions: String, tables: FinalTables)]
-  private var tables: [SQLTable] { evidence.record.rows.database.tables }
+  private var tables: [SQLTable] {
+    databases.first?.tables.tables ?? evidence.record.rows.database.tables
+  }
 
   /// Counterexamples are built for this many violations of each check. The rest are only counted.
   private static let mostExamples = 3
@@ -27,10 +30,11 @@ struct SQLChecks {
     diverged = (0..<Key(evidence.record.rows.count)).filter { key in
       regions.indices.dropFirst().contains {
         regions[$0].registers[key] != regions[0].registers[key]
-          && evidence.row(key, in: $0).values != evidence.row(key, in: 0).values
+          && evidence.differ(evidence.row(key, in: $0), evidence.row(key, in: 0))
       }
     }
-    let isShared = diverged.isEmpty && regions.count > 1
+    schemaDifferences = evidence.schemaDifferences
+    let isShared = diverged.isEmpty && schemaDifferences.isEmpty && regions.count > 1
     databases = try (isShared ? [regions[0]] : regions).map {
       (
         isShared ? "every region" : evidence.topology.name(of: $0.id),
@@ -80,16 +84,29 @@ struct SQLChecks {
     // A row with a logged conflict explains more than one that merely waits behind a stopped link.
     let logged = Set((evidence.stopped + evidence.discarded).map(\.key))
     let diverged = diverged.filter(logged.contains) + diverged.filter { !logged.contains($0) }
+    // Nil stands for the schema.
+    let findings: [Key?] = (schemaDifferences.isEmpty ? [] : [nil]) + diverged
     return verdict(
-      Guarantee.converged.rawValue, doubt == nil ? diverged : [], judged: evidence.regions.count,
+      Guarantee.converged.rawValue, doubt == nil ? findings : [], judged: evidence.regions.count,
       unknown: doubt, summary: "every surviving region holds the same rows"
     ) { key in
+      guard let key else {
+        return Anomaly(
+          "different-schemas",
+          stating: [
+            Escape.terminal("the schemas differ: " + schemaDifferences.joined(separator: "; "))
+          ])
+      }
       let held = evidence.regions.indices.map {
         "\(evidence.topology.name(of: evidence.regions[$0].id)) has \(evidence.describe(evidence.row(key, in: $0)))"
       }
-      let blocked = evidence.stopped.first.map {
-        ". Replication to \(evidence.topology.name(of: $0.region)) has stopped"
-      }
+      let blocked: String? =
+        evidence.regionsWithoutData.first.map {
+          ". The cause is the disk that \(evidence.topology.name(of: $0)) lost"
+        }
+        ?? (evidence.stopped.first?.region ?? evidence.invalidated.first?.to).map {
+          ". Replication to \(evidence.topology.name(of: $0)) has stopped"
+        }
       return evidence.anomaly(
         "diverged", rows: [key],
         "\(evidence.record.rows.name(of: key)) differs: \(held.joined(separator: ", "))\(blocked ?? "")"
@@ -113,17 +130,30 @@ struct SQLChecks {
   }
 
   private var links: Verdict {
-    verdict(
-      Guarantee.noStoppedLinks.rawValue, evidence.stopped, judged: 1, summary: "no link is blocked"
-    ) {
-      let (from, to) = (
-        evidence.topology.name(of: $0.conflict.origin), evidence.topology.name(of: $0.region)
-      )
-      return evidence.anomaly(
-        "replication-stopped", rows: [$0.conflict.localKey, $0.key], calls: [$0.loser, $0.winner],
-        "\(to) applies nothing more from \(from), because of \($0.conflict.kind.rawValue) on "
-          + evidence.record.rows.name(of: $0.conflict.localKey))
+    let stopped: [() -> Anomaly] = evidence.stopped.map { entry in
+      {
+        let (from, to) = (
+          evidence.topology.name(of: entry.conflict.origin),
+          evidence.topology.name(of: entry.region)
+        )
+        return evidence.anomaly(
+          "replication-stopped", rows: [entry.conflict.localKey, entry.key],
+          calls: [entry.loser, entry.winner],
+          "\(to) applies nothing more from \(from), because of \(entry.conflict.kind.rawValue) on "
+            + evidence.record.rows.name(of: entry.conflict.localKey))
+      }
     }
+    let invalidated: [() -> Anomaly] = evidence.invalidated.map { link in
+      {
+        Anomaly(
+          "replication-stopped",
+          stating: ["the link from \(link.text(in: evidence.topology)) has lost its slot"])
+      }
+    }
+    return verdict(
+      Guarantee.noStoppedLinks.rawValue, stopped + invalidated, judged: 1,
+      summary: "no link is blocked"
+    ) { $0() }
   }
 
   private var lostUpdates: Verdict {
@@ -148,10 +178,12 @@ struct SQLChecks {
       let entries = evidence.dropped.filter { $0.loser == call }
       let entry = entries.first(where: evidence.isLostToEarlierWrite) ?? entries.first
       let cause =
-        entry != nil
-        ? "lost to a transaction that had committed before it began"
-        : loss.takeover.map { "\(evidence.topology.name(of: $0.region)) was promoted without it" }
-          ?? "no surviving region has its changes"
+        evidence.destroyed.contains { $0.value == .integer(call) }
+        ? "an operator's repair removed it from every region"
+        : entry != nil
+          ? "lost to a transaction that had committed before it began"
+          : loss.takeover.map { "\(evidence.topology.name(of: $0.region)) was promoted without it" }
+            ?? "no surviving region has its changes"
       return evidence.anomaly(
         "lost-write", rows: entry.map { [$0.key] } ?? [], calls: [call, entry?.winner ?? 0],
         "\(evidence.describe(call: call)) was acknowledged, but \(cause)")

@@ -33,6 +33,11 @@ struct SQLEvidence: Sendable {
   private(set) var discarded: [Entry] = []
   private(set) var merged: [Entry] = []
   private(set) var stopped: [Entry] = []
+  /// The links whose slot is invalidated at the end.
+  let invalidated: [ReplicationLink]
+  let regionsWithoutData: [Region.ID]
+  /// The changes that no region has any more, because an operator skipped or replaced them.
+  private(set) var destroyed: Set<KeyAndValue> = []
   /// Those of `discarded` whose change did not come back with a later one that was made from it.
   private(set) var dropped: [Entry] = []
   /// Each acknowledged update that is missing from a row, with the concurrent call that won.
@@ -49,9 +54,13 @@ struct SQLEvidence: Sendable {
     options = (strategy as? any SQLStrategy)?.sqlOptions ?? SQLOptions()
     regions =
       record.observed?.map { ($0.region, $0.registers) }
-      ?? databases.filter { $0.region != strategy.witness && !$0.hasFailed }.map {
+      ?? databases.filter {
+        $0.region != strategy.witness && !$0.hasFailed
+          && !recording.departedRegions.contains($0.region)
+      }.map {
         ($0.region, record.registers(of: $0))
       }
+    (invalidated, regionsWithoutData) = (recording.invalidatedLinks, recording.regionsWithoutData)
     let versions = VersionTree(record, isAcknowledged: isAcknowledged)
     if strategy.schema(in: topology).tables.contains(Conflict.table) {
       let logs =
@@ -62,6 +71,7 @@ struct SQLEvidence: Sendable {
       classify(logs, versions)
     }
     dropped = options.mergesRows ? droppedFromColumns() : droppedFromRows(versions)
+    destroyed = destroyedByOperators(versions)
     lostUpdates = findLostUpdates(versions)
   }
 
@@ -129,10 +139,11 @@ struct SQLEvidence: Sendable {
   /// The columns outside the key, or only those that differ from another version.
   func describe(_ row: RowImage, unlike other: RowImage? = nil) -> String {
     guard row.exists else { return "no row" }
-    let table = record.rows.database.tables[row.table]
+    let table: SQLTable = record.rows.versions.table(of: row)
     let own = table.columns.indices.filter { !table.key.contains($0) }
     let differing = other.flatMap { other in
-      other.exists ? table.columns.indices.filter { row.values[$0] != other.values[$0] } : nil
+      other.exists && other.layout == row.layout
+        ? table.columns.indices.filter { row.values[$0] != other.values[$0] } : nil
     }
     let shown = differing?.isEmpty == false ? differing ?? [] : own.isEmpty ? table.key : own
     let values = shown.map { column in
@@ -153,12 +164,14 @@ struct SQLEvidence: Sendable {
   /// The conflict, its rule and the effect.
   func reason(_ entry: Entry) -> String {
     let conflict = entry.conflict
-    let cause = conflict.message.isEmpty ? "" : " (\(conflict.message))"
     let effect =
       switch (conflict.outcome, conflict.kind, conflict.rule) {
       case (_, .cascade, _): "a cascading delete removed a row that its origin had not seen"
       case (.overwritten, .truncate, _): "TRUNCATE removed a row that its origin had not seen"
       case (_, .unloggedTable, _): "an UNLOGGED table does not replicate"
+      case (_, .notSubscribed, _): "a new table does not replicate until refresh-subscription"
+      case (_, .operatorSkip, _): "an operator skipped the whole transaction"
+      case (_, .resync, _): "a copy of the table replaced the row"
       case (.notSent, _, _):
         record.rows.database.tables[conflict.remote.table].replicaIdentity == .primaryKey
           ? "only inserts replicate for a table without a primary key"
@@ -173,11 +186,13 @@ struct SQLEvidence: Sendable {
       case (.skipped, _, _): "the remote change was dropped"
       }
     let withoutRule: [Conflict.Kind] = [
-      .cascade, .noPrimaryKey, .unloggedTable, .truncate, .constraintViolation,
+      .cascade, .noPrimaryKey, .unloggedTable, .truncate, .constraintViolation, .schemaMismatch,
+      .notSubscribed,
+      .operatorSkip, .resync, .copyFailed,
     ]
     let hasRule: Bool = !withoutRule.contains(conflict.kind)
     return
-      "\(conflict.kind.rawValue)\(cause)\(hasRule ? ", rule \(conflict.rule.rawValue)" : ""): \(effect)"
+      "\(conflict.cause)\(hasRule ? ", rule \(conflict.rule.rawValue)" : ""): \(effect)"
   }
 
   /// A call with its region, its time and its first changes, beginning with those to some rows.
@@ -186,7 +201,9 @@ struct SQLEvidence: Sendable {
     let writes = record.execution(of: row)?.writes ?? []
     let ordered = writes.filter { keys.contains($0.key) } + writes.filter { !keys.contains($0.key) }
     let more = writes.count > 3 ? ["made \(grouped(writes.count - 3)) more changes"] : []
-    let changes = writes.isEmpty ? ["changed nothing"] : ordered.prefix(3).map(describe) + more
+    let nothing: String =
+      record.execution(of: row)?.steps.isEmpty == false ? "changed the schema" : "changed nothing"
+    let changes = writes.isEmpty ? [nothing] : ordered.prefix(3).map(describe) + more
     return "\(describe(call: call)), in \(history.regionName(of: row) ?? "") at "
       + "\(fixed(seconds(history.calls[row]), 3)) s: \(changes.joined(separator: "; "))"
   }
@@ -264,8 +281,10 @@ struct SQLEvidence: Sendable {
     lines += conflicts.map { entry in
       let conflict = entry.conflict
       guard record.rows.isRow(Int64(conflict.remoteKey)) else {
-        return
-          "\(topology.name(of: entry.region)) received the TRUNCATE of \(record.rows.name(of: conflict.remoteKey)) "
+        let what: String =
+          conflict.remoteKey == record.rows.schemaKey
+          ? "DDL" : "the TRUNCATE of \(record.rows.name(of: conflict.remoteKey))"
+        return "\(topology.name(of: entry.region)) received \(what) "
           + "from \(label(conflict.remote.writer)). \(reason(entry))"
       }
       let other =
@@ -275,7 +294,9 @@ struct SQLEvidence: Sendable {
         + "\(describe(conflict.local)) and received \(other)\(describe(conflict.remote)) from \(label(conflict.remote.writer)). "
         + "\(reason(entry)). Result: \(describe(conflict.result))"
     }
-    if conflicts.isEmpty, stopped.isEmpty, calls.count > 1, name != "lost-update" {
+    if conflicts.isEmpty, stopped.isEmpty, invalidated.isEmpty, calls.count > 1,
+      name != "lost-update"
+    {
       lines.append("No conflict was detected between these transactions")
     }
     var anomaly: Anomaly = Anomaly(

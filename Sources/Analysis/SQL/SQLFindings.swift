@@ -83,7 +83,17 @@ package struct SQLFindings: Sendable {
         row: evidence.record.rows.name(of: entry.key),
         conflict: entry.conflict.kind, reason: evidence.reason(entry))
     }
+      + evidence.invalidated.map {
+        StoppedLink(
+          from: evidence.topology.name(of: $0.from), to: evidence.topology.name(of: $0.to),
+          transaction: "", row: "",
+          conflict: .slotInvalidated,
+          reason:
+            "slot_invalidated: the origin has discarded the log, so only a new subscription helps")
+      }
   }
+
+  package var schemaDifferences: [String] { evidence.schemaDifferences }
 
   package var transactions: [TransactionCount] {
     let record = evidence.record

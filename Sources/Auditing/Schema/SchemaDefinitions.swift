@@ -333,17 +333,3 @@ extension Syntax.Column {
     return try? SQLParser.name(in: text)
   }
 }
-
-extension String {
-  /// This name in SQL, with quotes only if PostgreSQL needs them.
-  var sqlName: String { SQLParser.isPlainName(self) ? self : quotedName }
-
-  /// The same for a name that may have a schema.
-  var sqlPath: String {
-    split(separator: ".", maxSplits: 1).map { String($0).sqlName }.joined(separator: ".")
-  }
-
-  var sqlString: String {
-    "'" + String(decoding: utf8.flatMap { $0 == 39 ? [39, 39] : [$0] }, as: UTF8.self) + "'"
-  }
-}

@@ -10,12 +10,6 @@ import Recordings
 import Relational
 import Simulation
 
-/// Replication from one region to another.
-struct ReplicationLink: Hashable {
-  let from: Region.ID
-  let to: Region.ID
-}
-
 struct ObservedRun {
   private let workload: SQLWorkload
   private let run: SQLRun

@@ -8,6 +8,8 @@ struct Lock: Equatable {
   enum Resource: Hashable {
     case row(Key)
     case table(Int)
+    /// All tables of a region. DDL takes it exclusively.
+    case schema
     case advisory(Int64, isPair: Bool)
   }
 

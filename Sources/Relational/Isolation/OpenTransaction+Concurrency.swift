@@ -194,6 +194,10 @@ extension OpenTransaction: SQLConcurrency {
     }
   }
 
+  func lockSchema(_ mode: LockMode) throws {
+    _ = try acquire(Lock(resource: .schema, mode: mode), .wait, "the schema")
+  }
+
   func acquire(_ lock: AdvisoryLock, _ policy: WaitPolicy) throws -> Bool {
     journal.hasEffects = true
     return try remembering {

@@ -39,7 +39,9 @@ final class OpenTransaction {
   private var freshAtStart: (random: Random, rowID: Int64)
   let now: Int64
 
-  var definition: SQLTransaction { region.run.transactions[call.transaction] }
+  /// Nil while the region has the initial schema.
+  private(set) var resolved: SQLTransaction?
+  var definition: SQLTransaction { resolved ?? region.run.transactions[call.transaction] }
 
   init(_ call: Call, on backend: Backend, in region: RegionSessions) {
     let run: SQLRun = region.run
@@ -57,6 +59,12 @@ final class OpenTransaction {
   ///
   /// - Throws: `SQLFailure` if it must roll back, or `LockWait`.
   func advance(to end: Int) throws {
+    if session == nil, region.engine.changesSchema {
+      try lockSchema(.accessShare)
+      if region.engine.version > 0 || !definition.fitsInitialSchema {
+        resolved = try region.run.transaction(call.transaction, in: region.engine.version)
+      }
+    }
     if session == nil, let program = definition.program {
       let session: SQLSession = region.storage.openSession(on: self)
       self.session = session

@@ -98,6 +98,17 @@ extension RegionSessions {
     return true
   }
 
+  func lockSchema(from origin: Int) -> Bool {
+    let (backend, lock): (Backend, Lock) = (
+      appliers[origin] ?? Backend(.apply(origin: origin)),
+      Lock(resource: .schema, mode: .accessExclusive)
+    )
+    appliers[origin] = backend
+    guard let obstacle = locks.obstacle(to: lock, for: backend) else { return true }
+    block(backend, behind: obstacle, for: lock)
+    return false
+  }
+
   func finishApply(from origin: Int) {
     guard let backend = appliers[origin] else { return }
     endWait(of: backend)

@@ -19,10 +19,10 @@ final class RegionSessions: SQLSessions {
 
   unowned let engine: RegionEngine
   let run: SQLRun
-  let storage: RegionStorage
+  @exclusivity(unchecked) private(set) var storage: RegionStorage
   let isolation: IsolationOptions
   let versions: RowVersions
-  let conflicts: ReadWriteConflicts
+  @exclusivity(unchecked) private(set) var conflicts: ReadWriteConflicts
   let locks: LockTable = LockTable()
   var now: Instant = .zero
   var nextDeadline: Instant?
@@ -40,9 +40,17 @@ final class RegionSessions: SQLSessions {
   init(_ engine: RegionEngine, _ storage: RegionStorage, _ isolation: IsolationOptions) {
     (self.engine, run, self.storage, self.isolation) = (engine, engine.run, storage, isolation)
     versions = RowVersions(tables: engine.tables.count)
-    conflicts = ReadWriteConflicts(storage.schema) {
-      !storage.has(Self.entriesOnIndexPage, rowsIn: $0)
-    }
+    conflicts = Self.conflicts(on: storage)
+  }
+
+  private static func conflicts(on storage: RegionStorage) -> ReadWriteConflicts {
+    ReadWriteConflicts(storage.schema) { !storage.has(entriesOnIndexPage, rowsIn: $0) }
+  }
+
+  /// The schema has changed. Only a standby can still have transactions on the old one, and it cancels them.
+  func adopt(_ storage: RegionStorage) {
+    for transaction in open where transaction.session != nil { disconnect(transaction) }
+    (self.storage, conflicts) = (storage, Self.conflicts(on: storage))
   }
 
   deinit { for transaction in open { transaction.close() } }
@@ -87,13 +95,20 @@ final class RegionSessions: SQLSessions {
       if run.exceededLimit != nil {
         throw SQLFailure("not run, because a transaction exceeded a limit")
       }
-      try transaction.advance(to: statements.upperBound)
-      transaction.trace.noteResults(
-        count: transaction.run?.resultCount ?? 0, changes: transaction.session?.changes.count ?? 0,
-        rows: run.keepsDetails ? transaction.run?.results : nil)
-      if !staysOpen {
-        try transaction.advance(to: statements.upperBound + 1)
-        execution = try commit(transaction)
+      if transaction.definition.migration.isEmpty {
+        try transaction.advance(to: statements.upperBound)
+        transaction.trace.noteResults(
+          count: transaction.run?.resultCount ?? 0,
+          changes: transaction.session?.changes.count ?? 0,
+          rows: run.keepsDetails ? transaction.run?.results : nil)
+        if !staysOpen {
+          try transaction.advance(to: statements.upperBound + 1)
+          execution = try commit(transaction)
+        }
+      } else {
+        try transaction.lockSchema(.accessExclusive)
+        execution = engine.migrate(transaction.call)
+        (transaction.isCommitted, transaction.expiresAt) = (true, .never)
       }
     } catch is LockWait {
       return Execution(.waiting)
@@ -106,10 +121,12 @@ final class RegionSessions: SQLSessions {
     if execution.progress == .open {
       setExpiry(of: transaction, after: .nanoseconds(step.pause))
     } else {
-      transaction.trace.variables = transaction.run?.variables ?? []
+      // Reports name the variables as the initial schema has them.
+      transaction.trace.variables =
+        transaction.resolved == nil ? transaction.run?.variables ?? [] : []
       run.record(transaction.trace, of: call)
       if run.keepsDetails { engine.lastUses = transaction.uses }
-      if execution.writes.isEmpty { end(transaction) }
+      if execution.writes.isEmpty, execution.rewrites.isEmpty { end(transaction) }
     }
     return execution
   }

@@ -40,6 +40,7 @@ extension SQLTransaction {
 
   /// The statements of a request, with the values of their parameters.
   package func statements(ofRequest index: Int, _ arguments: [Datum]) -> [String] {
+    guard migration.isEmpty else { return [source.text] }
     let own: [String] = requests[index].map { literal(arguments, in: syntax[$0].range) }
     guard requests.count > 1 else { return own }
     if index == 0 { return [begin] }

@@ -114,7 +114,9 @@ package struct Interleaving: Sendable {
       case .query(let query) = side.transaction.syntax[statement].kind,
       let prepared = side.transaction.program?.prepared
     else { return nil }
-    let values: [String] = prepared.resultVariables(of: statement).map { variable in
+    let variables: [Int] =
+      side.trace.variables.isEmpty ? [] : prepared.resultVariables(of: statement)
+    let values: [String] = variables.map { variable in
       let (field, value): (SQLType.Field, SQLValue) = (
         prepared.variables[variable], side.trace.variables[variable]
       )

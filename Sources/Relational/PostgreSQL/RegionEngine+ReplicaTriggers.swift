@@ -105,7 +105,7 @@ extension RegionEngine {
     return result
   }
 
-  private func applyFailure(_ error: any Error) -> ApplyFailure {
+  func applyFailure(_ error: any Error) -> ApplyFailure {
     if let failure = error as? ApplyFailure { return failure }
     let failure: SQLFailure = error as? SQLFailure ?? SQLFailure("\(error)", kind: .unsupported)
     if failure.kind == .unsupported, run.exceededLimit == nil {

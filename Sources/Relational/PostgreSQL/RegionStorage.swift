@@ -19,6 +19,8 @@ final class RegionStorage: SQLStorage {
   private let connection: Connection
   private let cache: RowCache
   private let run: SQLRun
+  /// The tables that refuse UPDATE and DELETE.
+  private let tablesWithoutIdentity: [Int]
   private let patterns = PatternCache()
   /// What earlier transactions have left of the application's settings.
   private var settings: ApplicationSettings = ApplicationSettings()
@@ -35,6 +37,10 @@ final class RegionStorage: SQLStorage {
   init(_ schema: DatabaseSchema, _ cache: RowCache, _ run: SQLRun, on connection: Connection? = nil)
   {
     self.connection = connection ?? cache.loader
+    tablesWithoutIdentity = cache.tables.indices.filter {
+      run.options.refusesKeylessUpdates && !cache.tables[$0].isUnlogged
+        && !cache.tables[$0].hasReplicaIdentity(acceptsFull: run.options.acceptsFullIdentity)
+    }
     (self.schema, self.cache, self.run, queries) = (
       schema, cache, run, schema.tables.map { _ in [:] }
     )
@@ -45,7 +51,7 @@ final class RegionStorage: SQLStorage {
     forgetReads()
     let session = SQLSession(
       schema, storage: transaction ?? self, patterns: patterns, concurrency: transaction)
-    (session.tablesWithoutIdentity, session.settings) = (run.tablesWithoutIdentity, settings)
+    (session.tablesWithoutIdentity, session.settings) = (tablesWithoutIdentity, settings)
     return session
   }
 

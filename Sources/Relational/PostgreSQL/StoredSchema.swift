@@ -52,7 +52,7 @@ extension SQLTable {
     checks = model.checks.map { $0.condition.sql(in: model) }
     exclusions = model.exclusions.map(\.timing.name)
     (isUnlogged, isPartitioned) = (model.isUnlogged, model.partitioning != nil)
-    hasReplicaTriggers = model.hasReplicaTriggers
+    (hasReplicaTriggers, isAbsent) = (model.hasReplicaTriggers, model.isAbsent)
     replicaIdentity =
       switch model.replicaIdentity {
       case .primaryKey: .primaryKey
@@ -68,7 +68,7 @@ extension DatabaseSchema {
   ///
   /// - Parameter isPortable: Whether to create only the tables with their primary keys, which any SQLite program can use.
   func sqliteObjects(isPortable: Bool) -> [UserDatabase.Object] {
-    tables.flatMap { table -> [UserDatabase.Object] in
+    tables.filter { !$0.isAbsent }.flatMap { table -> [UserDatabase.Object] in
       var parts = table.columns.indices.map { index in
         let column = table.columns[index]
         let generated = table.generated.first { $0.column == index && !isPortable }?.value.sql(

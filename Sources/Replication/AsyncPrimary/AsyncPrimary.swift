@@ -389,6 +389,7 @@ extension AsyncPrimary: SQLStrategy {
   package var sqlOptions: SQLOptions {
     var options = SQLOptions()
     (options.leavesSequenceGaps, options.interleavesTransactions) = (true, variant == .sound)
+    options.ddl = .logged
     return options
   }
 

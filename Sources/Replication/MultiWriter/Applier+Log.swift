@@ -22,11 +22,21 @@ extension Applier {
     _ failure: Failure, _ change: MultiWriter.Change, _ outcome: Conflict.Outcome,
     _ sql: any SQLEngine
   ) {
-    let local = sql.row(failure.key)
+    let local: RowImage = change.instruction == nil ? sql.row(failure.key) : change.edit.before
     conflicts.append(
       Conflict(
         failure.kind, .error, outcome, from: origin, local: (failure.key, local),
         remote: (change.edit.key, change.edit.after), result: local, message: failure.message))
+  }
+
+  /// An operator drops a transaction with all its rows.
+  mutating func recordSkip(of transaction: MultiWriter.Transaction) {
+    guard let sql else { return }
+    sql.refresh()
+    for change in transaction.changes where change.instruction == nil {
+      record(
+        Failure(kind: .operatorSkip, key: change.edit.oldKey), change, .transactionSkipped, sql)
+    }
   }
 
   /// A cascade during apply can delete rows that the origin never saw.

@@ -20,12 +20,14 @@ struct Applier {
 
   private let plan: MultiWriter
   var policy: ConflictPolicy { plan.policy }
-  private let sql: (any SQLEngine)?
+  let sql: (any SQLEngine)?
   let origin: Region.ID
   private let deltas: [[Int]]
   private let tombstonesExpireUntil: Int64
   private let firesTriggers: Bool
-  private var stamps: RowStamps
+  var stamps: RowStamps
+  /// Nil if the link carries every change as it is.
+  var filter: LinkFilter?
   /// Rows whose stamps change although their values do not, such as the tombstone of a delete that found no row.
   private var restamped: [(key: Key, row: RowImage)] = []
   /// The rows that a change or its resolution named. Any other row that changes was changed by a trigger or a cascade.
@@ -42,6 +44,13 @@ struct Applier {
     stamps = RowStamps(store, plan.policy)
   }
 
+  /// How far some changes have got.
+  enum Progress {
+    case applied([RowWrite])
+    case failed(blocksLink: Bool)
+    case waitsForLock
+  }
+
   /// Returns false if the transaction blocks its link, and nil if it has to wait for a lock.
   mutating func apply(_ transaction: MultiWriter.Transaction) -> Bool? {
     guard let first = transaction.changes.first else { return true }
@@ -49,35 +58,56 @@ struct Applier {
       applyRegister(first)
       return true
     }
-    guard sql.sessions?.lock(transaction.changes.map(\.edit), from: origin.index) != false else {
-      return nil
+    if transaction.changes.contains(where: { $0.instruction != nil }) {
+      return migrate(transaction, sql)
+    }
+    switch apply(transaction.changes, of: transaction, sql) {
+    case .waitsForLock: return nil
+    case .failed(let blocksLink): return !blocksLink
+    case .applied(let writes):
+      let fallback = stamp(of: first)
+      for (key, row) in restamped { stamps.store(row.packed, at: key, fallback: fallback) }
+      for write in writes { stamps.store(write.value, at: write.key, fallback: fallback) }
+      if plan.sqlOptions.enforcesForeignKeysOnApply { recordCascades(writes, of: transaction) }
+      return true
+    }
+  }
+
+  /// Applies row changes, and leaves it to the caller to store them.
+  mutating func apply(
+    _ sent: [MultiWriter.Change], of transaction: MultiWriter.Transaction, _ sql: any SQLEngine
+  ) -> Progress {
+    var changes: [MultiWriter.Change] = sent
+    if let filter {
+      do { changes = try fitted(sent, filter, sql) } catch {
+        return .failed(blocksLink: !fail(transaction, at: error.change, error.failure, sql))
+      }
+    }
+    guard let first = changes.first else { return .applied([]) }
+    guard sql.sessions?.lock(changes.map(\.edit), from: origin.index) != false else {
+      return .waitsForLock
     }
     sql.beginApply(writer: first.edit.after.writer)
-    for change in transaction.changes {
+    for change in changes {
       do throws(Failure) {
         try apply(change, sql)
       } catch  where policy.onError == .skipRow && !error.isRolledBack {
         record(error, change, .skipped, sql)
       } catch {
         sql.rollBackApply()
-        return fail(transaction, at: change, error, sql)
+        return .failed(blocksLink: !fail(transaction, at: change, error, sql))
       }
     }
     // Triggers and the resolution of a conflict can change rows that the transaction does not name.
     guard sql.sessions?.lock(sql.appliedEdits, from: origin.index) != false else {
       sql.rollBackApply()
-      return nil
+      return .waitsForLock
     }
     switch sql.commitApply() {
     case .failure(let error):
       let failure = Failure(kind: .constraintViolation, key: first.edit.key, message: error.message)
-      return fail(transaction, at: first, failure, sql)
-    case .success(let writes):
-      let fallback = stamp(of: first)
-      for (key, row) in restamped { stamps.store(row.packed, at: key, fallback: fallback) }
-      for write in writes { stamps.store(write.value, at: write.key, fallback: fallback) }
-      if plan.sqlOptions.enforcesForeignKeysOnApply { recordCascades(writes, of: transaction) }
-      return true
+      return .failed(blocksLink: !fail(transaction, at: first, failure, sql))
+    case .success(let writes): return .applied(writes)
     }
   }
 
@@ -90,13 +120,14 @@ struct Applier {
     stamps.store(change.edit.after.values[0], at: change.edit.key, fallback: remote)
   }
 
-  private mutating func fail(
+  /// Returns whether the link goes on.
+  mutating func fail(
     _ transaction: MultiWriter.Transaction, at culprit: MultiWriter.Change, _ failure: Failure,
     _ sql: any SQLEngine
   ) -> Bool {
     conflicts = []
     let stops = policy.onError == .stop
-    for change in stops ? [culprit] : transaction.changes {
+    for change in stops ? [culprit] : transaction.changes.filter({ $0.instruction == nil }) {
       let key = change == culprit ? failure.key : change.edit.oldKey
       let failure = Failure(kind: failure.kind, key: key, message: failure.message)
       record(failure, change, stops ? .stopped : .transactionSkipped, sql)
@@ -294,7 +325,7 @@ struct Applier {
 
   // MARK: Rules
 
-  private func stamp(of change: MultiWriter.Change) -> Stamp {
+  func stamp(of change: MultiWriter.Change) -> Stamp {
     Stamp(time: change.time, origin: origin.index)
   }
 
@@ -318,5 +349,6 @@ extension Conflict.Rule {
   /// Whether the remote change wins. Equal stamps come from one transaction, whose later change wins.
   func prefers(_ remote: Stamp, over local: Stamp?) -> Bool {
     self == .apply || self == .latest && remote >= local ?? remote
+      || self == .earliest && remote <= local ?? remote
   }
 }

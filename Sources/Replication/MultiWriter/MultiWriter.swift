@@ -9,6 +9,9 @@
 // |--------------|------------------------------------------------------|---------------------------|
 // | transactions | origin: after a commit, and again after `retransmit` | the transactions          |
 // | applied      | receiver: its position, and whether it is blocked    | the rows and the position |
+// | request      | receiver: for a slot or a copy, until it is answered | the request               |
+// | copy         | origin: the answer to a request                      | the slot                  |
+// | invalidated  | origin: its slot is gone, until that is confirmed    | the slot                  |
 //
 // With `on-error: stop`, a transaction that fails blocks its link. The origin keeps offering it, and it succeeds if another
 // change removes the obstacle, as when PostgreSQL restarts its apply worker.
@@ -19,7 +22,7 @@ import Histories
 import Simulation
 
 /// Every region takes writes and replicates its row changes.
-package struct MultiWriter: Strategy {
+package struct MultiWriter: LinkedStrategy {
   package static let name = "multi-writer"
   package static let summary =
     "every region commits SQL locally and replicates row changes; rules resolve the conflicts"
@@ -47,6 +50,7 @@ package struct MultiWriter: Strategy {
   let truncatesReferencedTables: Bool
   let keyless: Keyless
   let unsupported: [Feature]
+  let links: LinkPolicy
   let lag: Latency?
   let retransmit: Duration
   package private(set) var sqlOptions = SQLOptions()
@@ -103,6 +107,7 @@ package struct MultiWriter: Strategy {
       options.problems.report(mark, unknownName(name, "schema feature", among: names))
       return nil
     }
+    links = LinkPolicy(&options, &sqlOptions)
     lag = options.shippingLag()
     retransmit = options.duration(
       "retransmit", default: .seconds(1), in: .milliseconds(10)...Duration.seconds(600),
@@ -111,13 +116,17 @@ package struct MultiWriter: Strategy {
     sqlOptions.interleavesTransactions = true
     sqlOptions.refusesKeylessUpdates = keyless == .refuseUpdates
     sqlOptions.mergesRows = policy.granularity == .column || !policy.deltaColumns.isEmpty
+    // The stamps and the deltas of columns go by their positions.
+    if sqlOptions.mergesRows { sqlOptions.ddl = .unknown }
   }
 
   package func schema(in topology: Topology) -> Schema { Tables.schema }
 
   /// Only registers are promised to converge. A SQL workload checks convergence whatever the strategy promises.
   package func promises(in topology: Topology) -> Set<Guarantee> {
-    policy.rule(for: .updateOriginDiffers) == .latest && policy.clock != .wall ? [.converged] : []
+    policy.rule(for: .updateOriginDiffers) == .latest && policy.clock != .wall
+      && links.promisesDelivery(in: topology)
+      ? [.converged] : []
   }
 
   package var shippingLag: Duration? { lag?.base ?? .zero }
@@ -182,8 +191,11 @@ extension MultiWriter {
     /// For each origin, the last transaction that was applied here. This region's own row is its last trimmed transaction.
     static let positions = Table(7, "positions", key: ["origin"], columns: ["sequence"])
 
+    /// What operators have changed of the links with each region.
+    static let links: Table = Table(8, "links", key: ["region"], columns: [Column("state", .blob)])
+
     static let schema = Schema(
-      tables: Objects.tables + [Conflict.table, cells, outbox, positions],
+      tables: Objects.tables + [Conflict.table, cells, outbox, positions, links],
       views: [Objects.views[0]])
   }
 }

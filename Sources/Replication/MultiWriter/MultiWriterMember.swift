@@ -16,6 +16,9 @@ extension MultiWriter {
       var owesAcknowledgement = false
       /// Whether the next transaction waits for a lock.
       var isLockedOut: Bool = false
+      /// When a request was last sent, and the value of `changeCount` when a copy last failed.
+      var askedAt: Instant?
+      var copyFailedAt: Int?
     }
 
     let plan: MultiWriter
@@ -23,37 +26,45 @@ extension MultiWriter {
     var outbox: Outbox
     var isTimerSet = false
     var subscriptions: [Subscription]
-    private var sql: (any SQLEngine)?
+    /// By region, including this one.
+    var links: [LinkState]
+    var disksReplaced: Int64 = 0
+    private(set) var sql: (any SQLEngine)?
     /// Nil unless transactions run statement by statement.
-    private var sessions: (any SQLSessions)?
+    private(set) var sessions: (any SQLSessions)?
     private var waiting: WaitingStatements = WaitingStatements()
     /// The delta columns of each table.
     private var deltas: [[Int]] = []
-    /// Whether triggers fire when a replicated change is applied in PostgreSQL's dialect.
+    /// Whether a table has a trigger for replicated changes, in PostgreSQL's dialect.
     private var hasReplicaTriggers: Bool = false
     /// The largest time given or seen, for the hybrid clock.
-    private var latestTime = Int64.min
+    var latestTime = Int64.min
     /// Counts the transactions that changed rows here. A blocked transaction is tried again only after one of them.
-    private var changeCount = 0
+    var changeCount = 0
 
     init(_ plan: MultiWriter, _ me: Region.ID, _ topology: Topology) {
       (self.plan, self.me) = (plan, me)
       outbox = Outbox(me, topology)
       subscriptions = topology.ids.map { _ in Subscription() }
+      links = topology.ids.map {
+        LinkState(isLinked: [$0, me].allSatisfy(plan.links.members.contains))
+      }
+      links[me.index].slot = .none
     }
 
     package mutating func start(_ node: inout Node<Message>) {
       sql = (node.store as? any SQLStore)?.sql
       sessions = sql?.sessions
+      sql?.refresh()
       if let tables = sql?.tables {
         let columns = plan.policy.deltaColumns.compactMap(tables.column)
         deltas = tables.indices.map { table in columns.filter { $0.table == table }.map(\.column) }
-        hasReplicaTriggers =
-          plan.sqlOptions.replicaTriggers != .never && tables.contains(where: \.hasReplicaTriggers)
+        hasReplicaTriggers = tables.contains(where: \.hasReplicaTriggers)
       }
       for row in node.store.rows(Tables.positions) { subscriptions[Int(row[0])].applied = row[1] }
       latestTime = node.store.rows(Objects.registers).map { $0[2] }.max() ?? .min
-      outbox.restore(from: node.store, disksReplaced: node.disksReplaced)
+      restoreLinks(&node)
+      outbox.restore(from: node.store, disksReplaced: node.disksReplaced, links)
       node.tally(.conflicts, 0)
       ship(&node)
     }
@@ -78,7 +89,7 @@ extension MultiWriter {
         return waiting.add(WaitingStatements.Entry(request: request), after: attempt)
       }
       if let (call, execution) = attempt.sql {
-        commit(execution, attempt.changes, &node)
+        commit(execution, attempt.changes, call: call.number, &node)
         sessions?.release(call.number)
       } else if let change = attempt.changes.first {
         let row = RowImage(table: RowEdit.registerTable, writer: 0, values: [change.value])
@@ -91,7 +102,7 @@ extension MultiWriter {
     }
 
     /// Runs the statements and the applies that have stopped waiting.
-    private mutating func resumeWaiters(_ node: inout Node<Message>) {
+    mutating func resumeWaiters(_ node: inout Node<Message>) {
       guard let sessions else { return }
       while let waiter = sessions.nextRunnable() {
         switch waiter {
@@ -113,13 +124,41 @@ extension MultiWriter {
     }
 
     private mutating func commit(
-      _ execution: Execution, _ writes: [Replication.Change], _ node: inout Node<Message>
+      _ execution: Execution, _ writes: [Replication.Change], call: Int64 = 0,
+      _ node: inout Node<Message>
     ) {
-      guard !execution.edits.isEmpty || !execution.truncations.isEmpty else { return }
+      guard !writes.isEmpty || !execution.truncations.isEmpty else { return }
       let wall = node.wallClock.nanoseconds
       latestTime = plan.policy.clock == .hybrid ? max(wall, latestTime + 1) : wall
+      let own: Stamp = Stamp(time: latestTime, origin: me.index)
       var stamps = RowStamps(node.store, plan.policy)
-      var publication = Publication(plan, sql?.tables ?? [], from: me)
+      var publication = Publication(plan, sql?.tables ?? [], from: me, links[me.index])
+      if execution.steps.isEmpty { publish(execution, &publication, &stamps) }
+      for step in execution.steps {
+        publication.tables = step.tables
+        publish(step.execution, &publication, &stamps)
+        stamps.move(step.movedRows, rewrittenAt: own)
+        guard let ddl = step.replicated, let key = sql?.schemaRegister else { continue }
+        publication.add(
+          Change(.definition(ddl), key: key, table: 0, writer: call, time: latestTime))
+      }
+      for write in writes { stamps.store(write.value, at: Key(write.key), fallback: own) }
+      changeCount += 1
+      node.log(publication.unsent, sequence: outbox.last + 1)
+      append(publication.changes, &node)
+    }
+
+    /// Adds a transaction to the log, and sends it.
+    mutating func append(_ changes: [Change], _ node: inout Node<Message>) {
+      outbox.append(Transaction(changes: changes), node.store)
+      limitRetainedLog(&node)
+      holdBack(&node)
+      ship(&node)
+    }
+
+    private func publish(
+      _ execution: Execution, _ publication: inout Publication, _ stamps: inout RowStamps
+    ) {
       var next: Int = 0
       func publishEdits(upTo end: Int) {
         for position in next..<end {
@@ -139,13 +178,6 @@ extension MultiWriter {
         next = truncation.edits.upperBound
       }
       publishEdits(upTo: execution.edits.count)
-      let fallback = Stamp(time: latestTime, origin: me.index)
-      for write in writes { stamps.store(write.value, at: Key(write.key), fallback: fallback) }
-      changeCount += 1
-      outbox.append(Transaction(changes: publication.changes), node.store)
-      node.log(publication.unsent, sequence: outbox.last)
-      holdBack(&node)
-      ship(&node)
     }
 
     /// Gives a local change its stamps.
@@ -186,9 +218,24 @@ extension MultiWriter {
       case .applied(let sequence, let isBlocked):
         outbox.acknowledge(sequence, isBlocked: isBlocked, by: sender, at: node.now, node.store)
         ship(&node)
+      case .request(let request): answer(request, from: sender, &node)
+      case .copy(let copy):
+        sessions?.now = node.now
+        store(copy, from: sender, &node)
+        resumeWaiters(&node)
+      case .invalidated(let request, isConfirmation: true):
+        if request == links[sender.index].slotRequest {
+          outbox.peers[sender.index].needsNotice = false
+        }
+      case .invalidated(let request, isConfirmation: false):
+        dropWaiting(from: sender, &node)
+        node.send(
+          Message(content: .invalidated(request: request, isConfirmation: true)), to: sender)
+        resumeWaiters(&node)
+      case .transactions where !links[sender.index].isSubscribed: acknowledge(sender, &node)
       case .transactions(let transactions, let first, let trimmed):
         let before = subscriptions[sender.index].applied
-        // This happens only after one of the two regions has lost its disk.
+        // This happens only with a new slot, or after one of the two regions has lost its disk.
         if trimmed > before { subscriptions[sender.index] = Subscription(applied: trimmed) }
         for (sequence, transaction) in zip(first..., transactions)
         where sequence > subscriptions[sender.index].applied {
@@ -203,7 +250,7 @@ extension MultiWriter {
     }
 
     /// - Parameter stored: The position that the store has.
-    private mutating func catchUp(
+    mutating func catchUp(
       with origin: Region.ID, from stored: Int64, _ node: inout Node<Message>
     ) {
       applyWaiting(from: origin, &node)
@@ -212,30 +259,55 @@ extension MultiWriter {
       subscriptions[origin.index].owesAcknowledgement = true
     }
 
+    func makeApplier(from origin: Region.ID, _ node: inout Node<Message>) -> Applier {
+      let expiry = plan.policy.tombstoneLifetime.map {
+        $0 == .zero ? Int64.max : node.wallClock.nanoseconds - $0.nanoseconds
+      }
+      var hasTriggers: Bool = hasReplicaTriggers
+      if let sql, sql.changesSchema {
+        sql.refresh()
+        hasTriggers = sql.tables.contains(where: \.hasReplicaTriggers)
+      }
+      let firesTriggers: Bool = hasTriggers && plan.sqlOptions.replicaTriggers != .never
+      if firesTriggers || sql?.changesSchema == true {
+        sql?.setApplyTime(node.wallClock.nanoseconds)
+      }
+      return Applier(
+        plan, sql, node.store, from: origin, deltas: deltas, tombstonesExpireUntil: expiry ?? .min,
+        firesTriggers: firesTriggers)
+    }
+
     private mutating func applyWaiting(from origin: Region.ID, _ node: inout Node<Message>) {
       while subscriptions[origin.index].blockedAt != changeCount,
-        !subscriptions[origin.index].isLockedOut
+        !subscriptions[origin.index].isLockedOut, !isPaused(origin)
       {
         let sequence = subscriptions[origin.index].applied + 1
         guard let transaction = subscriptions[origin.index].waiting[sequence] else { return }
         // The record of an earlier failure, which a restart does not remember.
         let stale: Row = [Int64(origin.index), sequence, 0]
         let isRetry = node.store.get(Conflict.table, stale) != nil
-        let expiry = plan.policy.tombstoneLifetime.map {
-          $0 == .zero ? Int64.max : node.wallClock.nanoseconds - $0.nanoseconds
+        var applier: Applier = makeApplier(from: origin, &node)
+        if sql?.changesSchema == true || !links[origin.index].copiedThrough.isEmpty
+          || !links[origin.index].requests.isEmpty
+        {
+          applier.filter = LinkFilter(
+            link: links[origin.index], sequence: sequence,
+            dropsNewTables: plan.links.newTables == .subscriber)
         }
-        if hasReplicaTriggers { sql?.setApplyTime(node.wallClock.nanoseconds) }
-        var applier = Applier(
-          plan, sql, node.store, from: origin, deltas: deltas,
-          tombstonesExpireUntil: expiry ?? .min, firesTriggers: hasReplicaTriggers
-        )
-        guard let isApplied = applier.apply(transaction) else {
+        let isSkipped: Bool = links[origin.index].skipped == sequence
+        if isSkipped { applier.recordSkip(of: transaction) }
+        guard let isApplied = isSkipped ? true : applier.apply(transaction) else {
           return subscriptions[origin.index].isLockedOut = true
         }
         sessions?.finishApply(from: origin.index)
         if isRetry { node.store.delete(Conflict.table, stale) }
         node.log(applier.conflicts, sequence: sequence)
         if isApplied || !isRetry { node.tally(.conflicts, applier.conflicts.count) }
+        if isApplied == isRetry {
+          node.report(
+            isApplied ? .resumed : .stopped, link(from: origin),
+            isApplied ? "" : applier.conflicts.first?.cause ?? "")
+        }
         guard isApplied else { return subscriptions[origin.index].blockedAt = changeCount }
         if plan.policy.clock == .hybrid {
           latestTime = transaction.changes.reduce(latestTime) { max($0, $1.time) }
@@ -244,11 +316,19 @@ extension MultiWriter {
         subscriptions[origin.index].applied = sequence
         subscriptions[origin.index].waiting[sequence] = nil
         subscriptions[origin.index].blockedAt = nil
+        guard transaction.changes.first?.instruction == .copy else { continue }
+        let tables: [Int] = transaction.changes.map(\.edit.after.table)
+        ask(
+          origin,
+          for: CopyRequest(
+            number: 1 << 24 + sequence, purpose: .addTables, tables: tables, copiesData: true),
+          &node)
       }
     }
 
     /// A blocked link has nothing to do until a row changes.
     package var unfinished: String? {
+      if links.indices.contains(where: hasToAsk) { return "waits for a copy" }
       if subscriptions.contains(where: { $0.blockedAt ?? changeCount != changeCount }) {
         return "has to retry a blocked transaction"
       }

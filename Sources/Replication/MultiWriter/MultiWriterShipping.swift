@@ -16,6 +16,16 @@ extension MultiWriter {
       var isBlocked = false
       /// Whether a retransmission is unanswered. Nothing more is sent until the answer.
       var isProbed = false
+      /// Whether transactions are retained for it and sent to it.
+      var hasSlot: Bool = false
+      /// Whether it has yet to confirm that its slot is invalidated.
+      var needsNotice: Bool = false
+
+      init(_ slot: LinkStatus.Slot, at position: Int64) {
+        (acknowledged, sent, hasSlot, needsNotice) = (
+          position, position, slot == .active, slot == .invalidated
+        )
+      }
     }
 
     private let me: Region.ID
@@ -23,13 +33,15 @@ extension MultiWriter {
     /// The last transaction that is no longer stored.
     private(set) var trimmed: Int64 = 0
     private var transactions: ArraySlice<Transaction> = []
+    /// The bytes of the log up to `trimmed`, and up to each transaction.
+    private var ends: ArraySlice<Int64> = [0]
     private var lastRequests: [UInt32: Int64] = [:]
     var peers: [Peer]
     var held = HeldBack<Int64>()
 
     init(_ me: Region.ID, _ topology: Topology) {
       (self.me, names) = (me, topology.regions)
-      peers = topology.ids.map { _ in Peer() }
+      peers = []
     }
 
     var last: Int64 { trimmed + Int64(transactions.count) }
@@ -37,10 +49,29 @@ extension MultiWriter {
     var shippable: Int64 { held.first.map { $0.element - 1 } ?? last }
 
     /// Each new disk starts a new range of sequence numbers, so that the other regions do not take its transactions for old ones.
-    mutating func restore(from store: any Store, disksReplaced: Int) {
+    mutating func restore(from store: any Store, disksReplaced: Int, _ links: [LinkState]) {
       trimmed = store.get(Tables.positions, [Int64(me.index)])?[0] ?? Int64(disksReplaced) << 40
-      transactions = store.rows(Tables.outbox).map { Transaction(packed: $0[datum: 1]) }[...]
-      peers = peers.map { _ in Peer(acknowledged: trimmed, sent: trimmed) }
+      for row in store.rows(Tables.outbox) {
+        remember(Transaction(packed: row[datum: 1]), bytes: row[datum: 1].size)
+      }
+      peers = links.indices.map {
+        Peer($0 == me.index ? .none : links[$0].slot, at: max(trimmed, links[$0].slotStart))
+      }
+    }
+
+    private mutating func remember(_ transaction: Transaction, bytes: Int) {
+      transactions.append(transaction)
+      ends.append((ends.last ?? 0) + Int64(bytes))
+    }
+
+    func retainedBytes(for peer: Int) -> Int64 {
+      ends[ends.endIndex - 1] - ends[ends.startIndex + Int(peers[peer].acknowledged - trimmed)]
+    }
+
+    /// A new slot begins at the last transaction.
+    mutating func setSlot(_ slot: LinkStatus.Slot, for peer: Int, _ store: any Store) {
+      peers[peer] = Peer(slot, at: last)
+      trim(store)
     }
 
     /// Whether a request is newer than its client's last one.
@@ -51,9 +82,10 @@ extension MultiWriter {
     }
 
     mutating func append(_ transaction: Transaction, _ store: any Store) {
-      transactions.append(transaction)
-      store.put(Tables.outbox, [last], Row(transaction.packed))
-      if peers.count == 1 { trim(through: last, store) }
+      let packed: Datum = transaction.packed
+      remember(transaction, bytes: packed.size)
+      store.put(Tables.outbox, [last], Row(packed))
+      if !peers.contains(where: \.hasSlot) { trim(store) }
     }
 
     /// The next message for a region, with at most `most` transactions.
@@ -72,28 +104,33 @@ extension MultiWriter {
     ) {
       var peer = peers[region.index]
       let sequence = min(sequence, last)
-      guard sequence > peer.acknowledged || sequence == peer.acknowledged && isBlocked else {
+      guard peer.hasSlot, sequence > peer.acknowledged || sequence == peer.acknowledged && isBlocked
+      else {
         return
       }
       if sequence > peer.acknowledged { peer.progressAt = now }
       (peer.acknowledged, peer.sent) = (sequence, max(peer.sent, sequence))
       (peer.isBlocked, peer.isProbed) = (isBlocked, false)
       peers[region.index] = peer
-      let others = peers.indices.filter { $0 != me.index }
-      trim(through: others.map { peers[$0].acknowledged }.min() ?? last, store)
+      trim(store)
     }
 
-    private mutating func trim(through sequence: Int64, _ store: any Store) {
+    private mutating func trim(_ store: any Store) {
+      let sequence: Int64 = peers.lazy.filter(\.hasSlot).map(\.acknowledged).min() ?? last
       guard sequence > trimmed else { return }
       for old in trimmed + 1...sequence { store.delete(Tables.outbox, [old]) }
       transactions.removeFirst(Int(sequence - trimmed))
+      ends.removeFirst(Int(sequence - trimmed))
       trimmed = sequence
       store.put(Tables.positions, [Int64(me.index)], [trimmed])
     }
 
     var unfinished: String? {
-      peers.indices.first {
-        $0 != me.index && !peers[$0].isBlocked && peers[$0].acknowledged < last
+      if let peer = peers.firstIndex(where: \.needsNotice) {
+        return "has to tell \(names[peer]) that its slot is gone"
+      }
+      return peers.indices.first {
+        peers[$0].hasSlot && !peers[$0].isBlocked && peers[$0].acknowledged < last
       }.map { "has \(last - peers[$0].acknowledged) transactions for \(names[$0])" }
     }
   }
@@ -117,9 +154,10 @@ extension MultiWriter.Member {
   /// Sends every region what it may have.
   mutating func ship(_ node: inout Node<Message>) {
     let now = node.now
-    for peer in outbox.peers.indices where peer != me.index {
+    for peer in outbox.peers.indices {
       let state = outbox.peers[peer]
-      guard !state.isBlocked, !state.isProbed else { continue }
+      if state.needsNotice || hasToAsk(peer) { setTimer(&node) }
+      guard state.hasSlot, !state.isBlocked, !state.isProbed else { continue }
       while outbox.peers[peer].sent < min(outbox.shippable, state.acknowledged + Self.window) {
         node.send(outbox.nextMessage(for: peer, most: Self.batch, at: now), to: Region.ID(peer))
       }
@@ -130,8 +168,12 @@ extension MultiWriter.Member {
   mutating func acknowledge(_ origin: Region.ID, _ node: inout Node<Message>) {
     subscriptions[origin.index].owesAcknowledgement = false
     let state = subscriptions[origin.index]
-    node.send(
-      Message(content: .applied(state.applied, isBlocked: state.blockedAt != nil)), to: origin)
+    let link: MultiWriter.LinkState = links[origin.index]
+    // The position means nothing to a slot that is not yet confirmed.
+    guard !link.requests.contains(where: \.createsSlot) else { return }
+    let isBlocked: Bool =
+      state.blockedAt != nil || isPaused(origin) && link.requests.allSatisfy(\.hasFailed)
+    node.send(Message(content: .applied(state.applied, isBlocked: isBlocked)), to: origin)
   }
 
   mutating func setTimer(_ node: inout Node<Message>) {
@@ -153,8 +195,16 @@ extension MultiWriter.Member {
     isTimerSet = false
     for region in node.peers {
       if subscriptions[region.index].owesAcknowledgement { acknowledge(region, &node) }
+      sendRequest(to: region, &node)
       let peer = outbox.peers[region.index]
-      guard peer.acknowledged < outbox.shippable, now - peer.progressAt >= plan.retransmit,
+      if peer.needsNotice {
+        node.send(
+          Message(
+            content: .invalidated(request: links[region.index].slotRequest, isConfirmation: false)),
+          to: region)
+      }
+      guard peer.hasSlot, peer.acknowledged < outbox.shippable,
+        now - peer.progressAt >= plan.retransmit,
         !node.isCongested(to: region, timeout: plan.retransmit)
       else { continue }
       outbox.peers[region.index].sent = peer.acknowledged

@@ -5,7 +5,9 @@ import Simulation
 
 /// The outgoing changes of one transaction.
 struct Publication {
-  private let tables: [SQLTable]
+  var tables: [SQLTable]
+  /// The origin's own entry, if it must add each new table itself.
+  private let published: MultiWriter.LinkState?
   private let origin: Region.ID
   private let sendsOnlyInserts: Bool
   private let acceptsFullIdentity: Bool
@@ -13,8 +15,12 @@ struct Publication {
   /// The changes that stay local.
   private(set) var unsent: [Conflict] = []
 
-  init(_ plan: MultiWriter, _ tables: [SQLTable], from origin: Region.ID) {
-    (self.tables, self.origin) = (tables, origin)
+  init(
+    _ plan: MultiWriter, _ tables: [SQLTable], from origin: Region.ID, _ own: MultiWriter.LinkState
+  ) {
+    (self.tables, self.origin, published) = (
+      tables, origin, plan.links.newTables == .origin ? own : nil
+    )
     sendsOnlyInserts = plan.keyless == .insertsOnly
     acceptsFullIdentity = plan.sqlOptions.acceptsFullIdentity
   }
@@ -34,7 +40,9 @@ struct Publication {
 
   /// A TRUNCATE is sent in place of its deletes. It needs no replica identity.
   mutating func add(_ truncation: Truncation, _ deletes: [MultiWriter.Change], at time: Int64) {
-    guard !tables[truncation.table].isUnlogged else {
+    guard !tables[truncation.table].isUnlogged,
+      published?.carries(tables[truncation.table]) != false
+    else {
       for delete in deletes { add(delete) }
       return
     }
@@ -46,7 +54,8 @@ struct Publication {
   }
 
   private func reasonToStayLocal(_ edit: RowEdit) -> Conflict.Kind? {
-    guard !edit.isOfRegister else { return nil }
+    guard !edit.isOfRegister, edit.before.exists || edit.after.exists else { return nil }
+    if published?.carries(tables[edit.after.table]) == false { return .notSubscribed }
     if tables[edit.after.table].isUnlogged { return .unloggedTable }
     guard sendsOnlyInserts, edit.before.exists else { return nil }
     return tables[edit.after.table].hasReplicaIdentity(acceptsFull: acceptsFullIdentity)

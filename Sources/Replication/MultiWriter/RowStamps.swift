@@ -31,6 +31,12 @@ struct RowStamps {
     if !cells.isEmpty { columns[key] = cells }
   }
 
+  /// Gives the rows that DDL has stored anew their earlier stamps, or else the stamp of the DDL.
+  mutating func move(_ moved: [MovedRow], rewrittenAt own: Stamp) {
+    let stamps: [Stamp] = moved.map { $0.source.map { stamp(of: $0, exists: true) } ?? own }
+    for (row, stamp) in zip(moved, stamps) { rows[row.key] = stamp }
+  }
+
   /// Stores a register with its stamps.
   ///
   /// - Parameter fallback: The stamp of a row that a trigger or a cascade changed.

@@ -76,6 +76,7 @@ public struct Attempt {
     if execution.progress == .open { return .done }
     guard execution.progress == .ended, execution.failure == nil else { return nil }
     for write in execution.writes { stage(.put, write.key, write.value) }
+    for (key, value) in execution.rewrites { stage(.put, key, value) }
     for (key, value) in execution.sequences { stage(.put, key, .integer(value)) }
     return .value(.integer(Int64(number)))
   }

@@ -340,7 +340,7 @@ extension Raft: EnvironmentOptions {
 extension Raft: SQLStrategy {
   package var sqlOptions: SQLOptions {
     var options = SQLOptions()
-    options.sharesRandomness = pinsFunctions
+    (options.sharesRandomness, options.ddl) = (pinsFunctions, .logged)
     return options
   }
 }

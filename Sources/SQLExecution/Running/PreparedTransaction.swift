@@ -139,7 +139,8 @@ package struct PreparedTransaction: Sendable {
     case .unparsed(let failure): throw failure
     case .begin, .commit:
       throw SQLFailure("BEGIN can only be the first statement, and COMMIT the last")
-    case .copy, .definition: throw SQLFailure.unsupported("COPY or DDL in a transaction")
+    case .copy: throw SQLFailure.unsupported("COPY in a transaction")
+    case .definition: throw SQLFailure.unsupported("DDL outside a script")
     }
   }
 

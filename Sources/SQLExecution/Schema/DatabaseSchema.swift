@@ -20,14 +20,19 @@ package final class DatabaseSchema: @unchecked Sendable {
   /// The tables that a trigger reads other than by their primary key.
   var tablesScannedByTriggers: [Int] = []
 
+  /// - Parameters:
+  ///   - declared: The schema.
+  ///   - order: The name of the table at each position, if DDL may create and drop tables. A table that is not declared is absent.
   /// - Throws: `SQLFailure` for the first part that is invalid or not supported.
-  package init(_ declared: DeclaredSchema) throws {
+  package init(_ declared: DeclaredSchema, order: [String]? = nil) throws {
     self.declared = declared
-    try resolve()
+    try resolve(order: order)
   }
 
   package func table(named name: Syntax.Name) throws -> Int {
-    if let index = tables.firstIndex(where: { $0.name == name.text }) { return index }
+    if let index = tables.firstIndex(where: { $0.name == name.text && !$0.isAbsent }) {
+      return index
+    }
     if views[name.text] != nil {
       throw SQLFailure.unsupported("this use of a view", at: name.offset)
     }
@@ -37,7 +42,8 @@ package final class DatabaseSchema: @unchecked Sendable {
         at: name.offset, kind: .unsupported)
     }
     throw SQLFailure.missing(
-      "relation", name.text, among: tables.map(\.name) + views.keys.sorted(), at: name.offset)
+      "relation", name.text,
+      among: tables.filter { !$0.isAbsent }.map(\.name) + views.keys.sorted(), at: name.offset)
   }
 
   func sequence(named name: String) throws -> SequenceModel {
@@ -83,6 +89,8 @@ package final class TableModel: @unchecked Sendable {
   /// Its name, with its schema unless that is `public`.
   package let name: String
   package let columns: [ColumnModel]
+  /// The byte of the schema's text that creates it. Like an OID, it identifies the table across a renaming.
+  package let offset: Int
   /// Empty if the table has none, or a DEFERRABLE one, which is among the other unique keys. Each of its rows then has a row ID as an extra last value.
   package internal(set) var primaryKey: [Int] = []
   /// The primary key comes first.
@@ -103,7 +111,12 @@ package final class TableModel: @unchecked Sendable {
   var triggers: [TriggerModel] = []
   var replicaTriggers: [TriggerModel] = []
 
-  init(name: String, columns: [ColumnModel]) { (self.name, self.columns) = (name, columns) }
+  init(name: String, columns: [ColumnModel], offset: Int) {
+    (self.name, self.columns, self.offset) = (name, columns, offset)
+  }
+
+  /// Whether it only holds the position of a table that other versions of the schema have.
+  package var isAbsent: Bool { columns.isEmpty }
 
   /// The values that identify a row.
   package var key: [Int] { primaryKey.isEmpty ? [columns.count] : primaryKey }

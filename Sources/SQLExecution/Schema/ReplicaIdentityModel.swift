@@ -4,7 +4,7 @@ import SQLSchema
 import SQLSyntax
 
 /// A resolved `REPLICA IDENTITY`.
-package enum ReplicaIdentityModel: Sendable, Equatable {
+package enum ReplicaIdentityModel: Sendable, Hashable {
   case primaryKey, full, nothing
   /// The columns of a unique index other than the primary key.
   case index([Int])

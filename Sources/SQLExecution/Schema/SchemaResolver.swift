@@ -5,7 +5,7 @@ import SQLSyntax
 import SQLTypes
 
 extension DatabaseSchema {
-  func resolve() throws {
+  func resolve(order: [String]?) throws {
     if let failure = declared.firstObstacle { throw failure }
     for (name, type) in declared.types.sorted(by: { $0.key < $1.key }) {
       switch type {
@@ -20,17 +20,28 @@ extension DatabaseSchema {
     for view in declared.views { views[view.name] = view.syntax }
     sequences = try declared.sequences.map(sequence)
     let owned = Dictionary(grouping: declared.sequences) { $0.owner?.table }
-    let roots: [DeclaredTable] = declared.tables.filter { $0.partitionOf == nil }
-    tables = try roots.map { try columns(of: $0, owning: owned[$0.name] ?? []) }
-    for (index, table) in roots.enumerated() {
+    let present: [DeclaredTable] = declared.tables.filter { $0.partitionOf == nil }
+    let names: [String] = order ?? present.map(\.name)
+    let positions: [String: Int] = Dictionary(zip(names, 0...)) { first, _ in first }
+    let roots: [(index: Int, table: DeclaredTable)] = try present.map { table in
+      guard let index = positions[table.name] else {
+        throw SQLFailure.unsupported("this way to create a table during a run", at: table.offset)
+      }
+      return (index, table)
+    }
+    tables = names.map { TableModel(name: $0, columns: [], offset: -1) }
+    for (index, table) in roots {
+      tables[index] = try columns(of: table, owning: owned[table.name] ?? [])
+    }
+    for (index, table) in roots {
       try addKeysAndChecks(of: table, at: index)
       try addPartitions(of: table, at: index)
       try addReplicationClauses(of: table, at: index)
     }
-    for (index, table) in roots.enumerated() {
+    for (index, table) in roots {
       for constraint in table.constraints { try addForeignKey(constraint, of: index) }
     }
-    for (index, table) in roots.enumerated() {
+    for (index, table) in roots {
       for trigger in table.triggers.map(\.syntax).sorted(by: { $0.name.last < $1.name.last })
       where trigger.mode != .disabled {
         try add(trigger, to: index)
@@ -67,7 +78,7 @@ extension DatabaseSchema {
         column, type: try type(named: column.type),
         sequence: sequences.first { $0.owner?.column == column.name.last }?.name)
     }
-    return TableModel(name: table.name, columns: columns)
+    return TableModel(name: table.name, columns: columns, offset: table.offset)
   }
 
   private func addKeysAndChecks(of source: DeclaredTable, at table: Int) throws {

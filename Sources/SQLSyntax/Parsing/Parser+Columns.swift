@@ -160,9 +160,9 @@ extension SQLParser {
     } else {
       accept("set", "data")
       try expect("type")
-      action = .setType(try typeName(), collation: try collation())
-      // The table has no rows yet, so there is nothing to convert.
-      if accept("using") { skip() }
+      action = .setType(
+        try typeName(), collation: try collation(),
+        using: accept("using") ? clauseExpression() : nil)
     }
     return [.alterColumn(name, action)]
   }

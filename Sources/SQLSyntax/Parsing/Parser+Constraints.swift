@@ -245,7 +245,8 @@ extension SQLParser {
         }
       } else {
         // Initial rows must satisfy every constraint, even one that is NOT VALID.
-        _ = accept("not", "valid") || accept("no", "inherit") || accept("nulls", "distinct")
+        if accept("not", "valid") { key.skipsValidation = true }
+        _ = accept("no", "inherit") || accept("nulls", "distinct")
         accept(anyOf: "enforced", "visible", "invisible")
       }
       if index == first { return }

@@ -170,12 +170,13 @@ extension SQLParser {
         + (group == "all" ? [.setForeignKeyChecks(!isOff)] : [])
     }
     if keyword == "attach" { return attachment(summary) }
+    if accept("validate", "constraint") { return [.validateConstraint(try name())] }
     let note: Caveat
     if ["enable", "force"].contains(keyword), keyword(1) == "row" {
       note = caveat("policy", summary, "row-level security")
     } else if dialect == .mysql, Self.mySQLOptions.contains(keyword) {
       return try tableOptions(of: table)
-    } else if ["owner", "set", "reset", "cluster", "validate", "disable", "no"].contains(keyword),
+    } else if ["owner", "set", "reset", "cluster", "disable", "no"].contains(keyword),
       keyword(1) != "inherit"
     {
       note = ignored("option", table.text, "owners and storage options")

@@ -69,6 +69,7 @@ extension Syntax {
     /// In MySQL, a foreign key and an index can have the same name.
     case dropConstraint(Name, isForeignKey: Bool?, ifExists: Bool)
     case dropPrimaryKey
+    case validateConstraint(Name)
     case rename(to: Name)
     case setSchema(String)
     case renameColumn(Name, to: Name)
@@ -119,7 +120,7 @@ extension Syntax {
   package enum ColumnAction: Sendable {
     case setDefault(Expression?)
     case setNotNull(Bool)
-    case setType(TypeName, collation: String?)
+    case setType(TypeName, collation: String?, using: Expression?)
     case setIdentity(Identity?)
     case restart(Int64)
     case dropExpression
@@ -215,6 +216,8 @@ extension Syntax {
     package var isInline: Bool = false
     package var isDeferrable = false
     package var isDeferred = false
+    /// Whether `NOT VALID` exempts the rows that its table has when it is added.
+    package var skipsValidation: Bool = false
     /// The bytes of SQLite's `AUTOINCREMENT`.
     package var autoincrement: Range<Int>?
     /// SQLite's `ON CONFLICT`, in lower case.

@@ -40,6 +40,7 @@ extension ReplicaHost {
         inspect(&seen, &world) { _ in "startup" }
       case .command:
         guard let command = Command(rawValue: input.payload) else { continue }
+        node.linkOrder = world.linkOrder(with: input.payload)
         take { $0.handle(command, &$1) }
         if node.ignoresOrders { world.ignoresOrders = true }
         if command == .failOver, !node.succession.isEmpty { world.wasForced = true }
@@ -150,6 +151,8 @@ extension ReplicaHost {
   @usableFromInline init(make: @escaping (Region.ID, Topology) -> Member) { self.make = make }
 
   /// Nil for what no replica counts.
+  @inlinable var linkLog: LinkLog { LinkLog(merging: hosts.indices.map { hosts[$0].node.linkLog }) }
+
   @inlinable var tallies: [Int?] {
     let counted = hosts.indices.reduce(0) { $0 | hosts[$1].node.counted }
     return Tally.allCases.map { tally in

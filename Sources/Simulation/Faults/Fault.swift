@@ -56,6 +56,8 @@ public enum Faults {
     Outage.self, GrayFailure.self,
     LyingHealthCheck.self, RouteAway.self,
     StalePlan.self, NameServersDown.self, ZoneDown.self, ControlPlaneDown.self,
+    TransactionSkip.self, TableResync.self, NewSubscription.self, SubscriptionRefresh.self,
+    SlotInvalidation.self,
   ]
 }
 

@@ -111,10 +111,17 @@ public struct TimedAction: Sendable {
   public let at: Instant
   /// What is done to the world.
   public let action: FaultAction
+  /// If it is set, the world gives this order in place of the action.
+  package internal(set) var order: LinkOrder?
   /// An action and its time.
   public init(_ at: Instant, _ action: FaultAction) {
     self.at = at
     self.action = action
+  }
+
+  /// The same at another time.
+  package func moved(to at: Instant) -> TimedAction {
+    order.map { TimedAction(at, $0) } ?? TimedAction(at, action)
   }
 }
 
@@ -129,7 +136,9 @@ package struct ServerStop: Sendable {
 
 /// Bookkeeping of faults: what is planned, installed and remembered, and what each has done.
 struct FaultState {
-  var plan: [(fault: Int, action: FaultAction)] = []
+  var plan: [(fault: Int, action: FaultAction, order: LinkOrder?)] = []
+  /// In the order in which they were given.
+  var linkOrders: [LinkOrder] = []
   var rules: [Int: (id: Int, fault: Int)] = [:]
   var remembered: [Int: Region.ID] = [:]
   /// Effects other than on packets, by fault number.
@@ -185,7 +194,7 @@ extension World {
   package mutating func schedule(_ actions: [TimedAction], fault: Int, isPermanent: Bool = false) {
     if isPermanent { faults.permanent.insert(fault) }
     for timed in actions {
-      faults.plan.append((fault, timed.action))
+      faults.plan.append((fault, timed.action, timed.order))
       queue.schedule(
         Event(.fault, payload: Int64(faults.plan.count - 1)), at: timed.at.nanoseconds)
     }
@@ -263,8 +272,9 @@ extension World {
   }
 
   mutating func perform(_ place: Int) {
-    let (fault, action) = faults.plan[place]
+    let (fault, action, order) = faults.plan[place]
     guard fault >= 0 else { return }
+    if let order { return give(order, for: fault) }
     switch action {
     case .install(let rule, let wire, let tag):
       let random = Random(seed: seed, stream: "rule/\(tag)")
@@ -311,10 +321,13 @@ extension World {
       beginSkew(region, fault)
       clocks[region].addDrift(drift, at: now)
     case .command(let command, let target):
-      let region = resolve(target)
-      guard servers[region].isUp else { return }
-      faults.orders[fault, default: 0] += 1
-      accept(Input(.command, payload: command.rawValue), at: region)
+      var regions: [Int] = [resolve(target)]
+      // Each region drops its own links.
+      if case .removeMember = command, cluster.hasLinks { regions = Array(0..<topology.count) }
+      for region in regions where servers[region].isUp {
+        faults.orders[fault, default: 0] += 1
+        accept(Input(.command, payload: command.rawValue), at: region)
+      }
     case .scale(let region, let replicas):
       faults.effects[fault, default: 0] += 1
       scale(region, to: replicas)

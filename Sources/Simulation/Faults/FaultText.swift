@@ -2,7 +2,9 @@
 
 extension TimedAction {
   /// "10.000000s crash us-east-1".
-  package func text(in topology: Topology) -> String { "\(at) \(action.text(in: topology))" }
+  package func text(in topology: Topology) -> String {
+    "\(at) \(order?.text(in: topology) ?? action.text(in: topology))"
+  }
 }
 
 extension FaultAction {

@@ -24,7 +24,8 @@ package struct MemberJoin: Fault {
 /// An operator's order that a region leave those that vote.
 package struct MemberRemoval: Fault {
   package static let name = "remove-member"
-  package static let summary = "An operator removes a region from the voting members"
+  package static let summary =
+    "An operator removes a region from the voting members, or drops its replication links"
   package static let example = "{at: 10s, remove-member: eu}"
   package static let isInstant = true
 

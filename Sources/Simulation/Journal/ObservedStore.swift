@@ -42,7 +42,9 @@ package final class ObservedStore: DurableStore, SQLStore {
     base.put(table, key, columns)
     if table.ordinal == 0 { sql?.noteRegister(key[0], columns[datum: 0]) }
     if table.ordinal < caches.count { updateCache(table, key, columns) }
-    log(.put, table, key, columns)
+    log(
+      .put, table, key,
+      table.ordinal == 0 ? sql?.journaled(columns, at: key[0]) ?? columns : columns)
   }
 
   package func delete(_ table: Table, _ key: Row) {

@@ -5,7 +5,7 @@ import Histories
 
 /// One conflict, as the region that resolved it saw it.
 package struct Conflict: Sendable {
-  /// The names are PostgreSQL 18's. `update_deleted` is PostgreSQL 19's, and the last five have no name there.
+  /// The names are PostgreSQL 18's. `update_deleted` is PostgreSQL 19's, and those after `multiple_unique_conflicts` have no name there.
   package enum Kind: String, Sendable, CaseIterable {
     case insertExists = "insert_exists"
     case updateOriginDiffers = "update_origin_differs"
@@ -20,11 +20,17 @@ package struct Conflict: Sendable {
     case noPrimaryKey = "no_primary_key"
     case unloggedTable = "unlogged_table"
     case truncate
+    case schemaMismatch = "schema_mismatch"
+    case notSubscribed = "not_subscribed"
+    case operatorSkip = "operator_skip"
+    case resync
+    case copyFailed = "copy_failed"
+    case slotInvalidated = "slot_invalidated"
   }
 
   /// How a conflict is resolved.
   package enum Rule: String, Sendable, CaseIterable {
-    case latest, apply, skip, error
+    case latest, earliest, apply, skip, error
   }
 
   package enum Outcome: String, Sendable {
@@ -76,6 +82,9 @@ package struct Conflict: Sendable {
     (remoteKey, self.remote) = remote
     (self.result, self.message) = (result, message)
   }
+
+  /// Its kind, with the database's message.
+  package var cause: String { kind.rawValue + (message.isEmpty ? "" : " (\(message))") }
 
   /// Reads a whole row of the table.
   package init?(_ row: Row) {

@@ -13,18 +13,30 @@ package struct RowImage: Sendable, Hashable, Codable {
   package var writer: Int64
   /// Empty if the row does not exist.
   package var values: [Datum]
+  /// The `layout` of the table whose columns the values have.
+  package let layout: Int
 
   package var exists: Bool { !values.isEmpty }
   /// The value of its register.
-  package var packed: Datum { Datum(packing: Int64(table), writer, values) }
+  package var packed: Datum { Datum(packing: tableAndLayout, writer, values) }
+  /// Both in one number. The table can be negative.
+  package var tableAndLayout: Int64 { Int64(table + layout << 20) }
 
-  package init(table: Int, writer: Int64, values: [Datum]) {
-    (self.table, self.writer, self.values) = (table, writer, values)
+  package init(table: Int, writer: Int64, values: [Datum], layout: Int = 0) {
+    (self.table, self.writer, self.values, self.layout) = (
+      table, writer, values, values.isEmpty ? 0 : layout
+    )
+  }
+
+  package init(tableAndLayout: Int64, writer: Int64, values: [Datum]) {
+    let layout: Int = (Int(tableAndLayout) + 1 << 19) >> 20
+    self.init(
+      table: Int(tableAndLayout) - layout << 20, writer: writer, values: values, layout: layout)
   }
 
   package init?(packed: Datum) {
     guard let (table, writer, values) = packed.unpacked else { return nil }
-    self.init(table: Int(table), writer: writer, values: values)
+    self.init(tableAndLayout: table, writer: writer, values: values)
   }
 }
 
@@ -100,6 +112,10 @@ package struct Execution: Sendable {
   package var unchangedToast: [Int: [Int]] = [:]
   /// The registers of sequences that it advanced.
   package var sequences: [(key: Key, value: Int64)] = []
+  /// The steps of a transaction that has DDL.
+  package var steps: [MigrationStep] = []
+  /// The registers that its DDL changes, to be stored after `writes`: rows in a new layout, and the version of the schema.
+  package var rewrites: [(key: Key, value: Datum)] = []
   /// Why it rolled back, or nil if it committed.
   package var failure: String?
 

@@ -58,6 +58,35 @@ package protocol SQLEngine: AnyObject {
   /// Returns the net writes of the transaction, including those of triggers and cascades.
   func commitApply() -> Result<[RowWrite], ApplyFailure>
   func rollBackApply()
+
+  // MARK: Changing schemas and copying tables
+
+  /// Whether the run has DDL, so that `tables` can change.
+  var changesSchema: Bool { get }
+  /// Brings `tables` and the rows up to date with the store.
+  func refresh()
+  /// Returns another region's change in the layout of the local table.
+  ///
+  /// - Parameters:
+  ///   - edit: The change.
+  ///   - omitted: The columns that it does not send.
+  /// - Returns: The change, and the local columns that an update must leave alone.
+  func adapted(_ edit: RowEdit, omitting omitted: [Int]) -> Result<
+    (edit: RowEdit, omitted: [Int]), ApplyFailure
+  >
+  /// Runs another region's DDL, and stages its writes.
+  func applyDefinition(_ sql: String, writer: Int64) -> Result<[MovedRow], ApplyFailure>
+  /// Makes writes visible to the next steps of their transaction, before the strategy has stored them.
+  func stage(_ writes: [RowWrite])
+  /// Forgets the staged writes, and returns the last one of each register.
+  func takeStaged() -> [(key: Key, value: Datum)]
+  /// The rows of a table, including the deleted ones.
+  func rows(of table: Int) -> [(key: Key, row: RowImage)]
+  /// The registers that stand for a whole table, and for the version of the schema.
+  func register(ofTable table: Int) -> Key
+  var schemaRegister: Key? { get }
+  /// The columns that the journal gets for a register. A converted or copied row counts as the version that it was made from.
+  func journaled(_ columns: Row, at key: Int64) -> Row
 }
 
 /// A constraint that a replicated change violates.
@@ -113,6 +142,21 @@ package struct SQLOptions: Sendable {
     case never
   }
 
+  /// How DDL reaches other regions.
+  package enum DDL: Sendable {
+    /// The product's behavior is not known, so scenarios cannot have DDL.
+    case unknown
+    /// It is in the log, like any other transaction.
+    case logged
+    /// It changes only its own region.
+    case local
+  }
+
+  package var ddl: DDL = .unknown
+  /// Whether `pglogical.replicate_ddl_command` exists.
+  package var hasReplicatedDDL: Bool = false
+  /// Whether replicated values are sent in their binary form, which another type cannot read.
+  package var sendsBinaryValues: Bool = false
   /// Whether the strategy drives `SQLSessions`, so that transactions can have an isolation level.
   package var interleavesTransactions: Bool = false
   package var sequences = Sequences.replicated

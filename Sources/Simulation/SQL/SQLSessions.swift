@@ -33,5 +33,7 @@ package protocol SQLSessions: AnyObject {
 
   /// Takes the locks of replicated changes. Returns false if the apply must wait.
   func lock(_ edits: [RowEdit], from origin: Int) -> Bool
+  /// The same for replicated DDL.
+  func lockSchema(from origin: Int) -> Bool
   func finishApply(from origin: Int)
 }

@@ -104,6 +104,12 @@ package struct SQLTable: Sendable {
   package var isPartitioned: Bool = false
   /// Whether it has an ENABLE ALWAYS or ENABLE REPLICA trigger.
   package var hasReplicaTriggers: Bool = false
+  /// Whether only other versions of the schema have it. A table has the same position in all.
+  package var isAbsent: Bool = false
+  /// Equal for tables whose rows have the same form. It is 0 for the form in the initial schema.
+  package var layout: Int = 0
+  /// Identifies a table that DDL has created in a region, also after a renaming. It is 0 for the initial tables.
+  package var creation: Int64 = 0
 
   package init(name: String) { self.name = name }
 
