@@ -58,7 +58,7 @@ public struct AuditFinding: Sendable {
   /// Its cases. There is at least one.
   public internal(set) var trials: [AuditTrial]
   /// The file and the line of the constraint or the table.
-  public let position: (path: String, line: Int)
+  public internal(set) var position: (path: String, line: Int)
   /// For a hazard, what to change.
   public internal(set) var remedy: String?
   /// Nil for a pair.

@@ -12,13 +12,17 @@ struct AuditCommand: ParsableCommand {
       regions. With --log, it also runs the application's own transactions against each other. \
       The verdict is: ready, ready under the stated assumptions, not ready, or incomplete.
 
+      With --migration, it rolls a migration out under writes instead. The verdict is: safe region \
+      by region, not safe, or incomplete. If it is not safe, the report has a procedure that is.
+
       Examples:
         splitbrain audit schema.sql
         splitbrain audit schema.sql --preset pglogical --html audit.html --out hazards
         splitbrain audit schema.sql --write-plan plan.yaml
         splitbrain audit schema.sql --plan plan.yaml
+        splitbrain audit schema.sql --migration 0042_add_column.sql
 
-      Exit status: 0 if it is ready, 1 if it is not, and 2 if the audit is incomplete.
+      Exit status: 0 if it is ready or safe, 1 if it is not, and 2 if the audit is incomplete.
       """)
 
   @Argument(
@@ -27,6 +31,8 @@ struct AuditCommand: ParsableCommand {
     completion: .file())
   var schema: [String]
   @OptionGroup var log: LogOptions
+  @Option(help: ArgumentHelp("The SQL of a PostgreSQL migration that starts from the schema, or -.", valueName: "file"), completion: .file())
+  var migration: String?
   @Option(
     help: "A preset to test. Repeat it for several. Default: two that fit the schema's dialect.")
   var preset: [String] = []
@@ -99,7 +105,10 @@ struct AuditCommand: ParsableCommand {
       throw ValidationError(
         "--out cannot be combined with --redact, because a scenario needs the logged values")
     }
-    if (schema + [log.log, baseline]).count(where: { $0 == "-" }) > 1 {
+    if migration != nil, writePlan ?? baseline != nil {
+      throw ValidationError("--migration cannot be combined with --write-plan or --baseline")
+    }
+    if (schema + [log.log, baseline, migration]).count(where: { $0 == "-" }) > 1 {
       throw ValidationError("only one input can come from standard input")
     }
     for name in preset
@@ -135,24 +144,28 @@ struct AuditCommand: ParsableCommand {
   func run() throws {
     let source: SchemaSource = try LogOptions.reading { _ in try SchemaSource(paths: schema) }
     var paths: OutputPaths = OutputPaths(
-      reading: schema + [log.log, log.data, plan, baseline].compactMap(\.self))
+      reading: schema + [log.log, log.data, plan, baseline, migration].compactMap(\.self))
     try paths.tryFolders(["--out": out])
     try paths.tryFiles([
       "--html": html, "--sarif": sarif, "--markdown": markdown, "--write-plan": writePlan,
     ])
-    let (audit, proposal) = try LogOptions.reading {
-      progress -> (Audit, (plan: AuditPlan, verification: Audit)?) in
+    let start: AuditPlan? = try LogOptions.reading { _ in try plan.map(AuditPlan.init) }
+    var (planned, all): (SchemaSource, AuditOptions) = (source, options)
+    start?.apply(to: &planned, &all)
+    if let migration {
+      let audit: MigrationAudit = try LogOptions.reading { progress in
+        all.progress = progress
+        return try MigrationAudit(planned, migration: SchemaSource(paths: [migration], skipsRows: false), all, catalog: ScenarioInput.catalog)
+      }
+      return try finish(
+        MigrationReport(audit, file: migration, folder: out), presets: audit.products.map(\.design.name), audit.validity, audit.complaints)
+    }
+    let (audit, proposal) = try LogOptions.reading { progress -> (Audit, (plan: AuditPlan, verification: Audit)?) in
       var given: AuditOptions = options
-      given.progress = progress
-      var (planned, all): (SchemaSource, AuditOptions) = (source, given)
-      let start: AuditPlan? = try plan.map(AuditPlan.init)
-      start?.apply(to: &planned, &all)
+      (given.progress, all.progress) = (progress, progress)
       return (
         try Audit(planned, all, catalog: ScenarioInput.catalog),
-        writePlan == nil
-          ? nil
-          : try AuditPlan.propose(
-            for: source, given, extending: start, catalog: ScenarioInput.catalog)
+        writePlan == nil ? nil : try AuditPlan.propose(for: source, given, extending: start, catalog: ScenarioInput.catalog)
       )
     }
     var report: AuditReport = AuditReport(audit, file: schema[0], folder: out)
@@ -160,15 +173,19 @@ struct AuditCommand: ParsableCommand {
       try WholeFile.write(proposal.plan.text, to: writePlan)
       report.plan = (writePlan, proposal.verification)
     }
-    try write(report, of: audit)
-    Terminal.out(format == .json ? report.json.text + "\n" : report.text)
-    if format == .text { Terminal.annotate(report.annotations) }
-    for complaint in audit.complaints { Terminal.error(complaint) }
-    if !audit.complaints.isEmpty { throw Status.ourBug }
-    if audit.validity != .holds { throw Status.of(audit.validity) }
+    try finish(report, presets: audit.options.presets, audit.validity, audit.complaints)
   }
 
-  private func write(_ report: AuditReport, of audit: Audit) throws {
+  private func finish(_ report: some AuditPresentation, presets: [String], _ validity: Validity, _ complaints: [String]) throws {
+    try write(report, presets: presets)
+    Terminal.out(format == .json ? report.json.text + "\n" : report.text)
+    if format == .text { Terminal.annotate(report.annotations) }
+    for complaint in complaints { Terminal.error(complaint) }
+    if !complaints.isEmpty { throw Status.ourBug }
+    if validity != .holds { throw Status.of(validity) }
+  }
+
+  private func write(_ report: some AuditPresentation, presets: [String]) throws {
     if let folder = out.map(OutputFolder.init) {
       defer { folder.save() }
       for (name, text) in report.scenarios { try folder.write(Array(text.utf8), named: name) }
@@ -178,7 +195,7 @@ struct AuditCommand: ParsableCommand {
       let lists: [(String, [String?])] =
         [
           ("log", [log.log]), ("data", [log.data]), ("plan", [plan]), ("baseline", [baseline]),
-          ("preset", audit.options.presets),
+          ("migration", [migration]), ("preset", presets),
         ]
         + AuditAssumptions.lists.map { ($0.name, options.assumptions[keyPath: $0.path]) }
       let words: [String] =

@@ -43,15 +43,16 @@ final class FaultInjector: @unchecked Sendable {
       if due.isEmpty, !actions.isEmpty { late.insert(number) }
       instants += due.map(\.at)
       for timed in due {
-        scheduler.schedule(at: timed.at) { try self.perform(timed.action, of: number) }
+        scheduler.schedule(at: timed.at) { try self.perform(timed, of: number) }
       }
     }
     return (instants, late)
   }
 
-  private func perform(_ action: FaultAction, of fault: Int) throws {
+  private func perform(_ timed: TimedAction, of fault: Int) throws {
     guard !isHealed else { return }
-    switch action {
+    if let order = timed.order { return operate(for: fault) { try $0.obey(order) } }
+    switch timed.action {
     case .install(let rule, let wire, let tag):
       try testbed.proxy.install(rule, on: links(of: wire), tag: tag, fault: fault)
     case .remove(let tag): try testbed.proxy.remove(tag: tag)
@@ -75,8 +76,11 @@ final class FaultInjector: @unchecked Sendable {
     case .resume(let target):
       let region = resolve(target)
       if Self.release(&paused[region], fault) { system.servers[region.index].setPaused(false) }
-    case .command(let command, let target): give(command, to: resolve(target), for: fault)
-    default: throw LiveError.failed("the fault action \(action) was not refused at validation")
+    case .command(.removeMember(let region), _): operate(for: fault) { try $0.obey(.removeMember(region), in: region) }
+    case .command(let command, let target):
+      let region: Region.ID = resolve(target)
+      if !isDown(region) { operate(for: fault) { try $0.obey(command, in: region) } }
+    default: throw LiveError.failed("the fault action \(timed.action) was not refused at validation")
     }
   }
 
@@ -87,13 +91,12 @@ final class FaultInjector: @unchecked Sendable {
     return faults?.isEmpty == true
   }
 
-  private func give(_ command: Command, to region: Region.ID, for fault: Int) {
-    guard !isDown(region) else { return }
+  private func operate(for fault: Int, _ command: @escaping @Sendable (any LiveSystem) throws -> Void) {
     effects[fault, default: 0] += 1
     pendingCommands += 1
     let crashes = stops.count
     Thread.detachNewThread { [system, scheduler] in
-      let result = Result { try system.obey(command, in: region) }
+      let result = Result { try command(system) }
       scheduler.post {
         self.pendingCommands -= 1
         // A crash may interrupt the operator.
@@ -149,6 +152,7 @@ final class FaultInjector: @unchecked Sendable {
           if let isPrimary = system.isPrimary(region) {
             scheduler.post { self.note(region, isPrimary: isPrimary && !self.isDown(region)) }
           }
+          system.tend(region)
           Thread.sleep(forTimeInterval: 0.1)
         }
       }
@@ -177,6 +181,7 @@ final class FaultInjector: @unchecked Sendable {
         region: $0.region, window: min($0.from, end)..<min($0.until ?? end, end), hadEffect: true)
     }
     recording.lostRegions = testbed.topology.ids.filter { system.servers[$0.index].isLost }
+    recording.departedRegions = testbed.prediction.departedRegions
     (recording.roles, recording.promotedPrimary) = (roles, system.promotedPrimary)
   }
 }

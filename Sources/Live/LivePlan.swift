@@ -22,7 +22,8 @@ enum Product: String, CaseIterable {
     switch self {
     case .streaming, .streamingSync:
       ["primary": nil, "acknowledge": nil, "reads": ["primary", "local"], "forwarding": nil]
-    case .logical, .pglogical: ["sequences": nil]
+    case .logical: ["sequences": nil, "members": nil]
+    case .pglogical: ["sequences": nil, "members": nil, "insert_exists": ["earliest"], "update_origin_differs": ["earliest"]]
     case .etcd:
       // `drop-early-reads` and `backtrack-by-entry` only tell the model which version of etcd is installed.
       [
@@ -39,8 +40,10 @@ enum Product: String, CaseIterable {
     ]
     return common
       + (self == .streaming || self == .streamingSync
-        ? ["promote", "fail-over", "switch-over"] : [])
+        ? ["promote", "fail-over", "switch-over"] : isMultiWriter ? Self.operations : [])
   }
+
+  static let operations: [String] = LinkOrder.Action.allCases.map(\.rawValue) + ["remove-member"]
 
   var workloads: [String] {
     [RegisterWorkload.name] + (isMultiWriter ? [] : [SetWorkload.name])
@@ -91,6 +94,7 @@ struct LivePlan: Sendable {
     for problem in differences { problems.report(problem.mark, problem.message) }
     checkSections(problems)
     checkLoad(problems)
+    checkOperations(problems)
     checkRaftTimers(problems)
   }
 
@@ -107,11 +111,26 @@ struct LivePlan: Sendable {
     strategy[name].flatMap { Quantity.duration($0, name, Problems()) }
   }
 
+  /// The regions that start with rows and links.
+  var members: [Region.ID] {
+    let names: [String] = strategy["members"]?.elements.map(\.plain) ?? []
+    return scenario.topology.ids.filter { names.isEmpty || names.contains(scenario.topology.name(of: $0)) }
+  }
+
+  private var migrations: [MigrationPart] { scenario.sql?.transactions.flatMap(\.migration) ?? [] }
+
+  /// Whether the schema or the links change during the run. Only the servers' final state is then observed.
+  var hasOperations: Bool {
+    !migrations.isEmpty || members.count < scenario.topology.count || scenario.faults.contains { Product.operations.contains($0.kind) }
+  }
+
+  var replicatesDDL: Bool { migrations.contains { $0.kind == .replicated } }
+
   /// Whether the clock waits for the servers. A script's operations then commit in their order and cross the same changes as in the
   /// simulation, however slow the machine is. That is possible if no operation waits for the network, a server or a lock.
   func isLockstep(like prediction: Recording) -> Bool {
     let needsTime =
-      scenario.dependsOnRecovery || prediction.sql?.contention?.lockWaits ?? 0 > 0
+      scenario.dependsOnRecovery || hasOperations || prediction.sql?.contention?.lockWaits ?? 0 > 0
       || scenario.faults.contains { ["crash", "outage", "pause", "cut-clients"].contains($0.kind) }
     return product.isMultiWriter && scenario.script != nil && !needsTime
   }
@@ -207,6 +226,19 @@ struct LivePlan: Sendable {
         workload.mark(of: "clients-per-region") ?? workload.mark,
         "clients-per-region: a live run takes at most \(Self.mostClients) clients in all regions together"
       )
+    }
+  }
+
+  private func checkOperations(_ problems: Problems) {
+    let mark: Mark = scenario.source["workload"]?.mark ?? scenario.source.mark
+    if hasOperations, scenario.sql?.database?.runsPostgreSQL != true {
+      problems.report(mark, "workload: on real servers, members and actions on links need kind: sql with dialect: postgresql")
+    }
+    if option("insert_exists") != option("update_origin_differs"), product == .pglogical {
+      problems.report(strategy.mark, "strategy: pglogical has one rule for insert_exists and update_origin_differs; set both to earliest")
+    }
+    if replicatesDDL, let schemas = scenario.sql?.schemas, (0..<schemas.count).contains(where: { schemas[$0].hasFunctions }) {
+      problems.report(mark, "workload: replicate_ddl_command runs in a superuser's session, so a live run refuses it if the schema has functions")
     }
   }
 

@@ -49,6 +49,10 @@ protocol LiveSystem: Sendable {
   func isPrimary(_ region: Region.ID) -> Bool?
   /// Executes an operator's command to make a region the primary.
   func obey(_ command: Command, in region: Region.ID) throws
+  /// Executes an operator's action on a link.
+  func obey(_ order: LinkOrder) throws
+  /// Does what an operator must do regularly for a region's server.
+  func tend(_ region: Region.ID)
   /// Waits until the surviving servers have nothing left to replicate. Returns the work that is stuck.
   func settle(_ survivors: [Region.ID]) throws -> [String]
   /// What the calls of a SQL workload did, and the survivors' final rows.
@@ -61,6 +65,8 @@ extension LiveSystem {
   func obey(_ command: Command, in region: Region.ID) throws {
     throw LiveError.failed("\(name) has no promotion")
   }
+  func obey(_ order: LinkOrder) throws { throw LiveError.failed("\(name) has no links to change") }
+  func tend(_ region: Region.ID) {}
   func record(of workload: SQLWorkload, _ survivors: [Region.ID]) throws -> SQLRecord? { nil }
 }
 

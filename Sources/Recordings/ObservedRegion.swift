@@ -17,3 +17,15 @@ package struct ObservedRegion: Sendable {
 
   package init(_ region: Region.ID) { self.region = region }
 }
+
+/// What the links of real servers did in a run with DDL or an operator's actions. Such a run shows final rows, but not their writers.
+package struct ObservedOperations: Sendable {
+  package static let limit: String = "with DDL or an operator's actions, only the final rows of a real server are observed"
+
+  /// The links that fail at the end, each with its error.
+  package var stopped: [(link: ReplicationLink, error: String)] = []
+  /// Nil if the system has no such links.
+  package var linkLog: LinkLog?
+
+  package init() {}
+}

@@ -18,6 +18,8 @@ package struct SQLRecord: Sendable {
   package let exceededLimit: String?
   /// The surviving regions of a real system. Nil in a simulation, which records the regions' storage.
   package var observed: [ObservedRegion]?
+  /// Set if only their final state was observed.
+  package var operations: ObservedOperations?
   /// For a real system, the calls of which it is not known whether they lost an update.
   package var unexplainedCalls: Set<Int64> = []
   /// The isolation levels of the transactions, the weakest first. Empty if they ran one at a time.

@@ -301,7 +301,7 @@ package struct SQLWorkload: Workload {
         return parts.isEmpty ? nil : (source, parts)
       }
       let database: UserDatabase = try initial.reserving(
-        migrations.flatMap(\.parts).flatMap(\.newTables))
+        migrations.flatMap(\.parts).compactMap(\.definition).flatMap(\.newTables))
       (self.database, schemas) = (database, SchemaVersions(database))
       for (source, parts) in migrations {
         current = source

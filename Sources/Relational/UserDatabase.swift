@@ -150,8 +150,9 @@ package final class UserDatabase: Sendable {
     (self.tables, startTime, sequences) = (tables, base.startTime, base.sequences)
     rows = tables.indices.map { keepsRows && $0 < base.rows.count ? base.rows[$0] : [] }
     (objects, initial) = (schema.sqliteObjects(isPortable: false), keepsRows ? base.initial : [:])
+    // SQLite cannot serialize a database without a table.
     template =
-      keepsRows
+      keepsRows || objects.isEmpty
       ? base.template
       : try Self.copy(objects, tables, rows, isForRegions: false, model) { try $0.serialized() }
   }
@@ -166,6 +167,8 @@ package final class UserDatabase: Sendable {
 
   /// Whether it has PL/pgSQL triggers, which only the origin of a transaction can fire.
   package var hasProcedures: Bool { model?.tables.contains(where: \.hasTriggers) == true }
+
+  package var hasFunctions: Bool { model?.declared.functions.isEmpty == false }
 
   /// The database file from which regions start if each generates its own keys.
   func interleavedTemplate() throws -> [UInt8] {

@@ -92,19 +92,7 @@ struct LinkCommands {
           "SELECT pglogical.create_subscription('\(subscription)', '\(origin)', synchronize_data := \(copies), forward_origins := '{}')"
         )
       ]
-    case (.refreshSubscription, false):
-      return [
-        psql(
-          in: to,
-          "ALTER SUBSCRIPTION \(subscription) REFRESH PUBLICATION WITH (copy_data = \(copies))")
-      ]
-    case (.refreshSubscription, true):
-      return [
-        psql(
-          in: from,
-          "SELECT pglogical.replication_set_add_table('default', '<NEW-TABLE>', synchronize_data := \(copies))"
-        )
-      ]
+    case (.refreshSubscription, _): return refresh(order.link, copiesData: copies, tables: nil)
     case (.invalidateSlot, _):
       return [
         psql(
@@ -112,6 +100,16 @@ struct LinkCommands {
           "SELECT pg_terminate_backend(active_pid, 5000) FROM pg_replication_slots WHERE slot_name = '\(slot)'",
           "SELECT pg_drop_replication_slot('\(slot)')")
       ]
+    }
+  }
+
+  /// - Parameter tables: The new tables, if they are known.
+  func refresh(_ link: ReplicationLink, copiesData: Bool, tables: [String]?) -> [String] {
+    guard isPglogical else {
+      return [psql(in: link.to, "ALTER SUBSCRIPTION \(name("SUBSCRIPTION", link)) REFRESH PUBLICATION WITH (copy_data = \(copiesData))")]
+    }
+    return (tables?.map(\.sqlPath) ?? ["<NEW-TABLE>"]).map {
+      psql(in: link.from, "SELECT pglogical.replication_set_add_table('default', \($0.sqlString), synchronize_data := \(copiesData))")
     }
   }
 

@@ -40,7 +40,7 @@ package enum ResultSchema {
       "curve": curve, "presets": presets, "catalogue": catalogue, "check": check,
       "audit": audit, "sweep": sweep, "shard": shard, "runbook-test": runbookTest, "cause": cause,
       "reduction": reduction, "exploration": exploration, "validation": validation,
-      "max-rate": maxRate,
+      "max-rate": maxRate, "migration": migration,
     ]
   }
 

@@ -30,7 +30,9 @@ struct Durability {
     let survivors = SurvivorData(recording, of: scenario)
     var writes = KeyWrite.all(of: requests)
     var unknown: String?
-    if let sql, sql.record.observed != nil {
+    if sql?.record.operations != nil {
+      unknown = ObservedOperations.limit
+    } else if let sql, sql.record.observed != nil {
       sql.traceObserved(&writes, of: requests, regions)
     } else {
       unknown = Self.traceRegisters(&writes, recording, scenario, regions)

@@ -104,7 +104,7 @@ struct SQLChecks {
         evidence.regionsWithoutData.first.map {
           ". The cause is the disk that \(evidence.topology.name(of: $0)) lost"
         }
-        ?? (evidence.stopped.first?.region ?? evidence.invalidated.first?.to).map {
+        ?? (evidence.stopped.first?.region ?? evidence.halted.first?.link.to).map {
           ". Replication to \(evidence.topology.name(of: $0)) has stopped"
         }
       return evidence.anomaly(
@@ -143,15 +143,11 @@ struct SQLChecks {
             + evidence.record.rows.name(of: entry.conflict.localKey))
       }
     }
-    let invalidated: [() -> Anomaly] = evidence.invalidated.map { link in
-      {
-        Anomaly(
-          "replication-stopped",
-          stating: ["the link from \(link.text(in: evidence.topology)) has lost its slot"])
-      }
+    let halted: [() -> Anomaly] = evidence.halted.map { link, _, reason in
+      { Anomaly("replication-stopped", stating: [Escape.terminal("the link from \(link.text(in: evidence.topology)) has stopped: \(reason)")]) }
     }
     return verdict(
-      Guarantee.noStoppedLinks.rawValue, stopped + invalidated, judged: 1,
+      Guarantee.noStoppedLinks.rawValue, stopped + halted, judged: 1,
       summary: "no link is blocked"
     ) { $0() }
   }

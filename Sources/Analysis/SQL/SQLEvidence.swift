@@ -33,8 +33,8 @@ struct SQLEvidence: Sendable {
   private(set) var discarded: [Entry] = []
   private(set) var merged: [Entry] = []
   private(set) var stopped: [Entry] = []
-  /// The links whose slot is invalidated at the end.
-  let invalidated: [ReplicationLink]
+  /// The links that are stopped at the end, but not at a known transaction.
+  let halted: [(link: ReplicationLink, kind: Conflict.Kind, reason: String)]
   let regionsWithoutData: [Region.ID]
   /// The changes that no region has any more, because an operator skipped or replaced them.
   private(set) var destroyed: Set<KeyAndValue> = []
@@ -60,7 +60,12 @@ struct SQLEvidence: Sendable {
       }.map {
         ($0.region, record.registers(of: $0))
       }
-    (invalidated, regionsWithoutData) = (recording.invalidatedLinks, recording.regionsWithoutData)
+    regionsWithoutData = recording.regionsWithoutData
+    halted =
+      record.operations?.stopped.map { ($0, Conflict.Kind(postgreSQLError: $1), $1) }
+      ?? recording.invalidatedLinks.map {
+        ($0, .slotInvalidated, "slot_invalidated: the origin has discarded the log, so only a new subscription helps")
+      }
     let versions = VersionTree(record, isAcknowledged: isAcknowledged)
     if strategy.schema(in: topology).tables.contains(Conflict.table) {
       let logs =
@@ -294,7 +299,7 @@ struct SQLEvidence: Sendable {
         + "\(describe(conflict.local)) and received \(other)\(describe(conflict.remote)) from \(label(conflict.remote.writer)). "
         + "\(reason(entry)). Result: \(describe(conflict.result))"
     }
-    if conflicts.isEmpty, stopped.isEmpty, invalidated.isEmpty, calls.count > 1,
+    if conflicts.isEmpty, stopped.isEmpty, halted.isEmpty, calls.count > 1,
       name != "lost-update"
     {
       lines.append("No conflict was detected between these transactions")

@@ -83,17 +83,22 @@ package struct SQLFindings: Sendable {
         row: evidence.record.rows.name(of: entry.key),
         conflict: entry.conflict.kind, reason: evidence.reason(entry))
     }
-      + evidence.invalidated.map {
+      + evidence.halted.map { link, kind, reason in
         StoppedLink(
-          from: evidence.topology.name(of: $0.from), to: evidence.topology.name(of: $0.to),
-          transaction: "", row: "",
-          conflict: .slotInvalidated,
-          reason:
-            "slot_invalidated: the origin has discarded the log, so only a new subscription helps")
+          from: evidence.topology.name(of: link.from), to: evidence.topology.name(of: link.to), transaction: "", row: "", conflict: kind, reason: reason)
       }
   }
 
   package var schemaDifferences: [String] { evidence.schemaDifferences }
+
+  /// What the first call of a transaction did. The failure is nil if it committed.
+  package func outcome(ofTransaction index: Int) -> (failure: String?, changes: [(table: String, changesValues: Bool)]) {
+    let record: SQLRecord = evidence.record
+    guard let row = record.calls.firstIndex(where: { $0.transaction == index }) else { return ("it never started", []) }
+    let execution: Execution? = record.execution(of: row)
+    guard evidence.history.completions[row] == .ok else { return (execution?.failure ?? "it was not acknowledged", []) }
+    return (nil, (execution?.writes ?? []).map { (record.rows.database.tables[$0.after.table].name, $0.before.values != $0.after.values) })
+  }
 
   package var transactions: [TransactionCount] {
     let record = evidence.record

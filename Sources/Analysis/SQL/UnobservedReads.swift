@@ -46,6 +46,7 @@ extension SQLEvidence {
 
   /// Why updates may have been lost although none was found. For some calls on a real server, it is not known which rows they read.
   var unobservedLostUpdates: String? {
+    if record.operations != nil { return ObservedOperations.limit }
     guard !record.unexplainedCalls.isEmpty, lostUpdates.isEmpty else { return nil }
     var lastReturns: [Key: Int64] = [:]
     for (row, call) in record.calls.enumerated() {

@@ -15,16 +15,16 @@ struct AuditPlanner {
     (self.schema, empty) = (schema, try Fixture(schema))
   }
 
-  func tests() -> [AuditTest] {
+  func tests(only: [Int]?) -> [AuditTest] {
     var tests: [AuditTest] = []
-    for (index, table) in schema.tables.enumerated() {
+    for (index, table) in schema.tables.enumerated() where only?.contains(index) != false {
       tests += [replicationTest(index), keyTest(index)].compactMap(\.self)
       tests += table.uniques.map { test(of: $0, in: index) }
       tests += table.exclusions.map { test(of: $0, in: index) }
       tests += table.foreignKeys.map { test(of: $0, in: index) }
       tests += table.ownChecks.map { test(ofCheck: $0, in: index) }
     }
-    return tests + schema.triggers.compactMap(test(ofTrigger:))
+    return tests + schema.triggers.filter { schema.table(named: $0.table).flatMap { only?.contains($0) } != false }.compactMap(test(ofTrigger:))
   }
 
   /// - Parameter kinds: The write of each region to the table.

@@ -32,7 +32,7 @@ package struct AuditDesign: Sendable {
   package let name: String
   package let preset: Preset
   /// A scenario whose workload and script each experiment replaces.
-  private let template: Scenario
+  package let template: Scenario
   private let strategy: any SQLStrategy
 
   var options: SQLOptions { strategy.sqlOptions }
@@ -101,6 +101,10 @@ package struct AuditDesign: Sendable {
     }
     let scenario: Scenario = template.running(
       workload, script: script, invariant: experiment.invariant.map { (Self.invariantName, $0) })
+    return observe(scenario, store: store) { Self.classify($0, isAlone: script.count == 1) }
+  }
+
+  func observe(_ scenario: Scenario, store: RunOptions.StoreKind, judge: (Run) -> Observation) -> Observation {
     var options: RunOptions = RunOptions.forSearching
     (options.judgesDemandsAlone, options.store) = (true, store)
     do {
@@ -108,7 +112,7 @@ package struct AuditDesign: Sendable {
       guard run.isBelievable else {
         return Observation(evidence: ["internal error in splitbrain"], complaints: run.complaints)
       }
-      var observation: Observation = Self.classify(run, isAlone: script.count == 1)
+      var observation: Observation = judge(run)
       observation.evidence = observation.evidence.map(Self.countingNulls)
       observation.committed = run.sql?.transactions.map(\.committed).reduce(0, +) ?? 0
       return observation
@@ -135,7 +139,7 @@ package struct AuditDesign: Sendable {
     return parts.dropLast().joined(separator: ",")
   }
 
-  private static func classify(_ run: Run, isAlone: Bool) -> Observation {
+  static func classify(_ run: Run, isAlone: Bool) -> Observation {
     func violation(_ names: String...) -> [String]? {
       let check: Check? = run.checks.first {
         names.contains($0.name) && $0.verdict.validity == .violated
@@ -186,7 +190,7 @@ package struct AuditDesign: Sendable {
       ($1.at, $1.client, $0)
     }
     let tree: Setting = template.source
-    return { loaded.scenario(like: tree, steps, name: name, about: about, invariant: invariant) }
+    return { loaded.tree(like: tree, steps, name: name, about: about, invariant: invariant).document }
   }
 
   /// Writes the scenario file in which two clients of one server take turns.
@@ -202,6 +206,6 @@ package struct AuditDesign: Sendable {
     )
     .with("workload", (template.source["workload"] ?? [:]).with("clients-per-region", 2))
     .with("duration", .word("\(6 + steps.count / 100 + 1)s")).without(["network", "expect"])
-    return { loaded.scenario(like: tree, steps, name: name, about: about, invariant: invariant) }
+    return { loaded.tree(like: tree, steps, name: name, about: about, invariant: invariant).document }
   }
 }

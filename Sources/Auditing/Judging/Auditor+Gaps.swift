@@ -3,13 +3,6 @@
 import Support
 
 extension Auditor {
-  /// The kinds of omission that can hide a hazard. The others change values, but not what the regions do with them.
-  private static let ruleKinds: Set<String> = [
-    "trigger", "check", "unique", "primary key", "foreign key", "exclusion", "rule", "statement",
-    "table", "constraint", "column",
-    "inheritance",
-  ]
-
   func gaps(of audit: Audit, _ rules: WriteRules, _ homes: Homes?) -> [AuditGap] {
     var all: [AuditGap] = []
     func add(
@@ -62,14 +55,7 @@ extension Auditor {
       }
     }
     let written: Set<Int> = Set(types.flatMap(\.writtenTables))
-    for omission in schema.omissions
-    where omission.affectsBehavior && Self.ruleKinds.contains(omission.kind) {
-      // The tests bring their own rows.
-      if omission.kind == "statement",
-        ["insert ", "replace ", "copy "].contains(where: omission.name.hasPrefix)
-      {
-        continue
-      }
+    for omission in schema.omissions where omission.canHideHazard {
       let tables: [Int] = (omission.table.map { [$0] } ?? Array(schema.tables.indices)).filter {
         replay == nil || written.contains($0)
       }

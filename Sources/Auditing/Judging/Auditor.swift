@@ -29,8 +29,13 @@ final class Auditor {
   private let catalog: Catalog
   private var benches: [[String]: Bench] = [:]
 
-  init(_ source: SchemaSource, _ options: AuditOptions, catalog: Catalog) throws(AuditError) {
-    schema = try AuditSchema(source, hasLog: options.log != nil)
+  convenience init(_ source: SchemaSource, _ options: AuditOptions, catalog: Catalog) throws(AuditError) {
+    try self.init(AuditSchema(source, prefersPostgreSQL: options.log != nil), options, catalog: catalog)
+  }
+
+  /// - Parameter only: The tables to test, if not all.
+  init(_ schema: AuditSchema, _ options: AuditOptions, catalog: Catalog, only: [Int]? = nil) throws(AuditError) {
+    self.schema = schema
     (self.options, self.catalog, lines) = (options, catalog, SchemaLines(schema))
     if options.presets.isEmpty {
       self.options.presets =
@@ -48,7 +53,7 @@ final class Auditor {
       replay = nil
     }
     (types, oneServer) = (replay.map(TypeProfile.all) ?? [], replay.map(OneServerSearch.init))
-    do { tests = try AuditPlanner(schema).tests() } catch { throw source.error(error) }
+    do { tests = try AuditPlanner(schema).tests(only: only) } catch { throw schema.source.error(error) }
   }
 
   func bench(for settings: [String]) throws(AuditError) -> Bench {

@@ -10,10 +10,12 @@ struct LoadedExperiment: Sendable {
   let ddl: String
   let isPostgreSQL: Bool
 
-  /// - Parameter always: Tables that the designs' options name.
-  init(_ experiment: Experiment, _ schema: AuditSchema, always: [Int]) {
+  /// - Parameters:
+  ///   - always: Further tables, such as those that the designs' options name.
+  ///   - suffix: Further DDL.
+  init(_ experiment: Experiment, _ schema: AuditSchema, always: [Int], suffix: String = "") {
     (self.experiment, isPostgreSQL) = (experiment, schema.runnable != nil)
-    ddl = schema.slice(experiment.tables + always, names: experiment.names)
+    ddl = schema.slice(experiment.tables + always, names: experiment.names) + suffix
   }
 
   /// The same test without the distant ancestors of its rows, which neither transaction can touch. It runs twice as fast.
@@ -43,10 +45,10 @@ struct LoadedExperiment: Sendable {
 
   typealias Step = (at: Duration, client: String, sql: String)
 
-  func scenario(
+  func tree(
     like template: Setting, _ steps: [Step], name: String, about: String,
     invariant: (name: String, sql: String)?
-  ) -> String {
+  ) -> Setting {
     func text(_ sql: String) -> Setting {
       .word(sql.hasSuffix("\n") || !sql.contains("\n") && steps.count > 2 ? sql : sql + "\n")
     }
@@ -62,8 +64,7 @@ struct LoadedExperiment: Sendable {
     let tree: Setting = template.with("name", .word(name)).with("about", .word(about.oneLine)).with(
       "workload", workload
     ).with("script", Setting(list: script))
-    guard let invariant else { return tree.document }
+    guard let invariant else { return tree }
     return tree.with("invariants", [["name": .word(invariant.name), "sql": text(invariant.sql)]])
-      .document
   }
 }

@@ -53,8 +53,8 @@ struct Trace {
 
 extension LogReplay {
   /// Repeats a transaction as it ran in the log, this time with its reads.
-  func trace(of entry: Entry) -> Trace? {
-    let snapshot: RowSnapshot = RowSnapshot(rows, at: entry.version)
+  func trace(of entry: Entry, on given: RowSnapshot? = nil) -> Trace? {
+    let snapshot: RowSnapshot = given ?? RowSnapshot(rows, at: entry.version)
     var draws: [Draw] = entry.draws
     (snapshot.now, snapshot.seed) = (entry.time, UInt64(entry.transaction.lines.lowerBound) << 24)
     snapshot.draw = { sequence in

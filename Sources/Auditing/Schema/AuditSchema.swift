@@ -17,6 +17,16 @@ package struct AuditOmission: Sendable {
   package let affectsBehavior: Bool
   /// The table that it belongs to.
   package let table: Int?
+
+  /// Other omissions change values, but not what the regions do with them.
+  var canHideHazard: Bool {
+    let rules: Set<String> = [
+      "trigger", "check", "unique", "primary key", "foreign key", "exclusion", "rule", "statement", "table", "constraint", "column", "inheritance",
+    ]
+    // The tests bring their own rows.
+    let addsRows: Bool = kind == "statement" && ["insert ", "replace ", "copy "].contains(where: name.hasPrefix)
+    return affectsBehavior && rules.contains(kind) && !addsRows
+  }
 }
 
 /// A trigger, with the text of its body.
@@ -53,10 +63,10 @@ package final class AuditSchema: Sendable {
   package var tableNames: [String] { tables.map(\.name) }
   var runnable: RunnableSchema? { if case .postgreSQL(let schema) = engine { schema } else { nil } }
 
-  /// - Parameter hasLog: Whether the schema comes with a log of PostgreSQL, which decides an ambiguous dialect.
-  package init(_ source: SchemaSource, hasLog: Bool = false) throws(AuditError) {
+  /// - Parameter prefersPostgreSQL: Decides an ambiguous dialect, for a schema that comes with a log or a migration.
+  package init(_ source: SchemaSource, prefersPostgreSQL: Bool = false) throws(AuditError) {
     let detected: SQLDialect = SQLDialect.detect(source.text)
-    let dialect: SQLDialect = hasLog && detected == .sqlite ? .postgres : detected
+    let dialect: SQLDialect = prefersPostgreSQL && detected == .sqlite ? .postgres : detected
     (self.source, self.dialect) = (source, dialect)
     var losses: [(line: Int, column: Int, loss: RunnableSchema.Loss)] = []
     do {

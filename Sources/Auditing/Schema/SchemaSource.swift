@@ -33,13 +33,15 @@ public struct SchemaSource: Sendable {
 
   /// Reads files in the given order. A folder stands for its migrations in the order of their versions, and `-` for standard
   /// input. Files may be gzipped, and their rows are skipped.
-  public init(paths: [String]) throws(AuditError) {
+  public init(paths: [String]) throws(AuditError) { try self.init(paths: paths, skipsRows: true) }
+
+  package init(paths: [String], skipsRows: Bool) throws(AuditError) {
     for path in paths {
       let migrations: [String]? = Self.migrations(in: path)
       if migrations?.isEmpty == true { throw AuditError("\(path): the folder has no .sql file") }
       for file in migrations ?? [path] {
         do {
-          let text: String = try SQLFile.read(file == "-" ? "/dev/stdin" : file, skipsRows: true)
+          let text: String = try SQLFile.read(file == "-" ? "/dev/stdin" : file, skipsRows: skipsRows)
           let forward: String = Self.withoutDownSection(text)
           append(forward, from: file)
           isOneFile = migrations == nil && files.count == 1 && forward.utf8.count == text.utf8.count

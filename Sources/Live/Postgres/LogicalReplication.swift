@@ -13,10 +13,17 @@ final class LogicalReplication: LiveSystem {
   private let extensionVersion = Mutex("")
   /// For each stopped link, its apply worker's error.
   private let errors = Mutex<[ReplicationLink: String]>([:])
+  /// The links that should exist.
+  private let subscriptions: Mutex<Set<ReplicationLink>> = Mutex([])
+  /// For each region, when its failed workers are next restarted.
+  private let restarts: Mutex<[Region.ID: Deadline]> = Mutex([:])
+  private let operations: LinkOperator
+  private let hasOperations: Bool
 
   init(_ testbed: Testbed, _ programs: Programs) throws {
     cluster = try PostgresCluster(testbed, programs)
-    isPglogical = testbed.plan.product == .pglogical
+    (isPglogical, hasOperations) = (testbed.plan.product == .pglogical, testbed.plan.hasOperations)
+    operations = LinkOperator(cluster: cluster, isPglogical: isPglogical)
   }
 
   var name: String { "PostgreSQL \(cluster.version)" + extensionVersion.withLock { $0 } }
@@ -31,15 +38,48 @@ final class LogicalReplication: LiveSystem {
   }
 
   func record(of workload: SQLWorkload, _ survivors: [Region.ID]) throws -> SQLRecord? {
-    try cluster.record(of: workload, survivors, errors: errors.withLock { $0 })
+    let stopped: [ReplicationLink: String] = errors.withLock { $0 }
+    var record: SQLRecord? = try cluster.record(of: workload, survivors, errors: stopped)
+    guard hasOperations else { return record }
+    var log: LinkLog = LinkLog()
+    log.mostRetainedBytes = nil
+    for link in links(among: topology.ids) {
+      var positions: Set<String?> = [nil]
+      var all: [WorkerError] = WorkerError.all(of: link, in: servers[link.to.index])
+      // A failed copy and a lost slot stop a link outside any transaction.
+      if stopped[link] != nil, all.last?.position == nil { all[all.count - 1].position = "" }
+      log.events += all.filter { positions.insert($0.position).inserted }.map {
+        LinkEvent(at: cluster.testbed.proxy.clock.instant(at: Date(timeIntervalSince1970: $0.time)), kind: .stopped, link: link, detail: $0.message)
+      }
+      if let error = stopped[link] { record?.operations?.stopped.append((link, error)) }
+    }
+    log.events.sort { $0.at < $1.at }
+    record?.operations?.linkLog = log
+    return record
   }
 
   private func links(among regions: [Region.ID]) -> [ReplicationLink] {
     regions.flatMap { to in regions.filter { $0 != to }.map { ReplicationLink(from: $0, to: to) } }
   }
 
-  private static func subscription(_ link: ReplicationLink) -> String {
-    "from_\(link.from.index)_to_\(link.to.index)"
+  // MARK: Operations
+
+  func obey(_ order: LinkOrder) throws {
+    try operations.obey(order)
+    if order.action == .subscribe { _ = subscriptions.withLock { $0.insert(order.link) } }
+  }
+
+  func obey(_ command: Command, in region: Region.ID) throws {
+    guard case .removeMember = command else { throw LiveError.failed("\(name) has no promotion") }
+    let own: [ReplicationLink] = links(among: topology.ids).filter { $0.from == region || $0.to == region }
+    subscriptions.withLock { $0.subtract(own) }
+    try operations.drop(own)
+  }
+
+  func tend(_ region: Region.ID) {
+    guard hasOperations, restarts.withLock({ $0[region]?.hasPassed ?? true }) else { return }
+    restarts.withLock { $0[region] = Deadline(in: .milliseconds(700)) }
+    try? operations.restartWorkers(in: region)
   }
 
   // MARK: Setting up
@@ -58,19 +98,13 @@ final class LogicalReplication: LiveSystem {
     }
     let controls = try topology.ids.map(cluster.control)
     for (region, control) in zip(topology.ids, controls) { try publish(region, on: control) }
-    for link in links(among: topology.ids) {
-      let (name, address) = (Self.subscription(link), cluster.address(from: link.to, to: link.from))
-      try controls[link.to.index].run(
-        isPglogical
-          ? "SELECT pglogical.create_subscription('\(name)', '\(address)', synchronize_data := false, forward_origins := '{}')"
-          : "CREATE SUBSCRIPTION \(name) CONNECTION '\(address)' PUBLICATION everything WITH (origin = none, copy_data = false)"
-      )
-    }
+    let members: [Region.ID] = cluster.testbed.plan.members
+    for link in links(among: members) { try operations.subscribe(link, copiesData: false) }
+    subscriptions.withLock { $0 = Set(links(among: members)) }
     // pglogical creates its replication slots in the background, and misses what is written before.
     try Deadline().require("the subscriptions to start") {
-      try controls.allSatisfy {
-        try $0.value("SELECT count(*) FROM pg_stat_replication WHERE state = 'streaming'")
-          == "\(topology.count - 1)"
+      try members.allSatisfy {
+        try controls[$0.index].value("SELECT count(*) FROM pg_stat_replication WHERE state = 'streaming'") == "\(members.count - 1)"
       }
     }
     if let stuck = try settle(topology.ids).first { throw LiveError.failed(stuck) }
@@ -79,7 +113,7 @@ final class LogicalReplication: LiveSystem {
   private func settings() throws -> [String] {
     let common = [
       "wal_level=logical", "track_commit_timestamp=on", "max_worker_processes=32",
-      "wal_retrieve_retry_interval=250ms",
+      "wal_retrieve_retry_interval=250ms", "max_replication_slots=32", "max_wal_senders=32",
     ]
     guard isPglogical else { return common + ["max_logical_replication_workers=16"] }
     // Later minor versions only load the output plugins that this setting lists.
@@ -87,7 +121,7 @@ final class LogicalReplication: LiveSystem {
       cluster.program("postgres"), "--describe-config",
     ])
     return common + [
-      "shared_preload_libraries=pglogical", "pglogical.conflict_resolution=last_update_wins",
+      "shared_preload_libraries=pglogical", "pglogical.conflict_resolution=\(cluster.testbed.plan.option("insert_exists") == "earliest" ? "first" : "last")_update_wins",
     ]
       + (known.contains("output_plugin_libraries")
         ? ["output_plugin_libraries=pglogical_output"] : [])
@@ -96,15 +130,17 @@ final class LogicalReplication: LiveSystem {
   private func publish(_ region: Region.ID, on control: PostgresConnection) throws {
     // Neither product can publish an UNLOGGED table.
     let tables: [(name: String, layout: SQLTable)] =
-      PostgresSession.replicatedTables.map { (name: $0, layout: SQLTable(name: $0)) }
+      (hasOperations ? [PostgresSession.markers] : PostgresSession.replicatedTables).map { (name: $0, layout: SQLTable(name: $0)) }
       + zip(cluster.schema?.tableNames ?? [], cluster.schema?.database.tables ?? []).filter {
-        !$1.isUnlogged
-      }.map {
+        !$1.isUnlogged && !$1.isAbsent }.map {
         (name: $0, layout: $1)
       }
     guard isPglogical else {
+      // A table that DDL creates is published at once, as with FOR ALL TABLES.
+      let schemas: [String] = try control.run("SELECT quote_ident(nspname) FROM pg_namespace WHERE nspname = 'public' OR nspowner = '\(UserRole.name)'::regrole").map { $0[0] ?? "" }
       try control.run(
-        "CREATE PUBLICATION everything FOR TABLE \(tables.map(\.name).joined(separator: ", "))")
+        "CREATE PUBLICATION everything FOR TABLE "
+          + (hasOperations ? "\(PostgresSession.markers), TABLES IN SCHEMA " + schemas.joined(separator: ", ") : tables.map(\.name).joined(separator: ", ")))
       return
     }
     let address = cluster.address(port: cluster.port(of: region), application: "pglogical")
@@ -112,10 +148,11 @@ final class LogicalReplication: LiveSystem {
       throw schema.refusal("\(code), which pglogical's apply worker would run as a superuser")
     }
     try control.run("REVOKE USAGE ON SCHEMA pglogical FROM PUBLIC; CREATE EXTENSION pglogical")
+    if hasOperations { try control.run(UserRole.allowingDDL(isReplicated: cluster.testbed.plan.replicatesDDL)) }
     try control.run("SELECT pglogical.create_node('node\(region.index)', '\(address)')")
     let additions: [String] = tables.map { name, layout in
       let set: String =
-        layout.hasReplicaIdentity(acceptsFull: false) ? "default" : "default_insert_only"
+        layout.hasReplicaIdentity(acceptsFull: false) && name != PostgresSession.markers ? "default" : "default_insert_only"
       // pglogical replicates partitions, and not their parent.
       return layout.isPartitioned
         ? "SELECT pglogical.replication_set_add_table('\(set)', relid) FROM pg_partition_tree(\(name.quotedLiteral)) WHERE isleaf;"
@@ -138,27 +175,27 @@ final class LogicalReplication: LiveSystem {
       markers[region] = try control.value(
         "INSERT INTO splitbrain.markers (origin) VALUES (\(region.index)) RETURNING id")
     }
-    var (pending, stopped) = (links(among: survivors), [ReplicationLink: String]())
+    let (existing, start): (Set<ReplicationLink>, Double) = (subscriptions.withLock { $0 }, Date().timeIntervalSince1970)
+    var (pending, stopped) = (links(among: survivors).filter(existing.contains), [ReplicationLink: String]())
     var nextRestart = Deadline(in: .seconds(1))
     let patience = max(cluster.testbed.scenario.settle, .seconds(90))
     _ = try Deadline(in: patience).wait {
       pending = try pending.filter {
         let marker = "origin = \($0.from.index) AND id = \(markers[$0.from] ?? "0")"
-        return try controls[$0.to]?.value("SELECT 1 FROM splitbrain.markers WHERE \(marker)") == nil
+        return try controls[$0.to]?.value("SELECT 1 FROM splitbrain.markers WHERE \(marker) AND \(isCopied($0))") == nil
       }
       stopped = [:]
       for link in pending {
-        guard let (time, message) = lastError(of: link), let control = controls[link.to],
-          try time > lastChange(on: control)
-        else { continue }
-        stopped[link] = message
-      }
-      // pglogical can wait for minutes before it restarts a worker that has failed.
-      if isPglogical, nextRestart.hasPassed {
-        for link in pending where stopped[link] == nil {
-          try controls[link.to]?.run(
-            "SELECT pglogical.alter_subscription_enable('\(Self.subscription(link))', true)")
+        let errors: [WorkerError] = WorkerError.all(of: link, in: servers[link.to.index])
+        if hasOperations {
+          // The faults are healed, so only the first new errors can come from a connection.
+          if errors.count(where: { $0.time > start }) >= 3 { stopped[link] = errors.last?.message }
+        } else if let error = errors.last(where: \.isAboutChange), let control = controls[link.to], try error.time > lastChange(on: control) {
+          stopped[link] = error.message
         }
+      }
+      if nextRestart.hasPassed {
+        for region in pending.filter({ stopped[$0] == nil }).map(\.to).distinct { try operations.restartWorkers(in: region) }
         nextRestart = Deadline(in: .seconds(1))
       }
       return stopped.count == pending.count
@@ -176,19 +213,12 @@ final class LogicalReplication: LiveSystem {
     return text.flatMap { Double($0) } ?? 0
   }
 
-  /// The last error that a link's apply worker logged about a change, as opposed to its connection.
-  private func lastError(of link: ReplicationLink) -> (time: Double, message: String)? {
-    var (workers, last): (Set<Substring>, (Double, String)?) = ([], nil)
-    for line in Workspace.read(servers[link.to.index].log).utf8.split(separator: 10) {
-      // The prefix has the time, the process and the SQLSTATE.
-      let fields = line.split(separator: UInt8(ascii: "|"), maxSplits: 3).map(Substring.init)
-      guard fields.count == 4, let time = Double(fields[0]) else { continue }
-      if strstr(String(fields[3]), Self.subscription(link)) != nil { workers.insert(fields[1]) }
-      guard workers.contains(fields[1]), fields[3].hasPrefix("ERROR:"),
-        ["0A", "21", "22", "23", "42", "P0"].contains(fields[2].prefix(2))
-      else { continue }
-      last = (time, String(fields[3].dropFirst(6).drop { $0 == " " }))
-    }
-    return last
+  /// The condition that a link has no unfinished copy.
+  private func isCopied(_ link: ReplicationLink) -> String {
+    isPglogical
+      ? "NOT EXISTS (SELECT FROM pglogical.local_sync_status JOIN pglogical.subscription ON sub_id = sync_subid "
+        + "WHERE sub_name = '\(link.subscription)' AND sync_status NOT IN ('r', 'y'))"
+      : "NOT EXISTS (SELECT FROM pg_subscription_rel JOIN pg_subscription s ON s.oid = srsubid "
+        + "WHERE subname = '\(link.subscription)' AND srsubstate NOT IN ('r', 's'))"
   }
 }

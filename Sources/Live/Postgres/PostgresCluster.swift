@@ -32,7 +32,7 @@ final class PostgresCluster: Sendable {
     (self.programs, version) = try Self.find(for: testbed.plan.product, programs, testbed.workspace)
     pq = try LibPQ(prefix: self.programs.deletingLastPathComponent().path)
     (self.testbed, servers) = (testbed, testbed.makeServers())
-    schema = PostgresSchema(testbed.scenario)
+    schema = PostgresSchema(testbed.scenario, isJournaled: !testbed.plan.hasOperations)
     ports = try servers.map { _ in try ReservedPort() }
     var linkPorts: [Link.ID: Int] = [:]
     for from in testbed.topology.ids {
@@ -179,7 +179,7 @@ final class PostgresCluster: Sendable {
       PostgresSession.tables(for: testbed.scenario) + UserRole.creation(password: userPassword))
     try connection.run("SET search_path = pg_catalog")
     try schema?.create(
-      in: region, control: connection,
+      in: region, hasRows: testbed.plan.members.contains(region), control: connection,
       preparing: region == testbed.firstPrimary ? testbed.prediction.sql : nil
     ) { try connect(to: region, asUser: true) }
   }
@@ -213,6 +213,7 @@ final class PostgresCluster: Sendable {
     of workload: SQLWorkload, _ survivors: [Region.ID], errors: [ReplicationLink: String] = [:]
   ) throws -> SQLRecord? {
     guard let schema else { return nil }
+    guard schema.isJournaled else { return try finalState(of: workload, survivors, schema) }
     let regions: [(journal: Journal, tables: [[[Datum]]])] = try survivors.map {
       (try Journal($0, on: control($0)), try schema.rows(on: connect(to: $0, asUser: true)))
     }
@@ -226,5 +227,19 @@ final class PostgresCluster: Sendable {
       workload, schema, results: calls.all, survivors: regions,
       destroyed: savedJournals.withLock { $0 }, errors: errors, testbed
     ).record
+  }
+
+  private func finalState(of workload: SQLWorkload, _ survivors: [Region.ID], _ schema: PostgresSchema) throws -> SQLRecord? {
+    guard let simulated = testbed.prediction.sql else { return nil }
+    let versions: SchemaVersions = simulated.rows.versions
+    let regions: [(id: Region.ID, version: Int, tables: [[[Datum]]])] = try survivors.filter { !testbed.prediction.departedRegions.contains($0) }.map { region in
+      let registers: [Key: Datum] = testbed.prediction.simulation?.databases.first { $0.region == region }.map(simulated.registers(of:)) ?? [:]
+      let predicted: Int = Int(simulated.rows.schemaKey.flatMap { registers[$0]?.integer } ?? 0)
+      guard let version = try schema.version(on: control(region), among: versions, predicted: predicted) else {
+        throw LiveError.failed("\(testbed.topology.name(of: region)) ends with tables or columns that no simulated region had")
+      }
+      return (region, version, try schema.rows(of: versions[version], on: connect(to: region, asUser: true)))
+    }
+    return SQLRecord(workload, versions, results: calls.all, regions: regions)
   }
 }

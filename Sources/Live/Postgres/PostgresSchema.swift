@@ -13,17 +13,20 @@ struct PostgresSchema: Sendable {
   let dialect: any ServerDialect
   private let source: SQLSource
   private let scenario: Scenario
+  /// False if only the servers' final state is observed.
+  let isJournaled: Bool
 
   /// Nil unless the workload is SQL.
-  init?(_ scenario: Scenario) {
+  init?(_ scenario: Scenario, isJournaled: Bool = true) {
     guard let database = scenario.sql?.database,
       let setting = scenario.source["workload"]?["schema"],
       let source = SQLSource(setting, named: "schema", Problems())
     else { return nil }
     (self.database, self.source, self.scenario) = (database, source, scenario)
+    self.isJournaled = isJournaled
     dialect =
       database.runsPostgreSQL
-      ? OriginalSQL(scenario, schema: source, database)
+      ? OriginalSQL(scenario, schema: source, database, isJournaled: isJournaled)
       : TranslatedSQL(scenario, schema: source, database)
   }
 
@@ -59,7 +62,7 @@ struct PostgresSchema: Sendable {
       transactions[call.transaction].level ?? scenario.sql?.isolation?.level
     return dialect.pipeline(
       of: call,
-      endingWith: call.isReadOnly
+      endingWith: call.isReadOnly || !isJournaled
         ? [] : [JournalEntry.finish(call: call.number, isSerializable: level == .serializable)])
   }
 
@@ -92,12 +95,13 @@ struct PostgresSchema: Sendable {
   ///
   /// - Parameters:
   ///   - region: The server's region.
+  ///   - hasRows: Whether it gets the initial rows.
   ///   - control: A superuser's connection, which runs none of the user's SQL.
   ///   - prediction: If given, the transactions are prepared on this server.
   ///   - connect: Opens a connection of the user's role.
   /// - Throws: `LiveError.refused` with the position of the SQL that PostgreSQL does not accept.
   func create(
-    in region: Region.ID, control: PostgresConnection, preparing prediction: SQLRecord?,
+    in region: Region.ID, hasRows: Bool, control: PostgresConnection, preparing prediction: SQLRecord?,
     connect: () throws -> PostgresConnection
   ) throws {
     try control.run(dialect.helpers + JournalEntry.tables(region: region))
@@ -108,15 +112,15 @@ struct PostgresSchema: Sendable {
     try control.run("ALTER ROLE \(UserRole.name) SET session_replication_role = replica")
     let loader: PostgresConnection = try connect()
     try control.run("ALTER ROLE \(UserRole.name) RESET session_replication_role")
-    for (table, name) in tableNames.enumerated() {
+    for (table, name) in tableNames.enumerated() where !database.tables[table].isAbsent {
       try refusing("the rows of table \(database.tables[table].name)") {
-        try load(table, named: name, on: loader)
-        try owner.run(JournalEntry.trigger(on: name, table: table))
+        if hasRows { try load(table, named: name, on: loader) }
+        if isJournaled { try owner.run(JournalEntry.trigger(on: name, table: table)) }
       }
     }
     if let prediction { try dialect.prepareTransactions(like: prediction.calls, on: owner) }
     try restartSequences(in: region, on: owner)
-    try control.run(UserRole.freezeSchema)
+    if isJournaled { try control.run(UserRole.freezeSchema) }
     try checkColumns(on: control)
   }
 
@@ -176,7 +180,7 @@ struct PostgresSchema: Sendable {
 
   /// Rows are read by the position of their columns.
   private func checkColumns(on connection: PostgresConnection) throws {
-    for (table, name) in zip(database.tables, tableNames) {
+    for (table, name) in zip(database.tables, tableNames) where !table.isAbsent {
       let count: String? = try connection.value(
         "SELECT count(*) FROM pg_attribute WHERE attrelid = \(name.quotedLiteral)::regclass AND attnum > 0 AND NOT attisdropped"
       )

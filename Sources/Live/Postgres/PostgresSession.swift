@@ -24,9 +24,9 @@ final class CallResults: Sendable {
 /// Used by one thread at a time.
 final class PostgresSession: Session, @unchecked Sendable {
   /// The tool's tables that replicate.
-  static let replicatedTables = ["registers", "elements", "calls", "markers"].map {
-    "splitbrain." + $0
-  }
+  static let replicatedTables = ["registers", "elements", "calls"].map { "splitbrain." + $0 } + [markers]
+  /// It has no key, so that it cannot fail a copy.
+  static let markers: String = "splitbrain.markers"
 
   private let connection: PostgresConnection
   private let schema: PostgresSchema?
@@ -51,7 +51,7 @@ final class PostgresSession: Session, @unchecked Sendable {
       INSERT INTO splitbrain.registers SELECT generate_series(0, \(keys ?? 10) - 1);
       CREATE TABLE splitbrain.elements (key integer, element text, PRIMARY KEY (key, element));
       CREATE TABLE splitbrain.calls (number bigint PRIMARY KEY, origin integer);
-      CREATE TABLE splitbrain.markers (id serial, origin integer, PRIMARY KEY (origin, id));
+      CREATE TABLE splitbrain.markers (id serial, origin integer);
       """
   }
 

@@ -57,12 +57,17 @@ package struct MigrationPart: Sendable {
     }
     let (command, offset): (String, Int) = (tokens[5].text, tokens[5].offset)
     var (parser, parts): (SQLParser, [MigrationPart]) = (SQLParser(Array(command.utf8)), [])
+    var hasSearchPath: Bool = false
     while let inner = try? parser.next() {
       if case .ignored = inner.kind { continue }
+      if case .use(nil) = inner.kind {
+        hasSearchPath = inner.text.tokens.contains { $0.text == "public" }
+        continue
+      }
       guard case .definition(let definition) = inner.kind else {
         throw SQLFailure.unsupported("this command of replicate_ddl_command", at: offset)
       }
-      guard definition.tableNames.allSatisfy({ $0.parts.count > 1 }) else {
+      guard hasSearchPath || definition.tableNames.allSatisfy({ $0.parts.count > 1 }) else {
         throw SQLFailure(
           "replicate_ddl_command has an empty search path; write public. before the table",
           at: offset)
@@ -74,23 +79,6 @@ package struct MigrationPart: Sendable {
     }
     guard !parts.isEmpty else { throw SQLFailure("replicate_ddl_command has no DDL", at: offset) }
     return parts
-  }
-
-  /// The names that it may give to a table.
-  var newTables: [String] {
-    switch definition {
-    case .createTable(let name, _, _): [name.text]
-    case .alterTable(let name, let clauses, _):
-      clauses.compactMap { clause in
-        switch clause.action {
-        case .rename(let new):
-          Syntax.Name(parts: name.parts.dropLast() + [new.last], offset: 0).text
-        case .setSchema(let schema): Syntax.Name(parts: [schema, name.last], offset: 0).text
-        default: nil
-        }
-      }
-    default: []
-    }
   }
 
   /// Gives an error its position in the transaction's text.
@@ -111,18 +99,43 @@ extension Syntax.Statement {
 }
 
 extension Syntax.Definition {
+  /// The names that it may give to a table.
+  package var newTables: [String] {
+    switch self {
+    case .createTable(let name, _, _): [name.text]
+    case .alterTable(let name, let clauses, _):
+      clauses.compactMap { clause in
+        switch clause.action {
+        case .rename(let new): Syntax.Name(parts: name.parts.dropLast() + [new.last], offset: 0).text
+        case .setSchema(let schema): Syntax.Name(parts: [schema, name.last], offset: 0).text
+        default: nil
+        }
+      }
+    default: []
+    }
+  }
+
+  /// The constraints that it adds to a table.
+  package var constraints: [Syntax.Constraint] {
+    switch self {
+    case .createTable(_, let clauses, _), .alterTable(_, let clauses, _):
+      clauses.flatMap { clause -> [Syntax.Constraint] in
+        switch clause.action {
+        case .addColumn(_, let constraints, _): constraints
+        case .addConstraint(let constraint): [constraint]
+        default: []
+        }
+      }
+    case .unlessDuplicate(let inner): inner.constraints
+    default: []
+    }
+  }
+
   /// The tables that it creates, alters, drops or refers to.
   package var tableNames: [Syntax.Name] {
     switch self {
-    case .createTable(let name, let clauses, _), .alterTable(let name, let clauses, _):
-      [name]
-        + clauses.flatMap { clause -> [Syntax.Constraint] in
-          switch clause.action {
-          case .addColumn(_, let constraints, _): constraints
-          case .addConstraint(let constraint): [constraint]
-          default: []
-          }
-        }.compactMap(\.reference?.table)
+    case .createTable(let name, _, _), .alterTable(let name, _, _):
+      [name] + constraints.compactMap(\.reference?.table)
     case .createIndex(let name, _, _), .createTrigger(let name, _): [name]
     case .drop(let object, let names, let table, _, _):
       object == "table" ? names : [table].compactMap(\.self)

@@ -116,14 +116,14 @@ extension AuditReport {
 }
 
 extension ResultSchema {
-  private static let auditOutcome: SchemaShape = .words(AuditOutcome.allCases.map(\.rawValue))
+  static let auditOutcome: SchemaShape = .words(AuditOutcome.allCases.map(\.rawValue))
   private static let auditVerdict: SchemaShape = .words(Audit.Verdict.allCases.map(\.rawValue))
   private static let auditStatus: SchemaShape = .told(
     "Only open and known results count towards the verdict, and only open ones towards the exit status.",
     .words(AuditTrial.Status.allCases.map(\.rawValue)))
-  private static let auditEvidence: SchemaShape = .told(
+  static let auditEvidence: SchemaShape = .told(
     "The counterexample, or the reason for the outcome.", .list(.text))
-  private static let auditScenario: SchemaShape = .told(
+  static let auditScenario: SchemaShape = .told(
     "For a hazard, the YAML that replays it.", .maybe(.text))
 
   static let audit: SchemaShape.Members = [

@@ -3,8 +3,18 @@
 import Auditing
 import Histories
 
+/// The output formats of `splitbrain audit`.
+package protocol AuditPresentation {
+  var text: String { get }
+  var json: JSON { get }
+  var markdown: String { get }
+  var annotations: [Annotation] { get }
+  var scenarios: [(name: String, text: String)] { get }
+  func page(command: String) -> String
+}
+
 /// Presents an audit.
-package struct AuditReport {
+package struct AuditReport: AuditPresentation {
   /// One hazardous case.
   typealias Entry = (finding: AuditFinding, trial: AuditTrial)
 

@@ -154,12 +154,12 @@ extension AuditReport {
       + shortened(items, most: most).map { "  " + $0.oneLine.cut(to: width - 2) }
   }
 
-  private static func shortened(_ items: [String], most: Int) -> [String] {
+  static func shortened(_ items: [String], most: Int) -> [String] {
     items.count > most + 1
       ? items.prefix(most) + ["and \(grouped(items.count - most)) more"] : items
   }
 
-  private static func wrapped(_ text: String, _ indent: Int, _ later: Int) -> [String] {
+  static func wrapped(_ text: String, _ indent: Int, _ later: Int) -> [String] {
     let line: String = String(repeating: " ", count: indent) + text.oneLine
     return TextTable.wrapped(line, width: width, indent: later).map { $0.cut(to: width) }
   }

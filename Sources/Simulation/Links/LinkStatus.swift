@@ -35,12 +35,17 @@ package struct LinkEvent: Sendable {
   package let link: ReplicationLink
   /// Why it stopped, or what happened.
   package let detail: String
+
+  package init(at: Instant, kind: Kind, link: ReplicationLink, detail: String) {
+    (self.at, self.kind, self.link, self.detail) = (at, kind, link, detail)
+  }
 }
 
 /// The events of links, and the most bytes of log that one link has held back.
 @usableFromInline package struct LinkLog: Sendable {
   package var events: [LinkEvent] = []
-  package var mostRetainedBytes: Int64 = 0
+  /// Nil for real servers.
+  package var mostRetainedBytes: Int64? = 0
 
   @usableFromInline package init() {}
 
@@ -48,7 +53,7 @@ package struct LinkEvent: Sendable {
     events = logs.flatMap(\.events).enumerated().sorted {
       ($0.element.at, $0.offset) < ($1.element.at, $1.offset)
     }.map(\.element)
-    mostRetainedBytes = logs.map(\.mostRetainedBytes).max() ?? 0
+    mostRetainedBytes = logs.compactMap(\.mostRetainedBytes).max() ?? 0
   }
 }
 

@@ -15,8 +15,10 @@ final class OriginalSQL: ServerDialect {
   private let transactions: [SQLTransaction]
   /// One for each transaction, after `prepareTransactions`.
   private let prepared = Mutex<[OriginalTransaction]>([])
+  private let isJournaled: Bool
 
-  init(_ scenario: Scenario, schema: SQLSource, _ database: UserDatabase) {
+  init(_ scenario: Scenario, schema: SQLSource, _ database: UserDatabase, isJournaled: Bool) {
+    self.isJournaled = isJournaled
     (self.scenario, self.schema, self.database) = (scenario, schema, database)
     transactions = scenario.sql?.transactions ?? []
   }
@@ -67,7 +69,7 @@ final class OriginalSQL: ServerDialect {
     for transaction in transactions {
       do {
         all.append(
-          try OriginalTransaction(transaction, isolation: scenario.sql?.isolation, on: connection))
+          try OriginalTransaction(transaction, isolation: scenario.sql?.isolation, isJournaled: isJournaled, on: connection))
       } catch let failure as SQLFailure {
         problems += transaction.source.refusal(
           at: failure.offset ?? 0, failure.message, in: scenario.text)

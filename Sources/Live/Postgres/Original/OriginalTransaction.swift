@@ -43,6 +43,7 @@ struct OriginalTransaction: Sendable {
 
   private let transaction: SQLTransaction
   private let level: IsolationLevel?
+  private let isJournaled: Bool
   private var begin: String = "BEGIN"
   private var steps: [Step] = []
 
@@ -50,9 +51,10 @@ struct OriginalTransaction: Sendable {
   ///
   /// - Throws: `SQLFailure` for a statement that PostgreSQL rejects.
   init(
-    _ transaction: SQLTransaction, isolation: IsolationOptions?, on connection: PostgresConnection
+    _ transaction: SQLTransaction, isolation: IsolationOptions?, isJournaled: Bool, on connection: PostgresConnection
   ) throws {
     (self.transaction, level) = (transaction, isolation.map { transaction.level ?? $0.level })
+    self.isJournaled = isJournaled
     let nulls: [String: String] = parameters(transaction.parameters.map { _ in .null })
     var results: [String: (step: Int, column: Int, type: String)] = [:]
     for statement in try OriginalStatement.all(in: transaction.source.text) {
@@ -61,12 +63,12 @@ struct OriginalTransaction: Sendable {
         begin = statement.text()
         continue
       case .commit: continue
-      case .truncate:
+      case .truncate where isJournaled:
         throw SQLFailure(
           "TRUNCATE cannot run live, because the journal does not see the rows that it deletes",
           at: statement.offset)
-      // GRANT, COMMENT and the like change no result, and the schema is frozen during the load.
-      case .ignored where statement.text().prefixMatch(of: /(?i)set|select/) == nil: continue
+      // GRANT, COMMENT and the like change no result.
+      case .ignored where statement.text().prefixMatch(of: /(?i)set|select|create\s+schema/) == nil: continue
       default: break
       }
       var step = Step(
@@ -76,6 +78,14 @@ struct OriginalTransaction: Sendable {
         guard let (source, column, type) = results[name] else { continue }
         steps[source].outputs.insert(column)
         step.inputs[name] = "((SELECT splitbrain.load('\(source).\(column)'))::\(type))"
+      }
+      // The server does not have the schema of this statement yet.
+      guard transaction.migration.isEmpty, transaction.fitsInitialSchema else {
+        guard statement.parameterNames.allSatisfy({ nulls[$0] != nil }) else {
+          throw SQLFailure("in a live run, a transaction that needs a later schema cannot use its own results", at: statement.offset)
+        }
+        steps.append(step)
+        continue
       }
       do {
         let columns = try connection.resultColumns(of: Self.sql(of: step, nulls))
@@ -99,7 +109,11 @@ struct OriginalTransaction: Sendable {
   func pipeline(of call: Call, endingWith last: [String]) -> PostgresConnection.Pipeline {
     let parameters: [String: String] = parameters(call.arguments)
     let positions: Range<Int> =
-      call.step.map { transaction.requests[$0.index] } ?? transaction.syntax.indices
+      !transaction.migration.isEmpty ? 0..<1 : call.step.map { transaction.requests[$0.index] } ?? transaction.syntax.indices
+    if steps.count == 1, case .definition = steps[0].statement.kind {
+      // Outside a block, it can be CONCURRENTLY.
+      return [["ROLLBACK"], [steps[0].statement.text()], []]
+    }
     var (groups, group): (PostgresConnection.Pipeline, [String]) = ([], [])
     if !call.traits.contains(.continues) {
       // A client's last transaction may have failed. DEALLOCATE takes a snapshot, so it must precede BEGIN.
@@ -117,7 +131,7 @@ struct OriginalTransaction: Sendable {
         group.append(
           Self.storing(
             step.outputs, of: sql, step: index,
-            snapshotOf: transaction.needsSnapshot(of: step.position) ? step.position : nil))
+            snapshotOf: isJournaled && transaction.needsSnapshot(of: step.position) ? step.position : nil))
       }
     }
     guard !call.traits.contains(.staysOpen) else { return groups + [group, []] }

@@ -182,7 +182,7 @@ extension MultiWriter.Member: LinkedReplica {
   mutating func limitRetainedLog(_ node: inout Node<MultiWriter.Message>) {
     for peer in outbox.peers.indices where outbox.peers[peer].hasSlot {
       let bytes: Int64 = outbox.retainedBytes(for: peer)
-      node.linkLog.mostRetainedBytes = max(node.linkLog.mostRetainedBytes, bytes)
+      node.linkLog.mostRetainedBytes = max(node.linkLog.mostRetainedBytes ?? 0, bytes)
       if bytes > plan.links.mostRetainedBytes ?? .max {
         invalidateSlot(for: Region.ID(peer), by: "max-retained-log", &node)
       }

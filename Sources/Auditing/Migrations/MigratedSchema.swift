@@ -1,0 +1,112 @@
+// A schema before and after a migration, and the tables that the migration affects.
+
+import Relational
+import SQLExecution
+import SQLSchema
+import SQLSyntax
+import Support
+
+/// Both states of a schema.
+struct MigratedSchema: Sendable {
+  /// An affected table, with its position in each state that has it.
+  struct Table: Sendable {
+    let name: String
+    let before: Int?
+    let after: Int?
+  }
+
+  let before: AuditSchema
+  let after: AuditSchema
+  private(set) var tables: [Table] = []
+  /// What every test needs from the earlier schema: tables, other objects, and the plain indexes that a slice lacks.
+  private var (needed, names, indexes): ([Int], [String], String) = ([], [], "")
+
+  /// Returns nil if a statement does not fit the schema, and adds it to the script's gaps.
+  init?(_ before: AuditSchema, _ script: inout MigrationScript) throws(AuditError) {
+    guard let runnable = before.runnable else {
+      script.refuse("the migration", "only migrations of PostgreSQL are modeled", at: 0)
+      return nil
+    }
+    names = script.statements.flatMap { Self.names(in: $0.sql) }.distinct
+    var owners: [String] = []
+    for table in before.original.tables {
+      for index in table.constraints where index.name.map(names.contains) == true {
+        owners.append(table.name)
+        guard index.kind == .index else { continue }
+        let columns: [String] = index.columnNames.isEmpty ? [table.columns[0].name.last] : index.columnNames
+        indexes += "CREATE INDEX \((index.name ?? "").sqlName) ON \(table.name.sqlPath) (\(columns.map(\.sqlName).joined(separator: ", ")));\n"
+      }
+    }
+    let whole: String = runnable.definitions.all.map(\.sql).joined() + indexes
+    guard let (first, last) = Self.apply(&script, to: whole) else { return nil }
+    let ddl: String = script.statements.filter { !$0.changesRows }.map { $0.sql + "\n;\n" }.joined()
+    // A schema must have a table, and the migration may drop the last one.
+    let spare: String = last.declared.tables.isEmpty ? "CREATE TABLE \" \" (id int PRIMARY KEY);" : ""
+    (self.before, after) = (before, try AuditSchema(SchemaSource(text: whole + ddl + spare), prefersPostgreSQL: true))
+    let named: Set<String> = Set(
+      owners + script.statements.flatMap { $0.definition?.tableNames.map(\.text) ?? Self.names(in: $0.sql) + $0.targets })
+    let (old, new): ([String: Set<String>], [String: Set<String>]) = (first.declared.outline, last.declared.outline)
+    // A table keeps its offset when it is renamed.
+    for offset in (first.declared.tables + last.declared.tables).map(\.offset).distinct {
+      let own: [String?] = [first, last].map { $0.declared.tables.first { $0.offset == offset }?.name }
+      let table: Table = Table(
+        name: own[1] ?? own[0] ?? "", before: own[0].flatMap(before.table(named:)), after: own[1].flatMap(after.table(named:)))
+      if own[0] != own[1] || named.contains(table.name) || old[table.name] != new[table.name]
+        || table.before.map({ before.slice([$0]) }) != table.after.map({ after.slice([$0]) })
+      {
+        tables.append(table)
+      }
+    }
+    needed = tables.compactMap(\.before).flatMap { [$0] + before.tables[$0].foreignKeys.map(\.parent) }
+  }
+
+  /// The names in a statement, also those in its strings, which can be a function's body or a sequence.
+  private static func names(in sql: String) -> [String] {
+    Lexeme.all(in: sql, dialect: .postgres).flatMap { token in
+      token.kind == .string ? Lexeme.all(in: token.text, dialect: .postgres) : [token]
+    }.filter(\.isName).map(\.text)
+  }
+
+  /// Resolves each statement against the whole schema, because a test has only a part of it.
+  private static func apply(_ script: inout MigrationScript, to ddl: String) -> (DatabaseSchema, DatabaseSchema)? {
+    var current: MigrationStatement?
+    do {
+      let declared: DeclaredSchema = try DeclaredSchema(Array(ddl.utf8), dialect: .postgres)
+      let order: [String] = declared.tables.map(\.name) + script.statements.compactMap(\.definition).flatMap(\.newTables)
+      let first: DatabaseSchema = try DatabaseSchema(declared, order: order.distinct)
+      var last: DatabaseSchema = first
+      for statement in script.statements {
+        current = statement
+        if statement.changesRows {
+          _ = try PreparedTransaction(Array(statement.sql.utf8), parameters: [], last)
+        } else {
+          last = try SchemaChange(statement.sql, on: last).schema
+        }
+      }
+      return (first, last)
+    } catch {
+      let failure: SQLFailure = error as? SQLFailure ?? SQLFailure("\(error)")
+      script.refuse(current?.sql ?? "the schema", failure.message, at: current.map { $0.offset + (failure.offset ?? 0) } ?? 0)
+      return nil
+    }
+  }
+
+  /// Returns the part of the earlier schema that the migration and a write need, with the write's initial rows.
+  func loaded(_ write: MigrationWrite) -> LoadedExperiment {
+    let own: Experiment = write.experiment
+    var experiment: Experiment = write.isNew ? Experiment(tables: [], data: [], transactions: []) : own
+    experiment.names += names + (write.isNew ? own.tables.map { after.tables[$0].name } : [])
+    return LoadedExperiment(experiment, before, always: needed, suffix: indexes)
+  }
+
+  /// Updates that change nothing, and thereby send each row of the tables whose columns have changed.
+  var resendingUpdates: [String] {
+    tables.compactMap { table in
+      guard let old = table.before.map({ before.tables[$0] }), let new = table.after.map({ after.tables[$0] }),
+        old.types != new.types || old.columns.map(\.name) != new.columns.map(\.name),
+        let column = new.types.indices.last(where: { !new.columns[$0].isGenerated && new.declared.columns[$0].identity?.isAlways != true })
+      else { return nil }
+      return "UPDATE \(new.sqlName) SET \(new.sqlName(of: column)) = \(new.sqlName(of: column))"
+    }
+  }
+}

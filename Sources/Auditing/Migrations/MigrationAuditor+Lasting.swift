@@ -1,0 +1,70 @@
+// The hazards that stay after a migration, and the parts of its inputs that could hide one.
+
+extension MigrationAuditor {
+  /// Audits the affected tables before and after. Names can change, so a hazard is new if its table has more of its kind than before.
+  func addLastingHazards(to audit: inout MigrationAudit) throws(AuditError) {
+    let before: [AuditFinding] = try findings(of: old)
+    let after: [AuditFinding] = try findings(of: new)
+    let written: Set<Int>? = old.replay.map { _ in Set(old.types.flatMap(\.writtenTables)) }
+    for table in schema.tables where table.before.flatMap({ written?.contains($0) }) != false {
+      let earlier: [AuditFinding] = before.filter { $0.table == table.before.map { schema.before.tables[$0].name } }
+      let later: [AuditFinding] = after.filter { $0.table == table.name && table.after != nil }
+      for var finding in later {
+        finding.trials = finding.trials.filter { trial in
+          func alike(_ all: [AuditFinding]) -> [String] {
+            all.filter { other in
+              other.preset == finding.preset && other.kind == finding.kind
+                && other.trials.contains { $0.counts && $0.race == trial.race && $0.outcome >= trial.outcome }
+            }.map(\.subject)
+          }
+          // Two writes of the same row conflict in every table. The audit of the schema reports that.
+          let isCommon: Bool =
+            trial.race.rank == 2 && (finding.kind == .primaryKey || finding.kind == .noPrimaryKey)
+            || [.increments, .columns].contains(trial.race) && [.writeDiscarded, .diverges].contains(trial.outcome)
+          return trial.counts && trial.outcome > .preserved && !isCommon && alike(later).count > alike(earlier).count
+            && !alike(earlier).contains(finding.subject)
+        }
+        guard !finding.trials.isEmpty else { continue }
+        finding.position = position(of: table.name)
+        if finding.outcome.isHazard {
+          audit.lasting.append(finding)
+        } else {
+          audit.gaps.append(AuditGap("\(table.name): \(finding.subject)", finding.worst.evidence.joined(separator: " "), at: finding.position))
+        }
+      }
+    }
+  }
+
+  /// An assumption may name a table that only one state has.
+  private func findings(of auditor: Auditor) throws(AuditError) -> [AuditFinding] {
+    var fitting: AuditAssumptions = AuditAssumptions()
+    for (_, path) in AuditAssumptions.lists {
+      for value in options.assumptions[keyPath: path] {
+        var one: AuditAssumptions = AuditAssumptions()
+        one[keyPath: path] = [value]
+        if (try? WriteRules(one, auditor.schema)) != nil {
+          fitting[keyPath: path].append(value)
+        } else {
+          _ = try WriteRules(one, auditor === old ? schema.after : schema.before)
+        }
+      }
+    }
+    return auditor.findings(try auditor.bench(for: options.settings), try WriteRules(fitting, auditor.schema), nil)
+  }
+
+  /// Logged writes that could not be run, and rules of the affected tables that the model lacks.
+  var gapsOfInputs: [AuditGap] {
+    var all: [AuditGap] = (old.replay?.coverage.problems ?? []).filter(\.writes).map {
+      AuditGap($0.statement, $0.reason, at: (options.log ?? "", $0.line))
+    }
+    if old.replay != nil, all.isEmpty, !old.types.contains(where: \.writes) {
+      all.append(AuditGap("the log", "it has no committed write; record the application while it writes", at: (options.log ?? "", 1)))
+    }
+    let affected: [Int] = schema.tables.compactMap(\.before)
+    for omission in schema.before.omissions where omission.canHideHazard || omission.kind == "generated column" {
+      guard omission.table.map(affected.contains) ?? !affected.isEmpty else { continue }
+      all.append(AuditGap("\(omission.kind) \(omission.name)", omission.reason, at: schema.before.source.position(ofLine: omission.line)))
+    }
+    return all
+  }
+}

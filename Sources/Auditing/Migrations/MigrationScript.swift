@@ -1,0 +1,126 @@
+// Reads the SQL of a migration, as Django's sqlmigrate, Alembic's --sql, Prisma and Flyway write it.
+
+import Relational
+import SQLSyntax
+import Support
+
+/// A statement of a migration that changes the schema or rows.
+package struct MigrationStatement: Sendable {
+  package let sql: String
+  package let position: (path: String, line: Int)
+  /// Its first byte in the migration.
+  let offset: Int
+  /// Statements with the same number are one transaction.
+  let transaction: Int
+  /// Nil if it changes rows.
+  var definition: Syntax.Definition?
+  /// The tables whose rows it changes, and the terms of its `WHERE`.
+  var targets: [String] = []
+  var conditions: [String] = []
+  /// Whether it cannot run inside a transaction.
+  var isConcurrent: Bool = false
+
+  package var changesRows: Bool { definition == nil }
+}
+
+/// The statements of a migration. Those outside `BEGIN` and `COMMIT` are one transaction, as Flyway and Prisma run them.
+struct MigrationScript {
+  let source: SchemaSource
+  private(set) var statements: [MigrationStatement] = []
+  /// The statements that cannot be modeled.
+  private(set) var gaps: [AuditGap] = []
+  private(set) var notes: [String] = []
+  private let ends: [Int]
+
+  init(_ source: SchemaSource) throws(AuditError) {
+    let bytes: [UInt8] = Array(source.text.utf8)
+    (self.source, ends) = (source, bytes.indices.filter { bytes[$0] == 10 })
+    guard bytes.contains(where: { $0 > 32 }) else {
+      throw source.error(SQLError("the migration is empty"))
+    }
+    for (start, end) in zip([-1] + ends, ends + [bytes.count])
+    where source.text[bytes: start + 1..<end].containsBytes(of: "CANNOT BE WRITTEN AS SQL") {
+      refuse("an operation in Python", "its SQL is not in the file", at: start + 1)
+    }
+    var (parser, transaction): (SQLParser, Int) = (SQLParser(bytes), 0)
+    do {
+      while let statement = try parser.next() {
+        let isAlone: Bool = statement.text.tokens.prefix(4).contains { $0.key == "concurrently" }
+        if isAlone { transaction += 1 }
+        add(statement, transaction: &transaction, isConcurrent: isAlone)
+        if isAlone { transaction += 1 }
+      }
+    } catch { throw source.error(SQLError(error, in: source.text)) }
+  }
+
+  private mutating func add(_ statement: Syntax.Statement, transaction: inout Int, isConcurrent: Bool) {
+    let (tokens, start): ([Lexeme], Int) = (statement.text.tokens, statement.range.lowerBound)
+    var own: MigrationStatement = MigrationStatement(
+      sql: source.text[bytes: statement.range], position: position(of: start), offset: start, transaction: transaction)
+    func unsupported(_ reason: String = "the statement is not modeled") { refuse(own.sql, reason, at: start) }
+    guard !tokens.prefix(6).contains(where: { $0.isName && $0.text == "alembic_version" }) else {
+      notes = ["The statements on alembic_version were left out. Keep that table out of replication, or stamp it in one region."]
+      return
+    }
+    switch statement.kind {
+    case .begin, .commit: return transaction += 1
+    case .lock, .setTimeout, .setConstraints, .setTransaction, .use(nil): return
+    case .ignored: return Self.isHarmless(tokens) ? () : unsupported()
+    case .unparsed(let failure): return refuse(own.sql, failure.message, at: failure.offset ?? start)
+    case .definition(let definition):
+      guard !definition.changesPartitions else { return unsupported("changes of partitions are not modeled") }
+      (own.definition, own.isConcurrent) = (definition, isConcurrent)
+    case .truncate(let tables, _): own.targets = tables.map(\.name.text)
+    case .query(let query):
+      guard case .write(let write) = query.body else {
+        return unsupported("only DDL, INSERT, UPDATE, DELETE and TRUNCATE are modeled")
+      }
+      own.targets = [write.table.text]
+      own.conditions = (write.kind == .insert ? [] : write.condition.map(Self.terms) ?? []).map { source.text[bytes: $0.range] }
+    default: return unsupported()
+    }
+    statements.append(own)
+  }
+
+  /// A schema's reader ignores more than a migration can: a change of an owner or a revoked right can stop a link.
+  private static func isHarmless(_ tokens: [Lexeme]) -> Bool {
+    let keys: [String] = tokens.map(\.key)
+    return keys[0] == "alter"
+      ? keys.starts(with: ["alter", "index"]) && !keys.contains("attach") || keys.contains("grant")
+      : keys[0] != "revoke" && (keys[0] != "drop" || !keys.contains { ["role", "user", "extension", "database"].contains($0) })
+  }
+
+  private static func terms(of condition: Syntax.Expression) -> [Syntax.Expression] {
+    if case .and = condition.kind { condition.operands.flatMap(terms) } else { [condition] }
+  }
+
+  func position(of offset: Int) -> (path: String, line: Int) {
+    source.position(ofLine: ends.partition { $0 >= offset } + 1)
+  }
+
+  mutating func refuse(_ subject: String, _ reason: String, at offset: Int) {
+    gaps.append(AuditGap(subject, reason, at: position(of: offset)))
+  }
+}
+
+extension AuditGap {
+  init(_ subject: String, _ reason: String, at position: (path: String, line: Int)) {
+    self.init(id: Array((subject + reason).utf8).checksum, subject: subject.oneLine, reason: reason, position: position, tables: [])
+  }
+}
+
+extension Syntax.Definition {
+  /// The model treats all partitions as their root, but replication does not.
+  fileprivate var changesPartitions: Bool {
+    switch self {
+    case .createTable(_, let clauses, _), .alterTable(_, let clauses, _):
+      clauses.contains {
+        switch $0.action {
+        case .partitionOf, .attachPartition: true
+        default: false
+        }
+      }
+    default: false
+    }
+  }
+}
