@@ -10,6 +10,9 @@ inputs:
   audit:
     description: Instead of a scenario, a schema file or a folder of migrations to audit.
     default: ""
+  migration:
+    description: With `audit`, a migration to check. The schema is then the one before it.
+    default: ""
   seeds:
     description: The number of seeds, starting at the scenario's seed.
     default: "100"
@@ -97,8 +100,12 @@ runs:
           echo "::error::Set one of the inputs 'scenario' and 'audit'"
           exit 64
         fi
+        if [[ -n $MIGRATION && -z $AUDIT ]]; then
+          echo "::error::The input 'migration' needs 'audit'"
+          exit 64
+        fi
         if [[ -n $AUDIT ]]; then
-          exec "$TOOL" audit "$AUDIT" --markdown "$GITHUB_STEP_SUMMARY" --sarif "$REPORTS/splitbrain.sarif" "${words[@]}"
+          exec "$TOOL" audit "$AUDIT" ${MIGRATION:+--migration "$MIGRATION"} --markdown "$GITHUB_STEP_SUMMARY" --sarif "$REPORTS/splitbrain.sarif" "${words[@]}"
         fi
         "$TOOL" run "$SCENARIO" --seeds "$SEEDS" --store memory --markdown "$GITHUB_STEP_SUMMARY" \
           --junit "$REPORTS/splitbrain.xml" --sarif "$REPORTS/splitbrain.sarif" "${words[@]}"
@@ -107,5 +114,6 @@ runs:
         REPORTS: ${{ steps.prepare.outputs.reports }}
         SCENARIO: ${{ inputs.scenario }}
         AUDIT: ${{ inputs.audit }}
+        MIGRATION: ${{ inputs.migration }}
         SEEDS: ${{ inputs.seeds }}
         OPTIONS: ${{ inputs.options }}

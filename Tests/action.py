@@ -97,7 +97,7 @@ class Job:
         log = self.temp / "builds"
         return log.read_text().count("built") if log.exists() else 0
 
-    def use(self, options: str, audit: str = "") -> Result:
+    def use(self, options: str, audit: str = "", migration: str = "") -> Result:
         action = yaml.safe_load((self.workspace / "action.yml").read_text())
         # Other expressions raise KeyError. In a container job, `runner.temp` and
         # `github.action_path` are wrong.
@@ -107,6 +107,7 @@ class Job:
         context |= {
             "inputs.scenario": "" if audit else "my scenario.yaml",
             "inputs.audit": audit,
+            "inputs.migration": migration,
             "inputs.seeds": "2",
             "inputs.options": options,
         }
@@ -197,6 +198,16 @@ class ActionTests(unittest.TestCase):
         self.assertIn("Not ready", (job.temp / "summary").read_text())
         passing = job.use("--single-writer t", audit="my schema.sql")
         self.assertEqual(passing.status, 0, passing.log)
+
+    def test_a_migration_is_reported_at_its_own_lines(self) -> None:
+        job = Job(self.folder, self.tool)
+        (job.workspace / "s.sql").write_text("CREATE TABLE t (id bigserial PRIMARY KEY, x int);")
+        for sql, status in [("CREATE INDEX ON t (x);", 0), ("\nALTER TABLE t ADD y int;", 1)]:
+            (job.workspace / "my change.sql").write_text(sql)
+            result = job.use("--preset pglogical", audit="s.sql", migration="my change.sql")
+            self.assertEqual(result.status, status, result.log)
+        self.assertIn("::error file=my change.sql,line=2", result.log)
+        self.assertIn("replicate_ddl_command", (job.temp / "summary").read_text())
 
     def test_two_uses_share_the_build_and_not_the_reports(self) -> None:
         job = Job(self.folder, self.tool)

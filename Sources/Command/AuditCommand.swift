@@ -31,7 +31,10 @@ struct AuditCommand: ParsableCommand {
     completion: .file())
   var schema: [String]
   @OptionGroup var log: LogOptions
-  @Option(help: ArgumentHelp("The SQL of a PostgreSQL migration that starts from the schema, or -.", valueName: "file"), completion: .file())
+  @Option(
+    help: ArgumentHelp(
+      "The SQL of a PostgreSQL migration that starts from the schema, or -.", valueName: "file"),
+    completion: .file())
   var migration: String?
   @Option(
     help: "A preset to test. Repeat it for several. Default: two that fit the schema's dialect.")
@@ -155,17 +158,24 @@ struct AuditCommand: ParsableCommand {
     if let migration {
       let audit: MigrationAudit = try LogOptions.reading { progress in
         all.progress = progress
-        return try MigrationAudit(planned, migration: SchemaSource(paths: [migration], skipsRows: false), all, catalog: ScenarioInput.catalog)
+        return try MigrationAudit(
+          planned, migration: SchemaSource(paths: [migration], skipsRows: false), all,
+          catalog: ScenarioInput.catalog)
       }
       return try finish(
-        MigrationReport(audit, file: migration, folder: out), presets: audit.products.map(\.design.name), audit.validity, audit.complaints)
+        MigrationReport(audit, file: migration, folder: out),
+        presets: audit.products.map(\.design.name), audit.validity, audit.complaints)
     }
-    let (audit, proposal) = try LogOptions.reading { progress -> (Audit, (plan: AuditPlan, verification: Audit)?) in
+    let (audit, proposal) = try LogOptions.reading {
+      progress -> (Audit, (plan: AuditPlan, verification: Audit)?) in
       var given: AuditOptions = options
       (given.progress, all.progress) = (progress, progress)
       return (
         try Audit(planned, all, catalog: ScenarioInput.catalog),
-        writePlan == nil ? nil : try AuditPlan.propose(for: source, given, extending: start, catalog: ScenarioInput.catalog)
+        writePlan == nil
+          ? nil
+          : try AuditPlan.propose(
+            for: source, given, extending: start, catalog: ScenarioInput.catalog)
       )
     }
     var report: AuditReport = AuditReport(audit, file: schema[0], folder: out)
@@ -176,7 +186,10 @@ struct AuditCommand: ParsableCommand {
     try finish(report, presets: audit.options.presets, audit.validity, audit.complaints)
   }
 
-  private func finish(_ report: some AuditPresentation, presets: [String], _ validity: Validity, _ complaints: [String]) throws {
+  private func finish(
+    _ report: some AuditPresentation, presets: [String], _ validity: Validity,
+    _ complaints: [String]
+  ) throws {
     try write(report, presets: presets)
     Terminal.out(format == .json ? report.json.text + "\n" : report.text)
     if format == .text { Terminal.annotate(report.annotations) }

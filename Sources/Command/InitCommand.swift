@@ -76,7 +76,8 @@ struct InitCommand: ParsableCommand {
   private func proposal(
     for file: String, name: String, at path: String, progress: (String, Double) -> Void
   ) throws -> String {
-    let schema: AuditSchema = try AuditSchema(SchemaSource(paths: [file]), prefersPostgreSQL: log.log != nil)
+    let schema: AuditSchema = try AuditSchema(
+      SchemaSource(paths: [file]), prefersPostgreSQL: log.log != nil)
     let schemaPath: String? =
       schema.source.isOneFile && ScenarioInput.isFile(file)
       ? Self.relativePath(of: file, from: path) : nil

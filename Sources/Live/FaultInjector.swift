@@ -76,11 +76,13 @@ final class FaultInjector: @unchecked Sendable {
     case .resume(let target):
       let region = resolve(target)
       if Self.release(&paused[region], fault) { system.servers[region.index].setPaused(false) }
-    case .command(.removeMember(let region), _): operate(for: fault) { try $0.obey(.removeMember(region), in: region) }
+    case .command(.removeMember(let region), _):
+      operate(for: fault) { try $0.obey(.removeMember(region), in: region) }
     case .command(let command, let target):
       let region: Region.ID = resolve(target)
       if !isDown(region) { operate(for: fault) { try $0.obey(command, in: region) } }
-    default: throw LiveError.failed("the fault action \(timed.action) was not refused at validation")
+    default:
+      throw LiveError.failed("the fault action \(timed.action) was not refused at validation")
     }
   }
 
@@ -91,7 +93,9 @@ final class FaultInjector: @unchecked Sendable {
     return faults?.isEmpty == true
   }
 
-  private func operate(for fault: Int, _ command: @escaping @Sendable (any LiveSystem) throws -> Void) {
+  private func operate(
+    for fault: Int, _ command: @escaping @Sendable (any LiveSystem) throws -> Void
+  ) {
     effects[fault, default: 0] += 1
     pendingCommands += 1
     let crashes = stops.count

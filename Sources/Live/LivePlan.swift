@@ -23,7 +23,11 @@ enum Product: String, CaseIterable {
     case .streaming, .streamingSync:
       ["primary": nil, "acknowledge": nil, "reads": ["primary", "local"], "forwarding": nil]
     case .logical: ["sequences": nil, "members": nil]
-    case .pglogical: ["sequences": nil, "members": nil, "insert_exists": ["earliest"], "update_origin_differs": ["earliest"]]
+    case .pglogical:
+      [
+        "sequences": nil, "members": nil, "insert_exists": ["earliest"],
+        "update_origin_differs": ["earliest"],
+      ]
     case .etcd:
       // `drop-early-reads` and `backtrack-by-entry` only tell the model which version of etcd is installed.
       [
@@ -114,14 +118,17 @@ struct LivePlan: Sendable {
   /// The regions that start with rows and links.
   var members: [Region.ID] {
     let names: [String] = strategy["members"]?.elements.map(\.plain) ?? []
-    return scenario.topology.ids.filter { names.isEmpty || names.contains(scenario.topology.name(of: $0)) }
+    return scenario.topology.ids.filter {
+      names.isEmpty || names.contains(scenario.topology.name(of: $0))
+    }
   }
 
   private var migrations: [MigrationPart] { scenario.sql?.transactions.flatMap(\.migration) ?? [] }
 
   /// Whether the schema or the links change during the run. Only the servers' final state is then observed.
   var hasOperations: Bool {
-    !migrations.isEmpty || members.count < scenario.topology.count || scenario.faults.contains { Product.operations.contains($0.kind) }
+    !migrations.isEmpty || members.count < scenario.topology.count
+      || scenario.faults.contains { Product.operations.contains($0.kind) }
   }
 
   var replicatesDDL: Bool { migrations.contains { $0.kind == .replicated } }
@@ -232,13 +239,24 @@ struct LivePlan: Sendable {
   private func checkOperations(_ problems: Problems) {
     let mark: Mark = scenario.source["workload"]?.mark ?? scenario.source.mark
     if hasOperations, scenario.sql?.database?.runsPostgreSQL != true {
-      problems.report(mark, "workload: on real servers, members and actions on links need kind: sql with dialect: postgresql")
+      problems.report(
+        mark,
+        "workload: on real servers, members and actions on links need kind: sql with dialect: postgresql"
+      )
     }
     if option("insert_exists") != option("update_origin_differs"), product == .pglogical {
-      problems.report(strategy.mark, "strategy: pglogical has one rule for insert_exists and update_origin_differs; set both to earliest")
+      problems.report(
+        strategy.mark,
+        "strategy: pglogical has one rule for insert_exists and update_origin_differs; set both to earliest"
+      )
     }
-    if replicatesDDL, let schemas = scenario.sql?.schemas, (0..<schemas.count).contains(where: { schemas[$0].hasFunctions }) {
-      problems.report(mark, "workload: replicate_ddl_command runs in a superuser's session, so a live run refuses it if the schema has functions")
+    if replicatesDDL, let schemas = scenario.sql?.schemas,
+      (0..<schemas.count).contains(where: { schemas[$0].hasFunctions })
+    {
+      problems.report(
+        mark,
+        "workload: replicate_ddl_command runs in a superuser's session, so a live run refuses it if the schema has functions"
+      )
     }
   }
 

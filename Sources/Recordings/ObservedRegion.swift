@@ -20,7 +20,8 @@ package struct ObservedRegion: Sendable {
 
 /// What the links of real servers did in a run with DDL or an operator's actions. Such a run shows final rows, but not their writers.
 package struct ObservedOperations: Sendable {
-  package static let limit: String = "with DDL or an operator's actions, only the final rows of a real server are observed"
+  package static let limit: String =
+    "with DDL or an operator's actions, only the final rows of a real server are observed"
 
   /// The links that fail at the end, each with its error.
   package var stopped: [(link: ReplicationLink, error: String)] = []

@@ -106,10 +106,18 @@ struct LinkCommands {
   /// - Parameter tables: The new tables, if they are known.
   func refresh(_ link: ReplicationLink, copiesData: Bool, tables: [String]?) -> [String] {
     guard isPglogical else {
-      return [psql(in: link.to, "ALTER SUBSCRIPTION \(name("SUBSCRIPTION", link)) REFRESH PUBLICATION WITH (copy_data = \(copiesData))")]
+      return [
+        psql(
+          in: link.to,
+          "ALTER SUBSCRIPTION \(name("SUBSCRIPTION", link)) REFRESH PUBLICATION WITH (copy_data = \(copiesData))"
+        )
+      ]
     }
     return (tables?.map(\.sqlPath) ?? ["<NEW-TABLE>"]).map {
-      psql(in: link.from, "SELECT pglogical.replication_set_add_table('default', \($0.sqlString), synchronize_data := \(copiesData))")
+      psql(
+        in: link.from,
+        "SELECT pglogical.replication_set_add_table('default', \($0.sqlString), synchronize_data := \(copiesData))"
+      )
     }
   }
 

@@ -33,7 +33,14 @@ extension Run {
     let late = faults.first(where: \.isLate)
     return "\(subject) \(Phrase.list(findings))\(serviceClause)"
       + (late.map { ", but the load ended before \($0.kind) took effect" } ?? "") + "."
-      + lostDiskSentence
+      + lostDiskSentence + resumedLinkSentence
+  }
+
+  /// A link that is still stopped is a violation, but one that has resumed would go unmentioned.
+  private var resumedLinkSentence: String {
+    let stops: Int = measures.linkLog?.events.count { $0.kind == .stopped } ?? 0
+    return stops == 0 || sql?.stoppedLinks.isEmpty == false
+      ? "" : " Replication stopped \(stops == 1 ? "once" : "\(grouped(stops)) times"), and resumed."
   }
 
   private var lostDiskSentence: String {

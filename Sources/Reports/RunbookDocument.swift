@@ -74,10 +74,16 @@ package struct RunbookDocument {
     worst == .holds && !survey.isVerified ? .violated : worst
   }
 
+  private var changesLinks: Bool {
+    plan.runbook.failOver.steps.contains {
+      $0.order.link != nil || $0.order.action == .removeMember
+    }
+  }
+
   /// The whole document.
   package var text: String {
     let body =
-      expectations + steps(of: 0, "Fail over")
+      expectations + steps(of: 0, changesLinks ? "Steps" : "Fail over")
       + (plan.runbook.failBack == nil ? [] : steps(of: 1, "Fail back"))
     let lines = heading + whenToUse + before(body) + body + evidence
     return lines.joined(separator: "\n") + "\n"
@@ -250,12 +256,12 @@ extension RunbookMilestone {
   fileprivate var meaning: String {
     switch self {
     case .detected: "the failure is detected"
-    case .decided: "the decision to fail over is made"
-    case .executed: "the last failover command is issued"
+    case .decided: "the decision to act is made"
+    case .executed: "the last command is issued"
     case .switched: "DNS or routing stops sending clients to the region"
     case .drained: "95 % of its clients have failed over"
     case .recovered: "clients everywhere can write again (RTO)"
-    case .failedOver: "the last failover step is verified"
+    case .failedOver: "the last step is verified"
     }
   }
 }

@@ -50,7 +50,7 @@ enum RunbookNames {
     ("ORIGIN-GROUP", "name of the origin group"),
     ("NEW-TABLE", "each table that DDL has created"),
     ("PROFILE", "name of the routing profile"),
-    ("PUBLICATION", "name of the publication FOR ALL TABLES"),
+    ("PUBLICATION", "name of the publication"),
     ("REGION-OF-THE-PRESENT-PRIMARY", "the region of the current primary"),
     ("REPLICA-IN", "name of the database replica in that region"),
     ("RESOURCE-GROUP", "name of the resource group"),

@@ -60,7 +60,7 @@ import Testing
     #expect(error?.description.contains("did you mean 'shops'") == true)
   }
 
-  @Test(arguments: [true, false]) func aWrittenPlanPasses(prefersPostgreSQL: Bool) throws {
+  @Test(arguments: [true, false]) func aWrittenPlanPasses(hasLog: Bool) throws {
     let folder = Folder()
     var source = SchemaSource(text: Shop.schema + "CREATE UNLOGGED TABLE visit_log (path text);")
     var options = AuditOptions()

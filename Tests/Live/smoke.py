@@ -417,6 +417,42 @@ class Refusals(LiveTest):
             self.assertRegex(errors, re.compile(r"\A.* was not found .*; install it with .*\n\Z"))
 
 
+class Operations(LiveTest):
+    def confirm_script(self, preset: str, script: list[str], more: str = "") -> dict[str, Any]:
+        """Each step is `seconds region SQL`."""
+        steps = [step.split(" ", 2) for step in script]
+        lines = [
+            f'  - {{at: {at}s, client: {region}/0, sql: "{sql}"}}\n' for at, region, sql in steps
+        ]
+        scenario = POSTGRESQL.split("script:")[0].replace("pglogical", preset)
+        scenario += f"script:\n{''.join(lines)}duration: {int(steps[-1][0]) + 1}s\n{more}"
+        return self.confirm(self.write(scenario), *PATIENT)
+
+    def test_a_failing_migration(self) -> None:
+        script = ["1 a ALTER TABLE t ADD y integer", "2 a INSERT INTO t VALUES (1, 1)"]
+        expect = "expect: {converged: violated, no-stopped-links: violated, link-stops: '== 1'}"
+        report = self.confirm_script("postgres-logical", script, expect)
+        self.assertEqual(report["real"]["stoppedLinks"], ["a to b"])
+        self.assertEqual(report["real"]["rows"], {"a": {"t": [[1, 1, None]]}, "b": {"t": []}})
+
+    def test_a_safe_migration(self) -> None:
+        ddl = "SET LOCAL search_path = public; ALTER TABLE t ADD y integer DEFAULT 7"
+        script = [
+            "1 b INSERT INTO t VALUES (2, 2)",
+            f"2 a SELECT pglogical.replicate_ddl_command('{ddl}')",
+            "3 a INSERT INTO t VALUES (1, 1, 1)",
+        ]
+        report = self.confirm_script("pglogical", script, "expect: {link-stops: '== 0'}")
+        self.assertEqual(report["real"]["rows"]["b"], {"t": [[1, 1, 1], [2, 2, 7]]})
+
+    def test_a_join(self) -> None:
+        script = ["1 a INSERT INTO t VALUES (1, 1)", "6 a INSERT INTO t VALUES (2, 2)"]
+        join = "faults: [{at: 3s, subscribe: {from: a, to: b}}]"
+        for preset in ["postgres-logical", "pglogical"]:
+            report = self.confirm_script(f"{preset}, members: [a]", script, join)
+            self.assertEqual(report["real"]["rows"]["b"], {"t": [[1, 1], [2, 2]]})
+
+
 class Safety(LiveTest):
     def end_while_paused(self, number: signal.Signals) -> int:
         scenario = self.write(

@@ -41,6 +41,7 @@ strategy:
   truncate-referenced-tables: false
   replicate-ddl-command: true
   binary-values: true
+  drop-needs-cascade: true
   new-tables: origin
   atomic-copy: true
 workload:

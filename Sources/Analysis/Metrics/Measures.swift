@@ -230,7 +230,9 @@ extension Measures {
       ? nil : sql?.lostUpdates.count ?? Self.lostUpdates(history, facts, scenario)
 
     contention = recording.sql?.contention
-    (linkLog, regionsWithoutData) = (simulation?.linkLog ?? recording.sql?.operations?.linkLog, recording.regionsWithoutData)
+    (linkLog, regionsWithoutData) = (
+      simulation?.linkLog ?? recording.sql?.operations?.linkLog, recording.regionsWithoutData
+    )
     transactionRetries = recording.sql?.isolation == nil ? nil : clients.transactionRetries
 
     let links = simulation?.links ?? []

@@ -144,7 +144,14 @@ struct SQLChecks {
       }
     }
     let halted: [() -> Anomaly] = evidence.halted.map { link, _, reason in
-      { Anomaly("replication-stopped", stating: [Escape.terminal("the link from \(link.text(in: evidence.topology)) has stopped: \(reason)")]) }
+      {
+        Anomaly(
+          "replication-stopped",
+          stating: [
+            Escape.terminal(
+              "the link from \(link.text(in: evidence.topology)) has stopped: \(reason)")
+          ])
+      }
     }
     return verdict(
       Guarantee.noStoppedLinks.rawValue, stopped + halted, judged: 1,

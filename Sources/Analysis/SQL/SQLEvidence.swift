@@ -64,7 +64,10 @@ struct SQLEvidence: Sendable {
     halted =
       record.operations?.stopped.map { ($0, Conflict.Kind(postgreSQLError: $1), $1) }
       ?? recording.invalidatedLinks.map {
-        ($0, .slotInvalidated, "slot_invalidated: the origin has discarded the log, so only a new subscription helps")
+        (
+          $0, .slotInvalidated,
+          "slot_invalidated: the origin has discarded the log, so only a new subscription helps"
+        )
       }
     let versions = VersionTree(record, isAcknowledged: isAcknowledged)
     if strategy.schema(in: topology).tables.contains(Conflict.table) {
@@ -110,6 +113,13 @@ struct SQLEvidence: Sendable {
       switch entry.conflict.outcome {
       case .stopped: stopped.append(entry)
       case .merged: merged.append(entry)
+      // A later copy of the table can bring a change that its link had dropped.
+      case .notSent
+      where entry.conflict.kind == .notSubscribed
+        && regions.indices.allSatisfy({
+          versions.descends(row(entry.key, in: $0).writer, from: entry.loser, at: entry.key)
+        }):
+        continue
       case .transactionSkipped, .notSent: discarded.append(entry)
       case .overwritten, .skipped:
         // A third region can receive two changes out of order. The earlier one is then superseded, and not discarded.

@@ -85,19 +85,31 @@ package struct SQLFindings: Sendable {
     }
       + evidence.halted.map { link, kind, reason in
         StoppedLink(
-          from: evidence.topology.name(of: link.from), to: evidence.topology.name(of: link.to), transaction: "", row: "", conflict: kind, reason: reason)
+          from: evidence.topology.name(of: link.from), to: evidence.topology.name(of: link.to),
+          transaction: "", row: "", conflict: kind, reason: reason)
       }
   }
 
   package var schemaDifferences: [String] { evidence.schemaDifferences }
 
   /// What the first call of a transaction did. The failure is nil if it committed.
-  package func outcome(ofTransaction index: Int) -> (failure: String?, changes: [(table: String, changesValues: Bool)]) {
+  package func outcome(ofTransaction index: Int) -> (
+    failure: String?, changes: [(table: String, changesValues: Bool)]
+  ) {
     let record: SQLRecord = evidence.record
-    guard let row = record.calls.firstIndex(where: { $0.transaction == index }) else { return ("it never started", []) }
+    guard let row = record.calls.firstIndex(where: { $0.transaction == index }) else {
+      return ("it never started", [])
+    }
     let execution: Execution? = record.execution(of: row)
-    guard evidence.history.completions[row] == .ok else { return (execution?.failure ?? "it was not acknowledged", []) }
-    return (nil, (execution?.writes ?? []).map { (record.rows.database.tables[$0.after.table].name, $0.before.values != $0.after.values) })
+    guard evidence.history.completions[row] == .ok else {
+      return (execution?.failure ?? "it was not acknowledged", [])
+    }
+    return (
+      nil,
+      (execution?.writes ?? []).map {
+        (record.rows.database.tables[$0.after.table].name, $0.before.values != $0.after.values)
+      }
+    )
   }
 
   package var transactions: [TransactionCount] {

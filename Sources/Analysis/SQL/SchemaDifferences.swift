@@ -60,9 +60,13 @@ extension Conflict.Kind {
   /// The kind that a real apply worker's error suggests.
   init(postgreSQLError error: String) {
     let signs: [(text: String, kind: Conflict.Kind)] = [
-      ("slot", .slotInvalidated), ("multiple unique", .multipleUniqueConflicts), ("duplicate key", .insertExists),
+      ("slot", .slotInvalidated), ("multiple unique", .multipleUniqueConflicts),
+      ("duplicate key", .insertExists),
       ("initialization", .copyFailed), ("violates", .constraintViolation),
     ]
-    self = Self.allCases.first { error.contains("conflict=\($0.rawValue)") } ?? signs.first { error.contains($0.text) }?.kind ?? .schemaMismatch
+    self =
+      Self.allCases.first { error.contains("conflict=\($0.rawValue)") } ?? signs.first {
+        error.contains($0.text)
+      }?.kind ?? .schemaMismatch
   }
 }

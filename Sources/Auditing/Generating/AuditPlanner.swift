@@ -24,7 +24,10 @@ struct AuditPlanner {
       tests += table.foreignKeys.map { test(of: $0, in: index) }
       tests += table.ownChecks.map { test(ofCheck: $0, in: index) }
     }
-    return tests + schema.triggers.filter { schema.table(named: $0.table).flatMap { only?.contains($0) } != false }.compactMap(test(ofTrigger:))
+    return tests
+      + schema.triggers.filter {
+        schema.table(named: $0.table).flatMap { only?.contains($0) } != false
+      }.compactMap(test(ofTrigger:))
   }
 
   /// - Parameter kinds: The write of each region to the table.
@@ -151,8 +154,13 @@ struct AuditPlanner {
     let (random, counted): ([Int], [Int]) = (
       own.filter(table.isRandom), own.filter(table.isCounted)
     )
+    // An index that has the whole of a random key cannot collide either.
+    let differing: [Int] =
+      random
+      + (table.keySource.race == .randomKeys && table.key.allSatisfy(columns.contains)
+        ? table.key : [])
     let race: AuditCase.Race =
-      !random.isEmpty ? .randomKeys : counted.isEmpty ? .duplicateInserts : .countedKeys
+      !differing.isEmpty ? .randomKeys : counted.isEmpty ? .duplicateInserts : .countedKeys
     var test: AuditTest = AuditTest(
       kind: .unique, table: index, subject: subject,
       offset: schema.offset(of: index, .unique, columns: columns),
@@ -161,7 +169,7 @@ struct AuditPlanner {
       makeCase(race, on: index, .insert, .insert) { fixture in
         let one: SampleRow = try fixture.prepare(request(3))
         let other: SampleRow = try fixture.prepare(
-          request(4, one.only(columns.filter { !random.contains($0) })))
+          request(4, one.only(columns.filter { !differing.contains($0) })))
         let inserts: [String] = [one, other].map { row in
           table.insertion(of: row.filter { !(random + counted).contains($0.key) })
         }

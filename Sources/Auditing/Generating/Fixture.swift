@@ -53,7 +53,8 @@ struct Fixture {
     for key in schema.tables[table].foreignKeys {
       let values: [Datum] = key.columns.map { row[$0] ?? .null }
       guard !values.contains(.null) else { continue }
-      try storeParent(with: SampleRow(zip(key.parentColumns, values)) { first, _ in first }, in: key.parent)
+      try storeParent(
+        with: SampleRow(zip(key.parentColumns, values)) { first, _ in first }, in: key.parent)
     }
   }
 
@@ -61,9 +62,16 @@ struct Fixture {
   mutating func storeParent(with wanted: SampleRow, in table: Int) throws(Untestable) {
     let present = rows.filter { $0.table == table }
     if present.contains(where: { $0.values.only(wanted.keys) == wanted }) { return }
-    let free: [Int] = (1...present.count + 8).filter { number in !present.contains { $0.number == number } }
-    let matching: Int? = free.first { (try? solver.row(RowRequest(table: table, number: $0)))?.only(wanted.keys) == wanted }
-    try store(RowRequest(table: table, number: matching ?? free[free.count - 1], fixed: matching == nil ? wanted : [:]))
+    let free: [Int] = (1...present.count + 8).filter { number in
+      !present.contains { $0.number == number }
+    }
+    let matching: Int? = free.first {
+      (try? solver.row(RowRequest(table: table, number: $0)))?.only(wanted.keys) == wanted
+    }
+    try store(
+      RowRequest(
+        table: table, number: matching ?? free[free.count - 1],
+        fixed: matching == nil ? wanted : [:]))
   }
 
   private func focused(_ request: RowRequest) -> RowRequest {

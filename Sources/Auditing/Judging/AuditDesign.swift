@@ -104,7 +104,9 @@ package struct AuditDesign: Sendable {
     return observe(scenario, store: store) { Self.classify($0, isAlone: script.count == 1) }
   }
 
-  func observe(_ scenario: Scenario, store: RunOptions.StoreKind, judge: (Run) -> Observation) -> Observation {
+  func observe(_ scenario: Scenario, store: RunOptions.StoreKind, judge: (Run) -> Observation)
+    -> Observation
+  {
     var options: RunOptions = RunOptions.forSearching
     (options.judgesDemandsAlone, options.store) = (true, store)
     do {
@@ -190,7 +192,9 @@ package struct AuditDesign: Sendable {
       ($1.at, $1.client, $0)
     }
     let tree: Setting = template.source
-    return { loaded.tree(like: tree, steps, name: name, about: about, invariant: invariant).document }
+    return {
+      loaded.tree(like: tree, steps, name: name, about: about, invariant: invariant).document
+    }
   }
 
   /// Writes the scenario file in which two clients of one server take turns.
@@ -206,6 +210,8 @@ package struct AuditDesign: Sendable {
     )
     .with("workload", (template.source["workload"] ?? [:]).with("clients-per-region", 2))
     .with("duration", .word("\(6 + steps.count / 100 + 1)s")).without(["network", "expect"])
-    return { loaded.tree(like: tree, steps, name: name, about: about, invariant: invariant).document }
+    return {
+      loaded.tree(like: tree, steps, name: name, about: about, invariant: invariant).document
+    }
   }
 }

@@ -29,12 +29,17 @@ final class Auditor {
   private let catalog: Catalog
   private var benches: [[String]: Bench] = [:]
 
-  convenience init(_ source: SchemaSource, _ options: AuditOptions, catalog: Catalog) throws(AuditError) {
-    try self.init(AuditSchema(source, prefersPostgreSQL: options.log != nil), options, catalog: catalog)
+  convenience init(_ source: SchemaSource, _ options: AuditOptions, catalog: Catalog)
+    throws(AuditError)
+  {
+    try self.init(
+      AuditSchema(source, prefersPostgreSQL: options.log != nil), options, catalog: catalog)
   }
 
   /// - Parameter only: The tables to test, if not all.
-  init(_ schema: AuditSchema, _ options: AuditOptions, catalog: Catalog, only: [Int]? = nil) throws(AuditError) {
+  init(_ schema: AuditSchema, _ options: AuditOptions, catalog: Catalog, only: [Int]? = nil)
+    throws(AuditError)
+  {
     self.schema = schema
     (self.options, self.catalog, lines) = (options, catalog, SchemaLines(schema))
     if options.presets.isEmpty {
@@ -53,7 +58,9 @@ final class Auditor {
       replay = nil
     }
     (types, oneServer) = (replay.map(TypeProfile.all) ?? [], replay.map(OneServerSearch.init))
-    do { tests = try AuditPlanner(schema).tests(only: only) } catch { throw schema.source.error(error) }
+    do { tests = try AuditPlanner(schema).tests(only: only) } catch {
+      throw schema.source.error(error)
+    }
   }
 
   func bench(for settings: [String]) throws(AuditError) -> Bench {

@@ -33,31 +33,48 @@ struct MigratedSchema: Sendable {
       for index in table.constraints where index.name.map(names.contains) == true {
         owners.append(table.name)
         guard index.kind == .index else { continue }
-        let columns: [String] = index.columnNames.isEmpty ? [table.columns[0].name.last] : index.columnNames
-        indexes += "CREATE INDEX \((index.name ?? "").sqlName) ON \(table.name.sqlPath) (\(columns.map(\.sqlName).joined(separator: ", ")));\n"
+        let columns: [String] =
+          index.columnNames.isEmpty ? [table.columns[0].name.last] : index.columnNames
+        indexes +=
+          "CREATE INDEX \((index.name ?? "").sqlName) ON \(table.name.sqlPath) (\(columns.map(\.sqlName).joined(separator: ", ")));\n"
       }
     }
     let whole: String = runnable.definitions.all.map(\.sql).joined() + indexes
     guard let (first, last) = Self.apply(&script, to: whole) else { return nil }
     let ddl: String = script.statements.filter { !$0.changesRows }.map { $0.sql + "\n;\n" }.joined()
     // A schema must have a table, and the migration may drop the last one.
-    let spare: String = last.declared.tables.isEmpty ? "CREATE TABLE \" \" (id int PRIMARY KEY);" : ""
-    (self.before, after) = (before, try AuditSchema(SchemaSource(text: whole + ddl + spare), prefersPostgreSQL: true))
+    let spare: String =
+      last.declared.tables.isEmpty ? "CREATE TABLE \" \" (id int PRIMARY KEY);" : ""
+    (self.before, after) = (
+      before, try AuditSchema(SchemaSource(text: whole + ddl + spare), prefersPostgreSQL: true)
+    )
     let named: Set<String> = Set(
-      owners + script.statements.flatMap { $0.definition?.tableNames.map(\.text) ?? Self.names(in: $0.sql) + $0.targets })
-    let (old, new): ([String: Set<String>], [String: Set<String>]) = (first.declared.outline, last.declared.outline)
+      owners
+        + script.statements.flatMap {
+          $0.definition?.tableNames.map(\.text) ?? Self.names(in: $0.sql) + $0.targets
+        })
+    let (old, new): ([String: Set<String>], [String: Set<String>]) = (
+      first.declared.outline, last.declared.outline
+    )
     // A table keeps its offset when it is renamed.
     for offset in (first.declared.tables + last.declared.tables).map(\.offset).distinct {
-      let own: [String?] = [first, last].map { $0.declared.tables.first { $0.offset == offset }?.name }
+      let own: [String?] = [first, last].map {
+        $0.declared.tables.first { $0.offset == offset }?.name
+      }
       let table: Table = Table(
-        name: own[1] ?? own[0] ?? "", before: own[0].flatMap(before.table(named:)), after: own[1].flatMap(after.table(named:)))
+        name: own[1] ?? own[0] ?? "", before: own[0].flatMap(before.table(named:)),
+        after: own[1].flatMap(after.table(named:)))
       if own[0] != own[1] || named.contains(table.name) || old[table.name] != new[table.name]
         || table.before.map({ before.slice([$0]) }) != table.after.map({ after.slice([$0]) })
       {
         tables.append(table)
       }
     }
-    needed = tables.compactMap(\.before).flatMap { [$0] + before.tables[$0].foreignKeys.map(\.parent) }
+    needed = tables.compactMap(\.before).flatMap {
+      [$0] + before.tables[$0].foreignKeys.map(\.parent)
+    }
+    // A scenario's schema must have a table.
+    if needed.isEmpty { needed = [0] }
   }
 
   /// The names in a statement, also those in its strings, which can be a function's body or a sequence.
@@ -68,11 +85,15 @@ struct MigratedSchema: Sendable {
   }
 
   /// Resolves each statement against the whole schema, because a test has only a part of it.
-  private static func apply(_ script: inout MigrationScript, to ddl: String) -> (DatabaseSchema, DatabaseSchema)? {
+  private static func apply(_ script: inout MigrationScript, to ddl: String) -> (
+    DatabaseSchema, DatabaseSchema
+  )? {
     var current: MigrationStatement?
     do {
       let declared: DeclaredSchema = try DeclaredSchema(Array(ddl.utf8), dialect: .postgres)
-      let order: [String] = declared.tables.map(\.name) + script.statements.compactMap(\.definition).flatMap(\.newTables)
+      let order: [String] =
+        declared.tables.map(\.name)
+        + script.statements.compactMap(\.definition).flatMap(\.newTables)
       let first: DatabaseSchema = try DatabaseSchema(declared, order: order.distinct)
       var last: DatabaseSchema = first
       for statement in script.statements {
@@ -86,7 +107,9 @@ struct MigratedSchema: Sendable {
       return (first, last)
     } catch {
       let failure: SQLFailure = error as? SQLFailure ?? SQLFailure("\(error)")
-      script.refuse(current?.sql ?? "the schema", failure.message, at: current.map { $0.offset + (failure.offset ?? 0) } ?? 0)
+      script.refuse(
+        current?.sql ?? "the schema", failure.message,
+        at: current.map { $0.offset + (failure.offset ?? 0) } ?? 0)
       return nil
     }
   }
@@ -94,7 +117,8 @@ struct MigratedSchema: Sendable {
   /// Returns the part of the earlier schema that the migration and a write need, with the write's initial rows.
   func loaded(_ write: MigrationWrite) -> LoadedExperiment {
     let own: Experiment = write.experiment
-    var experiment: Experiment = write.isNew ? Experiment(tables: [], data: [], transactions: []) : own
+    var experiment: Experiment =
+      write.isNew ? Experiment(tables: [], data: [], transactions: []) : own
     experiment.names += names + (write.isNew ? own.tables.map { after.tables[$0].name } : [])
     return LoadedExperiment(experiment, before, always: needed, suffix: indexes)
   }
@@ -102,9 +126,12 @@ struct MigratedSchema: Sendable {
   /// Updates that change nothing, and thereby send each row of the tables whose columns have changed.
   var resendingUpdates: [String] {
     tables.compactMap { table in
-      guard let old = table.before.map({ before.tables[$0] }), let new = table.after.map({ after.tables[$0] }),
+      guard let old = table.before.map({ before.tables[$0] }),
+        let new = table.after.map({ after.tables[$0] }),
         old.types != new.types || old.columns.map(\.name) != new.columns.map(\.name),
-        let column = new.types.indices.last(where: { !new.columns[$0].isGenerated && new.declared.columns[$0].identity?.isAlways != true })
+        let column = new.types.indices.last(where: {
+          !new.columns[$0].isGenerated && new.declared.columns[$0].identity?.isAlways != true
+        })
       else { return nil }
       return "UPDATE \(new.sqlName) SET \(new.sqlName(of: column)) = \(new.sqlName(of: column))"
     }

@@ -37,7 +37,7 @@ package struct MigrationAudit: Sendable {
     /// The number of runs. Only the first way goes on after a hazard.
     package var runs: Int = 0
     package var hazards: [Hazard] = []
-    /// Whether a run could not be judged.
+    /// Whether a run could not be judged, or the migration failed in all.
     package var isIncomplete: Bool = false
 
     package var isSafe: Bool { hazards.isEmpty && !isIncomplete }
@@ -64,21 +64,30 @@ package struct MigrationAudit: Sendable {
   package internal(set) var complaints: [String] = []
 
   package var verdict: Verdict {
-    if !lasting.isEmpty || products.contains(where: { $0.rollouts.first?.hazards.isEmpty == false }) { return .notSafe }
+    if !lasting.isEmpty || products.contains(where: { $0.rollouts.first?.hazards.isEmpty == false })
+    {
+      return .notSafe
+    }
     return gaps.isEmpty ? .safe : .incomplete
   }
 
-  package var validity: Validity { verdict == .safe ? .holds : verdict == .notSafe ? .violated : .unknown }
+  package var validity: Validity {
+    verdict == .safe ? .holds : verdict == .notSafe ? .violated : .unknown
+  }
 
   /// Runs the audit.
-  package init(_ schema: SchemaSource, migration: SchemaSource, _ options: AuditOptions, catalog: Catalog) throws(AuditError) {
+  package init(
+    _ schema: SchemaSource, migration: SchemaSource, _ options: AuditOptions, catalog: Catalog
+  ) throws(AuditError) {
     var script: MigrationScript = try MigrationScript(migration)
     let before: AuditSchema = try AuditSchema(schema, prefersPostgreSQL: true)
     // After a statement that is not modeled, the schema is unknown.
     let migrated: MigratedSchema? = script.gaps.isEmpty ? try MigratedSchema(before, &script) : nil
     (statements, gaps, notes) = (script.statements, script.gaps, script.notes)
     guard let migrated else { return }
-    (tables, newTables) = (migrated.tables.map(\.name), migrated.tables.filter { $0.before == nil }.map(\.name))
+    (tables, newTables) = (
+      migrated.tables.map(\.name), migrated.tables.filter { $0.before == nil }.map(\.name)
+    )
     try MigrationAuditor(script, migrated, options, catalog: catalog).complete(&self)
     var seen: Set<String> = []
     (gaps, complaints) = (gaps.filter { seen.insert($0.id).inserted }, complaints.distinct)

@@ -7,21 +7,27 @@ extension MigrationAuditor {
     let after: [AuditFinding] = try findings(of: new)
     let written: Set<Int>? = old.replay.map { _ in Set(old.types.flatMap(\.writtenTables)) }
     for table in schema.tables where table.before.flatMap({ written?.contains($0) }) != false {
-      let earlier: [AuditFinding] = before.filter { $0.table == table.before.map { schema.before.tables[$0].name } }
+      let earlier: [AuditFinding] = before.filter {
+        $0.table == table.before.map { schema.before.tables[$0].name }
+      }
       let later: [AuditFinding] = after.filter { $0.table == table.name && table.after != nil }
       for var finding in later {
         finding.trials = finding.trials.filter { trial in
           func alike(_ all: [AuditFinding]) -> [String] {
             all.filter { other in
               other.preset == finding.preset && other.kind == finding.kind
-                && other.trials.contains { $0.counts && $0.race == trial.race && $0.outcome >= trial.outcome }
+                && other.trials.contains {
+                  $0.counts && $0.race == trial.race && $0.outcome >= trial.outcome
+                }
             }.map(\.subject)
           }
           // Two writes of the same row conflict in every table. The audit of the schema reports that.
           let isCommon: Bool =
             trial.race.rank == 2 && (finding.kind == .primaryKey || finding.kind == .noPrimaryKey)
-            || [.increments, .columns].contains(trial.race) && [.writeDiscarded, .diverges].contains(trial.outcome)
-          return trial.counts && trial.outcome > .preserved && !isCommon && alike(later).count > alike(earlier).count
+            || [.increments, .columns].contains(trial.race)
+              && [.writeDiscarded, .diverges].contains(trial.outcome)
+          return trial.counts && trial.outcome > .preserved && !isCommon
+            && alike(later).count > alike(earlier).count
             && !alike(earlier).contains(finding.subject)
         }
         guard !finding.trials.isEmpty else { continue }
@@ -29,7 +35,10 @@ extension MigrationAuditor {
         if finding.outcome.isHazard {
           audit.lasting.append(finding)
         } else {
-          audit.gaps.append(AuditGap("\(table.name): \(finding.subject)", finding.worst.evidence.joined(separator: " "), at: finding.position))
+          audit.gaps.append(
+            AuditGap(
+              "\(table.name): \(finding.subject)", finding.worst.evidence.joined(separator: " "),
+              at: finding.position))
         }
       }
     }
@@ -49,7 +58,8 @@ extension MigrationAuditor {
         }
       }
     }
-    return auditor.findings(try auditor.bench(for: options.settings), try WriteRules(fitting, auditor.schema), nil)
+    return auditor.findings(
+      try auditor.bench(for: options.settings), try WriteRules(fitting, auditor.schema), nil)
   }
 
   /// Logged writes that could not be run, and rules of the affected tables that the model lacks.
@@ -58,12 +68,19 @@ extension MigrationAuditor {
       AuditGap($0.statement, $0.reason, at: (options.log ?? "", $0.line))
     }
     if old.replay != nil, all.isEmpty, !old.types.contains(where: \.writes) {
-      all.append(AuditGap("the log", "it has no committed write; record the application while it writes", at: (options.log ?? "", 1)))
+      all.append(
+        AuditGap(
+          "the log", "it has no committed write; record the application while it writes",
+          at: (options.log ?? "", 1)))
     }
     let affected: [Int] = schema.tables.compactMap(\.before)
-    for omission in schema.before.omissions where omission.canHideHazard || omission.kind == "generated column" {
+    for omission in schema.before.omissions
+    where omission.canHideHazard || omission.kind == "generated column" {
       guard omission.table.map(affected.contains) ?? !affected.isEmpty else { continue }
-      all.append(AuditGap("\(omission.kind) \(omission.name)", omission.reason, at: schema.before.source.position(ofLine: omission.line)))
+      all.append(
+        AuditGap(
+          "\(omission.kind) \(omission.name)", omission.reason,
+          at: schema.before.source.position(ofLine: omission.line)))
     }
     return all
   }

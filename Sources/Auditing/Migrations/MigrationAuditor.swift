@@ -16,44 +16,69 @@ struct MigrationAuditor {
   /// The auditors of the affected tables, before and after the migration.
   let (old, new): (Auditor, Auditor)
 
-  init(_ script: MigrationScript, _ schema: MigratedSchema, _ options: AuditOptions, catalog: Catalog) throws(AuditError) {
+  init(
+    _ script: MigrationScript, _ schema: MigratedSchema, _ options: AuditOptions, catalog: Catalog
+  ) throws(AuditError) {
     var plain: AuditOptions = options
     (plain.log, plain.assumptions) = (nil, AuditAssumptions())
-    new = try Auditor(schema.after, plain, catalog: catalog, only: schema.tables.compactMap(\.after))
+    new = try Auditor(
+      schema.after, plain, catalog: catalog, only: schema.tables.compactMap(\.after))
     plain.log = options.log
-    old = try Auditor(schema.before, plain, catalog: catalog, only: schema.tables.compactMap(\.before))
+    old = try Auditor(
+      schema.before, plain, catalog: catalog, only: schema.tables.compactMap(\.before))
     (self.script, self.schema, self.options) = (script, schema, options)
   }
 
   /// The first statement that names a table, or else the first of all.
   func position(of table: String) -> (path: String, line: Int) {
     let name: String = String(table.split(separator: ".").last ?? "")
-    return (script.statements.first { schema.before.tokens($0.sql).contains { $0.text == name } } ?? script.statements.first)?.position
+    return
+      (script.statements.first { schema.before.tokens($0.sql).contains { $0.text == name } }
+      ?? script.statements.first)?.position
       ?? script.position(of: 0)
   }
 
   func complete(_ audit: inout MigrationAudit) throws(AuditError) {
     let writes: MigrationWrites
-    do { writes = try MigrationWrites(schema, script.statements, log: old.replay.map { ($0, old.types) }) } catch {
+    do {
+      writes = try MigrationWrites(
+        schema, script.statements, log: old.replay.map { ($0, old.types) })
+    } catch {
       throw AuditError("\(error)")
     }
     audit.coverage = old.replay?.coverage
-    audit.gaps += writes.failures.map { AuditGap(schema.tables[$0].name, $1, at: position(of: schema.tables[$0].name)) } + gapsOfInputs
-    let benches: [Auditor.Bench] = [try old.bench(for: options.settings), try new.bench(for: options.settings)]
+    audit.gaps +=
+      writes.failures.map {
+        AuditGap(schema.tables[$0].name, $1, at: position(of: schema.tables[$0].name))
+      } + gapsOfInputs
+    let benches: [Auditor.Bench] = [
+      try old.bench(for: options.settings), try new.bench(for: options.settings),
+    ]
     for (isNew, auditor) in [(false, old), (true, new)] {
       auditor.run(
-        writes.all.filter { $0.isNew == isNew && !$0.experiment.transactions.isEmpty }.map(\.experiment), on: benches[isNew ? 1 : 0],
+        writes.all.filter { $0.isNew == isNew && !$0.experiment.transactions.isEmpty }.map(
+          \.experiment), on: benches[isNew ? 1 : 0],
         stage: "testing the writes alone")
     }
     for (index, design) in benches[0].designs.enumerated() {
       // A write that fails without the migration says nothing about it.
       let usable: [MigrationWrite] = writes.all.filter { write in
-        guard let alone = benches[write.isNew ? 1 : 0].results[write.experiment]?.observations[index], alone.outcome != .preserved else { return true }
+        guard
+          let alone = benches[write.isNew ? 1 : 0].results[write.experiment]?.observations[index],
+          alone.outcome != .preserved
+        else { return true }
         let table: String = schema.tables[write.table].name
         if !alone.outcome.isHazard {
-          audit.gaps.append(AuditGap(table, options.redacts ? "a write cannot be run" : alone.evidence.joined(separator: " "), at: position(of: table)))
+          audit.gaps.append(
+            AuditGap(
+              table,
+              options.redacts ? "a write cannot be run" : alone.evidence.joined(separator: " "),
+              at: position(of: table)))
         } else if !write.isNew {
-          audit.notes = (audit.notes + ["Under \(design.name), some writes to \(table) already fail to replicate. They were left out."]).distinct
+          audit.notes =
+            (audit.notes + [
+              "Under \(design.name), some writes to \(table) already fail to replicate. They were left out."
+            ]).distinct
         }
         return false
       }
@@ -62,31 +87,53 @@ struct MigrationAuditor {
     try addLastingHazards(to: &audit)
   }
 
-  private func product(_ design: AuditDesign, _ writes: [MigrationWrite], _ audit: inout MigrationAudit) -> MigrationAudit.Product {
+  private func product(
+    _ design: AuditDesign, _ writes: [MigrationWrite], _ audit: inout MigrationAudit
+  ) -> MigrationAudit.Product {
     var product: MigrationAudit.Product = MigrationAudit.Product(design: design)
     guard design.options.ddl != .unknown else {
-      audit.gaps.append(AuditGap("the migration", "it is not known what \(design.name) does with DDL", at: script.position(of: 0)))
+      audit.gaps.append(
+        AuditGap(
+          "the migration", "it is not known what \(design.name) does with DDL",
+          at: script.position(of: 0)))
       return product
     }
     for statement in script.statements where design.options.sequences != .local {
-      guard case .alterSequence(_, let change)? = statement.definition, (change.restart ?? change.increment) != nil else { continue }
-      audit.gaps.append(AuditGap(statement.sql, "the same change in each region ends the interleaving of the sequence", at: statement.position))
+      guard case .alterSequence(_, let change)? = statement.definition,
+        (change.restart ?? change.increment) != nil
+      else { continue }
+      audit.gaps.append(
+        AuditGap(
+          statement.sql, "the same change in each region ends the interleaving of the sequence",
+          at: statement.position))
     }
     let loaded: [LoadedExperiment] = writes.map(schema.loaded)
     for way in RolloutPlan.Way.allCases where way.isAlwaysTried || product.procedure == nil {
-      guard !script.statements.isEmpty, let plan = RolloutPlan(way, script.statements, schema, design.options) else { continue }
+      guard !script.statements.isEmpty,
+        let plan = RolloutPlan(way, script.statements, schema, design.options)
+      else { continue }
       let rehearsals: [Rehearsal] = zip(writes, loaded).flatMap { write, loaded in
-        plan.moments(of: write).map { Rehearsal(design: design, plan: plan, write: write, loaded: loaded, moment: $0) }
+        plan.moments(of: write).map {
+          Rehearsal(design: design, plan: plan, write: write, loaded: loaded, moment: $0)
+        }
       }
       let isFirst: Bool = product.rollouts.isEmpty
-      let trials: [Trial] = run(rehearsals, untilHazard: !isFirst, stage: "\(design.name), \(way.rawValue)")
+      let trials: [Trial] = run(
+        rehearsals, untilHazard: !isFirst, stage: "\(design.name), \(way.rawValue)")
       let unjudged: [Trial] = trials.filter { $0.result.observation.outcome == .notTested }
-      var rollout: MigrationAudit.Rollout = MigrationAudit.Rollout(plan: plan, runs: trials.count, isIncomplete: !unjudged.isEmpty)
+      var rollout: MigrationAudit.Rollout = MigrationAudit.Rollout(
+        plan: plan, runs: trials.count,
+        isIncomplete: !unjudged.isEmpty
+          || !trials.isEmpty && trials.allSatisfy { $0.result.failure != nil })
       for table in schema.tables.indices {
-        guard let worst = trials.filter({ $0.rehearsal.write.table == table && $0.result.severity > 0 }).max(by: { $0.result.severity < $1.result.severity })
+        guard
+          let worst = trials.filter({ $0.rehearsal.write.table == table && $0.result.severity > 0 })
+            .max(by: { $0.result.severity < $1.result.severity })
         else { continue }
         let hazard: MigrationAudit.Hazard = blame(worst, number: rollout.hazards.count + 1)
-        if !rollout.hazards.contains(where: { $0.statement.offset == hazard.statement.offset }) { rollout.hazards.append(hazard) }
+        if !rollout.hazards.contains(where: { $0.statement.offset == hazard.statement.offset }) {
+          rollout.hazards.append(hazard)
+        }
       }
       rollout.hazards.sort { $0.statement.offset < $1.statement.offset }
       audit.complaints += trials.flatMap(\.result.observation.complaints)
@@ -99,7 +146,8 @@ struct MigrationAuditor {
   private func run(_ all: [Rehearsal], untilHazard: Bool, stage: String) -> [Trial] {
     var (trials, isDone): ([Trial], Bool) = ([], false)
     Workers.run(
-      all.count, threads: options.threads, lookahead: 2 * options.threads, isInterrupted: { isDone },
+      all.count, threads: options.threads, lookahead: 2 * options.threads,
+      isInterrupted: { isDone },
       work: { [store = options.store] index, _ in all[index].run(store: store) },
       each: { index, result in
         guard !isDone else { return }
@@ -116,15 +164,25 @@ struct MigrationAuditor {
     for (index, table) in schema.tables.enumerated() {
       let own: [Trial] = trials.filter { $0.rehearsal.write.table == index }
       let unjudged: Trial? = own.first { $0.result.observation.outcome == .notTested }
-      let failure: String? = own.first { $0.rehearsal.write.experiment.transactions.isEmpty }?.result.failure
+      let failure: String? = own.first { $0.rehearsal.write.experiment.transactions.isEmpty }?
+        .result.failure
       let hasOnlyFailedWrites: Bool =
-        own.contains { !$0.rehearsal.write.experiment.transactions.isEmpty } && !own.contains { $0.result.hasCommittedWrite && $0.result.failure == nil }
+        own.contains { !$0.rehearsal.write.experiment.transactions.isEmpty }
+        && !own.contains { $0.result.hasCommittedWrite && $0.result.failure == nil }
       let reasons: [String?] = [
-        unjudged.map { options.redacts && $0.rehearsal.write.logged != nil ? "a write cannot be run" : $0.result.observation.evidence.joined(separator: " ") },
-        failure.map { "the migration fails on a generated row, so stored rows were not tested: \($0)" },
-        hasOnlyFailedWrites && unjudged == nil ? "no run committed both a write and the migration" : nil,
+        unjudged.map {
+          options.redacts && $0.rehearsal.write.logged != nil
+            ? "a write cannot be run" : $0.result.observation.evidence.joined(separator: " ")
+        },
+        failure.map {
+          "with a generated row in the table, the migration fails under \(own[0].rehearsal.design.name): \($0)"
+        },
+        hasOnlyFailedWrites && unjudged == nil && failure == nil
+          ? "no run committed both a write and the migration" : nil,
       ]
-      all += reasons.compactMap(\.self).map { AuditGap(table.name, $0, at: position(of: table.name)) }
+      all += reasons.compactMap(\.self).map {
+        AuditGap(table.name, $0, at: position(of: table.name))
+      }
     }
     let changed: Set<String> = Set(trials.flatMap(\.result.changedTables))
     return all
@@ -140,7 +198,8 @@ struct MigrationAuditor {
       var shorter: Rehearsal = best.rehearsal
       change(&shorter)
       let result: Rehearsal.Result = shorter.run(store: options.store)
-      guard result.severity > 0, !shorter.skipsWrite || result.severity == best.result.severity else { return false }
+      guard result.severity > 0, !shorter.skipsWrite || result.severity == best.result.severity
+      else { return false }
       best = (shorter, result)
       return true
     }
@@ -149,15 +208,23 @@ struct MigrationAuditor {
       if attempt({ $0.length = middle }) { high = middle } else { low = middle + 1 }
     }
     let write: MigrationWrite = trial.rehearsal.write
-    let needsWrite: Bool = !write.experiment.transactions.isEmpty && !attempt { $0.skipsWrite = true }
+    let needsWrite: Bool =
+      !write.experiment.transactions.isEmpty && !attempt { $0.skipsWrite = true }
     let (rehearsal, result): Trial = best
-    let (table, hides): (String, Bool) = (schema.tables[write.table].name, options.redacts && write.logged != nil)
-    let id: String = Auditor.identifier("\(number)", table, rehearsal.design.name, rehearsal.plan.way.rawValue.split { !$0.isLetter }.joined(separator: "-"))
+    let (table, hides): (String, Bool) = (
+      schema.tables[write.table].name, options.redacts && write.logged != nil
+    )
+    let id: String = Auditor.identifier(
+      "\(number)", table, rehearsal.design.name,
+      rehearsal.plan.way.rawValue.split { !$0.isLetter }.joined(separator: "-"))
     return MigrationAudit.Hazard(
       id: id, table: table, statement: script.statements[high - 1],
-      write: !needsWrite ? nil : hides ? write.logged?.shape : write.experiment.transactions[0], line: needsWrite ? write.logged?.line : nil,
-      timing: needsWrite ? rehearsal.timing : "", outcome: result.observation.outcome, resumes: result.resumes,
-      evidence: hides ? [] : result.observation.evidence, scenario: hides || !result.isReplayable ? nil : rehearsal.scenario(name: id).document)
+      write: !needsWrite ? nil : hides ? write.logged?.shape : write.experiment.transactions[0],
+      line: needsWrite ? write.logged?.line : nil,
+      timing: needsWrite ? rehearsal.timing : "", outcome: result.observation.outcome,
+      resumes: result.resumes,
+      evidence: hides ? [] : result.observation.evidence,
+      scenario: hides || !result.isReplayable ? nil : rehearsal.scenario(name: id).document)
   }
 }
 
@@ -165,7 +232,8 @@ extension Rehearsal {
   fileprivate var timing: String {
     let words: [String] = ["before", "during", "after"]
     let arrival: Int = moment.heldThrough.map { $0 + 1 } ?? moment.step
-    return "It commits in region \(Self.regions[moment.region]) \(words[plan.progress(of: moment.region, before: moment.step)]) the migration there, "
+    return
+      "It commits in region \(Self.regions[moment.region]) \(words[plan.progress(of: moment.region, before: moment.step)]) the migration there, "
       + "and reaches region \(Self.regions[1 - moment.region]) \(words[plan.progress(of: 1 - moment.region, before: arrival)]) the migration there."
   }
 }

@@ -53,22 +53,32 @@ struct MigrationScript {
     } catch { throw source.error(SQLError(error, in: source.text)) }
   }
 
-  private mutating func add(_ statement: Syntax.Statement, transaction: inout Int, isConcurrent: Bool) {
+  private mutating func add(
+    _ statement: Syntax.Statement, transaction: inout Int, isConcurrent: Bool
+  ) {
     let (tokens, start): ([Lexeme], Int) = (statement.text.tokens, statement.range.lowerBound)
     var own: MigrationStatement = MigrationStatement(
-      sql: source.text[bytes: statement.range], position: position(of: start), offset: start, transaction: transaction)
-    func unsupported(_ reason: String = "the statement is not modeled") { refuse(own.sql, reason, at: start) }
+      sql: source.text[bytes: statement.range], position: position(of: start), offset: start,
+      transaction: transaction)
+    func unsupported(_ reason: String = "the statement is not modeled") {
+      refuse(own.sql, reason, at: start)
+    }
     guard !tokens.prefix(6).contains(where: { $0.isName && $0.text == "alembic_version" }) else {
-      notes = ["The statements on alembic_version were left out. Keep that table out of replication, or stamp it in one region."]
+      notes = [
+        "The statements on alembic_version were left out. Keep that table out of replication, or stamp it in one region."
+      ]
       return
     }
     switch statement.kind {
     case .begin, .commit: return transaction += 1
     case .lock, .setTimeout, .setConstraints, .setTransaction, .use(nil): return
     case .ignored: return Self.isHarmless(tokens) ? () : unsupported()
-    case .unparsed(let failure): return refuse(own.sql, failure.message, at: failure.offset ?? start)
+    case .unparsed(let failure):
+      return refuse(own.sql, failure.message, at: failure.offset ?? start)
     case .definition(let definition):
-      guard !definition.changesPartitions else { return unsupported("changes of partitions are not modeled") }
+      guard !definition.changesPartitions else {
+        return unsupported("changes of partitions are not modeled")
+      }
       (own.definition, own.isConcurrent) = (definition, isConcurrent)
     case .truncate(let tables, _): own.targets = tables.map(\.name.text)
     case .query(let query):
@@ -76,7 +86,9 @@ struct MigrationScript {
         return unsupported("only DDL, INSERT, UPDATE, DELETE and TRUNCATE are modeled")
       }
       own.targets = [write.table.text]
-      own.conditions = (write.kind == .insert ? [] : write.condition.map(Self.terms) ?? []).map { source.text[bytes: $0.range] }
+      own.conditions = (write.kind == .insert ? [] : write.condition.map(Self.terms) ?? []).map {
+        source.text[bytes: $0.range]
+      }
     default: return unsupported()
     }
     statements.append(own)
@@ -87,7 +99,9 @@ struct MigrationScript {
     let keys: [String] = tokens.map(\.key)
     return keys[0] == "alter"
       ? keys.starts(with: ["alter", "index"]) && !keys.contains("attach") || keys.contains("grant")
-      : keys[0] != "revoke" && (keys[0] != "drop" || !keys.contains { ["role", "user", "extension", "database"].contains($0) })
+      : keys[0] != "revoke"
+        && (keys[0] != "drop"
+          || !keys.contains { ["role", "user", "extension", "database"].contains($0) })
   }
 
   private static func terms(of condition: Syntax.Expression) -> [Syntax.Expression] {
@@ -105,7 +119,9 @@ struct MigrationScript {
 
 extension AuditGap {
   init(_ subject: String, _ reason: String, at position: (path: String, line: Int)) {
-    self.init(id: Array((subject + reason).utf8).checksum, subject: subject.oneLine, reason: reason, position: position, tables: [])
+    self.init(
+      id: Array((subject + reason).utf8).checksum, subject: subject.oneLine, reason: reason,
+      position: position, tables: [])
   }
 }
 

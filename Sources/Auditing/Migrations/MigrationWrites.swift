@@ -30,14 +30,21 @@ struct MigrationWrites {
   private let schema: MigratedSchema
   private let (old, new): (Fixture, Fixture)
 
-  init(_ schema: MigratedSchema, _ statements: [MigrationStatement], log: (replay: LogReplay, types: [TypeProfile])?) throws {
+  init(
+    _ schema: MigratedSchema, _ statements: [MigrationStatement],
+    log: (replay: LogReplay, types: [TypeProfile])?
+  ) throws {
     (self.schema, old, new) = (schema, try Fixture(schema.before), try Fixture(schema.after))
     let accesses: Set<Access>? = log.map { Set($0.types.flatMap(\.accesses)) }
     for (position, table) in schema.tables.enumerated() {
       if let log { addLogged(to: position, log.replay, log.types) }
       let changes: [MigrationStatement] = statements.filter { $0.targets.contains(table.name) }
-      let logged: Set<Syntax.Write.Kind>? = accesses.map { Set($0.filter { $0.table == table.before }.map(\.kind)) }
-      do { try addGenerated(to: position, changes, logged: logged) } catch { failures.append((position, error.reason)) }
+      let logged: Set<Syntax.Write.Kind>? = accesses.map {
+        Set($0.filter { $0.table == table.before }.map(\.kind))
+      }
+      do { try addGenerated(to: position, changes, logged: logged) } catch {
+        failures.append((position, error.reason))
+      }
     }
     var seen: Set<[Experiment?]> = []
     all = all.filter { seen.insert($0.isNew ? [nil, $0.experiment] : [$0.experiment]).inserted }
@@ -46,31 +53,44 @@ struct MigrationWrites {
   /// - Parameters:
   ///   - changes: The statements of the migration that change the table's rows.
   ///   - logged: The kinds of write that a log makes to the table. Nil without a log.
-  private mutating func addGenerated(to position: Int, _ changes: [MigrationStatement], logged: Set<Syntax.Write.Kind>?) throws(Untestable) {
+  private mutating func addGenerated(
+    to position: Int, _ changes: [MigrationStatement], logged: Set<Syntax.Write.Kind>?
+  ) throws(Untestable) {
     let table: MigratedSchema.Table = schema.tables[position]
     func add(_ experiments: [Experiment?], isNew: Bool = false, isRequired: Bool = false) {
-      all += experiments.compactMap(\.self).map { MigrationWrite(table: position, experiment: $0, isNew: isNew, isRequired: isRequired) }
+      all += experiments.compactMap(\.self).map {
+        MigrationWrite(table: position, experiment: $0, isNew: isNew, isRequired: isRequired)
+      }
     }
     func addRejected(_ difference: TableDifference, isNew: Bool) {
       for result in difference.rejectedInserts() {
-        do { add([try result.get()], isNew: isNew) } catch { failures.append((position, error.reason)) }
+        do { add([try result.get()], isNew: isNew) } catch {
+          failures.append((position, error.reason))
+        }
       }
     }
     var breaksOldWrites: Bool = false
     if let index = table.before {
-      let difference: TableDifference = TableDifference(old, index, against: table.after, in: schema.after)
+      let difference: TableDifference = TableDifference(
+        old, index, against: table.after, in: schema.after)
       let (inserts, own) = (try difference.inserts(), try difference.changes())
-      breaksOldWrites = (try? new.solver.engine.attempt(inserts[0].transactions, on: inserts[0].data, without: nil)) == nil
+      breaksOldWrites =
+        (try? new.solver.engine.attempt(inserts[0].transactions, on: inserts[0].data, without: nil))
+        == nil
       add(logged == nil ? inserts + [own.update, own.delete, own.stored] : [own.stored])
       if logged == nil { addRejected(difference, isNew: false) }
       // A logged transaction need not meet the rows that the migration changes, although others of its type would.
       for statement in changes {
         let (stored, update, delete) = try difference.changes(where: statement.conditions)
-        add([logged?.contains(.update) == false ? nil : update, logged?.contains(.delete) == false ? nil : delete, stored])
+        add([
+          logged?.contains(.update) == false ? nil : update,
+          logged?.contains(.delete) == false ? nil : delete, stored,
+        ])
       }
     }
     guard let index = table.after, logged?.isEmpty != true || table.before == nil else { return }
-    let difference: TableDifference = TableDifference(new, index, against: table.before, in: schema.before)
+    let difference: TableDifference = TableDifference(
+      new, index, against: table.before, in: schema.before)
     let (inserts, own) = (try difference.inserts(), try difference.changes())
     add(inserts + [own.update], isNew: true, isRequired: breaksOldWrites)
     addRejected(difference, isNew: true)
@@ -82,31 +102,47 @@ struct MigrationWrites {
   private mutating func addLogged(to position: Int, _ replay: LogReplay, _ types: [TypeProfile]) {
     guard let index = schema.tables[position].before else { return }
     for type in types {
-      let entries: [LogReplay.Entry] = type.entries.filter { $0.changes.contains { $0.table == index } }
-      let rejected: LogReplay.Entry? = entries.first { entry in
-        entry.changes.contains { $0.table == index && $0.after.map { isRejected($0, position, replay) } == true }
+      let entries: [LogReplay.Entry] = type.entries.filter {
+        $0.changes.contains { $0.table == index }
       }
-      for entry in entries.prefix(1) + entries.dropFirst().suffix(Self.mostSamples - 1) + [rejected].compactMap(\.self) {
+      let rejected: LogReplay.Entry? = entries.first { entry in
+        entry.changes.contains {
+          $0.table == index && $0.after.map { isRejected($0, position, replay) } == true
+        }
+      }
+      for entry in entries.prefix(1) + entries.dropFirst().suffix(Self.mostSamples - 1)
+        + [rejected].compactMap(\.self)
+      {
         let line: Int = entry.transaction.lines.lowerBound
         guard let candidate = Candidate(alone: entry, replay) else {
-          failures.append((position, "the transaction in line \(line) of the log cannot be run by itself"))
+          failures.append(
+            (position, "the transaction in line \(line) of the log cannot be run by itself"))
           continue
         }
         all.append(
           MigrationWrite(
-            table: position, experiment: candidate.experiment(replay), logged: (line, type.shapes.map { $0 + ";\n" }.joined())))
+            table: position, experiment: candidate.experiment(replay),
+            logged: (line, type.shapes.map { $0 + ";\n" }.joined())))
       }
     }
   }
 
   private func isRejected(_ row: [SQLValue], _ position: Int, _ replay: LogReplay) -> Bool {
-    guard let source = schema.tables[position].before, let target = schema.tables[position].after else { return false }
-    let (before, after): (AuditTable, AuditTable) = (schema.before.tables[source], schema.after.tables[target])
+    guard let source = schema.tables[position].before, let target = schema.tables[position].after
+    else { return false }
+    let (before, after): (AuditTable, AuditTable) = (
+      schema.before.tables[source], schema.after.tables[target]
+    )
     var converted: SampleRow = [:]
     for column in after.types.indices {
       guard let own = before.declared.column(after.columns[column].name) else { continue }
-      let value: Datum = replay.statements.text(of: row[own], in: ColumnPlace(table: source, column: own)).map(Datum.text) ?? .null
-      if value.isNull ? after.columns[column].isNotNull : before.types[own] != after.types[column] && after.types[column].accepting(value) == nil {
+      let value: Datum =
+        replay.statements.text(of: row[own], in: ColumnPlace(table: source, column: own)).map(
+          Datum.text) ?? .null
+      if value.isNull
+        ? after.columns[column].isNotNull
+        : before.types[own] != after.types[column] && after.types[column].accepting(value) == nil
+      {
         return true
       }
       converted[column] = value
@@ -122,6 +158,7 @@ extension Candidate {
     snapshot.visited = []
     guard let trace = replay.trace(of: entry, on: snapshot) else { return nil }
     self.init(
-      version: entry.version, traces: [trace], collisions: [], rows: snapshot.visited ?? [], sequences: entry.draws.map(\.sequence.name).distinct)
+      version: entry.version, traces: [trace], collisions: [], rows: snapshot.visited ?? [],
+      sequences: entry.draws.map(\.sequence.name).distinct)
   }
 }

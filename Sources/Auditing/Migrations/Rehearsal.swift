@@ -25,7 +25,8 @@ struct Rehearsal: Sendable {
 
     /// Higher is worse, and 0 is no hazard.
     var severity: Int {
-      !observation.outcome.isHazard ? 0 : resumes ? 1 : AuditOutcome.allCases.firstIndex(of: observation.outcome) ?? 0
+      !observation.outcome.isHazard
+        ? 0 : resumes ? 1 : AuditOutcome.allCases.firstIndex(of: observation.outcome) ?? 0
     }
   }
 
@@ -57,18 +58,28 @@ struct Rehearsal: Sendable {
   private var turns: [Turn] {
     var all: [Turn] = []
     if let sql = write.experiment.transactions.first, !skipsWrite {
-      let at: Duration = time(of: moment.step) - (moment.heldThrough != nil && !isCut ? .milliseconds(20) : .seconds(2))
+      let at: Duration =
+        time(of: moment.step)
+        - (moment.heldThrough != nil && !isCut ? .milliseconds(20) : .seconds(2))
       if write.isNew, !write.experiment.data.isEmpty {
-        all.append(Turn(at: at - .seconds(1), region: moment.region, sql: write.experiment.data.joined(separator: ";\n")))
+        all.append(
+          Turn(
+            at: at - .seconds(1), region: moment.region,
+            sql: write.experiment.data.joined(separator: ";\n")))
       }
       all.append(Turn(at: at, region: moment.region, sql: sql))
     }
     for (index, step) in plan.steps.enumerated() {
       switch step {
       case .run(let region, let statements, let isReplicated) where statements[0] < length:
-        all.append(Turn(at: time(of: index), region: region, sql: plan.sql(of: statements.filter { $0 < length }, isReplicated: isReplicated), step: index))
+        all.append(
+          Turn(
+            at: time(of: index), region: region,
+            sql: plan.sql(of: statements.filter { $0 < length }, isReplicated: isReplicated),
+            step: index))
       case .resend(let updates) where length == .max:
-        all.append(Turn(at: time(of: index), region: 0, sql: updates.joined(separator: ";\n"), step: index))
+        all.append(
+          Turn(at: time(of: index), region: 0, sql: updates.joined(separator: ";\n"), step: index))
       default: break
       }
     }
@@ -76,21 +87,36 @@ struct Rehearsal: Sendable {
   }
 
   func scenario(name: String = "migration") -> Setting {
-    func link(from region: Int) -> Setting { ["from": .word(Self.regions[region]), "to": .word(Self.regions[1 - region])] }
+    func link(from region: Int) -> Setting {
+      ["from": .word(Self.regions[region]), "to": .word(Self.regions[1 - region])]
+    }
     var faults: [Setting] = []
     if let last = moment.heldThrough, isCut {
       let start: Duration = time(of: moment.step) - .milliseconds(2_500)
-      faults.append(["at": .word("\(start)"), "for": .word("\(time(of: last) + .seconds(1) - start)"), "one-way": link(from: moment.region)])
+      faults.append([
+        "at": .word("\(start)"), "for": .word("\(time(of: last) + .seconds(1) - start)"),
+        "one-way": link(from: moment.region),
+      ])
     }
     for case (let index, .refresh(let from, let copiesData)) in plan.steps.enumerated() {
-      faults.append(["at": .word("\(time(of: index))"), "refresh-subscription": link(from: from), "copy-data": .word("\(copiesData)")])
+      faults.append([
+        "at": .word("\(time(of: index))"), "refresh-subscription": link(from: from),
+        "copy-data": .word("\(copiesData)"),
+      ])
     }
-    var tree: Setting = design.template.source.with("duration", .word("\(time(of: plan.steps.count))"))
+    var tree: Setting = design.template.source.with(
+      "duration", .word("\(time(of: plan.steps.count))"))
     tree = tree.with("workload", (tree["workload"] ?? [:]).with("clients-per-region", 2))
     if !faults.isEmpty { tree = tree.with("faults", Setting(list: faults)) }
-    if plan.way != .logged { tree = tree.with("expect", (tree["expect"] ?? [:]).with("link-stops", "== 0")) }
-    let steps: [LoadedExperiment.Step] = turns.map { ($0.at, "\(Self.regions[$0.region])/\($0.step == nil ? 0 : 1)", $0.sql) }
-    return loaded.tree(like: tree, steps, name: name, about: "A migration is rolled out \(plan.way.rawValue).", invariant: nil)
+    if plan.way != .logged {
+      tree = tree.with("expect", (tree["expect"] ?? [:]).with("link-stops", "== 0"))
+    }
+    let steps: [LoadedExperiment.Step] = turns.map {
+      ($0.at, "\(Self.regions[$0.region])/\($0.step == nil ? 0 : 1)", $0.sql)
+    }
+    return loaded.tree(
+      like: tree, steps, name: name, about: "A migration is rolled out \(plan.way.rawValue).",
+      invariant: nil)
   }
 
   func run(store: RunOptions.StoreKind) -> Result {
@@ -105,8 +131,11 @@ struct Rehearsal: Sendable {
 
   /// `NOT VALID` accepts the rows that a region wrote before its migration.
   private var isExemptFromValidation: Bool {
-    !write.isNew && plan.progress(of: moment.region, before: moment.step) < 2 && !plan.statements.contains(where: \.changesRows)
-      && plan.statements.contains { $0.definition?.constraints.contains(where: \.skipsValidation) == true }
+    !write.isNew && plan.progress(of: moment.region, before: moment.step) < 2
+      && !plan.statements.contains(where: \.changesRows)
+      && plan.statements.contains {
+        $0.definition?.constraints.contains(where: \.skipsValidation) == true
+      }
   }
 
   private func judge(_ run: Run, _ result: inout Result) -> Observation {
@@ -120,27 +149,39 @@ struct Rehearsal: Sendable {
       }
       result.changedTables.formUnion(changes.map(\.table))
       var isFirst: Bool = false
-      if case .run(_, let statements, _) = plan.steps[step] { isFirst = started.insert(statements).inserted }
+      if case .run(_, let statements, _) = plan.steps[step] {
+        isFirst = started.insert(statements).inserted
+      }
       if let failure, isFirst {
         result.failure = failure
         return Observation(outcome: .preserved)
       } else if let failure {
-        own = Observation(outcome: .diverges, evidence: ["the migration fails in region \(Self.regions[turn.region]): \(failure)"])
-      } else if !isFirst, plan.changesRows(at: step), write.experiment.transactions.isEmpty, moment.heldThrough == nil,
+        own = Observation(
+          outcome: .diverges,
+          evidence: ["the migration fails in region \(Self.regions[turn.region]): \(failure)"])
+      } else if !isFirst, plan.changesRows(at: step), write.experiment.transactions.isEmpty,
+        moment.heldThrough == nil,
         let change = changes.first(where: \.changesValues)
       {
         own = Observation(
-          outcome: .silentlyViolated, evidence: ["the change of \(change.table) runs in each region and also replicates, so it takes effect twice"])
+          outcome: .silentlyViolated,
+          evidence: [
+            "the change of \(change.table) runs in each region and also replicates, so it takes effect twice"
+          ])
       }
     }
     var observation: Observation = AuditDesign.classify(run, isAlone: false)
     // The last line is the conclusion. The scenario shows the rest.
     observation.evidence = observation.evidence.suffix(1)
-    if observation.outcome == .silentlyViolated, isExemptFromValidation { observation = Observation(outcome: .preserved) }
+    if observation.outcome == .silentlyViolated, isExemptFromValidation {
+      observation = Observation(outcome: .preserved)
+    }
     let stop: LinkEvent? = run.measures.linkLog?.events.first { $0.kind == .stopped }
     if let stop, observation.outcome == .replicationStops || !observation.outcome.isHazard {
       result.resumes = !observation.outcome.isHazard
-      observation = Observation(outcome: .replicationStops, evidence: ["the link from \(stop.link.text(in: run.topology)) stops: \(stop.detail)"])
+      observation = Observation(
+        outcome: .replicationStops,
+        evidence: ["the link from \(stop.link.text(in: run.topology)) stops: \(stop.detail)"])
     }
     guard let own else { return observation }
     guard observation.outcome.isHazard, !result.resumes else {

@@ -50,26 +50,36 @@ package struct RolloutPlan: Sendable {
   let statements: [MigrationStatement]
 
   /// Returns nil if the product or the migration does not allow the way.
-  init?(_ way: Way, _ statements: [MigrationStatement], _ schema: MigratedSchema, _ options: SQLOptions) {
+  init?(
+    _ way: Way, _ statements: [MigrationStatement], _ schema: MigratedSchema, _ options: SQLOptions
+  ) {
     guard (way == .logged) == (options.ddl != .local),
       way != .replicated || options.hasReplicatedDDL && !statements.contains(where: \.isConcurrent),
       way != .resent || !schema.resendingUpdates.isEmpty
     else { return nil }
     (self.way, self.statements) = (way, statements)
     let transactions: [[Int]] = batches { $0.transaction }
-    func run(in region: Int) -> [Step] { transactions.map { .run(region: region, statements: $0, isReplicated: way == .replicated) } }
+    func run(in region: Int) -> [Step] {
+      transactions.map { .run(region: region, statements: $0, isReplicated: way == .replicated) }
+    }
     guard way != .logged, way != .regionByRegion else {
       steps = [.deploy] + run(in: 0) + (way == .logged ? [] : run(in: 1))
       return
     }
     let writers: [Int]? = [.writerLast: [1], .writerFirst: [0], .paused: [], .resent: []][way]
     let changer: Int = writers?.first ?? 0
-    steps = (writers.map { [.allow($0), .drain] } ?? []) + (way == .replicated ? run(in: 0) + [.drain] : lockstep(changingRowsIn: changer))
+    steps =
+      (writers.map { [.allow($0), .drain] } ?? [])
+      + (way == .replicated ? run(in: 0) + [.drain] : lockstep(changingRowsIn: changer))
     if way == .resent { steps += [.resend(schema.resendingUpdates), .drain] }
     let created: [String] = schema.tables.filter { $0.before == nil }.map(\.name)
     if !created.isEmpty {
       let hasRows: Bool = statements.flatMap(\.targets).contains(where: created.contains)
-      steps += [.refresh(from: changer, copiesData: hasRows), .refresh(from: 1 - changer, copiesData: false)] + (hasRows ? [.drain] : [])
+      steps +=
+        [
+          .refresh(from: changer, copiesData: hasRows),
+          .refresh(from: 1 - changer, copiesData: false),
+        ] + (hasRows ? [.drain] : [])
     }
     steps += [.deploy] + (writers == nil ? [] : [.allow([0, 1])])
   }
@@ -87,13 +97,17 @@ package struct RolloutPlan: Sendable {
     batches { [$0.transaction, $0.changesRows ? 1 : 0] }.flatMap { batch -> [Step] in
       statements[batch[0]].changesRows
         ? [.run(region: changer, statements: batch), .drain]
-        : [.run(region: 0, statements: batch)] + (way == .writerFirst ? [.drain] : []) + [.run(region: 1, statements: batch)]
+        : [.run(region: 0, statements: batch)] + (way == .writerFirst ? [.drain] : []) + [
+          .run(region: 1, statements: batch)
+        ]
     }
   }
 
   /// The shares of a region's transactions that have run before a step: 0 for none, 1 for some and 2 for all.
   func progress(of region: Int, before step: Int) -> Int {
-    let own: [Int] = steps.indices.filter { steps[$0].region == (way == .logged || way == .replicated ? 0 : region) }
+    let own: [Int] = steps.indices.filter {
+      steps[$0].region == (way == .logged || way == .replicated ? 0 : region)
+    }
     return own.allSatisfy { $0 < step } ? 2 : own.contains { $0 < step } ? 1 : 0
   }
 
@@ -106,10 +120,19 @@ package struct RolloutPlan: Sendable {
       let drain: Int? = steps[step...].firstIndex(where: \.isDrain)
       let coming: [Int] = (step..<(drain ?? steps.count)).filter { steps[$0].region != nil }
       // Without a write, the change in flight is the migration's own.
-      let origins: [Int] = !write.experiment.transactions.isEmpty ? writers : changesRows(at: step) ? [steps[step].region ?? 0] : []
-      for region in origins where !write.isNew || (isDeployed || write.isRequired) && progress(of: region, before: step) == 2 {
-        let holds: [Int?] = [coming.isEmpty ? drain : nil] + coming.filter { way == .logged ? $0 == step : steps[$0].region != region }
-        all += holds.filter { seen.insert([changes, region, $0]).inserted }.map { Moment(region: region, step: step, heldThrough: $0) }
+      let origins: [Int] =
+        !write.experiment.transactions.isEmpty
+        ? writers : changesRows(at: step) ? [steps[step].region ?? 0] : []
+      for region in origins
+      where !write.isNew
+        || (isDeployed || write.isRequired) && progress(of: region, before: step) == 2
+      {
+        let holds: [Int?] =
+          [coming.isEmpty ? drain : nil]
+          + coming.filter { way == .logged ? $0 == step : steps[$0].region != region }
+        all += holds.filter { seen.insert([changes, region, $0]).inserted }.map {
+          Moment(region: region, step: step, heldThrough: $0)
+        }
       }
       switch step < steps.count ? steps[step] : .drain {
       case .allow(let regions): writers = regions
@@ -118,7 +141,8 @@ package struct RolloutPlan: Sendable {
       case .drain: break
       }
     }
-    return write.experiment.transactions.isEmpty ? [Moment(region: 0, step: 0, heldThrough: nil)] + all.filter { $0.heldThrough != nil } : all
+    return write.experiment.transactions.isEmpty
+      ? [Moment(region: 0, step: 0, heldThrough: nil)] + all.filter { $0.heldThrough != nil } : all
   }
 
   func changesRows(at step: Int) -> Bool {
@@ -131,8 +155,10 @@ package struct RolloutPlan: Sendable {
     positions.map { position in
       let sql: String = statements[position].sql
       guard isReplicated, !statements[position].changesRows else { return sql + ";\n" }
-      let quote: String = (0...).lazy.map { $0 == 0 ? "$ddl$" : "$ddl\($0)$" }.first { !sql.contains($0) } ?? ""
-      return "SELECT pglogical.replicate_ddl_command(\(quote)\n  SET LOCAL search_path = public;\n  \(sql);\n\(quote));\n"
+      let quote: String =
+        (0...).lazy.map { $0 == 0 ? "$ddl$" : "$ddl\($0)$" }.first { !sql.contains($0) } ?? ""
+      return
+        "SELECT pglogical.replicate_ddl_command(\(quote)\n  SET LOCAL search_path = public;\n  \(sql);\n\(quote));\n"
     }.joined()
   }
 }

@@ -21,10 +21,12 @@ package struct AuditOmission: Sendable {
   /// Other omissions change values, but not what the regions do with them.
   var canHideHazard: Bool {
     let rules: Set<String> = [
-      "trigger", "check", "unique", "primary key", "foreign key", "exclusion", "rule", "statement", "table", "constraint", "column", "inheritance",
+      "trigger", "check", "unique", "primary key", "foreign key", "exclusion", "rule", "statement",
+      "table", "constraint", "column", "inheritance",
     ]
     // The tests bring their own rows.
-    let addsRows: Bool = kind == "statement" && ["insert ", "replace ", "copy "].contains(where: name.hasPrefix)
+    let addsRows: Bool =
+      kind == "statement" && ["insert ", "replace ", "copy "].contains(where: name.hasPrefix)
     return affectsBehavior && rules.contains(kind) && !addsRows
   }
 }

@@ -41,7 +41,8 @@ public struct SchemaSource: Sendable {
       if migrations?.isEmpty == true { throw AuditError("\(path): the folder has no .sql file") }
       for file in migrations ?? [path] {
         do {
-          let text: String = try SQLFile.read(file == "-" ? "/dev/stdin" : file, skipsRows: skipsRows)
+          let text: String = try SQLFile.read(
+            file == "-" ? "/dev/stdin" : file, skipsRows: skipsRows)
           let forward: String = Self.withoutDownSection(text)
           append(forward, from: file)
           isOneFile = migrations == nil && files.count == 1 && forward.utf8.count == text.utf8.count

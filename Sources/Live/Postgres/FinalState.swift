@@ -10,7 +10,9 @@ extension PostgresSchema {
   /// Finds the simulated schema that has a server's tables and columns, beginning with the one that is predicted for its region.
   ///
   /// - Returns: Nil if there is none.
-  func version(on connection: PostgresConnection, among versions: SchemaVersions, predicted: Int) throws -> Int? {
+  func version(on connection: PostgresConnection, among versions: SchemaVersions, predicted: Int)
+    throws -> Int?
+  {
     let rows: PostgresConnection.Rows = try connection.run(
       """
       SELECT concat_ws('.', nullif(nspname, 'public'), relname), attname
@@ -18,10 +20,13 @@ extension PostgresSchema {
       WHERE relkind IN ('r', 'p') AND NOT relispartition AND relowner = '\(UserRole.name)'::regrole AND attnum > 0 AND NOT attisdropped
       ORDER BY attnum
       """)
-    let real: [String: [String]] = Dictionary(grouping: rows) { $0[0] ?? "" }.mapValues { $0.map { $0[1] ?? "" } }
+    let real: [String: [String]] = Dictionary(grouping: rows) { $0[0] ?? "" }.mapValues {
+      $0.map { $0[1] ?? "" }
+    }
     return ([predicted] + (0..<versions.count).reversed()).first { version in
       let tables: [SQLTable] = versions[version].tables.filter { !$0.isAbsent }
-      return tables.count == real.count && tables.allSatisfy { real[$0.name] == $0.declaredColumns.map(\.name) }
+      return tables.count == real.count
+        && tables.allSatisfy { real[$0.name] == $0.declaredColumns.map(\.name) }
     }
   }
 
@@ -30,9 +35,11 @@ extension PostgresSchema {
     try version.tables.enumerated().map { index, table in
       try table.isAbsent
         ? []
-        : connection.run("SELECT (t.*)::text FROM \(dialect.name(ofTable: table.name)) t").map { row in
+        : connection.run("SELECT (t.*)::text FROM \(dialect.name(ofTable: table.name)) t").map {
+          row in
           JournalEntry.fields(of: row[0] ?? "").enumerated().map { column, field in
-            field.map { version.storedValue(ofPostgreSQLText: $0, table: index, column: column) } ?? .null
+            field.map { version.storedValue(ofPostgreSQLText: $0, table: index, column: column) }
+              ?? .null
           }
         }
     }
@@ -53,10 +60,13 @@ extension SQLRecord {
     for call in workload.calls {
       guard let result = results[call.number] else { continue }
       var execution: Execution = Execution()
-      if case .failed(let reason, let isConflict) = result { (execution.failure, execution.progress) = (reason, isConflict ? .conflict : .ended) }
+      if case .failed(let reason, let isConflict) = result {
+        (execution.failure, execution.progress) = (reason, isConflict ? .conflict : .ended)
+      }
       run.add(execution, of: call)
     }
-    let registers: [[Key: Datum]] = run.registers(of: regions.map { ($0.version, $0.tables) }, among: versions)
+    let registers: [[Key: Datum]] = run.registers(
+      of: regions.map { ($0.version, $0.tables) }, among: versions)
     self.init(run, workload)
     observed = zip(regions, registers).map { region, registers in
       var observed: ObservedRegion = ObservedRegion(region.id)

@@ -26,7 +26,8 @@ struct LinkOperator: Sendable {
     guard let slot = try slot(of: link) else { return }
     switch order.action {
     case .skipTransaction: try skip(on: link, slot)
-    case .resync: try resync(cluster.schema?.dialect.name(ofTable: order.table ?? "") ?? "", on: link)
+    case .resync:
+      try resync(cluster.schema?.dialect.name(ofTable: order.table ?? "") ?? "", on: link)
     case .refreshSubscription: try refresh(link, copiesData: order.copiesData)
     case .invalidateSlot: try drop(slot, in: link.from)
     case .subscribe: break
@@ -40,7 +41,8 @@ struct LinkOperator: Sendable {
     try cluster.control(link.to).run(
       isPglogical
         ? "SELECT pglogical.create_subscription('\(link.subscription)', '\(address)', synchronize_data := \(copiesData), forward_origins := '{}')"
-        : "CREATE SUBSCRIPTION \(link.subscription) CONNECTION '\(address)' PUBLICATION everything WITH (origin = none, copy_data = \(copiesData))")
+        : "CREATE SUBSCRIPTION \(link.subscription) CONNECTION '\(address)' PUBLICATION everything WITH (origin = none, copy_data = \(copiesData))"
+    )
   }
 
   /// Nil if there is no subscription.
@@ -59,13 +61,17 @@ struct LinkOperator: Sendable {
     }
     try control.run("ALTER SUBSCRIPTION \(link.subscription) DISABLE")
     try Deadline().require("a subscription to stop") {
-      try control.value("SELECT pid FROM pg_stat_subscription WHERE subname = '\(link.subscription)' AND pid IS NOT NULL") == nil
+      try control.value(
+        "SELECT pid FROM pg_stat_subscription WHERE subname = '\(link.subscription)' AND pid IS NOT NULL"
+      ) == nil
     }
   }
 
   /// All are disabled first, because pglogical's drop waits for a link that is cut.
   func drop(_ links: [ReplicationLink]) throws {
-    let existing: [(link: ReplicationLink, slot: String)] = try links.compactMap { link in try (isUp(link.to) ? slot(of: link) : nil).map { (link, $0) } }
+    let existing: [(link: ReplicationLink, slot: String)] = try links.compactMap { link in
+      try (isUp(link.to) ? slot(of: link) : nil).map { (link, $0) }
+    }
     for (link, _) in existing { try disable(link, on: cluster.control(link.to)) }
     for (link, slot) in existing {
       if isUp(link.from) { try drop(slot, in: link.from) }
@@ -73,16 +79,23 @@ struct LinkOperator: Sendable {
       let statements: [String] =
         isPglogical
         ? ["SELECT pglogical.drop_subscription('\(link.subscription)', true)"]
-        : ["ALTER SUBSCRIPTION \(link.subscription) SET (slot_name = NONE)", "DROP SUBSCRIPTION \(link.subscription)"]
+        : [
+          "ALTER SUBSCRIPTION \(link.subscription) SET (slot_name = NONE)",
+          "DROP SUBSCRIPTION \(link.subscription)",
+        ]
       for statement in statements { try cluster.control(link.to).run(statement) }
     }
   }
 
   /// The subscriber can reconnect between the two statements.
   private func drop(_ slot: String, in region: Region.ID) throws {
-    let (control, source): (PostgresConnection, String) = (try cluster.control(region), "FROM pg_replication_slots WHERE slot_name = '\(slot)'")
+    let (control, source): (PostgresConnection, String) = (
+      try cluster.control(region), "FROM pg_replication_slots WHERE slot_name = '\(slot)'"
+    )
     try Deadline().require("a slot to be dropped") {
-      _ = try? control.run("SELECT pg_terminate_backend(active_pid, 2000) \(source); SELECT pg_drop_replication_slot(slot_name) \(source)")
+      _ = try? control.run(
+        "SELECT pg_terminate_backend(active_pid, 2000) \(source); SELECT pg_drop_replication_slot(slot_name) \(source)"
+      )
       return try control.value("SELECT 1 \(source)") == nil
     }
   }
@@ -91,7 +104,8 @@ struct LinkOperator: Sendable {
   func restartWorkers(in region: Region.ID) throws {
     guard isPglogical, isUp(region) else { return }
     try cluster.control(region).run(
-      "SELECT pglogical.alter_subscription_enable(subscription_name::name, true) FROM pglogical.show_subscription_status() WHERE status = 'down'")
+      "SELECT pglogical.alter_subscription_enable(subscription_name::name, true) FROM pglogical.show_subscription_status() WHERE status = 'down'"
+    )
   }
 
   // MARK: Repairs
@@ -105,13 +119,16 @@ struct LinkOperator: Sendable {
             THEN 'default' ELSE 'default_insert_only' END, t.oid, \(copiesData))
         FROM (\(Self.userTables)) t WHERE t.oid NOT IN (SELECT set_reloid FROM pglogical.replication_set_table)
         """
-        : "ALTER SUBSCRIPTION \(link.subscription) REFRESH PUBLICATION WITH (copy_data = \(copiesData))")
+        : "ALTER SUBSCRIPTION \(link.subscription) REFRESH PUBLICATION WITH (copy_data = \(copiesData))"
+    )
   }
 
   private func resync(_ table: String, on link: ReplicationLink) throws {
     let control: PostgresConnection = try cluster.control(link.to)
     guard !isPglogical else {
-      try control.run("SELECT pglogical.alter_subscription_resynchronize_table('\(link.subscription)', \(table.quotedLiteral))")
+      try control.run(
+        "SELECT pglogical.alter_subscription_resynchronize_table('\(link.subscription)', \(table.quotedLiteral))"
+      )
       return
     }
     // All links share one publication, so the table is removed from the subscription itself. The origin keeps TRUNCATE local.
@@ -119,8 +136,10 @@ struct LinkOperator: Sendable {
     let statements: [String] = [
       "DELETE FROM pg_subscription_rel WHERE srrelid = \(table.quotedLiteral)::regclass "
         + "AND srsubid = (SELECT oid FROM pg_subscription WHERE subname = '\(link.subscription)')",
-      "SELECT pg_replication_origin_create('repair')", "SELECT pg_replication_origin_session_setup('repair')",
-      "TRUNCATE \(table)", "SELECT pg_replication_origin_session_reset()", "SELECT pg_replication_origin_drop('repair')",
+      "SELECT pg_replication_origin_create('repair')",
+      "SELECT pg_replication_origin_session_setup('repair')",
+      "TRUNCATE \(table)", "SELECT pg_replication_origin_session_reset()",
+      "SELECT pg_replication_origin_drop('repair')",
       "ALTER SUBSCRIPTION \(link.subscription) ENABLE",
     ]
     for statement in statements { try control.run(statement) }
@@ -130,10 +149,28 @@ struct LinkOperator: Sendable {
   /// It has no effect on a link that is not stopped.
   private func skip(on link: ReplicationLink, _ slot: String) throws {
     let control: PostgresConnection = try cluster.control(link.to)
-    let origin: String = isPglogical ? "'\(slot)'" : "(SELECT 'pg_' || oid FROM pg_subscription WHERE subname = '\(link.subscription)')"
-    guard let blocked = WorkerError.all(of: link, in: cluster.servers[link.to.index]).last(where: { $0.position != nil })?.position,
-      try control.value("SELECT coalesce(pg_replication_origin_progress(\(origin), true), '0/0') <= '\(blocked)'") == "t"
-    else { return }
+    let origin: String =
+      isPglogical
+      ? "'\(slot)'"
+      : "(SELECT 'pg_' || oid FROM pg_subscription WHERE subname = '\(link.subscription)')"
+    // After a partition, TCP can take seconds to deliver the transaction that stops the link.
+    let isExpected: Bool =
+      cluster.testbed.prediction.simulation?.linkLog?.events.contains {
+        $0.kind == .stopped && $0.link == link
+      } == true
+    var blocked: String = ""
+    let isStopped: Bool = try Deadline(in: .seconds(isExpected ? 15 : 0)).wait(
+      every: .milliseconds(100)
+    ) {
+      blocked =
+        WorkerError.all(of: link, in: cluster.servers[link.to.index]).last { $0.position != nil }?
+        .position ?? ""
+      return try !blocked.isEmpty
+        && control.value(
+          "SELECT coalesce(pg_replication_origin_progress(\(origin), true), '0/0') <= '\(blocked)'")
+          == "t"
+    }
+    guard isStopped else { return }
     guard isPglogical else {
       try control.run("ALTER SUBSCRIPTION \(link.subscription) SKIP (lsn = '\(blocked)')")
       return

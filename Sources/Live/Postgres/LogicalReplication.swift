@@ -49,7 +49,9 @@ final class LogicalReplication: LiveSystem {
       // A failed copy and a lost slot stop a link outside any transaction.
       if stopped[link] != nil, all.last?.position == nil { all[all.count - 1].position = "" }
       log.events += all.filter { positions.insert($0.position).inserted }.map {
-        LinkEvent(at: cluster.testbed.proxy.clock.instant(at: Date(timeIntervalSince1970: $0.time)), kind: .stopped, link: link, detail: $0.message)
+        LinkEvent(
+          at: cluster.testbed.proxy.clock.instant(at: Date(timeIntervalSince1970: $0.time)),
+          kind: .stopped, link: link, detail: $0.message)
       }
       if let error = stopped[link] { record?.operations?.stopped.append((link, error)) }
     }
@@ -71,7 +73,9 @@ final class LogicalReplication: LiveSystem {
 
   func obey(_ command: Command, in region: Region.ID) throws {
     guard case .removeMember = command else { throw LiveError.failed("\(name) has no promotion") }
-    let own: [ReplicationLink] = links(among: topology.ids).filter { $0.from == region || $0.to == region }
+    let own: [ReplicationLink] = links(among: topology.ids).filter {
+      $0.from == region || $0.to == region
+    }
     subscriptions.withLock { $0.subtract(own) }
     try operations.drop(own)
   }
@@ -104,7 +108,9 @@ final class LogicalReplication: LiveSystem {
     // pglogical creates its replication slots in the background, and misses what is written before.
     try Deadline().require("the subscriptions to start") {
       try members.allSatisfy {
-        try controls[$0.index].value("SELECT count(*) FROM pg_stat_replication WHERE state = 'streaming'") == "\(members.count - 1)"
+        try controls[$0.index].value(
+          "SELECT count(*) FROM pg_stat_replication WHERE state = 'streaming'")
+          == "\(members.count - 1)"
       }
     }
     if let stuck = try settle(topology.ids).first { throw LiveError.failed(stuck) }
@@ -121,7 +127,8 @@ final class LogicalReplication: LiveSystem {
       cluster.program("postgres"), "--describe-config",
     ])
     return common + [
-      "shared_preload_libraries=pglogical", "pglogical.conflict_resolution=\(cluster.testbed.plan.option("insert_exists") == "earliest" ? "first" : "last")_update_wins",
+      "shared_preload_libraries=pglogical",
+      "pglogical.conflict_resolution=\(cluster.testbed.plan.option("insert_exists") == "earliest" ? "first" : "last")_update_wins",
     ]
       + (known.contains("output_plugin_libraries")
         ? ["output_plugin_libraries=pglogical_output"] : [])
@@ -130,17 +137,24 @@ final class LogicalReplication: LiveSystem {
   private func publish(_ region: Region.ID, on control: PostgresConnection) throws {
     // Neither product can publish an UNLOGGED table.
     let tables: [(name: String, layout: SQLTable)] =
-      (hasOperations ? [PostgresSession.markers] : PostgresSession.replicatedTables).map { (name: $0, layout: SQLTable(name: $0)) }
+      (hasOperations ? [PostgresSession.markers] : PostgresSession.replicatedTables).map {
+        (name: $0, layout: SQLTable(name: $0))
+      }
       + zip(cluster.schema?.tableNames ?? [], cluster.schema?.database.tables ?? []).filter {
-        !$1.isUnlogged && !$1.isAbsent }.map {
+        !$1.isUnlogged && !$1.isAbsent
+      }.map {
         (name: $0, layout: $1)
       }
     guard isPglogical else {
       // A table that DDL creates is published at once, as with FOR ALL TABLES.
-      let schemas: [String] = try control.run("SELECT quote_ident(nspname) FROM pg_namespace WHERE nspname = 'public' OR nspowner = '\(UserRole.name)'::regrole").map { $0[0] ?? "" }
+      let schemas: [String] = try control.run(
+        "SELECT quote_ident(nspname) FROM pg_namespace WHERE nspname = 'public' OR nspowner = '\(UserRole.name)'::regrole"
+      ).map { $0[0] ?? "" }
       try control.run(
         "CREATE PUBLICATION everything FOR TABLE "
-          + (hasOperations ? "\(PostgresSession.markers), TABLES IN SCHEMA " + schemas.joined(separator: ", ") : tables.map(\.name).joined(separator: ", ")))
+          + (hasOperations
+            ? "\(PostgresSession.markers), TABLES IN SCHEMA " + schemas.joined(separator: ", ")
+            : tables.map(\.name).joined(separator: ", ")))
       return
     }
     let address = cluster.address(port: cluster.port(of: region), application: "pglogical")
@@ -148,11 +162,14 @@ final class LogicalReplication: LiveSystem {
       throw schema.refusal("\(code), which pglogical's apply worker would run as a superuser")
     }
     try control.run("REVOKE USAGE ON SCHEMA pglogical FROM PUBLIC; CREATE EXTENSION pglogical")
-    if hasOperations { try control.run(UserRole.allowingDDL(isReplicated: cluster.testbed.plan.replicatesDDL)) }
+    if hasOperations {
+      try control.run(UserRole.allowingDDL(isReplicated: cluster.testbed.plan.replicatesDDL))
+    }
     try control.run("SELECT pglogical.create_node('node\(region.index)', '\(address)')")
     let additions: [String] = tables.map { name, layout in
       let set: String =
-        layout.hasReplicaIdentity(acceptsFull: false) && name != PostgresSession.markers ? "default" : "default_insert_only"
+        layout.hasReplicaIdentity(acceptsFull: false) && name != PostgresSession.markers
+        ? "default" : "default_insert_only"
       // pglogical replicates partitions, and not their parent.
       return layout.isPartitioned
         ? "SELECT pglogical.replication_set_add_table('\(set)', relid) FROM pg_partition_tree(\(name.quotedLiteral)) WHERE isleaf;"
@@ -175,14 +192,19 @@ final class LogicalReplication: LiveSystem {
       markers[region] = try control.value(
         "INSERT INTO splitbrain.markers (origin) VALUES (\(region.index)) RETURNING id")
     }
-    let (existing, start): (Set<ReplicationLink>, Double) = (subscriptions.withLock { $0 }, Date().timeIntervalSince1970)
-    var (pending, stopped) = (links(among: survivors).filter(existing.contains), [ReplicationLink: String]())
+    let (existing, start): (Set<ReplicationLink>, Double) = (
+      subscriptions.withLock { $0 }, Date().timeIntervalSince1970
+    )
+    var (pending, stopped) = (
+      links(among: survivors).filter(existing.contains), [ReplicationLink: String]()
+    )
     var nextRestart = Deadline(in: .seconds(1))
     let patience = max(cluster.testbed.scenario.settle, .seconds(90))
     _ = try Deadline(in: patience).wait {
       pending = try pending.filter {
         let marker = "origin = \($0.from.index) AND id = \(markers[$0.from] ?? "0")"
-        return try controls[$0.to]?.value("SELECT 1 FROM splitbrain.markers WHERE \(marker) AND \(isCopied($0))") == nil
+        return try controls[$0.to]?.value(
+          "SELECT 1 FROM splitbrain.markers WHERE \(marker) AND \(isCopied($0))") == nil
       }
       stopped = [:]
       for link in pending {
@@ -190,12 +212,16 @@ final class LogicalReplication: LiveSystem {
         if hasOperations {
           // The faults are healed, so only the first new errors can come from a connection.
           if errors.count(where: { $0.time > start }) >= 3 { stopped[link] = errors.last?.message }
-        } else if let error = errors.last(where: \.isAboutChange), let control = controls[link.to], try error.time > lastChange(on: control) {
+        } else if let error = errors.last(where: \.isAboutChange), let control = controls[link.to],
+          try error.time > lastChange(on: control)
+        {
           stopped[link] = error.message
         }
       }
       if nextRestart.hasPassed {
-        for region in pending.filter({ stopped[$0] == nil }).map(\.to).distinct { try operations.restartWorkers(in: region) }
+        for region in pending.filter({ stopped[$0] == nil }).map(\.to).distinct {
+          try operations.restartWorkers(in: region)
+        }
         nextRestart = Deadline(in: .seconds(1))
       }
       return stopped.count == pending.count

@@ -229,16 +229,29 @@ final class PostgresCluster: Sendable {
     ).record
   }
 
-  private func finalState(of workload: SQLWorkload, _ survivors: [Region.ID], _ schema: PostgresSchema) throws -> SQLRecord? {
+  private func finalState(
+    of workload: SQLWorkload, _ survivors: [Region.ID], _ schema: PostgresSchema
+  ) throws -> SQLRecord? {
     guard let simulated = testbed.prediction.sql else { return nil }
     let versions: SchemaVersions = simulated.rows.versions
-    let regions: [(id: Region.ID, version: Int, tables: [[[Datum]]])] = try survivors.filter { !testbed.prediction.departedRegions.contains($0) }.map { region in
-      let registers: [Key: Datum] = testbed.prediction.simulation?.databases.first { $0.region == region }.map(simulated.registers(of:)) ?? [:]
+    let regions: [(id: Region.ID, version: Int, tables: [[[Datum]]])] = try survivors.filter {
+      !testbed.prediction.departedRegions.contains($0)
+    }.map { region in
+      let registers: [Key: Datum] =
+        testbed.prediction.simulation?.databases.first { $0.region == region }.map(
+          simulated.registers(of:)) ?? [:]
       let predicted: Int = Int(simulated.rows.schemaKey.flatMap { registers[$0]?.integer } ?? 0)
-      guard let version = try schema.version(on: control(region), among: versions, predicted: predicted) else {
-        throw LiveError.failed("\(testbed.topology.name(of: region)) ends with tables or columns that no simulated region had")
+      guard
+        let version = try schema.version(on: control(region), among: versions, predicted: predicted)
+      else {
+        throw LiveError.failed(
+          "\(testbed.topology.name(of: region)) ends with tables or columns that no simulated region had"
+        )
       }
-      return (region, version, try schema.rows(of: versions[version], on: connect(to: region, asUser: true)))
+      return (
+        region, version,
+        try schema.rows(of: versions[version], on: connect(to: region, asUser: true))
+      )
     }
     return SQLRecord(workload, versions, results: calls.all, regions: regions)
   }

@@ -101,7 +101,8 @@ struct PostgresSchema: Sendable {
   ///   - connect: Opens a connection of the user's role.
   /// - Throws: `LiveError.refused` with the position of the SQL that PostgreSQL does not accept.
   func create(
-    in region: Region.ID, hasRows: Bool, control: PostgresConnection, preparing prediction: SQLRecord?,
+    in region: Region.ID, hasRows: Bool, control: PostgresConnection,
+    preparing prediction: SQLRecord?,
     connect: () throws -> PostgresConnection
   ) throws {
     try control.run(dialect.helpers + JournalEntry.tables(region: region))

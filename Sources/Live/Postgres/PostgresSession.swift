@@ -24,7 +24,8 @@ final class CallResults: Sendable {
 /// Used by one thread at a time.
 final class PostgresSession: Session, @unchecked Sendable {
   /// The tool's tables that replicate.
-  static let replicatedTables = ["registers", "elements", "calls"].map { "splitbrain." + $0 } + [markers]
+  static let replicatedTables =
+    ["registers", "elements", "calls"].map { "splitbrain." + $0 } + [markers]
   /// It has no key, so that it cannot fail a copy.
   static let markers: String = "splitbrain.markers"
 

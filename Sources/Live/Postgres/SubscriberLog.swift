@@ -20,14 +20,22 @@ struct WorkerError {
     var last: [Substring: Int] = [:]
     for line in Workspace.read(server.log).utf8.split(separator: 10) {
       // The prefix has the time, the process and the SQLSTATE.
-      let fields: [Substring] = line.split(separator: UInt8(ascii: "|"), maxSplits: 3).map(Substring.init)
+      let fields: [Substring] = line.split(separator: UInt8(ascii: "|"), maxSplits: 3).map(
+        Substring.init)
       guard fields.count == 4, let time = Double(fields[0]) else { continue }
-      if fields[3].hasPrefix("LOG:"), strstr(String(fields[3]), link.subscription) != nil { workers.insert(fields[1]) }
+      if fields[3].hasPrefix("LOG:"), strstr(String(fields[3]), link.subscription) != nil {
+        workers.insert(fields[1])
+      }
       guard workers.contains(fields[1]) else { continue }
       if fields[3].hasPrefix("ERROR:") {
         last[fields[1]] = all.count
-        all.append(WorkerError(time: time, state: String(fields[2]), message: String(fields[3].dropFirst(6).drop { $0 == " " })))
-      } else if let index = last[fields[1]], let match = fields[3].firstMatch(of: /(?:finished at|commit before) ([0-9A-F]+\/[0-9A-F]+)/) {
+        all.append(
+          WorkerError(
+            time: time, state: String(fields[2]),
+            message: String(fields[3].dropFirst(6).drop { $0 == " " })))
+      } else if let index = last[fields[1]],
+        let match = fields[3].firstMatch(of: /(?:finished at|commit before) ([0-9A-F]+\/[0-9A-F]+)/)
+      {
         all[index].position = String(match.1)
       }
     }

@@ -106,7 +106,8 @@ extension Syntax.Definition {
     case .alterTable(let name, let clauses, _):
       clauses.compactMap { clause in
         switch clause.action {
-        case .rename(let new): Syntax.Name(parts: name.parts.dropLast() + [new.last], offset: 0).text
+        case .rename(let new):
+          Syntax.Name(parts: name.parts.dropLast() + [new.last], offset: 0).text
         case .setSchema(let schema): Syntax.Name(parts: [schema, name.last], offset: 0).text
         default: nil
         }

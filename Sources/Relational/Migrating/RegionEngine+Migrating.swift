@@ -71,6 +71,15 @@ extension RegionEngine {
   private func define(_ sql: String) throws -> [MovedRow] {
     let (change, next): (SchemaChange, Int) = try run.rows.versions.step(sql, from: version)
     guard let storage, let schemaKey = run.rows.schemaKey else { return [] }
+    if run.options.dropNeedsCascade,
+      case .drop("table", _, _, _, cascades: false)? = change.definition,
+      let table = change.tables.filter({ $0.target == nil }).map({
+        run.rows.versions[version].tables[$0.source]
+      }).first(where: { $0.creation == 0 && !$0.isUnlogged })
+    {
+      throw SQLFailure(
+        "cannot drop the table \"\(table.name)\", because it is in a replication set; add CASCADE")
+    }
     for (sequence, earlier) in change.sequences {
       sequences.set(sequence.name, to: earlier.map(sequences.lastValue) ?? sequence.initial)
     }

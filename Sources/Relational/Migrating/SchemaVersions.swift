@@ -5,6 +5,7 @@ import SQLExecution
 import SQLSchema
 import SQLSyntax
 import Simulation
+import Synchronization
 
 /// Every schema that a region has had, and every layout of rows.
 package struct SchemaVersions: Sendable {
@@ -38,6 +39,21 @@ package struct SchemaVersions: Sendable {
     return initial.isAbsent ? layouts.first { $0.position == position }?.table ?? initial : initial
   }
 
+  /// Sweeps and audits resolve the same statements for every run.
+  private static let resolved: Mutex<[[[UInt8]]: SchemaChange]> = Mutex([:])
+
+  private static func change(_ sql: String, on old: DatabaseSchema) throws -> SchemaChange {
+    let key: [[UInt8]] =
+      [old.declared.source] + ([sql] + old.tables.map(\.name)).map { Array($0.utf8) }
+    if let known = resolved.withLock({ $0[key] }) { return known }
+    let change: SchemaChange = try SchemaChange(sql, on: old)
+    resolved.withLock { all in
+      if all.count >= 256 { all = [:] }
+      all[key] = change
+    }
+    return change
+  }
+
   /// Returns the effect of one statement of DDL on a version.
   mutating func step(_ sql: String, from version: Int) throws -> (
     change: SchemaChange, version: Int
@@ -46,7 +62,7 @@ package struct SchemaVersions: Sendable {
     guard let initial = databases[0].model, let old = databases[version].model else {
       throw SQLFailure.unsupported("DDL in SQLite's dialect")
     }
-    let change: SchemaChange = try SchemaChange(sql, on: old)
+    let change: SchemaChange = try Self.change(sql, on: old)
     let tables: [SQLTable] = change.schema.tables.enumerated().map { position, model in
       var table: SQLTable = SQLTable(model)
       let layout: RowLayout = change.schema.layout(of: position)

@@ -21,7 +21,8 @@ struct RegionRows {
     let database = sql.rows.database
     return regions.filter { !recording.departedRegions.contains($0.0) }.map { region, registers in
       let written = registers.values.compactMap(RowImage.init).filter(\.exists)
-      let tables = sql.rows.schema(in: registers).tables.enumerated().filter { !$1.isAbsent }.map { index, table in
+      let tables = sql.rows.schema(in: registers).tables.enumerated().filter { !$1.isAbsent }.map {
+        index, table in
         let unchanged = database.rows[index].filter { row in
           sql.rows.key(of: row, in: index).flatMap { registers[$0] } == nil
         }
@@ -41,9 +42,13 @@ struct RegionRows {
   /// A sentence for each table whose rows are not the predicted ones.
   func differences(from predicted: RegionRows, _ known: KnownValues) -> [String] {
     let outlines: [String] = [self, predicted].map { own in
-      own.tables.map { "\($0.table.name) (\($0.table.declaredColumns.map(\.name).joined(separator: ", ")))" }.joined(separator: ", ")
+      own.tables.map {
+        "\($0.table.name) (\($0.table.declaredColumns.map(\.name).joined(separator: ", ")))"
+      }.joined(separator: ", ")
     }
-    guard outlines[0] == outlines[1] else { return [Escape.terminal("tables of \(region): \(outlines[0]), predicted \(outlines[1])")] }
+    guard outlines[0] == outlines[1] else {
+      return [Escape.terminal("tables of \(region): \(outlines[0]), predicted \(outlines[1])")]
+    }
     return zip(tables, predicted.tables).compactMap { real, predicted in
       func missing(_ rows: [[Datum]], in others: [[Datum]]) -> String? {
         var counts = Dictionary(others.map { ($0.map(known.comparable), 1) }, uniquingKeysWith: +)

@@ -25,10 +25,14 @@ package struct MigrationReport: AuditPresentation {
   package var scenarios: [(name: String, text: String)] {
     let rollouts: [MigrationAudit.Hazard] = audit.products.flatMap(\.rollouts).flatMap(\.hazards)
     return rollouts.compactMap { hazard in hazard.scenario.map { (hazard.id + ".yaml", $0) } }
-      + audit.lasting.compactMap { finding in finding.worst.scenario.map { (finding.id + ".yaml", $0) } }
+      + audit.lasting.compactMap { finding in
+        finding.worst.scenario.map { (finding.id + ".yaml", $0) }
+      }
   }
 
-  func path(ofScenario id: String) -> String? { folder.map { $0 + ($0.hasSuffix("/") ? "" : "/") + id + ".yaml" } }
+  func path(ofScenario id: String) -> String? {
+    folder.map { $0 + ($0.hasSuffix("/") ? "" : "/") + id + ".yaml" }
+  }
 
   // MARK: The verdict
 
@@ -36,21 +40,28 @@ package struct MigrationReport: AuditPresentation {
     let failing: [String] = breaks.flatMap { $0.map(\.preset) }.distinct
     switch audit.verdict {
     case .safe:
-      let way: String = audit.products.compactMap(\.rollouts.first?.plan.way.rawValue).distinct.joined(separator: ", or ")
+      let way: String = audit.products.compactMap(\.rollouts.first?.plan.way.rawValue).distinct
+        .joined(separator: ", or ")
       return audit.tables.isEmpty
         ? "Safe: the migration affects no table."
         : "Safe: no hazard under \(Phrase.list(audit.products.map(\.design.name), conjunction: "or")), rolled out \(way) while every region writes."
     case .incomplete:
-      return "Incomplete: \(Phrase.count(audit.gaps.count, "part")) could not be tested, so it is not known whether the migration is safe."
+      return
+        "Incomplete: \(Phrase.count(audit.gaps.count, "part")) could not be tested, so it is not known whether the migration is safe."
     case .notSafe where failing.isEmpty:
-      return "Not safe: the rollout works, but the new schema has \(Phrase.count(lasting.count, "new hazard"))."
+      return
+        "Not safe: the rollout works, but the new schema has \(Phrase.count(lasting.count, "new hazard"))."
     case .notSafe:
-      let lacking: [String] = audit.products.filter { !$0.rollouts.isEmpty && $0.procedure == nil }.map(\.design.name)
+      let lacking: [String] = audit.products.filter { !$0.rollouts.isEmpty && $0.procedure == nil }
+        .map(\.design.name)
       return "Not safe region by region, under \(Phrase.list(failing, conjunction: "or")). "
         + (!lacking.isEmpty
           ? "No procedure ran without a hazard under \(Phrase.list(lacking, conjunction: "or"))."
-          : audit.gaps.isEmpty ? "The procedure below ran without a hazard." : "The procedure below is only partly tested.")
-        + (lasting.isEmpty ? "" : " The new schema also has \(Phrase.count(lasting.count, "new hazard")).")
+          : audit.gaps.isEmpty
+            ? "The procedure below ran without a hazard."
+            : "The procedure below is only partly tested.")
+        + (lasting.isEmpty
+          ? "" : " The new schema also has \(Phrase.count(lasting.count, "new hazard")).")
     }
   }
 
@@ -59,7 +70,9 @@ package struct MigrationReport: AuditPresentation {
     let runs: Int = audit.products.flatMap(\.rollouts).map(\.runs).reduce(0, +)
     guard runs > 0 else { return audit.notes }
     let writes: String =
-      audit.coverage.map { "writes from a log of \(Phrase.count($0.replayed, "transaction")), and generated ones for the new schema" } ?? "generated writes"
+      audit.coverage.map {
+        "writes from a log of \(Phrase.count($0.replayed, "transaction")), and generated ones for the new schema"
+      } ?? "generated writes"
     return [
       "\(Phrase.count(audit.statements.count, "statement")) on \(Phrase.list(audit.tables, most: 6)); \(Phrase.count(runs, "run")) in two regions, with \(writes)."
     ] + audit.notes
@@ -69,9 +82,11 @@ package struct MigrationReport: AuditPresentation {
 
   /// The hazards of the plain rollout. Those that differ only in their preset are together.
   var breaks: [[(preset: String, hazard: MigrationAudit.Hazard)]] {
-    audit.products.flatMap { product in (product.rollouts.first?.hazards ?? []).map { (preset: product.design.name, hazard: $0) } }
-      .grouped { [$0.hazard.statement.sql, $0.hazard.write, $0.hazard.timing] }
-      .sorted { $0[0].hazard.statement.position.line < $1[0].hazard.statement.position.line }
+    audit.products.flatMap { product in
+      (product.rollouts.first?.hazards ?? []).map { (preset: product.design.name, hazard: $0) }
+    }
+    .grouped { [$0.hazard.statement.sql, $0.hazard.write, $0.hazard.timing] }
+    .sorted { $0[0].hazard.statement.position.line < $1[0].hazard.statement.position.line }
   }
 
   var lasting: [[AuditFinding]] { audit.lasting.grouped { [$0.table, $0.subject] } }
@@ -84,30 +99,42 @@ package struct MigrationReport: AuditPresentation {
   static func results(of entries: [(preset: String, hazard: MigrationAudit.Hazard)]) -> [String] {
     entries.grouped { [outcome(of: $0.hazard)] + $0.hazard.evidence }.map { same in
       let hazard: MigrationAudit.Hazard = same[0].hazard
-      return "Under \(Phrase.list(same.map(\.preset))): \(hazard.outcome.rawValue)\(hazard.resumes ? " until both regions are migrated" : "")"
+      return
+        "Under \(Phrase.list(same.map(\.preset))): \(hazard.outcome.rawValue)\(hazard.resumes ? " until both regions are migrated" : "")"
         + hazard.evidence.map { "; " + $0.cut(to: 300) }.joined() + "."
     }
   }
 
   static func origin(of hazard: MigrationAudit.Hazard) -> String {
-    hazard.write == nil ? "It needs no write, only stored rows." : "The write" + (hazard.line.map { ", from line \($0) of the log" } ?? "") + ":"
+    hazard.write == nil
+      ? "It needs no write, only stored rows."
+      : "The write" + (hazard.line.map { ", from line \($0) of the log" } ?? "") + ":"
   }
 
   static func sentence(of findings: [AuditFinding]) -> String {
-    let outcomes: [String] = findings.grouped(by: \.outcome).map { "\($0[0].outcome.rawValue) under \(Phrase.list($0.map(\.preset)))" }
-    return "\(findings[0].table): \(findings[0].subject): \(findings[0].worst.race.rawValue): \(outcomes.joined(separator: "; "))."
+    let outcomes: [String] = findings.grouped(by: \.outcome).map {
+      "\($0[0].outcome.rawValue) under \(Phrase.list($0.map(\.preset)))"
+    }
+    return
+      "\(findings[0].table): \(findings[0].subject): \(findings[0].worst.race.rawValue): \(outcomes.joined(separator: "; "))."
   }
 
   func remedy(for finding: AuditFinding) -> String {
-    audit.products.first { $0.design.name == finding.preset }?.design.remedy(for: finding.worst) ?? ""
+    audit.products.first { $0.design.name == finding.preset }?.design.remedy(for: finding.worst)
+      ?? ""
   }
 
   /// A row for each way that was run, with a column for each preset.
   var ways: [[String]] {
     RolloutPlan.Way.allCases.compactMap { way in
-      let rollouts: [MigrationAudit.Rollout?] = audit.products.map { $0.rollouts.first { $0.plan.way == way } }
+      let rollouts: [MigrationAudit.Rollout?] = audit.products.map {
+        $0.rollouts.first { $0.plan.way == way }
+      }
       let cells: [String] = rollouts.map { rollout in
-        rollout.map { $0.hazards.max { $0.outcome < $1.outcome }.map(Self.outcome) ?? ($0.isIncomplete ? "not tested" : "no hazard") } ?? "-"
+        rollout.map {
+          $0.hazards.max { $0.outcome < $1.outcome }.map(Self.outcome)
+            ?? ($0.isIncomplete ? "not tested" : "no hazard")
+        } ?? "-"
       }
       return rollouts.allSatisfy { $0 == nil } ? nil : [way.rawValue] + cells
     }
@@ -118,8 +145,15 @@ package struct MigrationReport: AuditPresentation {
   /// The least disruptive procedure of each preset whose plain rollout has a hazard. Equal ones are together.
   var procedures: [(title: String, steps: [Instruction])] {
     audit.products.filter { $0.rollouts.first?.hazards.isEmpty == false }.compactMap { product in
-      product.procedure.map { (preset: product.design.name, way: $0.plan.way, steps: instructions($0.plan, product.design)) }
-    }.grouped(by: \.steps).map { ("Procedure for \(Phrase.list($0.map(\.preset))): \($0[0].way.rawValue)", $0[0].steps) }
+      product.procedure.map {
+        (
+          preset: product.design.name, way: $0.plan.way,
+          steps: instructions($0.plan, product.design)
+        )
+      }
+    }.grouped(by: \.steps).map {
+      ("Procedure for \(Phrase.list($0.map(\.preset))): \($0[0].way.rawValue)", $0[0].steps)
+    }
   }
 
   func instructions(_ plan: RolloutPlan, _ design: AuditDesign) -> [Instruction] {
@@ -131,23 +165,37 @@ package struct MigrationReport: AuditPresentation {
     var shown: [[Int]: Int] = [:]
     return plan.steps.enumerated().map { number, step in
       switch step {
-      case .allow(let regions) where regions.count == 1: return Instruction(text: "Send all writes to \(tables) to \(name(regions[0])).")
-      case .allow(let regions): return Instruction(text: regions.isEmpty ? "Pause writes to \(tables) in every region." : "Let every region write again.")
+      case .allow(let regions) where regions.count == 1:
+        return Instruction(text: "Send all writes to \(tables) to \(name(regions[0])).")
+      case .allow(let regions):
+        return Instruction(
+          text: regions.isEmpty
+            ? "Pause writes to \(tables) in every region." : "Let every region write again.")
       case .run(let region, let statements, let isReplicated):
         if let earlier = shown.updateValue(number + 1, forKey: statements) {
           return Instruction(text: "In \(name(region)), run the SQL of step \(earlier).")
         }
-        let isOnce: Bool = isReplicated || statements.allSatisfy { audit.statements[$0].changesRows }
-        return Instruction(text: "In \(name(region))\(isOnce ? " only" : ""), run:", commands: lines(plan.sql(of: statements, isReplicated: isReplicated)))
+        let isOnce: Bool =
+          isReplicated || statements.allSatisfy { audit.statements[$0].changesRows }
+        return Instruction(
+          text: "In \(name(region))\(isOnce ? " only" : ""), run:",
+          commands: lines(plan.sql(of: statements, isReplicated: isReplicated)))
       case .resend(let updates):
-        return Instruction(text: "In \(name(0)) only, send its values to the other region:", commands: updates.map { $0 + ";" })
+        return Instruction(
+          text: "In \(name(0)) only, send its values to the other region:",
+          commands: updates.map { $0 + ";" })
       case .drain:
         let isFirst: Bool = shown.updateValue(number + 1, forKey: []) == nil
-        return Instruction(text: "Wait until the links have drained" + (isFirst ? ": in each region, until confirmed_flush_lsn in pg_replication_slots passes the present pg_current_wal_lsn()." : "."))
+        return Instruction(
+          text: "Wait until the links have drained"
+            + (isFirst
+              ? ": in each region, until confirmed_flush_lsn in pg_replication_slots passes the present pg_current_wal_lsn()."
+              : "."))
       case .refresh(let from, let copiesData):
         let link: ReplicationLink = ReplicationLink(from: Region.ID(from), to: Region.ID(1 - from))
         return Instruction(
-          text: "Add the new tables to the link from \(link.text(in: topology)):", commands: links.refresh(link, copiesData: copiesData, tables: audit.newTables))
+          text: "Add the new tables to the link from \(link.text(in: topology)):",
+          commands: links.refresh(link, copiesData: copiesData, tables: audit.newTables))
       case .deploy: return Instruction(text: "Only now deploy code that needs the new schema.")
       }
     }

@@ -155,6 +155,8 @@ package struct SQLOptions: Sendable {
   package var ddl: DDL = .unknown
   /// Whether `pglogical.replicate_ddl_command` exists.
   package var hasReplicatedDDL: Bool = false
+  /// Whether `DROP TABLE` fails for a replicated table unless it has `CASCADE`.
+  package var dropNeedsCascade: Bool = false
   /// Whether replicated values are sent in their binary form, which another type cannot read.
   package var sendsBinaryValues: Bool = false
   /// Whether the strategy drives `SQLSessions`, so that transactions can have an isolation level.

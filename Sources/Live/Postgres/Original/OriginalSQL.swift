@@ -69,7 +69,9 @@ final class OriginalSQL: ServerDialect {
     for transaction in transactions {
       do {
         all.append(
-          try OriginalTransaction(transaction, isolation: scenario.sql?.isolation, isJournaled: isJournaled, on: connection))
+          try OriginalTransaction(
+            transaction, isolation: scenario.sql?.isolation, isJournaled: isJournaled,
+            on: connection))
       } catch let failure as SQLFailure {
         problems += transaction.source.refusal(
           at: failure.offset ?? 0, failure.message, in: scenario.text)

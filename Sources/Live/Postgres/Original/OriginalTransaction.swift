@@ -51,7 +51,8 @@ struct OriginalTransaction: Sendable {
   ///
   /// - Throws: `SQLFailure` for a statement that PostgreSQL rejects.
   init(
-    _ transaction: SQLTransaction, isolation: IsolationOptions?, isJournaled: Bool, on connection: PostgresConnection
+    _ transaction: SQLTransaction, isolation: IsolationOptions?, isJournaled: Bool,
+    on connection: PostgresConnection
   ) throws {
     (self.transaction, level) = (transaction, isolation.map { transaction.level ?? $0.level })
     self.isJournaled = isJournaled
@@ -68,7 +69,8 @@ struct OriginalTransaction: Sendable {
           "TRUNCATE cannot run live, because the journal does not see the rows that it deletes",
           at: statement.offset)
       // GRANT, COMMENT and the like change no result.
-      case .ignored where statement.text().prefixMatch(of: /(?i)set|select|create\s+schema/) == nil: continue
+      case .ignored where statement.text().prefixMatch(of: /(?i)set|select|create\s+schema/) == nil:
+        continue
       default: break
       }
       var step = Step(
@@ -82,7 +84,9 @@ struct OriginalTransaction: Sendable {
       // The server does not have the schema of this statement yet.
       guard transaction.migration.isEmpty, transaction.fitsInitialSchema else {
         guard statement.parameterNames.allSatisfy({ nulls[$0] != nil }) else {
-          throw SQLFailure("in a live run, a transaction that needs a later schema cannot use its own results", at: statement.offset)
+          throw SQLFailure(
+            "in a live run, a transaction that needs a later schema cannot use its own results",
+            at: statement.offset)
         }
         steps.append(step)
         continue
@@ -109,7 +113,8 @@ struct OriginalTransaction: Sendable {
   func pipeline(of call: Call, endingWith last: [String]) -> PostgresConnection.Pipeline {
     let parameters: [String: String] = parameters(call.arguments)
     let positions: Range<Int> =
-      !transaction.migration.isEmpty ? 0..<1 : call.step.map { transaction.requests[$0.index] } ?? transaction.syntax.indices
+      !transaction.migration.isEmpty
+      ? 0..<1 : call.step.map { transaction.requests[$0.index] } ?? transaction.syntax.indices
     if steps.count == 1, case .definition = steps[0].statement.kind {
       // Outside a block, it can be CONCURRENTLY.
       return [["ROLLBACK"], [steps[0].statement.text()], []]
@@ -131,7 +136,8 @@ struct OriginalTransaction: Sendable {
         group.append(
           Self.storing(
             step.outputs, of: sql, step: index,
-            snapshotOf: isJournaled && transaction.needsSnapshot(of: step.position) ? step.position : nil))
+            snapshotOf: isJournaled && transaction.needsSnapshot(of: step.position)
+              ? step.position : nil))
       }
     }
     guard !call.traits.contains(.staysOpen) else { return groups + [group, []] }

@@ -34,6 +34,9 @@ struct LinkPolicy: Sendable {
     sql.hasReplicatedDDL = options.flag(
       "replicate-ddl-command", default: false,
       "whether a script can call pglogical.replicate_ddl_command")
+    sql.dropNeedsCascade = options.flag(
+      "drop-needs-cascade", default: false,
+      "whether DROP TABLE needs CASCADE for a table that has replicated from the start")
     sql.sendsBinaryValues = options.flag(
       "binary-values", default: false,
       "whether values are sent in binary form, so that a link stops if a column has another type at its target"

@@ -1,0 +1,161 @@
+// The verdicts and procedures of `audit --migration`. They follow from the recorded rules of PostgreSQL and pglogical.
+
+import Splitbrain
+import TestSupport
+import Testing
+
+@Suite struct MigrationAuditTests {
+  static let schema = """
+    CREATE TYPE state AS ENUM ('new', 'paid');
+    CREATE TABLE t (id bigint PRIMARY KEY, name varchar(20), n integer NOT NULL DEFAULT 0, state state);
+    CREATE TABLE other (id bigint PRIMARY KEY);
+    CREATE INDEX t_name ON t (name);
+    """
+
+  func audit(
+    _ migration: String, preset: String = "postgres-logical", schema: String = schema,
+    log: String? = nil,
+    _ change: (inout AuditOptions) -> Void = { _ in }
+  ) throws -> MigrationAudit {
+    let folder = Folder()
+    var options = AuditOptions()
+    (options.presets, options.log) = (
+      [preset], try log.map { try folder.write("postgresql.log", $0) }
+    )
+    change(&options)
+    return try withExtendedLifetime(folder) {
+      try MigrationAudit(
+        SchemaSource(text: schema), migration: SchemaSource(text: migration, name: "m.sql"),
+        options, catalog: .standard)
+    }
+  }
+
+  @Test(
+    arguments: SampleSize.cases(
+      oneIn: 3,
+      of: [
+        "CREATE INDEX CONCURRENTLY i ON t (n)", "DROP INDEX t_name",
+        "ALTER TABLE t ALTER n SET DEFAULT 1",
+      ]))
+  func whatChangesNoRowIsSafe(_ migration: String) throws {
+    let audit = try audit(migration)
+    #expect(audit.verdict == .safe && audit.tables == ["t"])
+    #expect(audit.products[0].rollouts.map(\.plan.way) == [.regionByRegion, .paused])
+    #expect(audit.products[0].rollouts.allSatisfy { $0.isSafe && $0.runs > 0 })
+  }
+
+  static let procedures: [(String, String, RolloutPlan.Way)] = [
+    ("ALTER TABLE t ADD c text", "postgres-logical", .writerLast),
+    ("ALTER TABLE t ADD c text", "pglogical", .replicated),
+    ("ALTER TABLE t DROP name", "pglogical", .writerFirst),
+    ("ALTER TABLE t RENAME name TO title", "postgres-logical", .paused),
+    ("ALTER TABLE t ALTER n TYPE bigint", "postgres-logical", .codeLast),
+    ("ALTER TABLE t ALTER n TYPE bigint", "pglogical", .paused),
+    ("ALTER TYPE state ADD VALUE 'void'", "postgres-logical", .codeLast),
+    ("ALTER TABLE t ALTER name SET NOT NULL", "postgres-logical", .writerFirst),
+    ("ALTER TABLE t ADD CHECK (n >= 0) NOT VALID", "postgres-logical", .writerFirst),
+    ("ALTER TABLE t ADD at timestamptz DEFAULT now()", "postgres-logical", .resent),
+    ("CREATE TABLE u (id int PRIMARY KEY); INSERT INTO u VALUES (1)", "pglogical", .codeLast),
+    ("UPDATE t SET n = n * 2 + 1 WHERE n > 50", "pglogical", .writerLast),
+    ("DROP TABLE other CASCADE", "pglogical", .writerFirst),
+  ]
+
+  @Test(arguments: SampleSize.cases(oneIn: 4, of: procedures))
+  func findsTheLeastDisruptiveProcedure(migration: String, preset: String, way: RolloutPlan.Way)
+    throws
+  {
+    let audit = try audit(migration, preset: preset)
+    #expect(audit.verdict == .notSafe && audit.gaps.isEmpty && audit.lasting.isEmpty)
+    #expect(audit.products[0].procedure?.plan.way == way)
+    for scenario in audit.products[0].rollouts.flatMap(\.hazards).compactMap(\.scenario) {
+      #expect(try verdict(of: scenario) == .violated)
+    }
+  }
+
+  @Test(.slow) func blamesOneStatementOfDjangosOutput() throws {
+    let audit = try audit(
+      """
+      BEGIN;
+      --
+      -- Create index
+      --
+      CREATE INDEX "i" ON "t" ("n");
+      ALTER TABLE "t" ALTER COLUMN "name" TYPE varchar(5);
+      ALTER TABLE "t" ALTER COLUMN "n" SET DEFAULT 2;
+      COMMIT;
+      """)
+    let hazard = try #require(audit.products[0].rollouts[0].hazards.first)
+    #expect(hazard.statement.position.line == 6 && hazard.outcome == .replicationStops)
+    #expect(hazard.write?.contains("name") == true)
+  }
+
+  @Test func leavesOutAlembicsBookkeeping() throws {
+    let audit = try audit(
+      "BEGIN;\nCREATE INDEX i ON t (n);\nUPDATE alembic_version SET version_num='b' WHERE alembic_version.version_num = 'a';\nCOMMIT;"
+    )
+    #expect(audit.verdict == .safe && audit.notes.count == 1)
+  }
+
+  @Test(arguments: [
+    "DO $$ BEGIN PERFORM 1; END $$", "-- THIS OPERATION CANNOT BE WRITTEN AS SQL",
+    "ALTER TABLE missing ADD x int", "SELECT f()",
+    "ALTER SCHEMA public RENAME TO old", "ALTER TABLE t OWNER TO someone",
+    "ALTER TABLE ${table} ADD x int", "\\i other.sql",
+    "ALTER TABLE t ENABLE ROW LEVEL SECURITY",
+    "DELETE FROM t WHERE id IN (SELECT id + 9 FROM other)",
+  ])
+  func whatIsNotModeledOrNotReachedIsNeverSafe(_ statement: String) throws {
+    let audit = try audit("CREATE INDEX i ON t (n);\n\(statement);")
+    #expect(audit.verdict == .incomplete && audit.gaps.map(\.position.line) == [2])
+  }
+
+  @Test func theProductDecidesHowDDLTravels() throws {
+    #expect(try audit("ALTER TABLE t DROP name", preset: "postgres-streaming").verdict == .safe)
+    #expect(try audit("CREATE INDEX i ON t (n)", preset: "spock").verdict == .incomplete)
+    #expect(
+      try audit("DROP TABLE other", preset: "pglogical").gaps.map {
+        $0.reason.hasSuffix("add CASCADE")
+      } == [true])
+  }
+
+  @Test(.slow) func onlyAddedHazardsCount() throws {
+    let broken = "CREATE UNLOGGED TABLE t (id serial PRIMARY KEY, code text UNIQUE, n int);"
+    #expect(try audit("CREATE INDEX i ON t (n)", schema: broken).verdict == .safe)
+    #expect(
+      try audit("ALTER TABLE t RENAME code TO sku", schema: broken.replacing("UNLOGGED", with: ""))
+        .lasting.isEmpty)
+    #expect(
+      try audit("CREATE UNIQUE INDEX ON t (name)").lasting.map(\.subject) == ["UNIQUE (name)"])
+    #expect(
+      try audit("CREATE UNIQUE INDEX ON t (name)") { $0.assumptions.singleWriter = ["t"] }.lasting
+        .isEmpty)
+  }
+
+  @Test func aLogDecidesWhichWritesOccur() throws {
+    func writes(_ values: [Int]) -> String {
+      log(
+        transactions: values.map { ["INSERT INTO t (id, name, n) VALUES (\($0), 'secret', \($0))"] }
+      )
+    }
+    let check = "ALTER TABLE t ADD CHECK (n < 100)"
+    #expect(try audit(check, log: writes([1, 2, 3])).verdict == .safe)
+    #expect(try audit("ALTER TABLE other ADD x int", log: writes([1])).verdict == .safe)
+    let found = try audit(check, log: writes([1, 2, 500, 3, 4])) { $0.redacts = true }
+    #expect(found.products[0].rollouts[0].hazards.map(\.line) == [7])
+    let report = MigrationReport(found, file: "m.sql")
+    for output in [report.text, report.json.text, report.markdown, report.page(command: "")] {
+      #expect(!output.contains("secret"))
+    }
+  }
+
+  @Test func everyFormatHasTheStatementAndTheProcedure() throws {
+    let report = MigrationReport(
+      try audit("\nALTER TABLE t ADD \"<b>\" text", preset: "pglogical"), file: "m.sql")
+    for output in [report.text, report.json.text, report.markdown, report.page(command: "")] {
+      #expect(output.contains("ALTER TABLE t ADD") && output.contains("replicate_ddl_command"))
+    }
+    #expect(!report.page(command: "").contains("<b>"))
+    #expect(report.text.split(separator: "\n").allSatisfy { $0.count <= 80 })
+    #expect(SARIF.text(report.annotations).contains("\"startLine\": 2"))
+  }
+}
