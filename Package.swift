@@ -203,7 +203,9 @@ let package = Package(
     .testTarget(name: "ExperimentsTests", dependencies: ["Splitbrain", "TestSupport"]),
     .testTarget(
       name: "AuditingTests",
-      dependencies: ["Auditing", "Reports", "Splitbrain", "StatementLogs", "Support"]),
+      dependencies: [
+        "Auditing", "Reports", "Splitbrain", "StatementLogs", "Support", "TestSupport",
+      ]),
     // These run the tool, so they are quick to compile.
     .testTarget(name: "CommandTests", dependencies: ["TestSupport"]),
     .testTarget(

@@ -65,7 +65,10 @@ struct GuardedStatement {
     ]
     guard keywords.contains(first.key) else {
       let allowed = keywords.map { $0.uppercased() }.joined(separator: ", ")
-      let reason = reasons[first.key] ?? "a statement here must begin with one of \(allowed)"
+      let hint: String =
+        ["create", "alter", "drop"].contains(first.key) && !keywords.contains("create")
+        ? "; DDL in a script needs dialect: postgresql" : ""
+      let reason = reasons[first.key] ?? "a statement here must begin with one of \(allowed)\(hint)"
       return (first, "\(first.text.uppercased()) is not allowed: \(reason)")
     }
     if first.key == "create", tokens.count > 1,

@@ -7,7 +7,7 @@ import Testing
 @Suite struct MigrationAuditTests {
   static let schema = """
     CREATE TYPE state AS ENUM ('new', 'paid');
-    CREATE TABLE t (id bigint PRIMARY KEY, name varchar(20), n integer NOT NULL DEFAULT 0, state state);
+    CREATE TABLE t (id bigint PRIMARY KEY, name varchar(20), n integer NOT NULL DEFAULT 0, state state, day date);
     CREATE TABLE other (id bigint PRIMARY KEY);
     CREATE INDEX t_name ON t (name);
     """
@@ -47,6 +47,15 @@ import Testing
   static let procedures: [(String, String, RolloutPlan.Way)] = [
     ("ALTER TABLE t ADD c text", "postgres-logical", .writerLast),
     ("ALTER TABLE t ADD c text", "pglogical", .replicated),
+    (
+      "CREATE TYPE s AS ENUM ('new'); ALTER TABLE t ALTER state TYPE s USING state::text::s",
+      "pglogical", .paused
+    ),
+    ("ALTER TABLE t ALTER day TYPE timestamp", "postgres-logical", .codeLast),
+    (
+      "INSERT INTO other SELECT (random() * 1e15)::bigint WHERE NOT EXISTS (SELECT FROM other)",
+      "pglogical", .codeLast
+    ),
     ("ALTER TABLE t DROP name", "pglogical", .writerFirst),
     ("ALTER TABLE t RENAME name TO title", "postgres-logical", .paused),
     ("ALTER TABLE t ALTER n TYPE bigint", "postgres-logical", .codeLast),

@@ -94,7 +94,7 @@ package struct SQLFindings: Sendable {
 
   /// What the first call of a transaction did. The failure is nil if it committed.
   package func outcome(ofTransaction index: Int) -> (
-    failure: String?, changes: [(table: String, changesValues: Bool)]
+    failure: String?, changes: [(table: String, changesValues: Bool, isInsert: Bool)]
   ) {
     let record: SQLRecord = evidence.record
     guard let row = record.calls.firstIndex(where: { $0.transaction == index }) else {
@@ -107,7 +107,10 @@ package struct SQLFindings: Sendable {
     return (
       nil,
       (execution?.writes ?? []).map {
-        (record.rows.database.tables[$0.after.table].name, $0.before.values != $0.after.values)
+        (
+          record.rows.database.tables[$0.after.table].name, $0.before.values != $0.after.values,
+          !$0.before.exists
+        )
       }
     )
   }

@@ -109,7 +109,9 @@ struct Fixture {
   }
 
   /// Finds a column outside the key, and one or two new values for it that the CHECKs accept.
-  func change(of row: SampleRow, in index: Int) -> (column: Int, values: [Datum])? {
+  func change(of row: SampleRow, in index: Int, avoiding avoided: [Int] = []) -> (
+    column: Int, values: [Datum]
+  )? {
     let table: AuditTable = schema.tables[index]
     let free: [Int] = table.declaredColumns.indices.filter {
       !table.columns[$0].isGenerated && !table.key.contains($0)
@@ -118,7 +120,7 @@ struct Fixture {
     }
     func cost(_ column: Int) -> Int {
       (table.isReference(column) ? 4 : 0) + (schema.identifying[index].contains(column) ? 2 : 0)
-        + (table.columns[column].isBoolean ? 1 : 0)
+        + (table.columns[column].isBoolean ? 1 : 0) + (avoided.contains(column) ? 8 : 0)
     }
     var single: (column: Int, values: [Datum])?
     for column in free.sorted(by: { (cost($0), $0) < (cost($1), $1) }).prefix(8) {

@@ -63,7 +63,7 @@ extension SQLTable.Column {
         }
       }
       let lengths: [Int] = numbers.flatMap { [Int($0), Int($0) + 1] }.filter {
-        (1...256).contains($0)
+        (1...10_001).contains($0)
       }
       for length in lengths.prefix(6) where !isTemporal {
         if type.contains("BLOB") {

@@ -4,6 +4,7 @@ import Relational
 import SQLExecution
 import SQLSchema
 import SQLSyntax
+import SQLTypes
 import Support
 
 /// Both states of a schema.
@@ -121,6 +122,19 @@ struct MigratedSchema: Sendable {
       write.isNew ? Experiment(tables: [], data: [], transactions: []) : own
     experiment.names += names + (write.isNew ? own.tables.map { after.tables[$0].name } : [])
     return LoadedExperiment(experiment, before, always: needed, suffix: indexes)
+  }
+
+  var changesTimeZones: Bool {
+    tables.contains { table in
+      guard let old = table.before.map({ before.tables[$0] }),
+        let new = table.after.map({ after.tables[$0] })
+      else { return false }
+      return zip(old.columns, old.types).contains { column, type in
+        new.declared.column(column.name).map {
+          Set([type.kind, new.types[$0].kind]) == [.timestamp, .timestamptz]
+        } ?? false
+      }
+    }
   }
 
   /// Updates that change nothing, and thereby send each row of the tables whose columns have changed.

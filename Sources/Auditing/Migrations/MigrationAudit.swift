@@ -59,6 +59,8 @@ package struct MigrationAudit: Sendable {
   /// The hazards that the schema has after the migration, and did not have before.
   package internal(set) var lasting: [AuditFinding] = []
   package internal(set) var gaps: [AuditGap] = []
+  /// Whether a column changes between `timestamp` and `timestamptz`, which is modeled for servers in UTC.
+  package internal(set) var assumesUTC: Bool = false
   package internal(set) var notes: [String] = []
   package internal(set) var coverage: LogCoverage?
   package internal(set) var complaints: [String] = []
@@ -88,6 +90,7 @@ package struct MigrationAudit: Sendable {
     (tables, newTables) = (
       migrated.tables.map(\.name), migrated.tables.filter { $0.before == nil }.map(\.name)
     )
+    assumesUTC = migrated.changesTimeZones
     try MigrationAuditor(script, migrated, options, catalog: catalog).complete(&self)
     var seen: Set<String> = []
     (gaps, complaints) = (gaps.filter { seen.insert($0.id).inserted }, complaints.distinct)

@@ -69,14 +69,19 @@ struct MigrationWrites {
         }
       }
     }
-    var breaksOldWrites: Bool = false
+    // Whether the plainest insert, the update and the delete fail in a migrated region.
+    var fails: [Bool] = [false, false, false]
     if let index = table.before {
       let difference: TableDifference = TableDifference(
         old, index, against: table.after, in: schema.after)
       let (inserts, own) = (try difference.inserts(), try difference.changes())
-      breaksOldWrites =
-        (try? new.solver.engine.attempt(inserts[0].transactions, on: inserts[0].data, without: nil))
-        == nil
+      fails = [inserts[0], own.update, own.delete].map { write in
+        // An update or a delete is tried without its row, which has the old columns.
+        write.map {
+          (try? new.solver.engine.attempt(
+            $0.transactions, on: $0 == inserts[0] ? $0.data : [], without: nil)) == nil
+        } ?? false
+      }
       add(logged == nil ? inserts + [own.update, own.delete, own.stored] : [own.stored])
       if logged == nil { addRejected(difference, isNew: false) }
       // A logged transaction need not meet the rows that the migration changes, although others of its type would.
@@ -92,7 +97,9 @@ struct MigrationWrites {
     let difference: TableDifference = TableDifference(
       new, index, against: table.before, in: schema.before)
     let (inserts, own) = (try difference.inserts(), try difference.changes())
-    add(inserts + [own.update], isNew: true, isRequired: breaksOldWrites)
+    add(inserts, isNew: true, isRequired: fails[0])
+    add([own.update], isNew: true, isRequired: fails[1])
+    if fails[2] { add([own.delete], isNew: true, isRequired: true) }
     addRejected(difference, isNew: true)
   }
 

@@ -160,8 +160,9 @@ struct Rehearsal: Sendable {
           outcome: .diverges,
           evidence: ["the migration fails in region \(Self.regions[turn.region]): \(failure)"])
       } else if !isFirst, plan.changesRows(at: step), write.experiment.transactions.isEmpty,
-        moment.heldThrough == nil,
-        let change = changes.first(where: \.changesValues)
+        let change = changes.first(where: {
+          moment.heldThrough == nil ? $0.changesValues : $0.isInsert
+        })
       {
         own = Observation(
           outcome: .silentlyViolated,
@@ -175,6 +176,14 @@ struct Rehearsal: Sendable {
     observation.evidence = observation.evidence.suffix(1)
     if observation.outcome == .silentlyViolated, isExemptFromValidation {
       observation = Observation(outcome: .preserved)
+    }
+    // With one write and no change of rows, only the DDL can have a later commit time.
+    if observation.outcome.isHazard, !plan.statements.contains(where: \.changesRows),
+      sql.discarded.contains(where: { $0.conflict == .updateOriginDiffers && $0.rule == .latest })
+    {
+      observation.evidence.insert(
+        "the statement rewrites the table, which gives each row a later commit time than the write",
+        at: 0)
     }
     let stop: LinkEvent? = run.measures.linkLog?.events.first { $0.kind == .stopped }
     if let stop, observation.outcome == .replicationStops || !observation.outcome.isHazard {

@@ -81,7 +81,9 @@ package struct RolloutPlan: Sendable {
           .refresh(from: 1 - changer, copiesData: false),
         ] + (hasRows ? [.drain] : [])
     }
-    steps += [.deploy] + (writers == nil ? [] : [.allow([0, 1])])
+    steps +=
+      (statements.allSatisfy(\.changesRows) ? [] : [.deploy])
+      + (writers == nil ? [] : [.allow([0, 1])])
   }
 
   /// Consecutive statements with equal keys.

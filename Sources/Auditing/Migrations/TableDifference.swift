@@ -121,7 +121,9 @@ struct TableDifference {
     let (stored, delete): (Experiment, Experiment?) = (
       try fixture.plan(on: index), try? fixture.plan(own.deletion(of: row), on: index)
     )
-    guard let (column, values) = fixture.change(of: row, in: index) else {
+    // An update that both states accept can commit at every moment.
+    let avoided: [Int] = changedColumns + own.columns(in: missingChecks.joined(separator: "\n"))
+    guard let (column, values) = fixture.change(of: row, in: index, avoiding: avoided) else {
       return (stored, nil, delete)
     }
     try fixture.storeParents(of: row.setting(column, to: values[0]), in: index)
@@ -156,7 +158,14 @@ struct TableDifference {
         column, of: index, for: own.checks.joined(separator: "\n"), number: 3
       )
       .filter { !limits.isEmpty && other.types[twin].accepting($0) == nil }
-      for values in [nulls, limits + allowed] {
+      // The other type may accept a value, and round it.
+      let precise: [Datum] =
+        own.types[column] == other.types[twin]
+        ? []
+        : ["0.123456789", "2003-01-02 03:04:05.678912", "03:04:05.678912"].compactMap {
+          own.types[column].accepting(.text($0))
+        }
+      for values in [nulls, limits + allowed, precise] {
         let inserts = values.lazy.map { value in
           insert("") { try $0.prepare(RowRequest(table: index, number: 3, fixed: [column: value])) }
         }

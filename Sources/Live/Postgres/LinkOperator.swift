@@ -8,6 +8,12 @@ import Simulation
 struct LinkOperator: Sendable {
   let cluster: PostgresCluster
   let isPglogical: Bool
+  /// Two skips must not wait for the same transaction.
+  private let skipping: NSLock = NSLock()
+
+  init(cluster: PostgresCluster, isPglogical: Bool) {
+    (self.cluster, self.isPglogical) = (cluster, isPglogical)
+  }
 
   /// The tables of the user's that can be published.
   private static let userTables: String =
@@ -25,11 +31,15 @@ struct LinkOperator: Sendable {
     }
     guard let slot = try slot(of: link) else { return }
     switch order.action {
-    case .skipTransaction: try skip(on: link, slot)
+    case .skipTransaction: try skipping.withLock { try skip(on: link, slot) }
     case .resync:
       try resync(cluster.schema?.dialect.name(ofTable: order.table ?? "") ?? "", on: link)
     case .refreshSubscription: try refresh(link, copiesData: order.copiesData)
-    case .invalidateSlot: try drop(slot, in: link.from)
+    case .invalidateSlot:
+      // The worker's connection may still hold changes that the origin has sent.
+      try disable(link, on: cluster.control(link.to))
+      try drop(slot, in: link.from)
+      try cluster.control(link.to).run(enabling(link))
     case .subscribe: break
     }
   }
@@ -51,6 +61,12 @@ struct LinkOperator: Sendable {
       isPglogical
         ? "SELECT sub_slot_name FROM pglogical.subscription WHERE sub_name = '\(link.subscription)'"
         : "SELECT subslotname FROM pg_subscription WHERE subname = '\(link.subscription)'")
+  }
+
+  private func enabling(_ link: ReplicationLink) -> String {
+    isPglogical
+      ? "SELECT pglogical.alter_subscription_enable('\(link.subscription)', true)"
+      : "ALTER SUBSCRIPTION \(link.subscription) ENABLE"
   }
 
   /// Stops the worker, and waits until it has released its origin.
@@ -140,7 +156,7 @@ struct LinkOperator: Sendable {
       "SELECT pg_replication_origin_session_setup('repair')",
       "TRUNCATE \(table)", "SELECT pg_replication_origin_session_reset()",
       "SELECT pg_replication_origin_drop('repair')",
-      "ALTER SUBSCRIPTION \(link.subscription) ENABLE",
+      enabling(link),
     ]
     for statement in statements { try control.run(statement) }
     try refresh(link, copiesData: true)
@@ -159,25 +175,28 @@ struct LinkOperator: Sendable {
         $0.kind == .stopped && $0.link == link
       } == true
     var blocked: String = ""
-    let isStopped: Bool = try Deadline(in: .seconds(isExpected ? 15 : 0)).wait(
+    func isAhead() throws -> Bool {
+      try control.value(
+        "SELECT coalesce(pg_replication_origin_progress(\(origin), true), '0/0') <= '\(blocked)'")
+        == "t"
+    }
+    let isStopped: Bool = try Deadline(in: .seconds(isExpected ? 30 : 0)).wait(
       every: .milliseconds(100)
     ) {
       blocked =
         WorkerError.all(of: link, in: cluster.servers[link.to.index]).last { $0.position != nil }?
         .position ?? ""
-      return try !blocked.isEmpty
-        && control.value(
-          "SELECT coalesce(pg_replication_origin_progress(\(origin), true), '0/0') <= '\(blocked)'")
-          == "t"
+      return try !blocked.isEmpty && isAhead()
     }
     guard isStopped else { return }
-    guard isPglogical else {
+    if isPglogical {
+      // A transaction is sent again unless its commit record begins before the origin's position.
+      try disable(link, on: control)
+      try control.run("SELECT pg_replication_origin_advance('\(slot)', '\(blocked)'::pg_lsn + 1)")
+      try control.run(enabling(link))
+    } else {
       try control.run("ALTER SUBSCRIPTION \(link.subscription) SKIP (lsn = '\(blocked)')")
-      return
+      _ = try Deadline(in: .seconds(10)).wait { try !isAhead() }
     }
-    // A transaction is sent again unless its commit record begins before the origin's position.
-    try disable(link, on: control)
-    try control.run("SELECT pg_replication_origin_advance('\(slot)', '\(blocked)'::pg_lsn + 1)")
-    try control.run("SELECT pglogical.alter_subscription_enable('\(link.subscription)', true)")
   }
 }

@@ -34,7 +34,7 @@ extension MigrationReport {
         + row.dropFirst().map {
           $0 == "-"
             ? "not run"
-            : .badge($0, $0 == "no hazard" ? .holds : $0 == "not tested" ? .unknown : .violated)
+            : .badge($0, $0 == "no hazard" ? .holds : $0.hasSuffix("tested") ? .unknown : .violated)
         }
     }
     let sections: [Markup] = [

@@ -37,6 +37,10 @@ package struct MigrationReport: AuditPresentation {
   // MARK: The verdict
 
   var lead: String {
+    verdict + (audit.assumesUTC ? " This holds only if every session's time zone is UTC." : "")
+  }
+
+  private var verdict: String {
     let failing: [String] = breaks.flatMap { $0.map(\.preset) }.distinct
     switch audit.verdict {
     case .safe:
@@ -74,7 +78,7 @@ package struct MigrationReport: AuditPresentation {
         "writes from a log of \(Phrase.count($0.replayed, "transaction")), and generated ones for the new schema"
       } ?? "generated writes"
     return [
-      "\(Phrase.count(audit.statements.count, "statement")) on \(Phrase.list(audit.tables, most: 6)); \(Phrase.count(runs, "run")) in two regions, with \(writes)."
+      "\(Phrase.count(audit.statements.count, "change")) to \(Phrase.list(audit.tables, most: 6)); \(Phrase.count(runs, "run")) in two regions, with \(writes)."
     ] + audit.notes
   }
 
@@ -133,7 +137,7 @@ package struct MigrationReport: AuditPresentation {
       let cells: [String] = rollouts.map { rollout in
         rollout.map {
           $0.hazards.max { $0.outcome < $1.outcome }.map(Self.outcome)
-            ?? ($0.isIncomplete ? "not tested" : "no hazard")
+            ?? ($0.isIncomplete ? "not tested" : audit.gaps.isEmpty ? "no hazard" : "partly tested")
         } ?? "-"
       }
       return rollouts.allSatisfy { $0 == nil } ? nil : [way.rawValue] + cells
@@ -152,8 +156,16 @@ package struct MigrationReport: AuditPresentation {
         )
       }
     }.grouped(by: \.steps).map {
-      ("Procedure for \(Phrase.list($0.map(\.preset))): \($0[0].way.rawValue)", $0[0].steps)
+      ("Procedure for \(Phrase.list($0.map(\.preset))): \(name(of: $0[0].way))", $0[0].steps)
     }
+  }
+
+  /// Without DDL, no region is migrated.
+  private func name(of way: RolloutPlan.Way) -> String {
+    let names: [RolloutPlan.Way: String] = [
+      .codeLast: "in one region only", .writerLast: "with one writer",
+    ]
+    return (audit.statements.allSatisfy(\.changesRows) ? names[way] : nil) ?? way.rawValue
   }
 
   func instructions(_ plan: RolloutPlan, _ design: AuditDesign) -> [Instruction] {
@@ -175,11 +187,12 @@ package struct MigrationReport: AuditPresentation {
         if let earlier = shown.updateValue(number + 1, forKey: statements) {
           return Instruction(text: "In \(name(region)), run the SQL of step \(earlier).")
         }
+        let sql: [String] = lines(plan.sql(of: statements, isReplicated: isReplicated))
         let isOnce: Bool =
           isReplicated || statements.allSatisfy { audit.statements[$0].changesRows }
         return Instruction(
           text: "In \(name(region))\(isOnce ? " only" : ""), run:",
-          commands: lines(plan.sql(of: statements, isReplicated: isReplicated)))
+          commands: statements.count == 1 ? sql : ["BEGIN;"] + sql + ["COMMIT;"])
       case .resend(let updates):
         return Instruction(
           text: "In \(name(0)) only, send its values to the other region:",
