@@ -120,7 +120,9 @@ package struct Story {
       + (run.measures.amount(of: .linkStops) ?? 0 > 0 ? [.retainedLog] : [])
       + run.measures.added.map(\.measure)
     let texts = shown.compactMap { measure in
-      run.measures.amount(of: measure).map { "\(measure.name) \(measure.text($0))" }
+      run.measures.amount(of: measure).map {
+        "\(measure.name) \(measure.text($0))\(measure == .retainedLog ? " bytes" : "")"
+      }
     }
     return "  Metrics: " + texts.joined(separator: ", ")
   }

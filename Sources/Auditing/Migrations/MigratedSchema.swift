@@ -54,6 +54,12 @@ struct MigratedSchema: Sendable {
         + script.statements.flatMap {
           $0.definition?.tableNames.map(\.text) ?? Self.names(in: $0.sql) + $0.targets
         })
+    // A write to a child can meet the deletion of its parent.
+    let emptied: [Int] = script.statements.filter(\.deletesRows).flatMap(\.targets).compactMap(
+      before.table(named:))
+    let children: [String] = before.tables.filter {
+      $0.foreignKeys.contains { emptied.contains($0.parent) }
+    }.map(\.name)
     let (old, new): ([String: Set<String>], [String: Set<String>]) = (
       first.declared.outline, last.declared.outline
     )
@@ -65,14 +71,20 @@ struct MigratedSchema: Sendable {
       let table: Table = Table(
         name: own[1] ?? own[0] ?? "", before: own[0].flatMap(before.table(named:)),
         after: own[1].flatMap(after.table(named:)))
-      if own[0] != own[1] || named.contains(table.name) || old[table.name] != new[table.name]
+      if own[0] != own[1] || named.contains(table.name) || children.contains(table.name)
+        || old[table.name] != new[table.name]
         || table.before.map({ before.slice([$0]) }) != table.after.map({ after.slice([$0]) })
       {
         tables.append(table)
       }
     }
-    needed = tables.compactMap(\.before).flatMap {
-      [$0] + before.tables[$0].foreignKeys.map(\.parent)
+    needed = tables.compactMap(\.before).flatMap { index in
+      // A foreign key is left out with its parent, so one that the migration names keeps it.
+      let keys: [Syntax.Constraint] = before.tables[index].declared.constraints.filter {
+        ($0.columnNames + [$0.name ?? ""]).contains(where: names.contains)
+      }
+      return [index]
+        + keys.compactMap { $0.reference.flatMap { before.table(named: $0.table.text) } }
     }
     // A scenario's schema must have a table.
     if needed.isEmpty { needed = [0] }
@@ -115,13 +127,29 @@ struct MigratedSchema: Sendable {
     }
   }
 
-  /// Returns the part of the earlier schema that the migration and a write need, with the write's initial rows.
-  func loaded(_ write: MigrationWrite) -> LoadedExperiment {
-    let own: Experiment = write.experiment
-    var experiment: Experiment =
-      write.isNew ? Experiment(tables: [], data: [], transactions: []) : own
-    experiment.names += names + (write.isNew ? own.tables.map { after.tables[$0].name } : [])
-    return LoadedExperiment(experiment, before, always: needed, suffix: indexes)
+  /// Returns a write without the rows of tables that neither it nor the migration needs, and the part of the earlier schema for it.
+  func loaded(_ original: MigrationWrite) -> (write: MigrationWrite, loaded: LoadedExperiment) {
+    var (write, own): (MigrationWrite, Experiment) = (original, original.experiment)
+    if let dataTables = own.dataTables {
+      let (ddl, state): (String, AuditSchema) = (
+        before.slice(needed, names: names), write.isNew ? after : before
+      )
+      let rows: [String] = zip(dataTables, own.data).filter { index, _ in
+        tables.contains { (write.isNew ? $0.after : $0.before) == index }
+          || ddl.containsBytes(of: "TABLE \(state.tables[index].sqlName) (")
+      }.map(\.1)
+      own = Experiment(tables: [], data: rows, transactions: own.transactions)
+      write.experiment = own
+    }
+    if write.isNew { own = Experiment(tables: [], data: [], transactions: []) }
+    own.names += names
+    return (write, LoadedExperiment(own, before, always: needed, suffix: indexes))
+  }
+
+  /// Whether a table gains or loses a foreign key, which its slice does not show.
+  func changesKeys(of table: Table) -> Bool {
+    table.before.map { before.tables[$0].foreignKeys.map(\.columns) }
+      != table.after.map { after.tables[$0].foreignKeys.map(\.columns) }
   }
 
   var changesTimeZones: Bool {

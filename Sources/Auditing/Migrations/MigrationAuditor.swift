@@ -107,12 +107,12 @@ struct MigrationAuditor {
           statement.sql, "the same change in each region ends the interleaving of the sequence",
           at: statement.position))
     }
-    let loaded: [LoadedExperiment] = writes.map(schema.loaded)
+    var loaded: [(write: MigrationWrite, loaded: LoadedExperiment)] = writes.map(schema.loaded)
     for way in RolloutPlan.Way.allCases where way.isAlwaysTried || product.procedure == nil {
       guard !script.statements.isEmpty,
         let plan = RolloutPlan(way, script.statements, schema, design.options)
       else { continue }
-      let rehearsals: [Rehearsal] = zip(writes, loaded).flatMap { write, loaded in
+      let rehearsals: [Rehearsal] = loaded.flatMap { write, loaded in
         plan.moments(of: write).map {
           Rehearsal(design: design, plan: plan, write: write, loaded: loaded, moment: $0)
         }
@@ -139,6 +139,12 @@ struct MigrationAuditor {
       audit.complaints += trials.flatMap(\.result.observation.complaints)
       if isFirst { audit.gaps += gaps(of: trials) }
       product.rollouts.append(rollout)
+      // The next way stops at its first hazard, which the same writes are most likely to show.
+      let breaking: Set<Experiment> = Set(
+        trials.filter { $0.result.severity > 0 }.map(\.rehearsal.write.experiment))
+      loaded =
+        loaded.filter { breaking.contains($0.write.experiment) }
+        + loaded.filter { !breaking.contains($0.write.experiment) }
     }
     return product
   }

@@ -17,6 +17,7 @@ package struct MigrationStatement: Sendable {
   /// The tables whose rows it changes, and the terms of its `WHERE`.
   var targets: [String] = []
   var conditions: [String] = []
+  var deletesRows: Bool = false
   /// Whether it cannot run inside a transaction.
   var isConcurrent: Bool = false
 
@@ -80,12 +81,12 @@ struct MigrationScript {
         return unsupported("changes of partitions are not modeled")
       }
       (own.definition, own.isConcurrent) = (definition, isConcurrent)
-    case .truncate(let tables, _): own.targets = tables.map(\.name.text)
+    case .truncate(let tables, _): (own.targets, own.deletesRows) = (tables.map(\.name.text), true)
     case .query(let query):
       guard case .write(let write) = query.body else {
         return unsupported("only DDL, INSERT, UPDATE, DELETE and TRUNCATE are modeled")
       }
-      own.targets = [write.table.text]
+      (own.targets, own.deletesRows) = ([write.table.text], write.kind == .delete)
       own.conditions = (write.kind == .insert ? [] : write.condition.map(Self.terms) ?? []).map {
         source.text[bytes: $0.range]
       }

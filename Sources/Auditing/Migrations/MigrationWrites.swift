@@ -10,7 +10,7 @@ import Support
 struct MigrationWrite: Sendable {
   /// A position among the affected tables.
   let table: Int
-  let experiment: Experiment
+  var experiment: Experiment
   /// Whether it is written for the schema after the migration. Its rows are then inserted just before it.
   var isNew: Bool = false
   /// Whether the application must switch to it as soon as its region is migrated, because the old write fails there.
@@ -93,7 +93,10 @@ struct MigrationWrites {
         ])
       }
     }
-    guard let index = table.after, logged?.isEmpty != true || table.before == nil else { return }
+    guard let index = table.after, logged?.isEmpty != true || table.before == nil,
+      table.before.map({ schema.before.slice([$0]) }) != schema.after.slice([index])
+        || schema.changesKeys(of: table)
+    else { return }
     let difference: TableDifference = TableDifference(
       new, index, against: table.before, in: schema.before)
     let (inserts, own) = (try difference.inserts(), try difference.changes())

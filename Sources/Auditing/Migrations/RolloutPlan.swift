@@ -132,7 +132,10 @@ package struct RolloutPlan: Sendable {
         let holds: [Int?] =
           [coming.isEmpty ? drain : nil]
           + coming.filter { way == .logged ? $0 == step : steps[$0].region != region }
-        all += holds.filter { seen.insert([changes, region, $0]).inserted }.map {
+        // It does not matter where a write began if both regions have it before the first step.
+        all += holds.filter {
+          seen.insert([changes, changes == 0 && $0 == nil ? 0 : region, $0]).inserted
+        }.map {
           Moment(region: region, step: step, heldThrough: $0)
         }
       }

@@ -27,7 +27,8 @@ struct WorkerError {
         workers.insert(fields[1])
       }
       guard workers.contains(fields[1]) else { continue }
-      if fields[3].hasPrefix("ERROR:") {
+      // pglogical reports a missing slot as FATAL. 57P01 is an operator who stops the worker.
+      if fields[3].hasPrefix("ERROR:") || fields[3].hasPrefix("FATAL:") && fields[2] != "57P01" {
         last[fields[1]] = all.count
         all.append(
           WorkerError(
