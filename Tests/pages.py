@@ -46,6 +46,8 @@ PAGES = {
     "results": ["results", "RESULTS", "--html", "FILE"],
     "audit": ["audit", "scenarios/sql/school.sql", "--data", "scenarios/sql/school-data.sql",
               "--log", "scenarios/sql/school.log", "--preset", "pglogical", "--html", "FILE"],
+    "migration": ["audit", "scenarios/sql/items.sql", "--migration", "scenarios/sql/items-migration.sql",
+                  "--html", "FILE"],
     "check": ["check", "HISTORY", "--html", "FILE"],
 }
 SLIDER = """
