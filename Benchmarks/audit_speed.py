@@ -1,4 +1,4 @@
-"""Times the audit of a wide schema beside release 0.2.0, and those of a migration and long logs.
+"""Times the audit of a wide schema beside release 0.2.0, and those of migrations and long logs.
 
 usage: audit_speed.py TOOL
 """
@@ -6,6 +6,7 @@ usage: audit_speed.py TOOL
 import random
 import sys
 import tempfile
+import time
 from collections.abc import Iterator
 from pathlib import Path
 
@@ -15,11 +16,13 @@ from sql_speed import RELEASE, measure
 TABLES = 100
 COURSES = 50
 SCHOOL = Path(__file__).resolve().parent.parent / "scenarios" / "sql" / "school.sql"
-MIGRATION = """
-ALTER TABLE t99 ADD COLUMN owner_id bigint REFERENCES t50;
-UPDATE t99 SET c0 = 'none' WHERE c0 IS NULL;
-CREATE INDEX ON t99 (owner_id);
-"""
+MIGRATIONS = {
+    "a new column": "ALTER TABLE t99 ADD COLUMN colour text;",
+    "a foreign key, a backfill and an index": """
+        ALTER TABLE t99 ADD COLUMN owner_id bigint REFERENCES t50;
+        UPDATE t99 SET c0 = 'none' WHERE c0 IS NULL;
+        CREATE INDEX ON t99 (owner_id);""",
+}
 Statement = tuple[str, list[object]]
 
 
@@ -88,9 +91,12 @@ def main() -> None:
         )
         print(f"{TABLES} tables: {new:.1f} CPU seconds, {new / old:.2f} of {old:.1f} at {RELEASE}")
         migration = Path(folder) / "migration.sql"
-        migration.write_text(MIGRATION)
-        seconds, _ = measure([tool, "audit", str(schema), "--migration", str(migration)])
-        print(f"a migration on {TABLES} tables: {seconds:.1f} CPU seconds")
+        for name, sql in MIGRATIONS.items():
+            migration.write_text(sql)
+            start = time.monotonic()
+            seconds, _ = measure([tool, "audit", str(schema), "--migration", str(migration)])
+            elapsed = time.monotonic() - start
+            print(f"{name} on {TABLES} tables: {elapsed:.1f} s, {seconds:.1f} CPU seconds")
         for count in (100_000, 1_000_000):
             write_log(log, count)
             courses = f"SELECT 'Course ' || n, {count} FROM generate_series(1, {COURSES}) AS n"

@@ -432,7 +432,7 @@ class Operations(LiveTest):
         script = ["1 a ALTER TABLE t ADD y integer", "2 a INSERT INTO t VALUES (1, 1)"]
         expect = "expect: {converged: violated, no-stopped-links: violated, link-stops: '== 1'}"
         report = self.confirm_script("postgres-logical", script, expect)
-        self.assertEqual(report["real"]["stoppedLinks"], ["a to b"])
+        self.assertEqual(report["real"]["stoppedLinks"], [{"from": "a", "to": "b"}])
         self.assertEqual(report["real"]["rows"], {"a": {"t": [[1, 1, None]]}, "b": {"t": []}})
 
     def test_a_safe_migration(self) -> None:
