@@ -177,6 +177,7 @@ package struct AnomalyGuide: Sendable {
       "invariant": "A query in the scenario's invariants section had an unexpected result.",
       "replication-stopped":
         "A region cannot apply a transaction, which blocks all later ones from its origin.",
+      "different-schemas": "The regions end with different tables, columns or constraints.",
       "duplicate-row": "Two rows of a table have the same values in a UNIQUE constraint.",
       "orphan-row": "A row's foreign key refers to a row that does not exist.",
       "failed-check": "A row violates a CHECK constraint of its table.",

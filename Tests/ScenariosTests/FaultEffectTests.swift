@@ -70,6 +70,27 @@ import Testing
     "{every: 1s, move-tablet: any}",
   ]
 
+  static let linkOrders = Faults.all.filter { $0 is any LinkOperation.Type }.map { $0.example }
+
+  /// A scenario with one action on a link from us to eu.
+  static func linked(_ fault: String) throws -> Scenario {
+    let text = """
+      regions: [us, eu]
+      strategy: {preset: postgres-logical}
+      workload: {kind: sql, schema: "CREATE TABLE items (id INTEGER PRIMARY KEY);\\n"}
+      script: [{at: 1s, client: us/0, sql: INSERT INTO items VALUES (1)}]
+      duration: 20s
+      faults: [\(fault)]
+      """
+    return try Scenario.load(Array(text.utf8), file: "s.yaml", catalog: .standard)[0]
+  }
+
+  @Test(arguments: linkOrders) func anActionOnALinkEnds(_ entry: String) throws {
+    let run = try Runner.run(Self.linked(entry), seed: 1, RunOptions(), wallClock: { 0 }).run
+    #expect(run.unfinished == [] && run.defects == [])
+    #expect(run.sql?.stoppedLinks.isEmpty == !entry.contains("invalidate-slot"))
+  }
+
   /// Who has no primary and no members to vote takes no such orders: a run with them is no evidence of anything.
   @Test(.slow, arguments: orders) func anOrderThatNobodyTakesIsTold(_ entry: String) throws {
     let run = try run(entry)
@@ -99,10 +120,10 @@ import Testing
 
   @Test func allKindsAreHere() {
     for type in Faults.all {
-      let all = Self.entries + Self.orders
+      let all = Self.entries + Self.orders + Self.linkOrders
       #expect(all.contains { $0.contains(" \(type.name): ") }, "\(type.name)")
     }
-    #expect(Self.entries.count + Self.orders.count == Faults.all.count)
+    #expect(Self.entries.count + Self.orders.count + Self.linkOrders.count == Faults.all.count)
   }
 
   @Test(.slow) func sameSeedSameRun() throws {

@@ -75,7 +75,10 @@ import Testing
     for type in Faults.all {
       let traffic = type.needsTraffic ? "traffic: {policy: failover, plans: {}}\n" : ""
       let capacity = type.needsCapacity ? "capacity: {replicas: 3}\n" : ""
-      let scenario = try loadOne(with("\(traffic)\(capacity)faults: [\(type.example)]"))
+      let scenario =
+        type is any LinkOperation.Type
+        ? try FaultEffectTests.linked(type.example)
+        : try loadOne(with("\(traffic)\(capacity)faults: [\(type.example)]"))
       #expect(scenario.faults.map(\.kind) == [type.name])
     }
   }

@@ -50,6 +50,16 @@ import Testing
       fail-back: {when: *seen, steps: *steps}
     """,
   ]
+  private static let linkRunbook = """
+    runbook:
+      when: {stopped: &link {from: a, to: b}}
+      steps: &steps
+        - do: subscribe
+          link: *link
+          then: &drained {drained: *link}
+          rollback: {do: subscribe, link: *link, then: *drained}
+      fail-back: {when: *drained, steps: *steps}
+    """
   private static let strategies = [
     "async-primary, reads: bounded", "commit-wait, reads: stale", "quorum, conflicts: siblings",
     "async-primary, transport: tcp", "raft, transport: tcp",
@@ -65,7 +75,7 @@ import Testing
       + catalog.workloads.filter { $0.name != "sql" }.map {
         text("raft", "workload: {kind: \($0.name)}")
       }
-      + Self.extras.map { text("raft", $0) }
+      + Self.extras.map { text("raft", $0) } + [text("multi-writer", Self.linkRunbook)]
     return try generated.flatMap { try Scenario.load(Array($0.utf8), file: "test.yaml") }
       + ShippedScenario.all.flatMap { try Scenario.load($0.bytes, file: $0.path) }
   }
@@ -106,7 +116,9 @@ import Testing
       if let value = setting[name] {
         return omitted(in: value, property, path + [name], id: "\(id).\(name)")
       }
-      guard let value = property["default"] else { return [] }
+      // The description of `attempts` states this exception.
+      let isException = name == "attempts" && setting["do"]?.flow == "skip-transaction"
+      guard let value = property["default"], !isException else { return [] }
       let isFlag = (property["type"] as? [String])?.first == "boolean"
       let text = isFlag ? "\(value as? Bool == true)" : "\(value)"
       return [Omitted(path: path + [name], id: "\(id).\(name)", value: text)]
