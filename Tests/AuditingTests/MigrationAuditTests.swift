@@ -118,6 +118,14 @@ import Testing
     #expect(audit.verdict == .incomplete && audit.gaps.map(\.position.line) == [2])
   }
 
+  @Test func theSpellingOfADumpAffectsNoTable() throws {
+    let dump = """
+      CREATE TABLE public.t (id integer NOT NULL, name character varying DEFAULT ''::character varying, CHECK ((id > 0)));
+      CREATE UNIQUE INDEX i ON public.t USING btree (lower((name)::text)) WHERE (id > 1);
+      """
+    #expect(try audit("CREATE VIEW v AS SELECT 1", schema: dump).tables.isEmpty)
+  }
+
   @Test func theProductDecidesHowDDLTravels() throws {
     #expect(try audit("ALTER TABLE t DROP name", preset: "postgres-streaming").verdict == .safe)
     #expect(try audit("CREATE INDEX i ON t (n)", preset: "spock").verdict == .incomplete)

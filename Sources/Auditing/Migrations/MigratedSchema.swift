@@ -16,6 +16,9 @@ struct MigratedSchema: Sendable {
     let after: Int?
   }
 
+  /// The user's schema, which knows what the model leaves out.
+  let written: AuditSchema
+  /// Both states are read from the same text, so that a part which does not change is spelled alike.
   let before: AuditSchema
   let after: AuditSchema
   private(set) var tables: [Table] = []
@@ -23,14 +26,14 @@ struct MigratedSchema: Sendable {
   private var (needed, names, indexes): ([Int], [String], String) = ([], [], "")
 
   /// Returns nil if a statement does not fit the schema, and adds it to the script's gaps.
-  init?(_ before: AuditSchema, _ script: inout MigrationScript) throws(AuditError) {
-    guard let runnable = before.runnable else {
+  init?(_ written: AuditSchema, _ script: inout MigrationScript) throws(AuditError) {
+    guard let runnable = written.runnable else {
       script.refuse("the migration", "only migrations of PostgreSQL are modeled", at: 0)
       return nil
     }
     names = script.statements.flatMap { Self.names(in: $0.sql) }.distinct
     var owners: [String] = []
-    for table in before.original.tables {
+    for table in written.original.tables {
       for index in table.constraints where index.name.map(names.contains) == true {
         owners.append(table.name)
         guard index.kind == .index else { continue }
@@ -46,8 +49,10 @@ struct MigratedSchema: Sendable {
     // A schema must have a table, and the migration may drop the last one.
     let spare: String =
       last.declared.tables.isEmpty ? "CREATE TABLE \" \" (id int PRIMARY KEY);" : ""
-    (self.before, after) = (
-      before, try AuditSchema(SchemaSource(text: whole + ddl + spare), prefersPostgreSQL: true)
+    let before: AuditSchema = try AuditSchema(SchemaSource(text: whole), prefersPostgreSQL: true)
+    (self.written, self.before, after) = (
+      written, before,
+      try AuditSchema(SchemaSource(text: whole + ddl + spare), prefersPostgreSQL: true)
     )
     let named: Set<String> = Set(
       owners

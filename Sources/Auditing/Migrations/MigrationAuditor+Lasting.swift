@@ -73,14 +73,16 @@ extension MigrationAuditor {
           "the log", "it has no committed write; record the application while it writes",
           at: (options.log ?? "", 1)))
     }
-    let affected: [Int] = schema.tables.compactMap(\.before)
-    for omission in schema.before.omissions
+    let affected: [Int] = schema.tables.compactMap(\.before).compactMap {
+      schema.written.table(named: schema.before.tables[$0].name)
+    }
+    for omission in schema.written.omissions
     where omission.canHideHazard || omission.kind == "generated column" {
       guard omission.table.map(affected.contains) ?? !affected.isEmpty else { continue }
       all.append(
         AuditGap(
           "\(omission.kind) \(omission.name)", omission.reason,
-          at: schema.before.source.position(ofLine: omission.line)))
+          at: schema.written.source.position(ofLine: omission.line)))
     }
     return all
   }
