@@ -51,7 +51,7 @@ import Testing
       "CREATE TYPE s AS ENUM ('new'); ALTER TABLE t ALTER state TYPE s USING state::text::s",
       "pglogical", .paused
     ),
-    ("ALTER TABLE t ALTER day TYPE timestamp", "postgres-logical", .codeLast),
+    ("ALTER TABLE t ALTER day TYPE timestamp", "postgres-logical", .writerLast),
     (
       "INSERT INTO other SELECT (random() * 1e15)::bigint WHERE NOT EXISTS (SELECT FROM other)",
       "pglogical", .codeLast

@@ -194,7 +194,11 @@ import Testing
     _ cloud: String, _ from: String, _ to: String, _ provider: String, _ policy: String,
     _ away: String
   ) throws {
-    let actions = RunbookAction.allCases.filter { $0.acts }.map {
+    // The commands for links depend on the database, and not on the cloud.
+    let ofLinks: [RunbookAction] = [
+      .skipTransaction, .resync, .subscribe, .refreshSubscription, .invalidateSlot, .removeMember,
+    ]
+    let actions = RunbookAction.allCases.filter { $0.acts && !ofLinks.contains($0) }.map {
       "    - {do: \($0.rawValue), region: \(from), \($0 == .scale ? "to: 8, " : "")then: {up: \(to)}}"
     }
     let looks = [

@@ -84,6 +84,10 @@ struct MigrationWrites {
       }
       add(logged == nil ? inserts + [own.update, own.delete, own.stored] : [own.stored])
       if logged == nil { addRejected(difference, isNew: false) }
+      // A guarded insert may act only on an empty table.
+      if !changes.isEmpty {
+        add([Experiment(tables: [index], data: [], dataTables: [], transactions: [])])
+      }
       // A logged transaction need not meet the rows that the migration changes, although others of its type would.
       for statement in changes {
         let (stored, update, delete) = try difference.changes(where: statement.conditions)
