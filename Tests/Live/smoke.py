@@ -445,6 +445,13 @@ class Operations(LiveTest):
         report = self.confirm_script("pglogical", script, "expect: {link-stops: '== 0'}")
         self.assertEqual(report["real"]["rows"]["b"], {"t": [[1, 1, 1], [2, 2, 7]]})
 
+    def test_regions_with_different_tables_are_listed(self) -> None:
+        ddl = "CREATE TABLE u (id integer PRIMARY KEY)"
+        scenario = POSTGRESQL.replace("INSERT INTO t VALUES (1, 1)", ddl)
+        out, _ = self.run_tool(self.write(scenario), *PATIENT, status=1)
+        self.assertIn("u in b: no such table", out)
+        self.assertIn("were not observed", " ".join(out.split()))
+
     def test_a_join(self) -> None:
         script = ["1 a INSERT INTO t VALUES (1, 1)", "6 a INSERT INTO t VALUES (2, 2)"]
         join = "faults: [{at: 3s, subscribe: {from: a, to: b}}]"

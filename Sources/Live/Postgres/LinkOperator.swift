@@ -8,8 +8,8 @@ import Simulation
 struct LinkOperator: Sendable {
   let cluster: PostgresCluster
   let isPglogical: Bool
-  /// Two skips must not wait for the same transaction.
-  private let skipping: NSLock = NSLock()
+  /// Two skips must not wait for the same transaction, and two new subscriptions in opposite directions would wait for each other.
+  private let oneAtATime: NSLock = NSLock()
 
   init(cluster: PostgresCluster, isPglogical: Bool) {
     (self.cluster, self.isPglogical) = (cluster, isPglogical)
@@ -27,11 +27,11 @@ struct LinkOperator: Sendable {
     guard isUp(link.from), isUp(link.to) else { return }
     if order.action == .subscribe {
       try drop([link])
-      return try subscribe(link, copiesData: order.copiesData)
+      return try oneAtATime.withLock { try subscribe(link, copiesData: order.copiesData) }
     }
     guard let slot = try slot(of: link) else { return }
     switch order.action {
-    case .skipTransaction: try skipping.withLock { try skip(on: link, slot) }
+    case .skipTransaction: try oneAtATime.withLock { try skip(on: link, slot) }
     case .resync:
       try resync(cluster.schema?.dialect.name(ofTable: order.table ?? "") ?? "", on: link)
     case .refreshSubscription: try refresh(link, copiesData: order.copiesData)

@@ -158,7 +158,10 @@ final class LogicalReplication: LiveSystem {
       return
     }
     let address = cluster.address(port: cluster.port(of: region), application: "pglogical")
-    if let schema = cluster.schema, let code = try control.value(UserRole.codeRunByApplyWorkers) {
+    if let schema = cluster.schema,
+      let code = try control.value(
+        hasOperations ? UserRole.codeRunAfterDDL : UserRole.codeRunByApplyWorkers)
+    {
       throw schema.refusal("\(code), which pglogical's apply worker would run as a superuser")
     }
     try control.run("REVOKE USAGE ON SCHEMA pglogical FROM PUBLIC; CREATE EXTENSION pglogical")

@@ -29,12 +29,12 @@ enum UserRole {
     CREATE EVENT TRIGGER splitbrain_refuse_ddl ON ddl_command_start EXECUTE FUNCTION splitbrain.refuse_ddl();
     """
 
-  /// For pglogical in a run with DDL: refuses any change after which `codeRunByApplyWorkers` finds something. The extension looks
+  /// For pglogical in a run with DDL: refuses any change after which `codeRunAfterDDL` finds something. The extension looks
   /// into its schema at every DROP, with the rights of the session.
   static func allowingDDL(isReplicated: Bool) -> String {
     """
     CREATE FUNCTION splitbrain.check_ddl() RETURNS event_trigger LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $body$
-    DECLARE code text := (SELECT * FROM (\(codeRunByApplyWorkers)) AS found LIMIT 1);
+    DECLARE code text := (SELECT * FROM (\(codeRunAfterDDL)) AS found LIMIT 1);
     BEGIN
       IF code IS NOT NULL THEN
         RAISE insufficient_privilege USING MESSAGE = code || ', which an apply worker would run as a superuser';
@@ -54,8 +54,7 @@ enum UserRole {
   /// - every use of a function of the user's, except by a trigger, a view or another function;
   /// - triggers that fire on a replica, except the journal's;
   /// - constraints that call a function that is volatile, is not public, or runs a query. Indexes and generated columns can call
-  ///   only immutable functions;
-  /// - defaults that call such a function, other than the usual ones. A worker evaluates the default of a column that it is not sent.
+  ///   only immutable functions.
   static let codeRunByApplyWorkers: String = """
     SELECT pg_describe_object(d.classid, d.objid, d.objsubid) || ' calls ' || p.proname
     FROM pg_depend d JOIN pg_proc p ON d.refclassid = 'pg_proc'::regclass AND d.refobjid = p.oid
@@ -69,6 +68,11 @@ enum UserRole {
     FROM pg_constraint c, regexp_matches(c.conbin::text, 'funcid (\\d+)', 'g') call JOIN pg_proc p ON p.oid = call[1]::oid
     WHERE (p.provolatile = 'v' OR p.proacl IS NOT NULL OR p.proname ~ '_to_xml')
       AND NOT (p.pronamespace = 'splitbrain'::regnamespace AND p.prosqlbody IS NOT NULL)
+    """
+
+  /// The same for a run with DDL, in which a worker also evaluates the default of a column that it is not sent.
+  static let codeRunAfterDDL: String = """
+    \(codeRunByApplyWorkers)
     UNION ALL
     SELECT pg_describe_object('pg_attrdef'::regclass, a.oid, 0) || ' calls ' || p.proname
     FROM pg_attrdef a, regexp_matches(a.adbin::text, 'funcid (\\d+)', 'g') call JOIN pg_proc p ON p.oid = call[1]::oid

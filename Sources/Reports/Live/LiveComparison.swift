@@ -58,6 +58,8 @@ package struct LiveComparison {
   let lateness: Duration
   /// Why latencies are withheld; nil if they are reported.
   let withheld: String?
+  /// True for a run with DDL or actions on links.
+  let observesOnlyFinalState: Bool
   /// Where the real run contradicts the prediction, a sentence each.
   private(set) var differences: [String] = []
 
@@ -67,6 +69,7 @@ package struct LiveComparison {
   ) {
     (self.scenario, self.system) = (scenario, system)
     (self.lateness, self.withheld) = (lateness, withheld)
+    observesOnlyFinalState = real.recording.sql?.operations != nil
     self.real = Side(real.run, real.recording)
     self.predicted = Side(predicted.run, predicted.recording)
     series = RunSeries(

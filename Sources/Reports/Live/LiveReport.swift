@@ -27,7 +27,10 @@ extension LiveComparison {
       case .differs: "\(system) differs from the prediction"
       case .inconclusive: "inconclusive on \(system)"
       }
-    let caveat: String = isTranslated ? ", with SQL translated from SQLite's dialect" : ""
+    let caveat: String =
+      isTranslated
+      ? ", with SQL translated from SQLite's dialect"
+      : observesOnlyFinalState ? ", but lost writes and lost updates were not observed" : ""
     return Escape.terminal("\(scenario.title): \(result)\(caveat)")
   }
 
@@ -85,14 +88,17 @@ extension LiveComparison {
 
   /// The real rows of a scripted run, if they are few. Regions with the same rows share a line.
   private var tableRows: [[String]] {
-    guard comparesRows, let first = real.regions.first,
+    guard comparesRows,
       real.regions.allSatisfy({ $0.tables.flatMap(\.rows).count <= Self.mostRows })
     else { return [] }
-    return first.tables.indices.flatMap { table -> [[String]] in
-      let texts = real.regions.map {
-        $0.tables[table].rows.map(RegionRows.text).joined(separator: " ")
+    // After DDL, the regions can have different tables.
+    return real.regions.flatMap { $0.tables.map(\.table.name) }.distinct.flatMap {
+      table -> [[String]] in
+      let texts: [String] = real.regions.map { region in
+        region.tables.first { $0.table.name == table }?.rows.map(RegionRows.text).joined(
+          separator: " ") ?? "no such table"
       }
-      let name = Escape.terminal(first.tables[table].table.name)
+      let name: String = Escape.terminal(table)
       guard texts.distinct.count > 1 else {
         return texts[0].isEmpty ? [] : [[name, "every region", texts[0]]]
       }
