@@ -13,7 +13,7 @@ struct AuditCommand: ParsableCommand {
       The verdict is: ready, ready under the stated assumptions, not ready, or incomplete.
 
       With --migration, it rolls a migration out under writes instead. The verdict is: safe region \
-      by region, not safe, or incomplete. If it is not safe, the report has a procedure that is.
+      by region, not safe, or incomplete. If it is not safe, it looks for a procedure that is.
 
       Examples:
         splitbrain audit schema.sql

@@ -126,6 +126,23 @@ import Testing
     #expect(try audit("CREATE VIEW v AS SELECT 1", schema: dump).tables.isEmpty)
   }
 
+  @Test(.slow) func aVerdictStatesWhatItRestsOn() throws {
+    func text(_ audit: MigrationAudit) -> String { MigrationReport(audit, file: "m.sql").markdown }
+    let logged = try audit(
+      "ALTER TABLE other ADD x int", log: log(transactions: [["INSERT INTO t (id) VALUES (1)"]]))
+    #expect(text(logged).contains("only the writes that the log has"))
+    let assumed = try audit("CREATE INDEX ON other (id)") {
+      $0.assumptions.singleWriter = ["other"]
+    }
+    #expect(text(assumed).contains("rests on the stated assumptions"))
+    #expect(
+      text(try audit("CREATE EXTENSION pgcrypto;\nALTER TABLE other ADD x int")).contains(
+        "change no table: line 1"))
+    #expect(
+      try audit("CREATE SEQUENCE s; ALTER SEQUENCE s RESTART 5", preset: "postgres-streaming")
+        .verdict == .safe)
+  }
+
   @Test func theProductDecidesHowDDLTravels() throws {
     #expect(try audit("ALTER TABLE t DROP name", preset: "postgres-streaming").verdict == .safe)
     #expect(try audit("CREATE INDEX i ON t (n)", preset: "spock").verdict == .incomplete)

@@ -132,7 +132,7 @@ struct MigratedSchema: Sendable {
     }
   }
 
-  /// Returns a write without the rows of tables that neither it nor the migration needs, and the part of the earlier schema for it.
+  /// Cuts the earlier schema down to what the migration and a write need. The write loses its rows in all other tables.
   func loaded(_ original: MigrationWrite) -> (write: MigrationWrite, loaded: LoadedExperiment) {
     var (write, own): (MigrationWrite, Experiment) = (original, original.experiment)
     if let dataTables = own.dataTables {

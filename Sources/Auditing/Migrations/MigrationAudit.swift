@@ -61,6 +61,10 @@ package struct MigrationAudit: Sendable {
   package internal(set) var gaps: [AuditGap] = []
   /// Whether a column changes between `timestamp` and `timestamptz`, which is modeled for servers in UTC.
   package internal(set) var assumesUTC: Bool = false
+  /// Whether the user has stated assumptions, which can rule out lasting hazards.
+  package let hasAssumptions: Bool
+  /// The lines of the statements that change no table. No run or procedure has them.
+  package let leftOutLines: [Int]
   package internal(set) var notes: [String] = []
   package internal(set) var coverage: LogCoverage?
   package internal(set) var complaints: [String] = []
@@ -85,6 +89,7 @@ package struct MigrationAudit: Sendable {
     let before: AuditSchema = try AuditSchema(schema, prefersPostgreSQL: true)
     // After a statement that is not modeled, the schema is unknown.
     let migrated: MigratedSchema? = script.gaps.isEmpty ? try MigratedSchema(before, &script) : nil
+    (hasAssumptions, leftOutLines) = (!options.assumptions.isEmpty, script.leftOutLines)
     (statements, gaps, notes) = (script.statements, script.gaps, script.notes)
     guard let migrated else { return }
     (tables, newTables) = (

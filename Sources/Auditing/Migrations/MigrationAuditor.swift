@@ -98,7 +98,7 @@ struct MigrationAuditor {
           at: script.position(of: 0)))
       return product
     }
-    for statement in script.statements where design.options.sequences != .local {
+    for statement in script.statements where design.options.sequences == .interleaved {
       guard case .alterSequence(_, let change)? = statement.definition,
         (change.restart ?? change.increment) != nil
       else { continue }
@@ -191,10 +191,21 @@ struct MigrationAuditor {
       }
     }
     let changed: Set<String> = Set(trials.flatMap(\.result.changedTables))
-    return all
-      + script.statements.filter { $0.changesRows && changed.isDisjoint(with: $0.targets) }.map {
-        AuditGap($0.sql, "it changes none of the generated rows", at: $0.position)
+    let hasHazard: Bool = trials.contains { $0.result.severity > 0 }
+    for statement in script.statements where statement.changesRows {
+      if changed.isDisjoint(with: statement.targets) {
+        all.append(
+          AuditGap(statement.sql, "it changes none of the generated rows", at: statement.position))
+      } else if !hasHazard, script.statements.count(where: { $0.targets == statement.targets }) > 1
+      {
+        all.append(
+          AuditGap(
+            statement.sql,
+            "several statements change its table, and it is not known whether this one met a row",
+            at: statement.position))
       }
+    }
+    return all
   }
 
   /// Finds the shortest beginning of the migration that has the hazard, and whether the write is needed.
@@ -230,7 +241,11 @@ struct MigrationAuditor {
       timing: needsWrite ? rehearsal.timing : "", outcome: result.observation.outcome,
       resumes: result.resumes,
       evidence: hides ? [] : result.observation.evidence,
-      scenario: hides || !result.isReplayable ? nil : rehearsal.scenario(name: id).document)
+      scenario: hides || !result.isReplayable
+        ? nil
+        : rehearsal.scenario(
+          name: id, checksDiscards: result.observation.outcome == .writeDiscarded
+        ).document)
   }
 }
 

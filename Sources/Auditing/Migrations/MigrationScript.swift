@@ -31,6 +31,8 @@ struct MigrationScript {
   /// The statements that cannot be modeled.
   private(set) var gaps: [AuditGap] = []
   private(set) var notes: [String] = []
+  /// The lines of the statements that change no table, such as `GRANT` and `SET`.
+  private(set) var leftOutLines: [Int] = []
   private let ends: [Int]
 
   init(_ source: SchemaSource) throws(AuditError) {
@@ -72,8 +74,10 @@ struct MigrationScript {
     }
     switch statement.kind {
     case .begin, .commit: return transaction += 1
-    case .lock, .setTimeout, .setConstraints, .setTransaction, .use(nil): return
-    case .ignored: return Self.isHarmless(tokens) ? () : unsupported()
+    case .lock, .setTimeout, .setConstraints, .setTransaction, .use(nil):
+      return leftOutLines.append(own.position.line)
+    case .ignored:
+      return Self.isHarmless(tokens) ? leftOutLines.append(own.position.line) : unsupported()
     case .unparsed(let failure):
       return refuse(own.sql, failure.message, at: failure.offset ?? start)
     case .definition(let definition):

@@ -86,7 +86,8 @@ struct Rehearsal: Sendable {
     return all.sorted { $0.at < $1.at }
   }
 
-  func scenario(name: String = "migration") -> Setting {
+  /// - Parameter checksDiscards: Whether it expects that no write is discarded, which a run on real servers cannot observe.
+  func scenario(name: String = "migration", checksDiscards: Bool = true) -> Setting {
     func link(from region: Int) -> Setting {
       ["from": .word(Self.regions[region]), "to": .word(Self.regions[1 - region])]
     }
@@ -108,6 +109,7 @@ struct Rehearsal: Sendable {
       "duration", .word("\(time(of: plan.steps.count))"))
     tree = tree.with("workload", (tree["workload"] ?? [:]).with("clients-per-region", 2))
     if !faults.isEmpty { tree = tree.with("faults", Setting(list: faults)) }
+    if !checksDiscards { tree = tree.without(["expect"]) }
     if plan.way != .logged {
       tree = tree.with("expect", (tree["expect"] ?? [:]).with("link-stops", "== 0"))
     }

@@ -105,7 +105,7 @@ package struct RolloutPlan: Sendable {
     }
   }
 
-  /// The shares of a region's transactions that have run before a step: 0 for none, 1 for some and 2 for all.
+  /// How far a region is before a step: 0 if it has not begun the migration, 1 if it is within it, and 2 if it has finished.
   func progress(of region: Int, before step: Int) -> Int {
     let own: [Int] = steps.indices.filter {
       steps[$0].region == (way == .logged || way == .replicated ? 0 : region)
@@ -113,7 +113,7 @@ package struct RolloutPlan: Sendable {
     return own.allSatisfy { $0 < step } ? 2 : own.contains { $0 < step } ? 1 : 0
   }
 
-  /// Each state of the writer's schema, with each state in which the other region can receive the change.
+  /// The moments at which to test a write: between any two steps, either delivered at once or held past a step of the other region.
   func moments(of write: MigrationWrite) -> [Moment] {
     var (writers, isDeployed): ([Int], Bool) = ([0, 1], false)
     var (all, seen): ([Moment], Set<[Int?]>) = ([], [])

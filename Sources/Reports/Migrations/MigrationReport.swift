@@ -36,8 +36,15 @@ package struct MigrationReport: AuditPresentation {
 
   // MARK: The verdict
 
+  /// The verdict, and each condition that could change it.
   var lead: String {
-    verdict + (audit.assumesUTC ? " This holds only if every session's time zone is UTC." : "")
+    let isSafe: Bool = audit.verdict == .safe && !audit.tables.isEmpty
+    let conditions: [(applies: Bool, text: String)] = [
+      (isSafe && audit.coverage != nil, "This covers only the writes that the log has."),
+      (isSafe && audit.hasAssumptions, "This rests on the stated assumptions."),
+      (audit.assumesUTC, "This holds only if every session's time zone is UTC."),
+    ]
+    return ([verdict] + conditions.filter(\.applies).map(\.text)).joined(separator: " ")
   }
 
   private var verdict: String {
@@ -54,7 +61,7 @@ package struct MigrationReport: AuditPresentation {
         "Incomplete: \(Phrase.count(audit.gaps.count, "part")) could not be tested, so it is not known whether the migration is safe."
     case .notSafe where failing.isEmpty:
       return
-        "Not safe: the rollout works, but the new schema has \(Phrase.count(lasting.count, "new hazard"))."
+        "Not safe: the new schema has \(Phrase.count(lasting.count, "new hazard"))."
     case .notSafe:
       let lacking: [String] = audit.products.filter { !$0.rollouts.isEmpty && $0.procedure == nil }
         .map(\.design.name)
@@ -171,11 +178,13 @@ package struct MigrationReport: AuditPresentation {
   func instructions(_ plan: RolloutPlan, _ design: AuditDesign) -> [Instruction] {
     let topology: Topology = design.template.topology
     let links: LinkCommands = LinkCommands(preset: design.name, topology: topology)
-    let tables: String = Phrase.list(audit.tables.filter { !audit.newTables.contains($0) }, most: 6)
+    let tables: String = Phrase.list(audit.tables.filter { !audit.newTables.contains($0) })
     func name(_ region: Int) -> String { "region \(topology.name(of: Region.ID(region)))" }
-    func lines(_ sql: String) -> [String] { sql.split(separator: "\n").map(String.init) }
+    func lines(_ sql: String) -> [String] {
+      sql.split(separator: "\n", omittingEmptySubsequences: false).dropLast().map(String.init)
+    }
     var shown: [[Int]: Int] = [:]
-    return plan.steps.enumerated().map { number, step in
+    let steps: [Instruction] = plan.steps.enumerated().map { number, step in
       switch step {
       case .allow(let regions) where regions.count == 1:
         return Instruction(text: "Send all writes to \(tables) to \(name(regions[0])).")
@@ -212,5 +221,13 @@ package struct MigrationReport: AuditPresentation {
       case .deploy: return Instruction(text: "Only now deploy code that needs the new schema.")
       }
     }
+    guard !audit.leftOutLines.isEmpty else { return steps }
+    let places: String = Phrase.list(audit.leftOutLines.distinct.map { "line \($0)" })
+    return steps + [
+      Instruction(
+        text:
+          "These steps leave out the statements that change no table: \(places). Add them at their places, in each region."
+      )
+    ]
   }
 }
