@@ -108,12 +108,13 @@ import Testing
     #expect(try file.rows("SELECT \(metrics) FROM runs").count == 6)
   }
 
-  @Test func aFileOfRelease020OpensAndMergesWithEveryValue() throws {
-    let path = try copy("results-4937997.db")
+  @Test(arguments: [("4937997", "0.2.0+57e6b1d59e3c"), ("cc92fd0f", "0.3.0+b6fccfb469d0")])
+  func aFileOfVersionOneOpensAndMergesWithEveryValue(commit: String, tool: String) throws {
+    let path = try copy("results-\(commit).db")
     let stored = try contents(path)
     #expect(try version(path) == 1 && stored["runs"]?.count == 6)
     let file = try ResultsFile(path: path)
-    #expect(try contents(file.connection) == stored && file.plan.tool == "0.2.0+57e6b1d59e3c")
+    #expect(try contents(file.connection) == stored && file.plan.tool == tool)
     #expect(try contents(merge(path, path)) == stored)
     let report = try CommandLineTests.run("results", path)
     #expect(report.output.contains("failover lost 48 acknowledged writes"), "\(report.errors)")
