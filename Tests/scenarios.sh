@@ -24,12 +24,10 @@ expect() { # NAME STATUS COMMAND...
   fi
 }
 
-digests() { # TOOL SCENARIO SEEDS [OPTIONS...]: the digests of a few seeds, in order
+digests() { # TOOL SCENARIO [OPTIONS...]: a line for each variant, with its digest and its name
   program=$1
-  file=$2
-  count=$3
-  shift 3
-  "$program" run "$file" --seeds "$count" --format json "$@" | grep -o '"digest":"[0-9a-f]*"' || true
+  shift
+  "$program" run "$@" --digests || true
 }
 
 same() { # NAME LEFT RIGHT
@@ -41,19 +39,18 @@ scenario() { # FILE
   expect "$1: $seeds seeds" 0 "$tool" run "$1" --seeds "$seeds" --store memory
   # Presets are configurations of strategies whose determinism the other files show.
   case "$1" in scenarios/presets/* | scenarios/benchmarks/*) return ;; esac
-  runs=$("$tool" run "$1" --seeds 1 --store memory --jobs 1 --format json || true)
-  plain=$(echo "$runs" | grep -o '"digest":"[0-9a-f]*"' || true)
-  same "$1: in memory on 1 thread, on disks on 2" "$plain" "$(digests "$tool" "$1" 1 --jobs 2)"
+  plain=$(digests "$tool" "$1" --store memory --jobs 1)
+  same "$1: in memory on 1 thread, on disks on 2" "$plain" "$(digests "$tool" "$1" --jobs 2)"
   case "$1" in
   scenarios/*/*)
     # A debug build takes ten times as long, so the long files in subfolders run only their first variant in it.
-    variant=$(echo "$runs" | head -n 1 | sed -n 's/.*"scenario":"[^"]*","variant":"\([^"]*\)".*/\1/p')
+    variant=$(echo "$plain" | head -n 1 | cut -d ' ' -f 2-)
     same "$1: debug and release" "$(echo "$plain" | head -n 1)" \
-      "$(digests "$debug" "$1" 1 --store memory ${variant:+--variant "$variant"})"
+      "$(digests "$debug" "$1" --store memory ${variant:+--variant "$variant"})"
     ;;
   *)
     expect "$1: two processes" 0 "$tool" run "$1" --verify-determinism --messages 1000
-    same "$1: debug and release" "$plain" "$(digests "$debug" "$1" 1 --store memory)"
+    same "$1: debug and release" "$plain" "$(digests "$debug" "$1" --store memory)"
     ;;
   esac
 }

@@ -54,8 +54,7 @@ extension Run {
     self.init(
       scenario: scenario.name, variant: scenario.variant,
       strategy: type(of: scenario.strategy.strategy).name, seed: recording.seed,
-      digest: simulation?.digest(with: recording.clients.history).text ?? "",
-      topology: scenario.topology,
+      digest: recording.digest, topology: scenario.topology,
       workload: scenario.workload.name, history: recording.clients.history, checks: checks,
       unjudged: judge.unjudged,
       requirements: scenario.requirements.filter {

@@ -4,9 +4,14 @@ import Histories
 import Recordings
 import Simulation
 
+extension Recording {
+  /// The digest of the run as text, or an empty string if the run was not simulated.
+  package var digest: String { simulation?.digest(with: clients.history).text ?? "" }
+}
+
 extension SimulationDetails {
-  /// Over every event, every history row, and every row of every region's database.
-  func digest(with history: History) -> Digest {
+  /// Covers every event, every operation of the history, and every row of every region's database.
+  fileprivate func digest(with history: History) -> Digest {
     var digest = digest
     for row in 0..<history.count {
       let entry = history[row]

@@ -20,6 +20,23 @@ enum Determinism {
     return FileManager.default.contents(atPath: path) ?? Data()
   }
 
+  /// Prints the digest and the variant of each run. It is quicker than a report, because it omits probes and checks.
+  static func printDigests(of jobs: [Job], _ options: RunOptions, threads: Int) throws {
+    try Workers.run(
+      jobs.count, threads: threads, isInterrupted: { false },
+      work: { index, _ in
+        Result {
+          try SimulatedRun(
+            measuring: jobs[index].scenario, seed: jobs[index].seed, options, notice: nil
+          )
+          .recording.digest
+        }
+      },
+      each: { index, digest in
+        Terminal.out("\(try digest.get()) \(jobs[index].scenario.variant ?? "")\n")
+      })
+  }
+
   /// Runs each scenario here and in a child process; exits with 70 at the first difference.
   ///
   /// - Parameter messages: Of how many messages the contents are compared.

@@ -74,6 +74,8 @@ struct RunCommand: ParsableCommand {
   var trail: String?
   @Option(help: .init("Print what happened at event N and before.", visibility: .hidden))
   var describeEvent: Int?
+  @Flag(help: .init("Print only each run's digest, and check nothing.", visibility: .hidden))
+  var digests: Bool = false
 
   func validate() throws {
     try SeedOptions.validate(seeds ?? 1)
@@ -155,6 +157,9 @@ struct RunCommand: ParsableCommand {
     }
     let jobList = (0..<UInt64(seeds ?? 1)).flatMap { offset in
       scenarios.map { Job(scenario: $0, seed: first &+ offset) }
+    }
+    if digests {
+      return try Determinism.printDigests(of: jobList, options, threads: worlds.cores.threads)
     }
     let source = Provenance(
       file: scenario, isFile: ScenarioInput.isFile(scenario), settings: settings,

@@ -42,7 +42,7 @@ package struct SimulatedRun: Sendable {
   }
 
   /// The run without probes. Its simulation is released before the probes start another.
-  private init(
+  package init(
     measuring scenario: Scenario, seed: UInt64, _ options: RunOptions, notice: TrapNotice?
   ) throws {
     var execution = try RunExecution(scenario, seed: seed, options)

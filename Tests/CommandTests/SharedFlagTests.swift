@@ -23,6 +23,14 @@ import Testing
     try workspace.run("splitbrain \(command) --format json")
   }
 
+  @Test func theDigestsAloneAreThoseOfTheReports() throws {
+    let command = "run s.yaml --seeds 2 --set 'faults=[{at: 500ms, for: 500ms, isolate: a}]'"
+    let expected = try json(command).output.matches(of: /"digest":"(\w+)"/).map(\.1)
+    let lines = try workspace.run("splitbrain \(command) --digests").output.split(separator: "\n")
+    #expect(lines.map { $0.prefix { $0 != " " } } == expected && expected.count == 4)
+    #expect(lines.last?.hasSuffix(" stale reads") == true)
+  }
+
   @Test func helpListsEveryCommandInOneGroup() throws {
     let groups = try workspace.run("splitbrain --help").output.components(
       separatedBy: " SUBCOMMANDS:"
