@@ -150,9 +150,11 @@ package final class AuditSchema: Sendable {
   {
     var lines: SourceLines = SourceLines(original.source)
     let parts: [(offset: Int, table: String)] = original.tables.flatMap { table in
-      ([table.offset] + table.columns.map(\.name.offset) + table.constraints.map(\.offset)
-        + table.triggers.map(\.syntax.name.offset))
-        .map { ($0, table.name) }
+      var offsets: [Int] = [table.offset]
+      offsets += table.columns.map(\.name.offset)
+      offsets += table.constraints.map(\.offset)
+      offsets += table.triggers.map(\.syntax.name.offset)
+      return offsets.map { ($0, table.name) }
     }
     let starts: [(line: Int, table: String)] = parts.sorted { $0.offset < $1.offset }.map {
       (lines.position(of: $0.offset).line, $0.table)

@@ -148,9 +148,11 @@ final class RunnableSchema: Sendable {
     let names: [String] =
       declared.tables.map(\.name) + declared.sequences.map(\.name) + declared.types.keys
       + declared.functions.keys
-    let schemas: Set<Substring> = Set(
-      names.filter { $0.contains(".") }.map { $0.split(separator: ".", maxSplits: 1) }
-        .filter { needed.contains(String($0[$0.count - 1])) }.map { $0[0] })
+    var schemas: Set<Substring> = []
+    for name in names where name.contains(".") {
+      let parts: [Substring] = name.split(separator: ".", maxSplits: 1)
+      if let last = parts.last, needed.contains(String(last)) { schemas.insert(parts[0]) }
+    }
     let extensions: [(name: String, sign: String)] = [
       ("citext", "citext"), ("btree_gist", "EXCLUDE USING"), ("\"uuid-ossp\"", "uuid_generate_v4"),
     ]
