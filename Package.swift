@@ -206,8 +206,8 @@ let package = Package(
       dependencies: [
         "Auditing", "Reports", "Splitbrain", "StatementLogs", "Support", "TestSupport",
       ]),
-    // These run the tool, so they are quick to compile.
-    .testTarget(name: "CommandTests", dependencies: ["TestSupport"]),
+    // These only run the tool, so they are quick to compile.
+    .testTarget(name: "CommandTests", dependencies: ["SplitbrainTool", "TestSupport"]),
     .testTarget(
       name: "RelationalTests",
       dependencies: [
@@ -221,8 +221,8 @@ let package = Package(
       name: "ScenariosTests",
       dependencies: [
         "Analysis", "Checking", "Experiments", "Histories", "Recordings", "Relational",
-        "Replication", "Reports", "Running", "ScenarioFile", "Scenarios", "Simulation",
-        "Splitbrain", "Storage", "Traffic", "Workloads", "TestSupport",
+        "Replication", "Reports", "Running", "SQLTypes", "ScenarioFile", "Scenarios", "Simulation",
+        "Splitbrain", "SplitbrainTool", "Storage", "Traffic", "Workloads", "TestSupport",
       ]),
   ],
   swiftLanguageModes: [.v6]

@@ -3,6 +3,7 @@
 import Foundation
 import Histories
 import Reports
+import SQLTypes
 import Scenarios
 import Simulation
 import Testing
@@ -12,6 +13,7 @@ enum ReferencePage: String, CaseIterable {
   case scenario, strategies, workloads, faults, metrics, anomalies, presets
   case exitStatus = "exit-status"
   case resultsTables = "results-tables"
+  case postgresqlFunctions = "postgresql-functions"
 
   func markdown() throws -> String {
     let blocks: [String] =
@@ -25,8 +27,9 @@ enum ReferencePage: String, CaseIterable {
       case .presets: try Self.presetBlocks()
       case .exitStatus: Self.exitStatusBlocks
       case .resultsTables: Self.resultsBlocks
+      case .postgresqlFunctions: Self.functionBlocks
       }
-    let notice = "<!-- Generated. To update: REWRITE_DOCS=1 swift test --filter ReferenceTests -->"
+    let notice = "<!-- Generated. To update: make docs -->"
     return ([notice] + blocks).filter { !$0.isEmpty }.joined(separator: "\n\n") + "\n"
   }
 }
@@ -36,6 +39,42 @@ enum ReferencePage: String, CaseIterable {
 extension ReferencePage {
   private static let catalog = Catalog.standard
   private static var keys: ScenarioKeys { ScenarioKeys(catalog) }
+
+  private static var functionBlocks: [String] {
+    let introduction = """
+      # PostgreSQL's functions and operators
+
+      This page is generated from the table in `Sources/SQLTypes/Functions`. [PostgreSQL's dialect](../postgresql.md) has the
+      statements, the conditional expressions and the limits.
+
+      `?` marks an optional argument, and `...` one that repeats. `double` is `double precision`, and `bpchar` is `char(n)`.
+      `T` is a type that the arguments are converted to, and `E` one that they all must have. `scalar` is any type but an array, and
+      `composite` is an enum or an array. `~~` is `LIKE`, and `~~*` is `ILIKE`.
+      """
+    func code(_ texts: [String]) -> String {
+      texts.map { "`\($0.replacing("|", with: "\\|"))`" }.joined(separator: ", ")
+    }
+    var blocks = [introduction]
+    for (title, all) in Builtin.groups {
+      let entries = all.filter { !$0.traits.contains(.refused) }
+      // Names with the same signatures share a row.
+      var rows: [(names: [String], signatures: [String])] = []
+      for name in entries.map(\.name) where !rows.contains(where: { $0.names.contains(name) }) {
+        let signatures: [String] = entries.filter { $0.name == name }.map {
+          String($0.signature.dropFirst(name.count)).replacing(
+            ") ", with: $0.traits.contains(.set) ? ") → set of " : ") → ")
+        }
+        if let index = rows.firstIndex(where: { $0.signatures == signatures }) {
+          rows[index].names.append(name)
+        } else {
+          rows.append(([name], signatures))
+        }
+      }
+      let lines: [String] = rows.map { "\n| \(code($0.names)) | \(code($0.signatures)) |" }
+      blocks += ["## \(title)", "| name | arguments and result |\n|---|---|" + lines.joined()]
+    }
+    return blocks
+  }
 
   private static var scenarioBlocks: [String] {
     let sections = keys.sections

@@ -1,11 +1,10 @@
-// The pages in docs/reference are current. `REWRITE_DOCS=1` regenerates them.
+// The pages in docs/reference are current. `make docs` regenerates them.
 
 import Foundation
-import TestSupport
 import Testing
 
 @Suite struct ReferenceTests {
-  @Test(arguments: SampleSize.cases(oneIn: 9, of: ReferencePage.allCases))
+  @Test(arguments: ReferencePage.allCases)
   func isCurrent(page: ReferencePage) throws {
     let path = "docs/reference/\(page.rawValue).md"
     let file = TidyTests.root.appendingPathComponent(path)
@@ -14,6 +13,6 @@ import Testing
       try text.write(to: file, atomically: true, encoding: .utf8)
     }
     let isCurrent = try String(contentsOf: file, encoding: .utf8) == text
-    #expect(isCurrent, "\(path) is out of date. Run this test with REWRITE_DOCS=1.")
+    #expect(isCurrent, "\(path) is out of date. To regenerate it, run `make docs`.")
   }
 }

@@ -4,7 +4,8 @@
 // - A block that starts with `# NAME.yaml` is saved as that file.
 // - In any other block, each `splitbrain` command must run and exit with a status below 64.
 //
-// `REWRITE_DOCS=1` replaces the transcripts and pictures with the current output.
+// `make test` omits the transcripts whose fence says `text slow`, and the other commands unless a transcript needs their files.
+// `make docs` replaces the transcripts and pictures with the current output.
 
 import Foundation
 import TestSupport
@@ -23,17 +24,19 @@ struct TranscriptTests {
     return ["README.md"] + docs.filter { $0.hasSuffix(".md") }.sorted().map { "docs/\($0)" }
   }()
 
-  @Test(
-    .slow,
-    arguments: SampleSize.of(quick: ["docs/guarantees.md", "docs/histories.md"], full: pages))
-  func isWhatTheToolPrints(page: String) throws {
+  private static let remedy = "To regenerate it, run `make docs`."
+
+  @Test(arguments: pages) func isWhatTheToolPrints(page: String) throws {
     let path = "\(Self.root)/\(page)"
     let lines = try String(contentsOfFile: path, encoding: .utf8).components(separatedBy: "\n")
     let folder = try Self.scratchFolder()
     defer { try? FileManager.default.removeItem(atPath: folder) }
     var rewritten: [String] = []
     var copied = 0
-    for range in Self.fencedBlocks(in: lines) {
+    let blocks = Self.fencedBlocks(in: lines).filter {
+      SampleSize.isFull || !lines[$0.lowerBound - 1].hasSuffix("text slow")
+    }
+    for range in blocks {
       let block = Array(lines[range])
       if block[0].hasPrefix("$ ") {
         let printed = try Self.checkTranscript(block, of: page, in: folder)
@@ -45,7 +48,10 @@ struct TranscriptTests {
         let text = block.joined(separator: "\n") + "\n"
         try text.write(toFile: "\(folder)/\(name)", atomically: true, encoding: .utf8)
       } else {
-        for command in Self.examples(in: block) {
+        let later = blocks.filter { $0.lowerBound > range.lowerBound }.flatMap { lines[$0] }
+        let needed = later.filter { $0.hasPrefix("$ ") }.flatMap(Self.files)
+        for command in Self.examples(in: block)
+        where SampleSize.isFull || Self.files(in: command).contains(where: needed.contains) {
           let failure = try Self.failure(of: command, in: folder)
           #expect(failure == nil, "\(page): \(command)")
         }
@@ -77,6 +83,13 @@ struct TranscriptTests {
     defer { try? FileManager.default.removeItem(atPath: folder) }
     let failure = try Self.failure(of: command, in: folder)
     #expect(failure != nil)
+  }
+
+  /// Returns the scenarios and results files of the working folder that a command names.
+  private static func files(in command: String) -> [Substring] {
+    command.split(separator: " ").filter {
+      !$0.contains("/") && ($0.hasSuffix(".yaml") || $0.hasSuffix(".db"))
+    }
   }
 
   /// Creates a folder with links to the parts of the repository that examples read.
@@ -124,10 +137,11 @@ struct TranscriptTests {
     var printed: [String] = []
     for command in commands {
       let output = try Self.output(of: command.text, in: folder)
-      printed += ("$ " + command.text).components(separatedBy: "\n") + output
-      guard !isRewriting else { continue }
       let isSame = timeless(output) == timeless(command.output)
-      #expect(isSame, "\(page): \(command.text)\n\(output.joined(separator: "\n"))")
+      printed += ["$ " + command.text] + (isSame ? command.output : output)
+      guard !isRewriting else { continue }
+      let current = (["$ " + command.text] + output).joined(separator: "\n")
+      #expect(isSame, "\(page) is out of date. \(remedy)\n\(current)")
     }
     return printed
   }
@@ -190,7 +204,8 @@ struct TranscriptTests {
       let made = try String(contentsOfFile: "\(folder)/\(name)", encoding: .utf8)
       let path = "\(root)/docs/\(name)"
       if isRewriting { try made.write(toFile: path, atomically: true, encoding: .utf8) }
-      #expect(try String(contentsOfFile: path, encoding: .utf8) == made, "docs/\(name)")
+      let isSame = try String(contentsOfFile: path, encoding: .utf8) == made
+      #expect(isSame, "docs/\(name) is out of date. \(remedy)")
     }
   }
 
