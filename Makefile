@@ -1,6 +1,8 @@
 # make demo    from nothing to a report: installs the headers of SQLite and zlib if missing, builds, runs quickstart
 # make test    every suite on the demo's build, with small samples; ONLY=Replication for one test target, FILTER=... for some tests
 # make test-all  the same tests with full samples, linked with the optimized library
+# make docs    regenerates the reference pages, and the transcripts and SVG pictures of the manual
+# make dist    dist/*.tar.gz and dist/*.whl, with programs that need only glibc; test-dist installs and uses both
 # make bench   the benchmarks, each beside its baseline
 # make twins   the checkers beside their brute-force twins, 100,000 histories each
 # make invariance  RPO, RTO and lost writes against closed forms for DESIGNS drawn incidents (2,000)
@@ -12,7 +14,7 @@
 # make reference  documentation of the library, as a site in .build/reference
 # make pages   the HTML pages in headless Chromium: errors, keys, phones, paper, what keeps people out
 # make pictures  retakes the screenshots in docs/; needs Chromium
-# make static  .build-static/splitbrain, which needs no Swift where it runs, but the libraries of SQLite and zlib
+# make static  .build-static/splitbrain, which needs no Swift where it runs, but the libraries of SQLite, zlib and curl
 # make test-slurm  a sharded sweep on a real Slurm, on this machine alone; as root, installs it
 # make test-action  the GitHub Action's steps on a fresh copy, and actionlint; installs the linters with micromamba
 # make test-live  splitbrain-live on real PostgreSQL, pglogical and etcd; installs those that are missing
@@ -24,6 +26,8 @@
 
 SWIFT ?= swift
 TOOL  = .build/release/splitbrain
+# The compiler is up to a tenth faster if glibc's allocator asks for huge pages.
+BUILD = GLIBC_TUNABLES=glibc.malloc.hugetlb=1 $(SWIFT) build
 
 # Package.swift describes the variables that begin with SPLITBRAIN_.
 export SPLITBRAIN_TUNED_BUILD = 1
@@ -31,8 +35,8 @@ export SPLITBRAIN_TUNED_BUILD = 1
 # The build of `make demo` and `make test` has no optimization, debug information or index.
 DEBUG = --disable-index-store -Xswiftc -gnone
 DEBUG_TESTS = SPLITBRAIN_TESTS="$(ONLY)" SPLITBRAIN_TEST_INDEX="$$($(SWIFT) build --show-bin-path)/index/store"
-# The tests use the internal declarations of the optimized modules too.
-RELEASE = -c release -Xswiftc -enable-testing -Xswiftc -gline-tables-only -j $(BUILD_JOBS)
+# The tests use the internal declarations of the optimized modules too. Line tables would add 7 % to the time of this build.
+RELEASE = -c release -Xswiftc -enable-testing -Xswiftc -gnone -j $(BUILD_JOBS)
 # One more than there are cores, so that small modules do not hold up those on which all others depend.
 BUILD_JOBS := $(shell expr $$(nproc 2>/dev/null || getconf _NPROCESSORS_ONLN) + 1)
 
@@ -48,13 +52,13 @@ demo: debug-tool
 
 .PHONY: debug-tool test-all
 debug-tool: sqlite
-	$(SWIFT) build $(DEBUG) --product splitbrain
+	$(BUILD) $(DEBUG) --product splitbrain
 
 build: sqlite
-	$(SWIFT) build $(RELEASE) --product splitbrain
+	$(BUILD) $(RELEASE) --product splitbrain
 
 static: sqlite
-	$(SWIFT) build -c release --product splitbrain --static-swift-stdlib --scratch-path .build-static
+	$(BUILD) -c release --product splitbrain --static-swift-stdlib --scratch-path .build-static
 	strip -o .build-static/splitbrain .build-static/release/splitbrain
 
 # Of each public declaration, by DocC, which is part of Swift; a warning is an error.
@@ -77,39 +81,75 @@ reference: debug-tests
 
 PREFIX ?= /usr/local
 MANUAL = .build/manual
-install: build $(MANUAL)
+install: $(MANUAL)/splitbrain
 	install -d $(DESTDIR)$(PREFIX)/bin $(DESTDIR)$(PREFIX)/share/man/man1
 	install -m 755 $(TOOL) $(DESTDIR)$(PREFIX)/bin/splitbrain
-	install -m 644 $(MANUAL)/* $(DESTDIR)$(PREFIX)/share/man/man1
+	install -m 644 $(MANUAL)/splitbrain/* $(DESTDIR)$(PREFIX)/share/man/man1
 
-# From what the commands say of themselves. `man splitbrain run` looks for splitbrain-run.
-$(MANUAL): build
-	$(SWIFT) build $(RELEASE) --product generate-manual
+# Writes the pages of a program from its help. `man splitbrain run` looks for splitbrain-run.
+$(MANUAL)/%: generate-manual
 	rm -rf $@ && mkdir -p $@
-	.build/release/generate-manual $(TOOL) --multi-page --output-directory $@
-	for page in $@/*.*.1; do base=$${page%.1}; mv $$page $${base%.*}-$${base##*.}.1; done
+	.build/release/generate-manual .build/release/$* --multi-page --output-directory $@
+	cd $@ && for page in *.*.1; do mv $$page $$(echo $${page%.1} | tr . -).1; done
+$(MANUAL)/splitbrain: build
+$(MANUAL)/splitbrain-live: live
 
-# These test targets run the tool.
-TOOL_TESTS = Scenarios Command Reports Experiments
+.PHONY: generate-manual dist dist-tools test-dist
+generate-manual:
+	$(BUILD) $(RELEASE) --product generate-manual
+
+dist: dist-tools $(MANUAL)/splitbrain $(MANUAL)/splitbrain-live
+	SWIFT=$(SWIFT) python3 -B Packaging/package.py .build/release $(MANUAL) dist
+
+# libyaml-0-2 has the licence of LibYAML, which is part of Yams.
+dist-tools:
+	@command -v python3 >/dev/null || .ci/apt-install python3
+	@.ci/apt-install libsqlite3-dev zlib1g-dev libyaml-0-2 binutils gcc
+
+test-dist: dist test-tools live-servers
+	$(PYTHON) -B Tests/packages.py dist
+
+# The Python packages of the tests of pages and of packages.
+PYTHON = .build/python/bin/python
+.PHONY: test-tools
+test-tools: .build/python/installed.txt
+.build/python/installed.txt: Tests/requirements.txt
+	python3 -c 'import ensurepip' 2>/dev/null || .ci/apt-install python3-venv
+	python3 -m venv $(@D)
+	$(PYTHON) -m pip install -q --disable-pip-version-check -r $<
+	cp $< $@
+
+# These test targets run the tool. They depend on its module, so that it is compiled beside the tests and then only linked.
+TOOL_TESTS = Scenarios Command
 .PHONY: debug-tests
-debug-tests: sqlite $(if $(filter $(TOOL_TESTS),$(or $(ONLY),Scenarios)),debug-tool)
-	$(DEBUG_TESTS) $(SWIFT) build $(DEBUG) --product splitbrainPackageTests
+debug-tests: sqlite
+	$(DEBUG_TESTS) $(BUILD) $(DEBUG) --product splitbrainPackageTests
+	$(if $(filter $(TOOL_TESTS),$(or $(ONLY),Scenarios)),$(DEBUG_TESTS) $(BUILD) $(DEBUG) --product splitbrain)
 
-# `swift test` would wait for any build in progress. On macOS the tests are a bundle, which needs it.
-ifeq ($(shell uname),Darwin)
-QUICK_TESTS = $(DEBUG_TESTS) $(SWIFT) test $(DEBUG) --skip-build
-else
-QUICK_TESTS = .build/debug/splitbrainPackageTests.xctest --testing-library swift-testing
-endif
+# On macOS the tests are a bundle, which only `swift test` can run.
 test: debug-tests
-	$(QUICK_TESTS) $(if $(FILTER),--filter '$(FILTER)')
+ifeq ($(shell uname),Darwin)
+	$(DEBUG_TESTS) $(SWIFT) test $(DEBUG) --skip-build --quiet $(if $(FILTER),--filter '$(FILTER)')
+else
 	@$(if $(ONLY)$(FILTER),:,sh Tests/skipped.sh quick)
+	@sh Tests/run.sh .build/debug/splitbrainPackageTests.xctest '$(FILTER)'
+endif
 
 FULL_TESTS = .build/release/tests --testing-library swift-testing
-test-all twins invariance swarm mutants: export SPLITBRAIN_SAMPLES = full
+test-all test-changed docs twins invariance swarm mutants: export SPLITBRAIN_SAMPLES = full
 test-all: tests
-	$(FULL_TESTS) $(if $(FILTER),--filter '$(FILTER)')
 	@sh Tests/skipped.sh full
+	@sh Tests/run.sh .build/release/tests '$(FILTER)'
+
+# `make test-all` without the test targets that have not changed since the last release. CI runs it.
+.PHONY: test-changed docs
+test-changed: tests
+	@SWIFT=$(SWIFT) python3 -B Tests/runners.py -q
+	@sh Tests/skipped.sh full
+	@unchanged=$$(SWIFT=$(SWIFT) python3 -B Tests/unchanged.py) && EXCEPT=$$unchanged sh Tests/run.sh .build/release/tests
+
+docs: tests
+	@REWRITE_DOCS=1 sh Tests/run.sh .build/release/tests '\.(Reference|Transcript)Tests/'
 
 tests: debug-tests build
 	SWIFT=$(SWIFT) sh Tests/link-optimized.sh splitbrainPackageTests .build/release/tests
@@ -151,15 +191,16 @@ examples: build build-examples
 	.build/release/examplesPackageTests --testing-library swift-testing
 
 build-examples: sqlite
-	SPLITBRAIN_TEST_INDEX="$$($(SWIFT) build --show-bin-path)/index/store" $(SWIFT) build $(EXAMPLES) --build-tests
+	SPLITBRAIN_TEST_INDEX="$$($(SWIFT) build --show-bin-path)/index/store" $(BUILD) $(EXAMPLES) --build-tests
 	rm -f .build/debug.yaml
 
-PAGES = .build/pages
-pages: build
-	@if { command -v chromedriver || apt-get install -y -qq chromium chromium-driver python3-venv; } >/dev/null 2>&1 && \
-	  python3 -m venv $(PAGES) && $(PAGES)/bin/pip install -q selenium axe-playwright-python viztracer; then \
-	  $(PAGES)/bin/python Tests/pages.py $(TOOL) $(PAGES)/made; \
-	else .ci/skip "the HTML pages" "install Debian's chromium, chromium-driver and python3-venv"; fi
+.PHONY: browser
+browser:
+	@command -v chromedriver >/dev/null || .ci/apt-install chromium chromium-driver fonts-dejavu-core || true
+
+pages: build browser test-tools
+	@if command -v chromedriver >/dev/null; then $(PYTHON) Tests/pages.py $(TOOL) .build/pages; \
+	else .ci/skip "the HTML pages" "install Debian's chromium and chromium-driver"; fi
 
 .PHONY: pictures
 pictures: build
@@ -167,33 +208,29 @@ pictures: build
 
 # The two C libraries are all that is not a Swift package. Install them if we may, or say how.
 sqlite:
-	@if pkg-config --exists sqlite3 zlib 2>/dev/null || [ "$$(uname)" = Darwin ]; then :; \
-	elif command -v apt-get >/dev/null && [ "$$(id -u)" = 0 ]; then \
-	  apt-get update -qq && apt-get install -y -qq libsqlite3-dev zlib1g-dev pkg-config; \
-	elif command -v apt-get >/dev/null && sudo -n true 2>/dev/null; then \
-	  sudo apt-get update -qq && sudo apt-get install -y -qq libsqlite3-dev zlib1g-dev pkg-config; \
-	else \
-	  echo "The headers of SQLite or zlib are missing. Please type:"; \
-	  echo "  sudo apt-get install libsqlite3-dev zlib1g-dev pkg-config"; exit 1; \
-	fi
+	@pkg-config --exists sqlite3 zlib 2>/dev/null || [ "$$(uname)" = Darwin ] || .ci/apt-install libsqlite3-dev zlib1g-dev pkg-config
 
-test-slurm: build
-	@if [ "$$(id -u)" = 0 ] && { command -v slurmctld >/dev/null && command -v munged >/dev/null || \
-	  { apt-get update -qq && apt-get install -y -qq --no-install-recommends slurmctld slurmd slurm-client munge; }; }; then \
-	  timeout 900 deploy/test-slurm.sh $(TOOL); \
+.PHONY: slurm
+slurm:
+	@[ "$$(id -u)" != 0 ] || .ci/apt-install slurmctld slurmd slurm-client munge || true
+
+test-slurm: build slurm
+	@if [ "$$(id -u)" = 0 ] && command -v slurmctld >/dev/null; then timeout 900 deploy/test-slurm.sh $(TOOL); \
 	else .ci/skip "the sweep on Slurm" "run make test-slurm as root on Debian"; fi
 
 # Without micromamba, actionlint, shellcheck and PyYAML must be installed already, or the test fails.
 ACTION_TOOLS = $(CURDIR)/.build/action-tools
-.PHONY: test-action
-test-action: build
-	if [ ! -x "$(ACTION_TOOLS)/bin/actionlint" ] && command -v micromamba >/dev/null; then \
+.PHONY: action-tools test-action
+action-tools:
+	@if [ ! -x "$(ACTION_TOOLS)/bin/actionlint" ] && command -v micromamba >/dev/null; then \
 	  micromamba create -y -q -p "$(ACTION_TOOLS)" -c conda-forge actionlint shellcheck pyyaml; fi
-	PATH="$(ACTION_TOOLS)/bin:$$PATH" python3 -B Tests/action.py $(TOOL)
+
+test-action: dist action-tools
+	PATH="$(ACTION_TOOLS)/bin:$$PATH" python3 -B Tests/action.py $(TOOL) dist/*.tar.gz
 
 .PHONY: live test-live
 live: sqlite
-	$(SWIFT) build $(RELEASE) --product splitbrain-live
+	$(BUILD) $(RELEASE) --product splitbrain-live
 
 # Under root, the servers run as nobody, who may not be able to reach this folder.
 POSTGRES_18 ?= $(if $(filter 0,$(shell id -u)),/opt/splitbrain,.build)/postgresql-18
@@ -211,7 +248,7 @@ test-dialect: build live-servers
 	else .ci/skip "the comparison with PostgreSQL 18" "install micromamba, or set POSTGRES_18 to its folder"; fi
 
 clean:
-	rm -rf .build .build-mutants Benchmarks/.build Examples/.build Fuzzing/.build Mutation/.build
+	rm -rf dist .build .build-mutants Benchmarks/.build Examples/.build Fuzzing/.build Mutation/.build
 
 # Every checker beside its brute-force twin on 100,000 random histories. The brute force is worth optimizing.
 TWINS ?= 100000

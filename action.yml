@@ -1,4 +1,4 @@
-# Runs a scenario or an audit as a step of GitHub Actions. The job's machine or container needs Swift. See docs/ci.md.
+# Runs a scenario or an audit as a step of GitHub Actions. Without `package`, the job needs Swift. See docs/ci.md.
 #   - uses: OWNER/splitbrain@REF
 #     with: {scenario: my.yaml, seeds: 200}
 name: splitbrain
@@ -18,6 +18,9 @@ inputs:
     default: "100"
   options:
     description: Further options of `splitbrain run` or `splitbrain audit`. Quotes and backslashes work as in a shell, but nothing is expanded.
+    default: ""
+  package:
+    description: The path or URL of an archive from `make dist`, to use instead of compiling.
     default: ""
 outputs:
   junit:
@@ -47,12 +50,32 @@ runs:
         reports=$(mktemp -d "$temp/splitbrain-reports.XXXXXX")
         chmod 755 "$reports"
         printf '%s\n' "key=$key" "tool=$temp/$key/splitbrain" "reports=$reports" >> "$GITHUB_OUTPUT"
-    - uses: actions/cache/restore@v4
+    - id: unpack
+      name: Unpack the package
+      if: inputs.package != ''
+      shell: bash
+      run: |
+        folder=$(mktemp -d "$RUNNER_TEMP/splitbrain-package.XXXXXX")
+        archive=$PACKAGE
+        if [[ $PACKAGE == http*://* ]]; then
+          archive=$folder/package.tar.gz
+          curl --fail --silent --show-error --location --retry 3 --output "$archive" "$PACKAGE"
+        fi
+        if ! tar -xz -C "$folder" --strip-components 1 < "$archive" || ! "$folder/bin/splitbrain" --version; then
+          echo "::error::The input 'package' must be a .tar.gz file from 'make dist' that runs on this machine"
+          exit 65
+        fi
+        echo "tool=$folder/bin/splitbrain" >> "$GITHUB_OUTPUT"
+      env:
+        PACKAGE: ${{ inputs.package }}
+    - uses: actions/cache/restore@v6
+      if: inputs.package == ''
       with:
         path: ${{ steps.prepare.outputs.tool }}
         key: ${{ steps.prepare.outputs.key }}
     - id: build
       name: Build the tool, unless it is cached
+      if: inputs.package == ''
       shell: bash
       run: |
         test -x "$TOOL" && exit
@@ -64,7 +87,7 @@ runs:
       env:
         TOOL: ${{ steps.prepare.outputs.tool }}
     # Before the run, so that a failing scenario does not discard the build.
-    - uses: actions/cache/save@v4
+    - uses: actions/cache/save@v6
       if: steps.build.outputs.built == 'true'
       with:
         path: ${{ steps.prepare.outputs.tool }}
@@ -110,7 +133,7 @@ runs:
         "$TOOL" run "$SCENARIO" --seeds "$SEEDS" --store memory --markdown "$GITHUB_STEP_SUMMARY" \
           --junit "$REPORTS/splitbrain.xml" --sarif "$REPORTS/splitbrain.sarif" "${words[@]}"
       env:
-        TOOL: ${{ steps.prepare.outputs.tool }}
+        TOOL: ${{ steps.unpack.outputs.tool || steps.prepare.outputs.tool }}
         REPORTS: ${{ steps.prepare.outputs.reports }}
         SCENARIO: ${{ inputs.scenario }}
         AUDIT: ${{ inputs.audit }}

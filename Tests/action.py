@@ -1,9 +1,9 @@
 """Runs the steps of action.yml on the output of `git archive`, and lints the workflows.
 
-    python3 Tests/action.py TOOL
+    python3 Tests/action.py TOOL ARCHIVE
 
-TOOL stands in for the static build. Needs PyYAML, actionlint and shellcheck, which
-`make test-action` installs.
+TOOL stands in for the static build, and `make dist` wrote ARCHIVE. Needs PyYAML, actionlint and
+shellcheck, which `make test-action` installs.
 """
 
 import os
@@ -12,8 +12,11 @@ import shutil
 import subprocess
 import sys
 import tempfile
+import threading
 import unittest
 from dataclasses import dataclass
+from functools import partial
+from http.server import SimpleHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 from xml.etree import ElementTree
 
@@ -97,7 +100,7 @@ class Job:
         log = self.temp / "builds"
         return log.read_text().count("built") if log.exists() else 0
 
-    def use(self, options: str, audit: str = "", migration: str = "") -> Result:
+    def use(self, options: str, audit: str = "", migration: str = "", package: str = "") -> Result:
         action = yaml.safe_load((self.workspace / "action.yml").read_text())
         # Other expressions raise KeyError. In a container job, `runner.temp` and
         # `github.action_path` are wrong.
@@ -110,16 +113,21 @@ class Job:
             "inputs.migration": migration,
             "inputs.seeds": "2",
             "inputs.options": options,
+            "inputs.package": package,
         }
 
         def expand(text: str) -> str:
-            return re.sub(r"\$\{\{ (.*?) \}\}", lambda match: context[match[1]], text)
+            def value(match: re.Match[str]) -> str:
+                *preferred, last = match[1].split(" || ")
+                return next(filter(None, map(context.get, preferred)), context[last])
+
+            return re.sub(r"\$\{\{ (.*?) \}\}", value, text)
 
         status, log = 0, ""
         for step in action["runs"]["steps"]:
             if "if" in step:
-                name, value = re.fullmatch(r"(\S+) == '(.*)'", step["if"]).groups()
-                if context.get(name) != value:
+                name, operator, value = re.fullmatch(r"(\S+) ([=!]=) '(.*)'", step["if"]).groups()
+                if (context.get(name) == value) != (operator == "=="):
                     continue
             if "uses" in step:
                 self.cache(step["uses"], expand(step["with"]["path"]), expand(step["with"]["key"]))
@@ -178,6 +186,25 @@ class ActionTests(unittest.TestCase):
         self.assertEqual((result.status, job.builds()), (0, 1), result.log)
         self.assertEqual(failures(result), [False, False])
         self.assertIn("a design that passes", (job.temp / "summary").read_text())
+
+    def test_a_package_replaces_the_build_and_the_cache(self) -> None:
+        job = Job(self.folder, self.tool)
+        shutil.copy(ARCHIVE, job.workspace / "my package.tar.gz")
+        handler = partial(SimpleHTTPRequestHandler, directory=ARCHIVE.parent)
+        with ThreadingHTTPServer(("127.0.0.1", 0), handler) as server:
+            threading.Thread(target=server.serve_forever, daemon=True).start()
+            job.environment["no_proxy"] = "127.0.0.1"
+            site = f"http://127.0.0.1:{server.server_port}"
+            for package in ["my package.tar.gz", f"{site}/{ARCHIVE.name}"]:
+                result = job.use(PASSING, package=package)
+                self.assertEqual((result.status, failures(result)), (0, [False, False]), result.log)
+            self.assertIn("404", job.use(PASSING, package=f"{site}/missing.tar.gz").log)
+            server.shutdown()
+        for package in ["my scenario.yaml", "missing.tar.gz"]:
+            result = job.use(PASSING, package=package)
+            self.assertEqual(result.status, 65, result.log)
+            self.assertIn("::error::The input 'package'", result.log)
+        self.assertEqual((job.builds(), list(self.folder.glob("cache-*"))), (0, []))
 
     def test_a_failing_scenario_reports_and_caches_the_tool(self) -> None:
         for builds in [1, 0]:
@@ -252,7 +279,8 @@ class ActionTests(unittest.TestCase):
         workspace = Job(self.folder, self.tool).workspace
         # actionlint finds local actions from the root of a repository.
         subprocess.run(["git", "init", "-q", workspace], check=True)
-        (workspace / ".github/workflows").mkdir(parents=True)
+        # Each call also checks the repository's own workflows.
+        self.assertTrue((workspace / ".github/workflows/release.yml").exists())
 
         def lint(workflow: str) -> str:
             local = workflow.replace("OWNER/splitbrain@REF", "./")
@@ -270,9 +298,10 @@ class ActionTests(unittest.TestCase):
 
 
 if __name__ == "__main__":
-    if len(sys.argv) < 2:
+    if len(sys.argv) < 3:
         sys.exit(__doc__)
     TOOL = Path(sys.argv.pop(1)).resolve(strict=True)
+    ARCHIVE = Path(sys.argv.pop(1)).resolve(strict=True)
     for program in ["actionlint", "shellcheck"]:
         if not shutil.which(program):
             sys.exit(f"NOT TESTED: {program} is missing. Install it, or install micromamba.")

@@ -7,10 +7,10 @@ jobs:
   build:
     runs-on: ubuntu-latest
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
       - run: make static && cp .build-static/splitbrain splitbrain
       # With `overwrite`, a job that is run again can replace its artifact.
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         with: {name: tool, path: splitbrain, overwrite: true}
   part:
     needs: build
@@ -21,14 +21,14 @@ jobs:
     env:
       PART: ${{ matrix.part }}
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/download-artifact@v4
+      - uses: actions/checkout@v7
+      - uses: actions/download-artifact@v8
         with: {name: tool}
       # Artifacts lose their file permissions.
       - run: chmod +x splitbrain
       - run: ./splitbrain sweep scenarios/quickstart.yaml --seeds 10000 --store memory --shard "$PART/8" --out "part-$PART.db"
       # A failed shard still has its finished runs.
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         if: always()
         with: {name: "part-${{ matrix.part }}", path: "part-${{ matrix.part }}.db", overwrite: true}
   join:
@@ -36,10 +36,10 @@ jobs:
     if: ${{ !cancelled() && needs.build.result == 'success' }}
     runs-on: ubuntu-latest
     steps:
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v8
         with: {pattern: "{tool,part-*}", merge-multiple: true}
       - run: chmod +x splitbrain
       - run: ./splitbrain merge part-*.db --out sweep.db
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         if: always()
         with: {name: sweep, path: sweep.db, overwrite: true}

@@ -1,0 +1,149 @@
+"""Tests the scripts that run the Swift tests and choose among them, on small stand-ins.
+
+python3 Tests/runners.py
+"""
+
+import json
+import os
+import subprocess
+import sys
+import tempfile
+import unittest
+from pathlib import Path
+
+HERE = Path(__file__).resolve().parent
+# Imitates a program of Swift Testing. A test's name says what it does.
+PROGRAM = r"""
+import json, os, re, sys
+tests = os.environ["TESTS"].split()
+if "--list-tests" in sys.argv:
+    sys.exit(print("\n".join(tests)))
+options = dict(zip(sys.argv, sys.argv[1:]))
+status = 0
+with open(options["--event-stream-output-path"], "w", buffering=1) as stream:
+    def post(kind, test, seconds=1.0):
+        event = {"instant": {"absolute": seconds}, "kind": kind, "testID": f"{test}/F.swift:1:2"}
+        print(json.dumps({"kind": "event", "payload": event}, separators=(",", ":")), file=stream)
+    print("◇ Test run started.")
+    for test in (test for test in tests if re.search(options["--filter"], test)):
+        if "skips" in test:
+            post("testSkipped", test)
+            continue
+        post("testStarted", test)
+        if "crashes" in test:
+            os._exit(139)
+        if "fails" in test:
+            post("issueRecorded", test)
+            print("✘ the reason")
+            status = 1
+        post("testEnded", test, 3.5 if "slow" in test else 1.25)
+sys.exit(status)
+"""
+MANIFEST = """\
+// swift-tools-version:6.1
+import PackageDescription
+let package = Package(name: "p", targets: [
+  .target(name: "Low"), .target(name: "High", dependencies: ["Low"]),
+  .executableTarget(name: "SplitbrainTool"),
+  .testTarget(name: "LowTests", dependencies: ["Low"]),
+  .testTarget(name: "HighTests", dependencies: ["High"]),
+  .testTarget(name: "ToolTests", dependencies: ["SplitbrainTool"]),
+])
+"""
+
+
+class InFolder(unittest.TestCase):
+    def setUp(self) -> None:
+        folder = tempfile.TemporaryDirectory()
+        self.addCleanup(folder.cleanup)
+        self.folder = Path(folder.name)
+
+    def write(self, path: str, text: str) -> Path:
+        file = self.folder / path
+        file.parent.mkdir(parents=True, exist_ok=True)
+        file.write_text(text)
+        return file
+
+    def call(self, *command: str | Path, **variables: str) -> tuple[int, list[str]]:
+        result = subprocess.run(
+            command, cwd=self.folder, env=os.environ | variables, capture_output=True, text=True
+        )
+        return result.returncode, result.stdout.splitlines()
+
+
+class Run(InFolder):
+    def run_tests(self, tests: str, pattern: str = "", **variables: str) -> tuple[int, list[str]]:
+        program = self.write("tests", f"#!{sys.executable}\n{PROGRAM}")
+        program.chmod(0o755)
+        return self.call("sh", HERE / "run.sh", program, pattern, TESTS=tests, **variables)
+
+    def test_a_pass_prints_only_its_counts_and_records_its_times(self) -> None:
+        result = self.run_tests("A.S/passes() A.S/slow(_:) B.S/skips()")
+        self.assertEqual(result, (0, ["2 passed, 0 failed, 1 skipped"]))
+        times = (self.folder / "tests.times").read_text().split()
+        self.assertEqual(times[::2], ["2.50", "0.25"])
+
+    def test_a_failure_has_its_reason(self) -> None:
+        lines = ["✘ the reason", "FAILED: A.S/fails()/F.swift:1:2", "1 passed, 1 failed, 0 skipped"]
+        self.assertEqual(self.run_tests("A.S/fails() A.S/passes()"), (1, lines))
+
+    def test_a_crash_names_its_test_and_spares_other_suites(self) -> None:
+        lines = ["CRASHED: A.S/crashes()/F.swift:1:2", "1 tests did not run."]
+        result = self.run_tests("A.S/crashes() A.S/passes() B.S/passes()")
+        self.assertEqual(result, (1, [*lines, "1 passed, 1 failed, 0 skipped"]))
+
+    def test_every_suite_runs_once(self) -> None:
+        tests = [f"A.{suite}/passes()" for suite in [*range(150), "TranscriptTests"]]
+        self.assertEqual(self.run_tests(" ".join(tests)), (0, ["151 passed, 0 failed, 0 skipped"]))
+
+    def test_selection(self) -> None:
+        tests, one = "A.S/passes() B.S/fails() C.S/fails()", (0, ["1 passed, 0 failed, 0 skipped"])
+        self.assertEqual(self.run_tests(tests, "passes"), one)
+        self.assertEqual(self.run_tests(tests, EXCEPT="B\nC"), one)
+        self.assertEqual(self.run_tests(tests, "misspelt"), (1, []))
+
+
+class Unchanged(InFolder):
+    def test_a_change_runs_the_targets_that_depend_on_it(self) -> None:
+        def pins(version: str) -> str:
+            return json.dumps({"pins": [{"identity": "yams", "state": {"version": version}}]})
+
+        def unchanged(*options: str) -> list[str]:
+            script = HERE / "unchanged.py"
+            status, lines = self.call(sys.executable, script, *options, SPLITBRAIN_HISTORIES="h")
+            self.assertEqual(status, 0)
+            return lines
+
+        files = {"Package.swift": MANIFEST, "Package.resolved": pins("1.0.0")}
+        files["Tests/HighTests/T.swift"] = 'read("Tests/Oracles/\\(name).json")'
+        for path, text in files.items():
+            self.write(path, text)
+        for path in ["Sources/Low/L.swift", "Sources/High/H.swift", "Tests/Oracles/a.json", "h/a"]:
+            files[path] = self.write(path, "").read_text()
+        self.call("git", "init", "-q")
+        self.call(
+            "git", "-c", "user.name=t", "-c", "user.email=t@t", "commit", "--allow-empty", "-mt"
+        )
+        self.write("Tests/released-suites.json", "\n".join(unchanged("--record")))
+
+        flagged = MANIFEST.replace('["High"])', '["High"], swiftSettings: [.define("X")])')
+        for path, text, expected in [
+            ("README.md", "changed", ["LowTests", "HighTests"]),
+            ("Sources/Low/L.swift", "changed", []),
+            ("Sources/High/H.swift", "changed", ["LowTests"]),
+            ("Tests/LowTests/Cases/new.txt", "new", ["HighTests"]),
+            ("Tests/Oracles/a.json", "changed", ["LowTests"]),
+            ("Package.swift", flagged, ["LowTests"]),
+            ("Package.resolved", pins("1.0.1"), []),
+            ("h/a", "changed", []),
+        ]:
+            file = self.write(path, text)
+            self.assertEqual(unchanged(), expected, path)
+            if path in files:
+                file.write_text(files[path])
+            else:
+                file.unlink()
+
+
+if __name__ == "__main__":
+    unittest.main()
