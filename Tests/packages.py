@@ -6,6 +6,7 @@ Needs auditwheel and PostgreSQL with pglogical, which `make test-dist` installs.
 """
 
 import json
+import os
 import re
 import shutil
 import subprocess
@@ -113,6 +114,16 @@ class Archive(Installed, unittest.TestCase):
         self.assertEqual(output("bash", "-c", line, "bash", script), "sweep\n")
         for path in ["zsh/site-functions/_splitbrain", "fish/vendor_completions.d/splitbrain.fish"]:
             self.assertIn("sweep", (self.prefix / "share" / path).read_text())
+
+    @unittest.skipUnless(os.geteuid() == 0, "chroot needs root")
+    def test_with_glibc_alone_and_without_proc_it_starts_and_does_not_pass(self) -> None:
+        root, program = self.folder / "root", self.prefix / "bin/splitbrain"
+        for library in re.findall(r"(/\S+) \(", output("ldd", program)):
+            (root / library[1:]).parent.mkdir(parents=True, exist_ok=True)
+            shutil.copy(library, root / library[1:])
+        shutil.copy(program, root)
+        chroot = shutil.which("chroot", path="/usr/sbin:/usr/bin")
+        self.assertIn("Mount /proc", self.run_tool(chroot, root, "/splitbrain", "run", status=64))
 
     def test_the_live_tool_alone_says_what_is_missing(self) -> None:
         (self.folder / "alone").mkdir()

@@ -108,6 +108,11 @@ enum Terminal {
       // Not for writing, so that writing there fails as it would have.
       _ = open("/dev/null", O_RDONLY)
     }
+    // Swift finds the arguments through /proc. Without them, every command would print the help and succeed.
+    if CommandLine.arguments.isEmpty {
+      error("Error: cannot read the command line. Mount /proc, and try again.")
+      exit(Status.badUsage.rawValue)
+    }
   }
 
   static func error(_ text: String) {
