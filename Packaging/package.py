@@ -97,8 +97,9 @@ def main() -> None:
     notices = {path: file.read_bytes() for path, file in found.items()}
     name, machine = f"splitbrain-{version}", platform.machine()
     arguments.out.mkdir(exist_ok=True)
-    for stale in arguments.out.glob(f"splitbrain-*{machine}.*"):
-        stale.unlink()
+    for stale in arguments.out.glob("splitbrain-*"):
+        if stale.name.endswith((".tar.gz", ".whl")):
+            stale.unlink()
 
     archive = arguments.out / f"{name}-linux-{machine}.tar.gz"
     pages = {page.name: page.read_bytes() for page in sorted(arguments.manual.glob("*/*.1"))}
