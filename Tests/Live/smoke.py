@@ -274,13 +274,17 @@ expect: {no-lost-writes: holds}
         self.assertGreater(report["real"]["run"]["operations"]["info"], 0)
 
     def test_sql_survives_a_switch_over(self) -> None:
-        report = self.confirm(self.write(COUNTER + "faults: [{at: 1s, switch-over: b}]"), *PATIENT)
+        scenario = self.write(COUNTER + "faults: [{at: 1s, switch-over: b}]")
+        report = self.confirm(scenario, *PATIENT, "--out", "out")
         self.assert_verdicts(report, {"converged": "holds", "no-lost-writes": "holds"})
         roles = {role["region"]: role["isPrimary"] for role in report["real"]["run"]["roles"]}
         self.assertEqual(roles, {"a": False, "b": True})
-        operations = report["real"]["run"]["operations"]
+        # The report's counts omit calls that a busy machine started after the end of the load.
+        lines = (self.folder / "out/s-1.history.jsonl").read_text().splitlines()
+        calls = [each for each in map(json.loads, lines) if not each.get("final")]
+        possible = sum(each["ok"] is not False for each in calls)
         count = report["real"]["rows"]["a"]["counter"][0][1]
-        self.assertTrue(0 < count <= operations["ok"] + operations["info"], (count, operations))
+        self.assertTrue(0 < count <= possible, (count, possible))
 
     def test_a_call_that_timed_out_on_a_lost_server_is_no_phantom(self) -> None:
         faults = "faults: [{at: 1s, one-way: {from: a, to: b}}, {at: 3s, outage: a}]"
