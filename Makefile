@@ -95,7 +95,7 @@ $(MANUAL)/splitbrain: build
 $(MANUAL)/splitbrain-live: live
 
 .PHONY: generate-manual dist dist-tools test-dist
-generate-manual:
+generate-manual: sqlite
 	$(BUILD) $(RELEASE) --product generate-manual
 
 dist: dist-tools $(MANUAL)/splitbrain $(MANUAL)/splitbrain-live
@@ -146,7 +146,7 @@ test-all: tests
 test-changed: tests
 	@SWIFT=$(SWIFT) python3 -B Tests/runners.py -q
 	@sh Tests/skipped.sh full
-	@unchanged=$$(SWIFT=$(SWIFT) python3 -B Tests/unchanged.py) && EXCEPT=$$unchanged sh Tests/run.sh .build/release/tests
+	@unchanged=$$(SWIFT=$(SWIFT) python3 -B Tests/unchanged.py) && EXCEPT="$$unchanged $(EXCEPT)" sh Tests/run.sh .build/release/tests
 
 docs: tests
 	@REWRITE_DOCS=1 sh Tests/run.sh .build/release/tests '\.(Reference|Transcript)Tests/'

@@ -1,6 +1,6 @@
 #!/bin/sh
 # Runs the Swift tests, and prints only their failures and counts.
-#   [EXCEPT='ATests BTests'] sh Tests/run.sh PROGRAM [PATTERN]
+#   [EXCEPT='TARGET TARGET.SUITE ...'] sh Tests/run.sh PROGRAM [PATTERN]
 #
 # Each core runs a few suites at a time, one test after another, in a process of its own. So a test's time is its own,
 # and a crash names its test and spares the other processes. PROGRAM.times lists every test with its seconds, slowest first.
@@ -21,7 +21,7 @@ work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 trap 'exit 130' INT
 "$program" --testing-library swift-testing --list-tests >"$work/all"
-others="^($(echo "${EXCEPT:-}" | xargs | tr ' ' '|'))\\."
+others="^($(echo "${EXCEPT:-}" | xargs | tr ' ' '|'))[./]"
 grep -E -v "$others" "$work/all" | grep -E -- "${2:-.}" >"$work/tests" || {
   echo "No test matches '${2:-}'." >&2
   exit 1

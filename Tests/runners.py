@@ -99,7 +99,7 @@ class Run(InFolder):
     def test_selection(self) -> None:
         tests, one = "A.S/passes() B.S/fails() C.S/fails()", (0, ["1 passed, 0 failed, 0 skipped"])
         self.assertEqual(self.run_tests(tests, "passes"), one)
-        self.assertEqual(self.run_tests(tests, EXCEPT="B\nC"), one)
+        self.assertEqual(self.run_tests(tests, EXCEPT="B\nC.S"), one)
         self.assertEqual(self.run_tests(tests, "misspelt"), (1, []))
 
 
