@@ -1,5 +1,6 @@
 # make demo    from nothing to a report: installs the headers of SQLite and zlib if missing, builds, runs quickstart
 # make test    every suite on the demo's build, with small samples; ONLY=Replication for one test target, FILTER=... for some tests
+#              export INCREMENTAL=1 before the first build if you will edit the code: later builds then compile only affected files
 # make test-all  the same tests with full samples, linked with the optimized library
 # make docs    regenerates the reference pages, and the transcripts and SVG pictures of the manual
 # make dist    dist/*.tar.gz and dist/*.whl, with programs that need only glibc; test-dist installs and uses both
@@ -31,6 +32,7 @@ BUILD = GLIBC_TUNABLES=glibc.malloc.hugetlb=1 $(SWIFT) build
 
 # Package.swift describes the variables that begin with SPLITBRAIN_.
 export SPLITBRAIN_TUNED_BUILD = 1
+export SPLITBRAIN_WHOLE_MODULE = $(if $(INCREMENTAL),0,1)
 
 # The build of `make demo` and `make test` has no optimization, debug information or index.
 DEBUG = --disable-index-store -Xswiftc -gnone

@@ -245,6 +245,19 @@ if let folder = Context.environment["SPLITBRAIN_TEST_INDEX"] {
   }
 }
 
+// SPLITBRAIN_WHOLE_MODULE=1 compiles each module of the debug build in one piece. That is less work, but an edit repeats all of it.
+// ScenariosTests is the largest module and starts last, so it stays in pieces for all cores.
+if Context.environment["SPLITBRAIN_WHOLE_MODULE"] == "1" {
+  let flags = [
+    "-wmo", "-num-threads", "2", "-no-emit-module-separately-wmo", "-disable-batch-mode",
+  ]
+  for target in package.targets
+  where [.regular, .test].contains(target.type) && target.name != "ScenariosTests" {
+    target.swiftSettings =
+      (target.swiftSettings ?? []) + [.unsafeFlags(flags, .when(configuration: .debug))]
+  }
+}
+
 // SPLITBRAIN_TUNED_BUILD=1 makes the optimized build quicker, and its simulation faster.
 if Context.environment["SPLITBRAIN_TUNED_BUILD"] == "1" {
   func add(_ flags: [String], where isChosen: (Target) -> Bool) {

@@ -30,7 +30,7 @@ Target = dict[str, Any]
 
 
 def output(*command: str) -> str:
-    environment = os.environ | {"SPLITBRAIN_TUNED_BUILD": "1"}
+    environment = os.environ | {"SPLITBRAIN_TUNED_BUILD": "1", "SPLITBRAIN_WHOLE_MODULE": "0"}
     return subprocess.check_output(command, text=True, env=environment, stderr=subprocess.DEVNULL)
 
 
