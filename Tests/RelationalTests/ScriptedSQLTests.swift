@@ -2,11 +2,12 @@
 
 import Analysis
 import Checking
+import TestSupport
 import Testing
 
 @Suite struct ScriptedSQLTests {
   /// Each update stores 25 MB, which counts twice.
-  @Test func bulkChangesStopAtTheLimit() throws {
+  @Test(.slow) func bulkChangesStopAtTheLimit() throws {
     let run = try SQLScript(
       strategy: "{preset: postgres-streaming}", regions: ["a"],
       data:

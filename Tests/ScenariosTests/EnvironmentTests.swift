@@ -242,7 +242,7 @@ import Testing
   func anEndThatIsAskedForReportsWhatIsDone(_ signal: String, _ status: Int) throws {
     let path = try CommandLineTests.file(Self.small)
     let result = try CommandLineTests.shell(
-      "\"$tool\" run \(path) --seeds 20000 --jobs 1 & pid=$!; sleep \(SampleSize.of(quick: 10, full: 2)); kill -\(signal) $pid; wait $pid; echo $?"
+      "\"$tool\" run \(path) --seeds 20000 --jobs 1 & pid=$!; sleep \(SampleSize.of(quick: 4, full: 2)); kill -\(signal) $pid; wait $pid; echo $?"
     )
     #expect(result.output.hasSuffix("\n\(status)\n"), "\(result)")
     #expect(result.output.contains("as expected in all "))
