@@ -284,7 +284,7 @@ SWARM ?= 2000
 swarm: tests
 	SPLITBRAIN_SWARM=$(SWARM) $(FULL_TESTS) --filter keepsItsPromisesUnderFaults
 
-# Faults in the checkers' own code, one at a time: which do the tests not find? For all of them see docs/mutants.md.
+# Faults in the checkers' own code, one at a time: which do the tests not find? For all of them see Mutation/README.md.
 # MODULE=Replication: the same in the strategies, which their tests must find.
 # MUTANTS=200: a sample, by SEED. FILES='Sources/Checking/Invariants/*.swift': only these. AGAIN=1: only those that were not
 # found the last time, also with TESTS=A,B alone. RESUME=1: go on after an interruption. EACH=10: at most so many seconds of
