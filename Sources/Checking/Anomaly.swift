@@ -3,15 +3,15 @@
 
 import Histories
 
-/// One thing that should not have happened, with the fewest operations that show it.
+/// A violation of a guarantee, with a small counterexample.
 public struct Anomaly: Sendable {
   /// A stable name: "stale-read", "lost-write".
   public let name: String
-  /// The operations that show it: a history of their own, which can be judged again. Empty if no operation does.
+  /// The counterexample, as a history that can be checked again. It is empty if no operation shows the anomaly.
   public let operations: History
   /// Why they contradict each other; the last one is the conclusion.
   package let reasons: [Reason]
-  /// Whether the operations alone violate nothing: the argument rests on more than is shown.
+  /// Whether the proof needs more of the history than `operations` contains.
   public internal(set) var isPartial = false
   /// Whether the reasons introduce the operations themselves, so that `explanation` does not list them.
   package var isSelfContained = false
@@ -20,13 +20,13 @@ public struct Anomaly: Sendable {
   /// By which row the reasons know each operation: that of the history which the checker had, a part or a view of the whole.
   private let rowsInReasons: [Int]
 
-  /// One operation must come before another.
+  /// A dependency that orders one operation before another.
   public struct Link: Sendable, Equatable {
-    /// History rows.
+    /// The history index of the earlier operation.
     public let before: Int
-    /// The row that comes later.
+    /// The history index of the later operation.
     public let after: Int
-    /// Why, in a word: ww, wr, rw, process, realtime, commit order.
+    /// The kind of dependency: ww, wr, rw, process, realtime or commit order.
     public let reason: String
   }
 
@@ -48,19 +48,19 @@ public struct Anomaly: Sendable {
     self.init(name, rows, of: history, because: [reason])
   }
 
-  /// An anomaly of some operations.
+  /// Creates an anomaly with a counterexample.
   ///
   /// - Parameters:
   ///   - name: A stable name, in words joined by hyphens.
-  ///   - rows: The rows that show it, in any order.
-  ///   - history: The history that was judged.
-  ///   - reasons: Why they contradict each other, a sentence a step; the last one is the conclusion. Transactions are
-  ///     called T1, T2, ... in the order of their rows.
+  ///   - rows: The indices of the counterexample's operations, in any order.
+  ///   - history: The history that was checked.
+  ///   - reasons: The proof, with one sentence for each step and the conclusion last. Transactions are called T1, T2
+  ///     and so on, in history order.
   public init(_ name: String, _ rows: [Int], of history: History, because reasons: String...) {
     self.init(name, rows, of: history, because: reasons.map(Reason.stated))
   }
 
-  /// An anomaly of something else than operations, such as what a database holds.
+  /// Creates an anomaly without operations, such as one in the contents of a database.
   public init(_ name: String, because reasons: String...) { self.init(name, stating: reasons) }
 
   package init(_ name: String, stating reasons: [String]) {
@@ -73,7 +73,7 @@ public struct Anomaly: Sendable {
     isSelfContained = true
   }
 
-  /// The rows of the operations in the history that was judged, each once.
+  /// The distinct indices of the counterexample's operations in the history that was checked.
   public var rows: [Int] { (0..<operations.count).map(operations.origin).distinct }
 
   /// Where an operation of which a reason speaks is among `operations`; nil for any other term.
@@ -82,8 +82,8 @@ public struct Anomaly: Sendable {
     return rowsInReasons.firstIndex(of: row)
   }
 
-  /// Where the argument is a cycle of operations that must come one before the other: its links. Where it goes case by
-  /// case through orders of versions: those links of the cases that are certain.
+  /// The edges of the dependency cycle, if the proof has one. For a proof by cases over version orders, these are the
+  /// edges that are certain.
   public var links: [Link] {
     var links: [Link] = []
     for case .cycle(let steps) in reasons { links += steps.compactMap(link) }

@@ -6,16 +6,17 @@ import Histories
 /// How much work a checker may do. Steps and bytes, not time, so that a verdict is the same on every
 /// machine.
 public struct Budget: Sendable {
-  /// Steps of a search; checkers that need no search ignore it.
+  /// The maximum number of search steps. Checkers that need no search ignore it.
   public var steps: Int
-  /// What a search may remember, in bytes, by its own count.
+  /// The maximum memory of a search in bytes, by the search's own estimate.
   public var bytes: Int
-  /// Asked every few thousand steps whether to give up: for people who wait, not for CI.
+  /// A closure that a search calls periodically, and that returns true to stop it. It can make verdicts depend on the
+  /// machine.
   public var deadline: (@Sendable () -> Bool)?
   /// Whether to check that each counterexample is a violation by itself. A sweep stores none, and does not.
   package var triesWitnesses = true
 
-  /// The defaults suit runs of our own.
+  /// Creates a budget. The defaults suit the histories of simulated runs.
   public init(
     steps: Int = 20_000_000, bytes: Int = 1 << 30, deadline: (@Sendable () -> Bool)? = nil
   ) {
@@ -53,27 +54,27 @@ public struct Budget: Sendable {
   }
 }
 
-/// What a workload knows and a history does not say.
+/// Information about the workload that checkers need and that the history does not contain.
 public struct Facts: Sendable, Equatable {
-  /// How many accounts a bank has; 0: whatever the widest read covers.
+  /// The number of accounts in a bank. If it is 0, the read with the most accounts determines it.
   public var accounts: Int
-  /// The sum of all balances of a bank; nil: all complete reads must agree.
+  /// The sum of all balances in a bank. If it is nil, all complete reads must have the same sum.
   public var total: Int64?
   /// Whether a balance may be below zero.
   public var allowsNegative: Bool
-  /// What a register holds before the first write. An empty read means the same.
+  /// The initial value of a register. An empty read counts as a read of this value.
   public var initial: ValueID
   /// What a lock holds that nobody has.
   var free: ValueID { initial == History.nothing ? 0 : initial }
-  /// What a counter holds before the first increment.
+  /// The initial value of a counter.
   public var counterStart: Int64
-  /// Whether a failed compare-and-set tells that the register did not hold the expected value.
-  /// By default it only means that nothing happened.
+  /// Whether a failed compare-and-set proves that the register did not hold the expected value. By default, it only
+  /// means that the operation had no effect.
   public var failedCompareAndSetObserves: Bool
-  /// Whether a read that returned nothing says nothing (Knossos), or says that the register was
-  /// never written (Porcupine; the default).
+  /// Whether an empty read matches any value, as in Knossos. By default, it means that the register was never written,
+  /// as in Porcupine.
   public var emptyReadsSayNothing: Bool
-  /// What may be assumed about the order of a register's versions, for transactions.
+  /// The assumptions from which transaction checkers may infer the version order of a register.
   public var versionAssumptions: VersionAssumptions
   /// How stale reads may be, for bounded staleness.
   public var maxStaleness: StalenessBound?
@@ -82,7 +83,7 @@ public struct Facts: Sendable, Equatable {
   /// Whether objects that nobody changed are counters: reads alone do not tell, but a workload does.
   package var areCounters = false
 
-  /// What is not said is as people mostly mean it.
+  /// Creates facts. By default, registers start empty, counters start at 0, and balances cannot be negative.
   public init(
     accounts: Int = 0, total: Int64? = nil, allowsNegative: Bool = false, initial: ValueID? = nil,
     counterStart: Int64 = 0, failedCompareAndSetObserves: Bool = false,
@@ -109,30 +110,30 @@ public struct Facts: Sendable, Equatable {
   }
 }
 
-/// Judges one guarantee on any history. Checkers are deterministic: the same history, facts and
-/// budget give the same verdict on every machine.
+/// Checks one guarantee on a history. A checker must be deterministic, so that the same history, facts and budget give
+/// the same verdict on every machine.
 public protocol Checker: Sendable {
   /// The name in scenarios and reports: "linearizable".
   static var name: String { get }
-  /// Other names that mean the same.
+  /// Alternative names of the checker.
   static var aliases: [String] { get }
-  /// One line for lists.
+  /// A one-line description for `splitbrain list models`.
   static var summary: String { get }
   init()
-  /// Judges a history.
+  /// Checks a history within the budget.
   func check(_ history: History, _ facts: Facts, _ budget: Budget) -> Verdict
 }
 
 extension Checker {
   public static var aliases: [String] { [] }
 
-  /// Judges a history with nothing known besides it and the default budget.
+  /// Checks a history with the default facts and budget.
   public func check(_ history: History) -> Verdict { check(history, Facts(), Budget()) }
 }
 
-/// All checkers.
+/// The registry of built-in checkers.
 public enum Checkers {
-  /// Every checker that scenarios and `check` know without a catalog of their own.
+  /// All built-in checkers.
   public static let all: [any Checker.Type] = [
     Linearizable.self, ReadYourWrites.self, MonotonicReads.self, MonotonicWrites.self,
     WritesFollowReads.self, SessionGuarantees.self, SequentialConsistency.self,

@@ -17,48 +17,50 @@ public enum Validity: String, Sendable, Comparable, CaseIterable {
   }
 }
 
-/// A figure that goes with a verdict: how many elements were lost, how long the slowest took.
+/// A statistic that accompanies a verdict, such as the number of lost elements.
 public struct Count: Sendable, Equatable {
   /// A stable name: "lost", "stable-latency-p50". Latencies are in ticks of the history.
   public let name: String
-  /// How many, or how long.
+  /// The count, or a duration in ticks.
   public let value: Int64
 
-  /// A figure from a number of things.
+  /// Creates a statistic from a count.
   public init(_ name: String, _ value: Int) {
     self.name = name
     self.value = Int64(value)
   }
 
-  /// A figure from a length of time, in ticks, or any number.
+  /// Creates a statistic from a duration in ticks, or from any other 64-bit value.
   public init(_ name: String, _ value: Int64) {
     self.name = name
     self.value = value
   }
 }
 
-/// What one checker says about one history.
+/// The result of one checker on one history.
 public struct Verdict: Sendable {
-  /// How many anomalies a verdict keeps with their witnesses; the rest are only counted.
+  /// The maximum number of anomalies that a verdict retains. Further anomalies are only counted.
   public static let keptAnomalies = 10
 
   /// The name of the checker.
   public var checker: String
-  /// Whether the guarantee held; unknown if nobody can tell.
+  /// Whether the guarantee holds, is violated or is unknown.
   public var validity: Validity
-  /// How many facts were compared: reads, pairs, elements. Each checker says which.
+  /// The number of items that were checked. Depending on the checker, these are reads, pairs or elements.
   public var judged: Int
   /// The first anomalies, at most `keptAnomalies`.
   public var anomalies: [Anomaly]
-  /// How many there were in all.
+  /// The total number of anomalies, including those that were not retained.
   public var anomalyCount: Int
-  /// One line.
+  /// A one-line summary of the result.
   public var explanation: String
-  /// Figures, for checkers that count; `explanation` has them in words.
+  /// The checker's statistics, which `explanation` also describes.
   public var counts: [Count]
 
-  /// A verdict from what was found. An anomaly makes it violated; else `unknown`, the reason why the
-  /// search was not complete, makes it unknown; else having judged nothing does; else it holds.
+  /// Creates a verdict from a checker's findings.
+  ///
+  /// Any anomaly makes the verdict violated. Otherwise it is unknown if `unknown` gives a reason why the search was
+  /// incomplete, or if `judged` is 0. In all other cases it holds.
   public init(
     checker: String, judged: Int, anomalies: [Anomaly], anomalyCount: Int? = nil,
     unknown: String? = nil, summary: String = "", counts: [Count] = []

@@ -1,11 +1,10 @@
 // What a client writes and a column holds: SQLite's five storage classes, equal and in order as SQLite has them
 // ("Datatypes In SQLite", sections 2 and 4.1), so that a table in memory and one on disk are the same table.
 
-/// A value in an operation or a row: `7`, `7.25`, `"Ada"`, `.blob([0, 255])`, `.null`.
+/// A value in an operation or a row, such as `7`, `7.25`, `"Ada"`, `.blob([0, 255])` or `.null`.
 ///
-/// Null comes before numbers, numbers before texts, texts before blobs. Numbers compare by what they are worth, so 7.0 is 7,
-/// and a real that is not a number is null. Texts compare byte by byte in UTF-8: to Swift an e with an accent equals an e and
-/// an accent, which no database takes for the same key.
+/// Null sorts first, then numbers, texts and blobs. Numbers compare by value, so 7.0 equals 7. NaN counts as null.
+/// Texts compare by their UTF-8 bytes, without the Unicode normalization of Swift's `String`.
 public enum Datum: Sendable {
   case null
   case integer(Int64)
@@ -14,7 +13,7 @@ public enum Datum: Sendable {
   indirect case text(String)
   indirect case blob([UInt8])
 
-  /// The integer that it is, for whoever counts; nil if it is anything else.
+  /// The value as an integer, also if it is a real without a fraction; otherwise nil.
   @inlinable public var integer: Int64? {
     if case .integer(let integer) = self { integer } else { wholeReal }
   }
@@ -121,7 +120,7 @@ extension Datum: ExpressibleByIntegerLiteral, ExpressibleByFloatLiteral,
 }
 
 extension Datum: CustomStringConvertible {
-  /// As histories name it: `nil`, `7`, `7.25`, `"Ada"`, `x'00ff'`.
+  /// The value as histories print it, such as `nil`, `7`, `7.25`, `"Ada"` or `x'00ff'`.
   public var description: String {
     switch self {
     case .null: "nil"

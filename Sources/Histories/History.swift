@@ -3,7 +3,7 @@
 //
 // Rows are in the order of their calls. Lists (sets, siblings, transactions) live in one pool, and a run's long reads in `SharedLists`.
 
-/// What an operation does: the `f` of a history file.
+/// The kind of an operation, which is the field `f` in a history file.
 public enum Function: UInt8, Sendable, CaseIterable {
   case read, write, compareAndSet, increment, insert, remove, append, transfer, transaction
   case acquire, release, enqueue, dequeue, generate
@@ -34,20 +34,20 @@ extension Function {
   var isOfLock: Bool { self == .acquire || self == .release }
 }
 
-/// How an operation ended, without its answer.
+/// An operation's outcome: it succeeded (`ok`), certainly had no effect (`fail`), or may have taken effect (`info`).
 public enum Completion: UInt8, Sendable, CaseIterable {
   case ok, fail, info
 }
 
-/// What the value column of a row holds.
+/// The form of an operation's value.
 public enum Shape: UInt8, Sendable {
-  /// Nothing: a read of a register never written, or a read that was not answered.
+  /// No value, as for a read of an unwritten register or a read without a response.
   case none
   /// One value.
   case scalar
-  /// A range of the pool: the elements of a set, the siblings of a register.
+  /// A list in the history's value pool, such as the elements of a set or the siblings of a register.
   case list
-  /// A range of the pool with key, value, key, value, ...: the balances of a bank, by `Key`.
+  /// Alternating keys and values in the history's value pool, such as the balances of a bank.
   case map
   /// A transaction.
   case steps
@@ -55,31 +55,31 @@ public enum Shape: UInt8, Sendable {
   case string
 }
 
-/// One operation of a history: a row, for code where clarity counts more than speed.
+/// One operation of a history. It is more convenient than the history's column arrays, but slower.
 public struct Entry: Sendable, Hashable {
-  /// Who asked: a number for each process.
+  /// The number of the process that invoked the operation.
   public var process: Int32
-  /// What was asked.
+  /// The kind of operation.
   public var function: Function
-  /// Of which object.
+  /// The key of the object that is read or written.
   public var key: Key
-  /// What `value` and `extra` stand for.
+  /// The form of the value, which determines the meaning of `value` and `extra`.
   public var shape: Shape
-  /// Written value, read value, amount; or where its list begins in the pool.
+  /// The value written or read, or the amount. For a list, it locates the list in the value pool.
   public var value: ValueID
-  /// Expected value of a compare-and-set, receiver of a transfer; or how long its list is.
+  /// The expected value of a compare-and-set, the receiver of a transfer, or the length of a list.
   public var extra: Int64
-  /// Whether it happened, as far as the client knows.
+  /// The outcome that the client saw.
   public var completion: Completion
-  /// When the client asked; nanoseconds, or any ticks.
+  /// The invocation time, in the history's ticks.
   public var call: Int64
-  /// When it heard; `History.never` if it did not.
+  /// The time of the response, in the history's ticks; `History.never` if there was no response.
   public var `return`: Int64
-  /// The region that was asked; its number in `History.regionNames`.
+  /// The region to which the request was sent, as an index into `History.regionNames`.
   public var region: UInt8
-  /// A read made after the run had healed and quiesced.
+  /// Whether this is a final read, made after the faults had healed and the regions had quiesced.
   public var isFinal: Bool
-  /// The version that was written or read, if anybody told.
+  /// The version that was written or read, if the database reported it.
   public var version: Version?
 
   public init(
@@ -110,15 +110,15 @@ public struct Entry: Sendable, Hashable {
 
 /// One step of a transaction.
 public struct Step: Sendable, Hashable {
-  /// What was asked.
+  /// The kind of operation.
   public var function: Function
-  /// Of which object.
+  /// The key of the object that is read or written.
   public var key: Key
-  /// What `value` and `extra` stand for.
+  /// The form of the value, which determines the meaning of `value` and `extra`.
   public var shape: Shape
-  /// Written or read value; or where its list begins in the pool.
+  /// The value written or read. For a list, it locates the list in the value pool.
   public var value: ValueID
-  /// How long its list is.
+  /// The length of the list, if the value is one.
   public var extra: Int64
 
   public init(function: Function, key: Key, shape: Shape, value: ValueID, extra: Int64 = 0) {
@@ -139,34 +139,37 @@ public struct Step: Sendable, Hashable {
   @inlinable package var places: Range<Int> { Int(value.code)..<Int(value.code + extra) }
 }
 
-/// A history: who asked what when, and what they were told.
+/// The operations of all clients, in invocation order.
+///
+/// Each field is stored as an array with one element for each operation. A parameter named `row` is an index into these
+/// arrays.
 public struct History: Sendable {
-  /// The return time of an operation whose client never heard.
+  /// The return time of an operation without a response.
   public static let never = Int64.max
 
-  /// Who asked, of each row.
+  /// The process that invoked each operation.
   public internal(set) var processes: [Int32] = []
-  /// What was asked.
+  /// The kind of each operation.
   public internal(set) var functions: [Function] = []
-  /// Of which object.
+  /// The key of each operation.
   public internal(set) var keys: [Key] = []
-  /// What value and extra of each row stand for.
+  /// The form of each operation's value, which determines the meaning of `values` and `extras`.
   public internal(set) var shapes: [Shape] = []
-  /// Written value, read value, amount; or where the row's list begins in the pool.
+  /// The value that each operation wrote or read, or its amount. For a list, use `list(of:)`.
   public internal(set) var values: [ValueID] = []
-  /// Expected value of a compare-and-set, receiver of a transfer; or how long the row's list is.
+  /// For each operation, the expected value of a compare-and-set, the receiver of a transfer, or the length of a list.
   public internal(set) var extras: [Int64] = []
-  /// Whether each happened, as far as its client knows.
+  /// The outcome of each operation, as its client saw it.
   public internal(set) var completions: [Completion] = []
-  /// When each was asked, in ticks.
+  /// The time at which each operation was invoked, in ticks.
   public internal(set) var calls: [Int64] = []
-  /// When its client heard; `never` if it did not.
+  /// The time at which each operation returned, in ticks; `never` if there was no response.
   public internal(set) var returns: [Int64] = []
-  /// The region that was asked.
+  /// The region to which each request was sent, as an index into `regionNames`.
   public internal(set) var regions: [UInt8] = []
-  /// Whether it is a read made after the run had healed and come to rest.
+  /// Whether each operation is a final read, made after the faults had healed and the regions had quiesced.
   public internal(set) var finals: [Bool] = []
-  /// The version of each row, `Version.initial` where unknown; empty for a black-box history.
+  /// The version of each operation, or `Version.initial` if it is unknown. The array is empty for a black-box history.
   public internal(set) var versions: [Version] = []
 
   /// Lists of all rows, one after another.
@@ -198,18 +201,18 @@ public struct History: Sendable {
     get { annotations[0].dictionary }
     _modify { yield &annotations[0].dictionary }
   }
-  /// Names of regions, for people; empty if unknown.
+  /// The names of the regions; empty if they are unknown.
   public var regionNames: [String] {
     get { annotations[0].regionNames }
     _modify { yield &annotations[0].regionNames }
   }
-  /// Ticks of `calls` and `returns` a second, for people; 0 if unknown.
+  /// The number of ticks in a second, for `calls` and `returns`; 0 if the unit is unknown.
   public var ticksPerSecond: Int64 = 0
   /// Ticks for each unit of time in its file; 0 if the file has no timestamps.
   package var ticksPerUnit: Int64 = 0
   /// The tick from which people count, and history files.
   package var startsAt: Int64 = 0
-  /// What it tells of the order of its operations.
+  /// The kinds of ordering information that a history contains.
   public var evidence = HistoryEvidence.all
   /// For a history made from parts of another's rows: the row that each comes from; else empty.
   package var origins: [Int32] {
@@ -248,7 +251,7 @@ public struct History: Sendable {
 
   public init() {}
 
-  /// How many operations.
+  /// The number of operations.
   public var count: Int { processes.count }
 
   /// Whether the true version order is known.
@@ -279,7 +282,7 @@ public struct History: Sendable {
     return copy
   }
 
-  /// The operation in a row.
+  /// The operation at an index.
   @inline(__always) public subscript(row: Int) -> Entry {
     Entry(
       process: processes[row], function: functions[row], key: keys[row], shape: shapes[row],
@@ -287,20 +290,20 @@ public struct History: Sendable {
       return: returns[row], region: regions[row], isFinal: finals[row], version: version(of: row))
   }
 
-  /// The version that a row wrote or saw, if known.
+  /// Returns the version that an operation wrote or read, if it is known.
   public func version(of row: Int) -> Version? {
     guard row < versions.count, versions[row] != .initial else { return nil }
     return versions[row]
   }
 
-  /// The list of a row of shape list or map.
+  /// Returns the values of an operation with the shape `list` or `map`. The result is empty for other shapes.
   @inlinable
   public func list(of row: Int) -> ArraySlice<ValueID> {
     guard shapes[row] == .list || shapes[row] == .map else { return [] }
     return values[row].code < 0 ? sharedList(of: row) : pool[places(of: row)]
   }
 
-  /// The list of a step of shape list or map; empty for any other, as of a row.
+  /// Returns the values of a step with the shape `list` or `map`. The result is empty for other shapes.
   @inlinable
   public func list(of step: Step) -> ArraySlice<ValueID> {
     step.shape == .list || step.shape == .map ? pool[step.places] : []
@@ -312,7 +315,7 @@ public struct History: Sendable {
     Int(values[row].code)..<Int(values[row].code + extras[row])
   }
 
-  /// What the compare-and-set in a row expected.
+  /// Returns the expected value of a compare-and-set.
   @inlinable
   public func expected(of row: Int) -> ValueID { ValueID(extras[row]) }
 
@@ -322,10 +325,10 @@ public struct History: Sendable {
   /// The place in `strings` of a row of shape string.
   package func stringNumber(of row: Int) -> Int { Int(values[row].code) }
 
-  /// The text of a row of shape string.
+  /// Returns the text of an operation with the shape `string`.
   public func string(of row: Int) -> String { strings[stringNumber(of: row)] }
 
-  /// The steps of a transaction row.
+  /// Returns the steps of a transaction. The result is empty for other operations.
   @inlinable
   public func steps(of row: Int) -> ArraySlice<Step> {
     guard shapes[row] == .steps else { return [] }
@@ -346,7 +349,7 @@ public struct History: Sendable {
     return place
   }
 
-  /// The name of a key as its user knows it.
+  /// Returns the name of a key, or its number if it has no name.
   public func name(of key: Key) -> String {
     Int(key) < keyNames.count ? keyNames[Int(key)] : String(key)
   }
@@ -372,7 +375,7 @@ public struct History: Sendable {
     line(of: row).map { "line \($0)" } ?? "operation \(origin(of: row))"
   }
 
-  /// Appends an operation; rows must come in the order of their calls. Returns its row.
+  /// Appends an operation and returns its index. Operations must be appended in invocation order.
   @discardableResult
   public mutating func append(_ entry: Entry) -> Int {
     processes.append(entry.process)
@@ -418,13 +421,13 @@ public struct History: Sendable {
     steps.reserveCapacity(steps.count * factor)
   }
 
-  /// Puts a list into the pool; gives what belongs in a row's `value` and `extra`.
+  /// Stores a list in the value pool, and returns the `value` and `extra` that refer to it.
   public mutating func store(_ list: some Collection<ValueID>) -> (value: ValueID, extra: Int64) {
     pool.append(contentsOf: list)
     return (ValueID(pool.count - list.count), Int64(list.count))
   }
 
-  /// Puts a transaction's steps into the pool; gives what belongs in a row's `value` and `extra`.
+  /// Stores a transaction's steps, and returns the `value` and `extra` that refer to them.
   public mutating func store(steps list: [Step]) -> (value: ValueID, extra: Int64) {
     steps.append(contentsOf: list)
     return (ValueID(steps.count - list.count), Int64(list.count))

@@ -1,23 +1,23 @@
 // A history that can be read but makes no sense. Check for defects before checking a guarantee: a verdict on nonsense is nonsense.
 
-/// Something about a history that can not be.
+/// A structural error in a history, such as a response before its invocation.
 public struct HistoryDefect: Sendable, Equatable, CustomStringConvertible {
-  /// The row, from 0.
+  /// The index of the operation, from 0.
   public var row: Int
   /// The line of its file, or 0 if it comes from no file.
   public var line: Int
-  /// What is wrong, in a line.
+  /// A one-line description of the error.
   public var message: String
 
-  /// "line 3: message", or "row 2: message" without a file.
+  /// The error as "line 3: message", or as "operation 2: message" if the history has no file.
   public var description: String {
     line > 0 ? "line \(line): \(message)" : "operation \(row): \(message)"
   }
 }
 
 extension History {
-  /// All that can not be: rows out of order, returns before calls, two operations of one process at
-  /// once, a process that goes on after an operation of unknown outcome.
+  /// Returns all structural errors. These are operations out of order, responses before their invocations, overlapping
+  /// operations of one process, and processes that continue after an unknown outcome.
   public func defects() -> [HistoryDefect] {
     var defects: [HistoryDefect] = []
     var latest: [Int32: Int] = [:]

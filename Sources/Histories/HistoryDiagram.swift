@@ -11,8 +11,8 @@
 // `deq q 1`, `gen g 1` (identifier), `app l 1` (list). `v3` at the end gives the version.
 
 extension History {
-  /// Reads a picture.
-  /// - Throws: `HistoryError` at what can not be understood.
+  /// Parses a text diagram with one line for each client and time from left to right, such as `C0: |--w x 1--|`.
+  /// - Throws: `HistoryError` at the first syntax error.
   public init(diagram: String) throws {
     var entries: [(entry: Entry, list: [ValueID], line: Int)] = []
     var names = KeyNames()

@@ -7,8 +7,8 @@
 // at the same time may change places).
 
 extension History {
-  /// The history as Jepsen's events.
-  /// - Parameter format: `.edn`, one map a line, or `.json`, an array of the same: elle-cli reads one value.
+  /// Returns the history as Jepsen's invocation and completion events.
+  /// - Parameter format: `.edn` for one map on each line, or `.json` for the single array that elle-cli reads.
   public func events(_ format: HistoryFormat) -> [UInt8] {
     var writer = EventWriter(history: self, isJSON: format == .json)
     writer.writeAll()

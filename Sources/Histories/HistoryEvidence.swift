@@ -2,20 +2,20 @@
 // each session and nothing else; events of Jepsen's that are completions alone know which process did what first.
 // What is missing is never made up: a model that needs it cannot be judged.
 
-/// What a history knows of the order of its operations.
+/// The kinds of ordering information that a history contains.
 public struct HistoryEvidence: OptionSet, Sendable, Hashable {
   public let rawValue: UInt8
 
   public init(rawValue: UInt8) { self.rawValue = rawValue }
 
-  /// Which operations had returned before which were called, by times or by the order of events.
+  /// The real-time order of operations, from timestamps or from the order of events.
   public static let realTime = HistoryEvidence(rawValue: 1)
-  /// In which order each process did things.
+  /// The order of each process's operations.
   public static let sessions = HistoryEvidence(rawValue: 2)
-  /// When operations were called, not only that they ended.
+  /// The invocations of operations, as well as their completions.
   public static let invocations = HistoryEvidence(rawValue: 4)
 
-  /// What a history of our own runs knows.
+  /// All kinds of information, as in the history of a simulated run.
   public static let all: HistoryEvidence = [.realTime, .sessions, .invocations]
 
   /// What tells the order of operations.

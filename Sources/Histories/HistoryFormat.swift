@@ -2,22 +2,21 @@
 
 /// The formats that can be read.
 public enum HistoryFormat: String, Sendable, CaseIterable {
-  /// Our own, one operation a line. CSV with the same fields counts as this format.
+  /// Splitbrain's JSON Lines, with one operation on each line. CSV with the same fields counts as this format.
   case jsonLines = "jsonl"
-  /// Jepsen's.
+  /// Jepsen's events in EDN.
   case edn
   /// Jepsen's events in JSON, as elle-cli reads them.
   case json
   case etcdLog = "etcd-log"
-  /// Jepsen's history.txt: an event a line.
+  /// Jepsen's `history.txt`, with one event on each line.
   case eventLines = "txt"
   case awdit, plume, dbcop
 
   /// The formats that can be written.
   public static let written: [HistoryFormat] = [.jsonLines, .edn, .json]
 
-  /// Told from the first bytes: maps of Jepsen's have a type, ours a call; an EDN map begins {: , a log line
-  /// has jepsen.util, AWDIT's lines begin with r or w and a key, Plume's with r( or w(.
+  /// Detects the format from the first bytes of a file.
   public init(guessedFrom bytes: [UInt8]) {
     self = bytes.withView { HistoryFormat(guessedFrom: $0) }
   }
@@ -109,12 +108,12 @@ public enum HistoryFormat: String, Sendable, CaseIterable {
 }
 
 extension History {
-  /// Reads a history in the given format.
+  /// Parses a history in the given format.
   /// - Parameters:
-  ///   - bytes: The content of a file.
-  ///   - format: How it is written.
-  ///   - functions: Those whose operations are left out, and counted.
-  /// - Throws: `HistoryError` at the first thing that cannot be understood.
+  ///   - bytes: The contents of a file.
+  ///   - format: The file's format.
+  ///   - functions: The names of operations to skip. Skipped operations are counted.
+  /// - Throws: `HistoryError` at the first parse error.
   public init(
     _ bytes: [UInt8], format: HistoryFormat, ignoring functions: Set<String> = []
   ) throws {
@@ -159,19 +158,18 @@ extension History {
       && (HistoryFormat.beginsTable(bytes[0..<bytes.count]) || CSVTable(bytes, options) != nil)
   }
 
-  /// Writes the history in a format that can be written; JSON Lines for the others.
+  /// Returns the history encoded in a format. A format that cannot be written gives JSON Lines.
   public func written(_ format: HistoryFormat) -> [UInt8] {
     format == .edn || format == .json ? events(format) : jsonLines()
   }
 
-  /// Reads a file without making a copy of it, or unpacks it. `-` is the standard input; of a folder, such as one in
-  /// Jepsen's store, the history in it is read.
+  /// Reads a history file, which may be gzipped.
   /// - Parameters:
-  ///   - path: Where it is.
-  ///   - format: Told from the content if nil.
-  ///   - functions: Those whose operations are left out, and counted.
-  /// - Returns: the history and its format; nil if the file cannot be read.
-  /// - Throws: `HistoryError` at the first thing that cannot be understood.
+  ///   - path: A file, a folder with a history such as one in Jepsen's store, or `-` for standard input.
+  ///   - format: The file's format; detected from the contents if nil.
+  ///   - functions: The names of operations to skip. Skipped operations are counted.
+  /// - Returns: The history and its format; nil if the file cannot be read.
+  /// - Throws: `HistoryError` at the first parse error.
   public static func read(
     _ path: String, format: HistoryFormat? = nil, ignoring functions: Set<String> = []
   ) throws -> (history: History, format: HistoryFormat)? {

@@ -10,7 +10,7 @@ extension History {
     return writer.output
   }
 
-  /// One row as a line of JSON, without its end.
+  /// Returns one operation as a line of JSON, without the newline.
   public func jsonLine(_ row: Int) -> String {
     var writer = JSONLinesWriter(history: self)
     writer.write(row)

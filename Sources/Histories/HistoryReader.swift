@@ -1,12 +1,13 @@
 // A format of history files that the library does not know: a program of one's own adds it to its catalog.
 
-/// What reads a file for `check --input NAME`.
+/// A parser of a custom history format, for `check --input NAME`.
 public protocol HistoryReader: SendableMetatype {
-  /// What is typed after `--input`.
+  /// The value of `--input` that selects this reader.
   static var name: String { get }
-  /// - Parameter bytes: The content of a file, unpacked.
-  /// - Returns: Its operations, in the order of their calls.
-  /// - Throws: Where it cannot be understood.
+  /// Parses a history.
+  /// - Parameter bytes: The decompressed contents of a file.
+  /// - Returns: The operations, in invocation order.
+  /// - Throws: An error with the position of the invalid input.
   static func history(of bytes: [UInt8]) throws(HistoryError) -> History
 }
 

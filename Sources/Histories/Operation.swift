@@ -4,12 +4,12 @@
 /// A data item's number. Histories read from files map their key names to these numbers.
 public typealias Key = Int32
 
-/// What kind of object a key names; a read must say which, since a replica stores them differently.
+/// The type of the object at a key. A read must specify it, because replicas store each type differently.
 public enum DataType: UInt8, Sendable, Hashable, Codable, CaseIterable {
   case register, counter, set, list
 }
 
-/// One thing that a client asks of a region, atomic if it answers at all.
+/// An atomic operation that a client sends to a region.
 public enum Operation: Sendable, Hashable, Codable {
   /// Reads the object of the given type.
   case read(Key, DataType)
@@ -19,16 +19,16 @@ public enum Operation: Sendable, Hashable, Codable {
   case compareAndSet(Key, expected: Datum, new: Datum)
   /// Adds to a counter, which holds an integer; with a floor, fails instead of going below it.
   case increment(Key, by: Int64, floor: Int64?)
-  /// Adds an element to a set: anything but null, as it is part of a key.
+  /// Adds an element to a set. The element cannot be null, because it is stored in a primary key.
   case insert(Key, Datum)
-  /// Removes an element from a set; from a list as well where lists can shrink (crdt).
+  /// Removes an element from a set, or from a list if the strategy supports that, as `crdt` does.
   case remove(Key, Datum)
   /// Adds an element at the end of a list.
   case append(Key, Datum)
   /// Several steps that happen together or not at all.
   case transaction([Operation])
 
-  /// The keys that it is about, in its order; a key that several steps are about comes as often.
+  /// The keys that the operation accesses, in order. A key appears once for each step that accesses it.
   public var keys: [Key] {
     switch self {
     case .read(let key, _), .write(let key, _), .compareAndSet(let key, _, _),
@@ -38,7 +38,7 @@ public enum Operation: Sendable, Hashable, Codable {
     }
   }
 
-  /// The keys whose value decides what it does or answers.
+  /// The keys whose current values determine the operation's effect or result.
   public var readKeys: [Key] {
     switch self {
     case .read(let key, _), .compareAndSet(let key, _, _), .increment(let key, _, _): [key]
@@ -53,7 +53,7 @@ public enum Operation: Sendable, Hashable, Codable {
     return steps.allSatisfy { if case .transaction = $0 { false } else { true } }
   }
 
-  /// Whether it cannot change anything.
+  /// Whether the operation only reads.
   public var isReadOnly: Bool {
     switch self {
     case .read: true
@@ -64,9 +64,9 @@ public enum Operation: Sendable, Hashable, Codable {
   }
 }
 
-/// What an operation that succeeded returns.
+/// The result of a successful operation.
 public enum Answer: Sendable, Hashable, Codable {
-  /// Done; nothing to tell.
+  /// The operation returns no value.
   case done
   /// The value of a register or counter; nil if it was never written.
   case value(Datum?)
@@ -85,39 +85,39 @@ public enum Refusal: String, Sendable, Hashable, Codable, CaseIterable {
   case notServing = "not serving"
   /// A compare-and-set found another value, or a floor would have been crossed.
   case conditionFailed = "condition failed"
-  /// A concurrent transaction was first; the client may try again.
+  /// The operation conflicted with a concurrent transaction. The client may retry it.
   case aborted
   /// The strategy does not offer this operation at all.
   case unsupported
-  /// The region has more to do than it can: it would not even begin.
+  /// The region was overloaded, and rejected the request before executing it.
   case overloaded
 }
 
 /// How an operation ended, as its client knows.
 public enum Outcome: Sendable, Hashable, Codable {
-  /// It took effect. The version, where the strategy tells, orders writes of one key.
+  /// The operation took effect. The optional version orders the writes of one key.
   case ok(Answer, Version?)
-  /// It certainly did not, and never will, take effect.
+  /// The operation did not take effect, and never will.
   case fail(Refusal)
-  /// Nobody told the client: it may have happened, may happen later, or never.
+  /// The outcome is unknown. The operation may have taken effect, or may do so later.
   case info
 }
 
-/// A write's place in its key's true version order, as the strategy that owns the replicas knows it
-/// (the white box). Versions of one key order its writes; versions of two keys mean nothing together.
+/// A write's position in the version order of its key, as the strategy reports it for white-box checking. Comparing the
+/// versions of different keys has no meaning.
 public struct Version: Sendable, Hashable, Codable, Comparable {
-  /// Most significant part: a timestamp, an epoch, a counter.
+  /// The most significant part, such as a timestamp, an epoch or a counter.
   public var major: Int64
-  /// Least significant part: an index, a region: whatever breaks ties.
+  /// The part that breaks ties, such as a log index or a region's number.
   public var minor: Int64
 
-  /// A version by its two parts.
+  /// Creates a version from its major and minor parts.
   public init(_ major: Int64, _ minor: Int64) {
     self.major = major
     self.minor = minor
   }
 
-  /// Below every version of a write: the initial state.
+  /// The version of the initial state, which precedes the versions of all writes.
   public static let initial = Version(.min, .min)
 
   public static func < (left: Version, right: Version) -> Bool {

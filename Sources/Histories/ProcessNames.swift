@@ -52,7 +52,7 @@ struct ProcessNames: Sendable {
 }
 
 extension History {
-  /// The name of a process as its user knows it.
+  /// Returns the name of a process, or its number if it has no name.
   public func name(ofProcess process: Int32) -> String {
     processNames[process]?.word ?? String(process)
   }

@@ -115,7 +115,7 @@ extension History {
   /// What is named by an id of its own, in the order of the ids.
   package var namedValues: [String] { dictionary.all.map(\.text) }
 
-  /// A value as its user knows it.
+  /// Returns the text of a value, for reports.
   public func name(ofValue value: ValueID) -> String {
     dictionary[value]?.text ?? String(value.code)
   }
@@ -125,7 +125,7 @@ extension History {
     values.lazy.map { name(ofValue: $0) }.joined(separator: ", ")
   }
 
-  /// The integer that a value is, for whoever counts or adds up; nil if it is a name, a collection or nothing.
+  /// Returns a value as an integer; nil if it is not an integer, such as a name, a collection or null.
   @inlinable public func number(of value: ValueID) -> Int64? {
     value.code >= History.lowestPlainValue ? value.code : number(named: value)
   }

@@ -3,7 +3,7 @@
 
 import Histories
 
-/// Judges histories by a sequential model.
+/// Checks that a history is linearizable with respect to a sequential model.
 public struct ModelChecker<Model: SequentialModel>: Sendable {
   /// What a faster way than search says about a part.
   enum Quick { case holds, violated(Anomaly) }
@@ -11,7 +11,7 @@ public struct ModelChecker<Model: SequentialModel>: Sendable {
   private let model: Model
   private let quick: @Sendable (History, [Int]) -> Quick?
 
-  /// A checker of one's own model.
+  /// Creates a checker for a custom model.
   public init(_ model: Model) { self.init(model) { _, _ in nil } }
 
   /// - Parameter quick: Judges a part without search; nil where that does not apply.

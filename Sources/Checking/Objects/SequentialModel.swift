@@ -16,32 +16,34 @@ import Histories
 /// A sequential specification.
 public protocol SequentialModel: Sendable {
   associatedtype State
-  /// What the object is before anything happened.
+  /// Returns the initial state of the object on which the operations at the indices `rows` act.
   func initial(_ history: History, _ rows: [Int]) -> State
-  /// Calls `next` with each state that the operation in a row can lead to with the answer that it
-  /// got: never, if it can not happen now; several times, if the object may choose. The answer of an
-  /// operation of completion info is not known. Reads, and transactions of reads alone, must leave the
-  /// state as it is.
+  /// Calls `next` with each state that can follow the operation at index `row`, given its result.
+  ///
+  /// Do not call `next` if the operation is impossible in `state`. Call it several times if the object is
+  /// nondeterministic. The result of an operation with the completion `info` is unknown. Reads and read-only
+  /// transactions must not change the state.
   func step(_ state: State, _ history: History, _ row: Int, _ next: (State) -> Void)
-  /// Whether the model can read what an operation holds: one that cannot says nothing of a history.
+  /// Returns whether the model can interpret the operation at index `row`. If it cannot, the verdict is unknown.
   func canRead(_ history: History, _ row: Int) -> Bool
   /// Whether two states are the same.
   func equal(_ left: State, _ right: State) -> Bool
-  /// A number that is equal for equal states.
+  /// Returns a hash that is equal for equal states.
   func hash(_ state: State) -> UInt64
-  /// Rows that can be judged apart from all others: usually those of one key. Each part in the order
-  /// of its calls.
+  /// Splits the operations' indices into groups that can be checked independently, usually by key. Each group is in
+  /// invocation order.
   func partition(_ history: History) -> [[Int]]
-  /// A state, for people.
+  /// Returns a description of a state for reports.
   func describe(_ state: State) -> String
-  /// The same where values or keys have names that a history knows.
+  /// Returns a description of a state that uses the history's names for keys and values.
   func describe(_ state: State, in history: History) -> String
-  /// About how much memory a state takes, for the budget; without arrays in it, the size of its type.
+  /// Returns the approximate size of a state, for the memory budget. The size of its type is enough for a state without
+  /// arrays.
   func bytes(_ state: State) -> Int
 }
 
 extension SequentialModel {
-  /// One part for each key.
+  /// Returns one group of operations for each key.
   public func partition(_ history: History) -> [[Int]] {
     let groups = KeyRows(history)
     return (0..<groups.count).map { groups[$0].map(Int.init) }

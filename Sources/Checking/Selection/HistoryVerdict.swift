@@ -5,27 +5,27 @@ import Histories
 
 /// The verdicts of several models on one history.
 public struct HistoryVerdict: Sendable {
-  /// What the history was judged as.
+  /// The workload as which the history was interpreted.
   public let workload: HistoryWorkload
-  /// One for each model that was asked for.
+  /// One verdict for each requested model.
   public private(set) var verdicts: [Verdict]
   /// Which models are ruled out; nil if there is no lattice of models, or only one was judged.
   package let boundary: IsolationBoundary?
-  /// What the history knows too little of, in words; nil if it knows all.
+  /// A message about ordering information that the history lacks and some models need; nil if it lacks none.
   public private(set) var missing: String?
-  /// Operations that are not looked at, in words; nil if all are.
+  /// A description of the operations that were not checked; nil if there are none.
   public private(set) var ignored: String?
   /// Whether nothing is left to find that could rule out more.
   private let isComplete: Bool
 
-  /// The worst of all: every model asked for must hold.
+  /// The worst of the verdicts; unknown if there are none.
   public var validity: Validity { verdicts.map(\.validity).max() ?? .unknown }
 
-  /// Whether anything was judged at all.
+  /// Whether any checker had something to check, or found a violation.
   public var isJudged: Bool { verdicts.contains { $0.judged > 0 || $0.validity == .violated } }
 
-  /// The first in the workload's order that holds, if one was judged that does. Where models form a lattice,
-  /// all that hold and follow from no other that does, with commas between.
+  /// The name of the strongest checked model that holds; nil if none is known to hold. If several hold and none implies
+  /// the others, their names are separated by commas.
   public var strongest: String? {
     if let boundary {
       guard isComplete, isJudged else { return nil }
@@ -36,16 +36,17 @@ public struct HistoryVerdict: Sendable {
     }
   }
 
-  /// Judges a history by the named models, which must exist. Reads that the workload cannot read let nothing
-  /// hold; operations that are of something else are told.
+  /// Checks a history against the named models, which must exist.
+  ///
+  /// No model holds if the workload cannot interpret a read. Operations outside the workload are listed in `ignored`.
   /// - Parameters:
   ///   - given: The history.
-  ///   - workload: What it is judged as.
-  ///   - models: By their names in reports.
-  ///   - facts: What checkers must know besides.
-  ///   - budget: For all models together.
-  ///   - doubt: why none of them can be said to hold, if there is a reason beside the history.
-  ///   - checkers: those of some of the models, besides the library's own.
+  ///   - workload: The workload as which to interpret the history.
+  ///   - models: The canonical names of the models.
+  ///   - facts: Information that the history does not contain.
+  ///   - budget: The budget for all models together.
+  ///   - doubt: An external reason why no model may be reported as holding, if there is one.
+  ///   - checkers: Custom checkers for some of the models.
   public init(
     _ given: History, _ workload: HistoryWorkload, models: [String], _ facts: Facts,
     _ budget: Budget, doubt: String? = nil, checkers: [any Checker.Type] = []

@@ -2,7 +2,7 @@
 
 import Histories
 
-/// What kind of objects a history is about.
+/// The kind of objects and operations in a history, which determines the models that apply.
 public enum HistoryWorkload: String, Sendable, CaseIterable {
   case register
   case casRegister = "cas-register"
@@ -26,7 +26,7 @@ public enum HistoryWorkload: String, Sendable, CaseIterable {
   case keyValue = "kv"
   case setFull = "set-full"
   case uniqueIDs = "unique-ids"
-  /// Names that many claim by compare-and-set.
+  /// Names that clients compete for with compare-and-set.
   case uniqueness
   /// Counters that must not go below zero.
   case stock
@@ -36,18 +36,18 @@ public enum HistoryWorkload: String, Sendable, CaseIterable {
   case index
   /// Locks with fencing tokens, and writes guarded by them.
   case lock
-  /// Lists to which each operation appends a value of its own.
+  /// Lists to which each operation appends a unique value.
   case ledger
   /// Keys that are written once each, and reads of several at once.
   case longFork = "long-fork"
-  /// Inserts, and reads of all that was inserted.
+  /// Inserts, and reads of all inserted elements.
   case causalReverse = "causal-reverse"
   /// Counters that only go up.
   case monotonic
-  /// Inserts that may only succeed where nothing is.
+  /// Inserts that may succeed only if no conflicting row exists.
   case g2
 
-  /// Whether it is about transactions, which models of isolation judge.
+  /// Whether the operations are transactions, so that isolation models apply.
   public var isTransactional: Bool {
     switch self {
     case .listAppend, .readWriteRegister, .transactions, .multiRegister: true
@@ -63,7 +63,7 @@ public enum HistoryWorkload: String, Sendable, CaseIterable {
     }
   }
 
-  /// The models that `auto` asks for, strongest first.
+  /// The models that `--model auto` checks, strongest first.
   public var models: [String] {
     switch self {
     case .register, .casRegister:
@@ -133,7 +133,7 @@ public enum HistoryWorkload: String, Sendable, CaseIterable {
     }
   }
 
-  /// The name in reports of a model by any of its names; nil if this workload is not judged by it.
+  /// Returns the canonical name for a model's name or alias; nil if the model does not apply to this workload.
   public func model(named name: String) -> String? {
     let isolation = isTransactional ? IsolationModel.named(name)?.name : nil
     guard var model = isolation ?? Checkers.named(name)?.name else { return nil }
@@ -141,12 +141,12 @@ public enum HistoryWorkload: String, Sendable, CaseIterable {
     return models.contains(model) || more.contains(model) ? model : nil
   }
 
-  /// The workloads that are judged by a model.
+  /// Returns the workloads to which a model applies.
   public static func judged(by name: String) -> [HistoryWorkload] {
     allCases.filter { $0.model(named: name) != nil }
   }
 
-  /// The models that `auto` asks for of a history: those for which it knows enough, strongest first.
+  /// Returns the entries of `models` for which the history has enough ordering information, strongest first.
   public func models(for history: History) -> [String] {
     models.filter { ModelGuide.named($0)?.needs.isSubset(of: history.evidence) ?? true }
   }
@@ -164,7 +164,7 @@ public enum HistoryWorkload: String, Sendable, CaseIterable {
     self == .setFull ? rawValue : strongestModel(for: history)
   }
 
-  /// What is judged where no model is named: the strongest that the history can tell.
+  /// Returns the default model, which is the strongest that can be checked on the history.
   public func strongestModel(for history: History) -> String {
     models(for: history).first ?? models[0]
   }
@@ -179,8 +179,10 @@ public enum HistoryWorkload: String, Sendable, CaseIterable {
     }
   }
 
-  /// What files call differently: `add` inserts into a set and adds to a counter, and some of Jepsen's workloads call
-  /// an insert `write`. The workload decides, unless the file has operations that are called as they should.
+  /// Returns the history with its operations translated to those of this workload.
+  ///
+  /// For example, `add` inserts into a set but increments a counter, and some of Jepsen's workloads call an insert
+  /// `write`. Operations are not renamed if the history already uses the workload's own name.
   public func reading(_ given: History) -> History {
     let history = isCounting ? given.withMapReadsSplit : given
     if self == .keyValue, !history.shapes.contains(.string) { return history.withTexts }
@@ -237,7 +239,7 @@ public enum HistoryWorkload: String, Sendable, CaseIterable {
     }
   }
 
-  /// Operations that no checker of this workload looks at, in words; nil if there are none.
+  /// Returns a description of the operations that this workload's checkers ignore; nil if there are none.
   public func foreign(to history: History) -> String? {
     var counts = [Int](repeating: 0, count: Function.allCases.count)
     for function in history.functions { counts[Int(function.rawValue)] += 1 }
@@ -247,7 +249,7 @@ public enum HistoryWorkload: String, Sendable, CaseIterable {
     return missed.isEmpty ? nil : "\(rawValue) ignores \(list.joined(separator: ", "))"
   }
 
-  /// Reads that returned what no object of this workload holds, in words; nil if there are none.
+  /// Returns a description of the reads whose results have the wrong shape for this workload; nil if there are none.
   public func unreadable(in history: History) -> String? {
     let (own, shapes) = (functions, readShapes)
     guard own.contains(.read) else { return nil }
@@ -266,7 +268,7 @@ public enum HistoryWorkload: String, Sendable, CaseIterable {
       ? nil : "\(rawValue) ignores \(count(reads, "read")) that returned something else"
   }
 
-  /// Why a history is not wholly judged as this workload; nil if it is.
+  /// Returns the reason why a part of the history does not fit this workload; nil if all of it fits.
   public func misfit(_ history: History) -> String? {
     foreign(to: history) ?? unreadable(in: history)
   }

@@ -18,8 +18,8 @@ extension Anomaly {
     operations.hasTransactions ? "T\(place + 1)" : operations.reference(to: place)
   }
 
-  /// The whole finding, a sentence a line: the operations, in the manner of Elle with names where they are transactions,
-  /// and why they contradict each other.
+  /// The counterexample and its proof, with one sentence on each line. Transactions are named T1, T2 and so on, as in
+  /// Elle.
   public var explanation: [String] {
     if isSelfContained { return sentences }
     var lines = told.map { place in

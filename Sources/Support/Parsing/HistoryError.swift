@@ -1,14 +1,14 @@
 // A syntax error in an input file, with its position.
 
-/// A history file can not be read.
+/// A parse error in a history file.
 public struct HistoryError: Error, Sendable, Equatable, CustomStringConvertible {
-  /// Counted from 1.
+  /// The line number, from 1.
   public var line: Int
-  /// Counted from 1, in bytes.
+  /// The column in bytes, from 1.
   public var column: Int
-  /// What is wrong, in a line.
+  /// A one-line description of the error.
   public var message: String
-  /// The function that nobody knows, if that is what is wrong: a history can be read without it.
+  /// The name of the unknown operation that caused the error, if any. Ignoring that operation avoids the error.
   public package(set) var unknownFunction: String?
   /// The required field that an operation lacks, if that is the error.
   package var missingField: String?
@@ -34,6 +34,6 @@ public struct HistoryError: Error, Sendable, Equatable, CustomStringConvertible 
     self = bytes.withView { HistoryError($0, at: offset, message) }
   }
 
-  /// "3:14: message"; callers put the name of the file before it.
+  /// The error as "line:column: message", without the file's name.
   public var description: String { "\(line):\(column): \(message)" }
 }

@@ -7,9 +7,9 @@ import Histories
 
 /// How stale a read may be.
 public enum StalenessBound: Sendable, Equatable {
-  /// So many ticks of the history's clock.
+  /// The maximum age, in ticks of the history's clock.
   case ticks(Int64)
-  /// So many newer writes.
+  /// The maximum number of newer writes that a read may miss.
   case versions(Int64)
 
   private static let units: [(name: String, perSecond: Int64, seconds: Int64)] = [
@@ -17,10 +17,10 @@ public enum StalenessBound: Sendable, Equatable {
     ("h", 1, 3_600),
   ]
 
-  /// Reads a bound; nil for what is none.
+  /// Parses a bound. Returns nil if the text is invalid.
   /// - Parameters:
-  ///   - text: "5s", "250ms", "10 versions" or "1000 ticks".
-  ///   - ticksPerSecond: of the history; 0, unknown, is taken for nanoseconds.
+  ///   - text: A bound such as "5s", "250ms", "10 versions" or "1000 ticks".
+  ///   - ticksPerSecond: The rate of the history's clock. If it is 0, ticks are taken to be nanoseconds.
   public init?(_ text: String, ticksPerSecond: Int64) {
     let digits = text.prefix { $0.isASCII && $0.isNumber }
     guard let amount = Int64(digits) else { return nil }

@@ -15,22 +15,23 @@ import Histories
 
 /// How stale the reads of registers were.
 public struct Staleness: Sendable, Equatable {
-  /// The judged reads in ascending order of rows, and the age and lag of each.
+  /// The history indices of the measured reads, in ascending order. `ages` and `lags` have the same order.
   public private(set) var rows: [Int] = []
-  /// Time since the value was first replaced, in the history's ticks; 0 if it was the latest.
+  /// For each read, the time since its value was first overwritten, in the history's ticks; 0 if the value was the
+  /// latest.
   public private(set) var ages: [Int64] = []
-  /// How many newer acknowledged writes there were.
+  /// For each read, the number of newer acknowledged writes that it missed.
   public private(set) var lags: [Int64] = []
 
-  /// One line of figures over all judged reads, fresh ones included.
+  /// Percentiles over all measured reads, including reads that were not stale.
   public struct Summary: Sendable, Equatable {
-    /// Half of the samples are no larger.
+    /// The median.
     public var p50: Int64 = 0
-    /// 95 % of them are no larger.
+    /// The 95th percentile.
     public var p95: Int64 = 0
-    /// 99 % of them are no larger.
+    /// The 99th percentile.
     public var p99: Int64 = 0
-    /// The largest.
+    /// The maximum.
     public var worst: Int64 = 0
 
     /// The figures of some samples: the smallest sample that is not below a share of all.
@@ -41,17 +42,19 @@ public struct Staleness: Sendable, Equatable {
     }
   }
 
-  /// How many reads were judged.
+  /// The number of measured reads.
   public var judged: Int { rows.count }
-  /// How many returned a value that had been replaced before they were called.
+  /// The number of reads whose value had been overwritten before they were invoked.
   public var stale: Int { lags.count { $0 > 0 } }
-  /// Of `ages`.
+  /// The percentiles of `ages`.
   public private(set) var age = Summary([])
-  /// Of `lags`.
+  /// The percentiles of `lags`.
   public private(set) var lag = Summary([])
-  /// The share of reads no older than some ticks, as PBS's t-visibility has it.
+  /// Returns the share of reads with an age of at most `ticks`. See t-visibility in Bailis et al., "Probabilistically
+  /// Bounded Staleness".
   public func share(ageAtMost ticks: Int64) -> Double { share(ages.count { $0 <= ticks }) }
-  /// The share of reads with no more than some newer writes, as PBS's k-staleness has it.
+  /// Returns the share of reads that missed at most `versions` writes. See k-staleness in Bailis et al.,
+  /// "Probabilistically Bounded Staleness".
   public func share(lagAtMost versions: Int64) -> Double { share(lags.count { $0 <= versions }) }
 
   private func share(_ part: Int) -> Double { judged == 0 ? 1 : Double(part) / Double(judged) }

@@ -4,13 +4,13 @@
 
 import Histories
 
-/// What may be assumed about the order of a register's versions.
+/// The assumptions from which transaction checkers may infer the version order of a register.
 public struct VersionAssumptions: OptionSet, Sendable {
   /// A bit for each assumption.
   public let rawValue: Int
-  /// The assumptions of some bits.
+  /// Creates a set of assumptions from a bit mask.
   public init(rawValue: Int) { self.rawValue = rawValue }
-  /// Within a transaction, what is written to a key comes after what was read of it.
+  /// The version of a key that a transaction writes follows the version that it read.
   public static let writesFollowReads = VersionAssumptions(rawValue: 1)
   /// Each process sees the versions of a key in order.
   public static let sequential = VersionAssumptions(rawValue: 2)
