@@ -8,28 +8,30 @@ import Histories
 import Scenarios
 import Simulation
 
-/// A strategy with options, to be held to its promises.
+/// A test that a strategy with given options satisfies its promised guarantees under random faults.
 public struct Conformance: Sendable {
   /// Draws an entry of a scenario's `faults`.
   public typealias FaultDraw = @Sendable (inout Random) -> String
 
   /// The `strategy` of a scenario: `{kind: raft, reads: log}`. Its regions are called r0, r1 and so on.
   public let options: String
-  /// The workloads that it is tried with; options may follow a name: `register, mix: {cas: 1}`.
+  /// The workloads to run. Options may follow a name, as in `register, mix: {cas: 1}`.
   public let workloads: [String]
-  /// How many regions it is for; nil: any number.
+  /// The number of regions that the strategy needs; nil if any number works.
   public let regions: Int?
   private let catalog: Catalog
   private let faults: [FaultDraw]
 
+  /// Creates a conformance test.
+  ///
   /// - Parameters:
-  ///   - options: The `strategy` of a scenario: `{kind: raft, reads: log}`.
-  ///   - workloads: By default registers, counters, sets, lists, a bank, transactions, and values of all types, as far as the strategy has what
-  ///     they need.
-  ///   - regions: How many regions it is for; nil: any number.
-  ///   - faults: More kinds than those that every strategy must stand, each drawn in two runs of five. They must be over
-  ///     after eight seconds, as those of `window` are, or come `every` so often.
-  ///   - catalog: Where the strategy and the workloads are.
+  ///   - options: The `strategy` of a scenario, such as `{kind: raft, reads: log}`.
+  ///   - workloads: The workloads to run. The default covers registers, counters, sets, lists, a bank, transactions and
+  ///     values of all types, as far as the strategy supports them.
+  ///   - regions: The number of regions that the strategy needs; nil if any number works.
+  ///   - faults: Faults in addition to the standard ones, each drawn in two runs of five. Each must end within the
+  ///     first eight seconds, as with `window`, or repeat with `every`.
+  ///   - catalog: The catalog that contains the strategy and the workloads.
   public init(
     _ options: String, _ workloads: [String]? = nil, regions: Int? = nil,
     faults: [FaultDraw] = [], catalog: Catalog = .standard
@@ -54,19 +56,21 @@ public struct Conformance: Sendable {
     }
   }
 
-  /// When a fault may come, as a scenario has it: `at: 3s, for: 700ms`.
+  /// Returns a random start and duration for a fault, in scenario syntax, such as `at: 3s, for: 700ms`.
   public static func window(_ random: inout Random) -> String {
     "at: \(1 + random.below(5))s, for: \(200 + random.below(2_500))ms"
   }
 
   // MARK: Judging
 
-  /// Runs all of it. In a test of Swift Testing, that test is started once more in a second process, up to this call, and the
-  /// runs of both processes are compared.
+  /// Checks the strategy's guarantees, liveness and determinism.
   ///
-  /// - Parameter seeds: Those that each workload is run with; each draws faults of its own.
-  /// - Throws: `ConformanceFailure` for the first promise that was not kept, if it does not serve without faults or after them, or nothing was judged;
-  ///   `ScenarioError` if the options are wrong.
+  /// Under Swift Testing, a second process runs the calling test again up to this call, and the runs of both processes
+  /// are compared. Code before the call must therefore be idempotent.
+  ///
+  /// - Parameter seeds: The seeds for each workload. Each seed draws its own faults.
+  /// - Throws: `ConformanceFailure` if a promise is violated, the strategy serves no requests without faults or after
+  ///   them, two runs with one seed differ, or nothing could be checked. `ScenarioError` if the options are invalid.
   public func check(seeds: Range<UInt64> = 0..<4) throws {
     if let second = SecondProcess.current {
       let seed = seeds.lowerBound
@@ -119,7 +123,7 @@ public struct Conformance: Sendable {
 
   /// Runs one workload with one seed.
   ///
-  /// - Throws: `ConformanceFailure` if a promise was not kept, or the strategy's code slipped.
+  /// - Throws: `ConformanceFailure` if a promise is violated, or the run reveals a strategy bug.
   public func run(_ workload: String, regions count: Int, seed: UInt64) throws -> Run {
     try run(text(workload, regions: count, seed: seed), seed: seed, RunOptions())
   }
@@ -141,7 +145,7 @@ public struct Conformance: Sendable {
     return run
   }
 
-  /// Real SQLite on a disk that tears sectors, twice, and plain arrays: the same run to the byte.
+  /// Runs the first workload twice on SQLite and once in memory, and compares the digests.
   ///
   /// - Throws: `ConformanceFailure` if the runs differ.
   public func compareStores(seed: UInt64) throws {
@@ -209,15 +213,15 @@ public struct Conformance: Sendable {
   }
 }
 
-/// A promise that was not kept, and how to see it again.
+/// A failed conformance test, with the scenario and the seed that reproduce it.
 public struct ConformanceFailure: Error, Sendable, CustomStringConvertible {
-  /// One line.
+  /// A one-line description of the failure.
   public let what: String
-  /// The operations that show it, a sentence each.
+  /// The counterexample, with one sentence on each line.
   public let witness: [String]
   /// The seed of the run that failed.
   public let seed: UInt64
-  /// The text of the scenario that shows it with this seed.
+  /// The text of the scenario that reproduces the failure with `seed`.
   public let scenario: String
 
   public var description: String {

@@ -3,25 +3,27 @@
 
 import Histories
 
-/// A column of a table. A name alone is one of integers: `columns: [Column("value", .any), "version"]`.
+/// A column of a table. A string literal declares an integer column, as in
+/// `columns: [Column("value", .any), "version"]`.
 public struct Column: Sendable, Hashable, ExpressibleByStringInterpolation {
-  /// What a column may hold. Only `any` takes null, and in a key not even that.
+  /// A column's type. Only `any` accepts null, and only outside the primary key.
   public enum Kind: String, Sendable {
     case integer
     /// Numbers that a `Double` holds exactly.
     case real
     case text
     case blob
-    /// Whatever comes: for the values of clients, whose types a strategy does not know.
+    /// Values of every type. Use it for clients' values, whose types the strategy does not know.
     case any
   }
 
   package let name: String
   package let kind: Kind
 
+  /// Creates a column.
   /// - Parameters:
-  ///   - name: Its name in SQL.
-  ///   - kind: What it may hold.
+  ///   - name: The column's name in SQL.
+  ///   - kind: The column's type.
   public init(_ name: String, _ kind: Kind) { (self.name, self.kind) = (name, kind) }
 
   public init(stringLiteral name: String) { self.init(name, .integer) }

@@ -3,7 +3,7 @@
 
 import Histories
 
-/// A region's machine, as its replica sees it while it works on one batch of inputs.
+/// A replica's interface to its server, with the database, the clocks, the network and the timers.
 public struct Node<Message: Payload> {
   /// This region.
   public let region: Region.ID
@@ -11,10 +11,10 @@ public struct Node<Message: Payload> {
   public let topology: Topology
   /// The database of this region; every batch is one transaction.
   public let store: any Store
-  /// This replica's own stream of chance.
+  /// This replica's seeded random number generator.
   public var random: Random
-  /// How often this machine got an empty disk in place of a damaged one. Its operators know: what they
-  /// tell it does not go with the disk.
+  /// The number of times that this server's damaged disk was replaced with an empty one. The count survives the loss of
+  /// the disk.
   public internal(set) var disksReplaced = 0
 
   @usableFromInline var trueNow = Instant.zero
@@ -73,7 +73,7 @@ public struct Node<Message: Payload> {
 
   @usableFromInline mutating func tell(disksReplaced count: Int) { disksReplaced = count }
 
-  /// Monotonic time: cannot be set, runs at the machine's own speed. For leases and timeouts.
+  /// The monotonic clock, for leases and timeouts. It can drift, but never jumps.
   public var now: Instant {
     mutating get {
       clockReadings += 1
@@ -81,7 +81,7 @@ public struct Node<Message: Payload> {
     }
   }
 
-  /// Wall-clock time: may be off, may jump. For timestamps.
+  /// The wall clock, for timestamps. It can be skewed, and can jump.
   public var wallClock: Instant {
     mutating get {
       clockReadings += 1
@@ -94,8 +94,8 @@ public struct Node<Message: Payload> {
   /// Every other region.
   public var peers: [Region.ID] { topology.ids.filter { $0 != region } }
 
-  /// Sends a message to one region. To itself it is delivered at once, as the batch's next effect
-  /// that costs nothing: strategies should rather call themselves.
+  /// Sends a message to one region. A message to the node's own region has no latency or cost, but a direct call is
+  /// preferable.
   @inlinable @inline(__always) public mutating func send(_ message: Message, to receiver: Region.ID)
   {
     guard receiver.index < topology.count else { return refuse(message.label, to: receiver) }
@@ -116,12 +116,13 @@ public struct Node<Message: Payload> {
     outgoing.append(Outgoing(message, all & ~(1 << UInt64(region.raw))))
   }
 
-  /// Answers a client: once for each time that its request came, also if the news that it is done comes twice.
+  /// Responds to a client. Respond at most once for each delivery of a request, even if a duplicated message completes
+  /// it again.
   @inlinable public mutating func reply(to request: Request.ID, _ outcome: Outcome) {
     replies.append((request, outcome))
   }
 
-  /// Asks to be woken after so much time of this machine's clock. Each call wakes once.
+  /// Sets a timer that fires once, after `delay` on this server's clock. A negative delay is a strategy bug.
   @inlinable public mutating func wake(_ timer: TimerID, after delay: Duration) {
     guard delay >= .zero, delay.nanoseconds < Int64.max / 4 else {
       slips.append("sets a timer with an out-of-range delay of \(delay)")
@@ -130,28 +131,27 @@ public struct Node<Message: Payload> {
     timers.append((timer, delay))
   }
 
-  /// Says that something must be so here. If it is not, the run is told as a slip of the strategy, with region, input
-  /// and seed, and proves nothing.
+  /// Asserts an invariant. A failure is reported as a strategy bug with its region, input and seed, and makes the run's
+  /// verdict unknown.
   @inlinable public mutating func assert(_ isSo: Bool, _ what: @autoclosure () -> String) {
     if !isSo { slips.append("fails an assertion: \(what())") }
   }
 
-  /// Says what the replica does, for whoever looks at the run: notes stand between its messages in traces (`--trace`) and
-  /// space-time diagrams. The text is not made in other runs, and must have no side effects.
+  /// Adds a note to traces (`--trace`) and message diagrams. The text is evaluated only in runs that record notes, so
+  /// it must have no side effects.
   @inlinable public mutating func note(_ text: @autoclosure () -> String) {
     if takesNotes { notes.append(text()) }
   }
 
-  /// Says that something has happened that must happen in some of many runs, or they have not tried what matters: an
-  /// election that fails, a log that is cut back. A sweep tells which marks none of its runs has reached.
+  /// Records that the run reached a coverage mark, such as a failed election or a truncated log. A sweep lists the
+  /// marks that no run reached.
   ///
   /// - Parameter mark: One of the strategy's `marks`.
   public mutating func reach(_ mark: some RawRepresentable<String>) {
     if marks[mark.rawValue] == nil { marks[mark.rawValue] = trueNow }
   }
 
-  /// Counts something for the report. Who counts 0 of it says that it is counted, and that there may be none: what nobody
-  /// counts is no figure.
+  /// Adds to an event counter for the report. Add 0 to have a counter reported even if its event never occurs.
   @inlinable public mutating func tally(_ event: Tally, _ count: Int = 1) {
     tallies[event.rawValue] += count
     counted |= 1 << event.rawValue

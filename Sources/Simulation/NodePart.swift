@@ -5,7 +5,8 @@
 import Histories
 
 extension Node {
-  /// A node for a part of this replica.
+  /// Returns a child node for a component of this replica that has its own message type, such as one shard's consensus
+  /// group.
   public func part<Inner: Payload>(on store: any Store, _ random: Random) -> Node<Inner> {
     var part = Node<Inner>(
       region: region, topology: topology, store: store, random: random, clock: clock)
@@ -13,7 +14,7 @@ extension Node {
     return part
   }
 
-  /// Gives a part this machine's time: before the part is given an input.
+  /// Copies this node's time and link congestion to a child node. Call it before the component handles an input.
   @inlinable public func lendTime<Inner>(to part: inout Node<Inner>) {
     part.trueNow = trueNow
     part.clock = clock
@@ -21,12 +22,12 @@ extension Node {
     part.queueingDelays = queueingDelays
   }
 
-  /// Takes over what a part wants done: after the part has taken an input.
+  /// Moves a child node's pending effects to this node. Call it after the component has handled an input.
   ///
   /// - Parameters:
-  ///   - part: The part, which then wants nothing any more.
-  ///   - wrap: The part's message as one of the whole.
-  ///   - name: The whole's name of a timer of the part.
+  ///   - part: The child node, whose effects are cleared.
+  ///   - wrap: Converts a message of the component to a message of this replica.
+  ///   - name: Converts a timer of the component to a timer of this replica.
   @inlinable public mutating func adopt<Inner>(
     _ part: inout Node<Inner>, wrap: (Inner) -> Message, name: (TimerID) -> TimerID
   ) {

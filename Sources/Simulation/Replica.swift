@@ -2,15 +2,15 @@
 
 import Histories
 
-/// What replicas say to each other: plain values. `Codable` is their wire form, in which they can leave the process;
-/// conformance tests see to it that they come out of it as they went in. The compiler writes both conformances.
+/// A message between replicas. It must be a plain value, for which the compiler can synthesize `Hashable` and
+/// `Codable`. Conformance tests check that encoding and decoding do not change it.
 public protocol Payload: Sendable, Hashable, Codable {
   /// A short name for traces.
   var label: String { get }
-  /// Its size on the wire without the contents of records; what `network.bytes` adds up.
+  /// The message's size on the wire, without the contents of records. It counts towards `network.bytes`.
   var bytes: Int { get }
-  /// How many records it carries the contents of: each adds the workload's `record` to its size. Nil: the
-  /// strategy does not say, and a bill does not pretend to know.
+  /// The number of records whose contents the message carries. Each adds the workload's `record` to the message's size.
+  /// If it is nil, a bill cannot price that traffic.
   var records: Int? { get }
 }
 
@@ -20,56 +20,56 @@ extension Payload {
 
 /// A client's request as a replica gets it.
 public struct Request: Sendable, Hashable, Codable {
-  /// Unique in its run; what an answer refers to.
+  /// The identifier by which a response refers to its request.
   public struct ID: Hashable, Sendable, Codable {
-    /// Unique in its run.
+    /// A number that is unique in the run.
     public let number: Int64
-    /// Who asks.
+    /// The client that sent the request.
     public let client: UInt32
-    /// An identity for tests; in a run the world makes them.
+    /// Creates an identifier for a test. In a run, the simulator assigns identifiers.
     @inlinable public init(number: Int64, client: UInt32) {
       self.number = number
       self.client = client
     }
   }
-  /// What the answer refers to.
+  /// The identifier by which a response refers to its request.
   public let id: ID
-  /// What the client wants done.
+  /// The operation to execute.
   public let operation: Operation
 
-  /// A request for tests; in a run clients make them.
+  /// Creates a request for a test. In a run, the clients create requests.
   @inlinable public init(id: ID, operation: Operation) {
     self.id = id
     self.operation = operation
   }
 }
 
-/// A timer's name: what `wake` is called with. Strategies give the numbers their meaning.
+/// The identifier of a timer, which is passed to `wake` when the timer fires.
 public struct TimerID: Hashable, Sendable {
-  /// What a strategy tells its timers apart by.
+  /// A number whose meaning the strategy defines.
   public let number: Int64
   /// A timer with a number of the strategy's choice.
   @inlinable public init(_ number: Int64) { self.number = number }
 }
 
-/// What an operator orders a region to do.
+/// An operator's command to a region.
 public enum Command: Sendable, Hashable {
   /// Become the primary.
   case promote
-  /// Become the primary, as planned: after a primary that hands over.
+  /// Become the primary in a planned switchover, in which the current primary hands over.
   case switchOver
-  /// Become the primary at once, whatever is lost by it.
+  /// Become the primary at once, even if that loses writes.
   case failOver
-  /// Have a region join those that decide, or leave them.
+  /// Add a region to the cluster's members.
   case addMember(Region.ID)
   case removeMember(Region.ID)
-  /// Have a tablet of keys go to the shard that is so many further; each counted round.
+  /// Move a tablet of keys forward by `further` shards. Tablet and shard numbers wrap around.
   case moveTablet(Int, further: Int)
 }
 
 extension Command: RawRepresentable {
   // An event carries it as one number.
-  /// The order as one number.
+  /// The command encoded as an integer.
   public var rawValue: Int64 {
     switch self {
     case .promote: 1
@@ -81,7 +81,7 @@ extension Command: RawRepresentable {
     }
   }
 
-  /// The order of a number; nil if none has it.
+  /// Decodes a command. Returns nil if the integer encodes none.
   public init?(rawValue: Int64) {
     let region = Region.ID(Int(rawValue >> 8 & 0xff))
     switch rawValue & 0xff {
@@ -97,37 +97,39 @@ extension Command: RawRepresentable {
   }
 }
 
-/// A replica: turns one input into effects, which its node holds back until what it wrote is on
-/// disk. Durable BEFORE sent is the law (Ongaro, "Consensus: Bridging Theory and Practice",
-/// section 3.8; every replication protocol has such a line).
+/// A strategy's state machine in one region, which turns inputs into messages, responses and timers.
 ///
-/// The value itself is volatile: a crash drops it, and `start` builds a new one from the store.
+/// The node releases these effects only after the replica's writes are durable (Ongaro, "Consensus: Bridging Theory and
+/// Practice", section 3.8). The replica's own properties are volatile. After a crash, a new replica must recover its
+/// state from the store in `start`.
 public protocol Replica {
   associatedtype Message: Payload
 
-  /// The region boots: at the beginning, and after every crash.
+  /// Starts the replica, at the beginning of the run and after every crash.
   mutating func start(_ node: inout Node<Message>)
-  /// A client asks.
+  /// Handles a client's request.
   mutating func handle(_ request: Request, _ node: inout Node<Message>)
-  /// A message of another region arrives: late, twice, out of order, or never.
+  /// Handles a message from another region. Messages can be delayed, duplicated, reordered or lost.
   mutating func receive(_ message: Message, from sender: Region.ID, _ node: inout Node<Message>)
-  /// A timer set by this incarnation fires.
+  /// Handles a timer. Timers that were set before a crash do not fire.
   mutating func wake(_ timer: TimerID, _ node: inout Node<Message>)
-  /// An operator orders something.
+  /// Handles an operator's command.
   mutating func handle(_ command: Command, _ node: inout Node<Message>)
 
-  /// Whether it takes itself for the one primary; what a fault on `primary` aims at.
+  /// Whether this replica considers itself the primary. Faults on `primary` use it to select their region.
   var isPrimary: Bool { get }
-  /// What it still has to do before nothing would change any more, in words; nil if nothing.
+  /// A description of the work that remains before the replica is quiescent; nil if there is none.
   var unfinished: String? { get }
 
-  /// What its invariants speak of, and no more: where they are checked it is kept from one input to the next.
+  /// The part of the replica's state that its invariants need. A copy is retained between inputs, so it should be
+  /// small.
   associatedtype InvariantState = Void
   var invariantState: InvariantState { get }
-  /// What must always be so of a replica and is not, in words; nil if all is well. Asked after every input where
-  /// invariants are checked.
+  /// Returns a description of an invariant that this state transition violates, or nil. If invariants are checked, it
+  /// is called after every input.
   static func brokenInvariant(from before: InvariantState, to now: InvariantState) -> String?
-  /// The same of all replicas that run, in the order of their regions; asked after every batch of inputs.
+  /// Returns a description of an invariant across replicas that is violated, or nil. If invariants are checked, it is
+  /// called after every batch of inputs, with the states of the running replicas in region order.
   static func brokenInvariant(among running: [InvariantState]) -> String?
 }
 
@@ -156,19 +158,19 @@ extension Replica where InvariantState == Void {
 
 /// Events a strategy counts for the report.
 public enum Tally: Int, Sendable, CaseIterable {
-  /// A write met a concurrent one that its author had not seen.
+  /// A write conflicted with a concurrent write.
   case conflicts
   /// A stale replica was brought up to date by a read.
   case readRepairs
-  /// A write was kept for a region that did not answer.
+  /// A write was stored as a hint for an unresponsive region.
   case hints
   /// A message was sent again.
   case retransmissions
   /// A region became primary.
   case promotions
-  /// A log entry or version was thrown away in favour of another history.
+  /// A log entry or a version was discarded in favour of a conflicting history.
   case discarded
-  /// One of them was written again.
+  /// A discarded write was applied again.
   case reapplied
 
   /// The name in reports.

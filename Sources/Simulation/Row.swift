@@ -4,11 +4,12 @@
 
 import Histories
 
-/// Columns of a table: a whole row, its key, or what follows the key. A literal is of integers, `Row(datum)` is one column of
-/// any type, and `+` joins: `store.put(table, [key], Row(value) + [version])`. Columns are read as the type that is expected,
-/// as in SQLite: `row[1]` is an integer, `row[datum: 0]` anything.
+/// A sequence of column values, such as a table row, its primary key or its other columns.
 ///
-/// Up to 14 integers stand in the value itself; only more, or other types, are allocated.
+/// An array literal creates integer columns, `Row(datum)` creates one column of any type, and `+` concatenates, as in
+/// `store.put(table, [key], Row(value) + [version])`. `row[1]` reads an integer, and `row[datum: 0]` reads any type.
+///
+/// Up to 14 integers are stored inline. Longer rows and other types need a heap allocation.
 public struct Row: Sendable {
   @usableFromInline typealias Pair = SIMD2<Int64>
   @inlinable static var inlineCapacity: Int { 14 }
@@ -26,7 +27,7 @@ public struct Row: Sendable {
 
   @inlinable package init() {}
 
-  /// One column.
+  /// Creates a row with one column.
   @inlinable @inline(__always) public init(_ datum: Datum) {
     if case .integer(let integer) = datum {
       (inline.0, width) = (Pair(integer, 0), 1)
@@ -35,7 +36,7 @@ public struct Row: Sendable {
     }
   }
 
-  /// Columns of integers.
+  /// Creates a row of integer columns.
   @inlinable public init(_ integers: some Sequence<Int64>) {
     if integers.withContiguousStorageIfAvailable({ append(integers: $0) }) != nil { return }
     for integer in integers { append(integer) }
@@ -65,10 +66,10 @@ public struct Row: Sendable {
 
   // MARK: Reading
 
-  /// How many columns it has.
+  /// The number of columns.
   @inlinable public var count: Int { width }
 
-  /// An integer column, counted from 0. It is a fault to ask so for another type.
+  /// The integer in a column, counted from 0. It traps if the column holds another type.
   @inlinable public subscript(column: Int) -> Int64 {
     @inline(__always) get {
       isInline(column) ? inlineInteger(column) : spilledInteger(column)
@@ -82,7 +83,7 @@ public struct Row: Sendable {
     }
   }
 
-  /// Some columns, which count from 0 again.
+  /// A range of columns, as a row whose indices start at 0.
   @inlinable public subscript(columns: some RangeExpression<Int>) -> Row {
     part(columns.relative(to: 0..<width))
   }
@@ -160,7 +161,7 @@ public struct Row: Sendable {
 
   // MARK: Joining
 
-  /// The columns of one, then those of the other.
+  /// Concatenates two rows.
   public static func + (left: Row, right: Row) -> Row {
     var row = left
     row += right
@@ -223,7 +224,9 @@ public struct Row: Sendable {
 }
 
 extension Row: ExpressibleByArrayLiteral, Hashable, Comparable, CustomStringConvertible {
-  /// The compiler removes the literal's array only if every element is read at a constant index.
+  /// Creates a row of integer columns.
+  ///
+  /// The compiler removes the literal's array only because every element is read at a constant index.
   @_transparent public init(arrayLiteral all: Int64...) {
     let count = all.count
     guard count > 0, count <= 14 else {
@@ -247,7 +250,7 @@ extension Row: ExpressibleByArrayLiteral, Hashable, Comparable, CustomStringConv
     return left.withIntegers { left in right.withIntegers { $0.elementsEqual(left) } }
   }
 
-  /// By the first column that differs: the order of keys.
+  /// Compares rows lexicographically, which is the order of primary keys.
   public static func < (left: Row, right: Row) -> Bool {
     guard left.isIntegral, right.isIntegral else {
       return left.data.lexicographicallyPrecedes(right.data)

@@ -9,15 +9,15 @@
 
 import Histories
 
-/// A table: its primary key's columns, then the others.
+/// The definition of a table. Its rows have the primary key's columns first.
 public struct Table: Sendable, Hashable {
-  /// Its place in `Schema.tables`.
+  /// The table's index in `Schema.tables`.
   public let ordinal: Int
   /// Its name in SQL.
   public let name: String
   /// The primary key's columns, in its order.
   public let key: [Column]
-  /// The other columns.
+  /// The columns outside the primary key.
   public let columns: [Column]
 
   public init(_ ordinal: Int, _ name: String, key: [Column], columns: [Column]) {
@@ -35,19 +35,19 @@ public struct Table: Sendable, Hashable {
   package func columns(of row: Row) -> Row { row[key.count...] }
 }
 
-/// What a strategy stores.
+/// The tables and views of a strategy's database.
 public struct Schema: Sendable {
-  /// In the order of their ordinals, from 0.
+  /// The tables, in the order of their ordinals, which start at 0.
   public let tables: [Table]
-  /// Views over the tables, for people and for the SQL invariants of a scenario. Every strategy
-  /// offers `items(key, value)`; those with sets `elements(key, element)`.
+  /// The views for SQL invariants, loss metrics and inspection. Every strategy provides `items(key, value)`, and a
+  /// strategy with sets also `elements(key, element)`.
   public let views: [View]
 
   /// A named SELECT.
   public struct View: Sendable {
     /// Its name in SQL.
     public let name: String
-    /// The SELECT that it stands for.
+    /// The SELECT statement that defines the view.
     public let select: String
     public init(_ name: String, _ select: String) {
       self.name = name
@@ -61,20 +61,20 @@ public struct Schema: Sendable {
   }
 }
 
-/// What a replica may do with its region's database. Every call happens inside the transaction of
-/// the current batch of inputs.
+/// A replica's interface to its region's database. Every call is part of the transaction of the current batch of
+/// inputs.
 public protocol Store: AnyObject {
-  /// The columns after the key of one row, or nil.
+  /// Returns the non-key columns of the row with this key; nil if there is no such row.
   func get(_ table: Table, _ key: Row) -> Row?
   /// Inserts or replaces one row.
   func put(_ table: Table, _ key: Row, _ columns: Row)
   /// Deletes one row if it is there.
   func delete(_ table: Table, _ key: Row)
-  /// Whole rows in key order whose first key columns equal `prefix` and whose next key column is at
-  /// least `from`, which is anything if that is null; the last of them first if `backwards`.
+  /// Returns up to `limit` whole rows whose key starts with `prefix`, and whose next key column is at least `from`. A
+  /// null `from` sets no lower bound. The rows are in key order, or in reverse order with `backwards`.
   func rows(_ table: Table, prefix: Row, from: Datum, limit: Int, backwards: Bool) -> [Row]
-  /// The whole rows whose first key columns equal `prefix`, in key order, as the columns of one after those of another:
-  /// for many rows, as this is one copy where a table of integers is in memory.
+  /// Returns all rows whose key starts with `prefix`, concatenated in key order. For an in-memory table of integers,
+  /// this takes only one copy.
   func columns(of table: Table, prefix: Row) -> Row
 }
 
@@ -111,32 +111,34 @@ package struct DamagedDisk: Error, Sendable, CustomStringConvertible {
   package init(_ description: String) { self.description = description }
 }
 
-/// A region's database as the world sees it: transactions, and a disk that can lose what was not
-/// synced. All commits are ordered; a crash keeps a prefix of those not yet synced.
+/// The simulator's interface to a region's database, with transactions, disk syncs and crashes. Commits are ordered,
+/// and a prefix of the unsynced commits survives a crash.
 public protocol DurableStore: Store {
   /// Opens a transaction.
   func begin()
-  /// Commits it. True if it wrote anything, so that the disk must sync before its outputs leave.
+  /// Commits the open transaction. Returns true if it wrote anything, in which case its effects must wait for a disk
+  /// sync.
   func commit() -> Bool
-  /// Everything committed up to now has reached the disk for good.
+  /// Marks all commits so far as durable.
   func synced()
   /// How many commits the disk has not yet synced.
   var unsynced: Int { get }
-  /// The machine stops: an open transaction is gone, and of the unsynced commits the first
-  /// `surviving` remain. `random` decides what half-written state the disk is left in; it must not
-  /// change what survives. The store is unusable until `reopen`.
+  /// Simulates a crash, which loses the open transaction and all but the first `surviving` unsynced commits.
+  ///
+  /// `random` selects the torn writes on the disk, and must not affect which commits survive. The store is unusable
+  /// until `reopen`.
   func crash(surviving: Int, _ random: inout Random)
-  /// What the disk holds changes while the machine is off. `random` decides where; wherever it is, what
-  /// the file system's checksums find next is a damaged disk.
+  /// Corrupts the disk while the server is down. `random` selects the position. The file system's checksums always
+  /// detect the damage.
   func damage(_ kind: DiskDamage, _ random: inout Random)
-  /// Opens it again after a crash, recovering as a real database does. Throws `DamagedDisk` if the
-  /// disk has rotted, something else if it cannot.
+  /// Reopens the database and runs crash recovery. Throws `DamagedDisk` if the disk is corrupt, and another error for
+  /// any other failure.
   func reopen() throws
   /// Opens an empty database on a new disk, in place of a damaged one.
   func replaceDisk() throws
   /// The first failure of the database or its disk since it was opened, if any.
   var failure: String? { get }
-  /// The first call that did not fit the schema and so did nothing, until it is set to nil.
+  /// A description of the first call that was ignored because it did not match the schema. Set it to nil to clear it.
   var misuse: String? { get set }
 }
 

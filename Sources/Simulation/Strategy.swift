@@ -3,7 +3,7 @@
 
 import Histories
 
-/// A way to replicate, with its options.
+/// A replication algorithm with its options.
 public protocol Strategy: Sendable {
   associatedtype Member: Replica
 
@@ -12,56 +12,60 @@ public protocol Strategy: Sendable {
   /// One line for `splitbrain list strategies`.
   static var summary: String { get }
 
-  /// Reads its options; says what is wrong with them through `options`.
+  /// Reads the strategy's options, and reports errors through `options`.
   init(_ options: inout Options)
 
-  /// What each region stores.
+  /// Returns the tables and views of each region's database.
   func schema(in topology: Topology) -> Schema
-  /// What holds under these options whatever the faults inside its fault model (loss, duplication,
-  /// reordering, partitions, crashes with recovery; clocks where it says so). Checked by default.
+  /// Returns the guarantees that the strategy promises with its options. Runs check them by default.
+  ///
+  /// They must hold under packet loss, duplication, reordering, partitions, and crashes with recovery. Declare any
+  /// dependence on clocks in `clockAssumption`.
   func promises(in topology: Topology) -> Set<Guarantee>
-  /// What of its promises takes wall clocks for granted; nil: nothing does.
+  /// The promises that depend on bounded clock error; nil if none does.
   var clockAssumption: ClockAssumption? { get }
-  /// How far behind reads may be under these options, with the promise of bounded staleness.
+  /// Returns the staleness bound of reads, if the strategy promises bounded staleness.
   func mostStale(in topology: Topology) -> StalenessLimit?
-  /// The regions whose databases hold a key once nothing is left to do; by default all.
+  /// Returns the regions that store a key once replication has quiesced. The default is all regions.
   func homes(of key: Key, in topology: Topology) -> [Region.ID]
   /// The shard of a key, if keys with the same `homes` can become unavailable separately, as when each shard has its own leader.
   /// Recovery time is probed for each shard that the workload uses. The default is one shard.
   func shard(of key: Key, in topology: Topology) -> Int
-  /// A region that takes part in decisions and has no data: nobody is its client.
+  /// The region that votes but has no data and no clients, if there is one.
   var witness: Region.ID? { get }
-  /// What is allowed and hardly meant, a line each.
+  /// Returns one message for each option that is valid but probably unintended.
   func warnings(in topology: Topology) -> [String]
-  /// How long what it acknowledged mostly stays in its region before others are sent it; nil, the default: they have it
-  /// by then, or nothing is said of it.
+  /// The typical delay between acknowledging a write and sending it to other regions. It is nil, the default, if
+  /// replication is synchronous or the delay is not specified.
   var shippingLag: Duration? { get }
-  /// Whether what it promises holds although one region has lost all that its disk held. By default
-  /// nothing is promised then.
+  /// Returns whether the promises still hold after one region loses its disk. The default is false.
   func survivesDiskLoss(in topology: Topology) -> Bool
-  /// Its coverage marks, in words such as "an election ends without a leader": what must happen in some of many runs, or
-  /// they have not tried what matters. Replicas tell of them by `node.reach`. By default none.
+  /// The coverage marks, which are rare cases that testing should reach, such as "an election ends without a leader".
+  /// Replicas report them with `node.reach`. The default is empty.
   var marks: [String] { get }
-  /// Options that change no promise, with values that make rare cases common: `["retain": ["2", "20"]]`. A swarm draws
-  /// those that a scenario leaves open (Zhou et al., "FoundationDB", 2021, section 4). By default none.
+  /// Tuning options that change no promise, with values that make rare cases common, such as `["retain": ["2", "20"]]`.
+  /// A swarm draws the options that a scenario does not set (Zhou et al., "FoundationDB", 2021, section 4). The default
+  /// is empty.
   static var knobs: KeyValuePairs<String, [String]> { get }
-  /// Whether clients can ask this of it as one request.
+  /// Returns whether the strategy can execute the operation as one request.
   func supports(_ operation: Operation) -> Bool
-  /// A replica, with nothing but its configuration in it; `start` comes next.
+  /// Returns a new replica that has only its configuration. The simulator then calls `start`.
   func makeReplica(for region: Region.ID, in topology: Topology) -> Member
-  /// The engine's view of the replicas. The default is right for everyone: it is a requirement only
-  /// so that it is compiled where the replica's type is known, three times faster than where not.
+  /// Returns the type-erased replicas for the simulator. Use the default implementation.
+  ///
+  /// This is a protocol requirement so that the compiler specializes it for the replica's type, which is three times
+  /// faster.
   func makeCluster() -> Cluster
-  /// Looks at all that clients with short programs can bring about. It comes by itself where the replicas are
-  /// `Hashable`; nil elsewhere.
+  /// Model-checks the strategy. The default implementation does so if the replica is `Hashable`, and otherwise returns
+  /// nil.
   func explore(_ plan: ExplorationPlan) -> Exploration?
 }
 
-/// Promises that hold only as long as no wall clock is further off than somebody said.
+/// Promises that hold only while the error of every wall clock is within a bound.
 public struct ClockAssumption: Sendable {
-  /// The most that a reading may differ from the true time.
+  /// The maximum difference between a clock reading and the true time.
   public let bound: Duration
-  /// What is not promised otherwise.
+  /// The guarantees that are not promised if a clock exceeds the bound.
   public let guarantees: Set<Guarantee>
 
   public init(bound: Duration, guarantees: Set<Guarantee>) {
@@ -70,11 +74,11 @@ public struct ClockAssumption: Sendable {
   }
 }
 
-/// How far behind reads may be.
+/// The staleness bound that a strategy promises for reads.
 public struct StalenessLimit: Sendable, Hashable {
-  /// For how long what was read may have been replaced.
+  /// The maximum time since the value that a read returns was overwritten.
   public let age: Duration
-  /// By how many writes.
+  /// The maximum number of newer writes that a read may miss.
   public let versions: Int
 
   public init(age: Duration, versions: Int) {
@@ -125,7 +129,7 @@ extension Strategy where Member: Hashable {
   }
 }
 
-/// The replicas of a run with their message type hidden: closures made where the type is known.
+/// The replicas of a run, with their replica and message types erased.
 public struct Cluster {
   let environment: (any EnvironmentOptions)?
   /// A copy of a region's replica.

@@ -3,19 +3,19 @@
 
 import Histories
 
-/// A region has become the one that orders writes.
+/// The promotion or election of a region as primary.
 public struct Takeover: Sendable, Hashable {
-  /// Who took over.
+  /// The new primary.
   public let region: Region.ID
-  /// When, counted from boot.
+  /// The time of the promotion, counted from boot.
   public let at: Instant
-  /// It has all writes up to this version, and none of the older epochs after it.
+  /// The newest version that the new primary has. It lacks all later writes of earlier epochs.
   public let last: Version
-  /// Below the versions that it gives, and not below those of the primaries before it.
+  /// The boundary between epochs. The new primary's versions are above it, and no version of an earlier primary is.
   public let epoch: Version
-  /// Which keys it is about: those with this remainder when divided by `shards`.
+  /// The promoted shard, whose keys have this remainder when divided by `shards`.
   public let shard: Int
-  /// How many shards keep versions of their own.
+  /// The number of shards, each of which has its own version order.
   public let shards: Int
 
   /// Whether it has a write of an earlier primary; true of its own and later ones.
@@ -38,13 +38,13 @@ public struct Takeover: Sendable, Hashable {
   }
 }
 
-/// A region takes itself for the primary from now on, or no longer does.
+/// An event in which a region starts or stops acting as primary.
 public struct RoleChange: Sendable, Hashable {
-  /// Whose role changed.
+  /// The region whose role changed.
   public let region: Region.ID
-  /// When, counted from boot.
+  /// The time of the change, counted from boot.
   public let at: Instant
-  /// Whether it takes itself for the primary from then on.
+  /// Whether the region considers itself the primary after the change.
   public let isPrimary: Bool
 
   package init(region: Region.ID, at: Instant, isPrimary: Bool) {
@@ -93,13 +93,13 @@ extension World {
 }
 
 extension Node {
-  /// Says that this region orders writes from now on: reports tell what was lost by it.
+  /// Records that this region has become primary, so that reports can attribute lost writes to the promotion.
   ///
   /// - Parameters:
-  ///   - last: The newest write that it has; none of the older epochs after it is ever seen again.
-  ///   - epoch: Below every version that it gives, and not below any that a primary before it gave.
-  ///   - shard: Of which keys, by the remainder of their division by `shards`.
-  ///   - shards: How many primaries share the keys.
+  ///   - last: The newest version that this region has. Later writes of earlier epochs are lost.
+  ///   - epoch: A version below all that this primary will assign, and not below any that an earlier primary assigned.
+  ///   - shard: The promoted shard, whose keys have this remainder when divided by `shards`.
+  ///   - shards: The number of shards.
   public mutating func takeOver(
     after last: Version, epoch: Version, shard: Int = 0, of shards: Int = 1
   ) {
@@ -108,7 +108,7 @@ extension Node {
         region: region, at: trueNow, last: last, epoch: epoch, shard: shard, shards: shards))
   }
 
-  /// Says that a write which a takeover had lost was done again.
+  /// Records that a write which was lost in a promotion has been applied again.
   public mutating func restore(_ version: Version, shard: Int = 0) {
     succession.restored.append(Restored(version, shard: shard))
   }

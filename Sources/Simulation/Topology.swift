@@ -2,24 +2,24 @@
 
 /// A region of a run.
 public enum Region {
-  /// A region's number: its place in `Topology.regions`.
+  /// A region's identifier, which is its index in `Topology.regions`.
   public struct ID: Hashable, Comparable, Sendable, Codable {
-    /// Its place among the regions, from 0.
+    /// The region's index, from 0.
     public let raw: UInt8
-    /// The region at a place, from 0.
+    /// Creates the identifier for an index, from 0.
     @inlinable public init(_ index: Int) { raw = UInt8(truncatingIfNeeded: index) }
-    /// Its place among the regions, as an index of arrays.
+    /// The region's index as an `Int`, for array subscripts.
     @inlinable public var index: Int { Int(raw) }
     @inlinable public static func < (left: ID, right: ID) -> Bool { left.raw < right.raw }
   }
 }
 
-/// Which regions there are.
+/// The regions of a run.
 public struct Topology: Sendable, Hashable {
-  /// More regions than this are refused: sets of regions are 64-bit masks.
+  /// The maximum number of regions. Sets of regions are 64-bit masks.
   public static let most = 64
 
-  /// Their names, each once.
+  /// The unique names of the regions.
   public let regions: [String]
   /// The cloud region of each entry. It differs from the entry's name only if the entry is a zone.
   private let parents: [String]
@@ -38,9 +38,9 @@ public struct Topology: Sendable, Hashable {
     parents = regions.map { regionOfZone($0) ?? $0 }
   }
 
-  /// How many regions.
+  /// The number of regions.
   @inlinable public var count: Int { regions.count }
-  /// How many make a majority.
+  /// The smallest number of regions that is more than half.
   public var majority: Int { regions.count / 2 + 1 }
   /// Every region's number, ascending.
   public var ids: [Region.ID] { regions.indices.map { Region.ID($0) } }

@@ -5,21 +5,21 @@
 import Histories
 import Simulation
 
-/// One logical operation of a client: what the history will say of it, and how it is carried out.
+/// One logical operation of a client, with its entry in the history and the requests that execute it.
 public struct Intent: Sendable {
-  /// What the history says of it.
+  /// The kind of operation that the history records.
   public let function: Function
-  /// The object that it is about.
+  /// The key of the object that is read or written.
   public let key: Key
-  /// What is written, inserted, added or expected to be found; 0 where there is nothing.
+  /// The value to write, insert, add or look for; 0 if the operation has none.
   public var value: Datum = 0
   /// The expected value of a compare-and-set, or the other account of a transfer.
   public var extra: Datum = 0
-  /// The steps of a transaction, as the history says them.
+  /// The steps of a transaction, as the history records them.
   public var steps: [Operation] = []
-  /// What is inserted if it is several elements.
+  /// The elements of an insert that has several.
   public var list: [Datum] = []
-  /// How it is carried out.
+  /// The requests that execute an intent.
   public var procedure: Procedure
   /// For a SQL transaction that is sent statement by statement, the requests that replace those of `procedure`.
   package var statements: StatementPlan?
@@ -37,7 +37,7 @@ public struct Intent: Sendable {
     self.procedure = procedure
   }
 
-  /// A transaction as one request if the strategy has it, else as a client does it by hand.
+  /// Returns a transaction. It is one request if the strategy supports that, and otherwise one request for each step.
   public static func transaction(
     _ steps: [Operation], _ supports: (Operation) -> Bool
   ) -> Intent {
@@ -47,7 +47,8 @@ public struct Intent: Sendable {
       procedure: Procedure(supports(whole) ? .single(whole) : .eachStep(steps)))
   }
 
-  /// An increment of a counter; read and write back where the strategy has none.
+  /// Returns an increment of a counter. If the strategy has no counters, the client reads a register and writes it
+  /// back.
   public static func increment(
     _ key: Key, by amount: Int64, _ supports: (Operation) -> Bool
   ) -> Intent {
@@ -57,15 +58,15 @@ public struct Intent: Sendable {
       procedure: Procedure(supports(increment) ? .single(increment) : .readAndAdd(key, amount)))
   }
 
-  /// A read of what such increments change.
+  /// Returns a read of the counter or register that `increment` changes.
   public static func readOfCounter(_ key: Key, _ supports: (Operation) -> Bool) -> Intent {
     let hasCounters = supports(.increment(key, by: 1, floor: nil))
     let operation = Operation.read(key, hasCounters ? .counter : .register)
     return Intent(function: .read, key: key, procedure: Procedure(.single(operation)))
   }
 
-  /// A read of several sets, at once where the strategy has transactions; the history has it under one
-  /// key.
+  /// Returns a read of several sets, which is atomic if the strategy has transactions. The history records it under
+  /// `key`.
   public static func ofSets(
     _ sets: [Key], under key: Key, _ supports: (Operation) -> Bool
   ) -> Intent {
@@ -77,11 +78,11 @@ public struct Intent: Sendable {
   }
 }
 
-/// How an intent is carried out.
+/// The requests that execute an intent.
 public struct Procedure: Sendable {
-  /// The ways there are.
+  /// The patterns of requests that a procedure can follow.
   public enum Kind: Sendable {
-    /// One request says it all.
+    /// Sends a single request.
     case single(Operation)
     /// Reads a register and writes it back with the amount added.
     case readAndAdd(Key, Int64)
@@ -91,9 +92,9 @@ public struct Procedure: Sendable {
     case addAndAdd(from: Key, to: Key, amount: Int64, floor: Int64?)
     /// Reads keys one after another.
     case readEach([Key], DataType)
-    /// Does one thing after another that should have been one transaction.
+    /// Sends the steps of a transaction as separate requests, without atomicity.
     case eachStep([Operation])
-    /// A program of the workload's own.
+    /// Runs a custom program.
     case program(any Program)
   }
 
@@ -104,20 +105,20 @@ public struct Procedure: Sendable {
   private var balances: [Int64] = []
   private var answers: [Answer] = []
 
-  /// A procedure of a kind.
+  /// Creates a procedure of the given kind.
   public init(_ kind: Kind) { self.kind = kind }
-  /// A procedure that decides its next step by the answer to the last.
+  /// Creates a procedure in which a program chooses each request from the previous response.
   public init(_ program: any Program) { kind = .program(program) }
 
-  /// What comes after an answer.
+  /// The client's next step after a response.
   public enum Next: Equatable {
-    /// Another request.
+    /// Sends another request.
     case ask(Operation)
-    /// The same after a pause.
+    /// Sends another request after a delay.
     case later(Operation, after: Duration)
-    /// Done; what a read of it returned.
+    /// Completes the intent with this result.
     case done(Answer)
-    /// A condition of the client's own program was not met: nothing was written.
+    /// Fails the intent because a client-side condition was not met. Nothing was written.
     case refused
   }
 

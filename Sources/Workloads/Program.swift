@@ -3,20 +3,23 @@
 
 import Histories
 
-/// What a client does in several requests; a value, copied with its intent.
+/// A client-side state machine that executes an intent in several requests. It is a value, which is copied with its
+/// intent.
 public protocol Program: Sendable {
   /// The first request.
   func begin() -> Operation
-  /// Takes the answer to the current request.
+  /// Handles the response to the current request, and returns the next step.
   mutating func advance(_ answer: Answer) -> Procedure.Next
-  /// Whether a refusal of the current request means that nothing has happened at all.
+  /// Whether no earlier request may have written, so that a refusal of the current request means that the intent had no
+  /// effect.
   var hasWrittenNothing: Bool { get }
-  /// What to ask when nobody told how the current request ended; nil: give up.
+  /// Returns the request to send after an unknown outcome; nil to give up.
   mutating func retry() -> Operation?
-  /// Whether what is sent again has the id of its first attempt, so that a strategy with a client table can tell it from a
-  /// new request (Liskov and Cowling, "Viewstamped Replication Revisited", 2012, section 4.1). By default not.
+  /// Whether a retry reuses the ID of the first attempt, so that a strategy with a client table can deduplicate it
+  /// (Liskov and Cowling, "Viewstamped Replication Revisited", 2012, section 4.1). The default is false.
   var keepsRequestID: Bool { get }
-  /// What a condition that failed means, if the program knows better than its caller.
+  /// Returns a result if a failed condition means that the intent succeeded, as when a retry finds its own earlier
+  /// write. The default is nil.
   func meaningOfFailedCondition() -> Answer?
 }
 

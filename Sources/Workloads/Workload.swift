@@ -5,48 +5,48 @@ import Checking
 import Histories
 import Simulation
 
-/// A kind of load: a value that draws what each client does next, and hears how it ended. One file, and one line in
-/// the `Catalog`.
+/// A generator of the clients' operations, which also receives their results. Add it to a `Catalog` to use it in
+/// scenarios.
 public protocol Workload: Sendable {
   /// The `kind` in a scenario.
   static var name: String { get }
   /// One line for `splitbrain list workloads`.
   static var summary: String { get }
-  /// The guarantees that can be judged on it.
+  /// The guarantees that this workload can test.
   static var guarantees: [Guarantee] { get }
 
-  /// Reads its options.
+  /// Reads the workload's options, and reports errors through `options`.
   init(_ options: inout Options)
 
-  /// What checkers must know besides the history.
+  /// Information that checkers need and that the history does not contain.
   var facts: Facts { get }
-  /// Promises of the strategy that its clients do without, by the way in which they ask.
+  /// The strategy's promises that do not apply to this workload's requests, such as isolation under autocommit.
   var forgoes: Set<Guarantee> { get }
-  /// What it asks that a strategy must offer, since there is no other way to do it: by its name in `mix`.
+  /// The operations that the strategy must support because the workload has no fallback, with their names in `mix`.
   var needs: [(name: String, operation: Operation)] { get }
-  /// Whether a read may be refused because what it found does not fit together.
+  /// Whether a client can reject a read because its result is inconsistent.
   var refusesReads: Bool { get }
-  /// What people call its keys, in their order; empty if they are numbers.
+  /// The names of the keys, indexed by key; empty if the keys are only numbers.
   var keyNames: [String] { get }
 
   /// Requests to make before the first client starts, each until it succeeds.
   ///
   /// - Parameter supports: Whether the strategy can do an operation as one request.
   func setup(_ supports: (Operation) -> Bool) -> [Operation]
-  /// What a client does next.
+  /// Returns a client's next operation.
   ///
   /// - Parameters:
-  ///   - client: Its number, from 0.
-  ///   - supports: Whether the strategy can do an operation as one request.
-  ///   - random: The workload's own stream of chance.
+  ///   - client: The client's number, from 0.
+  ///   - supports: Returns whether the strategy can execute an operation as one request.
+  ///   - random: The workload's seeded random number generator.
   mutating func next(
     for client: Int, _ supports: (Operation) -> Bool, _ random: inout Random
   ) -> Intent
-  /// What a client was told.
+  /// Receives the result of an intent that succeeded.
   mutating func heard(_ answer: Answer, to intent: Intent, by client: Int)
-  /// What of a client's failed, or is of unknown outcome.
+  /// Receives an intent that failed or has an unknown outcome.
   mutating func failed(_ intent: Intent, by client: Int)
-  /// Reads of everything, made in each region after the run has quiesced.
+  /// Returns the reads of all data, which run in each surviving region after the run has quiesced.
   func finalReads(_ supports: (Operation) -> Bool) -> [Intent]
 }
 
@@ -67,16 +67,16 @@ extension Workload {
   }
 }
 
-/// How often each operation comes, as relative weights.
+/// The relative frequencies of a workload's operations.
 public struct Mix: Sendable {
   private let names: [String]
   private let weights: [Int]
 
-  /// Reads `mix: {read: 50, write: 50}`; an operation that is left out does not occur.
+  /// Reads an option such as `mix: {read: 50, write: 50}`. An operation that the option omits does not occur.
   ///
   /// - Parameters:
-  ///   - options: Where `mix` is.
-  ///   - fallback: Every operation that there is, with its weight if the scenario does not say.
+  ///   - options: The workload's options.
+  ///   - fallback: The names of all operations, with the weights to use if `mix` is not set.
   public init(_ options: inout Options, _ fallback: [(String, Int)]) {
     names = fallback.map(\.0)
     let text = fallback.map { "\($0.0): \($0.1)" }.joined(separator: ", ")
@@ -97,7 +97,7 @@ public struct Mix: Sendable {
     zip(names, weights).contains { $0 == name && $1 > 0 }
   }
 
-  /// The name of an operation.
+  /// Returns the name of a random operation, according to the weights.
   public func draw(_ random: inout Random) -> String {
     names[random.place(weighted: weights)]
   }
@@ -115,14 +115,14 @@ extension Random {
   }
 }
 
-/// Which key an operation is about, by the options `keys` and `distribution`.
+/// Chooses the key of each operation, according to the options `keys` and `distribution`.
 public struct KeyChooser: Sendable {
-  /// Which keys come how often.
+  /// The distribution of operations over keys.
   public enum Distribution: String, CaseIterable, Sendable {
     case uniform
-    /// The k-th key comes 1/k as often as the first (Zipf's law).
+    /// The k-th key is chosen 1/k times as often as the first (Zipf's law).
     case zipf
-    /// The same of what was inserted last, the newest first.
+    /// A Zipf distribution in which the most recently inserted key is the most popular.
     case latest
   }
 
@@ -164,24 +164,24 @@ public struct KeyChooser: Sendable {
     cumulative = weights
   }
 
-  /// The keys that were to be changed; the first if there are none.
+  /// The keys that were chosen for writes, in ascending order, or only key 0 if there are none.
   public var worthReading: [Key] { changed.isEmpty ? [0] : changed.sorted() }
 
-  /// A key, for an operation that changes it.
+  /// Returns a random key for a write, and adds it to `worthReading`.
   public mutating func drawToChange(_ random: inout Random) -> Key {
     let key = draw(&random)
     changed.insert(key)
     return key
   }
 
-  /// The key that comes next, for an operation that inserts it; after the last one the oldest is used again.
+  /// Returns the next key for an insert, and adds it to `worthReading`. After the last key, it reuses the oldest.
   public mutating func insert() -> Key {
     newest = (newest + 1) % count
     changed.insert(Key(newest))
     return Key(newest)
   }
 
-  /// A key.
+  /// Returns a random key from the distribution.
   public func draw(_ random: inout Random) -> Key {
     guard let total = cumulative.last else { return Key(random.below(count)) }
     let point = random.below(total)

@@ -4,13 +4,13 @@
 import Histories
 import Simulation
 
-/// An operation being tried: what it saw, and what it would write.
+/// A tentative execution of an operation. It reads from a store, and collects its writes without applying them.
 public struct Attempt {
   /// What it reads from; the next step may read from another state.
   var store: any Store
-  /// What it comes to, in order.
+  /// The changes to apply, in order.
   public private(set) var changes: [Change] = []
-  /// The newest version of what it read.
+  /// The newest version that the operation read.
   public private(set) var version: Version?
 
   /// The SQL call that it ran, and what that did.
@@ -26,10 +26,11 @@ public struct Attempt {
     }
   }
 
-  /// An attempt on the data of a region.
+  /// Creates an attempt that reads from a region's store.
   public init(_ store: any Store) { self.store = store }
 
-  /// The answer; nil if a condition failed, or what is added to is no integer.
+  /// Executes an operation and returns its result. Returns nil if a condition or a SQL transaction fails, or if an
+  /// increment overflows or finds a value that is not an integer.
   public mutating func perform(_ operation: Operation) -> Answer? {
     switch operation {
     case .read(let key, .set):

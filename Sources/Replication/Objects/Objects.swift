@@ -10,23 +10,23 @@ import Simulation
 
 /// One change of one object.
 public struct Change: Sendable, Hashable, Codable {
-  /// What is done to an object.
+  /// The kind of change.
   public enum Kind: Int64, Sendable, Codable {
     /// Changes nothing: the entry that opens an epoch or a term.
     case nothing = 0
-    /// A register or counter gets a value.
+    /// Sets the value of a register or a counter.
     case put = 1
-    /// A set gains or loses an element.
+    /// Adds an element to a set.
     case insert = 2
     case remove = 3
-    /// A list gains an element at its end.
+    /// Appends an element to a list.
     case append = 4
   }
-  /// What is done.
+  /// The kind of change.
   public var kind: Kind
-  /// To which object.
+  /// The key of the changed object.
   public var key: Int64
-  /// With what: the new value, the element.
+  /// The new value, or the element to add or remove.
   public var value: Datum
 
   public init(_ kind: Kind, key: Int64 = 0, value: Datum = 0) {
@@ -39,7 +39,7 @@ public struct Change: Sendable, Hashable, Codable {
   var row: Row { [kind.rawValue, key] + Row(value) }
 }
 
-/// The tables of all objects, and what changes do to them.
+/// The standard tables for registers, counters, sets and lists, with functions that apply and revert changes.
 public enum Objects {
   /// Registers and counters.
   package static let registers = Table(
@@ -52,31 +52,31 @@ public enum Objects {
   package static let lists = Table(
     3, "lists", key: ["key", "place"], columns: [Column("element", .any), "major", "minor"])
 
-  /// A strategy's schema begins with these; its own tables follow, from ordinal `tables.count` on.
+  /// The tables with which a strategy's schema must begin. The ordinals of its own tables start at `tables.count`.
   public static let tables = [registers, members, sets, lists]
-  /// What scenarios' invariants can ask: registers and counters, sets, lists.
+  /// The standard views of registers, counters, sets and lists, which SQL invariants can query.
   public static let views = [
     Schema.View("items", "SELECT key, value FROM registers"),
     Schema.View("elements", "SELECT key, element FROM members"),
     Schema.View("list_elements", "SELECT key, element, place FROM lists"),
   ]
 
-  /// What a change displaced: enough to take it back.
+  /// An undo record with the state that a change replaced.
   public struct Displaced: Sendable, Hashable {
-    /// Whether the row was there.
+    /// Whether the row existed before the change.
     public var existed = false
-    /// The register's value before.
+    /// The register's previous value.
     public var value: Datum = 0
-    /// The version that wrote the row before.
+    /// The row's previous version.
     public var version = Version(0, 0)
-    /// The version that last changed the set before; (0, 0): none.
+    /// The version of the set's previous change; (0, 0) if there was none.
     public var changed = Version(0, 0)
 
-    /// Nothing was there before.
+    /// Creates the undo record for a row that did not exist.
     public init() {}
   }
 
-  /// Carries out a change.
+  /// Applies a change to a store, and returns its undo record.
   @discardableResult
   public static func apply(
     _ change: Change, _ version: Version, to store: any Store
@@ -123,7 +123,7 @@ public enum Objects {
   /// The version that a row of any of these tables ends with.
   static func version(of row: Row) -> Version { Version(row[row.count - 2], row[row.count - 1]) }
 
-  /// Takes back the last change that was applied and not yet taken back.
+  /// Reverts a change. Changes must be reverted in the reverse order of their application.
   public static func revert(_ change: Change, _ displaced: Displaced, in store: any Store) {
     let before: Row = [displaced.version.major, displaced.version.minor]
     switch change.kind {

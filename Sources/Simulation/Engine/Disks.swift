@@ -5,17 +5,17 @@
 // A server stops at the first sync that fails: what the disk holds then, nobody can say, and to ask again is no help
 // (Rebello et al., "Can Applications Recover from fsync Failures?", 2020, sections 3 and 6).
 
-/// What is wrong with a disk while its server runs.
+/// A fault that delays or breaks the disk syncs of a running server.
 public struct DiskFault: Sendable {
-  /// What becomes of a sync.
+  /// The result of a disk sync.
   public enum Sync: Sendable {
-    /// What was written is kept.
+    /// The sync succeeds, and the writes are durable.
     case done
-    /// The disk says that it is, and keeps nothing: a write cache that lies.
+    /// The disk reports success, but the writes are not durable, as with a volatile write cache.
     case claimed
-    /// An error, and the last commit is not there: no room.
+    /// The sync fails, as on a full disk. The server crashes, and loses the last commit.
     case refused
-    /// An error; what was written is there, or not.
+    /// The sync fails, and the server crashes. The writes may or may not be durable.
     case failed
   }
 
@@ -23,10 +23,12 @@ public struct DiskFault: Sendable {
   let sync: @Sendable (Int) -> Sync
   let delay: @Sendable (Int) -> Duration
 
+  /// Creates a disk fault.
   /// - Parameters:
-  ///   - text: What the disk does, after "the disk of us": "is full". It tells this from what else one fault does to a disk.
-  ///   - sync: What becomes of a sync, by how many this has decided before.
-  ///   - delay: How much longer a sync takes, by the same count.
+  ///   - text: A phrase that follows "the disk of REGION", such as "is full". It also distinguishes the disk faults of
+  ///     one fault.
+  ///   - sync: Returns the result of a sync, given the number of earlier syncs under this fault.
+  ///   - delay: Returns the additional latency of a sync, given the same number.
   public init(
     _ text: String, sync: @escaping @Sendable (Int) -> Sync = { _ in .done },
     delay: @escaping @Sendable (Int) -> Duration = { _ in .zero }
@@ -35,9 +37,9 @@ public struct DiskFault: Sendable {
   }
 }
 
-/// What can become of what a disk holds while its machine is off.
+/// A kind of disk corruption, which is applied while the server is down.
 public enum DiskDamage: String, Sendable, CaseIterable {
-  /// One bit is another.
+  /// One bit is flipped.
   case flippedBit
   /// A write has gone to the wrong place.
   case misdirectedWrite

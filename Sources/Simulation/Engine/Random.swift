@@ -4,14 +4,14 @@
 // pinned test vectors, since Swift's own `Int.random` may change between versions.
 // Integers only: the last bit of a floating-point function differs between machines.
 
-/// One stream of random numbers.
+/// A deterministic random number generator.
 public struct Random: Sendable {
   @usableFromInline var s0: UInt64
   @usableFromInline var s1: UInt64
   @usableFromInline var s2: UInt64
   @usableFromInline var s3: UInt64
 
-  /// The stream of a seed.
+  /// Creates a generator from a seed.
   public init(seed: UInt64) {
     var state = seed
     s0 = Self.splitMix(&state)
@@ -20,7 +20,7 @@ public struct Random: Sendable {
     s3 = Self.splitMix(&state)
   }
 
-  /// The stream of a seed with a name, independent of every stream with another name.
+  /// Creates a named stream of a seed. Streams with different names are independent.
   public init(seed: UInt64, stream name: String) {
     var hash: UInt64 = 0xcbf2_9ce4_8422_2325
     for byte in name.utf8 { hash = (hash ^ UInt64(byte)) &* 0x0000_0100_0000_01b3 }
@@ -93,7 +93,7 @@ public struct Random: Sendable {
     return below(1_000_000_000) < Int(ratio.partsPerBillion)
   }
 
-  /// One element; the array must not be empty.
+  /// Returns a random element. The array must not be empty.
   public mutating func pick<Element>(_ elements: [Element]) -> Element {
     elements[below(elements.count)]
   }

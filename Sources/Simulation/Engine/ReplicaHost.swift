@@ -6,15 +6,15 @@
 
 import Histories
 
-/// What a replica wants done after an input.
+/// The messages, responses and timers that a replica produced for one batch of inputs.
 public struct Effects<Message: Payload>: Sendable {
-  /// What it sends, and to whom.
+  /// The messages sent, with their recipients.
   public let messages: [(message: Message, to: [Region.ID])]
-  /// What it tells clients.
+  /// The responses to clients.
   public let replies: [(request: Request.ID, outcome: Outcome)]
-  /// When it wants to be woken.
+  /// The timers set, with their delays.
   public let timers: [(timer: TimerID, after: Duration)]
-  /// What it wanted done that no replica can do, and what its own `node.assert` found broken.
+  /// The strategy bugs, which are illegal actions and failed calls of `node.assert`.
   public let slips: [String]
 }
 
@@ -34,7 +34,7 @@ public struct ReplicaHost<Member: Replica> {
     self.store = store
   }
 
-  /// A machine by itself, for tests of a strategy: with an empty database in memory and a clock that is right.
+  /// Creates a standalone host for unit tests of a strategy, with an empty in-memory database and an accurate clock.
   ///
   ///     var host = ReplicaHost(strategy, region: 0, in: topology)
   ///     _ = host.handle { $0.start(&$1) }
@@ -51,11 +51,11 @@ public struct ReplicaHost<Member: Replica> {
     replica = strategy.makeReplica(for: Region.ID(region), in: topology)
   }
 
-  /// Gives the replica inputs, which are one batch; what it wrote is on disk when its effects are told.
+  /// Runs one batch of inputs, makes its writes durable, and returns its effects.
   ///
   /// - Parameters:
-  ///   - now: What its clock shows.
-  ///   - input: Calls what the replica is to be given: `start`, `handle`, `receive` or `wake`.
+  ///   - now: The time on the replica's clock.
+  ///   - input: Calls the replica's `start`, `handle`, `receive` or `wake`.
   public mutating func handle(
     at now: Instant = .zero, _ input: (inout Member, inout Node<Member.Message>) -> Void
   ) -> Effects<Member.Message> {

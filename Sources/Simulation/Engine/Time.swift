@@ -2,7 +2,7 @@
 
 /// A point in simulated time: nanoseconds since the run began.
 public struct Instant: Hashable, Comparable, Sendable, Codable {
-  /// Since the world began.
+  /// The nanoseconds since the simulation started.
   public var nanoseconds: Int64
 
   // Constants are computed, not stored: a global of a library is looked up behind a lock.
@@ -10,13 +10,13 @@ public struct Instant: Hashable, Comparable, Sendable, Codable {
 
   /// When the run begins.
   @inlinable public static var zero: Instant { Instant(nanoseconds: 0) }
-  /// After everything.
+  /// An instant that is later than all others.
   @inlinable public static var never: Instant { Instant(nanoseconds: .max) }
 
   @inlinable public static func < (left: Instant, right: Instant) -> Bool {
     left.nanoseconds < right.nanoseconds
   }
-  /// So much later.
+  /// Returns the instant that is later by a duration.
   @inlinable public static func + (left: Instant, right: Duration) -> Instant {
     Instant(nanoseconds: left.nanoseconds &+ right.nanoseconds)
   }
@@ -24,33 +24,32 @@ public struct Instant: Hashable, Comparable, Sendable, Codable {
   @inlinable public static func - (left: Instant, right: Instant) -> Duration {
     Duration(nanoseconds: left.nanoseconds &- right.nanoseconds)
   }
-  /// So much earlier.
+  /// Returns the instant that is earlier by a duration.
   @inlinable public static func - (left: Instant, right: Duration) -> Instant {
     Instant(nanoseconds: left.nanoseconds &- right.nanoseconds)
   }
 }
 
-/// A length of simulated time. Shadows Swift's 128-bit `Duration` on purpose: an event loop that
-/// adds two of them for every message wants one register.
+/// A length of simulated time in 64 bits. It shadows Swift's 128-bit `Duration`, which would slow down the event loop.
 public struct Duration: Hashable, Comparable, Sendable, Codable {
-  /// Negative for the way back.
+  /// The length in nanoseconds, which can be negative.
   public var nanoseconds: Int64
 
   @inlinable public init(nanoseconds: Int64) { self.nanoseconds = nanoseconds }
 
-  /// No time at all.
+  /// A duration of zero.
   @inlinable public static var zero: Duration { Duration(nanoseconds: 0) }
-  /// So many billionths of a second.
+  /// Returns a duration of `count` nanoseconds.
   public static func nanoseconds(_ count: Int64) -> Duration { Duration(nanoseconds: count) }
-  /// So many millionths of a second.
+  /// Returns a duration of `count` microseconds.
   public static func microseconds(_ count: Int64) -> Duration {
     Duration(nanoseconds: count * 1_000)
   }
-  /// So many thousandths of a second.
+  /// Returns a duration of `count` milliseconds.
   public static func milliseconds(_ count: Int64) -> Duration {
     Duration(nanoseconds: count * 1_000_000)
   }
-  /// So many seconds.
+  /// Returns a duration of `count` seconds.
   public static func seconds(_ count: Int64) -> Duration {
     Duration(nanoseconds: count * 1_000_000_000)
   }
@@ -58,24 +57,25 @@ public struct Duration: Hashable, Comparable, Sendable, Codable {
   @inlinable public static func < (left: Duration, right: Duration) -> Bool {
     left.nanoseconds < right.nanoseconds
   }
-  /// Both together.
+  /// Returns the sum of two durations.
   @inlinable public static func + (left: Duration, right: Duration) -> Duration {
     Duration(nanoseconds: left.nanoseconds &+ right.nanoseconds)
   }
-  /// What is left of one without the other; may be negative.
+  /// Returns the difference of two durations, which can be negative.
   @inlinable public static func - (left: Duration, right: Duration) -> Duration {
     Duration(nanoseconds: left.nanoseconds &- right.nanoseconds)
   }
-  /// So many times as long.
+  /// Multiplies a duration by an integer.
   @inlinable public static func * (left: Duration, right: Int) -> Duration {
     Duration(nanoseconds: left.nanoseconds &* Int64(right))
   }
-  /// One part of so many equal ones, rounded towards zero.
+  /// Divides a duration by an integer, rounding towards zero.
   @inlinable public static func / (left: Duration, right: Int) -> Duration {
     Duration(nanoseconds: left.nanoseconds / Int64(right))
   }
 
-  /// So many times as long, rounded down; the longest there is if that is too long. Neither may be negative.
+  /// Returns the duration multiplied by a factor, rounded down. It saturates on overflow. Neither value may be
+  /// negative.
   public func scaled(by factor: Ratio) -> Duration {
     let product = UInt64(nanoseconds).multipliedFullWidth(by: UInt64(factor.partsPerBillion))
     guard product.high < 500_000_000 else { return Duration(nanoseconds: .max) }
@@ -114,16 +114,16 @@ extension Instant: CustomStringConvertible {
 
 /// A fraction in parts per billion: probabilities and clock drift, without floating point.
 public struct Ratio: Hashable, Comparable, Sendable {
-  /// 0 for never, 1,000,000,000 for always.
+  /// The fraction multiplied by 1,000,000,000.
   public var partsPerBillion: Int64
 
-  /// A share in billionths.
+  /// Creates a ratio from parts per billion.
   public init(partsPerBillion: Int64) { self.partsPerBillion = partsPerBillion }
-  /// 0.
+  /// The probability 0.
   public static var never: Ratio { Ratio(partsPerBillion: 0) }
-  /// 1.
+  /// The probability 1.
   public static var always: Ratio { Ratio(partsPerBillion: 1_000_000_000) }
-  /// So many hundredths.
+  /// Returns a ratio of `count` percent.
   public static func percent(_ count: Int64) -> Ratio { Ratio(partsPerBillion: count * 10_000_000) }
   public static func < (left: Ratio, right: Ratio) -> Bool {
     left.partsPerBillion < right.partsPerBillion

@@ -28,7 +28,7 @@ extension Driver {
   ) {}
 }
 
-/// A simulated world.
+/// The simulated servers, network and clocks of one run.
 public struct World: ~Copyable {
   @usableFromInline package let topology: Topology
   /// True time.

@@ -1,8 +1,9 @@
 // Explored states are compared. What cannot differ between two states of a replica costs time there and says nothing.
 
-/// What is the same in every state of a replica: its options, its tables, its region.
+/// Marks a property that is the same in every state of a replica, such as its options. Model checking ignores it when
+/// it compares states.
 @propertyWrapper public struct Constant<Value: Sendable>: Hashable, Sendable {
-  /// What was there when the replica was made.
+  /// The value with which the replica was created.
   public let wrappedValue: Value
 
   @inlinable public init(wrappedValue: Value) { self.wrappedValue = wrappedValue }

@@ -2,7 +2,8 @@
 
 import Histories
 
-/// All that clients with short programs can bring about, whatever order messages come in and whether they come at all.
+/// The input of a model-checking search, which runs short client programs under different orders and losses of
+/// messages.
 public struct ExplorationPlan {
   /// A client's operations, one after another, and the region that it asks.
   @usableFromInline package struct Client {
@@ -78,7 +79,7 @@ public struct ExplorationPlan {
   }
 }
 
-/// What came out.
+/// The result of a model-checking search.
 public struct Exploration: Sendable {
   @usableFromInline package enum Ending: Sendable {
     /// There are no other states within the limits.

@@ -9,28 +9,28 @@ public protocol Fault: Sendable {
   static var name: String { get }
   /// One line for `splitbrain list faults` and the schema.
   static var summary: String { get }
-  /// An entry as one would write it.
+  /// An example entry for a scenario's `faults`.
   static var example: String { get }
-  /// Whether it is over at once, so that `for` means nothing.
+  /// Whether the fault is instantaneous, so that `for` does not apply.
   static var isInstant: Bool { get }
-  /// Whether it only means something where clients are directed by a `traffic` section.
+  /// Whether the fault requires a `traffic` section, which routes the clients.
   static var needsTraffic: Bool { get }
-  /// Whether it only means something where regions have app tiers: a `capacity` section.
+  /// Whether the fault requires a `capacity` section, which gives the regions app tiers.
   static var needsCapacity: Bool { get }
-  /// Whether health checks of a region may come out otherwise by it: what a failover goes back to.
+  /// Whether the fault can change the results of a region's health checks, and so be the cause of a failover.
   static var concernsChecks: Bool { get }
 
-  /// Reads its entry: the key named like the fault, and what belongs to it. When it happens is read
-  /// by someone else. Says what is wrong through `options`.
+  /// Reads the key with the fault's name and its other options, and reports errors through `options`. The caller reads
+  /// the timing keys.
   init(_ options: inout Options)
 
-  /// What happens while the fault is active, and what undoes it at the window's end.
+  /// Returns the actions of one occurrence, including those that heal the fault at the end of its window.
   ///
   /// - Parameters:
-  ///   - window: From when until when, in the time that packets and actions have.
+  ///   - window: The start and end of the occurrence, counted from boot.
   ///   - topology: The regions and their links.
-  ///   - random: The stream of this occurrence alone.
-  ///   - tags: Gives numbers that are unique in the run.
+  ///   - random: A random number generator for this occurrence alone.
+  ///   - tags: A source of numbers that are unique in the run.
   func actions(
     in window: Range<Instant>, on topology: Topology, _ random: inout Random, _ tags: inout Tags
   ) -> [TimedAction]
@@ -43,9 +43,9 @@ extension Fault {
   public static var concernsChecks: Bool { false }
 }
 
-/// Every kind of fault there is.
+/// The registry of built-in faults.
 public enum Faults {
-  /// All that scenarios know without a catalog of their own.
+  /// All built-in kinds of fault.
   public static let all: [any Fault.Type] = [
     Partition.self, Isolation.self, MajoritiesRing.self, Bridge.self, PartialMesh.self,
     OneWayCut.self, CutAfterMessage.self,
@@ -62,14 +62,14 @@ public enum Faults {
   ]
 }
 
-/// Hands out the numbers under which rules are removed and primaries remembered.
+/// A source of unique numbers, by which a later action refers to a packet rule or to a former primary.
 public struct Tags: Sendable {
   private var next: Int
 
-  /// Numbers from `first` on.
+  /// Creates a source whose numbers start at `first`.
   public init(from first: Int = 1) { next = first }
 
-  /// A number that this value has not given before.
+  /// Returns the next unused number.
   public mutating func fresh() -> Int {
     defer { next += 1 }
     return next
@@ -100,7 +100,7 @@ extension Topology {
 }
 
 extension Range<Instant> {
-  /// A packet rule for this long.
+  /// Returns the actions that install a packet rule at the start of this window, and remove it at the end.
   public func install(_ rule: any PacketRule, on wire: Wire, _ tags: inout Tags) -> [TimedAction] {
     let tag = tags.fresh()
     return [

@@ -2,13 +2,13 @@
 
 import Histories
 
-/// Which region an action hits.
+/// The region to which a fault action applies.
 public enum Target: Sendable, Hashable {
   case region(Region.ID)
-  /// Whoever takes itself for the primary when the action happens (else the first region), and
-  /// remembered under a number for the action that undoes it.
+  /// The region that acts as primary at the time of the action, or else the first region. It is stored under the tag
+  /// `remember`, for the action that heals the fault.
   case primary(remember: Int)
-  /// The region remembered under a number.
+  /// The region that an earlier `primary(remember:)` stored under this tag.
   case remembered(Int)
 }
 
@@ -21,7 +21,7 @@ public enum Wire: Sendable, Hashable {
   case clients(of: Target)
 }
 
-/// One thing done to the world.
+/// A primitive action from which faults are built.
 public enum FaultAction: Sendable {
   /// Installs a packet rule under a tag that is unique in the run.
   case install(any PacketRule, on: Wire, tag: Int)
@@ -29,22 +29,22 @@ public enum FaultAction: Sendable {
   case remove(tag: Int)
   case crash(Target)
   case restart(Target)
-  /// What the disk of a machine holds that is off changes.
+  /// Corrupts the disk of a server that is down.
   case damage(Target, DiskDamage)
-  /// Something is wrong with a disk, and is right again.
+  /// Starts a disk fault, which `mendDisk` ends.
   case spoilDisk(Target, DiskFault)
   case mendDisk(Target, DiskFault)
   case pause(Target)
   case resume(Target)
   /// Sets a wall clock forward or back.
   case stepClock(Target, by: Duration)
-  /// Makes a clock run so much faster or slower than it does by itself; 0 ends it.
+  /// Adds a drift rate to a clock's own drift. A rate of 0 ends the added drift.
   case driftClock(Target, Ratio)
-  /// An operator's order.
+  /// Sends an operator's command to a region.
   case command(Command, Target)
-  /// An operator orders so many replicas of a region's app tier.
+  /// Requests a number of replicas for a region's app tier.
   case scale(Region.ID, to: Int)
-  /// Something around the replicas goes wrong, and is right again.
+  /// Starts a fault outside the database.
   case begin(Disturbance)
   case end(Disturbance)
 }
@@ -79,41 +79,41 @@ extension FaultAction {
   }
 }
 
-/// What can go wrong around the replicas.
+/// A fault outside the database, such as in traffic routing or an app tier.
 public enum Disturbance: Sendable, Hashable {
   case traffic(TrafficFault)
   case capacity(Impairment, of: Region.ID)
 }
 
-/// What can happen to health checks and records: carried out by whoever directs the clients.
+/// A fault of health checks or DNS, which the traffic router applies.
 public enum TrafficFault: Sendable, Hashable {
-  /// Checks of a region report this, whatever they find.
+  /// Health checks report this status for the region, whatever its real state.
   case lyingChecks(Region.ID, healthy: Bool)
-  /// An operator takes a region out of the records, whatever checks say.
+  /// An operator removes the region from the DNS records, whatever its health.
   case away(from: Region.ID)
-  /// One that applies record plans is held up between looking and applying.
+  /// A DNS plan enactor stalls between its check and its write, so that it applies a stale plan.
   case heldUpPlan
   /// Name servers do not answer.
   case deafNameServers
 }
 
-/// What can happen to a region's app tier: carried out by whoever admits requests there.
+/// A fault of a region's app tier.
 public enum Impairment: Sendable, Hashable {
-  /// Nobody takes orders for replicas and machines; those that run go on.
+  /// The control plane is down, so the tier cannot scale. Running replicas continue to serve.
   case noControlPlane
-  /// One of its zones is gone, with the replicas and machines there.
+  /// One zone fails, with its replicas and machines.
   case lostZone
 }
 
 /// An action with its time.
 public struct TimedAction: Sendable {
-  /// When, counted from boot.
+  /// The time of the action, counted from boot.
   public let at: Instant
-  /// What is done to the world.
+  /// The action to apply.
   public let action: FaultAction
   /// If it is set, the world gives this order in place of the action.
   package internal(set) var order: LinkOrder?
-  /// An action and its time.
+  /// Creates an action that applies at the given time.
   public init(_ at: Instant, _ action: FaultAction) {
     self.at = at
     self.action = action

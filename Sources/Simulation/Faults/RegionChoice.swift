@@ -2,19 +2,19 @@
 // for each occurrence; `primary` only when the action happens, since nobody knows it before.
 // The name of a cloud region selects all of its zones. Where only one node can be meant, a region with several zones is an error.
 
-/// Whom a fault hits.
+/// The regions that a fault affects.
 public enum RegionChoice: Sendable, Hashable {
   case some([Region.ID])
   case word(Word)
 
-  /// Words that stand for regions; no region may be called so.
+  /// Keywords that select regions. A region cannot have one of these names.
   public enum Word: String, Sendable, Hashable, CaseIterable {
-    /// One region, drawn.
+    /// One random region.
     case any
     case all
-    /// Whoever takes itself for the primary at that moment.
+    /// The region that acts as primary when the fault starts.
     case primary
-    /// As many regions as are fewer than half, drawn.
+    /// A random minority of the regions, of the largest possible size.
     case minority
   }
 
@@ -35,7 +35,8 @@ public enum RegionChoice: Sendable, Hashable {
     }
   }
 
-  /// One region, for faults that need to know it in advance.
+  /// Returns the first named region, or a random region for a keyword. Use it if a fault needs its region before the
+  /// run starts.
   public func region(in topology: Topology, _ random: inout Random) -> Region.ID {
     if case .some(let regions) = self, let first = regions.first { return first }
     return random.pick(topology.ids)
@@ -63,7 +64,7 @@ struct Aim {
   }
 }
 
-/// Which links between regions a fault on the wire is about.
+/// The links between regions that a network fault affects.
 public enum LinkChoice: Sendable, Hashable {
   case all
   case between(Region.ID, Region.ID)
@@ -83,7 +84,7 @@ extension [LinkChoice] {
 }
 
 extension Options {
-  /// A region, a list of regions (if `many`), or one of some words.
+  /// Reads an option that is a region or one of `words`. With `many`, it can also be a list of regions.
   public mutating func regions(
     _ name: String, or words: [RegionChoice.Word], many: Bool = false, _ about: String
   ) -> RegionChoice {
@@ -191,7 +192,7 @@ extension Options {
     return nil
   }
 
-  /// Reports a fault that this topology is too small for.
+  /// Reports an error at the option `name` if the scenario has fewer than `least` regions.
   public func needs(_ least: Int, _ name: String) {
     guard topology.count > 0, topology.count < least else { return }
     reject(

@@ -11,9 +11,9 @@ import Histories
 public struct Link: Sendable {
   /// A link's number in its network.
   public struct ID: Hashable, Sendable {
-    /// Its place among a network's links.
+    /// The index among the network's links.
     public let index: Int
-    /// The link at a place; `Topology.link(from:to:)` knows it.
+    /// Creates an identifier from an index. For the link between two regions, use `Topology.link(from:to:)`.
     public init(_ index: Int) { self.index = index }
   }
 

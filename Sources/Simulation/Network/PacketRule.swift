@@ -1,19 +1,19 @@
 // Faults on the wire: rules that look at each packet of a link and speak first or pass.
 
-/// What becomes of a packet.
+/// A packet rule's decision about one packet.
 public enum Fate: Sendable, Hashable {
-  /// This rule has nothing to say.
+  /// The rule does not affect the packet, and the next rule decides.
   case pass
   case drop
-  /// It arrives so much later; nothing arrives earlier than it would.
+  /// The packet arrives later by this duration. A rule cannot make it arrive earlier.
   case delay(Duration)
-  /// A second copy arrives so much later than the first.
+  /// A copy arrives this long after the original.
   case duplicate(after: Duration)
 }
 
-/// One packet on its way.
+/// A packet in flight.
 public struct Packet: Sendable {
-  /// The way that it takes.
+  /// The link that carries the packet.
   public let link: Link.ID
   /// When it left its sender, counted from boot.
   public let sentAt: Instant
@@ -23,16 +23,16 @@ public struct Packet: Sendable {
   var label = ""
 }
 
-/// A rule about packets; the first installed rule that does not pass decides.
+/// A rule that drops, delays or duplicates packets. The first installed rule that does not return `pass` decides.
 public protocol PacketRule: Sendable {
-  /// Whether it is a cut: then packets in flight are lost too.
+  /// Whether the rule is a partition, which also drops the packets in flight.
   var isCut: Bool { get }
   mutating func judge(_ packet: Packet, _ random: inout Random) -> Fate
 }
 
 /// Drops everything: a partition.
 public struct Cut: PacketRule {
-  /// A rule for whatever it is installed on.
+  /// Creates a rule that drops every packet.
   public init() {}
   public var isCut: Bool { true }
   public func judge(_ packet: Packet, _ random: inout Random) -> Fate { .drop }
@@ -40,9 +40,10 @@ public struct Cut: PacketRule {
 
 /// Drops some packets.
 public struct Lose: PacketRule {
-  /// Of how many packets it happens to.
+  /// The probability that a packet is dropped.
   public let share: Ratio
-  /// - Parameter share: How many of the packets are lost.
+  /// Creates a rule for packet loss.
+  /// - Parameter share: The probability that a packet is dropped.
   public init(_ share: Ratio) { self.share = share }
   public var isCut: Bool { false }
   public func judge(_ packet: Packet, _ random: inout Random) -> Fate {
@@ -52,9 +53,9 @@ public struct Lose: PacketRule {
 
 /// Delivers some packets twice, the copy up to `within` later.
 public struct Duplicate: PacketRule {
-  /// How many packets it happens to.
+  /// The probability that a packet is duplicated.
   public let share: Ratio
-  /// How long after the first copy the second may come.
+  /// The maximum delay between the original and its copy.
   public let within: Duration
   public init(_ share: Ratio, within: Duration) {
     self.share = share
@@ -68,9 +69,9 @@ public struct Duplicate: PacketRule {
 
 /// Delays some packets by a random time, so that later ones overtake them.
 public struct Delay: PacketRule {
-  /// How many packets it happens to.
+  /// The probability that a packet is delayed.
   public let share: Ratio
-  /// How much longer they take.
+  /// The range from which the added delay is drawn.
   public let by: ClosedRange<Duration>
   public init(_ share: Ratio, by: ClosedRange<Duration>) {
     self.share = share

@@ -2,19 +2,19 @@
 // about, and gives its value; the same calls against an empty map describe the options for
 // `splitbrain list`, and make the JSON Schema. So an option exists in one place only.
 
-/// An option as its reader declared it.
+/// The declaration of an option, which `Options` records when the option is read.
 public struct OptionField: Sendable {
-  /// What may stand there.
+  /// The type of an option's value.
   public enum Kind: Sendable, Equatable {
     case integer, duration, ratio, flag, text, region
     case choice([String])
     case other(String)
   }
-  /// As scenarios write it.
+  /// The option's key in a scenario.
   public let name: String
-  /// What may stand there.
+  /// The type of an option's value.
   public let kind: Kind
-  /// As it would be written; nil if it has none.
+  /// The default value in scenario syntax; nil if there is none.
   public let fallback: String?
   /// One sentence for help and listings.
   public let about: String
@@ -27,14 +27,14 @@ public struct OptionField: Sendable {
   }
 }
 
-/// A map of settings being read.
+/// A reader for a map of settings. It validates and declares each option that is read, and collects the errors.
 public struct Options {
   /// The regions of the scenario, for options that name one.
   public let topology: Topology
   package let problems: Problems
   package let mark: Mark
   private let entries: [Setting.Entry]
-  /// What has been asked for so far.
+  /// The options that have been declared so far.
   public private(set) var fields: [OptionField] = []
   /// Names that are right but read elsewhere.
   private var foreign: [String]
@@ -55,7 +55,7 @@ public struct Options {
     }
   }
 
-  /// An empty map: everything at its default.
+  /// Returns a reader without settings, so that every option has its default.
   public static func defaults(in topology: Topology) -> Options {
     Options(Setting(.map([])), topology: topology, problems: Problems())
   }
@@ -72,7 +72,7 @@ public struct Options {
   /// Whether a name is set.
   public func has(_ name: String) -> Bool { entries.contains { $0.name == name } }
 
-  /// The setting under a name, for readers of shapes that have no call of their own here.
+  /// Returns an option's raw setting, for types that have no reading method; nil if the option is not set.
   public mutating func setting(_ name: String, _ kind: String = "", _ about: String) -> Setting? {
     declare(name, .other(kind), nil, about)
     return entry(name)
@@ -156,7 +156,7 @@ public struct Options {
     }
   }
 
-  /// Reads one of some names.
+  /// Reads a case of an enumeration by its raw value.
   public mutating func choice<Choice>(
     _ name: String, default fallback: Choice, _ about: String
   ) -> Choice where Choice: RawRepresentable & CaseIterable, Choice.RawValue == String {
@@ -195,13 +195,13 @@ public struct Options {
     return entry(name).flatMap { region($0) } ?? fallback
   }
 
-  /// A map inside this one.
+  /// Returns a reader for a nested map; nil if the option is not set.
   public mutating func section(_ name: String, _ about: String) -> Options? {
     declare(name, .other("map"), nil, about)
     return entry(name).map { Options($0, topology: topology, problems: problems) }
   }
 
-  /// Reports that two options do not go together, or the like, where `name` stands.
+  /// Reports a validation error at the option `name`, or at the map if that option is not set.
   public func reject(_ name: String, _ message: String) {
     problems.report(entry(name)?.mark ?? mark, message)
   }
@@ -213,7 +213,7 @@ public struct Options {
     if !condition, has(name) { reject(name, "\(name) has no effect without \(need)") }
   }
 
-  /// Reports every name that nobody asked for. Call it last.
+  /// Reports each key that was not read as unknown. Call it after reading all options.
   public func finish() { finish(among: []) }
 
   /// The same where several kinds read such a map, each its own options: says whose a name is.

@@ -3,11 +3,11 @@
 // floating point.
 
 extension Duration {
-  /// A year: the longest that a scenario may say.
+  /// One year, which is the longest duration that a scenario can specify.
   public static let longest = Duration.seconds(365 * 24 * 3600)
 }
 
-/// Readers of quantities; each reports what is wrong and then gives nil.
+/// Parses and formats quantities, such as durations and shares.
 public enum Quantity {
   package static let durationUnits: [(String, Int64)] = [
     ("ns", 1), ("us", 1_000), ("ms", 1_000_000), ("s", 1_000_000_000), ("m", 60_000_000_000),
@@ -172,7 +172,8 @@ public enum Quantity {
     return degrees
   }
 
-  /// A share as it would be written: 99.9%, and 200ppm below a thousandth.
+  /// Returns a ratio in scenario syntax, such as `99.9%`. A ratio below 0.1 % is in parts per million, such as
+  /// `200ppm`.
   public static func text(_ ratio: Ratio) -> String {
     let parts = ratio.partsPerBillion
     let (name, unit): (String, Int64) =

@@ -17,7 +17,7 @@ package struct Mark: Hashable, Comparable, Sendable {
   }
 }
 
-/// A scalar, a list or a map, with its place.
+/// A scalar, a list or a map in a scenario, with its source location.
 public struct Setting: Sendable {
   package enum Content: Sendable {
     /// Text as written; `quoted` if it stood in quotes.
