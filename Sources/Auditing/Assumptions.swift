@@ -31,7 +31,7 @@ public struct AuditAssumptions: Sendable, Equatable {
   /// These transaction types run at serializable.
   public var serializable: [String] = []
 
-  /// No assumption.
+  /// Creates an empty set of assumptions.
   public init() {}
 
   /// Each list with its option, which is also its key in a plan.

@@ -5,7 +5,7 @@ import Running
 import SQLSyntax
 import ScenarioFile
 
-/// What to audit a schema against.
+/// The presets, assumptions and optional inputs of an audit.
 public struct AuditOptions: Sendable {
   /// The presets to test. Without any, two that fit the schema's dialect are used.
   public var presets: [String] = []
@@ -39,7 +39,7 @@ public struct AuditOptions: Sendable {
 ///     let audit = try Audit(SchemaSource(paths: ["schema.sql"]), options, catalog: .standard)
 ///     print(audit.verdict, audit.hazards.map(\.subject))
 public struct Audit: Sendable {
-  /// The answer in a few words.
+  /// The overall result of an audit.
   public enum Verdict: String, Sendable, CaseIterable {
     case ready
     case readyUnderAssumptions = "ready under the stated assumptions"
@@ -50,19 +50,19 @@ public struct Audit: Sendable {
 
   /// The options, with the names of the presets that were used.
   public internal(set) var options: AuditOptions
-  /// One for each test and preset.
+  /// The results of the schema's tests, with one finding for each test and preset.
   public internal(set) var findings: [AuditFinding] = []
-  /// One for each preset and each pair of transaction types that write.
+  /// The results of the log's tests, with one finding for each preset and pair of transaction types that write.
   public internal(set) var pairs: [AuditFinding] = []
   /// The types of the log's transactions, the most frequent first.
   public internal(set) var transactionTypes: [TransactionType] = []
-  /// Nil without a log.
+  /// How much of the log was replayed; nil without a log.
   public internal(set) var coverage: LogCoverage?
-  /// What has become of each part of the input.
+  /// The record of which parts of the input were tested, were irrelevant or are gaps.
   public internal(set) var ledger: AuditLedger = AuditLedger()
-  /// What could not be tested.
+  /// The parts of the input that could not be tested.
   public var gaps: [AuditGap] { ledger.gaps }
-  /// What needs care, without changing the verdict.
+  /// Advice that does not change the verdict.
   public internal(set) var warnings: [AuditWarning] = []
   /// With a log, where its transactions that write may run. Those with a hazard count for the single writer.
   public internal(set) var writingTransactions: WritingTransactions?
@@ -100,7 +100,7 @@ public struct Audit: Sendable {
     }
   }
 
-  /// The verdict for a check of a change: only what the baseline lacks counts.
+  /// The result for CI, in which only hazards and gaps that the baseline lacks count.
   public var validity: Validity { validity(withBaseline: true) }
 
   /// The one place where an audit passes.

@@ -4,15 +4,15 @@
 public struct AuditTrial: Sendable {
   /// Whether a result counts towards the verdict.
   public enum Status: String, Sendable, CaseIterable {
-    /// It counts.
+    /// The result counts towards the verdict.
     case open
-    /// It counts, but the baseline has it too.
+    /// The result counts towards the verdict, but is already in the baseline.
     case known
-    /// No logged transaction makes its writes.
+    /// No logged transaction makes the writes of this case.
     case unreachable
     /// A discarded write that the user accepts.
     case accepted
-    /// An assumption rules out its writes.
+    /// An assumption rules out the writes of this case.
     case ruledOut = "ruled out"
   }
 
@@ -29,11 +29,11 @@ public struct AuditTrial: Sendable {
   }
 
   package let race: AuditCase.Race
-  /// What happened.
+  /// The outcome of the case.
   public internal(set) var outcome: AuditOutcome
-  /// Whether that counts.
+  /// Whether the outcome counts towards the verdict.
   public internal(set) var status: Status = .open
-  /// How that was found.
+  /// The method that found the outcome.
   public internal(set) var mechanism: Mechanism = .analysis
   /// The counterexample, or the reason for the outcome.
   public internal(set) var evidence: [String] = []
@@ -78,11 +78,11 @@ public struct AuditFinding: Sendable {
   public let subject: String
   /// The name of the preset.
   public let preset: String
-  /// Its cases. There is at least one.
+  /// The results of the test's cases. There is at least one.
   public internal(set) var trials: [AuditTrial]
   /// The file and the line of the constraint or the table.
   public internal(set) var position: (path: String, line: Int)
-  /// For a hazard, what to change.
+  /// The suggested fix for a hazard.
   public internal(set) var remedy: String?
   /// Nil for a pair.
   package let kind: AuditTest.Kind?
@@ -106,15 +106,15 @@ public struct AuditFinding: Sendable {
 
 /// Something that an audit could not test, and that could change its verdict.
 public struct AuditGap: Sendable {
-  /// Identifies it from audit to audit.
+  /// An identifier that is stable between audits.
   public let id: String
-  /// What was not tested.
+  /// The part of the input that was not tested.
   public let subject: String
   /// Why it was not tested.
   public let reason: String
   /// The file and the line, in the schema or in the log.
   public let position: (path: String, line: Int)
-  /// Whether the baseline has it too.
+  /// Whether the gap is already in the baseline.
   public internal(set) var isKnown: Bool = false
   /// The tables for which a single writer would close it.
   let tables: [Int]
@@ -130,6 +130,6 @@ public struct AuditWarning: Sendable {
   public let presets: [String]
   /// The objects that it concerns.
   public let subjects: [String]
-  /// What happens, and what to do.
+  /// A description of the risk and of its remedy.
   public let advice: String
 }

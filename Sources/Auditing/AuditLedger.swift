@@ -1,8 +1,9 @@
 // The account of everything that an audit was given. Its verdict follows from this and from its hazards.
 
-/// Each line of the log, statement of the schema, option of a design and case of a test, with what has become of it.
+/// An audit's account of its input. Each log line, schema statement, design option and test case is tested, irrelevant
+/// or a gap.
 public struct AuditLedger: Sendable {
-  /// What is counted.
+  /// The kind of input that an entry counts.
   public enum Input: String, Sendable, CaseIterable {
     /// The lines of the log, without a platform's JSON.
     case log
@@ -14,30 +15,30 @@ public struct AuditLedger: Sendable {
     case tests
   }
 
-  /// What has become of a part of the input.
+  /// The way in which the audit treated a part of its input.
   public enum Fate: String, Sendable, CaseIterable {
     case tested
-    /// It cannot change the verdict, for the stated reason.
+    /// The part cannot change the verdict, for the stated reason.
     case irrelevant
-    /// It was not tested, and could change the verdict.
+    /// The part was not tested, and could change the verdict.
     case gap
   }
 
   /// The parts of one input that have the same fate for the same reason.
   public struct Entry: Sendable {
-    /// What is counted.
+    /// The kind of input that an entry counts.
     public let input: Input
-    /// What has become of them.
+    /// Whether the parts were tested, are irrelevant or are gaps.
     public let fate: Fate
-    /// Empty for tested parts.
+    /// The reason why the parts were not tested; empty if they were.
     public let reason: String
-    /// How many there are. It is 0 for a gap that concerns the input as a whole.
+    /// The number of parts. It is 0 for a gap that concerns the input as a whole.
     public fileprivate(set) var count: Int
   }
 
-  /// In the order of the inputs.
+  /// The entries, in the order of the inputs.
   public private(set) var entries: [Entry] = []
-  /// What could not be tested. Each entry with the fate `gap` has at least one.
+  /// The parts that could not be tested. Each entry with the fate `gap` has at least one.
   public internal(set) var gaps: [AuditGap] = []
 
   private var positions: [[String]: Int] = [:]

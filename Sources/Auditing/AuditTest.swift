@@ -107,7 +107,7 @@ struct Experiment: Sendable, Hashable {
   var time: Int64?
 }
 
-/// What happened in a test, from best to worst.
+/// The outcome of a test, ordered from best to worst.
 public enum AuditOutcome: String, Sendable, CaseIterable, Comparable {
   case preserved
   case notTested = "not tested"
@@ -119,7 +119,7 @@ public enum AuditOutcome: String, Sendable, CaseIterable, Comparable {
   case contradicted = "assumption contradicted"
   case cannotReplicate = "cannot replicate"
 
-  /// Whether something broke.
+  /// Whether the outcome is a hazard, which means that it is worse than `notTested`.
   public var isHazard: Bool { self > .notTested }
 
   /// Whether the left outcome is the better one.

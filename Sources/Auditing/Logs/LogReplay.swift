@@ -12,7 +12,7 @@ import Support
 public struct LogCoverage: Sendable {
   /// Transactions that could not be run for one reason.
   public struct Problem: Sendable {
-    /// The line of the first of them.
+    /// The log line of the first such transaction.
     public let line: Int
     /// Why the statement could not be run.
     public let reason: String
@@ -20,17 +20,17 @@ public struct LogCoverage: Sendable {
     public let statement: String
     /// Whether the transactions write.
     public let writes: Bool
-    /// How many there are.
+    /// The number of such transactions.
     public internal(set) var count: Int = 1
   }
 
   /// The number of committed transactions that use the schema.
   public internal(set) var committed: Int = 0
-  /// The number of those that were run.
+  /// The number of committed transactions that were replayed.
   public internal(set) var replayed: Int = 0
   /// The number of committed transactions that may write.
   public internal(set) var writing: Int = 0
-  /// The number of those that were run.
+  /// The number of replayed transactions that may write.
   public internal(set) var writingReplayed: Int = 0
   /// The number of transactions that rolled back.
   public internal(set) var rolledBack: Int = 0

@@ -16,7 +16,7 @@ public struct TransactionType: Sendable {
     package let count: Int
   }
 
-  /// Unique within the audit, such as `insert payments`, or `orders#create` from a comment.
+  /// A name that is unique within the audit, such as `insert payments`, or `orders#create` from a comment.
   public let name: String
   /// The most frequent comes first.
   package let variants: [Variant]
@@ -24,12 +24,12 @@ public struct TransactionType: Sendable {
   public let lines: [Int]
   /// Whether it has a statement that writes.
   public let writes: Bool
-  /// Where it may run. It is nil if the type only reads.
+  /// Where transactions of this type may run; nil if they only read.
   public internal(set) var route: Route?
 
   /// The checksum of its most frequent variant.
   public var id: String { variants[0].id }
-  /// The statements of that variant.
+  /// The statements of the most frequent variant.
   public var statements: [String] { variants[0].statements }
 }
 

@@ -9,9 +9,9 @@ public struct AuditPlan: Sendable {
   /// Version 2 adds routes. A plan without any is written as version 1.
   private static let version: Int = 2
 
-  /// The presets for which it was made.
+  /// The presets for which the plan was made.
   public var presets: [String] = []
-  /// Changes to their options, as `strategy.OPTION=value`.
+  /// Changes to the presets' options, as `strategy.OPTION=value`.
   public var settings: [String] = []
   /// Statements to run after the schema.
   public var ddl: String = ""
@@ -89,7 +89,7 @@ public struct AuditPlan: Sendable {
     }
   }
 
-  /// The text of its file.
+  /// The plan as a YAML file.
   public var text: String {
     func comment(_ key: String) -> [String] {
       [""] + (remarks[key] ?? []).map { "# " + $0.oneLine }

@@ -18,15 +18,15 @@ public enum Route: String, Sendable, CaseIterable {
 public struct WritingTransactions: Sendable {
   private var counts: [Route: Int] = [:]
 
-  /// The number of those with a route.
+  /// The number of transactions with this route.
   public internal(set) subscript(route: Route) -> Int {
     get { counts[route] ?? 0 }
     set { counts[route] = newValue }
   }
 
-  /// The number of all.
+  /// The number of transactions on all routes.
   public var total: Int { counts.values.reduce(0, +) }
-  /// The number of those that need no single writer.
+  /// The number of transactions that can run anywhere or in their home region.
   public var free: Int { self[.anywhere] + self[.atHome] }
 }
 
