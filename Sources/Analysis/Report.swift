@@ -2,18 +2,18 @@
 
 import ScenarioFile
 
-/// What `run --format NAME` prints.
+/// A custom output format for `run --format NAME`.
 public protocol Report: SendableMetatype {
-  /// What is typed after `--format`.
+  /// The value of `--format` that selects this report.
   static var name: String { get }
   init()
-  /// Told of each run when it has ended: seed by seed, the variants in their file's order.
+  /// Adds a finished run. Runs arrive by seed, and within a seed in the order of the file's variants.
   mutating func add(_ run: Run)
-  /// What is printed when all have ended; nothing is after Ctrl-C.
+  /// The output, which is printed after the last run. Nothing is printed after Ctrl-C.
   var text: String { get }
 }
 
 extension Catalog {
-  /// The `--format` of `run`, besides the library's.
+  /// The custom formats for `run --format`.
   public var reports: [any Report.Type] { reportTypes.compactMap { $0 as? any Report.Type } }
 }

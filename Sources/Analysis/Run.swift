@@ -6,37 +6,37 @@ import Recordings
 import ScenarioFile
 import Simulation
 
-/// A guarantee or a measure that was judged.
+/// The result of checking one guarantee, invariant or metric in a run.
 public struct Check: Sendable {
-  /// Why it was judged.
+  /// The reason why the check ran.
   public enum Basis: String, Sendable {
-    /// The strategy promises it under its options.
+    /// The strategy promises the guarantee with its current options.
     case promised
-    /// The scenario says what it expects.
+    /// The scenario states the expected result.
     case expected
-    /// Neither: told for information, and decides nothing.
+    /// The result is only reported, and does not affect the run's verdict.
     case observed
   }
-  /// What it is about.
+  /// The kind of property that is checked.
   public enum Subject: String, Sendable {
-    /// A consistency guarantee, or an invariant in SQL: what a design keeps or breaks.
+    /// A consistency guarantee or a SQL invariant.
     case guarantee
-    /// A figure with a limit, or the steps of a runbook.
+    /// A limit on a metric, or the steps of a runbook.
     case figure
-    /// Whether the run proves anything.
+    /// The check that the run is conclusive.
     case evidence
   }
-  /// The guarantee, invariant or figure.
+  /// The name of the guarantee, invariant or metric.
   public let name: String
-  /// What it is about.
+  /// The kind of property that is checked.
   public let subject: Subject
-  /// Why it was judged.
+  /// The reason why the check ran.
   public let basis: Basis
-  /// What should come out: "holds", "violated", "< 30s"; empty if only observed.
+  /// The expected result, such as "holds", "violated" or "< 30s"; empty if the check is only observed.
   public let expectation: String
-  /// What came out, with witnesses.
+  /// The actual result, with its counterexamples.
   public let verdict: Verdict
-  /// Whether it came out as it should; unknown where that cannot be said.
+  /// Whether the result matches the expectation. An expected violation that occurs gives `holds`.
   public let outcome: Validity
 }
 
@@ -48,49 +48,50 @@ public struct Run: Sendable {
   public let variant: String?
   /// The kind of strategy.
   public let strategy: String
-  /// What all of its chance came from.
+  /// The seed from which all randomness of the run was derived.
   public let seed: UInt64
-  /// Over every event, the history and the databases: equal for equal runs, on every machine.
+  /// A hash of all events, the history and the final databases. Equal runs have the same digest on every machine.
   public let digest: String
-  /// Its regions; `history.regions` and `roles` refer to them.
+  /// The run's regions, to which `history.regions` and `roles` refer.
   public let topology: Topology
   /// The kind of workload.
   public let workload: String
-  /// What clients did and were told.
+  /// The clients' operations and their results.
   public let history: History
-  /// All that was judged.
+  /// The results of all checks.
   public let checks: [Check]
-  /// What the strategy promises and this workload cannot tell of.
+  /// The guarantees that the strategy promises and this workload cannot test.
   public let unjudged: [Guarantee]
   /// What the scenario requires of a design. Reports show the results, and `verdict` does not depend on them.
   package let requirements: [Requirement]
-  /// All figures.
+  /// The metrics of a run.
   public let measures: Measures
   /// Discarded changes, stopped links and the outcomes of transactions; nil unless the workload is SQL.
   package let sql: SQLFindings?
-  /// What was done to it.
+  /// The injected faults and their effects.
   public let faults: [FaultReport]
-  /// When the first operation came. Histories and changes of primary count from boot, people from here.
+  /// The time of the first operation. Times in `history` and `roles` count from boot, and reports count from this
+  /// instant.
   public let start: Instant
   /// When clients stopped: after that all faults end, and the regions are compared.
   package let loadEnded: Instant
-  /// Who took itself for the primary, and until when.
+  /// The times at which each region started or stopped acting as primary.
   public let roles: [RoleChange]
   /// The coverage marks that its strategy has reached, each with when that was first.
   package let marks: [String: Instant]
   /// What it would cost; nil if the scenario does not ask.
   package var bill: Bill? { measures.bill }
-  /// How long it took in simulated time.
+  /// The length of the run in simulated time.
   public let simulated: Duration
-  /// How many events the world went through.
+  /// The number of simulation events that were processed.
   public let events: Int
   /// Wall time of the run and of its checks; never part of any verdict.
   public let wallSeconds: Double
-  /// Wall time of its checks.
+  /// The wall time of the checks, in seconds.
   public let checkSeconds: Double
   /// Why the run did not quiesce within its bound; empty if it did.
   public let unfinished: [String]
-  /// Bugs of the testbed that showed up: the verdicts must not be believed.
+  /// Internal errors of Splitbrain during the run. If there are any, the verdicts are unreliable.
   public let defects: [String]
   /// What the strategy's own code did that no replica can: the verdicts are not on what it was meant to be.
   package let slips: [Slip]
@@ -101,8 +102,8 @@ public struct Run: Sendable {
   /// The facts that the evidence for its requirements rests on.
   package var evidence = RunEvidence()
 
-  /// Worst outcome of all checks: holds if everything came out as it should. Unknown if nothing was judged, or if
-  /// a bug of the testbed or a slip of the strategy showed up, whatever the checks say.
+  /// The worst outcome of all checks, which is `holds` if everything was as expected. It is unknown if nothing was
+  /// checked, or if `isBelievable` is false.
   public var verdict: Validity {
     isBelievable ? checks.map(\.outcome).max() ?? .unknown : .unknown
   }
@@ -118,10 +119,10 @@ public struct Run: Sendable {
     checks.contains { $0.name == RunCheck.assumptions.rawValue }
   }
 
-  /// Whether verdicts and figures are of what was to be run.
+  /// Whether the run had no internal error and no strategy bug, so that its verdicts and metrics are reliable.
   public var isBelievable: Bool { defects.isEmpty && slips.isEmpty }
 
-  /// Why the run cannot be believed, a line each: whose slip, in which run, and what.
+  /// One message for each internal error and strategy bug, with the run's name and seed.
   public var complaints: [String] {
     let run = "\(variant ?? scenario), seed \(seed)"
     return defects.map { "internal error in splitbrain: \(run): \($0)" }

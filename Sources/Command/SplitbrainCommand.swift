@@ -5,9 +5,9 @@ import ArgumentParser
 import Foundation
 import Splitbrain
 
-/// The whole command line.
+/// The root command of the `splitbrain` tool.
 public struct SplitbrainCommand: ParsableCommand {
-  /// Its name, help and subcommands.
+  /// The command's name, help text and subcommands.
   public static let configuration = CommandConfiguration(
     commandName: "splitbrain",
     abstract: "Test multi-region replication designs against partitions and outages.",
@@ -64,11 +64,11 @@ public struct SplitbrainCommand: ParsableCommand {
 
   public init() {}
 
-  /// Does what the process was started for, with what the library has.
+  /// Runs the command in the process's arguments, with the standard catalog.
   public static func main() { main(catalog: .standard) }
 
-  /// The same with a catalog of one's own: `run`, `check`, `list` and all others know what is in it. Ends the process if
-  /// something failed, with its status.
+  /// Runs the command in the process's arguments, with a custom catalog for all subcommands. If the command fails, the
+  /// process exits with its status.
   public static func main(catalog: Catalog) {
     let name = URL(fileURLWithPath: CommandLine.arguments.first ?? "").lastPathComponent
     ReplayLine.$tool.withValue(name.isEmpty ? ReplayLine.tool : name) {

@@ -57,7 +57,7 @@ struct ColorOptions: ParsableArguments {
 }
 
 extension HistoryFormat: ExpressibleByArgument {
-  /// Those that can be written; `check` finds out what it reads.
+  /// The names of the formats that can be written. `check` detects the format of its input.
   public static var allValueStrings: [String] { written.map(\.rawValue) }
 }
 

@@ -81,13 +81,13 @@ extension Comparison {
       : ComparisonTable(self, file: "").html(command: "", about: about)
   }
 
-  /// The same report as text.
+  /// The report of `html` as plain text.
   public var text: String {
     hasRequirements
       ? report.text(TextStyle(showsDetails: true)) : ComparisonTable(self, file: "").text
   }
 
-  /// The same report as Markdown.
+  /// The report as Markdown.
   public var markdown: String { ComparisonTable(self, file: "").markdown(command: "") }
 
   /// The limits of the decision: the failures and loads that no run covered, a sentence each.

@@ -7,9 +7,10 @@ import Simulation
 
 /// Runs scenarios.
 public enum Runner {
-  /// One run.
-  /// - Throws: `FileFailure` if a database could not be exported, `StrategyError` if the strategy's schema is none;
-  ///   a bug of ours within the run is told in `Run.defects`, one of the strategy's in `Run.slips`.
+  /// Runs a scenario with one seed, checks its history and computes its metrics.
+  ///
+  /// Internal errors and strategy bugs during the run do not throw. They are listed in `Run.complaints`.
+  /// - Throws: `FileFailure` if a database cannot be exported, or `StrategyError` if the strategy's schema is invalid.
   public static func run(
     _ scenario: Scenario, seed: UInt64, _ options: RunOptions = RunOptions(),
     wallClock: () -> Double = Sweep.wallClock
@@ -37,9 +38,9 @@ public enum Runner {
   }
 }
 
-/// A run, and what was asked for besides.
+/// A finished run, with any additional output that its options requested.
 public struct RunResult: Sendable {
-  /// What came out.
+  /// The run's history, checks and metrics.
   public let run: Run
   /// The digest after every event.
   package let trail: [UInt64]

@@ -6,15 +6,15 @@ import Recordings
 import Running
 import ScenarioFile
 
-/// One run to do.
+/// A scenario and a seed for a `Sweep` to run.
 public struct Job: Sendable {
-  /// What to run.
+  /// The scenario to run.
   public let scenario: Scenario
-  /// With which seed.
+  /// The seed of the run.
   public let seed: UInt64
   /// In which of its futures; nil: the one that the seed gives.
   let branch: Branch?
-  /// One run to come.
+  /// Creates a job.
   public init(scenario: Scenario, seed: UInt64) {
     self.init(scenario, seed, nil)
   }
@@ -24,23 +24,24 @@ public struct Job: Sendable {
   }
 }
 
-/// Carries out jobs on several threads.
+/// Runs jobs in parallel.
 public final class Sweep: Sendable {
   private let jobs: [Job]
   private let options: RunOptions
 
-  /// Runs to come, and how each is made.
+  /// Creates a sweep that runs each job with the same options.
   public init(_ jobs: [Job], _ options: RunOptions) {
     self.jobs = jobs
     self.options = options
   }
 
-  /// Runs all jobs. Returns when all are delivered, or soon after somebody interrupts it: then with what is done.
+  /// Runs the jobs and passes each result to `each`. After an interruption, it returns early with only the finished
+  /// results delivered.
   ///
   /// - Parameters:
-  ///   - threads: How many run at a time.
-  ///   - isInterrupted: Asked often, on the calling thread.
-  ///   - each: Called on the calling thread, in the order of the jobs.
+  ///   - threads: The number of parallel runs.
+  ///   - isInterrupted: Returns true to stop the sweep. It is polled on the calling thread.
+  ///   - each: Receives the results on the calling thread, in the order of the jobs.
   public func run(
     threads: Int, isInterrupted: () -> Bool,
     each: (Job, Result<RunResult, any Error>) throws -> Void
@@ -48,13 +49,14 @@ public final class Sweep: Sendable {
     try run(threads: threads, isInterrupted: isInterrupted, keeping: { $0 }, each: each)
   }
 
-  /// The same, with only a part of each run kept: histories are large, and many wait for a slow one.
+  /// Runs the jobs, and reduces each result before passing it to `each`. This saves memory while results wait for an
+  /// earlier job.
   ///
   /// - Parameters:
-  ///   - threads: How many run at a time.
-  ///   - isInterrupted: Asked often, on the calling thread.
-  ///   - keeping: Called on the threads that run.
-  ///   - each: Called on the calling thread, in the order of the jobs.
+  ///   - threads: The number of parallel runs.
+  ///   - isInterrupted: Returns true to stop the sweep. It is polled on the calling thread.
+  ///   - keeping: Returns the part of a result to retain. It is called on the worker threads.
+  ///   - each: Receives the reduced results on the calling thread, in the order of the jobs.
   public func run<Kept: Sendable>(
     threads: Int, isInterrupted: () -> Bool,
     keeping: @escaping @Sendable (RunResult) throws -> Kept,
@@ -73,12 +75,12 @@ public final class Sweep: Sendable {
       each: { place, result in try each(jobs[place], result) })
   }
 
-  /// Seconds of a clock that only goes forward: for reports on speed, never for a run.
+  /// Returns the seconds of the host's monotonic clock. It is used to report speed, and never affects a run.
   public static func wallClock() -> Double { ProcessInfo.processInfo.systemUptime }
 }
 
 extension Job {
-  /// What a run's end without a result is told as.
+  /// Returns the message for an error that this job threw, as a strategy bug or an internal error.
   public func complaint(_ error: any Error) -> String {
     let run = "\(scenario.variant ?? scenario.name), seed \(seed)"
     if let slip = error as? StrategyError {

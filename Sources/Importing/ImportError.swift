@@ -3,13 +3,13 @@
 
 import Support
 
-/// A plan can not be imported.
+/// An error in a Terraform plan or state that prevents its import.
 public struct ImportError: Error, Sendable, Equatable, CustomStringConvertible {
-  /// Counted from 1.
+  /// The line number, from 1.
   public let line: Int
-  /// Counted from 1, in bytes.
+  /// The column in bytes, from 1.
   public let column: Int
-  /// What is wrong, in a line.
+  /// A one-line description of the error.
   public let message: String
 
   init(_ error: HistoryError) {
@@ -20,7 +20,7 @@ public struct ImportError: Error, Sendable, Equatable, CustomStringConvertible {
     self.init(HistoryError(bytes, at: complaint.offset, complaint.message))
   }
 
-  /// "3:14: message"; callers put the name of the file before it.
+  /// The error as "line:column: message", without the file's name.
   public var description: String { "\(line):\(column): \(message)" }
 }
 

@@ -7,7 +7,7 @@ public protocol MeasuredNetwork: Sendable {
   var name: String { get }
   var regions: [String] { get }
 
-  /// The median round trip, in microseconds; nil where nobody measured.
+  /// Returns the median round-trip time in microseconds; nil if this pair of regions was not measured.
   func roundTripMicroseconds(from: String, to: String) -> Int64?
 }
 

@@ -5,11 +5,11 @@ import Support
 
 /// A scenario made from a plan or state of Terraform, as `terraform show -json` writes them.
 public struct TerraformImport: Sendable {
-  /// What the person who imports decides.
+  /// The user's choices where a plan is ambiguous or incomplete.
   public struct Choices: Sendable {
-    /// The address of the database to take.
+    /// The Terraform address of the database to import.
     public var database: String?
-    /// The address of the record, accelerator or profile to take.
+    /// The Terraform address of the DNS record, accelerator or traffic profile to import.
     public var traffic: String?
     /// The region of providers that have none in the plan. `PROVIDER=REGION` sets one provider's region, and commas separate entries.
     public var region: String?
@@ -24,12 +24,12 @@ public struct TerraformImport: Sendable {
     public let description: String
   }
 
-  /// The scenario file.
+  /// The text of the scenario file.
   public let scenario: String
-  /// What was assumed and what was not mapped, a line each; the scenario's head has them too.
+  /// One line for each assumption and each part that was not mapped. The scenario starts with the same lines.
   public let remarks: [String]
 
-  /// All types that are read, and what becomes of each.
+  /// A text that lists the supported resource types and the mapping of each.
   public static var listing: String {
     let types = Readers.types
     return types.map(\.name).distinct.map { name in
@@ -38,13 +38,13 @@ public struct TerraformImport: Sendable {
     }.joined()
   }
 
-  /// Imports a file.
+  /// Imports the output of `terraform show -json`.
   /// - Parameters:
-  ///   - file: Its bytes.
-  ///   - name: What it is called in the scenario.
-  ///   - choices: What the person who imports decides.
-  ///   - networks: What is measured between regions.
-  /// - Throws: `ImportError` if it can not be read, `ChoiceError` if it has not what was chosen.
+  ///   - file: The contents of the file.
+  ///   - name: The file's name, as the scenario mentions it.
+  ///   - choices: The database, traffic router and regions to use.
+  ///   - networks: The measured latencies between regions.
+  /// - Throws: `ImportError` if the file is invalid, or `ChoiceError` if it lacks a chosen resource.
   public init(
     _ file: [UInt8], named name: String, choices: Choices = Choices(),
     networks: [any MeasuredNetwork]

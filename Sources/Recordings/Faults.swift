@@ -2,22 +2,22 @@
 
 import Simulation
 
-/// A fault as it was carried out.
+/// The timing and the effect of one fault in a run.
 public struct FaultReport: Sendable {
-  /// As scenarios name it.
+  /// The name of the fault's kind, such as `partition`.
   public let kind: String
-  /// As the scenario has it.
+  /// The fault's entry in the scenario.
   public let text: String
-  /// When it first began and last ended, counted from the first operation.
+  /// The start of the first occurrence, relative to the run's first operation.
   public let at: Instant
-  /// When it last ended, counted from the first operation.
+  /// The end of the last occurrence, relative to the run's first operation.
   public let until: Instant
-  /// How often it happened.
+  /// The number of times that the fault occurred.
   public let occurrences: Int
-  /// How much it did: packets dropped or delayed, requests caught, clock readings made wrong.
+  /// The number of effects, such as dropped or delayed packets, interrupted requests or skewed clock readings.
   public let effect: Int
-  /// Whether whoever was to do it took longer than clients worked: then that is what the run shows, not that it had
-  /// no effect.
+  /// Whether the operator's delay lasted beyond the end of the load. Such a fault is not reported as having had no
+  /// effect.
   public let isLate: Bool
   /// Whether it destroyed its regions for good: an `outage` without `for`.
   public let isPermanent: Bool

@@ -1,10 +1,10 @@
 // A strategy bug that prevents a run from starting, or its databases from being read.
 
-/// A slip of a strategy because of which no run could begin.
+/// A strategy bug that prevents a run from starting, such as an invalid schema.
 public struct StrategyError: Error, Sendable, CustomStringConvertible {
   /// The kind of strategy.
   public let strategy: String
-  /// What its code did.
+  /// A description of the bug.
   public let what: String
   public var description: String { "bug in strategy \(strategy): \(what)" }
 

@@ -4,15 +4,16 @@ import Checking
 import ScenarioFile
 import Simulation
 
-/// How to carry out a run. No public option changes what happens in it.
+/// Options for executing and checking a run. No public option changes the simulated events.
 public struct RunOptions: Sendable {
-  /// Which store each region has.
+  /// The storage engine of the regions.
   public enum StoreKind: String, CaseIterable, Sendable { case sqlite, memory }
-  /// Where each region keeps its data.
+  /// The storage engine of the regions.
   public var store = StoreKind.sqlite
-  /// Judge by what clients saw alone.
+  /// Whether checkers use only what clients saw, and ignore the versions that the strategy reports.
   public var blackBox = false
-  /// The folder in which each region's database is left at the end of a run, as a real SQLite file.
+  /// Returns the folder in which to save each region's final database as a SQLite file. If nil, databases are not
+  /// saved.
   public var keepDatabases: (@Sendable (_ scenario: Scenario, _ seed: UInt64) -> String)?
   /// The digest after every event goes here at the end.
   package var keepsTrail = false
@@ -21,8 +22,7 @@ public struct RunOptions: Sendable {
   /// Judge only what a decision rests on: what is promised, expected or required, without what follows from
   /// another promise.
   package var judgesDemandsAlone = false
-  /// Have replicas say after every input whether what must always be so still is; done for one seed in eight in any
-  /// case.
+  /// Whether to check the replicas' invariants after every input. They are always checked for one seed in eight.
   public var checksInvariants = RunOptions.isDebug
   /// Another future from some time on; nil: the one that the seed gives.
   package var branch: Branch?
@@ -47,7 +47,7 @@ public struct RunOptions: Sendable {
   /// Called on the run's thread with the run's name whenever it has advanced.
   package var progress: (@Sendable (_ run: String, RunStage) -> Void)?
 
-  /// Everything is judged, on real databases.
+  /// Creates the default options, with all checks and the SQLite store.
   public init() {}
 
   private static var isDebug: Bool {

@@ -6,21 +6,23 @@ import Histories
 import Simulation
 import Workloads
 
-/// What scenarios can be made of. A program of one's own adds to `standard` and loads scenarios with
-/// the result, or hands it to the whole command line.
+/// The strategies, workloads, faults, checkers and metrics that scenarios can name.
+///
+/// To use custom parts, add them to `standard`, and pass the result to `Scenario.load` or
+/// `SplitbrainCommand.main(catalog:)`.
 public struct Catalog: Sendable {
-  /// The `strategy: {kind: ...}` of a scenario.
+  /// The strategies that `strategy: {kind: ...}` can name.
   public let strategies: [any Strategy.Type]
-  /// The `workload: {kind: ...}` of a scenario.
+  /// The workloads that `workload: {kind: ...}` can name.
   public let workloads: [any Workload.Type]
-  /// The entries of a scenario's `faults`.
+  /// The kinds of fault that `faults:` can name.
   public let faults: [any Fault.Type]
-  /// Checkers besides those that the library's workloads name. Their names are guarantees that scenarios can
-  /// expect and strategies can promise: then they judge, whatever the workload.
+  /// The custom checkers. Each name is a guarantee, which is checked with any workload if the scenario expects it or
+  /// the strategy promises it.
   public let checkers: [any Checker.Type]
-  /// What scenarios can expect or require, and reports tell: the library's figures, then those that were added.
+  /// The metrics for expectations, requirements and reports. Built-in metrics come first.
   public package(set) var figures: [Measure]
-  /// The `--input` of `check`, besides the library's formats.
+  /// The custom history formats for `check --input`.
   public package(set) var readers: [any HistoryReader.Type] = []
   /// The types behind `reports`. Their protocol belongs to Analysis, which depends on this module.
   package var reportTypes: [Any.Type] = []
@@ -52,7 +54,7 @@ public struct Catalog: Sendable {
   /// The figure of that name.
   package func figure(named name: String) -> Measure? { figures.first { $0.name == name } }
 
-  /// All that a scenario can expect to hold: the library's guarantees, then those of `checkers`.
+  /// The guarantees that `expect:` can name. Built-in guarantees come first, and then those of `checkers`.
   public var guarantees: [Guarantee] {
     Guarantee.all + Guarantee.ofSQL.map(\.guarantee) + ownGuarantees
   }

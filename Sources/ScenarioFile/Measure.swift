@@ -4,15 +4,15 @@
 import Histories
 import Simulation
 
-/// A figure of a run. Two are the same if their names are.
+/// The definition of a metric. Two metrics are equal if their names are equal.
 public struct Measure: Sendable, Hashable {
-  /// As scenarios and reports have it.
+  /// The metric's name in scenarios and reports.
   public let name: String
-  /// What it counts.
+  /// The unit of a metric's values.
   public let unit: Unit
-  /// Whether more of it is better: a requirement is then the least that it may be.
+  /// Whether higher values are better. If so, a requirement on the metric is a lower bound.
   public let isBetterHigher: Bool
-  /// What it means, in a sentence or two.
+  /// The definition that `splitbrain explain` prints.
   public let definition: String
   /// What a scenario must have for the metric to exist.
   package let prerequisite: Prerequisite?
@@ -45,16 +45,16 @@ public struct Measure: Sendable, Hashable {
   public static func == (left: Measure, right: Measure) -> Bool { left.name == right.name }
   public func hash(into hasher: inout Hasher) { hasher.combine(name) }
 
-  /// What a figure counts.
+  /// The unit of a metric's values.
   public enum Unit: Sendable, Hashable {
     /// Seconds.
     case time
-    /// From 0 to 1.
+    /// A fraction from 0 to 1.
     case share
-    /// A share, and there may be more than all.
+    /// A fraction of capacity, which can exceed 1.
     case load
     case count
-    /// So many a second.
+    /// Events per second.
     case rate
     /// US dollars.
     case money
@@ -69,7 +69,7 @@ public struct Measure: Sendable, Hashable {
       }
     }
 
-    /// What people count in, as JSON names it.
+    /// The unit's name in JSON.
     public var name: String {
       switch self {
       case .time: "s"

@@ -16,7 +16,7 @@ public struct Requirement: Sendable, Hashable {
   }
 
   package let subject: Subject
-  /// As reports name it: "rto <= 5m".
+  /// The requirement as reports print it, such as "rto <= 5m".
   public private(set) var text: String
   /// The kind of failure under which it replaces the scenario's requirement; nil if it is under `requirements:`.
   public private(set) var failure: FailureMode.Kind?

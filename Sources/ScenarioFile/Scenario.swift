@@ -5,13 +5,13 @@ import Relational
 import Simulation
 import Support
 
-/// What to run, under which conditions, and what should come out.
+/// A validated test, with its regions, network, strategy, workload, faults and expected results.
 public struct Scenario: Sendable {
-  /// As its file has it.
+  /// The scenario's name.
   public internal(set) var name = ""
-  /// One or two sentences on what it shows.
+  /// A short description of what the scenario shows.
   public internal(set) var about = ""
-  /// Which of its file's variants it is.
+  /// The variant's name; nil if the file has no variants.
   public internal(set) var variant: String?
   /// The published failure that it reproduces, if it belongs to the catalogue.
   package internal(set) var bug: KnownBug?
@@ -19,9 +19,9 @@ public struct Scenario: Sendable {
   package internal(set) var preset: Preset?
   /// The preset that its strategy comes from.
   package internal(set) var presetUse: PresetUse?
-  /// The first seed that it runs with.
+  /// The default seed, which is also the first of several seeds.
   public var seed: UInt64 = 1
-  /// Its regions.
+  /// The scenario's regions.
   public internal(set) var topology = Topology([])
   package internal(set) var network: NetworkPlan
   package internal(set) var machine: Machine
@@ -36,9 +36,9 @@ public struct Scenario: Sendable {
   package internal(set) var traffic: TrafficPlan?
   /// What regions' app tiers can serve; nil: whatever comes.
   package internal(set) var capacity: CapacityPlan?
-  /// How long clients work and faults happen.
+  /// The length of the load phase, during which faults are injected.
   public internal(set) var duration: Duration
-  /// After the faults are healed: how long the regions may take to come to rest.
+  /// How long the run waits without progress for the regions to quiesce, after the faults have healed.
   public internal(set) var settle: Duration
   /// Take some out and the others do just what they did.
   package var faults: [FaultPlan]
@@ -60,18 +60,17 @@ public struct Scenario: Sendable {
   package internal(set) var statedDuration: Duration?
   /// Whether the client pool was enlarged so that it does not limit the load.
   package internal(set) var hasSpareClients: Bool = false
-  /// What it was made of, and who judges it.
+  /// The catalog from which the scenario's parts and checkers come.
   public internal(set) var catalog: Catalog
-  /// The tree it was decoded from, overrides included: to write it back.
+  /// The settings from which the scenario was decoded, including overrides.
   public internal(set) var source: Setting
   /// The file's bytes, as they were read.
   package internal(set) var text: [UInt8] = []
 
-  /// Whether it is the safe side of a catalogue scenario.
+  /// Whether this is the fixed configuration of a known bug.
   public var isTwin: Bool { bug != nil && variant == Variant.twin }
 
-  /// Whether a client may ask one region now and another later: what a strategy promises to clients
-  /// that stay is then not promised.
+  /// Whether a client can change regions during a run. See `Guarantee.toMovingClients(_:)` for the effect on promises.
   public var clientsMove: Bool { traffic?.clientsMove ?? false || workload.load.roams }
 
   /// Whether something is expected or required of a figure.
@@ -90,7 +89,7 @@ public struct Scenario: Sendable {
         where: limits)
   }
 
-  /// What is allowed and hardly meant, a line each.
+  /// One message for each setting that is valid but probably unintended.
   public var warnings: [String] {
     // A managed product's options are not the user's to change.
     let isManaged = presetUse?.preset.isManaged == true
@@ -132,7 +131,7 @@ public struct Scenario: Sendable {
     return warnings + (capacity?.warnings ?? []) + weightWarnings + (traffic?.rareCaches ?? [])
   }
 
-  /// Its name, and its variant's.
+  /// The scenario's name, followed by the variant's name if there is one.
   public var title: String { variant.map { "\(name) / \($0)" } ?? name }
 
   /// Decodes and validates a file's text. `Scenario.load` documents the parameters.

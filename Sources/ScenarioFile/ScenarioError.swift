@@ -2,13 +2,13 @@
 
 import Simulation
 
-/// Everything that is wrong with a scenario file.
+/// All validation errors of a scenario file.
 public struct ScenarioError: Error, CustomStringConvertible {
   /// The file's name as it was given.
   public let file: String
   /// In the order of their places, each once.
   package let problems: [Problem]
-  /// The overrides of the command line; a problem in one of them has line 0 and its number.
+  /// The `--set` overrides. An error in an override is located by line 0 and the override's number.
   public let overrides: [String]
 
   package init(file: String, problems: [Problem], overrides: [String] = []) {
@@ -19,10 +19,10 @@ public struct ScenarioError: Error, CustomStringConvertible {
     self.problems = distinct
   }
 
-  /// The most problems that are told.
+  /// The maximum number of errors that `lines` lists.
   public static let most = 100
 
-  /// A line for each problem: `file:line:column: message`; of very many the first.
+  /// The first `most` errors, each as `file:line:column: message`. A last line counts any others.
   public var lines: [String] {
     let told = problems.prefix(Self.most).map { line(for: $0) }
     let left = problems.count - told.count

@@ -7,8 +7,8 @@ import Simulation
 extension Scenario {
   /// Reads a scenario file.
   ///
-  /// - Returns: The scenario, or one for each variant, in the file's order; never nothing.
-  /// - Throws: All that is wrong with it.
+  /// - Returns: The scenario, or one for each variant in the file's order. The array is never empty.
+  /// - Throws: A `ScenarioError` with all validation errors.
   public static func load(
     path: String, catalog: Catalog = .standard, overrides: [String] = [],
     to variant: String? = nil, strategies: [String] = []
@@ -35,12 +35,12 @@ extension Scenario {
   ///
   /// - Parameters:
   ///   - text: The text, in UTF-8.
-  ///   - file: The file's name, for messages; a scenario without a name is called after it.
-  ///   - catalog: What there is to choose from.
-  ///   - overrides: `path=value`, as `--set` takes them.
-  ///   - only: The variant that they are for; otherwise all.
-  ///   - strategies: Kinds of strategy, each to make a variant of; for a file without variants.
-  /// - Throws: All that is wrong with it.
+  ///   - file: The file's name, for error messages and the scenario's default name.
+  ///   - catalog: The parts that the scenario can name.
+  ///   - overrides: Settings as `path=value`, as for `--set`.
+  ///   - only: The variant to which the overrides apply; nil for all variants.
+  ///   - strategies: Kinds of strategy, each of which becomes a variant. The file must have no variants of its own.
+  /// - Throws: A `ScenarioError` with all validation errors.
   public static func load(
     _ text: some Collection<UInt8>, file: String, catalog: Catalog = .standard,
     overrides: [String] = [], to only: String? = nil, strategies: [String] = []

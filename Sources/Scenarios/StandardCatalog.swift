@@ -8,7 +8,8 @@ import Replication
 import Simulation
 
 extension Catalog {
-  /// A catalog of these alone; `standard.adding(...)` keeps ours.
+  /// Creates a catalog with only these parts and the standard metrics. To extend the built-in parts, use
+  /// `standard.adding(...)`.
   public init(
     strategies: [any Strategy.Type], workloads: [any Workload.Type],
     faults: [any Fault.Type] = Faults.all, checkers: [any Checker.Type] = []
@@ -18,7 +19,7 @@ extension Catalog {
       figures: Measure.standard)
   }
 
-  /// What the library has.
+  /// The catalog of all built-in parts.
   public static let standard = Catalog(
     strategies: [
       AsyncPrimary.self, CRDT.self, Quorum.self, Raft.self, Chain.self,
@@ -34,8 +35,10 @@ extension Catalog {
       RetryWorkload.self, ProfilesWorkload.self, SQLWorkload.self,
     ], checkers: Checkers.unassigned)
 
-  /// The same with more in it. What has the name of something that is there takes its place; but a figure
-  /// must have a name of its own, of small letters, digits and hyphens.
+  /// Returns the catalog with further parts. A part replaces an existing part of the same name.
+  ///
+  /// A metric cannot replace another. This method traps unless its name is new, and has only lowercase letters, digits
+  /// and hyphens.
   public func adding(
     strategies: [any Strategy.Type] = [], workloads: [any Workload.Type] = [],
     faults: [any Fault.Type] = [], checkers: [any Checker.Type] = [],

@@ -5,11 +5,11 @@ import Checking
 import Histories
 import Simulation
 
-/// An acknowledged write that is gone.
+/// An acknowledged write that was lost.
 public struct Loss: Sendable {
-  /// The row of the write in the history.
+  /// The index of the write in the history.
   public let row: Int
-  /// Who took over without it; nil if no new primary said so.
+  /// The promotion that lost the write; nil if no new primary reported one.
   public let takeover: Takeover?
   /// Whether the final reads alone cannot show the loss, as when a later write has replaced it.
   public let isOverwritten: Bool

@@ -2,19 +2,20 @@
 
 import Simulation
 
-/// When each of some clients was where it should be, counted from a fault (without one, from the verdict).
+/// The recovery times of a group of clients, from the start of a fault. Without a fault, they count from the health
+/// checks' verdict.
 public struct ClientTimes: Sendable, Equatable {
-  /// How many clients a fault touched.
+  /// The number of affected clients.
   public let clients: Int
-  /// Those that never were.
+  /// The number of affected clients that never recovered.
   public let never: Int
-  /// Until the first of them could write again; nil if none could, or if no client was affected.
+  /// The time until the first client recovered; nil if none did, or if no client was affected.
   public let first: Duration?
-  /// Until half of them could write again; nil if they never could.
+  /// The time until half of the clients had recovered; nil if fewer did.
   public let half: Duration?
-  /// Until 95 % of them could.
+  /// The time until 95 % of the clients had recovered; nil if fewer did.
   public let most: Duration?
-  /// Until all of them could.
+  /// The time until all clients had recovered; nil if a client never did.
   public let last: Duration?
 
   /// - Parameter times: One for each client; nil if it never was.

@@ -4,18 +4,17 @@
 import Checking
 import Recordings
 
-/// Percentiles of one kind of operation, in milliseconds of simulated time: each the smallest sample that so many
-/// percent do not exceed.
+/// Nearest-rank percentiles of latency, in milliseconds of simulated time.
 public struct LatencySummary: Sendable, Equatable {
-  /// How many operations were measured.
+  /// The number of measured operations.
   public let count: Int
-  /// Half of them took no longer; milliseconds.
+  /// The median, in milliseconds.
   public let p50: Double
-  /// 95 % of them took no longer; milliseconds.
+  /// The 95th percentile, in milliseconds.
   public let p95: Double
-  /// 99 % of them took no longer; milliseconds.
+  /// The 99th percentile, in milliseconds.
   public let p99: Double
-  /// The slowest; milliseconds.
+  /// The maximum, in milliseconds.
   public let max: Double
 
   /// Nil of no samples.
@@ -31,14 +30,15 @@ public struct LatencySummary: Sendable, Equatable {
   }
 }
 
-/// Both times of one kind of operation, of those that were answered.
+/// The service time and the response time of a group of successful operations.
 public struct LatencyFigures: Sendable, Equatable {
-  /// From call to answer.
+  /// Service time: from the invocation to the response.
   public let service: LatencySummary
-  /// From when the operation was due to its answer. In a closed loop it is due when it is called.
+  /// Response time: from the scheduled arrival to the response. In a closed loop, it equals the service time.
   public let response: LatencySummary
 
-  /// Whether most of what the slowest waited for was a free client.
+  /// Whether waiting for an idle client dominates the tail: the p99 of response time is over twice that of service
+  /// time.
   public var isQueueing: Bool { response.p99 > 2 * service.p99 }
 
   /// Nil of no operations.

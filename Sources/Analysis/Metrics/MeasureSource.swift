@@ -11,16 +11,15 @@ extension Measure {
     case value(@Sendable (History, Measures) -> Double?)
   }
 
-  /// A figure of one's own, for `Catalog.adding(figures:)`.
+  /// Creates a custom metric, for `Catalog.adding(figures:)`.
   ///
   /// - Parameters:
-  ///   - name: Small letters, digits and hyphens.
-  ///   - unit: What it counts.
-  ///   - isBetterHigher: Whether more of it is better.
-  ///   - definition: What it means, for `explain`.
-  ///   - value: Takes it from a run, in its unit; nil if there was
-  ///     nothing to measure, infinite for what never came. It is rounded: a count to a whole number, a rate to
-  ///     thousandths, dollars to millionths, the others to billionths.
+  ///   - name: A name of lowercase letters, digits and hyphens.
+  ///   - unit: The unit of the values.
+  ///   - isBetterHigher: Whether higher values are better.
+  ///   - definition: The text that `splitbrain explain` prints.
+  ///   - value: Computes the metric of a run, in `unit`. It returns nil for unknown, and infinity for `never`. A count
+  ///     is rounded to an integer, a rate to three decimals, dollars to six, and other units to nine.
   public init(
     _ name: String, unit: Unit, isBetterHigher: Bool, definition: String,
     value: @escaping @Sendable (History, Measures) -> Double?
@@ -55,8 +54,8 @@ extension Measures {
   /// All figures of the run's catalog.
   package var all: [Measure] { Measure.standard + added.map(\.measure) }
 
-  /// A figure by its name in `expect:`, in what people count in (`Measure.Unit`); nil if there is no such figure or was
-  /// nothing to measure, infinite for what never came.
+  /// The metric with this name in `expect:`, in its `Measure.Unit`. It is nil if the metric does not exist or is
+  /// unknown, and infinite for `never`.
   public subscript(name: String) -> Double? {
     all.first { $0.name == name }.flatMap { amount(of: $0).map($0.value) }
   }

@@ -8,35 +8,35 @@ import ScenarioFile
 import Simulation
 import Traffic
 
-/// When clients could write again after a fault, and what was lost.
+/// The recovery times (RTO) and the data loss (RPO) of a run.
 public struct Recovery: Sendable, Equatable {
-  /// Over the clients that a fault kept from writing; nil without faults, or if the run ended too soon after one.
+  /// The recovery times of the affected clients; nil without faults, or if the run ended too soon after a fault.
   public let times: ClientTimes?
-  /// The place where the 95th percentile of these is longest, if any client was touched.
+  /// The client location with the highest p95 of recovery time; nil if no client was affected.
   public let slowestPlace: String?
-  /// Acknowledged writes that are gone.
+  /// The number of acknowledged writes that were lost.
   public let rpoOperations: Int
-  /// How far back the loss reaches; 0 if no write was lost.
+  /// The RPO in seconds; 0 if no write was lost.
   public let rpoSeconds: Double
 }
 
-/// All figures of a run.
+/// The metrics of a run.
 public struct Measures: Sendable {
-  /// Operations that happened.
+  /// The number of operations that succeeded.
   public let ok: Int
-  /// Operations that did not happen, for sure.
+  /// The number of operations that certainly had no effect.
   public let fail: Int
-  /// Operations of which the client never heard whether they happened.
+  /// The number of operations with an unknown outcome, such as a timeout.
   public let info: Int
   /// How many operations that change something happened.
   package let acknowledgedWrites: Int
-  /// Operations that were answered while clients worked, per second of simulated time.
+  /// Throughput during the load, in successful operations per second of simulated time.
   public let operationsPerSecond: Double
-  /// By operation name, in the order of `Function`.
+  /// The latencies of each kind of operation, in the order of `Function`.
   public let latencies: [(name: String, latency: LatencyFigures)]
-  /// Over all operations.
+  /// The latencies of all successful operations.
   public let overall: LatencyFigures?
-  /// Over all that change something.
+  /// The latencies of the successful operations that write.
   public let writes: LatencyFigures?
   /// Over all operations that only read, including transactions without a write.
   package let reads: LatencyFigures?
@@ -45,15 +45,15 @@ public struct Measures: Sendable {
   /// The share of the requests that no client was free to ask within a time-out, or that nobody answered, though no fault had
   /// to do with it: all other figures are of a smaller load then.
   package let unasked: Double
-  /// 1 less the share of time without service, on average over clients.
+  /// The share of time with service, averaged over clients, from 0 to 1.
   public let availability: Double
-  /// The same of the last quarter of the load: whether the system has found its way back.
+  /// Availability in the last quarter of the load, which shows whether the system has recovered.
   public let finalAvailability: Double
-  /// The share of the operations that were due which were answered in time, be it with a condition that failed.
+  /// The share of scheduled operations that were answered in time. A failed condition counts as an answer.
   public let servedRequests: Double
-  /// Before, during and after the faults.
+  /// The metrics before, during and after the faults. Empty phases are omitted.
   public let phases: [PhaseFigures]
-  /// By place where clients live: the regions, unless the scenario has places.
+  /// The metrics of each client location. Without `places:`, the locations are the regions.
   public let places: [PlaceFigures]
   /// What became of clients when records changed; nil if they are not directed by any.
   package let traffic: TrafficFigures?
@@ -63,13 +63,13 @@ public struct Measures: Sendable {
   package let capacity: CapacityFigures?
   /// What clients sent again; nil if they do not.
   package let retries: RetryFigures?
-  /// How old what was read was.
+  /// The staleness of the reads.
   public let staleness: Staleness
   /// Why the staleness of a SQL run could not be measured.
   package let unknownStaleness: String?
-  /// What the strategy counted, by name; nil for what it does not count.
+  /// The strategy's event counters. A count is nil if the strategy does not report that event.
   public let tallies: [(name: String, count: Int?)]
-  /// Acknowledged writes that are gone, by row.
+  /// The acknowledged writes that were lost, in history order.
   public let losses: [Loss]
   /// How many acknowledged writes lost conflict resolution to a write that had not seen them; nil if that is unknown.
   public let discardedWrites: Int?
@@ -93,26 +93,26 @@ public struct Measures: Sendable {
   package let linkLog: LinkLog?
   /// The regions that have lost their disk, and have had no copy since.
   package let regionsWithoutData: [Region.ID]
-  /// When clients could write again after a fault, and what was lost.
+  /// The recovery times (RTO) and the data loss (RPO) of a run.
   public let recovery: Recovery
-  /// Packets that were sent: messages between regions, requests and answers.
+  /// The number of packets sent, including messages between regions, requests and responses.
   public let messages: Int
-  /// Those of them that were lost.
+  /// The number of dropped packets.
   public let dropped: Int
-  /// All that was sent, clients included.
+  /// The number of bytes sent, including the clients' traffic.
   public let bytes: Int
-  /// What went from one region to another, which providers bill.
+  /// The number of bytes sent between regions, which providers bill as egress.
   public let bytesBetweenRegions: Int
   /// Regions that faults had down.
   package let outages: [RegionLoss]
   /// What it would cost; nil if the scenario does not ask.
   package let bill: Bill?
 
-  /// Reads that were refused because what they found did not fit together.
+  /// The number of reads that were rejected because their result was inconsistent.
   public let refusedReads: Int
   /// The figures that a catalog has besides the library's.
   package internal(set) var added: [(measure: Measure, amount: Int64?)] = []
-  /// How many acknowledged writes are gone.
+  /// The number of acknowledged writes that were lost.
   public var lostAcknowledgedWrites: Int { losses.count }
   /// Conflicts that the strategy counted; nil if it counts none.
   public var conflicts: Int? { tallies.first { $0.name == "conflicts" }?.count }

@@ -5,24 +5,25 @@ import Histories
 import Recordings
 import Simulation
 
-/// A part of a run's load.
+/// The metrics of one phase of a run's load.
 public struct PhaseFigures: Sendable, Equatable {
-  /// In the order of time.
+  /// The time before the first fault starts, from then until the last fault ends, or after that.
   public enum Phase: String, Sendable, CaseIterable { case before, during, after }
 
-  /// Which of the three.
+  /// The phase that these metrics cover.
   public let phase: Phase
-  /// Counted from the first operation.
+  /// The start of the phase, relative to the run's first operation.
   public let from: Duration
-  /// When it ended, counted from the first operation.
+  /// The end of the phase, relative to the run's first operation.
   public let until: Duration
-  /// Acknowledged operations a second, of those called in this phase.
+  /// The successful operations that were invoked in this phase, per second.
   public let operationsPerSecond: Double
-  /// 1 less the share of time without service.
+  /// The share of time with service, averaged over clients, from 0 to 1.
   public let availability: Double
-  /// Over all operations called in it; nil if none was.
+  /// The latencies of the successful operations invoked in this phase; nil if none succeeded. The phase `before` omits
+  /// operations that were still in flight at its end.
   public let latency: LatencyFigures?
-  /// Of all that changes something.
+  /// The latencies of the writes among the operations of `latency`.
   public let writes: LatencyFigures?
 
   /// When the phases of a run begin and end; one alone without faults. Empty ones are left out.

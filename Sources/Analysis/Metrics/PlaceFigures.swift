@@ -5,23 +5,23 @@ import Histories
 import Recordings
 import Simulation
 
-/// The figures of one place.
+/// The metrics of one client location.
 public struct PlaceFigures: Sendable {
-  /// The name of the place.
+  /// The name of the location.
   public let name: String
-  /// How many clients live there.
+  /// The number of clients at the location.
   public let clients: Int
-  /// Operations of the clients who live there.
+  /// The number of operations that these clients invoked.
   public let operations: Int
-  /// 1 less the share of time that clients there were without service, on average.
+  /// The share of time with service, averaged over these clients, from 0 to 1.
   public let availability: Double
-  /// How long a client there was without service, on average.
+  /// The seconds without service, averaged over these clients.
   public let errorSeconds: Double
-  /// The same of the client that fared worst.
+  /// The seconds without service of the worst affected client.
   public let worstErrorSeconds: Double
-  /// Over all operations of theirs; nil if there were none.
+  /// The latencies of these clients' successful operations; nil if none succeeded.
   public let latency: LatencyFigures?
-  /// Until those that a fault kept from writing could write again; nil without faults or writes.
+  /// The recovery times of the affected clients at the location; nil without faults or writes.
   public let recovery: ClientTimes?
 }
 

@@ -19,7 +19,8 @@ extension Measure {
       .costPerMillion,
     ] + ofIsolation + ofLinks
 
-  /// The metric `rto`.
+  /// Recovery time: for each client, the time from the start of a fault until a write to any key that it uses would
+  /// succeed again. Scenarios call it `rto`.
   public static let rto = Measure(
     "rto", in: .time, better: .lower, needs: .faults,
     "Recovery time: for each client, the time from the start of a fault until a write to any key that it uses would succeed "
@@ -28,39 +29,41 @@ extension Measure {
       + "write would have failed or timed out, and never if the run ends first."
   ) { $0.recovered(\.most) }
 
-  /// The metric `rto-first`.
+  /// Recovery time (see rto) of the first client that could write again. Scenarios call it `rto-first`.
   public static let rtoFirst = Measure(
     "rto-first", in: .time, better: .lower, needs: .faults,
     "Recovery time (see rto) of the first client that could write again."
   ) { $0.recovered(\.first) }
 
-  /// The metric `rto-p50`.
+  /// Recovery time (see rto) by which half of the clients could write again. Scenarios call it `rto-p50`.
   public static let rtoP50 = Measure(
     "rto-p50", in: .time, better: .lower, needs: .faults,
     "Recovery time (see rto) by which half of the clients could write again."
   ) { $0.recovered(\.half) }
 
-  /// The metric `rto-last`.
+  /// Recovery time (see rto) of the last client. Scenarios call it `rto-last`.
   public static let rtoLast = Measure(
     "rto-last", in: .time, better: .lower, needs: .faults,
     "Recovery time (see rto) of the last client."
   ) { $0.recovered(\.last) }
 
-  /// The metric `rpo`.
+  /// Recovery point: the last instant at which the failed side could acknowledge a write, minus the acknowledgement
+  /// time of the oldest lost write. Scenarios call it `rpo`.
   public static let rpo = Measure(
     "rpo", in: .time, better: .lower, needs: .faults,
     "Recovery point: the last instant at which the failed side could acknowledge a write, minus the acknowledgement time of "
       + "the oldest lost write. It is 0 if no write was lost. The run reports its largest incident."
   ) { $0.unknownLosses == nil ? Int64(($0.recovery.rpoSeconds * 1e9).rounded()) : nil }
 
-  /// The metric `rpo-exposure`.
+  /// The RPO that the worst incident would have had if clients had written continuously. Scenarios call it
+  /// `rpo-exposure`.
   public static let rpoExposure = Measure(
     "rpo-exposure", in: .time, better: .lower, needs: .faults,
     "The RPO that the worst incident would have had if clients had written continuously. It is about the replication lag plus "
       + "the one-way latency, more if replication had stalled, and 0 if a survivor stores each write before it is acknowledged."
   ) { $0.exposure.largest?.nanoseconds }
 
-  /// The metric `availability`.
+  /// The share of time with service, averaged over clients. Scenarios call it `availability`.
   public static let availability = Measure(
     "availability", in: .share, better: .higher,
     """
@@ -71,20 +74,20 @@ extension Measure {
     """
   ) { $0.wasAsked ? share($0.availability) : nil }
 
-  /// The metric `final-availability`.
+  /// Availability in the last quarter of the workload. Scenarios call it `final-availability`.
   public static let finalAvailability = Measure(
     "final-availability", in: .share, better: .higher,
     "Availability in the last quarter of the workload."
   ) { $0.wasAsked ? share($0.finalAvailability) : nil }
 
-  /// The metric `served-requests`.
+  /// The share of scheduled requests that were answered. Scenarios call it `served-requests`.
   public static let servedRequests = Measure(
     "served-requests", in: .share, better: .higher,
     "The share of scheduled requests that were answered. A request that waited a full timeout "
       + "for an idle client counts as unanswered."
   ) { $0.wasAsked ? share($0.servedRequests) : nil }
 
-  /// The metric `error-time`.
+  /// Time without service (see availability), averaged over clients. Scenarios call it `error-time`.
   public static let errorTime = Measure(
     "error-time", in: .time, better: .lower,
     "Time without service (see availability), averaged over clients."
@@ -94,7 +97,8 @@ extension Measure {
     return clients > 0 ? Int64((sum / Double(clients) * 1e9).rounded()) : nil
   }
 
-  /// The metric `final-load`.
+  /// Offered load as a share of capacity in the last quarter of the workload, in the most loaded region. Scenarios call
+  /// it `final-load`.
   public static let finalLoad = Measure(
     "final-load", in: .load, better: .lower, needs: .capacity,
     "Offered load as a share of capacity in the last quarter of the workload, in the most "
@@ -103,7 +107,7 @@ extension Measure {
     share(measures.capacity?.regions.compactMap { $0.late?.load }.max())
   }
 
-  /// The metric `queue-depth`.
+  /// The maximum length of any region's app tier queue. Scenarios call it `queue-depth`.
   public static let queueDepth = Measure(
     "queue-depth", in: .count, better: .lower, needs: .capacity,
     "The maximum length of any region's app tier queue."
@@ -111,7 +115,7 @@ extension Measure {
     measures.capacity?.regions.map { Int64($0.longestQueue) }.max()
   }
 
-  /// The metric `shed`.
+  /// Requests that an app tier rejected, on arrival or on leaving the queue (load shedding). Scenarios call it `shed`.
   public static let shed = Measure(
     "shed", in: .count, better: .lower, needs: .capacity,
     "Requests that an app tier rejected, on arrival or on leaving the queue (load shedding)."
@@ -119,7 +123,7 @@ extension Measure {
     measures.capacity?.regions.reduce(0) { $0 + Int64($1.shed + $1.expired) }
   }
 
-  /// The metric `wasted`.
+  /// Requests that an app tier served after the client had stopped waiting. Scenarios call it `wasted`.
   public static let wasted = Measure(
     "wasted", in: .count, better: .lower, needs: .capacity,
     "Requests that an app tier served after the client had stopped waiting."
@@ -127,7 +131,7 @@ extension Measure {
     measures.capacity?.regions.reduce(0) { $0 + Int64($1.wasted) }
   }
 
-  /// The metric `retries`.
+  /// Requests that clients retried. Scenarios call it `retries`.
   public static let retries = Measure(
     "retries", in: .count, better: .lower, needs: .retries,
     "Requests that clients retried."
@@ -135,7 +139,8 @@ extension Measure {
     measures.retries.map { Int64($0.retries) }
   }
 
-  /// The metric `failover-time`.
+  /// Time from the fault that caused the first failover until every client that honours the DNS TTL has switched to
+  /// another region. Scenarios call it `failover-time`.
   public static let failoverTime = Measure(
     "failover-time", in: .time, better: .lower, needs: .routing,
     "Time from the fault that caused the first failover until every client that honours the DNS "
@@ -147,7 +152,8 @@ extension Measure {
     return first.honouring?.last?.nanoseconds ?? (first.isCutShort ? nil : .max)
   }
 
-  /// The metric `runbook-time`.
+  /// Time from the fault that triggered the runbook until its last failover step was verified. Scenarios call it
+  /// `runbook-time`.
   public static let runbookTime = Measure(
     "runbook-time", in: .time, better: .lower, needs: .runbook,
     "Time from the fault that triggered the runbook until its last failover step was verified."
@@ -156,7 +162,7 @@ extension Measure {
     return runbook.after(.failedOver)?.nanoseconds ?? .max
   }
 
-  /// The metric `unverified-steps`.
+  /// Runbook steps that were not verified, for any reason. Scenarios call it `unverified-steps`.
   public static let unverifiedSteps = Measure(
     "unverified-steps", in: .count, better: .lower, needs: .runbook,
     "Runbook steps that were not verified, for any reason."
@@ -165,7 +171,7 @@ extension Measure {
     return Int64(runbook.log.unverified)
   }
 
-  /// The metric `record-regressions`.
+  /// The number of times that an older DNS plan overwrote a newer plan. Scenarios call it `record-regressions`.
   public static let recordRegressions = Measure(
     "record-regressions", in: .count, better: .lower, needs: .recordPlans,
     "The number of times that an older DNS plan overwrote a newer plan."
@@ -173,27 +179,31 @@ extension Measure {
     measures.traffic.map { Int64($0.regressions) }
   }
 
-  /// The metric `throughput`.
+  /// Successful operations per second of simulated time. Scenarios call it `throughput`.
   public static let throughput = Measure(
     "throughput", in: .rate, better: .higher,
     "Successful operations per second of simulated time."
   ) { Int64(($0.operationsPerSecond * 1e3).rounded()) }
 
-  /// The metric `lost-acknowledged-writes`.
+  /// Acknowledged writes that never reached a surviving replica, were rolled back by a failover, or lost conflict
+  /// resolution to a write that was acknowledged before they were invoked. Scenarios call it
+  /// `lost-acknowledged-writes`.
   public static let lostAcknowledgedWrites = Measure(
     "lost-acknowledged-writes", in: .count, better: .lower,
     "Acknowledged writes that never reached a surviving replica, were rolled back by a failover, or lost conflict "
       + "resolution to a write that was acknowledged before they were invoked. A later write to the key does not hide a loss."
   ) { $0.unknownLosses == nil ? Int64($0.lostAcknowledgedWrites) : nil }
 
-  /// The metric `discarded-writes`.
+  /// Acknowledged writes that lost conflict resolution to a write that had not seen them, and are not lost writes.
+  /// Scenarios call it `discarded-writes`.
   public static let discardedWrites = Measure(
     "discarded-writes", in: .count, better: .lower,
     "Acknowledged writes that lost conflict resolution to a write that had not seen them, and are not lost writes. This is "
       + "the routine cost of last-writer-wins."
   ) { $0.discardedWrites.map(Int64.init) }
 
-  /// The metric `lost-updates`.
+  /// Acknowledged updates that read the same value as another update, so that one of the two missed the other.
+  /// Scenarios call it `lost-updates`.
   public static let lostUpdates = Measure(
     "lost-updates", in: .count, better: .lower, needs: .updates,
     "Acknowledged updates that read the same value as another update, so that one of the two "
@@ -202,7 +212,7 @@ extension Measure {
     measures.lostUpdates.map { Int64($0) }
   }
 
-  /// The metric `conflicts`.
+  /// Writes that conflicted with a concurrent write. Scenarios call it `conflicts`.
   public static let conflicts = Measure(
     "conflicts", in: .count, better: .lower,
     "Writes that conflicted with a concurrent write. Counted only by strategies that detect "
@@ -212,87 +222,92 @@ extension Measure {
     measures.conflicts.map { Int64($0) }
   }
 
-  /// The metric `refused-reads`.
+  /// Reads that were rejected as inconsistent, such as a state file that does not match its digest. Scenarios call it
+  /// `refused-reads`.
   public static let refusedReads = Measure(
     "refused-reads", in: .count, better: .lower, needs: .refusedReads,
     "Reads that were rejected as inconsistent, such as a state file that does not match its "
       + "digest."
   ) { Int64($0.refusedReads) }
 
-  /// The metric `p50`.
+  /// Median service time, from request to response, of all answered operations. Scenarios call it `p50`.
   public static let p50 = Measure(
     "p50", in: .time, better: .lower,
     "Median service time, from request to response, of all answered operations."
   ) { time($0.overall?.service.p50) }
 
-  /// The metric `p95`.
+  /// The 95th percentile of service time, from request to response, of all answered operations. Scenarios call it
+  /// `p95`.
   public static let p95 = Measure(
     "p95", in: .time, better: .lower,
     "The 95th percentile of service time, from request to response, of all answered operations."
   ) { time($0.overall?.service.p95) }
 
-  /// The metric `p99`.
+  /// The 99th percentile of service time, from request to response, of all answered operations. Scenarios call it
+  /// `p99`.
   public static let p99 = Measure(
     "p99", in: .time, better: .lower,
     "The 99th percentile of service time, from request to response, of all answered operations."
   ) { time($0.overall?.service.p99) }
 
-  /// The metric `max`.
+  /// The maximum service time, from request to response. Scenarios call it `max`.
   public static let max = Measure(
     "max", in: .time, better: .lower,
     "The maximum service time, from request to response."
   ) { time($0.overall?.service.max) }
 
-  /// The metric `read-p99`.
+  /// The 99th percentile of the service time of reads, including read-only transactions. Scenarios call it `read-p99`.
   public static let readP99 = Measure(
     "read-p99", in: .time, better: .lower,
     "The 99th percentile of the service time of reads, including read-only transactions."
   ) { time($0.reads?.service.p99) }
 
-  /// The metric `write-p99`.
+  /// The 99th percentile of the service time of writes. Scenarios call it `write-p99`.
   public static let writeP99 = Measure(
     "write-p99", in: .time, better: .lower,
     "The 99th percentile of the service time of writes."
   ) { time($0.writes?.service.p99) }
 
-  /// The metric `response-p99`.
+  /// The 99th percentile of response time: from an operation's scheduled start to its response, including the wait for
+  /// an idle client. Scenarios call it `response-p99`.
   public static let responseP99 = Measure(
     "response-p99", in: .time, better: .lower,
     "The 99th percentile of response time: from an operation's scheduled start to its response, "
       + "including the wait for an idle client."
   ) { time($0.overall?.response.p99) }
 
-  /// The metric `steady-p50`.
+  /// The median service time before the first fault. Scenarios call it `steady-p50`.
   public static let steadyP50 = Measure(
     "steady-p50", in: .time, better: .lower,
     "The median service time before the first fault."
   ) { time($0.steady?.latency?.service.p50) }
 
-  /// The metric `steady-p99`.
+  /// The 99th percentile of service time before the first fault. Scenarios call it `steady-p99`.
   public static let steadyP99 = Measure(
     "steady-p99", in: .time, better: .lower,
     "The 99th percentile of service time before the first fault."
   ) { time($0.steady?.latency?.service.p99) }
 
-  /// The metric `steady-write-p99`.
+  /// The 99th percentile of the service time of writes before the first fault. Scenarios call it `steady-write-p99`.
   public static let steadyWriteP99 = Measure(
     "steady-write-p99", in: .time, better: .lower,
     "The 99th percentile of the service time of writes before the first fault."
   ) { time($0.steady?.writes?.service.p99) }
 
-  /// The metric `staleness`.
+  /// The 99th percentile of read staleness: the time since the returned value was overwritten. Scenarios call it
+  /// `staleness`.
   public static let staleness = Measure(
     "staleness", in: .time, better: .lower,
     "The 99th percentile of read staleness: the time since the returned value was overwritten."
   ) { $0.staleness.judged > 0 ? $0.staleness.age.p99 : nil }
 
-  /// The metric `version-staleness`.
+  /// The 99th percentile of the number of newer writes that a read missed. Scenarios call it `version-staleness`.
   public static let versionStaleness = Measure(
     "version-staleness", in: .count, better: .lower,
     "The 99th percentile of the number of newer writes that a read missed."
   ) { $0.staleness.judged > 0 ? $0.staleness.lag.p99 : nil }
 
-  /// The metric `stale-reads`.
+  /// The share of reads that returned an overwritten value. Scenarios call it `stale-reads`.
   public static let staleReads = Measure(
     "stale-reads", in: .share, better: .lower,
     "The share of reads that returned an overwritten value."
@@ -301,14 +316,15 @@ extension Measure {
       ? share(Double($0.staleness.stale) / Double($0.staleness.judged)) : nil
   }
 
-  /// The metric `cost`.
+  /// Dollars per month: usage before the first fault, extrapolated to the offered load and to 730 hours, at the prices
+  /// listed in the bill. Scenarios call it `cost`.
   public static let cost = Measure(
     "cost", in: .money, better: .lower, needs: .cost,
     "Dollars per month: usage before the first fault, extrapolated to the offered load and to 730 "
       + "hours, at the prices listed in the bill."
   ) { money($0.bill?.monthly) }
 
-  /// The metric `cost-per-million`.
+  /// Dollars per million acknowledged operations (see cost). Scenarios call it `cost-per-million`.
   public static let costPerMillion = Measure(
     "cost-per-million", in: .money, better: .lower, needs: .cost,
     "Dollars per million acknowledged operations (see cost)."

@@ -50,9 +50,9 @@ package struct Interval: Sendable, Hashable {
 
 /// A metric over the seeds in which it could be measured.
 public struct Spread: Sendable, Hashable {
-  /// In ascending order; infinite where something never happened.
+  /// The measured values in ascending order. `never` is infinity.
   public let values: [Double]
-  /// Seeds in which there was nothing to measure.
+  /// The number of seeds for which the metric is unknown.
   public let missing: Int
 
   package init(_ values: [Double?]) {
@@ -60,14 +60,14 @@ public struct Spread: Sendable, Hashable {
     missing = values.count - self.values.count
   }
 
-  /// The value of the nearest rank: the least that a share of all do not exceed; nil of nothing.
+  /// Returns the nearest-rank quantile for a share from 0 to 1; nil if there are no values.
   public func quantile(_ share: Double) -> Double? {
     guard !values.isEmpty else { return nil }
     let rank = Int((share * Double(values.count)).rounded(.up))
     return values[min(max(rank, 1), values.count) - 1]
   }
 
-  /// Nil if the metric is unknown for every seed.
+  /// The median; nil if the metric is unknown for every seed.
   public var median: Double? { quantile(0.5) }
   /// For the median.
   package var interval: Interval? { Interval.ofMedian(values) }

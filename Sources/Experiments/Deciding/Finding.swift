@@ -3,19 +3,19 @@
 import Checking
 import ScenarioFile
 
-/// A candidate's standing on one requirement.
+/// The result of one requirement for one design.
 public struct Finding: Sendable, Hashable {
   /// The requirement.
   public let requirement: Requirement
   /// Holds if every run met it and there is evidence, violated if any run missed it, and otherwise unknown.
   public let verdict: Validity
-  /// Why it counts as met; nil unless it holds.
+  /// The evidence that the requirement is met; nil unless the verdict is `holds`.
   public let evidence: RequirementEvidence?
-  /// The first seed that broke it, or left it unknown; nil if it holds or no single run is the cause.
+  /// The first seed that missed the requirement or left it unknown; nil if it is met, or if no single run is the cause.
   public let seed: UInt64?
-  /// The failure in that run; nil for the scenario's own faults and for normal operation.
+  /// The failure in the run of `seed`; nil for the scenario's own faults and for normal operation.
   public var failure: FailureMode? { cell?.failure }
-  /// Why it is unknown.
+  /// The reason why the verdict is unknown, if it is.
   public let obstacle: String?
   /// The metric's worst value over the runs; nil if it was not measured.
   public let worst: Double?

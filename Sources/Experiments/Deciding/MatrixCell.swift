@@ -102,7 +102,7 @@ extension Candidate {
 
 /// The result of a design under one failure at one place, or under the scenario's own faults.
 public struct CellResult: Sendable {
-  /// Nil for the scenario's own faults and for normal operation.
+  /// The cell's failure; nil for the scenario's own faults and for normal operation.
   public var failure: FailureMode? { name?.failure }
   /// Whether the cell repeats a sampled run at the real load.
   public var isAtRealLoad: Bool { name?.isAtRealLoad ?? false }

@@ -19,7 +19,7 @@ public struct RequirementEvidence: Sendable, Hashable {
 
   /// Whether the requirement is guaranteed, observed or stated by the vendor.
   public let level: Level
-  /// How many chances the runs had to break it; nil unless it is observed.
+  /// The number of opportunities that the runs had to miss the requirement; nil unless the level is `observed`.
   public let chances: Int?
   /// The name of one chance, such as "failure" or "request".
   package let unit: String

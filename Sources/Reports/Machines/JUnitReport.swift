@@ -4,7 +4,7 @@ import Analysis
 import Checking
 import Histories
 
-/// Runs as test cases.
+/// A JUnit XML report of runs.
 public struct JUnitReport {
   /// How to run one of them again, without variant and seed.
   private let replay: String
@@ -14,10 +14,11 @@ public struct JUnitReport {
   package var enforcesRequirements = false
   private var seconds = 0.0
 
-  /// - Parameter replay: The command that runs it again, without `--seed`.
+  /// Creates an empty report.
+  /// - Parameter replay: The command that replays the runs, without `--seed`.
   public init(replay: String) { self.replay = replay }
 
-  /// One more run.
+  /// Adds a run to the report.
   public mutating func add(_ run: Run) {
     count += 1
     seconds += run.wallSeconds
@@ -57,7 +58,7 @@ public struct JUnitReport {
       """
   }
 
-  /// The whole file.
+  /// The XML document.
   public var text: String {
     """
     <?xml version="1.0" encoding="UTF-8"?>

@@ -3,12 +3,12 @@
 import Running
 import Support
 
-/// A command as one would type it.
+/// Formats the shell commands that replay runs.
 public enum ReplayLine {
-  /// The name of the program that runs it: a strategy of somebody's own is only in his.
+  /// The program's name in replay commands. A custom strategy can be replayed only by the tool that contains it.
   @TaskLocal public static var tool = "splitbrain"
 
-  /// `splitbrain run FILE WORDS --seed N`; without a seed, all but that.
+  /// Returns `splitbrain run FILE WORDS --seed N`. It omits `--seed` if the seed is nil.
   public static func text(_ file: String, _ words: [String], seed: UInt64? = nil) -> String {
     text("run", file, words + (seed.map { ["--seed", "\($0)"] } ?? []))
   }

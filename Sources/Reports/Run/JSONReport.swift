@@ -9,7 +9,7 @@ import Simulation
 
 /// The machine-readable report.
 public enum JSONReport {
-  /// One run.
+  /// Returns the JSON object for one run.
   public static func object(_ run: Run) -> JSON {
     let measures = run.measures
     func ofLosses(_ figure: JSON) -> JSON { run.tellsLostWrites ? figure : .null }

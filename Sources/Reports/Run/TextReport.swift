@@ -7,9 +7,9 @@ import Simulation
 
 /// The report on a terminal.
 public struct TextReport {
-  /// How to run it again; the last line of every report.
+  /// The replay command, for the last line of the report.
   public let replay: String
-  /// Whether escape codes for bold and colours are wanted.
+  /// Whether to use ANSI escape codes for bold text and colours.
   public let colours: Bool
 
   public init(replay: String, colours: Bool = false) {
@@ -17,7 +17,7 @@ public struct TextReport {
     self.colours = colours
   }
 
-  /// The whole text, ending in a newline.
+  /// Returns the report of a run, ending in a newline.
   public func text(_ run: Run) -> String {
     var lines = [heading(run), "", "  " + run.summarySentence(subject: run.designName), ""]
     if let use = run.preset { lines += ([use.line] + use.preset.notes).map { "  " + $0 } + [""] }
