@@ -63,7 +63,7 @@ extension Scenario {
   }
 
   /// Checks that the strategy can run a SQL workload, and gives the workload its script.
-  mutating func prepareSQL(_ problems: Problems) {
+  mutating func prepareSQL(on loaded: UserDatabase?, _ problems: Problems) {
     let entries = source["script"]?.elements ?? []
     guard var sql else {
       for mark in entries.compactMap({ $0.mark(of: "sql") }) {
@@ -79,6 +79,7 @@ extension Scenario {
         "strategy: \(self.strategy.name) cannot run SQL; use one of \(names.joined(separator: ", "))"
       )
     }
+    sql.database = loaded ?? sql.database
     guard let database = sql.database else { return }
     for error in strategy.validationErrors(for: database.tables) { problems.report(mark, error) }
     if database.hasProcedures, strategy.sqlOptions.firesTriggersOnApply {

@@ -13,6 +13,8 @@ package struct ScenarioReader {
   let problems: Problems
   /// What a scenario without a name is called.
   let stem: String
+  /// Takes the place of the schema and the data of a SQL workload.
+  var database: UserDatabase?
 
   /// The scenario; what is wrong with it goes to `problems`.
   package func read(_ tree: Setting) -> Scenario? {
@@ -188,7 +190,7 @@ package struct ScenarioReader {
     scenario.script = sections.script.map { ClientTurn.list($0, of: scenario, problems) }
     scenario.prepareSteps(problems)
     scenario.presetUse = presetUse
-    scenario.prepareSQL(problems)
+    scenario.prepareSQL(on: database, problems)
     scenario.checkLinkOrders(problems)
     scenario.checkMemberChanges(problems)
     // After an error, the scenario has defaults in place of the user's values.

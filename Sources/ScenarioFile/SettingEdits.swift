@@ -1,5 +1,6 @@
 // Scenarios that programs make of others: small edits of a tree, and the scenario that it then is, without YAML in between.
 
+import Relational
 import Simulation
 
 extension Setting {
@@ -51,13 +52,18 @@ extension Scenario {
   /// The scenario with settings changed as `--set` would.
   ///
   /// - Parameter other: A tree to begin with, in place of its own.
-  package func changed(to other: Setting? = nil, by texts: [String] = []) throws(ScenarioError)
+  ///
+  /// `database` takes the place of the schema and the data of a scripted SQL workload.
+  package func changed(
+    to other: Setting? = nil, by texts: [String] = [], on database: UserDatabase? = nil
+  ) throws(ScenarioError)
     -> Scenario
   {
     let problems = Problems()
     let tree = (other ?? source).changed(by: texts, problems)
-    let scenario = ScenarioReader(catalog: catalog, problems: problems, stem: name).read(tree)
-    guard var scenario, problems.all.isEmpty else {
+    var reader = ScenarioReader(catalog: catalog, problems: problems, stem: name)
+    reader.database = database
+    guard var scenario = reader.read(tree), problems.all.isEmpty else {
       throw ScenarioError(file: name, problems: problems.all, overrides: texts)
     }
     scenario.variant = variant

@@ -1,4 +1,7 @@
-/// Allocates names that SQLite can tell apart. SQLite ignores case, and PostgreSQL does not.
+// Allocates names that SQLite can tell apart. SQLite ignores case, and PostgreSQL does not.
+
+import SQLSyntax
+
 struct OutputNames {
   private var taken: Set<String> = []
   private var nextSuffix: [String: Int] = [:]
@@ -29,5 +32,5 @@ struct OutputNames {
       decoding: name.utf8.map { $0 == UInt8(ascii: ".") ? UInt8(ascii: "_") : $0 }, as: UTF8.self)
   }
 
-  private static func key(_ name: String) -> String { SQL.name(name).lowercased() }
+  private static func key(_ name: String) -> String { SQLDialect.sqlite.name(name).lowercased() }
 }

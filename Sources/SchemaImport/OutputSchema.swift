@@ -32,9 +32,9 @@ struct Relation {
     return column
   }
 
-  /// Returns the quoted names of some columns.
-  func list(_ names: [String]) throws -> String {
-    try names.map { SQL.name(try column($0).outputName) }.joined(separator: ", ")
+  /// Returns the names that some columns have in SQLite.
+  func outputNames(_ names: [String]) throws -> [Syntax.Name] {
+    try names.map { Syntax.Name(try column($0).outputName) }
   }
 
   /// Whether a translated key makes exactly these columns unique in all rows, at all times.

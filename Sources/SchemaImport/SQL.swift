@@ -1,138 +1,115 @@
-/// A piece of SQLite text, with the facts needed to combine it with other pieces.
-struct SQL: ExpressibleByStringInterpolation {
-  /// SQLite's operator precedence, lowest first.
-  enum Precedence: Comparable {
-    case or, and, not, comparison, bits, sum, product, concat, sign, atom
-  }
+// The result of translating an expression, and SQLite's limits on its size.
 
-  struct StringInterpolation: StringInterpolationProtocol {
-    var result: SQL = SQL(text: "")
+import SQLSyntax
 
-    init(literalCapacity: Int, interpolationCount: Int) {}
-    mutating func appendLiteral(_ literal: String) { result.text += literal }
-    mutating func appendInterpolation(_ text: String) { result.text += text }
-    mutating func appendInterpolation(_ part: SQL) { result.append(part) }
-  }
-
-  var text: String
-  var precedence: Precedence = .atom
-  var category: Category = .unknown
-  /// An upper estimate of the entries that the text needs on SQLite's parser stack, which has 100.
-  var depth: Int = 0
-  /// The height of the expression tree, which SQLite limits to 1,000.
-  var height: Int = 0
-  /// The value of a string literal.
-  var string: String?
+/// An expression in SQLite's dialect, with the facts needed to combine it with others.
+struct SQL {
+  private(set) var syntax: Syntax.Expression
+  var category: Category
   /// The value of a condition that is known at translation time.
   var truth: Bool?
   /// The elements of an ARRAY constructor.
   var elements: [SQL]?
-  /// The column, if the text is a plain reference.
+  /// The column, if it is a plain reference.
   var column: OutputColumn?
-  /// The sequence, if the text is a plain call of nextval.
-  var sequence: String?
 
-  init(text: String, _ category: Category = .unknown) {
-    self.text = text
+  init(_ kind: Syntax.Expression.Kind, _ operands: [SQL] = [], _ category: Category = .unknown) {
+    syntax = Syntax.Expression(kind, operands.map(\.syntax))
     self.category = category
   }
 
-  init(stringLiteral text: String) { self.init(text: text) }
+  init(call name: String, _ arguments: [SQL], _ category: Category = .unknown) {
+    self.init(Syntax.Expression(call: name).kind, arguments, category)
+  }
 
-  init(stringInterpolation: StringInterpolation) {
-    self = stringInterpolation.result
-    depth += 6
-    height += 1
+  init(_ left: SQL, _ symbol: String, _ right: SQL, _ category: Category) {
+    self.init(.operation(symbol), [left, right], category)
   }
 
   init(string: String) throws {
     guard !string.utf8.contains(0) else { throw Unsupported("A string contains a NUL character.") }
-    self.init(text: Self.quote(string, with: "'"), .text)
-    self.string = string
+    self.init(.string(string), [], .text)
   }
 
   init(truth: Bool) {
-    self.init(text: truth ? "1" : "0", .boolean)
+    self.init(.number(truth ? "1" : "0"), [], .boolean)
     self.truth = truth
   }
 
-  init(list: [SQL]) {
-    self.init(text: "")
-    for (index, item) in list.enumerated() { append(index == 0 ? "" : ", ", item) }
-  }
+  /// The value of a string literal.
+  var string: String? { if case .string(let value) = syntax.kind { value } else { nil } }
+  /// The text of a numeric literal. It is empty for any other expression.
+  var digits: String { if case .number(let digits) = syntax.kind { digits } else { "" } }
+  var isNow: Bool { syntax.functionName == "current_timestamp" }
+  /// The condition of a WHERE clause, unless it is always true.
+  var filter: Syntax.Expression? { truth == true ? nil : syntax }
 
-  /// Joins two operands, with parentheses where SQLite needs them.
-  init(_ left: SQL, _ symbol: String, _ right: SQL, _ precedence: Precedence, _ category: Category)
-  {
-    let isAssociative = precedence != .comparison && left.precedence == precedence
-    let (left, right) = (isAssociative ? left : left.above(precedence), right.above(precedence))
-    self.init(text: "\(left.text) \(symbol) \(right.text)", category)
-    self.precedence = precedence
-    depth = max(left.depth, right.depth + 3)
-    height = max(left.height, right.height) + 1
-  }
-
-  static func name(_ name: String) -> String { quote(name, with: "\"") }
-
-  private static func quote(_ text: String, with mark: Unicode.Scalar) -> String {
-    var result = String.UnicodeScalarView()
-    result.append(mark)
-    for scalar in text.unicodeScalars {
-      if scalar == mark { result.append(mark) }
-      result.append(scalar == "\0" ? "\u{FFFD}" : scalar)
-    }
-    result.append(mark)
-    return String(result)
-  }
-
-  /// Appends text at the same level of nesting.
-  mutating func append(_ parts: SQL...) {
-    for part in parts {
-      text += part.text
-      depth = max(depth, part.depth)
-      height = max(height, part.height)
-    }
-  }
-
-  /// Returns the text as an operand of an operator with the given precedence.
-  func above(_ limit: Precedence) -> SQL {
-    guard precedence <= limit else { return self }
+  func typed(_ category: Category) -> SQL {
     var result = self
-    (result.text, result.precedence, result.depth) = ("(\(text))", .atom, depth + 1)
+    result.category = category
     return result
   }
 
-  func typed(_ category: Category, _ precedence: Precedence? = nil) -> SQL {
-    var result = self
-    (result.category, result.precedence) = (category, precedence ?? self.precedence)
+  func cast(to type: String, _ category: Category) -> SQL {
+    SQL(.cast(Syntax.TypeName(name: type)), [self], category)
+  }
+
+  func and(_ other: SQL) -> SQL { joined(.and, other, neutral: true) }
+  func or(_ other: SQL) -> SQL { joined(.or, other, neutral: false) }
+
+  private func joined(_ kind: Syntax.Expression.Kind, _ other: SQL, neutral: Bool) -> SQL {
+    if truth == neutral || other.truth == !neutral { return other }
+    if truth == !neutral || other.truth == neutral { return self }
+    var result = SQL(kind, [self, other], .boolean)
+    switch (kind, syntax.kind) {
+    case (.and, .and), (.or, .or): result.syntax.operands = syntax.operands + [other.syntax]
+    default: break
+    }
     return result
   }
 
-  func and(_ other: SQL) -> SQL {
-    if truth == true || other.truth == false { return other }
-    if truth == false || other.truth == true { return self }
-    return SQL(self, "AND", other, .and, .boolean)
-  }
-
-  func or(_ other: SQL) -> SQL {
-    if truth == false || other.truth == true { return other }
-    if truth == true || other.truth == false { return self }
-    return SQL(self, "OR", other, .or, .boolean)
-  }
-
-  var negated: SQL {
-    if let truth { return SQL(truth: !truth) }
-    return ("NOT \(above(.not))" as SQL).typed(.boolean, .not)
-  }
+  var negated: SQL { truth.map { SQL(truth: !$0) } ?? SQL(.not, [self], .boolean) }
 
   /// A condition that holds if this one is false or NULL.
   var isNotTrue: SQL {
-    truth == nil ? ("coalesce(\(self), 0)" as SQL).negated : negated
+    truth == nil ? SQL(call: "coalesce", [self, SQL(truth: false)]).negated : negated
   }
 
-  /// Returns the text unless it exceeds SQLite's limits.
+  /// Returns the expression unless it exceeds SQLite's limits.
   func checked() throws -> SQL {
-    guard depth <= 72, height <= 400 else { throw Unsupported.tooComplex }
+    guard syntax.depth <= deepest else { throw Unsupported.tooComplex }
+    return self
+  }
+}
+
+/// SQLite's parser stack has 100 entries. The enclosing statement needs the others.
+private let deepest: Int = 72
+
+extension Syntax.Expression {
+  /// An upper estimate of the entries that it needs on SQLite's parser stack.
+  fileprivate var depth: Int {
+    let inner: [Int] = operands.map(\.depth)
+    switch kind {
+    case .subquery(let query), .exists(let query), .quantified(_, _, let query?):
+      return 6 + inner.reduce(query.depth, max)
+    // A long chain counts too, because SQLite limits the height of an expression to 1,000.
+    case .operation where inner.count == 2, .and, .or:
+      return inner.dropFirst().reduce(inner[0] + 1) { max($0, $1 + 3) } + inner.count / 8
+    default: return inner.max().map { $0 + 6 } ?? 0
+    }
+  }
+}
+
+extension Syntax.Query {
+  fileprivate var depth: Int {
+    if case .set(_, _, let left, let right) = body { return max(left.depth, right.depth) }
+    let inner: [Int] = children.queries.map { $0.depth + 3 } + children.expressions.map(\.depth)
+    return 6 + inner.reduce(0, max)
+  }
+
+  /// Returns the query unless it exceeds SQLite's limits.
+  func checked() throws -> Syntax.Query {
+    guard depth <= deepest else { throw Unsupported.tooComplex }
     return self
   }
 }

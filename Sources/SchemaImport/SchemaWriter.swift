@@ -6,6 +6,7 @@ import SQLSyntax
 /// Collects the statements of a translation, and the parts that it leaves out.
 final class SchemaWriter {
   let schema: OutputSchema
+  let printer: SQLDialect = .sqlite
   private(set) var statements: [(sql: String, offset: Int)] = []
   private(set) var omissions: [Syntax.Caveat] = []
   /// Tables, views and indexes share one namespace.
@@ -137,22 +138,21 @@ final class SchemaWriter {
   private func write(_ index: Syntax.Constraint, of table: Relation) {
     attempt(index) {
       let translator = Translator(schema, .row, table: table)
-      let terms: [String] = try index.terms.map { term in
-        let value = try translator.expression(term.expression)
+      var result = index
+      for (place, term) in index.terms.enumerated() {
+        var value = try translator.expression(term.expression)
         // SQLite reads a string in this position as the name of a column.
-        return (value.string == nil ? value.text : "CAST(\(value.text) AS TEXT)")
-          + (term.isDescending ? " DESC" : "")
+        if value.string != nil { value = value.cast(to: "TEXT", .text) }
+        result.terms[place].expression = value.syntax
+        result.terms[place].collation = nil
       }
-      let filter = try index.condition.map { " WHERE \(try translator.expression($0).text)" }
+      result.condition = try index.condition.map(translator.expression)?.syntax
       // MySQL's index names are unique in their table only.
       let own = index.name ?? ""
-      let name =
+      result.name =
         names.claimObject(names.isTaken(own) ? "\(table.outputName)_\(own)" : own)
-        + (index.isDeferrable ? TranslatedSchema.suffix(isDeferred: index.isDeferred) : "")
-      let sql =
-        "CREATE \(index.isUnique ? "UNIQUE " : "")INDEX \(SQL.name(name)) "
-        + "ON \(SQL.name(table.outputName)) (\(terms.joined(separator: ", ")))\(filter ?? "")"
-      statements.append((sql, index.offset))
+        + printer.deferral(index.isDeferrable, isDeferred: index.isDeferred)
+      statements.append((printer.createIndex(result, on: table.outputName), index.offset))
     }
   }
 
@@ -179,9 +179,8 @@ final class SchemaWriter {
     }
     schema.views[schema.dialect.fold(view.name)] = Relation(
       outputName: name, columns: columns, dialect: schema.dialect)
-    let list = columns.map { SQL.name($0.outputName) }.joined(separator: ", ")
-    let head = "CREATE VIEW \(SQL.name(name))" + (view.syntax.columns.isEmpty ? "" : " (\(list))")
-    statements.append(("\(head) AS \(query.sql.text)", view.offset))
+    let list: [String] = view.syntax.columns.isEmpty ? [] : columns.map(\.outputName)
+    statements.append((printer.createView(name, list, as: query.syntax), view.offset))
   }
 
   private func writeTriggers(of table: Relation) {
@@ -205,13 +204,14 @@ final class SchemaWriter {
       }
       attempt("trigger", name, at: offset) {
         schema.home = home
-        let definitions: [String?] = try trigger.events.map {
+        let definitions = try trigger.events.map {
           try TriggerTranslator(trigger, on: table, event: $0, schema).definition()
         }
-        for case (let event, let definition?) in zip(trigger.events, definitions) {
+        for case (let event, (var output, let body)?) in zip(trigger.events, definitions) {
           let wanted = trigger.events.count > 1 ? "\(name)_\(event.rawValue)" : name
-          let output = SQL.name(triggerNames.claimObject(wanted))
-          statements.append(("CREATE TRIGGER \(output) \(definition)", offset))
+          output.name = Syntax.Name(triggerNames.claimObject(wanted))
+          statements.append(
+            (printer.createTrigger(output, on: table.outputName, body: body), offset))
         }
         if definitions.allSatisfy({ $0 == nil }) { note("The trigger changes no data.") }
       }

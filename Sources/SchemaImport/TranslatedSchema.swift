@@ -80,13 +80,9 @@ package struct TranslatedSchema: Sendable {
     }
   }
 
-  /// The clause of a deferrable constraint. SQLite has no deferrable unique keys, so the name of their index ends with it.
-  package static func suffix(isDeferred: Bool) -> String {
-    isDeferred ? " DEFERRABLE INITIALLY DEFERRED" : " DEFERRABLE"
-  }
-
   /// Returns whether the key of an index is initially deferred, or nil if it is not deferrable.
+  /// SQLite has no deferrable unique keys, so the name of their index ends with the clause.
   package static func deferral(ofIndex name: String) -> Bool? {
-    [true, false].first { name.hasSuffix(suffix(isDeferred: $0)) }
+    [true, false].first { name.hasSuffix(SQLDialect.sqlite.deferral(isDeferred: $0)) }
   }
 }

@@ -22,38 +22,40 @@ extension Translator {
     "date": ("date", 1...1, .date), "json_valid": ("json_valid", 1...1, .boolean),
   ]
 
-  /// Functions whose value changes between calls, with their SQLite text.
-  private static let volatiles: [String: (text: String, category: Category)] = {
-    let groups: [(names: [String], text: String, category: Category)] = [
+  /// Functions whose value changes between calls, with their names in SQLite.
+  private static let volatiles: [String: (function: String, category: Category)] = {
+    let groups: [(names: [String], function: String, category: Category)] = [
       (
         [
           "now", "current_timestamp", "localtimestamp", "transaction_timestamp", "utc_timestamp",
           "statement_timestamp", "clock_timestamp", "sysdate",
-        ], "CURRENT_TIMESTAMP", .timestamp
+        ], "current_timestamp", .timestamp
       ),
-      (["current_date", "curdate", "utc_date"], "CURRENT_DATE", .date),
-      (["current_time", "localtime", "curtime", "utc_time"], "CURRENT_TIME", .time),
+      (["current_date", "curdate", "utc_date"], "current_date", .date),
+      (["current_time", "localtime", "curtime", "utc_time"], "current_time", .time),
       (
         [
           "gen_random_uuid", "uuid_generate_v4", "uuid_generate_v1", "uuid_generate_v1mc",
           "uuid_generate_v7", "uuidv4", "uuidv7",
-        ], "gen_random_uuid()", .uuid
+        ], "gen_random_uuid", .uuid
       ),
-      (["uuid"], "uuid()", .uuid),
+      (["uuid"], "uuid", .uuid),
     ]
     return Dictionary(
       uniqueKeysWithValues: groups.flatMap { group in
-        group.names.map { ($0, (group.text, group.category)) }
+        group.names.map { ($0, (group.function, group.category)) }
       })
   }()
 
-  func call(_ call: Syntax.Call, _ operands: [Syntax.Expression]) throws -> SQL {
-    let name = String(call.name.trimmingPrefix("extensions."))
+  func call(_ original: Syntax.Call, _ operands: [Syntax.Expression]) throws -> SQL {
+    let name = String(original.name.trimmingPrefix("extensions."))
+    var call = original
+    call.name = name
     guard call.window == nil, call.filter == nil, call.order.isEmpty else {
       throw Unsupported("This form of the function \(name) has no SQLite equivalent.")
     }
     if ["count", "sum", "avg", "min", "max"].contains(name) {
-      return try aggregate(name, operands, isDistinct: call.isDistinct)
+      return try aggregate(call, operands)
     }
     guard
       Self.equivalents[name] != nil || Self.volatiles[name] != nil || Self.rewritten.contains(name)
@@ -72,17 +74,17 @@ extension Translator {
   ]
 
   func call(_ name: String, _ arguments: [SQL]) throws -> SQL {
-    if let (text, category) = Self.volatiles[name], arguments.count <= 1 {
+    if let (function, category) = Self.volatiles[name], arguments.count <= 1 {
       try noteVolatile(name)
-      return isMySQL && name == "localtime" ? try call("now", []) : SQL(text: text, category)
+      return isMySQL && name == "localtime"
+        ? try call("now", []) : SQL(call: function, [], category)
     }
     if let rewritten = try rewrite(name, arguments) { return rewritten }
     let takesPattern = name.hasPrefix("substr") && arguments.dropFirst().first?.category == .text
     guard let function = Self.equivalents[name], function.arity.contains(arguments.count),
       !takesPattern
     else { throw Unsupported("This form of the function \(name) has no SQLite equivalent.") }
-    let call: SQL = "\(function.name)(\(SQL(list: arguments)))"
-    return call.typed(function.category ?? arguments[0].category)
+    return SQL(call: function.name, arguments, function.category ?? arguments[0].category)
   }
 
   private func rewrite(_ name: String, _ arguments: [SQL]) throws -> SQL? {
@@ -91,30 +93,32 @@ extension Translator {
     case ("nextval", 1): return try nextValue(first)
     case ("timezone", 2): return try inZone(first, arguments[1])
     case ("mod", 2): return try arithmetic(first, "%", arguments[1])
-    case ("isnull", 1): return SQL(first, "IS", "NULL", .comparison, .boolean)
+    case ("isnull", 1): return SQL(.isNull(true), [first], .boolean)
     case ("coalesce", 1): return first
-    case ("left", 2) where UInt32(arguments[1].text) != nil:
-      return try call("substr", [first, "1", arguments[1]])
+    case ("left", 2) where UInt32(arguments[1].digits) != nil:
+      return try call("substr", [first, SQL(.number("1")), arguments[1]])
     case ("length", 1) where isMySQL, ("octet_length", 1):
-      return ("length(CAST(\(first) AS BLOB))" as SQL).typed(.integer)
+      return SQL(call: "length", [first.cast(to: "BLOB", .blob)], .integer)
     case ("num_nonnulls", _), ("num_nulls", _):
-      let symbol = name == "num_nulls" ? "IS" : "IS NOT"
-      let tests = arguments.map { SQL($0, symbol, "NULL", .comparison, .integer) }
-      return tests.dropFirst().reduce(tests[0]) { SQL($0, "+", $1, .sum, .integer) }
+      let tests = arguments.map { SQL(.isNull(name == "num_nulls"), [$0], .integer) }
+      return tests.dropFirst().reduce(tests[0]) { SQL($0, "+", $1, .integer) }
     case ("concat", _):
       // PostgreSQL skips NULL arguments, and MySQL returns NULL.
-      let parts: [SQL] = arguments.map { isMySQL || $0.string != nil ? $0 : "coalesce(\($0), '')" }
-      return parts.dropFirst().reduce(parts[0]) { SQL($0, "||", $1, .concat, .text) }
+      let parts: [SQL] = arguments.map {
+        isMySQL || $0.string != nil ? $0 : SQL(call: "coalesce", [$0, SQL(.string(""))])
+      }
+      return parts.dropFirst().reduce(parts[0]) { SQL($0, "||", $1, .text) }
     case ("greatest", 2...), ("least", 2...):
       var operands = arguments
       if !isMySQL {
         // PostgreSQL skips NULL arguments. The size limit bounds the repetition in nested calls.
-        guard arguments.count == 2, SQL(list: arguments).text.utf8.count < 1000 else { return nil }
+        let text: String = arguments.map { SQLDialect.sqlite.text($0.syntax) }.joined()
+        guard arguments.count == 2, text.utf8.count < 1000, !text.contains("nextval(") else {
+          return nil
+        }
         operands = try [call("coalesce", arguments), call("coalesce", arguments.reversed())]
-        if operands[0].text.contains("nextval(") { return nil }
       }
-      let call: SQL = "\(name == "least" ? "min" : "max")(\(SQL(list: operands)))"
-      return call.typed(first.category)
+      return SQL(call: name == "least" ? "min" : "max", operands, first.category)
     default: return nil
     }
   }
@@ -123,9 +127,7 @@ extension Translator {
     try noteVolatile("nextval")
     guard let path = try? SQLParser.path(in: argument.string ?? "") else { return nil }
     let name = isMySQL ? path.text : schema.declared.fullName(path, in: schema.home)
-    var result: SQL = "nextval(\(try SQL(string: name)))"
-    (result.sequence, result.category) = (name, .integer)
-    return result
+    return SQL(call: "nextval", [try SQL(string: name)], .integer)
   }
 
   private func noteVolatile(_ name: String) throws {
@@ -135,19 +137,15 @@ extension Translator {
     unstableReads += 1
   }
 
-  private func aggregate(_ name: String, _ operands: [Syntax.Expression], isDistinct: Bool) throws
-    -> SQL
-  {
+  private func aggregate(_ call: Syntax.Call, _ operands: [Syntax.Expression]) throws -> SQL {
+    let name = call.name
     guard allowsAggregates, operands.count == 1 || operands.isEmpty && name == "count" else {
       throw Unsupported("The aggregate \(name) is not allowed here.")
     }
-    guard let operand = operands.first else { return SQL(text: "count(*)", .integer) }
     allowsAggregates = false
     defer { allowsAggregates = true }
-    let (distinct, argument): (String, SQL) = (
-      isDistinct ? "DISTINCT " : "", try expression(operand)
-    )
-    let category: Category = ["count": .integer, "avg": .fraction][name] ?? argument.category
-    return ("\(name)(\(distinct)\(argument))" as SQL).typed(category)
+    let arguments = try list(operands)
+    let category: Category = ["count": .integer, "avg": .fraction][name] ?? arguments[0].category
+    return SQL(.call(call), arguments, category)
   }
 }

@@ -8,28 +8,22 @@ extension Translator {
   private func node(_ syntax: Syntax.Expression) throws -> SQL {
     let operands = syntax.operands
     switch syntax.kind {
-    case .null: return "NULL"
+    case .null: return SQL(.null)
     case .boolean(let truth): return SQL(truth: truth)
     case .string(let text): return try SQL(string: text)
     case .blob(let digits): return try blob(hex: digits[...])
     case .number(let digits):
       let isInteger = digits.allSatisfy { $0.isNumber || $0 == "-" }
-      return SQL(text: digits).typed(
-        isInteger ? .integer : .fraction, digits.hasPrefix("-") ? .sign : .atom)
+      return SQL(syntax.kind, [], isInteger ? .integer : .fraction)
     case .column(let path): return try reference(path)
     case .call(let call): return try self.call(call, operands)
     case .cast(let type): return try cast(expression(operands[0]), to: ColumnType(type, schema))
-    case .choice(let hasSubject): return try conditional(operands[...], hasSubject: hasSubject)
+    case .choice(let hasSubject): return try conditional(list(operands), hasSubject: hasSubject)
     case .array: return try array(list(operands))
     case .and: return try list(operands).reduce(SQL(truth: true)) { $0.and($1) }
     case .or: return try list(operands).reduce(SQL(truth: false)) { $0.or($1) }
     case .not: return try expression(operands[0]).negated
-    case .isNull(let isNull):
-      return SQL(
-        try expression(operands[0]), isNull ? "IS" : "IS NOT", "NULL", .comparison, .boolean)
-    case .isDistinct:
-      return try SQL(
-        expression(operands[0]), "IS NOT", expression(operands[1]), .comparison, .boolean)
+    case .isNull, .isDistinct: return SQL(syntax.kind, try list(operands), .boolean)
     case .isTruth(let truth):
       // In SQLite a column named "true" hides the keyword, so the test avoids it.
       let operand = try expression(operands[0])
@@ -38,9 +32,11 @@ extension Translator {
     case .quantified(let symbol, let isAll, let query):
       return try quantified(symbol, isAll: isAll, operands, query)
     case .operation(let symbol): return try operation(symbol, list(operands))
-    case .subquery(let query): return try subquery(query)
+    case .subquery(let inner):
+      let query = try subquery(inner)
+      return SQL(.subquery(query.syntax), [], query.columns[0].type.category)
     case .exists(let query):
-      return ("EXISTS \(try subquery(query, isScalar: false))" as SQL).typed(.boolean)
+      return SQL(.exists(try subquery(query, isScalar: false).syntax), [], .boolean)
     case .unparsed(let failure): throw failure
     case .collate: throw Unsupported("A collation in an expression is not translated.")
     case .defaultValue, .parameter, .star, .row, .element, .slice, .arrayOf, .replacing,
@@ -52,8 +48,7 @@ extension Translator {
   private func operation(_ symbol: String, _ operands: [SQL]) throws -> SQL {
     switch (symbol, operands.count) {
     case ("+", 1): return try number(operands[0])
-    case ("-", 1):
-      return ("-\(try number(operands[0]).above(.sign))" as SQL).typed(operands[0].category, .sign)
+    case ("-", 1): return SQL(.operation("-"), [try number(operands[0])], operands[0].category)
     case ("~~", 2), ("!~~", 2), ("~~*", 2), ("!~~*", 2):
       let match = try like(operands[0], operands[1], ignoresCase: symbol.hasSuffix("*"))
       return symbol.hasPrefix("!") ? match.negated : match
@@ -76,7 +71,7 @@ extension Translator {
     let (left, match): (SQL, SQL)
     left = try expression(operands[0])
     if let query {
-      match = SQL(left, "IN", try subquery(query), .comparison, .boolean)
+      match = SQL(.quantified("=", isAll: false, try subquery(query).syntax), [left], .boolean)
     } else {
       guard let elements = try expression(operands[1]).arrayElements else { throw refusal }
       match = try membership(left, in: elements)
@@ -88,19 +83,19 @@ extension Translator {
     let isTruth = left.category == .boolean && other.string != nil
     let right = isTruth ? try cast(other, to: ColumnType("BOOLEAN", .boolean)) : other
     guard symbol == "=" || symbol == "<>" else {
-      return SQL(try ordered(left), symbol, try ordered(right), .comparison, .boolean)
+      return SQL(try ordered(left), symbol, try ordered(right), .boolean)
     }
     if !isMySQL, let first = left.string, let second = right.string {
       return SQL(truth: (first == second) != (symbol == "<>"))
     }
-    return SQL(left, symbol, right, .comparison, .boolean)
+    return SQL(left, symbol, right, .boolean)
   }
 
   func membership(_ value: SQL, in options: [SQL]) throws -> SQL {
     if !isMySQL, let string = value.string, options.allSatisfy({ $0.string != nil }) {
       return SQL(truth: options.contains { $0.string == string })
     }
-    return SQL(value, "IN", "(\(SQL(list: options)))", .comparison, .boolean)
+    return SQL(.member, [value] + options, .boolean)
   }
 
   /// Returns the operand unless SQLite would sort its values differently.
@@ -120,32 +115,29 @@ extension Translator {
   }
 
   func arithmetic(_ left: SQL, _ symbol: String, _ right: SQL) throws -> SQL {
-    if left.text == "CURRENT_TIMESTAMP", symbol == "+" || symbol == "-", let text = right.string {
+    if left.isNow, symbol == "+" || symbol == "-", let text = right.string {
       return try shiftedClock(symbol, by: text)
     }
     if symbol == "||" {
       guard ![left, right].contains(where: { [.array, .json, .opaque].contains($0.category) })
       else { throw Unsupported("Concatenation is translated for text only.") }
-      return SQL(left, symbol, right, .concat, .text)
+      return SQL(left, symbol, right, .text)
     }
     let isFraction = try [number(left), number(right)].contains { $0.category == .fraction }
     let category: Category = isFraction ? .fraction : .integer
     switch symbol {
-    case "+", "-": return SQL(left, symbol, right, .sum, category)
     // A NUMERIC column stores 5.0 as an integer, and SQLite's division of integers truncates.
     case "/" where isFraction || isMySQL:
-      return SQL("CAST(\(left) AS REAL)", symbol, right, .product, .fraction)
-    case "*", "/": return SQL(left, symbol, right, .product, category)
-    case _ where isFraction: throw Unsupported("SQLite applies \(symbol) to integers only.")
-    case "%": return SQL(left, "%", right, .product, category)
-    default: return SQL(left, symbol, right, .bits, category)
+      return SQL(left.cast(to: "REAL", .fraction), symbol, right, .fraction)
+    case _ where !isFraction, "+", "-", "*": return SQL(left, symbol, right, category)
+    default: throw Unsupported("SQLite applies \(symbol) to integers only.")
     }
   }
 
   /// SQLite's LIKE ignores case, so a case-sensitive match becomes GLOB.
   private func like(_ value: SQL, _ pattern: SQL, ignoresCase: Bool) throws -> SQL {
     if ignoresCase || value.column?.type.ignoresCase ?? isMySQL {
-      return SQL(value, "LIKE", "\(pattern.above(.sign)) ESCAPE '\\'", .comparison, .boolean)
+      return SQL(value, "~~", SQL(call: "like_escape", [pattern, SQL(.string("\\"))]), .boolean)
     }
     guard let source = pattern.string else {
       throw Unsupported("A case-sensitive LIKE is translated for constant patterns only.")
@@ -161,6 +153,6 @@ extension Translator {
       }
       isEscaped = scalar == "\\" && !isEscaped
     }
-    return SQL(value, "GLOB", try SQL(string: glob), .comparison, .boolean)
+    return SQL(value, "glob", try SQL(string: glob), .boolean)
   }
 }

@@ -3,19 +3,14 @@
 import SQLSyntax
 
 extension Translator {
-  func conditional(_ operands: ArraySlice<Syntax.Expression>, hasSubject: Bool) throws -> SQL {
-    var (rest, body, category): (ArraySlice<Syntax.Expression>, SQL, Category) = (
-      operands, "CASE", .unknown
-    )
-    if hasSubject { body.append(" ", try expression(rest.removeFirst())) }
-    while rest.count > 1 {
-      let (condition, value) = try (expression(rest.removeFirst()), expression(rest.removeFirst()))
-      if category == .unknown || value.category == .fraction { category = value.category }
-      body.append(" WHEN ", condition, " THEN ", value)
+  func conditional(_ operands: [SQL], hasSubject: Bool) -> SQL {
+    let results = stride(from: hasSubject ? 2 : 1, to: operands.count, by: 2).map {
+      operands[$0].category
     }
-    let otherwise = try expression(rest.removeFirst())
-    if otherwise.text != "NULL" { body.append(" ELSE ", otherwise) }
-    return ("\(body) END" as SQL).typed(category)
+    let category: Category = results.reduce(.unknown) {
+      $0 == .unknown || $1 == .fraction ? $1 : $0
+    }
+    return SQL(.choice(hasSubject: hasSubject), operands, category)
   }
 
   func blob(hex: Substring) throws -> SQL {
@@ -23,7 +18,7 @@ extension Translator {
     guard isHex, hex.utf8.count.isMultiple(of: 2) else {
       throw Unsupported("The hexadecimal literal is not valid.")
     }
-    return SQL(text: "X'\(hex)'", .blob)
+    return SQL(.blob(String(hex)), [], .blob)
   }
 
   /// Returns a constant array in PostgreSQL's text form.
@@ -31,7 +26,8 @@ extension Translator {
     let items = try elements.map { element in
       if let truth = element.truth { return truth ? "t" : "f" }
       guard let string = element.string, element.category != .array else {
-        if element.text == "NULL" || Double(element.text) != nil { return element.text }
+        if element.syntax.isNull { return "NULL" }
+        if Double(element.digits) != nil { return element.digits }
         throw Unsupported("Only flat arrays of constants are translated.")
       }
       let isPlain = !string.isEmpty && string.allSatisfy { $0.isLetter || $0.isNumber || $0 == "_" }
@@ -46,24 +42,24 @@ extension Translator {
 
   func cast(_ value: SQL, to type: ColumnType) throws -> SQL {
     let target = type.category
-    if value.text == "NULL" { return value }
+    if value.syntax.isNull { return value }
     if let string = value.string { return try cast(literal: string, value, to: target) }
     switch (value.category, target) {
     case (target, _), (.uuid, .text), (.text, .uuid), (.boolean, .integer), (.integer, .fraction),
       (.text, .json), (.json, .text), (.timestamp, .text), (.date, .text):
       return value.typed(target)
     case (.integer, .text), (.unknown, .text):
-      return ("CAST(\(value) AS TEXT)" as SQL).typed(.text)
+      return value.cast(to: "TEXT", .text)
     case (.fraction, .integer), (.unknown, .integer):
-      return ("CAST(round(\(value)) AS INTEGER)" as SQL).typed(.integer)
-    case (.text, .integer): return ("CAST(\(value) AS INTEGER)" as SQL).typed(.integer)
+      return SQL(call: "round", [value]).cast(to: "INTEGER", .integer)
+    case (.text, .integer): return value.cast(to: "INTEGER", .integer)
     case (.text, .fraction), (.unknown, .fraction):
-      return ("CAST(\(value) AS REAL)" as SQL).typed(.fraction)
-    case (.integer, .boolean): return SQL(value, "<>", "0", .comparison, .boolean)
-    case (.timestamp, .date) where value.text == "CURRENT_TIMESTAMP":
+      return value.cast(to: "REAL", .fraction)
+    case (.integer, .boolean): return SQL(value, "<>", SQL(.number("0")), .boolean)
+    case (.timestamp, .date) where value.isNow:
       return try call("current_date", [])
-    case (.timestamp, .date): return ("date(\(value))" as SQL).typed(.date)
-    case (.date, .timestamp): return ("datetime(\(value))" as SQL).typed(.timestamp)
+    case (.timestamp, .date): return SQL(call: "date", [value], .date)
+    case (.date, .timestamp): return SQL(call: "datetime", [value], .timestamp)
     default: throw Unsupported("The cast to \(type.name) has no SQLite equivalent.")
     }
   }
@@ -79,9 +75,9 @@ extension Translator {
       guard Double(string) != nil, string.allSatisfy("0123456789.eE+-".contains) else {
         throw Unsupported("SQLite has no number '\(string)'.")
       }
-      return SQL(text: string).typed(target, string.first?.isNumber == true ? .atom : .sign)
+      return SQL(.number(string), [], target)
     case .blob where string.hasPrefix("\\x"): return try blob(hex: string.dropFirst(2))
-    case .blob: return ("CAST(\(value) AS BLOB)" as SQL).typed(.blob)
+    case .blob: return value.cast(to: "BLOB", .blob)
     case .timestamp where string == "now": return try call("now", [])
     case .date where string == "now": return try call("current_date", [])
     default: return value.typed(target)
@@ -97,8 +93,8 @@ extension Translator {
     guard isCount || interval.wholeMatch(of: /[01][0-9]:[0-5][0-9]:[0-5][0-9]/) != nil,
       interval.first?.isNumber == true
     else { throw Unsupported("The interval '\(interval)' has no SQLite equivalent.") }
-    return SQL(
-      text: "datetime(CURRENT_TIMESTAMP, '\(sign)\(words.joined(separator: " "))')", .timestamp)
+    let shift = try SQL(string: sign + words.joined(separator: " "))
+    return SQL(call: "datetime", [SQL(call: "current_timestamp", []), shift], .timestamp)
   }
 
   /// The simulated clock is in UTC, so only a conversion to UTC is translated.

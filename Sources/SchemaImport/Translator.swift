@@ -1,4 +1,4 @@
-// Writes the expressions and queries of PostgreSQL or MySQL as SQLite's. This file resolves names.
+// Rewrites the expressions and queries of PostgreSQL or MySQL as SQLite's. This file resolves names.
 
 import SQLSchema
 import SQLSyntax
@@ -19,13 +19,10 @@ final class Translator {
     /// The qualifier in the output. Nil if columns are written without one.
     let qualifier: String?
     let relation: Relation
-
-    var isTriggerRow: Bool { qualifier == "NEW" || qualifier == "OLD" }
+    var isTriggerRow: Bool = false
 
     /// The qualifier as SQLite compares it.
-    var comparableQualifier: String {
-      (isTriggerRow ? SQL.name(alias) : qualifier ?? "").lowercased()
-    }
+    var comparableQualifier: String { qualifier?.lowercased() ?? "" }
   }
 
   let schema: OutputSchema
@@ -58,7 +55,7 @@ final class Translator {
     let name = path[path.count - 1]
     let alias = path.count > 1 ? schema.dialect.fold(path[path.count - 2]) : nil
     if alias == nil, let value = variables[name] { return value }
-    if let alias, alias == missingRow, !isMySQL { return "NULL" }
+    if let alias, alias == missingRow, !isMySQL { return SQL(.null) }
     var innerQualifiers: [String] = []
     for scope in scopes.reversed() {
       let matches = scope.filter { source in
@@ -77,12 +74,12 @@ final class Translator {
   }
 
   func reference(to column: OutputColumn, in source: Source?) -> SQL {
-    let prefix = source?.qualifier.map { "\($0)." } ?? ""
-    var result = SQL(text: prefix + SQL.name(column.outputName), column.type.category)
+    let path: [String] = [source?.qualifier, column.outputName].compactMap(\.self)
+    var result = SQL(.column(path), [], column.type.category)
     result.column = column
     // SQLite checks a number before the engine rounds it.
     if roundsColumns, let scale = column.type.scale {
-      result = SQL(text: "round(\(result.text), \(scale))", .fraction)
+      result = SQL(call: "round", [result, SQL(.number("\(scale)"))], .fraction)
     }
     return result
   }

@@ -1,4 +1,4 @@
-// Writes a row trigger of PostgreSQL or MySQL as SQLite's.
+// Rewrites a row trigger of PostgreSQL or MySQL as SQLite's.
 
 import SQLSchema
 import SQLSyntax
@@ -12,7 +12,7 @@ final class TriggerTranslator {
   private let table: Relation
   private let event: Syntax.Write.Kind
   private let translator: Translator
-  private var statements: [SQL] = []
+  private var statements: [Syntax.Query] = []
   /// The condition that no RETURN has been executed.
   private var isRunning: SQL = SQL(truth: true)
   /// The number of writes and returns so far.
@@ -26,27 +26,24 @@ final class TriggerTranslator {
     translator.missingRow = [.insert: "old", .delete: "new"][event]
     translator.scopes = [
       ["new", "old"].filter { $0 != translator.missingRow }.map {
-        Translator.Source(alias: $0, qualifier: $0.uppercased(), relation: table)
+        Translator.Source(
+          alias: $0, qualifier: $0.uppercased(), relation: table, isTriggerRow: true)
       }
     ]
   }
 
-  /// Returns the statement's text after the name, or nil if the trigger does nothing.
-  func definition() throws -> String? {
+  /// Returns the trigger with its statements, or nil if it does nothing.
+  func definition() throws -> (trigger: Syntax.Trigger, body: [Syntax.Query])? {
     if let failure = trigger.failure { throw failure }
     if trigger.isDeferred { throw Unsupported("SQLite cannot defer a trigger.") }
     if trigger.timing == .insteadOf { throw Unsupported("INSTEAD OF is not translated.") }
-    var header = "\(trigger.timing.rawValue) \(event.rawValue)".uppercased()
-    if event == .update, !trigger.columns.isEmpty {
-      header += " OF " + (try table.list(trigger.columns.map(\.last)))
-    }
-    header += " ON \(SQL.name(table.outputName)) FOR EACH ROW"
-    if let condition = trigger.condition {
-      header += " WHEN \(try translator.expression(condition).text)"
-    }
+    var result = trigger
+    result.events = [event]
+    result.isDeferrable = false
+    if event == .update { result.columns = try table.outputNames(trigger.columns.map(\.last)) }
+    result.condition = try trigger.condition.map(translator.expression)?.syntax
     try translate([trigger.body ?? procedure()], when: SQL(truth: true))
-    guard !statements.isEmpty else { return nil }
-    return "\(header) BEGIN\n\(statements.map { "  \($0.text);\n" }.joined())END"
+    return statements.isEmpty ? nil : (result, statements)
   }
 
   private func procedure() throws -> Syntax.Instruction {
@@ -87,9 +84,8 @@ final class TriggerTranslator {
       case .raise(let format, let arguments, _, _):
         var message = format
         if format == "%", case .string(let text)? = arguments.first?.kind { message = text }
-        var sql: SQL = "SELECT RAISE(ABORT, \(try SQL(string: message)))"
-        if condition.truth != true { sql.append(" WHERE ", condition) }
-        statements.append(sql)
+        let call = SQL(call: "raise", try ["abort", message].map(SQL.init(string:))).syntax
+        statements.append(Syntax.Query(select: [.init(expression: call)], where: condition.filter))
       case .query(let query, _, _, _):
         statements.append(try translator.write(query, when: condition))
         effects += 1

@@ -99,6 +99,20 @@ import Testing
     #expect(outcomes == [isRight ? .preserved : .writeDiscarded])
   }
 
+  /// The second region has not yet received the hours that its update subtracts.
+  @Test func theWholeLogDoesNotPassIfARegionRefusesATransaction() throws {
+    let schema = Self.schema + "ALTER TABLE tractors ADD CHECK (hours >= 0);"
+    let text = log(
+      transactions: ["+", "-"].map { ["UPDATE tractors SET hours = hours \($0) 5 WHERE id = 1"] })
+    let auditor = try Auditor(SchemaSource(text: schema), options(text), catalog: .standard)
+    let replay = try #require(auditor.replay)
+    let rules = try WriteRules(AuditAssumptions(), auditor.schema)
+    let routing = Routing(auditor, AuditAssumptions(), rules, auditor.homes(rules.homes, replay))
+    let whole = auditor.wholeLog(try auditor.bench(for: []), rules, replay, routing)
+    #expect(whole.map(\.outcome) == [.notTested])
+    #expect(whole.first?.worst.evidence.last?.contains("a region refused") == true)
+  }
+
   @Test func aSmallShareIsCalledActivePassive() throws {
     let renames = (1...6).map { ["UPDATE farms SET name = 'name \($0)' WHERE id = \(1 + $0 % 2)"] }
     let text = log(transactions: [["INSERT INTO farms VALUES (1, 'a'), (2, 'b')"]] + renames)

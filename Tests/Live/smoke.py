@@ -356,6 +356,20 @@ class UsersSQL(LiveTest):
         )
         self.assertIn("log in a: (2, 7) (2, 7) log in b: (1, 7) (1, 7) (2, 7) (2, 7)", text)
 
+    def test_translated_statements_give_the_rows_of_sqlite(self) -> None:
+        report = self.confirm(str(HERE / "translated.yaml"))
+        self.assertEqual((report["translated"], report["rowsCompared"]), (True, True))
+        self.assertEqual(
+            [row[2] for row in report["real"]["rows"]["b"]["note"]],
+            ["was 2", "was 0", "Tea", None, "n6", "first"],
+        )
+
+    def test_a_translated_decimal_is_rounded_to_its_scale(self) -> None:
+        scenario = SQL.replace("x INTEGER)", "x decimal(6,2)) ENGINE=InnoDB")
+        scenario = scenario.replace("(1, 1)", "(1, 1.256), (2, 10 / 3.0), (3, -0.125)")
+        report = self.confirm(self.write(scenario))
+        self.assertEqual(report["real"]["rows"]["b"], {"t": [[1, 1.26], [2, 3.33], [3, -0.13]]})
+
     def test_the_users_role_has_no_access_to_files_or_programs(self) -> None:
         """The simulator ignores a plain index, so only the servers run its function."""
         marker = self.servers / "marker"

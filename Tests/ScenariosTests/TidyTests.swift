@@ -72,6 +72,28 @@ import Testing
     }
   }
 
+  /// Only the readers of the user's files parse SQL. A schema is printed for scenario files and for SQLite, and is not loaded from
+  /// such a file. Statements run as text, so that a report shows exactly what ran.
+  @Test(arguments: [
+    ("SQLParser", ["LogReplay"]), ("DeclaredSchema(", ["AuditSchema"]),
+    ("AuditSchema(", ["Auditor"]),
+    ("UserDatabase(", ["AuditSchema"]), (".changed(", ["AuditDesign", "RoutedLog"]),
+    (".slice(", ["AuditSchema", "LoadedExperiment", "LoggedWorkload", "ScenarioDraft"]),
+    (
+      "PreparedStatement(",
+      ["LogStatements", "OneServerSearch", "TransactionWriter", "TrialEngine"]
+    ),
+  ])
+  func auditingParsesNoPrintedSchema(call: String, allowed: [String]) {
+    for (path, code) in Self.sources("Sources/Auditing")
+    where code.contains(call) && !path.contains("/Migrations/") {
+      #expect(allowed.contains { path.hasSuffix("/\($0).swift") }, "\(path) uses \(call)")
+      for rest in code.components(separatedBy: call).dropFirst() where call == ".changed(" {
+        #expect(rest.prefix { $0 != "}" }.contains(" on: "), "\(path) loads a printed schema")
+      }
+    }
+  }
+
   @Test func noFloatingPointInTheEngine() {
     let folders = ["Simulation", "Replication", "Traffic"]
     for (path, code) in folders.flatMap({ Self.sources("Sources/\($0)") }) {

@@ -148,7 +148,7 @@ struct AuditPlanner {
       unique.hasExpression
       ? unique.terms.map(table.clause)
       : unique.columns.map {
-        Clause(table.sqlName(of: $0), outline: table.clause(table.columns[$0].name).outline)
+        Clause(table.sqlName(of: $0), Syntax.Expression(.column([table.columns[$0].name])))
       }
     let conditions: [Clause] =
       [unique.predicate.map(table.clause)].compactMap(\.self) + terms.map(\.isNotNull)

@@ -1,20 +1,28 @@
-// A condition or a term as the generator of rows needs it: as text to evaluate, and with the names and constants of its tree.
+// A condition or a term as the generator of rows needs it: its tree, with the names and constants in it.
 
 import SQLSyntax
 
 /// An expression on the rows of one table.
 struct Clause: Sendable, Hashable {
-  let text: String
+  /// For messages, and for SQLite to evaluate.
+  private(set) var text: String
+  private(set) var syntax: Syntax.Expression
   let outline: Outline
 
-  init(_ text: String, _ expression: Syntax.Expression?) {
-    (self.text, outline) = (text, Outline([expression]))
+  init(_ text: String, _ syntax: Syntax.Expression) {
+    (self.text, self.syntax, outline) = (text, syntax, Outline([syntax]))
   }
 
-  init(_ text: String, outline: Outline) { (self.text, self.outline) = (text, outline) }
+  var isNotNull: Clause { inside(.isNull(false), "(\(text)) IS NOT NULL") }
+  var negated: Clause { inside(.not, "NOT (\(text)\n)") }
 
-  var isNotNull: Clause { Clause("(\(text)) IS NOT NULL", outline: outline) }
-  var negated: Clause { Clause("NOT (\(text)\n)", outline: outline) }
+  func has(truth: Bool) -> Clause { inside(.isTruth(truth), "(\(text)\n) IS \(truth)") }
+
+  private func inside(_ kind: Syntax.Expression.Kind, _ text: String) -> Clause {
+    var outer: Clause = self
+    (outer.text, outer.syntax) = (text, Syntax.Expression(kind, [syntax]))
+    return outer
+  }
 
   static func == (left: Clause, right: Clause) -> Bool { left.text == right.text }
 

@@ -49,8 +49,8 @@ final class RowSolver {
     -> [Clause]
   {
     let own: AuditTable = schema.tables[table]
-    let terms: [String] =
-      own.checks.map { "(\($0.text)\n) IS NOT FALSE" } + conditions.map { "(\($0.text)\n) IS TRUE" }
+    let terms: [Clause] =
+      own.checks.map { $0.has(truth: false).negated } + conditions.map { $0.has(truth: true) }
     guard !terms.isEmpty else { return [] }
     do {
       let results: [Bool] = try engine.evaluate(

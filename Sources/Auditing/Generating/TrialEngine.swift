@@ -3,6 +3,7 @@
 import Histories
 import Relational
 import SQLExecution
+import SQLSchema
 import SQLSyntax
 import SQLTypes
 import Simulation
@@ -19,7 +20,7 @@ struct TrialEffect {
 protocol TrialEngine: AnyObject {
   /// Returns for each condition whether it is true of a row, without enforcing any constraint.
   func evaluate(
-    _ conditions: [String], reading read: [Int], on row: SampleRow, of table: AuditTable
+    _ conditions: [Clause], reading read: [Int], on row: SampleRow, of table: AuditTable
   ) throws(SQLError)
     -> [Bool]
   /// Loads rows, runs transactions one after another, and rolls everything back.
@@ -45,12 +46,13 @@ final class SQLiteTrials: TrialEngine {
   }
 
   func evaluate(
-    _ conditions: [String], reading read: [Int], on row: SampleRow, of table: AuditTable
+    _ conditions: [Clause], reading read: [Int], on row: SampleRow, of table: AuditTable
   ) throws(SQLError)
     -> [Bool]
   {
     try scratch.execute("DELETE FROM \(table.sqlName); \(table.insertion(of: row))")
-    let query: String = "SELECT \(conditions.joined(separator: ", ")) FROM \(table.sqlName)"
+    let query: String =
+      "SELECT \(conditions.map(\.text).joined(separator: ", ")) FROM \(table.sqlName)"
     return try scratch.values(query).first?.map { $0 == .integer(1) } ?? []
   }
 
@@ -75,20 +77,28 @@ final class SQLiteTrials: TrialEngine {
 }
 
 final class PostgreSQLTrials: TrialEngine {
+  private enum Key: Hashable {
+    case statement(String)
+    case conditions([Clause], table: String, read: [Int], given: [Int])
+  }
+
   private let rows: VersionedRows
-  private var statements: [String: PreparedStatement] = [:]
+  private var statements: [Key: PreparedStatement] = [:]
 
   init(_ schema: DatabaseSchema) { rows = VersionedRows(schema) }
 
-  private func prepared(_ sql: String, _ parameters: [SQLType.Field] = []) throws
+  private func prepared(_ key: Key, or prepare: () throws -> PreparedStatement) rethrows
     -> PreparedStatement
   {
-    if let known = statements[sql] { return known }
+    if let known = statements[key] { return known }
     if statements.count > 2_000 { statements = [:] }
-    let statement: PreparedStatement = try PreparedStatement(
-      sql, parameters: parameters, rows.schema)
-    statements[sql] = statement
+    let statement: PreparedStatement = try prepare()
+    statements[key] = statement
     return statement
+  }
+
+  private func prepared(_ sql: String) throws -> PreparedStatement {
+    try prepared(.statement(sql)) { try PreparedStatement(sql, rows.schema) }
   }
 
   private func openSession() -> SQLSession {
@@ -98,44 +108,55 @@ final class PostgreSQLTrials: TrialEngine {
   }
 
   func evaluate(
-    _ conditions: [String], reading read: [Int], on row: SampleRow, of table: AuditTable
+    _ conditions: [Clause], reading read: [Int], on row: SampleRow, of table: AuditTable
   ) throws(SQLError)
     -> [Bool]
   {
-    var (items, parameters, values): ([String], [SQLType.Field], [SQLValue]) = (
-      ["1 AS \" \""], [], []
-    )
+    let given: [Int] = read.filter { row[$0] != nil || table.columns[$0].defaultValue == nil }
+    var parameters: [SQLType.Field] = []
     do {
-      for column in read {
+      let values: [SQLValue] = try given.map { column in
         var type: SQLType = table.types[column]
         type.domain = nil
-        let name: String = ":v\(column)"
-        guard row[column] != nil || table.columns[column].defaultValue == nil else {
-          let cast: String =
-            table.declared.columns[column].sequence == nil ? "::" + type.sqlName : ""
-          items.append(
-            "(\(table.columns[column].defaultValue ?? ""))\(cast) AS \(table.sqlName(of: column))")
-          continue
-        }
-        let value: Datum = row[column] ?? .null
+        parameters.append(SQLType.Field("v\(column)", type))
+        guard let value = row[column], !value.isNull else { return .null }
         let text: String = if case .text(let text) = value { text } else { value.literal }
-        items.append("\(name) AS \(table.sqlName(of: column))")
-        parameters.append(SQLType.Field(String(name.dropFirst()), type))
-        values.append(value.isNull ? .null : try type.fitted(type.kind.value(from: text)))
+        return try type.fitted(type.kind.value(from: text))
       }
-      let alias: String = table.declared.unqualifiedName.sqlName
-      var source: String = "(SELECT \(items.joined(separator: ", "))) AS \(alias)"
-      for column in table.declared.columns {
-        guard let value = column.generated,
-          Set(table.columns(named: [column.name.last])).isSubset(of: read)
-        else { continue }
-        source =
-          "(SELECT *, \(rows.schema.declared.text(of: value)) AS \(column.name.last.sqlName) FROM \(source)) AS \(alias)"
+      let key: Key = .conditions(conditions, table: table.name, read: read, given: given)
+      let statement: PreparedStatement = try prepared(key) {
+        let query = Syntax.Query(
+          select: conditions.map { Syntax.Item(expression: $0.syntax) },
+          from: source(read, given: given, of: table), as: table.declared.unqualifiedName)
+        return try PreparedStatement(query, parameters: parameters, rows.schema)
       }
-      let sql: String =
-        "SELECT \(conditions.joined(separator: ", ")) FROM \(source) /* \(table.declared.offset) */"
-      return try prepared(sql, parameters).run(values, in: openSession()).first?.map(\.isTrue) ?? []
+      return try statement.run(values, in: openSession()).first?.map(\.isTrue) ?? []
     } catch { throw SQLError(error, in: "") }
+  }
+
+  /// A query for one row, with the generated columns that follow from `read`. A column is a parameter, or else has its default.
+  private func source(_ read: [Int], given: [Int], of table: AuditTable) -> Syntax.Query {
+    var items: [Syntax.Item] = [Syntax.Item(expression: Syntax.Expression(.null), alias: " ")]
+    for position in read {
+      let column: Syntax.Column = table.declared.columns[position]
+      var value = Syntax.Expression(.parameter("v\(position)"))
+      if !given.contains(position), let own = column.defaultValue {
+        var type: Syntax.TypeName = column.type
+        if !type.isArray, case .domain(let base, _)? = rows.schema.declared.types[type.name] {
+          type = base.type
+        }
+        value = column.sequence == nil ? Syntax.Expression(.cast(type), [own]) : own
+      }
+      items.append(Syntax.Item(expression: value, alias: column.name.last))
+    }
+    return table.declared.columns.reduce(Syntax.Query(select: items)) { inner, column in
+      guard let value = column.generated,
+        Set(table.columns(named: [column.name.last])).isSubset(of: read)
+      else { return inner }
+      return Syntax.Query(
+        select: [.star, Syntax.Item(expression: value, alias: column.name.last)], from: inner,
+        as: table.declared.unqualifiedName)
+    }
   }
 
   func attempt(_ transactions: [String], on data: [String], without trigger: AuditTrigger?)

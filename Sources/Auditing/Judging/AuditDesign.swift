@@ -60,17 +60,19 @@ package struct AuditDesign: Sendable {
     let named: [Int] = schema.tables(inSettings: settings)
     var workload: Setting = ["kind": "sql", "clients-per-region": 1]
     if schema.runnable != nil { workload = workload.with("dialect", "postgresql") }
-    let ddl: String =
-      named.isEmpty ? "CREATE TABLE t (id int NOT NULL PRIMARY KEY)" : schema.slice(named)
     let tree: Setting = [
       "name": "audit", "about": "", "seed": 2, "regions": Setting(list: regions.map(Setting.word)),
       "network": ["latency": "40ms"], "strategy": ["preset": .word(name)],
-      "workload": workload.with("schema", .word(ddl)),
+      "workload": workload.with("schema", "CREATE TABLE t (id int NOT NULL PRIMARY KEY)"),
       "duration": "6s", "settle": "10s",
       "script": [["at": "5s", "client": "a/0", "sql": "SELECT 1"]],
       "expect": ["no-lost-updates": "holds", "discarded-writes": "== 0"],
     ]
-    do { template = try scenario.changed(to: tree, by: settings) } catch {
+    let database: UserDatabase?
+    do { database = named.isEmpty ? nil : try schema.database(of: named) } catch {
+      throw AuditError("\(name): \(UserDatabase.reason(for: error))")
+    }
+    do { template = try scenario.changed(to: tree, by: settings, on: database) } catch {
       throw AuditError(error.lines.map { "\(name): \($0)" }.joined(separator: "\n"))
     }
     guard let strategy = template.strategy.strategy as? any SQLStrategy else {

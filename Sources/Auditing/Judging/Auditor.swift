@@ -172,8 +172,7 @@ final class Auditor {
           let workload: SQLWorkload = try SQLWorkload(database, script: new[index].transactions)
           return (loaded, designs.map { $0.run(new[index], workload, store: store) })
         } catch {
-          let reason: String =
-            (error as? UserDatabase.Failure)?.error.message ?? SQLError(error, in: "").message
+          let reason: String = UserDatabase.reason(for: error)
           return (
             loaded,
             designs.map { _ in Observation(evidence: ["the test cannot be loaded: \(reason)"]) }

@@ -24,9 +24,7 @@ struct LoadedExperiment: Sendable {
 
   /// Loads the experiment's part of the schema, and its rows.
   func database() throws -> UserDatabase {
-    guard let runnable = schema.runnable else { return try UserDatabase(schema: ddl, data: data) }
-    return try UserDatabase(
-      runnable.model(of: tables, names: experiment.names), data: data, startTime: startTime)
+    try schema.database(of: tables, names: experiment.names, data: data, startTime: startTime)
   }
 
   /// The same test without the distant ancestors of its rows, which neither transaction can touch. It runs twice as fast.
@@ -78,6 +76,13 @@ struct LoadedExperiment: Sendable {
     ).with("script", Setting(list: script))
     guard let invariant else { return tree }
     return tree.with("invariants", [["name": .word(invariant.name), "sql": text(invariant.sql)]])
+  }
+}
+
+extension UserDatabase {
+  /// The message of an error in loading a schema, rows or transactions.
+  static func reason(for error: any Error) -> String {
+    ((error as? Failure)?.error ?? SQLError(error, in: "")).message
   }
 }
 

@@ -4,6 +4,7 @@
 // application must. It does not wait for any other change, so a wrong route shows as a conflict.
 
 import Relational
+import Running
 import SQLTypes
 import ScenarioFile
 import Simulation
@@ -97,6 +98,34 @@ struct RoutedLog {
       "\(grouped(regions.count - second)) and \(grouped(second)) transactions in two regions, with a lag of \(Self.lag), and \(grouped(partitioned.joined().count)) of them during a partition"
   }
 
+  /// The schema with the rows before the first transaction.
+  private var initial: LoadedExperiment {
+    let schema: AuditSchema = replay.statements.schema
+    let experiment: Experiment = Experiment(
+      tables: Array(schema.tables.indices), names: replay.objects,
+      data: replay.data(at: replay.entries[0].version, sequences: replay.initialSequences),
+      transactions: [], time: replay.entries[0].time)
+    return LoadedExperiment(experiment, schema, always: [])
+  }
+
+  /// Runs a result of `scenario` on the resolved schema. Its DDL is only for the file.
+  func run(_ tree: Setting, _ design: AuditDesign, store: RunOptions.StoreKind) -> Observation {
+    let scenario: Scenario
+    do {
+      scenario = try design.template.changed(
+        to: tree.with("workload", design.template.source["workload"] ?? [:]), on: initial.database()
+      )
+    } catch { return Observation(evidence: ["the log cannot be loaded as a scenario: \(error)"]) }
+    return design.observe(scenario, store: store) { run in
+      var observation: Observation = AuditDesign.classify(run, isAlone: false)
+      let failures = run.sql?.transactions.flatMap(\.failures) ?? []
+      observation.evidence += failures.prefix(1).map {
+        "a region refused a transaction: \($0.reason)"
+      }
+      return observation
+    }
+  }
+
   func scenario(_ design: AuditDesign, name: String) -> Setting {
     var (scripts, steps, faults): ([LogScript], [LoadedExperiment.Step], [Setting]) = (
       [LogScript(replay), LogScript(replay)], [], []
@@ -125,12 +154,7 @@ struct RoutedLog {
     if design.options.sequences == .interleaved {
       tree = tree.with("strategy", (tree["strategy"] ?? [:]).with("sequences", "local"))
     }
-    let schema: AuditSchema = replay.statements.schema
-    let experiment: Experiment = Experiment(
-      tables: Array(schema.tables.indices), names: replay.objects,
-      data: replay.data(at: replay.entries[0].version, sequences: replay.initialSequences),
-      transactions: [], time: replay.entries[0].time)
-    return LoadedExperiment(experiment, schema, always: []).tree(
+    return initial.tree(
       like: tree, steps, name: name, about: "The writes of a log, where its routes send them.",
       invariant: nil)
   }
@@ -153,15 +177,7 @@ extension Auditor {
     options.progress("running the whole log", 0)
     let observations: [Observation] =
       bench.replays[log.regions]
-      ?? zip(bench.designs, trees).map { design, tree in
-        do {
-          return design.observe(try design.template.changed(to: tree), store: options.store) {
-            AuditDesign.classify($0, isAlone: false)
-          }
-        } catch {
-          return Observation(evidence: ["the log cannot be loaded as a scenario: \(error)"])
-        }
-      }
+      ?? zip(bench.designs, trees).map { log.run($1, $0, store: options.store) }
     bench.replays[log.regions] = observations
     return bench.designs.indices.map { index in
       let observation: Observation = observations[index]
@@ -169,6 +185,12 @@ extension Auditor {
       var trial: AuditTrial = AuditTrial(
         race: .wholeLog, outcome: .preserved, tables: named.isEmpty ? [first] : named)
       record(observation, in: &trial, rules)
+      // The writes of a transaction that did not commit are untested.
+      if observation.committed < log.regions.count,
+        trial.outcome == .preserved || trial.status == .accepted
+      {
+        (trial.outcome, trial.status) = (.notTested, .open)
+      }
       let writers: [Int] = free.filter { !types[$0].writtenTables.isDisjoint(with: named) }
       trial.variants = (writers.isEmpty ? free : writers).map { [$0] }
       trial.evidence =

@@ -108,11 +108,10 @@ package final class AuditSchema: Sendable {
         }
       } else {
         let database: UserDatabase = try UserDatabase(schema: source.text, isLenient: true)
-        let stored: DeclaredSchema = try DeclaredSchema(stored: database.objects)
         tables = database.tables.enumerated().map {
-          AuditTable($1, stored, at: $0, isTranslated: dialect == .mysql)
+          AuditTable($1, database.declared, at: $0, isTranslated: dialect == .mysql)
         }
-        engine = .sqlite(TranslatedSlices(database, stored))
+        engine = .sqlite(TranslatedSlices(database))
         triggers = database.objects.filter { $0.kind == "trigger" }.map(AuditTrigger.init)
         losses = Self.losses(of: database, original)
       }
@@ -234,6 +233,17 @@ package final class AuditSchema: Sendable {
   /// Whether a scenario accepts the user's text as it is.
   var isAcceptedAsWritten: Bool {
     runnable?.isOriginal ?? ((try? UserDatabase(schema: source.text)) != nil)
+  }
+
+  /// Loads some tables with everything that they need. SQLite accepts a schema only as text.
+  func database(of wanted: [Int], names: [String] = [], data: String = "", startTime: Int64? = nil)
+    throws -> UserDatabase
+  {
+    switch engine {
+    case .postgreSQL(let schema):
+      try UserDatabase(schema.model(of: wanted, names: names), data: data, startTime: startTime)
+    case .sqlite(let slices): try UserDatabase(schema: slices.slice(wanted), data: data)
+    }
   }
 
   func trialEngine() throws(SQLError) -> any TrialEngine {

@@ -58,11 +58,9 @@ typealias SampleRow = [Int: Datum]
   init(_ model: TableModel, _ declared: DeclaredTable, in schema: RunnableSchema) {
     (layout, self.declared, sqlName) = (SQLTable(model), declared, model.name.sqlPath)
     (types, origins) = (model.columns.map(\.type), model.columns.map(\.origin))
-    let text: (Syntax.Expression) -> String = schema.definitions.text
-    checks =
-      declared.partitionCondition.map {
-        [Clause("(\($0)) IS TRUE", try? SQLParser.expression(in: $0))]
-      } ?? []
+    let printer: DeclaredSchema.Printer = schema.model.declared.printer
+    let text: (Syntax.Expression) -> String = printer.text
+    checks = schema.model.declared.boundsCheck(of: declared).map { [Clause(text($0), $0)] } ?? []
     for (index, column) in declared.columns.enumerated() {
       var own: SQLTable.Column = SQLTable.Column(
         name: column.name.last, type: types[index].sampleType)
@@ -86,7 +84,7 @@ typealias SampleRow = [Int: Datum]
       if constraint.kind == .exclusion {
         exclusions.append(
           Exclusion(
-            subject: "EXCLUDE \(schema.definitions.body(of: constraint))",
+            subject: "EXCLUDE \(printer.body(of: constraint))",
             columns: declared.columns(in: constraint.terms.map(\.expression)),
             predicate: condition.map(clause))
         )

@@ -33,7 +33,7 @@ struct AuditTrigger: Sendable {
 
   /// A trigger of SQLite. If its body cannot be parsed, it counts as a guard that uses every table that it names.
   init(_ object: UserDatabase.Object) {
-    let statement: Syntax.Statement? = SQLParser.statement(object.sql, dialect: .sqlite)
+    let statement: Syntax.Statement? = object.syntax
     let syntax: Syntax.Trigger? =
       if case .definition(.createTrigger(_, let own))? = statement?.kind { own } else { nil }
     (name, table, events, firesOnApply) = (object.name, object.table, syntax?.events ?? [], false)

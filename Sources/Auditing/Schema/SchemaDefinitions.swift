@@ -1,6 +1,5 @@
-// Writes a PostgreSQL schema again, object by object, in its state after all ALTERs. Expressions and functions keep the user's text.
+// Lists the objects of a PostgreSQL schema in their state after all ALTERs, each with its DDL and the objects that it needs.
 
-import Relational
 import SQLSchema
 import SQLSyntax
 
@@ -19,6 +18,7 @@ struct SchemaDefinitions: Sendable {
   }
 
   private let declared: DeclaredSchema
+  private var printer: DeclaredSchema.Printer { declared.printer }
   private(set) var all: [Definition] = []
 
   static func plain(_ name: String) -> String { String(name.split(separator: ".").last ?? "") }
@@ -75,8 +75,8 @@ struct SchemaDefinitions: Sendable {
       let conditions: [Syntax.Expression] = checks.compactMap(\.condition)
       add(
         name,
-        "CREATE DOMAIN \(name.sqlPath) AS \(definition(of: column, in: nil))"
-          + conditions.map { " CHECK (\(declared.text(of: $0)))" }.joined(),
+        "CREATE DOMAIN \(name.sqlPath) AS \(printer.body(of: resolved(column, in: nil)))"
+          + conditions.map { " " + printer.text(Syntax.Constraint(check: $0)) }.joined(),
         uses: [column.type.name] + Outline(conditions + [column.defaultValue]).objects)
     }
   }
@@ -88,80 +88,51 @@ struct SchemaDefinitions: Sendable {
       })
     for sequence in declared.sequences
     where !identities.contains(sequence.owner.map { [$0.table, $0.column] } ?? []) {
-      add(
-        sequence.name,
-        "CREATE SEQUENCE \(sequence.name.sqlPath)\(options(of: sequence, withType: true))")
+      var options: Syntax.SequenceOptions = sequence.options
+      options.name = nil
+      add(sequence.name, "CREATE SEQUENCE \(sequence.name.sqlPath)\(printer.text(options))")
     }
-  }
-
-  private func options(of sequence: DeclaredSchema.SequenceObject, withType: Bool) -> String {
-    let own: Syntax.SequenceOptions = sequence.options
-    let numbers: [(String, Int64?)] = [
-      ("START", own.restart ?? own.start), ("INCREMENT", own.increment), ("MINVALUE", own.minimum),
-      ("MAXVALUE", own.maximum),
-    ]
-    return (withType ? own.type.map { " AS \($0.name)" } ?? "" : "")
-      + numbers.compactMap { word, value in value.map { " \(word) \($0)" } }.joined()
   }
 
   // MARK: Tables
 
-  private func name(of type: Syntax.TypeName) -> String {
-    let modifiers: [String] = type.modifiers.map(String.init)
-    let base: String =
-      type.name == "char"
-      ? "\"char\"" : isOwn(type.name) ? type.name.sqlPath : type.name
-    return (base == "double" ? "double precision" : base)
-      + (modifiers.isEmpty || !type.labels.isEmpty ? "" : "(\(modifiers.joined(separator: ",")))")
-      + (type.isArray ? "[]" : "")
-  }
-
-  private func isOwn(_ type: String) -> Bool {
-    declared.types[type] != nil
-      || declared.caveats.contains { $0.kind == "type" && $0.name == type }
-  }
-
-  /// The text of a column after its name.
-  private func definition(of column: Syntax.Column, in table: DeclaredTable?) -> String {
-    let head: String = name(of: column.type) + (column.isNotNull ? " NOT NULL" : "")
-    if let value = column.generated {
-      return head + " GENERATED ALWAYS AS (\(text(of: value))) STORED"
+  /// A column with the present name and options of its sequence.
+  private func resolved(_ original: Syntax.Column, in table: DeclaredTable?) -> Syntax.Column {
+    var column: Syntax.Column = original
+    if let name = column.sequence {
+      column.defaultValue = Syntax.Expression(
+        call: "nextval", [Syntax.Expression(.string(name.sqlPath))])
     }
-    if let identity = column.identity,
+    guard var identity = column.identity.take(),
       let sequence = declared.sequences.first(where: {
         $0.owner ?? ("", "") == (table?.name, column.name.last)
       })
-    {
-      return head + " GENERATED \(identity.isAlways ? "ALWAYS" : "BY DEFAULT") AS IDENTITY "
-        + "(SEQUENCE NAME \(sequence.name.sqlPath)\(options(of: sequence, withType: false)))"
-    }
-    let value: String? =
-      column.sequence.map { "nextval(\($0.sqlPath.sqlString))" } ?? column.defaultValue.map(text)
-    return head + (value.map { " DEFAULT \($0)" } ?? "")
+    else { return column }
+    identity.options = sequence.options
+    (identity.options.name, identity.options.type) = (Syntax.Name(sequence.name), nil)
+    column.identity = identity
+    return column
   }
 
   private mutating func addTable(_ table: DeclaredTable) {
     let name: String = table.name.sqlPath
-    var elements: [String] = table.columns.map {
-      "\($0.name.last.sqlName) \(definition(of: $0, in: table))"
-    }
+    var elements: [String] = table.columns.map { printer.text(resolved($0, in: table)) }
     var (later, expressions): ([String], [Syntax.Expression?]) = (
       [], table.columns.flatMap { [$0.defaultValue, $0.generated] }
     )
     var uses: [String] = table.columns.map(\.type.name)
     for constraint in table.constraints
     where constraint.kind != .foreignKey && constraint.kind != .index {
-      let (label, body): (String, String) = ((constraint.name ?? "").sqlName, body(of: constraint))
       expressions += constraint.terms.map(\.expression) + [constraint.condition]
       if constraint.kind == .exclusion { uses.append("gist") }
       if constraint.kind == .unique, constraint.isIndex {
-        later.append("CREATE UNIQUE INDEX \(label) ON \(name) \(body)")
+        later.append(printer.createIndex(constraint, on: table.name))
       } else {
-        elements.append("CONSTRAINT \(label) \(Self.keywords[constraint.kind] ?? "") \(body)")
+        elements.append(printer.text(constraint))
       }
     }
-    if let condition = table.partitionCondition {
-      elements.append("CONSTRAINT \(Self.boundsName) CHECK ((\(condition)) IS TRUE)")
+    if let condition = declared.boundsCheck(of: table) {
+      elements.append(printer.text(Syntax.Constraint(check: condition, named: Self.boundsName)))
     }
     for sequence in declared.sequences where sequence.owner?.table == table.name {
       guard let column = sequence.owner.flatMap({ table.column($0.column) }),
@@ -181,8 +152,8 @@ struct SchemaDefinitions: Sendable {
         }
       later.append("ALTER TABLE \(name) REPLICA IDENTITY \(clause)")
     }
-    let creation: String =
-      "CREATE \(table.unlogged == nil ? "" : "UNLOGGED ")TABLE \(name) (\n  \(elements.joined(separator: ",\n  "))\n)"
+    let creation: String = printer.createTable(
+      table.name, elements, isLogged: table.unlogged == nil)
     // A type or a function can have the name of another table.
     let others: [String] = (uses + Outline(expressions).objects).filter {
       declared.table(Syntax.Name(parts: [$0], offset: 0)) == nil || declared.functions[$0] != nil
@@ -193,39 +164,10 @@ struct SchemaDefinitions: Sendable {
   /// The CHECK that stands for the bounds of a table's partitions.
   static let boundsName: String = "partition_bounds"
 
-  private static let keywords: [Syntax.Constraint.Kind: String] = [
-    .primaryKey: "PRIMARY KEY", .unique: "UNIQUE", .check: "CHECK",
-    .exclusion: "EXCLUDE USING gist",
-  ]
-
-  /// The text of a constraint after its keyword.
-  func body(of constraint: Syntax.Constraint) -> String {
-    let terms: [String] = constraint.terms.map { term in
-      (term.expression.columnName?.sqlName ?? "(\(text(of: term.expression)))")
-        + (term.operator.map { " WITH \($0)" } ?? "")
-    }
-    let condition: String? = constraint.condition.map { "(\(text(of: $0)))" }
-    guard constraint.kind != .check else { return condition ?? "" }
-    return "(\(terms.joined(separator: ", ")))" + (condition.map { " WHERE \($0)" } ?? "")
-      + (constraint.kind == .foreignKey
-        ? "" : Self.deferral(constraint.isDeferrable, constraint.isDeferred))
-  }
-
-  private static func deferral(_ isDeferrable: Bool, _ isDeferred: Bool) -> String {
-    isDeferred ? " DEFERRABLE INITIALLY DEFERRED" : isDeferrable ? " DEFERRABLE" : ""
-  }
-
   private mutating func addForeignKeys(of table: DeclaredTable) {
     for key in table.constraints {
       guard let reference = key.reference else { continue }
-      let targets: String = reference.columns.map(\.last.sqlName).joined(separator: ", ")
-      let actions: [String] = [("DELETE", reference.onDelete), ("UPDATE", reference.onUpdate)]
-        .filter { $0.1 != .noAction }.map { " ON \($0) \($1.rawValue.uppercased())" }
-      add(
-        table.name,
-        "ALTER TABLE \(table.name.sqlPath) ADD CONSTRAINT \((key.name ?? "").sqlName) FOREIGN KEY \(body(of: key)) "
-          + "REFERENCES \(reference.table.last.sqlPath)\(targets.isEmpty ? "" : " (\(targets))")"
-          + actions.joined() + Self.deferral(key.isDeferrable, key.isDeferred))
+      add(table.name, printer.addConstraint(key, to: table.name))
       all[all.count - 1].parent = Self.plain(reference.table.last)
     }
   }
@@ -233,43 +175,15 @@ struct SchemaDefinitions: Sendable {
   private mutating func addTriggers(of table: DeclaredTable) {
     for (trigger, _) in table.triggers where trigger.mode != .disabled && !trigger.events.isEmpty {
       guard let function = trigger.function else { continue }
-      let (name, columns): (String, String) = (
-        trigger.name.last.sqlName, trigger.columns.map(\.last.sqlName).joined(separator: ", ")
-      )
-      let events: [String] = trigger.events.map {
-        $0.rawValue.uppercased() + ($0 == .update && !columns.isEmpty ? " OF \(columns)" : "")
-      }
+      let name: String = trigger.name.last.sqlName
       let mode: String =
         trigger.mode == .origin
         ? ""
         : ";\nALTER TABLE \(table.name.sqlPath) ENABLE \(trigger.mode.rawValue.uppercased()) TRIGGER \(name)"
       add(
         table.name,
-        "CREATE \(trigger.isDeferrable ? "CONSTRAINT " : "")TRIGGER \(name) \(trigger.timing.rawValue.uppercased()) "
-          + "\(events.joined(separator: " OR ")) ON \(table.name.sqlPath)"
-          + "\(Self.deferral(trigger.isDeferrable, trigger.isDeferred)) FOR EACH ROW"
-          + (trigger.condition.map { " WHEN (\(text(of: $0)))" } ?? "")
-          + " EXECUTE FUNCTION \(function.last.sqlPath)(\(trigger.arguments.map(\.sqlString).joined(separator: ", ")))"
-          + mode,
+        printer.createTrigger(trigger, on: table.name) + mode,
         uses: [function.last] + Outline([trigger.condition]).objects)
     }
-  }
-
-  /// The user's text of an expression, with the present names of its columns.
-  func text(of expression: Syntax.Expression) -> String {
-    guard !expression.range.isEmpty else { return expression.columnName?.sqlName ?? "NULL" }
-    var bytes: [UInt8] = Array(declared.source[expression.range])
-    var last: Int = expression.range.upperBound
-    for node in expression.nodes.sorted(by: { $0.offset > $1.offset }) {
-      guard case .column(let path) = node.kind, !node.range.isEmpty, node.range.upperBound <= last,
-        node.range.lowerBound >= expression.range.lowerBound,
-        (try? SQLParser.expression(in: declared.text(of: node)))?.columnName != path.last
-      else { continue }
-      last = node.range.lowerBound
-      let start: Int = last - expression.range.lowerBound
-      bytes.replaceSubrange(
-        start..<start + node.range.count, with: path.map(\.sqlName).joined(separator: ".").utf8)
-    }
-    return String(decoding: bytes, as: UTF8.self)
   }
 }

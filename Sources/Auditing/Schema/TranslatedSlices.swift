@@ -8,14 +8,12 @@ import Simulation
 /// A schema of SQLite, or the translation of one of MySQL.
 struct TranslatedSlices: Sendable {
   let database: UserDatabase
-  /// The definitions of its tables.
-  let declared: [DeclaredTable]
   private var tables: [SQLTable] { database.tables }
   /// The tables and views by their names in lower case, and the objects that belong to each.
   private var objectsByOwner: [String: [Int]] = [:]
 
-  init(_ database: UserDatabase, _ stored: DeclaredSchema) {
-    (self.database, declared) = (database, stored.tables)
+  init(_ database: UserDatabase) {
+    self.database = database
     for (index, object) in database.objects.enumerated() {
       objectsByOwner[object.table.lowercased(), default: []].append(index)
     }
@@ -33,14 +31,13 @@ struct TranslatedSlices: Sendable {
       needed.insert(name)
       for index in objects where database.objects[index].kind != "index" {
         guard let table = tables.table(named: name), database.objects[index].kind == "table" else {
-          let names: [String] =
-            SQLParser.statement(database.objects[index].sql, dialect: .sqlite)?.names ?? []
+          let names: [String] = database.objects[index].syntax?.names ?? []
           for other in names.map({ $0.lowercased() }) where other != name {
             add(other, withParents: true)
           }
           continue
         }
-        for key in declared[table].constraints where withParents || key.isInline {
+        for key in database.declared.tables[table].constraints where withParents || key.isInline {
           if let parent = key.reference?.table { add(parent.last.lowercased(), withParents: false) }
         }
       }
@@ -52,7 +49,7 @@ struct TranslatedSlices: Sendable {
 
   private func sql(of index: Int, among needed: Set<String>) -> String? {
     let sql: String = database.objects[index].sql
-    guard let statement = SQLParser.statement(sql, dialect: .sqlite) else { return sql }
+    guard let statement = database.objects[index].syntax else { return sql }
     var bytes: [UInt8] = Array(sql.utf8.prefix(statement.range.upperBound))
     switch statement.kind {
     case .definition(.createIndex(_, let key, _)) where !key.isUnique: return nil

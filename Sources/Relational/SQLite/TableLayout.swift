@@ -10,7 +10,7 @@ typealias TextEdit = (range: Range<Int>, text: String)
 
 extension DeclaredSchema {
   /// Reads the tables and indexes that SQLite holds.
-  package init(stored objects: [UserDatabase.Object]) throws {
+  init(stored objects: [UserDatabase.Object]) throws {
     let ddl = objects.filter { $0.kind == "table" || $0.kind == "index" }.map { $0.sql + "\n;" }
     try self.init(Array(ddl.joined().utf8), dialect: .sqlite)
   }

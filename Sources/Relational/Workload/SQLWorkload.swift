@@ -24,7 +24,7 @@ package struct SQLWorkload: Workload {
   private static let finalKey: Key = 999_999_999
 
   /// Nil only if the scenario has an error.
-  package private(set) var database: UserDatabase?
+  package var database: UserDatabase?
   package private(set) var transactions: [SQLTransaction] = []
   /// Every call so far. Call N is operation N - 1 of the history.
   package private(set) var calls: [Call] = []

@@ -19,6 +19,8 @@ package final class UserDatabase: Sendable {
     package let name: String
     package let table: String
     package let sql: String
+
+    package var syntax: Syntax.Statement? { SQLParser.statement(sql, dialect: .sqlite) }
   }
 
   /// A part of the schema that is not modeled.
@@ -38,6 +40,8 @@ package final class UserDatabase: Sendable {
   let startTime: Int64
   /// The declared schema, if the workload is in PostgreSQL's dialect.
   let model: DatabaseSchema?
+  /// The model from which `tables` is derived. In SQLite's dialect it has the tables and indexes that SQLite holds.
+  package let declared: DeclaredSchema
   package let tables: [SQLTable]
   /// In the order of their creation.
   package let objects: [Object]
@@ -80,10 +84,10 @@ package final class UserDatabase: Sendable {
       objects = try connection.rows(
         "SELECT type, name, tbl_name, sql FROM sqlite_schema WHERE sql NOT NULL AND name NOT LIKE 'sqlite\\_%' ESCAPE '\\'"
       ).map { Object(kind: $0[0], name: $0[1], table: $0[2], sql: $0[3]) }
-      let stored = try DeclaredSchema(stored: objects)
-      let tables = try stored.layouts(roundsNumbers: dialect != .sqlite)
+      declared = try DeclaredSchema(stored: objects)
+      let tables = try declared.layouts(roundsNumbers: dialect != .sqlite)
       guard !tables.isEmpty else { throw SQLError("the schema creates no table") }
-      if dialect == .mysql { largestKeys = Self.autoIncrements(in: stored, tables) }
+      if dialect == .mysql { largestKeys = Self.autoIncrements(in: declared, tables) }
       isInData = true
       try connection.execute("PRAGMA foreign_keys = ON; BEGIN; PRAGMA defer_foreign_keys = ON")
       _ = try Self.run(
@@ -127,6 +131,7 @@ package final class UserDatabase: Sendable {
     self.startTime = startTime ?? Self.defaultStartTime
     let loaded = try InitialData(schema, data: data, now: self.startTime)
     (dialect, model, omissions, largestKeys) = (.postgres, loaded.schema, [], [:])
+    declared = schema.declared
     (tables, rows, sequences) = (
       loaded.schema.tables.map(SQLTable.init), loaded.rows, loaded.sequences
     )
@@ -148,6 +153,7 @@ package final class UserDatabase: Sendable {
     throws
   {
     (dialect, model, omissions, largestKeys) = (.postgres, schema, [], [:])
+    declared = schema.declared
     (self.tables, startTime, sequences) = (tables, base.startTime, base.sequences)
     rows = tables.indices.map { keepsRows && $0 < base.rows.count ? base.rows[$0] : [] }
     (objects, initial) = (schema.sqliteObjects(isPortable: false), keepsRows ? base.initial : [:])

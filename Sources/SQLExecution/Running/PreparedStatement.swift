@@ -22,21 +22,25 @@ package struct PreparedStatement: Sendable {
   package init(_ sql: String, parameters: [SQLType.Field] = [], _ schema: DatabaseSchema) throws {
     var parser: SQLParser = SQLParser(Array(sql.utf8))
     switch try parser.next()?.kind {
-    case .query(let query):
-      let binder: Binder = Binder(schema, parameters: parameters)
-      let bound: BoundStatement = try binder.statement(query)
-      (body, fields, usage) = (
-        .query(bound, slots: binder.slotCount), bound.query.fields, binder.usage
-      )
-      (isReadOnly, takesLocks) = (usage.isReadOnly, binder.takesLocks)
+    case .query(let query): try self.init(query, parameters: parameters, schema)
     case .setConstraints(let names, let isDeferred):
-      (body, isReadOnly) = (.setConstraints(names.map(\.last), isDeferred: isDeferred), false)
+      self.init(.setConstraints(names.map(\.last), isDeferred: isDeferred), isReadOnly: false)
     default:
       let other = try PreparedTransaction(Array(sql.utf8), parameters: parameters, schema)
-      (body, isReadOnly, takesLocks) = (.other(other), other.isReadOnly, other.takesLocks)
-      usage = other.usage
+      self.init(.other(other), isReadOnly: other.isReadOnly)
+      (usage, takesLocks) = (other.usage, other.takesLocks)
     }
   }
+
+  package init(_ query: Syntax.Query, parameters: [SQLType.Field], _ schema: DatabaseSchema) throws
+  {
+    let binder: Binder = Binder(schema, parameters: parameters)
+    let bound: BoundStatement = try binder.statement(query)
+    self.init(.query(bound, slots: binder.slotCount), isReadOnly: binder.usage.isReadOnly)
+    (fields, usage, takesLocks) = (bound.query.fields, binder.usage, binder.takesLocks)
+  }
+
+  private init(_ body: Body, isReadOnly: Bool) { (self.body, self.isReadOnly) = (body, isReadOnly) }
 
   /// Returns its rows.
   @discardableResult package func run(_ arguments: [SQLValue] = [], in session: SQLSession) throws

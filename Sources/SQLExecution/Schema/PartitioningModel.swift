@@ -14,7 +14,7 @@ package struct PartitioningModel: Sendable {
 extension DatabaseSchema {
   func addPartitions(of source: DeclaredTable, at table: Int) throws {
     guard source.isPartitioned else { return }
-    let conditions: [RowExpression?] = try declared.leaves(of: source).map { leaf in
+    let conditions: [RowExpression?] = try declared.leafPartitions(of: source).map { leaf in
       try leaf.condition.map { try condition($0, of: table, at: leaf.table.offset) }
     }
     let hashed: [Syntax.Expression] = declared.tables.flatMap { other -> [Syntax.Expression] in
@@ -28,10 +28,12 @@ extension DatabaseSchema {
   }
 
   /// Binds the generated condition of a partition. An error gets the partition's offset.
-  private func condition(_ text: String, of table: Int, at offset: Int) throws -> RowExpression {
+  private func condition(_ syntax: Syntax.Expression, of table: Int, at offset: Int) throws
+    -> RowExpression
+  {
     do {
       return try expression(
-        SQLParser.expression(in: text), of: table, as: SQLType(.boolean), text: text)
+        syntax, of: table, as: SQLType(.boolean), text: declared.dialect.text(syntax))
     } catch var failure as SQLFailure {
       failure.offset = offset
       throw failure

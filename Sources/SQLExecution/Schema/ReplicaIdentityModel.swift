@@ -14,7 +14,7 @@ extension DatabaseSchema {
   /// Changes replicate from the partitions that store them, so the clauses of a partitioned table itself have no effect.
   func addReplicationClauses(of source: DeclaredTable, at table: Int) throws {
     let model: TableModel = tables[table]
-    for (number, leaf) in declared.leaves(of: source).map(\.table).enumerated() {
+    for (number, leaf) in declared.leafPartitions(of: source).map(\.table).enumerated() {
       let own: (ReplicaIdentityModel, Bool) = (try identity(of: leaf, model), leaf.unlogged != nil)
       guard number == 0 || own == (model.replicaIdentity, model.isUnlogged) else {
         throw SQLFailure.unsupported(

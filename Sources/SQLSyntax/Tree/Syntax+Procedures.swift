@@ -11,7 +11,7 @@ extension Syntax {
     /// Whether it fires for local writes (`origin`), for replicated ones, for both, or never.
     package enum Mode: String, Sendable { case origin, replica, always, disabled }
 
-    package let name: Name
+    package var name: Name
     package var timing: Timing = .before
     package var events: [Write.Kind] = []
     /// The columns of `UPDATE OF`.

@@ -6,6 +6,11 @@ extension Syntax.Expression {
     if case .column(let parts) = kind { parts.last } else { nil }
   }
 
+  /// The name of the function, if it is a call.
+  package var functionName: String? { if case .call(let call) = kind { call.name } else { nil } }
+
+  package var isNull: Bool { if case .null = kind { true } else { false } }
+
   /// It and all expressions inside it, other than those of subqueries.
   package var nodes: [Syntax.Expression] {
     var inner = operands
@@ -72,7 +77,7 @@ extension Syntax.Query {
   }
 
   /// Its own expressions, and the queries that are directly inside it but in none of those.
-  var children: (queries: [Syntax.Query], expressions: [Syntax.Expression]) {
+  package var children: (queries: [Syntax.Query], expressions: [Syntax.Expression]) {
     var queries: [Syntax.Query] = with.map(\.query)
     var expressions: [Syntax.Expression?] = order.map(\.expression) + [limit, skip]
     var from: Syntax.Source?

@@ -27,7 +27,7 @@ package enum Syntax {
     package var isUnsigned = false
     package let offset: Int
 
-    package init(name: String, modifiers: [Int] = [], offset: Int) {
+    package init(name: String, modifiers: [Int] = [], offset: Int = 0) {
       (self.name, self.modifiers, self.offset) = (name, modifiers, offset)
     }
   }
@@ -81,7 +81,7 @@ package enum Syntax {
     /// The number of levels of the tree.
     let height: Int
 
-    package init(_ kind: Kind, _ operands: [Expression] = [], at offset: Int) {
+    package init(_ kind: Kind, _ operands: [Expression] = [], at offset: Int = 0) {
       (self.kind, self.operands, self.offset, range) = (kind, operands, offset, offset..<offset)
       height = 1 + (operands.lazy.map(\.height).max() ?? 0)
     }
@@ -89,7 +89,7 @@ package enum Syntax {
 
   /// A call of a function, an aggregate or a window function. Its arguments are the expression's operands.
   package struct Call: Sendable {
-    package let name: String
+    package var name: String
     /// The names of its last arguments, which are written `name => value`.
     package var argumentNames: [String] = []
     package var isDistinct = false
@@ -108,7 +108,7 @@ package enum Syntax {
   }
 
   package struct Ordering: Sendable {
-    package let expression: Expression
+    package var expression: Expression
     package let isDescending: Bool
     package let hasNullsFirst: Bool
   }
@@ -136,7 +136,7 @@ package enum Syntax {
   package struct CommonTable: Sendable {
     package let alias: Alias
     package let query: Query
-    package let isRecursive: Bool
+    package var isRecursive: Bool
   }
 
   package struct Alias: Sendable {
@@ -152,7 +152,10 @@ package enum Syntax {
     package let expression: Expression
     package var alias: String?
 
-    package init(expression: Expression) { self.expression = expression }
+    package init(expression: Expression, alias: String? = nil) {
+      self.expression = expression
+      self.alias = alias
+    }
   }
 
   package struct Select: Sendable {
@@ -176,8 +179,8 @@ package enum Syntax {
     package enum Kind: String, Sendable { case inner, left, right, full }
 
     package let kind: Kind
-    package let left: Source
-    package let right: Source
+    package var left: Source
+    package var right: Source
     package var condition: Expression?
     package var using: [Name] = []
     package var offset: Int = 0
@@ -188,7 +191,7 @@ package enum Syntax {
     package enum Kind: String, Sendable { case insert, update, delete }
 
     package let kind: Kind
-    package let table: Name
+    package var table: Name
     package var alias: String?
     /// The word in SQLite's `INSERT OR IGNORE`, in lower case. MySQL's `IGNORE` and `REPLACE` are written alike.
     package var resolution: String?

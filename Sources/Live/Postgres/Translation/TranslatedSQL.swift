@@ -38,8 +38,8 @@ struct TranslatedSQL: ServerDialect {
       names.map { ($0.lowercased(), database.lastSequenceValues[$0] ?? 0) }, uniquingKeysWith: max)
   }
 
-  func name(ofTable name: String) -> String { "public." + PostgresPrinter.name(name) }
-  func name(ofColumn name: String) -> String { PostgresPrinter.name(name) }
+  func name(ofTable name: String) -> String { "public." + PostgresTranslation.name(name) }
+  func name(ofColumn name: String) -> String { PostgresTranslation.name(name) }
 
   func text(of value: Datum, table: Int, column: Int) -> String? {
     switch value {
@@ -52,7 +52,7 @@ struct TranslatedSQL: ServerDialect {
   }
 
   func value(of text: String, table: Int, column: Int) -> Datum {
-    switch PostgresPrinter.type(database.tables[table].columns[column].type) {
+    switch PostgresTranslation.type(database.tables[table].columns[column].type) {
     case "text": return .text(text)
     case "bytea":
       let digits = text.dropFirst(2).compactMap(\.hexDigitValue)
@@ -71,7 +71,7 @@ struct TranslatedSQL: ServerDialect {
     }
     for name in lastSequenceValues.keys.sorted() {
       try run(
-        "CREATE SEQUENCE \(PostgresPrinter.name(name))", on: connection, for: "sequence", name)
+        "CREATE SEQUENCE \(PostgresTranslation.name(name))", on: connection, for: "sequence", name)
     }
     let objects: [(UserDatabase.Object, PostgresDDL)] = try database.objects.enumerated().map {
       number, object in
@@ -169,9 +169,9 @@ struct TranslatedSQL: ServerDialect {
 
   /// Each statement in PL/pgSQL. A statement's first row goes into a record, whose fields are parameters of later statements.
   private func statements(of transaction: SQLTransaction, _ arguments: [Datum]) -> [String] {
-    var printer = PostgresPrinter(tables: database.tables, source: transaction.source.text)
+    var printer = PostgresTranslation(tables: database.tables, source: transaction.source.text)
     printer.parameters = Dictionary(
-      zip(transaction.parameters, arguments.map(PostgresPrinter.literal))
+      zip(transaction.parameters, arguments.map(PostgresTranslation.literal))
     ) { $1 }
     return zip(transaction.parts, transaction.syntax).enumerated().map { place, pair in
       let (part, statement) = pair
