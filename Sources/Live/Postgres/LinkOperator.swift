@@ -33,7 +33,9 @@ struct LinkOperator: Sendable {
     switch order.action {
     case .skipTransaction: try oneAtATime.withLock { try skip(on: link, slot) }
     case .resync:
-      try resync(cluster.schema?.dialect.name(ofTable: order.table ?? "") ?? "", on: link)
+      try resync(
+        cluster.schema?.dialect.name(ofTable: order.table ?? "") ?? cluster.table(of: order),
+        on: link)
     case .refreshSubscription: try refresh(link, copiesData: order.copiesData)
     case .invalidateSlot:
       // The worker's connection may still hold changes that the origin has sent.

@@ -8,7 +8,7 @@ import Simulation
 import Synchronization
 
 final class LogicalReplication: LiveSystem {
-  private let cluster: PostgresCluster
+  let cluster: PostgresCluster
   private let isPglogical: Bool
   private let extensionVersion = Mutex("")
   /// For each stopped link, its apply worker's error.
@@ -28,6 +28,8 @@ final class LogicalReplication: LiveSystem {
 
   var name: String { "PostgreSQL \(cluster.version)" + extensionVersion.withLock { $0 } }
   var servers: [Server] { cluster.servers }
+  /// The error of each link that `settle` found stopped.
+  var stoppedLinks: [ReplicationLink: String] { errors.withLock { $0 } }
   private var topology: Topology { cluster.testbed.topology }
 
   func clientPort(of region: Region.ID) -> Int { cluster.port(of: region) }
