@@ -111,7 +111,7 @@ dist-tools:
 test-dist: dist test-tools live-servers
 	$(PYTHON) -B Tests/packages.py dist
 
-# The Python packages of the tests of pages and of packages.
+# The Python packages of the tests of pages, of packages and of `splitbrain-live exec`.
 PYTHON = .build/python/bin/python
 .PHONY: test-tools
 test-tools: .build/python/installed.txt
@@ -241,8 +241,9 @@ POSTGRES_18 ?= $(if $(filter 0,$(shell id -u)),/opt/splitbrain,.build)/postgresq
 live-servers:
 	sh Tests/Live/install.sh $(POSTGRES_18)
 
-test-live: live test-dialect
+test-live: live test-dialect test-tools
 	python3 -B Tests/Live/smoke.py .build/release/splitbrain-live $(POSTGRES_18)/bin
+	$(PYTHON) -B Tests/Live/exec.py .build/release/splitbrain-live $(POSTGRES_18)/bin
 
 TRANSACTIONS ?= 500
 .PHONY: test-dialect

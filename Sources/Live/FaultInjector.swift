@@ -22,13 +22,24 @@ final class FaultInjector: @unchecked Sendable {
   private var isHealed = false
   private let isWatching = Atomic(true)
   private(set) var roles: [RoleChange] = []
-  /// The operator's commands that have not finished.
-  private(set) var pendingCommands = 0
+  /// The scenario's faults, and then those that were added. A fault's number is its index.
+  private(set) var plans: [FaultPlan] = []
+  /// When each fault first acted.
+  private(set) var starts: [Int: Instant] = [:]
+  private var ended: Set<Int> = []
+  /// The fault of each operator's command that has not finished.
+  private var pending: [Int] = []
+  /// The region that each fault promotes.
+  private var promotions: [Int: Region.ID] = [:]
+  /// Why an operator's command failed beside a program, which continues to run.
+  private(set) var failures: [Int: String] = [:]
+  private(set) var removedRegions: Set<Region.ID> = []
 
   init(_ testbed: Testbed, _ system: any LiveSystem, _ scheduler: Scheduler) {
     (self.testbed, self.system, self.scheduler) = (testbed, system, scheduler)
   }
 
+  var pendingCommands: Int { pending.count }
   var survivors: [Region.ID] { testbed.topology.ids.filter { !system.servers[$0.index].isLost } }
   func isDown(_ region: Region.ID) -> Bool { down[region]?.isEmpty == false }
   func isPaused(_ region: Region.ID) -> Bool { paused[region]?.isEmpty == false }
@@ -37,28 +48,55 @@ final class FaultInjector: @unchecked Sendable {
   func plan(during load: Range<Instant>) -> (instants: [Instant], late: Set<Int>) {
     var (instants, late): ([Instant], Set<Int>) = ([], [])
     for (number, fault) in testbed.scenario.faults.enumerated() {
-      let actions = fault.actions(
-        on: testbed.topology, seed: testbed.prediction.seed, from: load.lowerBound)
+      let actions = add(fault, during: load)
       let due = actions.filter { $0.at < load.upperBound }
       if due.isEmpty, !actions.isEmpty { late.insert(number) }
       instants += due.map(\.at)
-      for timed in due {
-        scheduler.schedule(at: timed.at) { try self.perform(timed, of: number) }
-      }
     }
     return (instants, late)
   }
 
+  /// Schedules the actions of a fault that fall into a period, from whose start it counts. Returns all its actions.
+  @discardableResult func add(_ fault: FaultPlan, during period: Range<Instant>) -> [TimedAction] {
+    let number = plans.count
+    plans.append(fault)
+    let actions = fault.actions(
+      on: testbed.topology, seed: testbed.prediction.seed, from: period.lowerBound)
+    for timed in actions where timed.at < period.upperBound {
+      scheduler.schedule(at: timed.at) { try self.perform(timed, of: number) }
+    }
+    return actions
+  }
+
+  /// Whether a fault is in effect or has failed. A promotion does not wait for the other standbys, which may be isolated.
+  func hasActed(_ fault: Int) -> Bool {
+    starts[fault] != nil
+      && (!pending.contains(fault)
+        || promotions[fault].map { $0 == system.promotedPrimary } == true)
+  }
+
   private func perform(_ timed: TimedAction, of fault: Int) throws {
-    guard !isHealed else { return }
+    guard !isHealed, !ended.contains(fault) else { return }
+    starts[fault] = starts[fault] ?? scheduler.now
+    if let link = timed.order?.link {
+      if timed.order?.action == .subscribe { removedRegions.remove(link.to) }
+      if isDown(link.from) || isDown(link.to) { failures[fault] = "a region of the link is down" }
+    }
     if let order = timed.order { return operate(for: fault) { try $0.obey(order) } }
     switch timed.action {
+    // A program without timeouts would wait for ever, so an outage refuses its connections.
+    case .install where testbed.plan.runsProgram && plans[fault].fault is Outage: break
     case .install(let rule, let wire, let tag):
       try testbed.proxy.install(rule, on: links(of: wire), tag: tag, fault: fault)
     case .remove(let tag): try testbed.proxy.remove(tag: tag)
     case .crash(let target):
       let region = resolve(target)
-      system.servers[region.index].crash(isPermanent: testbed.scenario.faults[fault].isPermanent)
+      system.servers[region.index].crash(isPermanent: plans[fault].isPermanent)
+      if testbed.plan.runsProgram {
+        // The changes that the lag or a partition holds back have not left the server.
+        let port = system.clientPort(of: region)
+        try testbed.proxy.closeConnections { $0.port == port }
+      }
       down[region, default: []].append(fault)
       stops.append((fault, region, scheduler.now, nil))
       note(region, isPrimary: false)
@@ -77,10 +115,13 @@ final class FaultInjector: @unchecked Sendable {
       let region = resolve(target)
       if Self.release(&paused[region], fault) { system.servers[region.index].setPaused(false) }
     case .command(.removeMember(let region), _):
+      removedRegions.insert(region)
       operate(for: fault) { try $0.obey(.removeMember(region), in: region) }
     case .command(let command, let target):
       let region: Region.ID = resolve(target)
-      if !isDown(region) { operate(for: fault) { try $0.obey(command, in: region) } }
+      guard !isDown(region) else { return failures[fault] = "the region is down" }
+      promotions[fault] = region
+      operate(for: fault) { try $0.obey(command, in: region) }
     default:
       throw LiveError.failed("the fault action \(timed.action) was not refused at validation")
     }
@@ -97,14 +138,16 @@ final class FaultInjector: @unchecked Sendable {
     for fault: Int, _ command: @escaping @Sendable (any LiveSystem) throws -> Void
   ) {
     effects[fault, default: 0] += 1
-    pendingCommands += 1
+    pending.append(fault)
     let crashes = stops.count
     Thread.detachNewThread { [system, scheduler] in
       let result = Result { try command(system) }
       scheduler.post {
-        self.pendingCommands -= 1
+        _ = self.pending.firstIndex(of: fault).map { self.pending.remove(at: $0) }
         // A crash may interrupt the operator.
-        if self.stops.count == crashes { try result.get() }
+        guard self.stops.count == crashes, case .failure(let error) = result else { return }
+        guard self.testbed.plan.runsProgram else { throw error }
+        self.failures[fault] = "\(error)"
       }
     }
   }
@@ -113,8 +156,8 @@ final class FaultInjector: @unchecked Sendable {
     switch target {
     case .region(let region): return region
     case .primary(let number):
-      remembered[number] = primaries.last
-      return primaries.last ?? Region.ID(0)
+      remembered[number] = testbed.plan.runsProgram ? system.promotedPrimary : primaries.last
+      return remembered[number] ?? Region.ID(0)
     case .remembered(let number): return remembered[number] ?? Region.ID(0)
     }
   }
@@ -137,6 +180,12 @@ final class FaultInjector: @unchecked Sendable {
   /// Ends all faults, and restarts the servers that did not fail permanently.
   func healEverything() throws {
     isHealed = true
+    try healStartedFaults()
+  }
+
+  /// The same, but faults that have not started yet still occur.
+  func healStartedFaults() throws {
+    ended.formUnion(starts.keys)
     try testbed.proxy.removeAllRules()
     for region in survivors {
       if isPaused(region) { system.servers[region.index].setPaused(false) }

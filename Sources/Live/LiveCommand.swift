@@ -16,15 +16,19 @@ import Support
 package struct LiveCommand: ParsableCommand {
   package static let configuration = CommandConfiguration(
     commandName: "splitbrain-live",
-    abstract: "Run a scenario on real PostgreSQL or etcd servers, beside its simulation.",
-    version: ToolVersion.text, subcommands: [LiveRunCommand.self])
+    abstract: "Run a scenario or your own program on real PostgreSQL or etcd servers.",
+    version: ToolVersion.text,
+    subcommands: [LiveRunCommand.self, ExecCommand.self, FaultCommand.self])
+
+  /// The environment with which the tool was started.
+  static let environment: [String: String] = ProcessInfo.processInfo.environment
 
   package init() {}
 
   package static func start() {
     Janitor.takeRole(CommandLine.arguments)
     // libpq takes defaults from these variables, including the address of a server.
-    for name in ProcessInfo.processInfo.environment.keys where name.hasPrefix("PG") {
+    for name in environment.keys where name.hasPrefix("PG") {
       unsetenv(name)
     }
     CommandSupport.prepare()
@@ -53,7 +57,6 @@ struct LiveRunCommand: ParsableCommand {
   enum Format: String, ExpressibleByArgument, CaseIterable { case text, json }
 
   private static let differs = ExitCode(3)
-  private static let notInstalled = ExitCode(69)
 
   @Argument(
     help: "A scenario file, or the name of a built-in scenario.",
@@ -91,11 +94,7 @@ struct LiveRunCommand: ParsableCommand {
     do {
       try compareAll()
     } catch {
-      if let interruption = CommandSupport.interruption {
-        CommandSupport.error("interrupted")
-        throw interruption
-      }
-      throw report(error)
+      throw LiveCommand.report(error, scenario: scenario, settings: settings)
     }
   }
 
@@ -151,9 +150,17 @@ struct LiveRunCommand: ParsableCommand {
       predicted: (try Run(analyzing: prediction, of: scenario), prediction),
       lateness: live.lateness, withheld: withheld)
   }
+}
+
+extension LiveCommand {
+  private static let notInstalled: ExitCode = ExitCode(69)
 
   /// Prints an error, and returns its exit status.
-  private func report(_ error: any Error) -> any Error {
+  static func report(_ error: any Error, scenario: String, settings: [String]) -> any Error {
+    if let interruption = CommandSupport.interruption {
+      CommandSupport.error("interrupted")
+      return interruption
+    }
     switch error {
     case is ExitCode, is ValidationError: return error
     case let failure as FileFailure:
@@ -166,7 +173,6 @@ struct LiveRunCommand: ParsableCommand {
     case LiveError.missing(let line):
       CommandSupport.error("splitbrain-live: \(line)")
       return Self.notInstalled
-    case LiveError.failed(let reason): CommandSupport.error("splitbrain-live: \(reason)")
     default: CommandSupport.error("splitbrain-live: \(error)")
     }
     return CommandSupport.internalError

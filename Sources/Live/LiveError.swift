@@ -8,13 +8,20 @@ import SplitbrainCommand
 /// Foundation has a type of the same name.
 typealias Operation = Histories.Operation
 
-enum LiveError: Error {
+enum LiveError: Error, CustomStringConvertible {
   /// A server or library is not installed. The text says how to install it.
   case missing(String)
   /// The real system cannot run a part of the scenario.
   case refused([Problem])
   /// A server or the proxy did not do what it was asked to.
   case failed(String)
+
+  var description: String {
+    switch self {
+    case .missing(let text), .failed(let text): text
+    case .refused(let problems): problems.map(\.message).joined(separator: "\n")
+    }
+  }
 
   /// A failed system call.
   static func system(_ action: String, _ code: Int32 = errno) -> LiveError {

@@ -62,6 +62,8 @@ struct LivePlan: Sendable {
 
   let scenario: Scenario
   let product: Product
+  /// Whether a program of the user's replaces the workload.
+  let runsProgram: Bool
   /// The strategy's options, including those of its preset.
   private let strategy: Setting
 
@@ -73,7 +75,8 @@ struct LivePlan: Sendable {
     return plans
   }
 
-  private init?(_ scenario: Scenario, _ problems: Problems) {
+  init?(_ scenario: Scenario, runsProgram: Bool = false, _ problems: Problems) {
+    self.runsProgram = runsProgram
     let written = scenario.source["strategy"] ?? scenario.source
     let strategy = EmbeddedPreset.resolved(written, in: scenario.topology, problems)
     // A scenario without `preset:`, such as a preset's own file, is the product that it differs least from.
@@ -82,7 +85,8 @@ struct LivePlan: Sendable {
         preset["kind"]?.plain == scenario.strategy.name,
         written["preset"].map({ $0.plain == product.rawValue }) ?? true
       else { return nil }
-      return (product, Self.differences(of: strategy, from: preset, product, scenario))
+      let fixed = strategy.without(runsProgram ? ["lag"] : [])
+      return (product, Self.differences(of: fixed, from: preset, product, scenario))
     }
     guard let (product, differences) = candidates.min(by: { $0.1.count < $1.1.count }),
       written["preset"] != nil || differences.count <= 1
@@ -111,6 +115,11 @@ struct LivePlan: Sendable {
     return options.flag(name, default: fallback, "")
   }
 
+  var lag: Latency? {
+    var options = Options(strategy, topology: scenario.topology, problems: Problems())
+    return options.latency("lag", default: nil, "")
+  }
+
   private func duration(_ name: String) -> Duration? {
     strategy[name].flatMap { Quantity.duration($0, name, Problems()) }
   }
@@ -127,7 +136,7 @@ struct LivePlan: Sendable {
 
   /// Whether the schema or the links change during the run. Only the servers' final state is then observed.
   var hasOperations: Bool {
-    !migrations.isEmpty || members.count < scenario.topology.count
+    runsProgram || !migrations.isEmpty || members.count < scenario.topology.count
       || scenario.faults.contains { Product.operations.contains($0.kind) }
   }
 
@@ -161,13 +170,16 @@ struct LivePlan: Sendable {
     of strategy: Setting, from preset: Setting, _ product: Product, _ scenario: Scenario
   ) -> [Problem] {
     let names = Set((strategy.entries + preset.entries).map(\.name))
+    let unchanged = StrategyPlan.changed(strategy, by: [], scenario.catalog, scenario.topology)
     return names.sorted().compactMap { name in
       let (own, theirs) = (strategy[name], preset[name])
       let mark = strategy.mark(of: name) ?? strategy.mark
       guard own?.plain != theirs?.plain else { return nil }
       let reset = theirs.map { strategy.with(name, $0) } ?? strategy.without([name])
       let same = StrategyPlan.changed(reset, by: [], scenario.catalog, scenario.topology)
-      guard same.map({ "\($0)" }) != "\(scenario.strategy.strategy)" else { return nil }
+      guard same.map({ "\($0)" }) != "\(unchanged ?? scenario.strategy.strategy)" else {
+        return nil
+      }
       guard let values = product.adjustableOptions[name] else {
         let adjustable = product.adjustableOptions.keys.sorted().joined(separator: ", ")
         return Problem(
@@ -206,17 +218,21 @@ struct LivePlan: Sendable {
     if scenario.sql == nil {
       refuse(["invariants"], in: source, "real servers lack the simulator's tables")
     }
-    for fault in scenario.faults where !product.faults.contains(fault.kind) {
-      problems.report(
-        fault.mark,
-        "\(fault.kind): cannot be injected into real \(product.rawValue); use \(product.faults.joined(separator: ", "))"
-      )
-    }
+    check(scenario.faults, problems)
     let fewest: Int = product == .streaming ? 1 : 2
     if !(fewest...Self.mostRegions).contains(scenario.topology.count) {
       problems.report(
         source["regions"]?.mark ?? source.mark,
         "regions: a live run of \(product.rawValue) needs \(fewest) to \(Self.mostRegions) regions")
+    }
+  }
+
+  func check(_ faults: [FaultPlan], _ problems: Problems) {
+    for fault in faults where !product.faults.contains(fault.kind) {
+      problems.report(
+        fault.mark,
+        "\(fault.kind): cannot be injected into real \(product.rawValue); use \(product.faults.joined(separator: ", "))"
+      )
     }
   }
 
@@ -238,7 +254,7 @@ struct LivePlan: Sendable {
 
   private func checkOperations(_ problems: Problems) {
     let mark: Mark = scenario.source["workload"]?.mark ?? scenario.source.mark
-    if hasOperations, scenario.sql?.database?.runsPostgreSQL != true {
+    if hasOperations, !runsProgram, scenario.sql?.database?.runsPostgreSQL != true {
       problems.report(
         mark,
         "workload: on real servers, members and actions on links need kind: sql with dialect: postgresql"

@@ -13,6 +13,8 @@ struct Testbed: Sendable {
   let prediction: Recording
   let workspace: Workspace
   let proxy: Proxy
+  /// Set if the clients are a program of the user's.
+  var application: ApplicationDatabase?
 
   var scenario: Scenario { plan.scenario }
   var topology: Topology { scenario.topology }

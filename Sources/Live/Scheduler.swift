@@ -37,6 +37,18 @@ final class Scheduler: @unchecked Sendable {
     }
   }
 
+  /// Posts work from another thread, and waits for its result.
+  func perform<Value>(_ work: @escaping () throws -> Value) throws -> Value {
+    let done = DispatchSemaphore(value: 0)
+    var result: Result<Value, any Error> = .failure(CancellationError())
+    post {
+      result = Result(catching: work)
+      done.signal()
+    }
+    done.wait()
+    return try result.get()
+  }
+
   /// Runs the work that is due, without waiting.
   func runDueWork() throws {
     if let interruption = CommandSupport.interruption { throw interruption }

@@ -6,6 +6,7 @@ import Recordings
 import Relational
 import ScenarioFile
 import Simulation
+import Support
 import Synchronization
 
 /// A PostgreSQL server for each region.
@@ -16,14 +17,14 @@ final class PostgresCluster: Sendable {
   let version: String
   /// Nil unless the workload is SQL.
   let schema: PostgresSchema?
-  private let programs: URL
+  let programs: URL
   private let pq: LibPQ
   private let ports: [ReservedPort]
   /// The proxy's port for each link between two regions.
   private let linkPorts: [Link.ID: Int]
   /// Other users of the machine can reach the ports.
-  private let password = UUID().uuidString
-  private let userPassword: String = UUID().uuidString
+  let password = UUID().uuidString
+  let userPassword: String = UUID().uuidString
   private let calls = CallResults()
   /// The journals of servers whose data was destroyed.
   private let savedJournals = Mutex<[Journal]>([])
@@ -39,7 +40,7 @@ final class PostgresCluster: Sendable {
       for to in testbed.topology.ids where from != to {
         let route = Route.between(from, to, in: testbed.topology)
         linkPorts[route.out[0]] = try testbed.proxy.listen(
-          Proxy.Destination(port: ports[to.index].number, route: route))
+          Proxy.Destination(port: ports[to.index].number, route: route, lag: testbed.plan.lag))
       }
     }
     self.linkPorts = linkPorts
@@ -79,6 +80,12 @@ final class PostgresCluster: Sendable {
 
   // MARK: Addresses
 
+  /// Subscriptions must be in a program's database. Otherwise the tool stays out of it, so that the program can drop it.
+  private var database: String {
+    testbed.plan.runsProgram && testbed.plan.product.isMultiWriter
+      ? ApplicationDatabase.name : "postgres"
+  }
+
   func port(of region: Region.ID) -> Int { ports[region.index].number }
 
   /// - Parameters:
@@ -88,7 +95,7 @@ final class PostgresCluster: Sendable {
   func address(port: Int, application: String, asUser: Bool = false) -> String {
     "hostaddr=127.0.0.1 host=127.0.0.1 port=\(port) user=\(asUser ? UserRole.name : "postgres") "
       + "password=\(asUser ? userPassword : password) "
-      + "dbname=postgres sslmode=disable gssencmode=disable application_name=\(application)"
+      + "dbname=\(database) sslmode=disable gssencmode=disable application_name=\(application)"
   }
 
   /// The address at which one region's server reaches another's, through the proxy.
@@ -102,11 +109,13 @@ final class PostgresCluster: Sendable {
     try connect(to: region, asUser: false)
   }
 
-  private func connect(to region: Region.ID, asUser: Bool) throws -> PostgresConnection {
+  func connect(to region: Region.ID, asUser: Bool, database: String? = nil) throws
+    -> PostgresConnection
+  {
     let (deadline, server) = (Deadline(), servers[region.index])
     let address =
       address(port: port(of: region), application: "control", asUser: asUser)
-      + " options=-csynchronous_commit=local"
+      + " options=-csynchronous_commit=local" + Self.parameter("dbname", database ?? self.database)
     var connection: PostgresConnection?
     _ = try deadline.wait {
       try server.checkRunning()
@@ -118,6 +127,11 @@ final class PostgresCluster: Sendable {
         "the server of \(server.name) takes no connections: \(Workspace.tail(server.log))")
     }
     return connection
+  }
+
+  /// Returns a quoted parameter to append to an address.
+  static func parameter(_ name: String, _ value: String) -> String {
+    " \(name)='\(value.replacingScalars { $0 == "'" || $0 == "\\" ? "\\\($0)" : nil })'"
   }
 
   func session(port: Int, isAbandoned: () -> Bool) throws -> any Session {
@@ -137,20 +151,26 @@ final class PostgresCluster: Sendable {
       workspace.path("password"), "--locale=C", "--encoding=UTF8", "--wal-segsize=1", "--no-sync",
     ]
     // PostgreSQL's dialect changes the case of all letters, and SQLite's only that of ASCII. Some systems lack C.UTF-8.
-    if schema?.database.runsPostgreSQL != true
+    if schema?.database.runsPostgreSQL != true && !testbed.plan.runsProgram
       || (try? workspace.run(initdb + ["--lc-ctype=C.UTF-8"])) == nil
     {
       try workspace.run(initdb)
     }
+    try testbed.application?.create(in: first, self)
     try workspace.run(servers.dropFirst().map { ["/bin/cp", "-Rp", first, $0.dataFolder] })
   }
 
-  /// Takes a base backup of a region's server. The password is in a file, because other users can see a command line.
-  func copy(_ region: Region.ID, to folder: String) throws {
+  /// The superuser's address with the password in a file, because other users can see a command line.
+  func commandLineAddress(of region: Region.ID) throws -> String {
     let file = testbed.workspace.path("pgpass")
     try testbed.workspace.write("*:*:*:*:\(password)", to: file)
-    let address = address(port: port(of: region), application: "backup")
+    return address(port: port(of: region), application: "backup")
       .replacing("password=\(password)", with: "passfile='\(file)'")
+  }
+
+  /// Takes a base backup of a region's server.
+  func copy(_ region: Region.ID, to folder: String) throws {
+    let address = try commandLineAddress(of: region)
     try testbed.workspace.run([
       program("pg_basebackup"), "--dbname", address, "--pgdata", folder, "--checkpoint=fast",
       "--wal-method=fetch", "--no-manifest", "--no-sync",
@@ -167,13 +187,15 @@ final class PostgresCluster: Sendable {
       "client_connection_check_interval=500ms", "log_line_prefix=%n|%p|%e|",
       "deadlock_timeout=\((testbed.scenario.sql?.isolation ?? IsolationOptions()).deadlockTimeout.nanoseconds / 1_000_000)ms",
     ]
+    let own: [String] = testbed.application?.settings(for: testbed.plan) ?? []
     try servers[region.index].start(
       [program("postgres"), "-D", servers[region.index].dataFolder]
-        + (common + settings).flatMap { ["-c", $0] })
+        + (common + settings + own).flatMap { ["-c", $0] })
   }
 
   /// Creates the tool's tables and the scenario's, with their initial rows.
   func createTables(in region: Region.ID) throws {
+    if let application = testbed.application { return try application.setUp(region, self) }
     let connection = try control(region)
     try connection.run(
       PostgresSession.tables(for: testbed.scenario) + UserRole.creation(password: userPassword))

@@ -19,7 +19,7 @@ final class StreamingReplication: LiveSystem {
     var newest: Region.ID
   }
 
-  private let cluster: PostgresCluster
+  let cluster: PostgresCluster
   private let roles: Mutex<Roles>
 
   init(_ testbed: Testbed, _ programs: Programs) throws {
@@ -75,12 +75,17 @@ final class StreamingReplication: LiveSystem {
     if let stuck = try settle(testbed.topology.ids).first { throw LiveError.failed(stuck) }
   }
 
+  private var acknowledge: String { testbed.plan.option("acknowledge") ?? "local" }
+
+  /// The number of standbys for which a commit waits.
+  var synchronousStandbys: Int {
+    let regions = testbed.topology.count
+    return Int(acknowledge) ?? ["one": 1, "majority": regions / 2, "all": regions - 1][acknowledge]
+      ?? 0
+  }
+
   private var settings: [String] {
-    let (regions, acknowledge) = (
-      testbed.topology.count, testbed.plan.option("acknowledge") ?? "local"
-    )
-    let standbys =
-      Int(acknowledge) ?? ["one": 1, "majority": regions / 2, "all": regions - 1][acknowledge] ?? 0
+    let standbys = synchronousStandbys
     return ["wal_keep_size=1GB"]
       + (standbys > 0 ? ["synchronous_standby_names=ANY \(standbys) (*)"] : [])
       + (acknowledge == "all" ? ["synchronous_commit=remote_apply"] : [])
@@ -100,9 +105,17 @@ final class StreamingReplication: LiveSystem {
 
   func obey(_ command: Command, in region: Region.ID) throws {
     guard command != .switchOver else { return try switchOver(to: region) }
-    guard upstream(of: region) != region else { return }
+    guard region != newest else { return }
+    guard upstream(of: region) != region else {
+      return try decline("the region is an old primary; use switch-over")
+    }
     try promote(region)
     try gatherStandbys(at: region)
+  }
+
+  /// A scenario's run ignores an impossible command, as the simulator does. A program gets an error.
+  private func decline(_ reason: String) throws {
+    if testbed.plan.runsProgram { throw LiveError.failed(reason) }
   }
 
   private func promote(_ region: Region.ID) throws {
@@ -117,10 +130,15 @@ final class StreamingReplication: LiveSystem {
   /// The primary shuts down, which sends all its WAL, and comes back as a standby. Nothing happens if it cannot be reached.
   private func switchOver(to region: Region.ID) throws {
     let old = newest
-    guard old != region, try areConnected(region, old) else { return }
+    guard old != region else { return }
+    guard try areConnected(region, old) else {
+      return try decline("the region cannot reach the primary")
+    }
     if upstream(of: region) == region { try rebuild(region, from: old) }
     try follow(old, with: region)
-    guard newest == old, try areConnected(region, old) else { return }
+    guard newest == old, try areConnected(region, old) else {
+      return try decline("another fault interrupted it")
+    }
     try servers[old.index].stop(with: SIGINT)
     try promote(region)
     try makeStandby(old, of: region)
@@ -150,19 +168,19 @@ final class StreamingReplication: LiveSystem {
   /// Waits until a standby streams from a primary. Gives up if either fails permanently or changes its role.
   private func follow(_ primary: Region.ID, with standby: Region.ID) throws {
     let server = servers[standby.index]
-    var logStart = Workspace.read(server.log).utf8.count
-    let deadline = Deadline(in: testbed.scenario.duration + .seconds(90))
+    var logStart = server.logSize
+    let deadline = Deadline(
+      in: testbed.plan.runsProgram ? Limits.duration : testbed.scenario.duration + .seconds(90))
     _ = try deadline.wait(every: .milliseconds(100)) {
       if newest != primary || upstream(of: standby) == standby { return true }
       if server.isLost || servers[primary.index].isLost { return true }
       guard try areConnected(standby, primary) else { return false }
-      let news = String(
-        decoding: Workspace.read(server.log).utf8.dropFirst(logStart), as: UTF8.self)
+      let news = LogLine.all(in: server, from: logStart, sessions: false).map(\.text).joined()
       if news.contains("forked off current database system timeline")
         || news.contains("is not a child of")
       {
         try rebuild(standby, from: primary)
-        logStart = Workspace.read(server.log).utf8.count
+        logStart = server.logSize
       }
       // A fault can close the connections at any time.
       return (try? repoint(standby, to: primary)) == true

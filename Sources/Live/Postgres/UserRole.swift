@@ -62,7 +62,7 @@ enum UserRole {
       AND d.classid NOT IN ('pg_trigger'::regclass, 'pg_rewrite'::regclass, 'pg_proc'::regclass)
     UNION ALL
     SELECT pg_describe_object('pg_trigger'::regclass, oid, 0) || ' fires on replicas' FROM pg_trigger
-    WHERE tgenabled IN ('A', 'R') AND (tgfoid <> 'splitbrain.journal()'::regprocedure OR tgqual IS NOT NULL)
+    WHERE tgenabled IN ('A', 'R') AND (tgfoid IS DISTINCT FROM to_regprocedure('splitbrain.journal()') OR tgqual IS NOT NULL)
     UNION ALL
     SELECT pg_describe_object('pg_constraint'::regclass, c.oid, 0) || ' calls ' || p.proname
     FROM pg_constraint c, regexp_matches(c.conbin::text, 'funcid (\\d+)', 'g') call JOIN pg_proc p ON p.oid = call[1]::oid

@@ -67,9 +67,11 @@ enum Janitor {
       perror("user \(user) cannot work in \(folder)")
       exit(126)
     }
-    execv(command[0], command.map { strdup($0) } + [nil])
+    signal(SIGPIPE, SIG_DFL)
+    execvp(command[0], command.map { strdup($0) } + [nil])
+    let status: Int32 = errno == ENOENT ? 127 : 126
     perror("user \(user) cannot run \(command[0])")
-    exit(126)
+    exit(status)
   }
 
   /// Closes everything but the standard streams. An inherited socket would keep a connection open.

@@ -29,6 +29,10 @@ final class Server: Sendable {
   /// Nil while it is down.
   var processID: pid_t? { state.withLock(\.id) }
   var isResponsive: Bool { state.withLock { $0.id != nil && !$0.isPaused } }
+  var logSize: Int {
+    var status = stat()
+    return stat(log, &status) == 0 ? Int(status.st_size) : 0
+  }
   var isLost: Bool { state.withLock(\.isLost) }
 
   // MARK: The operator
@@ -103,17 +107,22 @@ final class Server: Sendable {
   }
 }
 
+/// Returns the descriptor of a new stream socket.
+func streamSocket(_ family: Int32) -> Int32 {
+  #if os(Linux)
+    socket(family, Int32(SOCK_STREAM.rawValue), 0)
+  #else
+    socket(family, SOCK_STREAM, 0)
+  #endif
+}
+
 /// A port on 127.0.0.1 that stays reserved while its server is down, so that no other program takes it.
 final class ReservedPort: Sendable {
   let number: Int
   private let descriptor: Int32
 
   init() throws {
-    #if os(Linux)
-      let socket = Foundation.socket(AF_INET, Int32(SOCK_STREAM.rawValue), 0)
-    #else
-      let socket = Foundation.socket(AF_INET, SOCK_STREAM, 0)
-    #endif
+    let socket = streamSocket(AF_INET)
     var (address, size, yes) = (sockaddr_in(), socklen_t(MemoryLayout<sockaddr_in>.size), Int32(1))
     (address.sin_family, address.sin_addr.s_addr) = (sa_family_t(AF_INET), inet_addr("127.0.0.1"))
     let isBound = withUnsafeMutablePointer(to: &address) {

@@ -59,6 +59,13 @@ final class Workspace: Sendable {
       passing: (pipe, Janitor.pipeDescriptor))
   }
 
+  /// Starts a program of the user's, with the tool's own user, folder, streams and process group.
+  func startInForeground(_ command: [String], environment: [String: String]) throws -> pid_t {
+    try Self.spawn(
+      [Janitor.launcherName, "\(geteuid())", "\(getegid())", "."] + command, log: nil,
+      passing: (pipe, Janitor.pipeDescriptor), environment: environment)
+  }
+
   /// The wait status of a started program, or nil if it still runs.
   func exitStatus(of id: pid_t) -> Int32? {
     var status: Int32 = 0
@@ -93,8 +100,16 @@ final class Workspace: Sendable {
     read(log).split(separator: "\n").suffix(3).joined(separator: "\n  ")
   }
 
-  /// Starts this executable under another name, in a process group of its own, which Ctrl-C does not reach.
-  private static func spawn(_ arguments: [String], log: String, passing: (Int32, as: Int32)) throws
+  /// Nothing else is inherited, so that PG*, ETCD_* and proxy variables cannot redirect a server.
+  private static let serverEnvironment: [String: String] = ProcessInfo.processInfo.environment
+    .filter { ["PATH", "LD_LIBRARY_PATH"].contains($0.key) }
+    .merging(["LC_ALL": "C", "TZ": "UTC"]) { $1 }
+
+  /// Starts this executable under another name. With a log, it gets a process group of its own, which Ctrl-C does not reach.
+  private static func spawn(
+    _ arguments: [String], log: String?, passing: (Int32, as: Int32),
+    environment: [String: String] = serverEnvironment
+  ) throws
     -> pid_t
   {
     #if os(Linux)
@@ -106,22 +121,20 @@ final class Workspace: Sendable {
     #endif
     posix_spawn_file_actions_init(&actions)
     defer { posix_spawn_file_actions_destroy(&actions) }
-    posix_spawn_file_actions_addopen(&actions, 0, "/dev/null", O_RDONLY, 0)
-    posix_spawn_file_actions_addopen(&actions, 1, log, O_WRONLY | O_APPEND | O_CREAT, 0o600)
-    posix_spawn_file_actions_adddup2(&actions, 1, 2)
+    if let log {
+      posix_spawn_file_actions_addopen(&actions, 0, "/dev/null", O_RDONLY, 0)
+      posix_spawn_file_actions_addopen(&actions, 1, log, O_WRONLY | O_APPEND | O_CREAT, 0o600)
+      posix_spawn_file_actions_adddup2(&actions, 1, 2)
+    }
     posix_spawn_file_actions_adddup2(&actions, passing.0, passing.as)
     posix_spawnattr_init(&attributes)
     defer { posix_spawnattr_destroy(&attributes) }
     var unblocked = sigset_t()
     sigemptyset(&unblocked)
     posix_spawnattr_setsigmask(&attributes, &unblocked)
-    posix_spawnattr_setflags(&attributes, Int16(POSIX_SPAWN_SETPGROUP | POSIX_SPAWN_SETSIGMASK))
-    // Nothing else is inherited, so that PG*, ETCD_* and proxy variables cannot redirect a server.
-    let inherited = ProcessInfo.processInfo.environment.filter {
-      ["PATH", "LD_LIBRARY_PATH"].contains($0.key)
-    }
-    let environment = inherited.map { "\($0)=\($1)" } + ["LC_ALL=C", "TZ=UTC"]
-    let (argv, envp) = (arguments.map { strdup($0) }, environment.map { strdup($0) })
+    posix_spawnattr_setflags(
+      &attributes, Int16((log == nil ? 0 : POSIX_SPAWN_SETPGROUP) | POSIX_SPAWN_SETSIGMASK))
+    let (argv, envp) = (arguments.map { strdup($0) }, environment.map { strdup("\($0)=\($1)") })
     defer { for text in argv + envp { free(text) } }
     var id: pid_t = 0
     let code = posix_spawn(&id, executable, &actions, &attributes, argv + [nil], envp + [nil])

@@ -30,6 +30,8 @@ final class Proxy: @unchecked Sendable {
     case timed
     /// Only links between regions have delays, by a clock that the run sets. A partition holds bytes.
     case lockstep
+    /// Links have their delays, and a partition holds bytes. Connections resume as soon as it heals.
+    case holding
   }
 
   /// Where a listener's connections go.
@@ -38,6 +40,10 @@ final class Proxy: @unchecked Sendable {
     /// Nil if the route depends on the sender, whom `identify` then finds in the bytes that it sends.
     var route: Route?
     var identify: @Sendable (String) -> Route? = { _ in nil }
+    /// The replication lag of a PostgreSQL server.
+    var lag: Latency?
+    /// Follows the requests of one PostgreSQL client.
+    var client: ClientTrace?
   }
 
   private struct Rule {
@@ -74,15 +80,23 @@ final class Proxy: @unchecked Sendable {
 
   /// Opens a port, and returns its number.
   func listen(_ destination: Destination) throws -> Int {
+    try listen(filtering: destination.route) { destination }
+  }
+
+  /// Opens a port that chooses a destination for each connection. Nil refuses the connection.
+  func listen(filtering route: Route? = nil, choose: @escaping @Sendable () -> Destination?) throws
+    -> Int
+  {
     let listener = try ServerBootstrap(group: loop)
       .childChannelOption(.tcpOption(.tcp_nodelay), value: 1)
       .childChannelInitializer { channel in
         channel.eventLoop.makeCompletedFuture {
+          guard let destination = choose() else { throw ChannelError.alreadyClosed }
           let relay = try Relay(channel, to: destination, self)
           self.relays[ObjectIdentifier(relay)] = relay
         }
       }.bind(host: "127.0.0.1", port: 0).wait()
-    try perform { self.listeners.append((PacketFilter(listener), destination.route)) }
+    try perform { self.listeners.append((PacketFilter(listener), route)) }
     try change {}
     return listener.localAddress?.port ?? 0
   }
@@ -101,7 +115,14 @@ final class Proxy: @unchecked Sendable {
 
   /// Closes the clients' connections, so that no abandoned request arrives later.
   func closeClientConnections() throws {
-    try perform { for relay in self.relays.values where relay.isOfClient { relay.close() } }
+    try closeConnections { $0.route?.isOfClient == true }
+  }
+
+  /// Closes some connections, and drops their bytes in flight.
+  func closeConnections(where matches: @escaping @Sendable (Destination) -> Bool) throws {
+    try perform {
+      for relay in self.relays.values where matches(relay.destination) { relay.close() }
+    }
   }
 
   /// The packets that each fault dropped, held or delayed.
@@ -142,7 +163,9 @@ final class Proxy: @unchecked Sendable {
   }
 
   func delay(over links: [Link.ID], isOfClient: Bool) -> Duration {
-    guard mode == .timed || mode == .lockstep && !isOfClient else { return .zero }
+    guard mode == .timed || mode == .holding || mode == .lockstep && !isOfClient else {
+      return .zero
+    }
     var delay = Duration.zero
     for link in links {
       delay = delay + network.links[link.index].latency.draw(&random)
@@ -155,6 +178,7 @@ final class Proxy: @unchecked Sendable {
     return delay
   }
 
+  func draw(_ lag: Latency) -> Duration { mode == .direct ? .zero : lag.draw(&random) }
   func count(_ packets: Int, for fault: Int) { effects[fault, default: 0] += packets }
   func note(lateness: Duration) { if mode == .timed { self.lateness.append(lateness) } }
   func forget(_ relay: Relay) { relays[ObjectIdentifier(relay)] = nil }

@@ -3,6 +3,7 @@
 // A TCP stream cannot lose bytes. During a partition, bytes that the proxy has already acknowledged wait in the delay line, and
 // the sender retransmits all others.
 
+import Foundation
 import NIOCore
 import NIOPosix
 import Simulation
@@ -12,7 +13,7 @@ final class Relay: @unchecked Sendable {
   /// The bytes that travel in one direction.
   private final class Line: @unchecked Sendable {
     /// In the order of arrival. Nil bytes are the end of the stream.
-    var queue: ArraySlice<(due: Instant, bytes: ByteBuffer?)> = []
+    var queue: ArraySlice<(due: Instant, bytes: ByteBuffer?, received: Date)> = []
     /// On the socket that the bytes come from.
     var filter: PacketFilter?
     var receiver: (any Channel)?
@@ -41,11 +42,12 @@ final class Relay: @unchecked Sendable {
   }
 
   private let proxy: Proxy
-  private var destination: Proxy.Destination
+  private(set) var destination: Proxy.Destination
   private let (out, back) = (Line(), Line())
   private var isClosed = false
+  private var replication: ReplicationPhase = ReplicationPhase()
 
-  var isOfClient: Bool { destination.route?.isOfClient == true }
+  private var isOfClient: Bool { destination.route?.isOfClient == true }
 
   /// When the next bytes are due that no partition holds.
   var nextDelivery: Instant? {
@@ -87,10 +89,13 @@ final class Relay: @unchecked Sendable {
     // In lockstep, the messages of one transaction are sent at one instant, and arrive together.
     var delay = now == line.lastSent ? .zero : proxy.delay(over: links, isOfClient: isOfClient)
     // The kernel has answered the SYN at once, so the first bytes wait for the round trip of TCP's handshake.
-    if direction == .out, line.lastSent == nil, proxy.mode == .timed {
+    if direction == .out, line.lastSent == nil, proxy.mode != .lockstep {
       delay = delay + proxy.delay(over: links + self.line(.back).links, isOfClient: isOfClient)
     }
-    line.queue.append((max(now + delay, line.queue.last?.due ?? now), bytes))
+    if direction == .back, let lag = destination.lag, let bytes, replication.isStreaming(bytes) {
+      delay = delay + proxy.draw(lag)
+    }
+    line.queue.append((max(now + delay, line.queue.last?.due ?? now), bytes, Date()))
     line.lastSent = now
     if let fault = line.heldBy { proxy.count(1, for: fault) }
     deliver(line)
@@ -111,9 +116,10 @@ final class Relay: @unchecked Sendable {
   private func deliver(_ line: Line) {
     line.timer.take()?.cancel()
     guard line.heldBy == nil, let receiver = line.receiver else { return }
-    while let (due, bytes) = line.queue.first {
+    while let (due, bytes, received) = line.queue.first {
       let now = proxy.clock.now
-      guard due <= now else {
+      // The end of a run does not wait for the lag.
+      guard due <= now || proxy.mode == .direct && destination.lag != nil else {
         guard proxy.mode != .lockstep else { return }
         line.timer = proxy.loop.scheduleTask(in: .nanoseconds((due - now).nanoseconds)) {
           self.deliver(line)
@@ -123,6 +129,11 @@ final class Relay: @unchecked Sendable {
       line.queue.removeFirst()
       guard let bytes else { return close() }
       proxy.note(lateness: now - max(due, line.released))
+      if line === out {
+        destination.client?.noteRequests(in: bytes)
+      } else if receiver.isActive {
+        destination.client?.noteResponses(in: bytes, receivedAt: received)
+      }
       receiver.writeAndFlush(bytes, promise: nil)
     }
   }

@@ -1,0 +1,90 @@
+// The command line of `splitbrain-live exec`.
+
+import ArgumentParser
+import Foundation
+import Reports
+import SplitbrainCommand
+import Support
+
+struct ExecCommand: ParsableCommand {
+  static let configuration: CommandConfiguration = CommandConfiguration(
+    commandName: "exec",
+    abstract: "Run your own program against throwaway PostgreSQL regions, with lag and faults.",
+    discussion: """
+      The scenario needs only regions and a PostgreSQL preset. The program gets DATABASE_URL, which \
+      follows the primary, a URL for each region such as DATABASE_URL_EU_WEST_1, and the PG* \
+      variables. It can call `splitbrain-live fault`. Without a program, the variables are printed, \
+      and the servers run until Ctrl-C. The report goes to stderr.
+
+      Example:
+        splitbrain-live exec regions.yaml --setup './manage.py migrate' -- pytest
+
+      Exit status: 0 if the program succeeded and nothing was lost, discarded, stopped or diverged. \
+      1 otherwise, or if that is unknown. 65 if the scenario is refused, 69 if a server or libpq is \
+      not installed, 70 if a server fails.
+      """)
+
+  @Argument(
+    help: "A scenario file with the regions.", completion: .file(extensions: ["yaml", "yml"]))
+  var scenario: String
+  @Option(
+    help:
+      "A shell command that runs before replication starts: on the primary, or once in each region if all write."
+  )
+  var setup: String?
+  @Option(
+    help: "Write the report, and the input for `splitbrain audit`, to this folder.",
+    completion: .directory)
+  var out: String?
+  @Flag(help: "Print every finding and statement.") var details: Bool = false
+  @Option(help: "The variant to use, if the scenario has several.") var variant: String?
+  @Option(name: .customLong("set"), help: "Override a scenario key: path=value. May be repeated.")
+  var settings: [String] = []
+  @Option(
+    help: "A folder with PostgreSQL's programs, instead of PATH. May be repeated.",
+    completion: .directory)
+  var binDir: [String] = []
+  @Argument(parsing: .postTerminator, help: "The program and its arguments, after --.")
+  var program: [String] = []
+
+  func run() throws {
+    do { try execute() } catch {
+      throw LiveCommand.report(error, scenario: scenario, settings: settings)
+    }
+  }
+
+  private func execute() throws {
+    let plan = try ExecPlan(path: scenario, settings: settings, variant: variant)
+    try CommandSupport.checkOutputs(
+      out: out, html: out.map { $0 + "/report.html" }, inputs: [scenario])
+    let database = ApplicationDatabase(setup: setup, isDumped: out != nil)
+    let testbed = try plan.makeTestbed(for: database)
+    defer {
+      testbed.workspace.close()
+      testbed.proxy.shutDown()
+    }
+    let run = try ExecRun(plan, testbed, Programs(given: binDir))
+    var inspection = try Inspection(before: run)
+    let status = try run.play(program)
+    try inspection.finish(commandStatus: status)
+    let files = out == nil ? [:] : try inspection.files(of: database)
+    CommandSupport.error(String(inspection.report.text(width: width, details: details).dropLast()))
+    if let out {
+      // In a folder that is not from an earlier run, schema.sql is the user's own.
+      let isReused = FileManager.default.fileExists(atPath: out + "/report.json")
+      for (name, text) in files {
+        try WholeFile.write(
+          Array(text.utf8), to: "\(out)/\(name)", backup: isReused ? .never : .always)
+      }
+    }
+    if inspection.report.verdict != .holds { throw ExitCode.failure }
+  }
+
+  /// The columns of stderr.
+  private var width: Int {
+    var size = winsize()
+    _ = ioctl(STDERR_FILENO, UInt(TIOCGWINSZ), &size)
+    let columns = LiveCommand.environment["COLUMNS"].flatMap { Int($0) } ?? Int(size.ws_col)
+    return columns >= 40 ? columns : 80
+  }
+}

@@ -1,0 +1,109 @@
+// Reads a scenario for `exec`, and the faults that a program requests.
+
+import ArgumentParser
+import Running
+import ScenarioFile
+import Simulation
+import SplitbrainCommand
+
+/// A scenario whose workload is a program.
+struct ExecPlan: Sendable {
+  let live: LivePlan
+  /// The time within which faults are scheduled, since the length of the run is not known.
+  let horizon: Duration
+
+  init(path: String, settings: [String], variant: String?) throws {
+    // The scenario's reader would check the faults against a duration and a schema that the program replaces.
+    let all = try CommandSupport.load(
+      path, settings: settings + ["faults=[]", "expect=null"], variant: variant)
+    guard all.count == 1, let loaded = all.first else {
+      throw ValidationError(
+        "add --variant, with one of \(all.compactMap(\.variant).joined(separator: ", "))")
+    }
+    let problems = Problems()
+    var written = SettingParser.parse(loaded.text, problems) ?? loaded.source
+    let own =
+      loaded.isTwin
+      ? written["twin"]
+      : written["variants"]?.elements.first { $0["name"]?.plain == loaded.variant }
+    for entry in own?.entries ?? [] {
+      written =
+        entry.name.contains(".")
+        ? written.changed(by: ["\(entry.name)=\(entry.value.flow)"], Problems())
+        : written.with(entry.name, entry.value)
+    }
+    written = written.changed(by: settings, Problems())
+    let ignored = [
+      "workload", "script", "invariants", "expect", "requirements", "failures", "operator",
+    ].filter { written[$0] != nil }
+    var scenario: Scenario
+    do {
+      scenario = try loaded.changed(to: loaded.source.without(ignored), by: ["duration=1ms"])
+    } catch {
+      throw LiveError.refused(error.problems)
+    }
+    horizon = max(loaded.duration, .seconds(3_600))
+    if let faults = written["faults"], !faults.isNull, !faults.plain.isEmpty {
+      scenario.faults = FaultPlan.list(
+        faults, scenario.catalog, topology: scenario.topology, duration: horizon, problems)
+    }
+    let live = LivePlan(scenario, runsProgram: true, problems)
+    if live?.product == .etcd {
+      problems.report(
+        written["strategy"]?.mark ?? written.mark,
+        "strategy: exec needs a PostgreSQL preset, such as postgres-streaming")
+    }
+    var variables: Set<String> = []
+    for region in scenario.source["regions"]?.elements ?? [] {
+      let name = UserProgram.variable(of: region.plain)
+      if !variables.insert(name).inserted {
+        problems.report(region.mark, "regions: two regions would share \(name); rename one")
+      }
+    }
+    guard let live, problems.all.isEmpty else { throw LiveError.refused(problems.all) }
+    self.live = live
+    if !ignored.isEmpty {
+      CommandSupport.error("\(path): warning: exec ignores \(ignored.joined(separator: ", "))")
+    }
+  }
+
+  /// The simulation has no load and no faults. It only chooses the first primary.
+  func makeTestbed(for database: ApplicationDatabase) throws -> Testbed {
+    var scenario = live.scenario
+    scenario.faults = []
+    scenario.script = []
+    var options = RunOptions()
+    options.store = .memory
+    return Testbed(
+      plan: live, prediction: try SimulatedRun(scenario, seed: scenario.seed, options).recording,
+      workspace: try Workspace(), proxy: Proxy(scenario, seed: scenario.seed, clock: RunClock()),
+      application: database)
+  }
+
+  /// Reads the argument of `fault`, with or without braces, as a fault that starts at an offset.
+  func fault(_ text: String, at offset: Duration) throws -> FaultPlan {
+    let problems = Problems()
+    let isComplete = text.hasPrefix("{") || text.contains("\n")
+    guard text.contains(": "),
+      let entry = SettingParser.parse(Array((isComplete ? text : "{\(text)}").utf8), problems)
+    else {
+      problems.report(
+        Mark(line: 1, column: 1),
+        "expected heal, or a fault such as 'isolate: \(live.scenario.topology.regions[0])'")
+      throw LiveError.refused(problems.all)
+    }
+    let timing = ["at", "every", "from", "until"]
+    for key in timing where entry[key] != nil {
+      problems.report(
+        entry.mark, "\(key): this fault starts at once; schedule one in the scenario's faults")
+    }
+    let plans = FaultPlan.list(
+      Setting(.list([entry.without(timing).with("at", .word("\(offset)"))])), live.scenario.catalog,
+      topology: live.scenario.topology, duration: horizon, problems)
+    live.check(plans, problems)
+    guard let plan = plans.first, problems.all.isEmpty else {
+      throw LiveError.refused(problems.all)
+    }
+    return plan
+  }
+}

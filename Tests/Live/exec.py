@@ -1,0 +1,245 @@
+#!/usr/bin/env python3
+"""Tests `splitbrain-live exec` and `fault` with programs that know what they committed.
+
+usage: exec.py TOOL [BIN_DIR...]
+
+Needs Django, SQLAlchemy and psycopg, and `splitbrain` beside TOOL. `make test-live` provides them.
+"""
+
+import json
+import os
+import re
+import shlex
+import signal
+import subprocess
+import sys
+import unittest
+from pathlib import Path
+from typing import Any
+
+from smoke import HERE, TOOL, LiveTest, wait_until
+
+LISTS = ["lostCommits", "conflicts", "stoppedLinks", "divergedTables"]
+TWO = "regions: [us, eu-west-1]\n"
+THREE = "regions: [us, eu-west-1, ap]\n"
+STREAMING = "strategy: {preset: postgres-streaming}\n"
+SYNC = "strategy: {preset: postgres-streaming-sync}\n"
+LOGICAL = "strategy: {preset: postgres-logical}\n"
+PGLOGICAL = "strategy: {preset: pglogical}\n"
+SETUP = """psql -qc 'CREATE TABLE entries (name text PRIMARY KEY);
+  CREATE TABLE t (id serial PRIMARY KEY, n int UNIQUE); INSERT INTO t (n) VALUES (1), (2)'"""
+PRELUDE = """\
+fault() { splitbrain-live fault "$1"; }
+sql() { psql -XqAt -c "$@"; }
+us() { sql "$1" "$DATABASE_URL_US"; }
+eu() { sql "$1" "$DATABASE_URL_EU_WEST_1"; }
+await() { until [ "$($1 "SELECT count(*) FROM t WHERE $2")" = 1 ]; do sleep 0.05; done; }
+"""
+
+
+def shell(script: str) -> list[str]:
+    return ["sh", "-ec", PRELUDE + script]
+
+
+def python(name: str, *arguments: str) -> list[str]:
+    return [sys.executable, "-B", str(HERE / "programs" / name), *arguments]
+
+
+class ExecTest(LiveTest):
+    def start(self, *arguments: str) -> subprocess.Popen[str]:
+        pipes = dict.fromkeys(["stdin", "stdout", "stderr"], subprocess.PIPE)
+        command = [TOOL, "exec", *arguments]
+        return subprocess.Popen(command, cwd=self.folder, env=self.environment, text=True, **pipes)
+
+    def execute(self, scenario: str, program: list[str], status: int, setup: str = SETUP) -> dict[str, Any]:
+        arguments = [self.write(scenario), "--setup", setup, "--out", "run", "--", "timeout", "180"]
+        self.out, self.errors = self.run_tool(*arguments, *program, status=status)
+        return json.loads(self.read("report.json"))
+
+    def read(self, name: str) -> str:
+        return (self.folder / "run" / name).read_text()
+
+    def assert_counts(self, report: dict[str, Any], **counts: int) -> None:
+        self.assertEqual((report["commandStatus"], report["unknown"]), (0, []), self.errors)
+        found = {name: len(report[name]) for name in LISTS if report[name]}
+        self.assertEqual(found, counts, self.errors)
+
+
+class Losses(ExecTest):
+    def ledger(self, scenario: str, *steps: str, status: int, **counts: int) -> None:
+        report = self.execute(scenario, python("ledger.py", *steps), status)
+        own = json.loads(self.out)
+        self.assertEqual(sorted(re.findall(r"entry-\w+", str(report["lostCommits"]))), own["lost"])
+        self.assertEqual(report["acknowledgedCommits"], own["acknowledged"])
+        self.assert_counts(report, **counts, **({"lostCommits": len(own["lost"])} if status else {}))
+
+    def test_the_example_shows_both_bugs(self) -> None:
+        example = HERE.parents[1] / "Examples/exec"
+        scenario = (example / "regions.yaml").read_text().replace("5s", "300s")
+        report = self.execute(scenario, ["sh", str(example / "shop.sh")], 1, f"psql -qf '{example}/schema.sql'")
+        self.assertEqual(self.out.count("Bug: "), 2)
+        self.assert_counts(report, lostCommits=1)
+        self.assertIn("VALUES ('book')", self.errors)
+
+    def test_a_split_brain_under_load(self) -> None:
+        steps = ["40", "isolate: primary", "30", "promote: eu-west-1", "90"]
+        self.ledger(THREE + STREAMING, "DATABASE_URL", *steps, status=1, divergedTables=1)
+
+    def test_synchronous_replication_loses_only_unacknowledged_commits(self) -> None:
+        steps = ["isolate: ap", "30", "isolate: us", "outage: us", "heal", "promote: eu-west-1", "30"]
+        self.ledger(THREE + SYNC, "DATABASE_URL", *steps, status=0)
+
+    def test_a_crash_and_a_switch_over_lose_nothing(self) -> None:
+        steps = ["9", "crash: us", "heal", "9", "pause: us, for: 200ms", "switch-over: eu-west-1", "9"]
+        self.ledger(TWO + STREAMING, "DATABASE_URL", *steps, status=0)
+
+    def test_the_outage_of_one_of_two_writers(self) -> None:
+        steps = ["40", "isolate: us", "60", "outage: us"]
+        self.ledger(TWO + PGLOGICAL, "DATABASE_URL_EU_WEST_1", *steps, status=1)
+
+    def test_only_commits_that_wrote_are_lost(self) -> None:
+        script = """
+        sql 'CREATE TABLE d (n int UNIQUE DEFERRABLE INITIALLY DEFERRED)'
+        sql 'INSERT INTO d VALUES (1), (1)' || true
+        sql 'BEGIN; INSERT INTO d VALUES (2); ROLLBACK' -c 'SELECT 1' -c 'DELETE FROM d'
+        echo 3 | sql 'COPY d FROM STDIN'
+        sql BEGIN -c 'UPDATE d\nSET n = 4' -c COMMIT
+        fault 'outage: us'; fault 'promote: eu-west-1'"""
+        faults = "faults: [{at: 0s, isolate: us}, {at: 50m, crash: us}]"
+        report = self.execute(TWO + STREAMING + faults, shell(script), 1)
+        self.assertEqual(
+            [commit["statements"] for commit in report["lostCommits"]][1:],
+            [["COPY d FROM STDIN"], ["BEGIN", "UPDATE d\nSET n = 4", "COMMIT"]],
+        )
+        self.assertIn("Not tested: the run ended before the fault", self.errors)
+
+
+class Writers(ExecTest):
+    def test_only_concurrent_writes_conflict(self) -> None:
+        script = """
+        us 'UPDATE t SET n = 10 WHERE id = 1'; await eu 'n = 10'
+        eu 'UPDATE t SET n = 11 WHERE id = 1'; await us 'n = 11'
+        fault 'isolate: us'
+        us 'UPDATE t SET n = 20 WHERE id = 2'; eu 'UPDATE t SET n = 21 WHERE id = 2'"""
+        for preset, counts in [(PGLOGICAL, {}), (LOGICAL, {"divergedTables": 1})]:
+            report = self.execute(TWO + preset, shell(script), 1)
+            self.assert_counts(report, conflicts=2, **counts)
+            self.assertEqual(
+                [conflict["statements"] for conflict in report["conflicts"]],
+                [[f"UPDATE t SET n = {n} WHERE id = 2"] for n in [20, 21]],
+            )
+
+    def test_a_unique_violation_stops_both_links(self) -> None:
+        script = """fault 'isolate: us'
+        us 'UPDATE t SET n = 9 WHERE id = 1'; eu 'UPDATE t SET n = 9 WHERE id = 2'"""
+        for preset, counts in [(PGLOGICAL, {}), (LOGICAL, {"conflicts": 2})]:
+            report = self.execute(TWO + preset, shell(script), 1)
+            self.assert_counts(report, stoppedLinks=2, divergedTables=1, **counts)
+            self.assertRegex(report["stoppedLinks"][0]["error"], "duplicate key|update_exists")
+
+    def test_interleaved_keys_converge_although_the_setup_differs(self) -> None:
+        scenario = TWO + "strategy: {preset: postgres-logical, sequences: interleaved, lag: 300s}"
+        script = """us 'INSERT INTO t (n) VALUES (3)'; eu 'INSERT INTO t (n) VALUES (4)'
+        us "INSERT INTO entries VALUES ('x')"; eu 'SELECT count(*) FROM t'"""
+        setup = SETUP + " -c 'INSERT INTO entries VALUES (now())'"
+        self.assert_counts(self.execute(scenario, shell(script), 0, setup))
+        self.assertEqual(self.out, "3\n")
+        self.assertIn("different rows in public.entries", self.errors)
+
+    def test_a_database_that_does_not_replicate_is_unknown(self) -> None:
+        script = "createdb other; sql 'CREATE TABLE x ()' other; dropdb other"
+        report = self.execute(TWO + PGLOGICAL, shell(script), 1)
+        self.assertEqual((report["verdict"], report["divergedTables"]), ("unknown", None))
+
+
+class Frameworks(ExecTest):
+    def test_django_reads_its_test_database_on_a_replica(self) -> None:
+        scenario = TWO + "strategy: {preset: postgres-streaming-sync, acknowledge: all}"
+        self.assert_counts(self.execute(scenario, python("blog.py", "test", "blog"), 0, "true"))
+        self.assertRegex(self.read("postgresql.log"), '@test_app LOG: .*INSERT INTO "auth_user"')
+
+    def test_django_has_a_stale_read_with_lag(self) -> None:
+        scenario = TWO + "strategy: {preset: postgres-streaming, lag: 300s}"
+        program = python("blog.py", "test", "blog", "--keepdb")
+        setup = shlex.join([*program, "-k", "migrations"])
+        report = self.execute(scenario, program, 1, setup)
+        self.assertIn("stale read", self.errors)
+        self.assertEqual([report[name] for name in ["commandStatus", *LISTS]], [1, [], [], [], []])
+
+    def test_the_log_of_pgbench_can_be_audited(self) -> None:
+        (self.folder / "bench.sql").write_text("BEGIN;\nUPDATE t SET n = n + 2 WHERE id = 1;\nEND;")
+        program = ["pgbench", "-n", "-c2", "-t10", "-Mprepared", "-fbench.sql"]
+        self.assertEqual(self.execute(TWO + STREAMING, program, 0)["acknowledgedCommits"], 20)
+        self.assertNotRegex(self.read("postgresql.log"), "CREATE TABLE|DEBUG|postgres@")
+        files = ["schema.sql", "--data", "before.sql", "--log", "postgresql.log"]
+        audit = [Path(TOOL).with_name("splitbrain"), "audit", *files, "--preset", "pglogical"]
+        result = subprocess.run(audit, cwd=self.folder / "run", capture_output=True, text=True)
+        self.assertIn("20 of 20 committed transactions understood", result.stdout, result.stderr)
+
+
+class Guards(ExecTest):
+    def test_the_role_is_confined_and_its_password_stays_out_of_reports(self) -> None:
+        script = """echo "$PGPASSWORD"; stat -c %a "$SPLITBRAIN_CONTROL"
+        PGPASSWORD=wrong sql 'SELECT 1' || echo refused
+        sql "SELECT pg_read_file('PG_VERSION')" || echo refused
+        sql "COPY t TO PROGRAM 'true'" || echo refused
+        sql "ALTER TABLE t ADD CHECK (pg_read_file('PG_VERSION') > '') NOT VALID" || echo refused
+        sql "SET log_statement = none" || echo refused
+        fault 'isolate: us'; us "INSERT INTO entries VALUES ('<i>$DATABASE_URL')"
+        fault 'outage: us'"""
+        self.assert_counts(self.execute(TWO + PGLOGICAL, shell(script), 1), lostCommits=1)
+        password, *rest = self.out.split()
+        self.assertEqual(rest, ["600"] + ["refused"] * 5)
+        texts = [path.read_text() for path in (self.folder / "run").iterdir()]
+        self.assertNotIn(password, "".join([self.errors, *texts]))
+        self.assertIn("&lt;i&gt;postgresql", self.read("report.html"))
+
+    def test_streams_and_bad_faults(self) -> None:
+        script = """cat
+        for text in 'isolate: eu-west1' hael 'loss: 5%' 'at: 1s, crash: us' '{'; do
+          fault "$text" || echo $?
+        done
+        fault 'crash: eu-west-1'; fault 'promote: eu-west-1' || echo $?; exit 7"""
+        with self.start(self.write(TWO + STREAMING), "--", *shell(script)) as tool:
+            out, errors = tool.communicate("input\n")
+        self.assertEqual((tool.returncode, out), (1, "input\n" + "65\n" * 5 + "1\n"), errors)
+        self.assertIn("did you mean 'eu-west-1'", errors)
+        self.assertIn("The program failed with status 7", errors)
+
+    def test_refusals(self) -> None:
+        for scenario, options, status, message in [
+            (TWO + "strategy: {preset: etcd}", [], 65, "s.yaml:2:11: strategy: exec needs"),
+            ("regions: [a-b, a_b]\n" + STREAMING, [], 65, "share DATABASE_URL_A_B"),
+            (TWO + LOGICAL + "faults: [{at: 1s, promote: us}]", [], 65, "s.yaml:3:10: promote"),
+            (TWO + PGLOGICAL, ["--bin-dir", "."], 69, "postgresql-15-pglogical"),
+            (TWO + STREAMING, ["--setup", "exit 3"], 1, "--setup failed with status 3 in us"),
+        ]:
+            errors = self.run_tool(self.write(scenario), *options, "--", "true", status=status)[1]
+            self.assertIn(message, errors)
+        outside = subprocess.run([TOOL, "fault", "heal"], env={}, capture_output=True)
+        self.assertEqual(outside.returncode, 64)
+
+    def test_work_by_hand_ends_with_a_report(self) -> None:
+        with self.start(self.write(TWO + STREAMING)) as tool:
+            exports = ""
+            while "SPLITBRAIN_CONTROL" not in exports and (line := tool.stdout.readline()):
+                exports += line
+            script = f"""{exports} '{TOOL}' fault 'isolate: us'; sql 'CREATE TABLE x ()'
+            '{TOOL}' fault 'outage: us'"""
+            subprocess.run(shell(script), env=self.environment)
+            tool.send_signal(signal.SIGINT)
+            self.assertIn("Found 1 lost commit.", tool.communicate()[1])
+
+    def test_signals_leave_nothing_behind(self) -> None:
+        for number, status in [(signal.SIGINT, 130), (signal.SIGKILL, -9)]:
+            program = shell("fault 'pause: us'; cd $TMPDIR; echo ready; sleep 600")
+            with self.start(self.write(TWO + STREAMING), "--", *program) as tool:
+                self.assertEqual(tool.stdout.readline(), "ready\n")
+                tool.send_signal(number)
+                self.assertEqual(tool.wait(), status)
+            wait_until("the clean-up", lambda: not list(self.servers.iterdir()))
+
+
+if __name__ == "__main__":
+    patterns = [word for name in os.environ.get("ONLY", "").split() for word in ("-k", name)]
+    unittest.main(argv=[sys.argv[0], "--verbose", *patterns])
