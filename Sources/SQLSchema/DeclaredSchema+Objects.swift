@@ -51,6 +51,14 @@ extension DeclaredSchema {
       let full = fullName(name)
       views.removeAll { $0.name == full }
       views.append(View(name: full, offset: start, syntax: view, home: currentSchema))
+    case .publication(let name, let change): apply(change, to: name, at: start)
+    case .replicationSet(let set, let name, let isMember):
+      guard isMigrated(at: start) else {
+        return noteHarmless(.unsupported("a replication set in a schema", at: start), name)
+      }
+      let table = try existingTable(name)
+      let others = (tables[table].replicationSets ?? []).filter { $0 != set }
+      tables[table].replicationSets = others + (isMember ? [set] : [])
     case .unlessDuplicate(let inner): if !exists(inner) { try apply(inner, at: start) }
     case .other(let caveat, let name):
       guard let table = name.flatMap({ table($0, in: currentSchema) }) else {
@@ -74,6 +82,9 @@ extension DeclaredSchema {
     case .alterTable(let name, let clauses, _):
       guard let table = table(name, in: currentSchema) else { return false }
       return clauses.contains { clause in
+        if case .addColumn(let column, _, _) = clause.action {
+          return tables[table].column(column.name.last) != nil
+        }
         guard case .addConstraint(let constraint) = clause.action else { return false }
         return constraint.name.flatMap { tables[table].constraint($0) } != nil
       }

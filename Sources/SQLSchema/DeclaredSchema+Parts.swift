@@ -79,7 +79,7 @@ extension DeclaredSchema {
     }
   }
 
-  /// Returns the objects with some names, without rows, plain indexes, and the foreign keys to other tables.
+  /// Returns the objects with some names, without rows, other plain indexes, and the foreign keys to other tables.
   package func keeping(_ isKept: (String) -> Bool) -> DeclaredSchema {
     var part: DeclaredSchema = self
     (part.seeds, part.caveats) = (
@@ -95,7 +95,8 @@ extension DeclaredSchema {
     part.removeTables { !isKept(root(of: $0).name) }
     for table in part.tables.indices {
       part.tables[table].constraints.removeAll { constraint in
-        constraint.kind == .index || constraint.reference.map { !isKept($0.table.text) } == true
+        constraint.kind == .index && constraint.name.map(isKept) != true
+          || constraint.reference.map { !isKept($0.table.text) } == true
       }
     }
     return part

@@ -53,6 +53,11 @@ package struct DeclaredSchema: Sendable {
   package internal(set) var views: [View] = []
   package internal(set) var types: [String: UserType] = [:]
   package internal(set) var functions: [String: Syntax.Function] = [:]
+  package internal(set) var publications: [Publication] = []
+  /// The names in the statements that create subscriptions.
+  private(set) var subscribedNames: Set<String> = []
+  /// The length of `source` before `applying` added to it.
+  private let initialLength: Int
   /// The caveats that belong to no table.
   package internal(set) var caveats: [Syntax.Caveat] = []
   package private(set) var statements: [Statement] = []
@@ -71,17 +76,22 @@ package struct DeclaredSchema: Sendable {
   /// - Throws: `SQLFailure` if the text cannot be split into statements.
   package init(_ source: [UInt8], dialect: SQLDialect) throws {
     (self.source, self.dialect) = (source, dialect)
+    initialLength = source.count
     defaultSchema = dialect == .postgres ? "public" : nil
     var parser = SQLParser(source, dialect: dialect)
     while let statement = try parser.next() { apply(statement) }
     resolvePartitions()
+    chooseLinkPublication()
   }
+
+  /// Whether a byte of `source` belongs to a statement that `applying` has added.
+  package func isMigrated(at offset: Int) -> Bool { offset > initialLength }
 
   /// Returns the schema after one more statement, and its tree. Its text is appended to `source`.
   package func applying(_ sql: String) throws -> (DeclaredSchema, Syntax.Statement?) {
     var next: DeclaredSchema = self
     (next.source, next.seeds, next.currentSchema) = (source + [10] + sql.utf8, SeedRows(), nil)
-    var parser: SQLParser = SQLParser(Array(repeating: 32, count: source.count + 1) + sql.utf8)
+    var parser: SQLParser = SQLParser(next.source, from: source.count + 1)
     let statement: Syntax.Statement? = try parser.next()
     if let statement { next.apply(statement) }
     next.resolvePartitions()
@@ -97,6 +107,9 @@ package struct DeclaredSchema: Sendable {
     }
     let harmless = SQLFailure("the statement does not affect tables or constraints")
     caveats += statement.caveats
+    if statement.created?.kind == "subscription" {
+      subscribedNames.formUnion(statement.text.tokens.drop { $0.key != "publication" }.map(\.text))
+    }
     var role: Statement.Role = .inert
     let objects: [(kind: String, name: String)] =
       [statement.created].compactMap(\.self) + statement.tablespaces.map { ("tablespace", $0) }

@@ -19,6 +19,8 @@ package struct DeclaredTable: Sendable {
   /// Each clause has the byte at which it was set. Nil stands for the default.
   package internal(set) var replicaIdentity: (value: Syntax.ReplicaIdentity, offset: Int)?
   package internal(set) var unlogged: Int?
+  /// Its replication sets in pglogical. Nil until a statement changes them.
+  package internal(set) var replicationSets: [Syntax.ReplicationSet]?
   package internal(set) var uncheckedForeignKeys: Int?
   package internal(set) var engine: (name: String, offset: Int)?
   /// MySQL's table option `AUTO_INCREMENT`.
@@ -68,7 +70,7 @@ package struct DeclaredTable: Sendable {
   }
 
   /// Returns the position of a constraint or an index.
-  func constraint(_ name: String, isForeignKey: Bool? = nil) -> Int? {
+  package func constraint(_ name: String, isForeignKey: Bool? = nil) -> Int? {
     constraints.lastIndex {
       isSame($0.name, name)
         && (isForeignKey ?? ($0.kind == .foreignKey)) == ($0.kind == .foreignKey)

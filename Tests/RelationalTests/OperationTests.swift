@@ -80,6 +80,31 @@ import Testing
     #expect(run.validity(of: "converged") == "holds" && run.lost == 0)
   }
 
+  @Test func aNewTableReplicatesOnlyIfThePublicationHasIt() throws {
+    for (addition, expected) in [("", ""), ("; ALTER PUBLICATION p ADD TABLE u", "1")] {
+      let ddl = "CREATE TABLE u (id int PRIMARY KEY)" + addition
+      let text = scenario(
+        "{preset: postgres-logical}", ["1 a \(ddl)", "2 b \(ddl)", "5 a INSERT INTO u VALUES (1)"],
+        "procedure: [{at: 3s, region: b, refresh-from: a, tables: [u]}]"
+      ).replacing("x text);", with: "x text); CREATE PUBLICATION p FOR TABLE t;")
+      #expect(try rows(text, in: ["b"], "SELECT id FROM u").rows == [expected])
+    }
+  }
+
+  @Test func aPaddedKeyRefersToText() throws {
+    let steps = [
+      "1 a INSERT INTO p VALUES ('x'), ('y'); INSERT INTO c VALUES (1, 'x'), (2, 'y'); DELETE FROM p WHERE k = 'y'",
+      "2 a INSERT INTO c VALUES (3, 'z')", "3 a INSERT INTO p VALUES ('w'), ('x ')",
+      "4 a INSERT INTO c VALUES (4, 'w')",
+      "5 a DELETE FROM p WHERE k <> 'x'",
+    ]
+    let tables =
+      "CREATE TABLE p (k text PRIMARY KEY); CREATE TABLE c (id int PRIMARY KEY, k char(4) REFERENCES p ON DELETE CASCADE);"
+    let text = scenario("{preset: pglogical}", steps).replacing(
+      "x text);", with: "x text); " + tables)
+    #expect(try rows(text, in: ["a", "b"], "SELECT id FROM c").rows == ["1", "1"])
+  }
+
   @Test func aFailoverLosesDDLThatWasNotShipped() throws {
     let text = scenario(
       "{preset: postgres-streaming}",

@@ -24,6 +24,8 @@ final class RegionSequences {
   private let regions: Int64
   /// Sequences that are not replicated. Like PostgreSQL's, they survive crashes and rollbacks.
   private var local: [String: (start: Int64, count: Int64)] = [:]
+  /// The sequences that DDL has created or altered. A statement is the same in every region, so it does not interleave them.
+  private var spacings: [String: (stride: Int64, offset: Int64)] = [:]
   /// What a primary has in memory: the last value that it issued, and the last one that it may issue without a new register.
   private var reserved: [Int64: (last: Int64, limit: Int64)] = [:]
   /// The number of sequence values that PostgreSQL logs ahead (SEQ_LOG_VALS). After a crash or a promotion, it continues beyond them.
@@ -68,7 +70,7 @@ final class RegionSequences {
   {
     let first = run.rows.database.sequences[name] ?? initial
     guard run.options.sequences == .replicated else {
-      let (stride, offset) = run.options.sequences == .interleaved ? (regions, region) : (1, 0)
+      let (stride, offset) = spacing(of: name)
       var (start, count) = local[name] ?? (first, 0)
       if let largest, largest > start &+ offset {
         count = max(count, (largest &- start &- offset &- 1) / stride + 1)
@@ -94,13 +96,25 @@ final class RegionSequences {
     return value
   }
 
+  private func spacing(of name: String) -> (stride: Int64, offset: Int64) {
+    run.options.sequences == .interleaved ? spacings[name] ?? (regions, region) : (1, 0)
+  }
+
+  func apply(_ change: SchemaChange.Sequence) {
+    let before = change.before ?? change.model
+    let (stride, offset) = spacing(of: before.name)
+    let last =
+      change.restarts ? change.model.initial : lastValue(of: before) &+ before.increment &* offset
+    set(change.model.name, to: last)
+    spacings[change.model.name] = (change.setsIncrement ? 1 : stride, 0)
+  }
+
   /// A value after which a sequence can continue.
   func lastValue(of sequence: SequenceModel) -> Int64 {
     let first: Int64 = run.rows.database.sequences[sequence.name] ?? sequence.initial
     guard run.options.sequences == .replicated else {
       let (start, count): (Int64, Int64) = local[sequence.name] ?? (first, 0)
-      return start &+ sequence.increment &* count
-        &* (run.options.sequences == .interleaved ? regions : 1)
+      return start &+ sequence.increment &* count &* spacing(of: sequence.name).stride
     }
     let key: Key = key(of: sequence.name)
     return reserved[Int64(key)]?.last ?? draws.advanced.last { $0.key == key }?.value ?? register(

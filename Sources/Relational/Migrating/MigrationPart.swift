@@ -16,6 +16,11 @@ package struct MigrationPart: Sendable {
   package let offset: Int
   package var definition: Syntax.Definition?
 
+  /// Whether it calls a function of pglogical.
+  package var needsPglogical: Bool {
+    if case .replicationSet? = definition { true } else { kind == .replicated }
+  }
+
   /// Returns no parts for a transaction without DDL.
   package static func all(in text: String) throws -> [MigrationPart] {
     var (parser, statements): (SQLParser, ArraySlice<Syntax.Statement>) = (
@@ -38,7 +43,7 @@ package struct MigrationPart: Sendable {
       case .begin, .commit, .rollBack, .savepoint, .release, .rollBackTo:
         throw SQLFailure.unsupported("this statement in a transaction with DDL", at: offset)
       // The constraints are checked before each DDL anyway, so none is left to name.
-      case .setConstraints(_, isDeferred: false), .setTransaction: continue
+      case .setConstraints(_, isDeferred: false), .setTransaction, .setTimeout, .ignored: continue
       default:
         let start: Int = parts.last?.kind == .statements ? parts.removeLast().offset : offset
         parts.append(
@@ -59,7 +64,10 @@ package struct MigrationPart: Sendable {
     var (parser, parts): (SQLParser, [MigrationPart]) = (SQLParser(Array(command.utf8)), [])
     var hasSearchPath: Bool = false
     while let inner = try? parser.next() {
-      if case .ignored = inner.kind { continue }
+      switch inner.kind {
+      case .ignored, .lock, .setConstraints: continue
+      default: break
+      }
       if case .use(nil) = inner.kind {
         hasSearchPath = inner.text.tokens.contains { $0.text == "public" }
         continue
@@ -137,7 +145,9 @@ extension Syntax.Definition {
     switch self {
     case .createTable(let name, _, _), .alterTable(let name, _, _):
       [name] + constraints.compactMap(\.reference?.table)
-    case .createIndex(let name, _, _), .createTrigger(let name, _): [name]
+    case .createIndex(let name, _, _), .createTrigger(let name, _), .replicationSet(_, let name, _):
+      [name]
+    case .publication(_, let change): change.tables
     case .drop(let object, let names, let table, _, _):
       object == "table" ? names : [table].compactMap(\.self)
     case .unlessDuplicate(let inner): inner.tableNames

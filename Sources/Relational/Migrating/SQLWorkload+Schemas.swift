@@ -29,6 +29,22 @@ extension SchemaVersions {
     if let first { throw first }
   }
 
+  /// Reads a step of a script against one version, and moves on to the version after its DDL.
+  package mutating func read(_ sql: String, at version: inout Int) throws -> SQLTransaction {
+    let source = SQLSource(sql, mark: Mark(line: 1, column: 1))
+    let parts = try MigrationPart.all(in: sql)
+    for part in parts where part.kind != .statements {
+      version = try part.locating { try step(part.sql, from: version).version }
+    }
+    guard parts.isEmpty, let model = self[version].model else {
+      return SQLTransaction(name: SQLWorkload.scriptName, source, migration: parts)
+    }
+    var transaction = try SQLTransaction(
+      name: SQLWorkload.scriptName, source, parameters: [], self[version].tables, model)
+    transaction.fitsInitialSchema = version == 0
+    return transaction
+  }
+
   /// Reads a transaction without DDL against the first version that it fits.
   func transaction(
     name: String, _ source: SQLSource, parameters: [SQLType.Field], level: IsolationLevel?

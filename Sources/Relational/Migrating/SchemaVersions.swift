@@ -5,7 +5,6 @@ import SQLExecution
 import SQLSchema
 import SQLSyntax
 import Simulation
-import Synchronization
 
 /// Every schema that a region has had, and every layout of rows.
 package struct SchemaVersions: Sendable {
@@ -20,7 +19,7 @@ package struct SchemaVersions: Sendable {
   private var layouts: [(position: Int, table: SQLTable, model: TableModel)] = []
   private var numbers: [RowLayout: Int] = [:]
 
-  init(_ initial: UserDatabase) { databases = [initial] }
+  package init(_ initial: UserDatabase) { databases = [initial] }
 
   package var count: Int { databases.count }
   package subscript(version: Int) -> UserDatabase { databases[version] }
@@ -39,34 +38,27 @@ package struct SchemaVersions: Sendable {
     return initial.isAbsent ? layouts.first { $0.position == position }?.table ?? initial : initial
   }
 
-  /// Sweeps and audits resolve the same statements for every run.
-  private static let resolved: Mutex<[[[UInt8]]: SchemaChange]> = Mutex([:])
-
-  private static func change(_ sql: String, on old: DatabaseSchema) throws -> SchemaChange {
-    let key: [[UInt8]] =
-      [old.declared.source] + ([sql] + old.tables.map(\.name)).map { Array($0.utf8) }
-    if let known = resolved.withLock({ $0[key] }) { return known }
-    let change: SchemaChange = try SchemaChange(sql, on: old)
-    resolved.withLock { all in
-      if all.count >= 256 { all = [:] }
-      all[key] = change
-    }
-    return change
+  /// The same versions after other initial rows.
+  package func starting(from initial: UserDatabase) -> SchemaVersions {
+    var versions = self
+    versions.databases[0] = initial
+    return versions
   }
 
   /// Returns the effect of one statement of DDL on a version.
-  mutating func step(_ sql: String, from version: Int) throws -> (
+  package mutating func step(_ sql: String, from version: Int) throws -> (
     change: SchemaChange, version: Int
   ) {
     if let known = steps[Step(version: version, sql: sql)] { return known }
     guard let initial = databases[0].model, let old = databases[version].model else {
       throw SQLFailure.unsupported("DDL in SQLite's dialect")
     }
-    let change: SchemaChange = try Self.change(sql, on: old)
+    let change: SchemaChange = try SchemaChange(sql, on: old)
     let tables: [SQLTable] = change.schema.tables.enumerated().map { position, model in
       var table: SQLTable = SQLTable(model)
       let layout: RowLayout = change.schema.layout(of: position)
       table.creation = model.offset > initial.declared.source.count ? Int64(model.offset) : 0
+      setPublication(of: &table, at: model.offset, in: change.schema.declared)
       guard !model.isAbsent, layout != initial.layout(of: position) else { return table }
       table.layout = numbers[layout] ?? layouts.count + 1
       if numbers.updateValue(table.layout, forKey: layout) == nil {
@@ -74,10 +66,28 @@ package struct SchemaVersions: Sendable {
       }
       return table
     }
+    if case .replicationSet(.allChanges, let name, isMember: true)? = change.definition,
+      tables.contains(where: { $0.name == name.text && !$0.hasReplicaIdentity(acceptsFull: false) })
+    {
+      throw SQLFailure("the replication set default refuses a table without a primary key")
+    }
     databases.append(
       try UserDatabase(change.schema, tables: tables, like: databases[0], keepsRows: false))
     steps[Step(version: version, sql: sql)] = (change, databases.count - 1)
     return (change, databases.count - 1)
+  }
+
+  private func setPublication(of table: inout SQLTable, at offset: Int, in schema: DeclaredSchema) {
+    guard let declared = schema.tables.first(where: { $0.offset == offset }) else { return }
+    table.isInPublication = schema.isPublished(declared)
+    if let sets = declared.replicationSets {
+      table.sentChanges = sets.isEmpty ? .nothing : sets.contains(.allChanges) ? .all : .inserts
+    } else if let first = databases[0].model?.tables.firstIndex(where: { $0.offset == offset }),
+      !databases[0].tables[first].hasReplicaIdentity(acceptsFull: true)
+    {
+      // A new key does not move a table to another set.
+      table.sentChanges = .inserts
+    }
   }
 }
 

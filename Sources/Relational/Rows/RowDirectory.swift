@@ -59,7 +59,11 @@ package struct RowDirectory: Sendable {
     (self.database, versions) = (database, SchemaVersions(database))
   }
 
-  mutating func allowSchemaChanges() { schemaKey = key(of: .schema) }
+  /// - Parameter resolved: Versions that the run then need not resolve again.
+  mutating func allowSchemaChanges(knowing resolved: SchemaVersions?) {
+    schemaKey = key(of: .schema)
+    versions = resolved ?? versions
+  }
 
   /// Gives every initial row a register, although no transaction has touched it.
   mutating func numberInitialRows() {

@@ -48,6 +48,7 @@ package final class SQLRun {
   package init(
     _ database: UserDatabase, _ transactions: [SQLTransaction], _ options: SQLOptions,
     isolation: IsolationOptions? = nil, keepsDetails: Bool = false, copiesRows: Bool = false,
+    schemas: SchemaVersions? = nil,
     seed: UInt64
   ) {
     (self.isolation, self.keepsDetails) = (isolation, keepsDetails)
@@ -55,7 +56,7 @@ package final class SQLRun {
     (self.transactions, self.options, self.seed) = (transactions, options, seed)
     rows = RowDirectory(database)
     let changesSchema: Bool = transactions.contains { !$0.migration.isEmpty }
-    if changesSchema { rows.allowSchemaChanges() }
+    if changesSchema { rows.allowSchemaChanges(knowing: schemas) }
     originals = copiesRows || changesSchema && options.ddl == .local ? [:] : nil
     hasDeferrableKeys = changesSchema || database.tables.contains(where: \.hasDeferrableKey)
     interleavesKeys =

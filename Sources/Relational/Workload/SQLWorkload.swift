@@ -156,6 +156,16 @@ package struct SQLWorkload: Workload {
     }
   }
 
+  /// A script whose transactions are already resolved, in the order of time.
+  package init(
+    _ schemas: SchemaVersions, script turns: [(client: Int, transaction: SQLTransaction)]
+  ) {
+    (database, self.schemas) = (schemas[0], schemas)
+    transactions = turns.map(\.transaction)
+    parameters = turns.map { _ in [] }
+    for (index, turn) in turns.enumerated() { script[turn.client, default: []].append(index) }
+  }
+
   /// What the SQL does that its author may not expect, a line each.
   package func warnings(with options: SQLOptions) -> [String] {
     var warnings: [String] = (database?.omissions ?? []).filter(\.affectsBehavior).map {

@@ -175,6 +175,11 @@ package final class UserDatabase: Sendable {
   /// Whether it has PL/pgSQL triggers, which only the origin of a transaction can fire.
   package var hasProcedures: Bool { model?.tables.contains(where: \.hasTriggers) == true }
 
+  /// The name of the links' publication, unless it is for all tables or the schema does not show it.
+  package var listedPublication: String? {
+    model?.declared.linkPublication.flatMap { $0.isForAllTables ? nil : $0.name }
+  }
+
   package var hasFunctions: Bool { model?.declared.functions.isEmpty == false }
 
   /// The database file from which regions start if each generates its own keys.

@@ -6,8 +6,9 @@ import Simulation
 /// The outgoing changes of one transaction.
 struct Publication {
   var tables: [SQLTable]
-  /// The origin's own entry, if it must add each new table itself.
-  private let published: MultiWriter.LinkState?
+  /// The origin's own entry.
+  private let own: MultiWriter.LinkState
+  private let newTables: LinkPolicy.NewTables
   private let origin: Region.ID
   private let sendsOnlyInserts: Bool
   private let options: SQLOptions
@@ -18,9 +19,7 @@ struct Publication {
   init(
     _ plan: MultiWriter, _ tables: [SQLTable], from origin: Region.ID, _ own: MultiWriter.LinkState
   ) {
-    (self.tables, self.origin, published) = (
-      tables, origin, plan.links.newTables == .origin ? own : nil
-    )
+    (self.tables, self.origin, self.own, newTables) = (tables, origin, own, plan.links.newTables)
     sendsOnlyInserts = plan.keyless == .insertsOnly
     options = plan.sqlOptions
   }
@@ -41,7 +40,7 @@ struct Publication {
   /// A TRUNCATE is sent in place of its deletes. It needs no replica identity.
   mutating func add(_ truncation: Truncation, _ deletes: [MultiWriter.Change], at time: Int64) {
     guard !tables[truncation.table].isUnlogged,
-      published?.carries(tables[truncation.table]) != false
+      own.publishes(tables[truncation.table], newTables)
     else {
       for delete in deletes { add(delete) }
       return
@@ -55,10 +54,11 @@ struct Publication {
 
   private func reasonToStayLocal(_ edit: RowEdit) -> Conflict.Kind? {
     guard !edit.isOfRegister, edit.before.exists || edit.after.exists else { return nil }
-    if published?.carries(tables[edit.after.table]) == false { return .notSubscribed }
+    if !own.publishes(tables[edit.after.table], newTables) { return .notSubscribed }
     if tables[edit.after.table].isUnlogged { return .unloggedTable }
     guard sendsOnlyInserts, edit.before.exists else { return nil }
     return options.identifiesRows(of: tables[edit.after.table])
+      && tables[edit.after.table].sentChanges != .inserts
       ? nil : .noPrimaryKey
   }
 }

@@ -10,6 +10,8 @@ package struct RowConversion: Sendable {
   private let slots: Int
   /// Whether PostgreSQL writes every row anew, which gives it the commit time of the DDL.
   package private(set) var rewritesTable: Bool = false
+  /// Whether a value comes from a function that queries a table.
+  package let readsTables: Bool
 
   /// - Parameters:
   ///   - old: The table before the DDL.
@@ -29,12 +31,12 @@ package struct RowConversion: Sendable {
         fields: old.fields)
     ).slot
     var rewrites: Bool = old.isUnlogged != table.isUnlogged
+    // The text that defines a column identifies it across a renaming.
+    let positions = Dictionary(zip(old.columns.map(\.syntax.range), 0...)) { first, _ in first }
     values = try table.columns.map { column in
-      // The text that defines a column identifies it across a renaming.
-      guard let index = old.columns.firstIndex(where: { $0.syntax.range == column.syntax.range })
-      else {
+      guard let index = positions[column.syntax.range] else {
         let calls: Int = binder.volatileCalls
-        let value: BoundExpression = try binder.defaultValue(of: column)
+        let value: BoundExpression = try binder.defaultValue(of: column.asAdded(by: actions))
         rewrites = rewrites || binder.volatileCalls > calls || column.syntax.generated != nil
         return value
       }
@@ -57,6 +59,7 @@ package struct RowConversion: Sendable {
         ? value : try binder.coerce(value, to: column.type, in: .assignment)
     }
     (self.table, slots, rewritesTable) = (table, binder.slotCount, rewrites)
+    readsTables = !binder.usage.tables.isEmpty
   }
 
   /// Returns the declared columns of the new row.
@@ -69,9 +72,20 @@ package struct RowConversion: Sendable {
   }
 }
 
+extension TableModel.ColumnModel {
+  /// Existing rows get the default of `ADD COLUMN`, even if a later clause of the statement sets another.
+  fileprivate func asAdded(by actions: [Syntax.TableAction]) -> TableModel.ColumnModel {
+    for case .addColumn(let added, _, _) in actions
+    where added.range == syntax.range && sequence == nil {
+      return TableModel.ColumnModel(added, type: type, sequence: nil)
+    }
+    return self
+  }
+}
+
 extension Syntax.Expression {
   /// Whether it is a column, with or without a cast, as in Django's `USING "name"::text`.
-  fileprivate func isColumn(_ name: String) -> Bool {
+  package func isColumn(_ name: String) -> Bool {
     if case .cast = kind { operands.first?.columnName == name } else { columnName == name }
   }
 }

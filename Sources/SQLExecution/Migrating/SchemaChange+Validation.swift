@@ -33,7 +33,7 @@ extension SchemaChange {
       for key in table.foreignKeys where names.contains(key.timing.name) {
         let parents: Set<[SQLValue]> = Set(
           try rows(key.parent).map { row in key.parentColumns.map { row[$0] } })
-        for values in own.map({ row in key.columns.map { row[$0] } })
+        for values in own.map(key.parentKey)
         where !values.contains(where: \.isNull) && !parents.contains(values) {
           throw SQLFailure(
             "a row of \"\(table.name)\" violates foreign key constraint \"\(key.timing.name)\"")

@@ -15,10 +15,19 @@ package struct SchemaChange: Sendable {
     package let conversion: RowConversion?
   }
 
+  /// A sequence that the statement creates, renames, restarts or gives another increment.
+  package struct Sequence: Sendable {
+    package let model: SequenceModel
+    package let before: SequenceModel?
+    package let restarts: Bool
+    package let setsIncrement: Bool
+  }
+
   package let old: DatabaseSchema
   package let schema: DatabaseSchema
   package let definition: Syntax.Definition?
   package private(set) var tables: [Table] = []
+  package private(set) var sequences: [Sequence] = []
 
   /// - Throws: `SQLFailure`, whose offset is in `sql`.
   package init(_ sql: String, on old: DatabaseSchema) throws {
@@ -30,6 +39,7 @@ package struct SchemaChange: Sendable {
       definition = if case .definition(let own)? = statement?.kind { own } else { nil }
       schema = try DatabaseSchema(declared, order: old.tables.map(\.name))
       try requireNewNames()
+      findSequences()
       for (index, table) in old.tables.enumerated() where !table.isAbsent {
         if let change = try change(of: index) { tables.append(change) }
       }
@@ -99,24 +109,36 @@ package struct SchemaChange: Sendable {
     }
   }
 
-  /// The sequences whose position changes. Each continues another one, or else has a value before its next.
-  package var sequences: [(sequence: SequenceModel, continues: SequenceModel?)] {
-    zip(schema.declared.sequences, schema.sequences).compactMap { declared, model in
-      guard let index = old.declared.sequences.firstIndex(where: { $0.offset == declared.offset }),
-        !restarts(declared, old.declared.sequences[index])
-      else { return (model, nil) }
-      let before: SequenceModel = old.sequences[index]
-      return before.name == model.name && before.increment == model.increment
-        ? nil : (model, before)
+  private mutating func findSequences() {
+    let positions = Dictionary(zip(old.declared.sequences.map(\.offset), 0...)) { first, _ in first
+    }
+    for (declared, model) in zip(schema.declared.sequences, schema.sequences) {
+      let before = positions[declared.offset].map { old.sequences[$0] }
+      let options = definition?.options(of: declared)
+      let change = Sequence(
+        model: model, before: before, restarts: before == nil || options?.restart != nil,
+        setsIncrement: before == nil || options?.increment != nil)
+      if change.restarts || change.setsIncrement || before?.name != model.name {
+        sequences.append(change)
+      }
     }
   }
+}
 
-  private func restarts(_ new: DeclaredSchema.SequenceObject, _ old: DeclaredSchema.SequenceObject)
-    -> Bool
-  {
-    if case .alterSequence(let name, let options)? = definition, name.text == new.name {
-      return options.restart != nil
+extension Syntax.Definition {
+  /// The options that it gives to an existing sequence.
+  package func options(of sequence: DeclaredSchema.SequenceObject) -> Syntax.SequenceOptions? {
+    if case .alterSequence(let name, let options) = self, name.text == sequence.name {
+      return options
     }
-    return new.options.restart != old.options.restart
+    guard case .alterTable(let table, let clauses, _) = self, table.text == sequence.owner?.table
+    else { return nil }
+    for case .alterColumn(let column, .restart(let value)) in clauses.map(\.action)
+    where column.last == sequence.owner?.column {
+      var options = Syntax.SequenceOptions()
+      options.restart = value
+      return options
+    }
+    return nil
   }
 }

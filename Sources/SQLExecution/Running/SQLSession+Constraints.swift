@@ -230,7 +230,7 @@ extension SQLSession {
     case .checkExclusion(let exclusion): if change.isCurrent { try check(exclusion, event.change) }
     case .visitChildren(let key, let action): try visitChildren(key, action, after: change)
     case .findParent(let key):
-      let values = key.columns.compactMap { change.after?[$0] }
+      let values = change.after.map(key.parentKey) ?? []
       guard change.isCurrent, !values.contains(where: \.isNull),
         try lockedRows(
           of: key.parent, matching: key.lookups.parent, values,
@@ -287,7 +287,9 @@ extension SQLSession {
     _ key: ForeignKeyModel, _ action: Syntax.Reference.Action, after change: SessionChange
   ) throws {
     let old = key.parentColumns.compactMap { change.before?[$0] }
-    guard !old.contains(where: \.isNull) else { return }
+    guard let sought = change.before.map(key.childKey), !sought.contains(where: \.isNull) else {
+      return
+    }
     let version: Int = concurrency?.latestVersion() ?? 0
     if action == .noAction,
       try !lockedRows(of: key.parent, matching: key.lookups.parent, old, at: version, .forKeyShare)
@@ -304,7 +306,7 @@ extension SQLSession {
       !changesChildren
       ? .forKeyShare : action == .cascade && change.after == nil ? .forUpdate : .forNoKeyUpdate
     for child in try lockedRows(
-      of: key.child, matching: key.lookups.children, old, at: version, mode)
+      of: key.child, matching: key.lookups.children, sought, at: version, mode)
     where try isCurrent(child, of: key.child, command: command) {
       guard changesChildren else {
         var failure = violation(of: key, by: "update or delete on", key.parent)

@@ -230,6 +230,27 @@ package struct ForeignKeyModel: Sendable {
   let timing: ConstraintTiming
 
   package var isDeferred: Bool { timing.isDeferred }
+
+  /// The values that a child refers to. Those of `char(n)` lose their padding if the parent has text.
+  func parentKey(of child: [SQLValue]) -> [SQLValue] {
+    zip(columns, lookups.parent.terms).map { column, term in
+      if case .padded = child[column], term.type.kind != .char {
+        .text(child[column].trimmed)
+      } else {
+        child[column]
+      }
+    }
+  }
+
+  /// The values that the children of a row have.
+  func childKey(of parent: [SQLValue]) -> [SQLValue] {
+    zip(parentColumns, lookups.children.terms).map { column, term in
+      guard term.type.kind == .char, case .text(let text) = parent[column] else {
+        return parent[column]
+      }
+      return text.hasSuffix(" ") ? .null : .padded(text)
+    }
+  }
 }
 
 package struct SequenceModel: Sendable {

@@ -134,13 +134,32 @@ extension DatabaseSchema {
       }
     }
     for constraint in source.constraints {
-      // An index that is not unique changes no result, and its expressions may use anything.
       guard constraint.kind != .index else {
         let first = constraint.terms.first?.expression.columnName.flatMap(source.column)
         tables[table].indexedColumns += [first].compactMap(\.self)
+        if declared.isMigrated(at: constraint.offset) { addEvaluation(of: constraint, to: table) }
         continue
       }
       try attempt(constraint.part(of: source)) { try add(constraint, to: table) }
+    }
+  }
+
+  /// A plain index rejects a row on which one of its expressions fails. That matters while only some regions have the index.
+  /// Its expressions may use anything, so one that cannot be bound is left out.
+  private func addEvaluation(of index: Syntax.Constraint, to table: Int) {
+    guard index.expressions.contains(where: \.canFail) else { return }
+    func node(_ kind: Syntax.Expression.Kind, _ operands: Syntax.Expression...) -> Syntax.Expression
+    {
+      Syntax.Expression(kind, operands, at: index.offset)
+    }
+    for term in index.terms {
+      let isEvaluated = node(.isNull(false), node(.isNull(true), term.expression))
+      let condition = index.condition.map {
+        node(.choice(hasSubject: false), $0, isEvaluated, node(.boolean(true)))
+      }
+      guard let check = try? expression(condition ?? isEvaluated, of: table, as: SQLType(.boolean))
+      else { continue }
+      tables[table].checks.append((index.timing.name, check))
     }
   }
 
@@ -219,7 +238,10 @@ extension DatabaseSchema {
     }
     for (column, target) in zip(columns, targets) {
       let (own, other) = (tables[child].columns[column].type, tables[parent].columns[target].type)
-      guard own.kind.isInterchangeable(with: other.kind), own.kind != .numeric || own == other
+      let isTrimmed =
+        own.kind == .char && own.precision != nil && other.kind.isInterchangeable(with: .text)
+      guard isTrimmed || own.kind.isInterchangeable(with: other.kind),
+        own.kind != .numeric || own == other
       else {
         throw SQLFailure.unsupported("a foreign key from \(own) to \(other)", at: constraint.offset)
       }

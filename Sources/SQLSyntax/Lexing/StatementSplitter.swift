@@ -17,7 +17,9 @@ package struct StatementSplitter {
   /// The start of the next statement, if the last one had no terminator.
   private var carried: [Lexeme] = []
 
-  package init(_ bytes: [UInt8], dialect: SQLDialect) { lexer = Lexer(bytes, dialect: dialect) }
+  package init(_ bytes: [UInt8], from start: Int = 0, dialect: SQLDialect) {
+    lexer = Lexer(bytes, in: start..<bytes.count, dialect: dialect)
+  }
 
   /// Returns the next statement, or nil at the end of the text.
   ///

@@ -9,7 +9,7 @@ extension SQLParser {
   ]
   /// The objects that concern DDL or other consumers of changes, and no write of an application.
   private static let serverObjects: [String: String] = [
-    "publication": "publication", "subscription": "subscription", "event": "event trigger",
+    "publication": "publication option", "subscription": "subscription", "event": "event trigger",
   ]
 
   /// Returns nil for a definition that cannot change a result.
@@ -64,11 +64,10 @@ extension SQLParser {
     case ("create", "trigger"): return try createTrigger()
     case ("create", "view"): return try createView(modifier: modifier)
     case ("create", "rule"), ("create", "policy"): return try other(object, "a \(object)")
-    case ("create", "publication") where keyword(2) == "all" && peek(4).kind == .end:
-      return try other("publication", "a publication", .none)
     case ("create", _) where dialect == .postgres && Self.serverObjects[object] != nil,
       ("alter", _) where dialect == .postgres && Self.serverObjects[object] != nil:
-      let name: String = advance().text
+      let name: String = current.text
+      if object == "publication", let own = try? publication(isNew: verb == "create") { return own }
       skipRest()
       return .other(Caveat(Self.serverObjects[object] ?? "", name, refusal, .dialect), table: nil)
     case ("create", "operator"), ("alter", "operator"), ("create", "cast"):
@@ -90,27 +89,6 @@ extension SQLParser {
     var rest: SQLParser = self
     rest.skip { $0.keyword == "rename" || $0.keyword == "owner" && $0.keyword(1) == "to" }
     return rest.accept("owner", "to") && rest.peek(1).kind == .end
-  }
-
-  /// Reads `DO $$ BEGIN definition; EXCEPTION WHEN duplicate_object THEN NULL; END $$`, as Drizzle writes it.
-  mutating func guardedDefinition() throws -> Syntax.Definition {
-    let refusal = SQLFailure.unsupported("the statement DO", at: advance().offset)
-    guard let body = advance().verbatim, current.kind == .end else { throw refusal }
-    var inner = try parser(of: body)
-    let ending: [String] = [
-      ";", "exception", "when", "duplicate_object", "then", "null", ";", "end",
-    ]
-    guard inner.accept("begin"), ["create", "alter"].contains(inner.keyword),
-      let end = inner.tokens.firstIndex(where: { $0.key == ";" }),
-      [ending, ending + [";"]].contains(inner.tokens[end...].dropLast().map(\.key))
-    else { throw refusal }
-    inner.tokens.removeSubrange(end..<inner.tokens.count - 1)
-    guard let definition = try inner.definition(), inner.current.kind == .end, inner.caveats.isEmpty
-    else { throw refusal }
-    switch definition {
-    case .createEnum, .createDomain, .alterTable: return .unlessDuplicate(definition)
-    default: throw refusal
-    }
   }
 
   /// Reads the name of an object that is not modeled, and its table if it has one.

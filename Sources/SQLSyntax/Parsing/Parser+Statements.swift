@@ -7,7 +7,7 @@ extension SQLParser {
     "default_table_access_method",
     "default_tablespace", "default_with_oids", "escape_string_warning", "extra_float_digits",
     "idle_in_transaction_session_timeout", "jit", "row_security", "transaction_timeout", "work_mem",
-    "xmloption",
+    "maintenance_work_mem", "xmloption",
   ]
   /// The values that other settings always have.
   private static let fixedSettings: [String: [String]] = [
@@ -24,7 +24,7 @@ extension SQLParser {
       return try setting("search_path", values: [try string()], at: start)
     case "select", "with", "values", "insert", "update", "delete", "(",
       "replace" where dialect != .postgres:
-      return .query(try query())
+      return try replicationSetChange().map { .definition($0) } ?? .query(query())
     case "use" where dialect == .mysql:
       advance()
       return .use(schema: try identifier())
@@ -45,6 +45,9 @@ extension SQLParser {
     where dialect == .postgres && ["all", "session_replication_role"].contains(keyword(1)):
       skipRest()
       return .setReplicationRole(isReplica: false)
+    case "reset" where ["lock_timeout", "statement_timeout"].contains(keyword(1)):
+      advance()
+      return .setTimeout(advance().text, value: "default")
     case "copy": return try copy()
     case "truncate" where dialect == .postgres: return try truncate()
     case "create", "alter", "drop", "rename":

@@ -42,8 +42,8 @@ package struct SQLParser {
   /// What the current statement creates.
   var created: (kind: String, name: String)?
 
-  package init(_ bytes: [UInt8], dialect: SQLDialect = .postgres) {
-    (self.dialect, splitter) = (dialect, StatementSplitter(bytes, dialect: dialect))
+  package init(_ bytes: [UInt8], from start: Int = 0, dialect: SQLDialect = .postgres) {
+    (self.dialect, splitter) = (dialect, StatementSplitter(bytes, from: start, dialect: dialect))
   }
 
   /// Returns the next statement, or nil at the end of the text. A statement with an error has the kind `unparsed`.

@@ -40,7 +40,10 @@ extension Syntax {
     case createFunction(Name, Function)
     case createTrigger(table: Name, Trigger)
     case createView(Name, View)
-    /// A `DO` block that ignores the error if the type or the constraint exists.
+    case publication(String, PublicationChange)
+    /// pglogical's `replication_set_add_table` and `replication_set_remove_table`.
+    case replicationSet(ReplicationSet, table: Name, isMember: Bool)
+    /// A `DO` block that does nothing if the type, the column or the constraint exists.
     case unlessDuplicate(Definition)
     /// An object of which only the name is known, such as a rule.
     case other(Caveat, table: Name?)

@@ -9,6 +9,19 @@ extension Syntax.Statement {
   /// Whether it has `CONCURRENTLY`, and so cannot run in a transaction.
   package var isConcurrent: Bool { keys.prefix(4).contains("concurrently") }
 
+  /// For `SET` and `RESET`, the setting, and whether it ends with the transaction.
+  package var setting: (name: String, isLocal: Bool)? {
+    if case .use = kind { return ("search_path", keys.contains("local")) }
+    guard ["set", "reset"].contains(keys[0]), keys.count > 1 else { return nil }
+    return (
+      keys.dropFirst().first { $0 != "local" && $0 != "session" } ?? "",
+      ["local", "transaction", "constraints"].contains(keys[1])
+    )
+  }
+
+  /// Whether it is for psql, and not for the server.
+  package var isCommand: Bool { text.tokens[0].kind == .command }
+
   package var isDDL: Bool { ["create", "alter", "drop", "refresh", "security"].contains(keys[0]) }
 
   /// For one that is ignored, whether it can take a right away, or change or drop something that the server needs.

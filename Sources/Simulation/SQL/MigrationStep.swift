@@ -5,14 +5,14 @@
 
 import Histories
 
-/// One statement of DDL in a transaction, or the statements between two.
+/// Consecutive statements of a transaction, which are either all DDL or none.
 package struct MigrationStep: Sendable {
   /// The tables before the step.
   package let tables: [SQLTable]
   /// The changes of statements other than DDL.
   package var execution: Execution = Execution()
   package var movedRows: [MovedRow] = []
-  /// DDL that other regions must run too.
+  /// DDL that other regions must run too. A NUL separates its statements.
   package var replicated: String?
 
   package init(tables: [SQLTable]) { self.tables = tables }

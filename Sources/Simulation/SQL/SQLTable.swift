@@ -84,6 +84,8 @@ package struct SQLTable: Sendable {
     case index([Int])
   }
 
+  package enum SentChanges: Sendable { case nothing, inserts, all }
+
   package let name: String
   /// A table without a primary key has SQLite's rowid as an extra last column.
   package var columns: [Column] = []
@@ -112,6 +114,10 @@ package struct SQLTable: Sendable {
   package var layout: Int = 0
   /// Identifies a table that DDL has created in a region, also after a renaming. It is 0 for the initial tables.
   package var creation: Int64 = 0
+  /// Whether the publication of PostgreSQL's links has it.
+  package var isInPublication: Bool = true
+  /// The changes that pglogical's replication sets send. Nil if that follows from its key and from `refresh-subscription`.
+  package var sentChanges: SentChanges?
 
   package init(name: String) { self.name = name }
 

@@ -100,6 +100,12 @@ extension MultiWriter.LinkState {
     table.creation == 0 || newTables.contains(table.creation)
   }
 
+  /// For a region's own entry, whether it sends a table's changes.
+  func publishes(_ table: SQLTable, _ end: LinkPolicy.NewTables) -> Bool {
+    guard end == .origin else { return table.isInPublication }
+    return table.sentChanges.map { $0 != .nothing } ?? carries(table)
+  }
+
   mutating func add(_ tables: some Sequence<SQLTable>) {
     for table in tables where !carries(table) { newTables.append(table.creation) }
   }

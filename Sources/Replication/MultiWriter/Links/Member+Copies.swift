@@ -173,7 +173,7 @@ extension MultiWriter.Member {
     if let sql {
       copy.tables = request.tables.filter {
         !sql.tables[$0].isAbsent && !sql.tables[$0].isUnlogged
-          && (plan.links.newTables == .subscriber || links[me.index].carries(sql.tables[$0]))
+          && links[me.index].publishes(sql.tables[$0], plan.links.newTables)
       }
     }
     if request.purpose == .restore {

@@ -80,7 +80,9 @@ extension MultiWriter.Member: LinkedReplica {
     guard order.action == .refreshSubscription, plan.links.newTables == .origin, let sql else {
       return
     }
-    let new: [Int] = sql.tables.indices.filter { !links[me.index].carries(sql.tables[$0]) }
+    let new: [Int] = sql.tables.indices.filter {
+      !links[me.index].publishes(sql.tables[$0], .origin)
+    }
     change(me, node) { $0.add(sql.tables) }
     guard order.copiesData, !new.isEmpty else { return }
     append(
