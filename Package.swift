@@ -148,7 +148,7 @@ let package = Package(
         "Analysis", "Checking", "Experiments", "Histories", "Recordings", "Relational", "Reports",
         "Running", "SQLSchema", "SQLSyntax", "ScenarioFile", "Scenarios", "SchemaImport",
         "Simulation", "SplitbrainCommand",
-        "Storage", "Support", "Workloads",
+        "Storage", "Support", "Traffic", "Workloads",
         .product(name: "ArgumentParser", package: "swift-argument-parser"),
         .product(name: "NIOCore", package: "swift-nio"),
         .product(name: "NIOHTTP1", package: "swift-nio"),

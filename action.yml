@@ -13,6 +13,9 @@ inputs:
   migration:
     description: With `audit`, a migration to check. The schema is then the one before it.
     default: ""
+  rollout:
+    description: With `migration`, how your team rolls it out. One of region-by-region, replicated and paused.
+    default: ""
   seeds:
     description: The number of seeds, starting at the scenario's seed.
     default: "100"
@@ -127,8 +130,13 @@ runs:
           echo "::error::The input 'migration' needs 'audit'"
           exit 64
         fi
+        if [[ -n $ROLLOUT && -z $MIGRATION ]]; then
+          echo "::error::The input 'rollout' needs 'migration'"
+          exit 64
+        fi
         if [[ -n $AUDIT ]]; then
-          exec "$TOOL" audit "$AUDIT" ${MIGRATION:+--migration "$MIGRATION"} --markdown "$GITHUB_STEP_SUMMARY" --sarif "$REPORTS/splitbrain.sarif" "${words[@]}"
+          exec "$TOOL" audit "$AUDIT" ${MIGRATION:+--migration "$MIGRATION"} ${ROLLOUT:+--rollout "$ROLLOUT"} \
+            --markdown "$GITHUB_STEP_SUMMARY" --sarif "$REPORTS/splitbrain.sarif" "${words[@]}"
         fi
         "$TOOL" run "$SCENARIO" --seeds "$SEEDS" --store memory --markdown "$GITHUB_STEP_SUMMARY" \
           --junit "$REPORTS/splitbrain.xml" --sarif "$REPORTS/splitbrain.sarif" "${words[@]}"
@@ -138,5 +146,6 @@ runs:
         SCENARIO: ${{ inputs.scenario }}
         AUDIT: ${{ inputs.audit }}
         MIGRATION: ${{ inputs.migration }}
+        ROLLOUT: ${{ inputs.rollout }}
         SEEDS: ${{ inputs.seeds }}
         OPTIONS: ${{ inputs.options }}

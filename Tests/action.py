@@ -100,7 +100,7 @@ class Job:
         log = self.temp / "builds"
         return log.read_text().count("built") if log.exists() else 0
 
-    def use(self, options: str, audit: str = "", migration: str = "", package: str = "") -> Result:
+    def use(self, options: str, audit: str = "", **inputs: str) -> Result:
         action = yaml.safe_load((self.workspace / "action.yml").read_text())
         # Other expressions raise KeyError. In a container job, `runner.temp` and
         # `github.action_path` are wrong.
@@ -110,10 +110,9 @@ class Job:
         context |= {
             "inputs.scenario": "" if audit else "my scenario.yaml",
             "inputs.audit": audit,
-            "inputs.migration": migration,
             "inputs.seeds": "2",
             "inputs.options": options,
-            "inputs.package": package,
+            **{f"inputs.{name}": value for name, value in inputs.items()},
         }
 
         def expand(text: str) -> str:
@@ -235,6 +234,8 @@ class ActionTests(unittest.TestCase):
             self.assertEqual(result.status, status, result.log)
         self.assertIn("::error file=my change.sql,line=2", result.log)
         self.assertIn("replicate_ddl_command", (job.temp / "summary").read_text())
+        stated = job.use("", audit="s.sql", migration="my change.sql", rollout="replicated")
+        self.assertEqual(stated.status, 0, stated.log)
 
     def test_two_uses_share_the_build_and_not_the_reports(self) -> None:
         job = Job(self.folder, self.tool)

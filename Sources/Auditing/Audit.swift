@@ -19,6 +19,10 @@ public struct AuditOptions: Sendable {
   public var data: String?
   /// The path of the JSON of an earlier audit.
   public var baseline: String?
+  /// For a migration, the rollout that the verdict is about. Nil stands for that of a plan, or else for region by region.
+  public var rollout: MigrationRollout?
+  /// For a migration, the names of the regions. The first is where rows change. Without any, there are two, a and b.
+  public var regions: [String] = []
   /// Whether logged values stay out of all results.
   public var redacts: Bool = false
   /// The number of parallel runs.
@@ -103,13 +107,11 @@ public struct Audit: Sendable {
   /// The result for CI, in which only hazards and gaps that the baseline lacks count.
   public var validity: Validity { validity(withBaseline: true) }
 
-  /// The one place where an audit passes.
   private func validity(withBaseline: Bool) -> Validity {
     let hasHazard: Bool = (findings + pairs).flatMap(\.trials).contains {
       $0.isBlocking && !(withBaseline && $0.status == .known)
     }
-    guard !hasHazard else { return .violated }
-    return ledger.gaps.allSatisfy { withBaseline && $0.isKnown } ? .holds : .unknown
+    return ledger.validity(hasHazard: hasHazard, withBaseline: withBaseline)
   }
 
   init(_ options: AuditOptions, _ schema: AuditSchema, _ designs: [AuditDesign]) {

@@ -1,5 +1,7 @@
 // The account of everything that an audit was given. Its verdict follows from this and from its hazards.
 
+import Checking
+
 /// An audit's account of its input. Each log line, schema statement, design option and test case is tested, irrelevant
 /// or a gap.
 public struct AuditLedger: Sendable {
@@ -7,7 +9,7 @@ public struct AuditLedger: Sendable {
   public enum Input: String, Sendable, CaseIterable {
     /// The lines of the log, without a platform's JSON.
     case log
-    /// The statements of the schema.
+    /// The statements of the schema, or of a migration.
     case schema
     /// The options of the presets.
     case design
@@ -43,6 +45,11 @@ public struct AuditLedger: Sendable {
 
   private var positions: [[String]: Int] = [:]
   private var identifiers: Set<String> = []
+
+  /// The one place where an audit passes.
+  func validity(hasHazard: Bool, withBaseline: Bool = false) -> Validity {
+    hasHazard ? .violated : gaps.allSatisfy { withBaseline && $0.isKnown } ? .holds : .unknown
+  }
 
   mutating func addTested(_ input: Input, count: Int = 1) { add(input, .tested, "", count) }
 

@@ -105,6 +105,9 @@ struct Experiment: Sendable, Hashable {
   var invariant: String?
   /// The time at which the transactions run, in microseconds since 1970.
   var time: Int64?
+
+  /// The transactions start 5 s into the run, when a strategy has its leader.
+  var startTime: Int64? { time.map { $0 - 5_000_000 } }
 }
 
 /// The outcome of a test, ordered from best to worst.

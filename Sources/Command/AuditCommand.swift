@@ -12,15 +12,16 @@ struct AuditCommand: ParsableCommand {
       regions. With --log, it also runs the application's own transactions against each other. \
       The verdict is: ready, ready under the stated assumptions, not ready, or incomplete.
 
-      With --migration, it rolls a migration out under writes instead. The verdict is: safe region \
-      by region, not safe, or incomplete. If it is not safe, it looks for a procedure that is.
+      With --migration, it rolls a migration out under writes instead. The verdict is about the way \
+      that --rollout states: safe, not safe, or incomplete. The report has a procedure that is safe, if \
+      there is one. It covers replication, and not locks.
 
       Examples:
         splitbrain audit schema.sql
         splitbrain audit schema.sql --preset pglogical --html audit.html --out hazards
         splitbrain audit schema.sql --write-plan plan.yaml
         splitbrain audit schema.sql --plan plan.yaml
-        splitbrain audit schema.sql --migration 0042_add_column.sql
+        splitbrain audit schema.sql --migration 0042.sql --rollout paused
 
       Exit status: 0 if it is ready or safe, 1 if it is not, and 2 if the audit is incomplete.
       """)
@@ -33,9 +34,17 @@ struct AuditCommand: ParsableCommand {
   @OptionGroup var log: LogOptions
   @Option(
     help: ArgumentHelp(
-      "The SQL of a PostgreSQL migration that starts from the schema, or -.", valueName: "file"),
+      "The SQL of a PostgreSQL migration that starts from the schema, or -. Repeat it for several, in their order.",
+      valueName: "file"),
     completion: .file())
-  var migration: String?
+  var migration: [String] = []
+  @Option(
+    help: "How your team rolls out migrations. Default: as the plan says, or region-by-region.")
+  var rollout: MigrationRollout?
+  @Option(
+    help: ArgumentHelp(
+      "With --migration, your regions, separated by commas. Default: a,b.", valueName: "names"))
+  var regions: String?
   @Option(
     help: "A preset to test. Repeat it for several. Default: two that fit the schema's dialect.")
   var preset: [String] = []
@@ -123,10 +132,15 @@ struct AuditCommand: ParsableCommand {
       throw ValidationError(
         "--out cannot be combined with --redact, because a scenario needs the logged values")
     }
-    if migration != nil, writePlan ?? baseline != nil {
+    if migration.isEmpty, regions != nil { throw ValidationError("--regions needs --migration") }
+    if migration.isEmpty, writePlan == nil, rollout != nil {
+      throw ValidationError("--rollout needs --migration or --write-plan")
+    }
+    if !migration.isEmpty, writePlan ?? baseline != nil {
       throw ValidationError("--migration cannot be combined with --write-plan or --baseline")
     }
-    if (schema + [log.log, baseline, migration]).count(where: { $0 == "-" }) > 1 {
+    if (schema + migration + [log.log, baseline].compactMap(\.self)).count(where: { $0 == "-" }) > 1
+    {
       throw ValidationError("only one input can come from standard input")
     }
     for name in preset
@@ -160,12 +174,14 @@ struct AuditCommand: ParsableCommand {
     (options.assumptions.atSingleWriter, options.assumptions.responseReads) = (
       assumptions.atSingleWriter, assumptions.responseReads
     )
+    options.rollout = rollout
+    options.regions = regions?.split { $0 == "," || $0 == " " }.map(String.init) ?? []
     return options
   }
 
   func run() throws {
     var paths: OutputPaths = OutputPaths(
-      reading: schema + [log.log, log.data, plan, baseline, migration].compactMap(\.self))
+      reading: schema + migration + [log.log, log.data, plan, baseline].compactMap(\.self))
     try paths.tryFolders(["--out": out])
     try paths.tryFiles([
       "--html": html, "--sarif": sarif, "--markdown": markdown, "--write-plan": writePlan,
@@ -177,15 +193,15 @@ struct AuditCommand: ParsableCommand {
     }
     var (planned, all): (SchemaSource, AuditOptions) = (source, options)
     start?.apply(to: &planned, &all)
-    if let migration {
+    if let file = migration.last {
       let audit: MigrationAudit = try LogOptions.reading(sarif: sarif) { progress in
         all.progress = progress
         return try MigrationAudit(
-          planned, migration: SchemaSource(paths: [migration], skipsRows: false), all,
+          planned, migration: SchemaSource(paths: migration, skipsRows: false), all,
           catalog: ScenarioInput.catalog)
       }
       return try finish(
-        MigrationReport(audit, file: migration, folder: out),
+        MigrationReport(audit, file: file, folder: out),
         presets: audit.products.map(\.design.name), audit.validity, audit.complaints)
     }
     let (audit, proposal) = try LogOptions.reading(sarif: sarif) {
@@ -235,7 +251,8 @@ struct AuditCommand: ParsableCommand {
       let lists: [(String, [String?])] =
         [
           ("log", [log.log]), ("data", [log.data]), ("plan", [plan]), ("baseline", [baseline]),
-          ("migration", [migration]), ("preset", presets),
+          ("migration", migration), ("rollout", [rollout?.rawValue]), ("regions", [regions]),
+          ("preset", presets),
         ]
         + AuditAssumptions.lists.map { ($0.name, options.assumptions[keyPath: $0.path]) }
       let words: [String] =
@@ -251,3 +268,5 @@ struct AuditCommand: ParsableCommand {
     }
   }
 }
+
+extension MigrationRollout: ExpressibleByArgument {}

@@ -78,6 +78,8 @@ final class FaultInjector: @unchecked Sendable {
   private func perform(_ timed: TimedAction, of fault: Int) throws {
     guard !isHealed, !ended.contains(fault) else { return }
     starts[fault] = starts[fault] ?? scheduler.now
+    // `LiveProcedure` sends that order when its turn comes.
+    if testbed.scenario.isOfProcedure(fault: fault) { return effects[fault] = 1 }
     if let link = timed.order?.link {
       if timed.order?.action == .subscribe { removedRegions.remove(link.to) }
       if isDown(link.from) || isDown(link.to) { failures[fault] = "a region of the link is down" }

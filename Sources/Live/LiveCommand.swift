@@ -148,7 +148,7 @@ struct LiveRunCommand: ParsableCommand {
         try Run(analyzing: live.recording, of: scenario, wallSeconds: seconds), live.recording
       ),
       predicted: (try Run(analyzing: prediction, of: scenario), prediction),
-      lateness: live.lateness, withheld: withheld)
+      lateness: live.lateness, withheld: withheld, procedure: live.procedure)
   }
 }
 

@@ -2,8 +2,10 @@
 
 import Recordings
 import Relational
+import SQLSyntax
 import ScenarioFile
 import Simulation
+import Traffic
 import Workloads
 
 /// A preset that runs on real servers.
@@ -138,9 +140,23 @@ struct LivePlan: Sendable {
   var hasOperations: Bool {
     runsProgram || !migrations.isEmpty || members.count < scenario.topology.count
       || scenario.faults.contains { Product.operations.contains($0.kind) }
+      || !scenario.procedure.isEmpty || scenario.runbook != nil
   }
 
-  var replicatesDDL: Bool { migrations.contains { $0.kind == .replicated } }
+  var replicatesDDL: Bool { migrations.contains(where: \.needsPglogical) }
+
+  /// The roles to which a procedure grants rights. They are created without a login or any member.
+  var grantees: [String] {
+    scenario.procedureTransactions.compactMap { scenario.sql?.transactions[$0].source.text }.flatMap
+    { sql in
+      let tokens = Lexeme.all(in: sql, dialect: .postgres).flatMap {
+        $0.kind == .string ? Lexeme.all(in: $0.text, dialect: .postgres) : [$0]
+      }
+      return tokens.split { $0.key == ";" }.flatMap {
+        $0.drop { $0.key != "grant" }.drop { $0.key != "to" }.dropFirst().filter(\.isName)
+      }.map(\.text)
+    }
+  }
 
   /// Whether the clock waits for the servers. A script's operations then commit in their order and cross the same changes as in the
   /// simulation, however slow the machine is. That is possible if no operation waits for the network, a server or a lock.
@@ -205,7 +221,22 @@ struct LivePlan: Sendable {
         problems.report(mark, "\(key): \(reason); remove it for a live run")
       }
     }
-    refuse(["places", "traffic", "capacity", "runbook", "cost"], in: source, "is only simulated")
+    refuse(["places", "traffic", "capacity", "cost"], in: source, "is only simulated")
+    if let runbook = scenario.runbook?.runbook {
+      let orders = runbook.parts.flatMap(\.steps).flatMap {
+        [$0.order, $0.rollback?.order ?? $0.order]
+      }
+      let isOfLinks =
+        orders.allSatisfy { !$0.action.acts || Product.operations.contains($0.action.rawValue) }
+        && runbook.conditions.allSatisfy {
+          [.up, .down, .stopped, .drained, .removed].contains($0.what)
+        }
+      if !isOfLinks || !product.isMultiWriter || runsProgram {
+        refuse(
+          ["runbook"], in: source,
+          "is only simulated, unless all its steps and conditions are about replication links")
+      }
+    }
     refuse(
       ["clocks", "machine"], in: source, "real servers use this machine's clock, CPU and disk")
     refuse(["durability"], in: source["strategy"], "real servers use this machine's disk")
@@ -271,7 +302,7 @@ struct LivePlan: Sendable {
     {
       problems.report(
         mark,
-        "workload: replicate_ddl_command runs in a superuser's session, so a live run refuses it if the schema has functions"
+        "workload: replicated DDL and replication sets reach a superuser's session, so a live run refuses them if the schema has functions"
       )
     }
   }

@@ -3,6 +3,7 @@
 import Foundation
 import Histories
 import Recordings
+import Reports
 import Running
 import ScenarioFile
 import Simulation
@@ -14,6 +15,8 @@ struct LiveRun {
   var recording: Recording
   /// The 99th percentile of how late timers fired: the proxy's or the clients', whichever is larger.
   let lateness: Duration
+  /// Nil without a procedure or a runbook.
+  let procedure: ProcedureOutcome?
 
   /// No server and no temporary folder is left when this returns or throws.
   init(_ plan: LivePlan, like prediction: Recording, programs: Programs) throws {
@@ -35,6 +38,7 @@ struct LiveRun {
     self.system = system.name
     recording = try execution.play()
     lateness = execution.lateness
+    procedure = execution.procedure
   }
 
   /// A run in progress.
@@ -46,6 +50,7 @@ struct LiveRun {
     private let faults: FaultInjector
     private var host: LiveHost
     private(set) var lateness = Duration.zero
+    private(set) var procedure: ProcedureOutcome?
 
     private var scenario: Scenario { testbed.scenario }
     private var proxy: Proxy { testbed.proxy }
@@ -71,16 +76,24 @@ struct LiveRun {
       try proxy.set(host.isLockstep ? .lockstep : .timed)
       try scheduler.runDueWork()
 
-      let load = scheduler.now..<scheduler.now + scenario.duration
+      var load = scheduler.now..<scheduler.now + scenario.duration
       let (actions, late) = faults.plan(during: load)
-      clients.startLoad(at: load.lowerBound, &host)
-      if host.isLockstep {
+      if let steps = LiveProcedure(testbed, scheduler) {
+        var host = host
+        let turns = scheduler.withholdingAlarms { clients.startLoad(at: load.lowerBound, &host) }
+        procedure = try steps.carryOut(on: system, clients, turns: turns, from: load.lowerBound)
+        load = load.lowerBound..<scheduler.now
+      } else if host.isLockstep {
+        clients.startLoad(at: load.lowerBound, &host)
         let turns = (scenario.script ?? []).map { load.lowerBound + $0.at }
         try step(until: load.upperBound, lastEvent: (turns + actions).max() ?? .zero)
       } else {
+        clients.startLoad(at: load.lowerBound, &host)
         clients.startProbes(
           like: testbed.prediction, actions: actions, until: load.upperBound, &host)
         try scheduler.run(until: load.upperBound)
+      }
+      if !testbed.plan.isLockstep(like: testbed.prediction) {
         lateness = max(Self.p99(scheduler.lateness), Self.p99(try proxy.deliveryLateness()))
       }
       var probes = clients.stopLoad()

@@ -8,6 +8,7 @@ import SplitbrainCommand
 /// Runs alarms at their time, and posted work at once.
 final class Scheduler: @unchecked Sendable {
   typealias Work = () throws -> Void
+  typealias Alarm = (at: Instant, work: Work)
 
   let clock: RunClock
   /// The time at which the present work began. It is after the arrival of a response, and before the sending of a request.
@@ -15,7 +16,7 @@ final class Scheduler: @unchecked Sendable {
   /// How late each alarm fired.
   private(set) var lateness: [Duration] = []
   /// In the order of time, and then of scheduling.
-  private var alarms: ArraySlice<(at: Instant, work: Work)> = []
+  private var alarms: ArraySlice<Alarm> = []
   private let condition = NSCondition()
   /// Guarded by `condition`.
   private var posted: [Work] = []
@@ -27,6 +28,15 @@ final class Scheduler: @unchecked Sendable {
   func schedule(at instant: Instant, _ work: @escaping Work) {
     let place = alarms.lastIndex { $0.at <= instant }.map { $0 + 1 } ?? alarms.startIndex
     alarms.insert((instant, work), at: place)
+  }
+
+  /// Returns the alarms that some work sets, instead of scheduling them.
+  func withholdingAlarms(of work: () -> Void) -> [Alarm] {
+    let earlier = alarms
+    defer { alarms = earlier }
+    alarms = []
+    work()
+    return Array(alarms)
   }
 
   /// May be called from any thread.

@@ -79,7 +79,7 @@ struct RunExecution: ~Copyable {
       return workload.database.map {
         SQLRun(
           $0, workload.transactions, options, isolation: workload.isolation,
-          copiesRows: scenario.operatesLinks, seed: seed)
+          copiesRows: scenario.operatesLinks, schemas: workload.schemas, seed: seed)
       }
     }
     let replicaStores = try zip(stores, topology.ids).map {

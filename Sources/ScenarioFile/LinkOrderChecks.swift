@@ -39,6 +39,17 @@ extension Scenario {
       }
       if let tables = sql.database?.tables, tables.table(named: table) == nil {
         problems.report(mark, "table: " + unknownName(table, "table", among: tables.map(\.name)))
+      } else if let options = (strategy.strategy as? any SQLStrategy)?.sqlOptions,
+        options.refusesKeylessUpdates,
+        let tables = sql.database?.tables, let index = tables.table(named: table),
+        !tables[index].isAbsent,
+        !options.identifiesRows(of: tables[index]),
+        LinkCommands(.postgreSQL, topology, sql).table(named: table)?.isReferenced == true
+      {
+        problems.report(
+          mark,
+          "resync: \(table) cannot be emptied, because a foreign key refers to it and it has no replica identity; give it a primary key"
+        )
       }
     }
   }

@@ -26,6 +26,15 @@ extension Scenario {
     return scenario
   }
 
+  /// Returns the scenario with other faults and another duration. Its `source` stays as it was.
+  package func running(faults: [Setting], for duration: Duration) -> Scenario {
+    var scenario = self
+    scenario.duration = duration
+    scenario.faults = FaultPlan.list(
+      Setting(list: faults), catalog, topology: topology, duration: duration, Problems())
+    return scenario
+  }
+
   /// Returns nil if each region runs one transaction at a time.
   private func isolationLevel(of sql: SQLWorkload, _ options: SQLOptions, _ problems: Problems)
     -> IsolationLevel?
@@ -50,12 +59,12 @@ extension Scenario {
     let design: String = presetUse?.name ?? strategy.name
     for transaction in sql.transactions {
       for part in transaction.migration where part.kind != .statements {
-        guard options.ddl == .unknown || part.kind == .replicated && !options.hasReplicatedDDL
+        guard options.ddl == .unknown || part.needsPglogical && !options.hasReplicatedDDL
         else { continue }
         let message: String =
           options.ddl == .unknown
           ? "DDL is refused, because it is not known what \(design) does with it; use postgres-logical, pglogical, async-primary or raft"
-          : "\(design) has no replicate_ddl_command; run the DDL in each region"
+          : "\(design) has no replicate_ddl_command and no replication sets; run the DDL in each region"
         return transaction.source.report(
           SQLError(at: part.offset, in: transaction.source.text, message), problems)
       }

@@ -32,6 +32,8 @@ public struct Scenario: Sendable {
   package var script: [ClientTurn]?
   /// A script that runs beside the load. Each client that it names gets one more connection for it.
   package var sideScript: [ClientTurn] = []
+  /// The steps of an operator. Their effects are also in `script` and `faults`.
+  package internal(set) var procedure: [ProcedureEntry] = []
   /// Where clients live and how they find a region; nil: each beside the region that it asks.
   package internal(set) var traffic: TrafficPlan?
   /// What regions' app tiers can serve; nil: whatever comes.

@@ -30,7 +30,7 @@ package struct ScenarioReader {
   }
 
   private func readSections(_ tree: Setting) -> Scenario? {
-    let tree = tree.withoutUnsetKeys(catalog)
+    var tree = tree.withoutUnsetKeys(catalog)
     let earlier = problems.all.count
     guard case .map(let entries) = tree.content else {
       problems.report(
@@ -43,6 +43,7 @@ package struct ScenarioReader {
     let misspelt = entries.first { nearest($0.name, among: ["regions"]) != nil }?.value
     let regions = readRegions(&names, misspelt)
     let topology = Topology(regions.map(\.name), regionOfZone: Zones.region)
+    let procedure = ProcedureEntry.take(from: &tree, topology: topology, problems)
     var top = Options(
       tree, topology: topology, problems: problems, alsoKnown: ["variants", "twin"])
     let head = Head(&top, stem: stem)
@@ -187,6 +188,7 @@ package struct ScenarioReader {
       requirements: FailurePlan.requirements(requirements ?? [], with: failures ?? []),
       failures: failures ?? [], standbyOperator: standbyOperator, catalog: catalog,
       source: tree.without(["cell"]))
+    scenario.procedure = procedure
     scenario.script = sections.script.map { ClientTurn.list($0, of: scenario, problems) }
     scenario.prepareSteps(problems)
     scenario.presetUse = presetUse
@@ -374,6 +376,9 @@ struct Sections {
       "script", "script",
       "an explicit schedule of client operations, instead of a random load; shrink writes one. A script of SQL runs beside the workload's transactions if it has DDL, or if the workload sets rate or think"
     )
+    _ = top.setting(
+      "procedure", "procedure",
+      "the steps of an operator, beside the writes of script; audit --migration --out writes one")
     faults = top.setting("faults", "faults", "the faults to inject, and their timing")
     invariants = top.setting(
       "invariants", "invariants", "SQL queries that are checked on every region's database")

@@ -94,6 +94,7 @@ package struct ScenarioSchema {
       ("workload", .any(catalog.workloads.map { workload($0) })),
       ("strategy", .any(catalog.strategies.map { strategy($0) } + [presetStrategy])),
       ("script", .list(of: object(turn, required: ["client"]), from: 1)),
+      ("procedure", .list(of: object(fields { _ = ProcedureEntry(&$0) }), from: 1)),
       ("faults", .list(of: .any(catalog.faults.map { fault($0) }))),
       ("invariants", .list(of: object(invariant, required: ["sql"]))),
       ("expect", expect),
@@ -266,7 +267,8 @@ package struct ScenarioSchema {
     switch kind {
     case "regions", "network", "machine", "clocks", "strategy", "workload", "faults",
       "invariants", "expect", "variants", "twin", "bug", "preset", "places", "traffic",
-      "capacity", "cost", "requirements", "compute", "runbook", "script", "failures", "operator":
+      "capacity", "cost", "requirements", "compute", "runbook", "script", "procedure", "failures",
+      "operator":
       return .reference(kind)
     case "latency", "a duration or {min: duration, max: duration}":
       let ends = SchemaText.properties([("min", .duration), ("max", .duration)])

@@ -38,6 +38,11 @@ enum SectionExamples {
     script:
       - {at: 1s, client: new-york/0}
     """,
+    "procedure": """
+    procedure:
+      - {at: 1s, about: Pause the writes.}
+      - {at: 2s, region: us-east-1, drain: true}
+    """,
     "faults": """
     faults:
       - {at: 10s, for: 10s, isolate: us-east-1}

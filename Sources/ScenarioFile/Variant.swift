@@ -7,7 +7,8 @@ struct Variant {
   static let keys = [
     "regions", "duration", "settle", "requirements", "strategy", "workload", "network", "machine",
     "clocks", "places", "traffic", "capacity",
-    "faults", "invariants", "expect", "cost", "runbook", "script", "failures", "operator",
+    "faults", "invariants", "expect", "cost", "runbook", "script", "procedure", "failures",
+    "operator",
   ]
   /// The keys under which a file has its variants.
   static let sections = ["variants", "twin"]

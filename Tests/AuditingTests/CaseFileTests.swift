@@ -2,6 +2,7 @@
 
 import Foundation
 import Splitbrain
+import TestSupport
 import Testing
 
 struct AuditCaseFile: Sendable, CustomTestStringConvertible {
@@ -56,23 +57,67 @@ struct AuditCaseFile: Sendable, CustomTestStringConvertible {
       return (String(key), String(line.dropFirst(key.count + 2)))
     }
   }
+
+  func apply(to options: inout AuditOptions) throws {
+    for (key, value) in pairs("options") {
+      switch key {
+      case "preset": (options.presets, options.settings) = ([value], [])
+      case "set": options.settings.append(value)
+      case "rollout": options.rollout = MigrationRollout(rawValue: value)
+      case "regions": options.regions = value.components(separatedBy: ",")
+      default:
+        options.assumptions[
+          keyPath: try #require(AuditAssumptions.lists.first { $0.name == key }).path
+        ].append(value)
+      }
+    }
+  }
+
+  func check(_ found: [String: [String]]) throws {
+    #expect(pairs("expect").contains { $0.key == "verdict" })
+    for (key, value) in pairs("expect") {
+      let isWanted = !key.hasPrefix("no ")
+      let lines = try #require(found[String(key.dropFirst(isWanted ? 0 : 3))])
+      let isPresent = lines.contains {
+        ["verdict", "understood"].contains(key) ? $0 == value : value.isEmpty || $0.contains(value)
+      }
+      #expect(
+        isPresent == isWanted, "\(key): \(value), but \(found.filter { $0.key != "irrelevant" })")
+    }
+  }
 }
 
 @Suite struct CaseFileTests {
-  @Test(arguments: try AuditCaseFile.all()) func audits(_ file: AuditCaseFile) throws {
+  @Test(
+    arguments: SampleSize.cases(
+      oneIn: 4, of: try AuditCaseFile.all().filter { $0.text("migration") != nil }))
+  func migrations(_ file: AuditCaseFile) throws {
+    var options = AuditOptions()
+    options.presets = ["pglogical"]
+    try file.apply(to: &options)
+    let result = try MigrationAudit(
+      SchemaSource(text: file.text("schema") ?? ""),
+      migration: SchemaSource(text: file.text("migration") ?? ""), options, catalog: .standard)
+    let plan = result.products[0].procedure?.plan
+    let steps = (plan?.steps ?? []).map { $0.text + " " + $0.script.replacing("\n", with: " ") }
+    try file.check([
+      "verdict": [result.verdict.rawValue], "worst": [result.worst?.rawValue ?? "none"],
+      "way": [plan?.way.id ?? "none"],
+      "gap": result.gaps.map { "\($0.subject): \($0.reason)" },
+      "step": steps + (plan?.assumptions ?? []),
+    ])
+    if let whole = result.scenario(of: result.products[0], name: "whole") {
+      #expect(try verdict(of: whole) == .holds)
+    }
+  }
+
+  @Test(arguments: try AuditCaseFile.all().filter { $0.text("migration") == nil }) func audits(
+    _ file: AuditCaseFile
+  ) throws {
     let result = try audit(
       try #require(file.text("schema")), data: file.text("data"), log: file.logText
     ) { options in
-      for (key, value) in file.pairs("options") {
-        switch key {
-        case "preset": (options.presets, options.settings) = ([value], [])
-        case "set": options.settings.append(value)
-        default:
-          options.assumptions[
-            keyPath: try #require(AuditAssumptions.lists.first { $0.name == key }).path
-          ].append(value)
-        }
-      }
+      try file.apply(to: &options)
     }
     let found: [String: [String]] = [
       "verdict": [result.verdict.rawValue],
@@ -85,16 +130,7 @@ struct AuditCaseFile: Sendable, CustomTestStringConvertible {
         }
       },
     ]
-    #expect(file.pairs("expect").contains { $0.key == "verdict" })
-    for (key, value) in file.pairs("expect") {
-      let isWanted = !key.hasPrefix("no ")
-      let lines = try #require(found[String(key.dropFirst(isWanted ? 0 : 3))])
-      let isPresent = lines.contains {
-        ["verdict", "understood"].contains(key) ? $0 == value : value.isEmpty || $0.contains(value)
-      }
-      #expect(
-        isPresent == isWanted, "\(key): \(value), but \(found.filter { $0.key != "irrelevant" })")
-    }
+    try file.check(found)
     #expect(!result.gaps.contains { $0.reason.contains("please report") })
   }
 }

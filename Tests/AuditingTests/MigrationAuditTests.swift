@@ -84,6 +84,33 @@ import Testing
     for scenario in audit.products[0].rollouts.flatMap(\.hazards).compactMap(\.scenario) {
       #expect(try verdict(of: scenario) == .violated)
     }
+    #expect(try verdict(of: audit.scenario(of: audit.products[0], name: "whole")) == .holds)
+  }
+
+  @Test func aPlanStatesTheRolloutOfSeveralFiles() throws {
+    let folder = Folder()
+    let plan = try AuditPlan(
+      path: folder.write("plan.yaml", "presets: [pglogical]\nrollout: paused"))
+    var source = SchemaSource(text: Self.schema)
+    var options = AuditOptions()
+    plan.apply(to: &source, &options)
+    let statements = ["ALTER TABLE other ADD x int", "INSERT INTO other VALUES (1, 1)"]
+    let files = try statements.enumerated().map { try folder.write("\($0).sql", $1) }
+    let audit = try withExtendedLifetime(folder) {
+      try MigrationAudit(source, migration: SchemaSource(paths: files), options, catalog: .standard)
+    }
+    #expect(audit.verdict == .safe && plan.text.contains("rollout: paused"))
+    #expect(
+      audit.procedure(under: "pglogical")?.filter { $0.region == "a" }.flatMap(\.sql) == statements)
+  }
+
+  @Test(.slow) func theRunsGrowLinearlyWithTheTables() throws {
+    let runs = try [2, 6].map { count in
+      try audit((0..<count).map { "CREATE TABLE n\($0) (id uuid PRIMARY KEY);" }.joined()).products[
+        0
+      ].rollouts.map(\.runs)
+    }
+    #expect(runs[1] == runs[0].map { 3 * $0 })
   }
 
   @Test(.slow) func blamesOneStatementOfDjangosOutput() throws {
@@ -107,7 +134,8 @@ import Testing
     let audit = try audit(
       "BEGIN;\nCREATE INDEX i ON t (n);\nUPDATE alembic_version SET version_num='b' WHERE alembic_version.version_num = 'a';\nCOMMIT;"
     )
-    #expect(audit.verdict == .safe && audit.notes.count == 1)
+    #expect(
+      audit.verdict == .safe && audit.ledger.entries.contains { $0.reason.hasPrefix("Alembic") })
   }
 
   @Test(arguments: [
@@ -141,9 +169,6 @@ import Testing
     }
     #expect(text(assumed).contains("rests on the stated assumptions"))
     #expect(
-      text(try audit("CREATE EXTENSION pgcrypto;\nALTER TABLE other ADD x int")).contains(
-        "change no table: line 1"))
-    #expect(
       try audit("CREATE SEQUENCE s; ALTER SEQUENCE s RESTART 5", preset: "postgres-streaming")
         .verdict == .safe)
   }
@@ -151,10 +176,6 @@ import Testing
   @Test func theProductDecidesHowDDLTravels() throws {
     #expect(try audit("ALTER TABLE t DROP name", preset: "postgres-streaming").verdict == .safe)
     #expect(try audit("CREATE INDEX i ON t (n)", preset: "spock").verdict == .incomplete)
-    #expect(
-      try audit("DROP TABLE other", preset: "pglogical").gaps.map {
-        $0.reason.hasSuffix("add CASCADE")
-      } == [true])
   }
 
   @Test(.slow) func onlyAddedHazardsCount() throws {
@@ -182,7 +203,10 @@ import Testing
     let found = try audit(check, log: writes([1, 2, 500, 3, 4])) { $0.redacts = true }
     #expect(found.products[0].rollouts[0].hazards.map(\.line) == [7])
     let report = MigrationReport(found, file: "m.sql")
-    for output in [report.text, report.json.text, report.markdown, report.page(command: "")] {
+    for output in [
+      report.text(TextStyle(width: 80)), report.json.text, report.markdown,
+      report.page(command: ""),
+    ] {
       #expect(!output.contains("secret"))
     }
   }
@@ -190,11 +214,17 @@ import Testing
   @Test func everyFormatHasTheStatementAndTheProcedure() throws {
     let report = MigrationReport(
       try audit("\nALTER TABLE t ADD \"<b>\" text", preset: "pglogical"), file: "m.sql")
-    for output in [report.text, report.json.text, report.markdown, report.page(command: "")] {
+    for output in [
+      report.text(TextStyle(width: 80)), report.json.text, report.markdown,
+      report.page(command: ""),
+    ] {
       #expect(output.contains("ALTER TABLE t ADD") && output.contains("replicate_ddl_command"))
     }
     #expect(!report.page(command: "").contains("<b>"))
-    #expect(report.text.split(separator: "\n").allSatisfy { $0.count <= 80 })
+    let lines = report.text(TextStyle(width: 80)).split(
+      separator: "\n", omittingEmptySubsequences: false)
+    #expect(lines.count <= 40 && lines.allSatisfy { $0.count <= 80 })
+    #expect(lines.count { $0.contains("ALTER TABLE") } == 1)
     #expect(SARIF.text(report.annotations).contains("\"startLine\": 2"))
   }
 }

@@ -75,9 +75,10 @@ import Testing
   /// Only the readers of the user's files parse SQL. A schema is printed for scenario files and for SQLite, and is not loaded from
   /// such a file. Statements run as text, so that a report shows exactly what ran.
   @Test(arguments: [
-    ("SQLParser", ["LogReplay"]), ("DeclaredSchema(", ["AuditSchema"]),
-    ("AuditSchema(", ["Auditor"]),
-    ("UserDatabase(", ["AuditSchema"]), (".changed(", ["AuditDesign", "RoutedLog"]),
+    ("SQLParser", ["LogReplay", "MigrationScript"]), ("DeclaredSchema(", ["AuditSchema"]),
+    ("AuditSchema(", ["Auditor", "MigratedSchema", "MigrationAudit"]),
+    ("UserDatabase(", ["AuditSchema", "TableRehearsals"]),
+    (".changed(", ["AuditDesign", "RoutedLog"]),
     (".slice(", ["AuditSchema", "LoadedExperiment", "LoggedWorkload", "ScenarioDraft"]),
     (
       "PreparedStatement(",
@@ -86,7 +87,7 @@ import Testing
   ])
   func auditingParsesNoPrintedSchema(call: String, allowed: [String]) {
     for (path, code) in Self.sources("Sources/Auditing")
-    where code.contains(call) && !path.contains("/Migrations/") {
+    where code.contains(call) {
       #expect(allowed.contains { path.hasSuffix("/\($0).swift") }, "\(path) uses \(call)")
       for rest in code.components(separatedBy: call).dropFirst() where call == ".changed(" {
         #expect(rest.prefix { $0 != "}" }.contains(" on: "), "\(path) loads a printed schema")
@@ -243,7 +244,7 @@ import Testing
     }
     let bare = own.filter { !$0.isDocumented && !inherited.contains($0.name) }
     #expect(bare.isEmpty, "\(bare.prefix(5).map { "\($0.path): \($0.name)" })")
-    #expect((500...1_165).contains(own.count), "\(own.count) public declarations")
+    #expect((500...1_185).contains(own.count), "\(own.count) public declarations")
   }
 
   /// Where the field has a word, code uses it; these are words of our own that had taken its place.

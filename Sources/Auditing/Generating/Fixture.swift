@@ -14,6 +14,8 @@ struct Fixture {
   var focus: Outline = Outline()
   /// Whether numbers that other tables' triggers use start high, so that a stock does not run out.
   var hasReserves: Bool = false
+  /// For each table, the foreign keys that only the other state of a migration has.
+  var futureKeys: [Int: [SQLTable.ForeignKey]] = [:]
   /// In the order in which they were requested.
   private var rows: [(table: Int, number: Int, values: SampleRow)] = []
   /// Their INSERT statements, parents first.
@@ -51,7 +53,7 @@ struct Fixture {
   }
 
   mutating func storeParents(of row: SampleRow, in table: Int) throws(Untestable) {
-    for key in schema.tables[table].foreignKeys {
+    for key in schema.tables[table].foreignKeys + (futureKeys[table] ?? []) {
       let values: [Datum] = key.columns.map { row[$0] ?? .null }
       guard !values.contains(.null) else { continue }
       try storeParent(
@@ -63,7 +65,8 @@ struct Fixture {
   mutating func storeParent(with wanted: SampleRow, in table: Int) throws(Untestable) {
     let present = rows.filter { $0.table == table }
     if present.contains(where: { $0.values.only(wanted.keys) == wanted }) { return }
-    let free: [Int] = (1...present.count + 8).filter { number in
+    let free: [Int] = (solver.firstNumber..<solver.firstNumber + present.count + 8).filter {
+      number in
       !present.contains { $0.number == number }
     }
     let matching: Int? = free.first {
@@ -129,7 +132,7 @@ struct Fixture {
       let own: SQLTable.Column = table.columns[column]
       var values: [Datum] = []
       for value in solver.candidates(
-        column, of: index, for: table.checks(of: column).outline, number: 5)
+        column, of: index, for: table.checks(of: column).outline, number: solver.firstNumber + 4)
       where values.count < 2 && !value.isNull && value != row[column]
         && (row[column] != nil || value.literal != own.defaultValue)
         && solver.isValid(row.setting(column, to: value), in: index)

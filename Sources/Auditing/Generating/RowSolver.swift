@@ -25,6 +25,8 @@ final class RowSolver {
 
   let schema: AuditSchema
   let engine: any TrialEngine
+  /// The number of the parent that rows share. A caller that changes it must then request only rows with new numbers.
+  var firstNumber: Int = 1
   private var solved: [RowRequest: Result<SampleRow, Untestable>] = [:]
   /// The tables whose rows are being solved, so that cyclic foreign keys end.
   private var open: Set<Int> = []
@@ -99,7 +101,7 @@ final class RowSolver {
         request.filled.contains(place) || schema.referenced[index].contains(place)
       if table.isReference(place) {
         guard isWanted || column.isNotNull || column.defaultValue != nil else { continue }
-        row[place] = sample(place, of: index, isIdentifying ? request.number : 1)
+        row[place] = sample(place, of: index, isIdentifying ? request.number : firstNumber)
       } else if isWanted && table.canWrite(place) || isIdentifying
         || (column.isNotNull && column.defaultValue == nil)
       {
@@ -107,17 +109,27 @@ final class RowSolver {
       }
     }
     var failing: [Clause] = try failures(of: row, in: index, request.conditions)
+    var traded: [Clause] = []
     while let condition = failing.first {
-      guard let better = improve(row, condition, failing.count, request) else {
-        throw Untestable("no row of \(table.name) was found that satisfies \(condition.text)")
+      var better = improve(row, condition, request) { $0.count < failing.count }
+      // One value can satisfy a CHECK and make another apply, which other columns then satisfy.
+      if better == nil, table.checks.count > 1, !traded.contains(condition) {
+        traded.append(condition)
+        better = improve(row, condition, request) { !$0.contains(where: traded.contains) }
+      }
+      guard let better else {
+        throw Untestable(
+          "no row of \(table.name) was found that satisfies \((traded.first ?? condition).text)")
       }
       (row, failing) = better
     }
     return row
   }
 
-  /// Changes as few columns of a condition as possible, so that fewer conditions fail.
-  private func improve(_ row: SampleRow, _ condition: Clause, _ count: Int, _ request: RowRequest)
+  /// Changes as few columns of a condition as possible, until the conditions that then fail are acceptable.
+  private func improve(
+    _ row: SampleRow, _ condition: Clause, _ request: RowRequest, isBetter: ([Clause]) -> Bool
+  )
     -> (SampleRow, [Clause])?
   {
     let table: AuditTable = schema.tables[request.table]
@@ -134,7 +146,7 @@ final class RowSolver {
       guard changes > 0 else {
         attempts += 1
         guard let failing = try? failures(of: row, in: request.table, request.conditions),
-          failing.count < count
+          isBetter(failing)
         else { return nil }
         return (row, failing)
       }

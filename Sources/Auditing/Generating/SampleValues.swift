@@ -16,14 +16,16 @@ extension SQLTable.Column {
   ///   - number: From 1.
   ///   - isKey: Whether an integer should stay clear of the first values of a sequence.
   func sample(_ number: Int, isKey: Bool = false) -> Datum {
-    let digits: String = (number < 10 ? "0" : "") + "\(number % 100)"
+    let digits: String = String("0\(number)".suffix(2))
     if isBoolean { return .integer(Int64(number % 2)) }
-    if type.contains("UUID") { return .text("00000000-0000-4000-8000-0000000000\(digits)") }
+    if type.contains("UUID") {
+      return .text("00000000-0000-4000-8000-\("00000000000\(number)".suffix(12))")
+    }
     if type.contains("TIMESTAMP") || type.contains("DATETIME") {
       return .text("20\(digits)-01-01 00:00:00")
     }
     if type.contains("DATE") { return .text("20\(digits)-01-01") }
-    if type.contains("TIME") { return .text("00:\(digits):00") }
+    if type.contains("TIME") { return .text("00:\("0\(number % 60)".suffix(2)):00") }
     if type.contains("JSON") { return .text("{\"n\": \(number)}") }
     if type.contains("BLOB") { return .blob([UInt8(truncatingIfNeeded: number)]) }
     guard affinity == .text else { return .integer(Int64(number + (isKey ? 100 : 0))) }

@@ -32,7 +32,7 @@ package struct AuditDesign: Sendable {
   package let name: String
   package let preset: Preset
   /// A scenario whose workload and script each experiment replaces.
-  package let template: Scenario
+  package private(set) var template: Scenario
   private let strategy: any SQLStrategy
 
   var options: SQLOptions { strategy.sqlOptions }
@@ -79,6 +79,22 @@ package struct AuditDesign: Sendable {
       throw AuditError("\(name) cannot run SQL")
     }
     (self.name, self.preset, self.strategy) = (name, preset, strategy)
+  }
+
+  /// The same design with an operator beside each region's client. Without names, it retains its regions.
+  func forMigrations(in regions: [String]) throws(AuditError) -> AuditDesign {
+    guard regions.count != 1 else { throw AuditError("regions: a migration needs at least two") }
+    let names = regions.isEmpty ? template.topology.regions : regions
+    let tree = template.source.with("regions", Setting(list: names.map(Setting.word)))
+      .with("script", [["at": "5s", "client": "\(names[0])/0", "sql": "SELECT 1"]])
+    var design = self
+    do {
+      design.template = try template.changed(
+        to: tree, by: ["workload.clients-per-region=2"], on: template.sql?.database)
+    } catch {
+      throw AuditError("\(name): \(error.problems.first?.message ?? "")")
+    }
+    return design
   }
 
   // MARK: Running

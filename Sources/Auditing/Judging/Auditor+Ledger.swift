@@ -178,7 +178,7 @@ extension Auditor {
 
   // MARK: The designs
 
-  private func addOptions(of design: AuditDesign, written: Set<Int>, to ledger: inout AuditLedger) {
+  func addOptions(of design: AuditDesign, written: Set<Int>, to ledger: inout AuditLedger) {
     let reader: Int? = types.firstIndex { !$0.writes && !$0.readTables.isDisjoint(with: written) }
     for option in design.statedOptions {
       let subject: String = "\(design.name): \(option.name)"

@@ -50,8 +50,7 @@ struct LoadedExperiment: Sendable {
   }
 
   var data: String { experiment.data.sqlScript }
-  /// The transactions start 5 s into the run, when a strategy has its leader.
-  var startTime: Int64? { experiment.time.map { $0 - 5_000_000 } }
+  var startTime: Int64? { experiment.startTime }
 
   typealias Step = (at: Duration, client: String, sql: String)
 

@@ -12,149 +12,166 @@ struct MigratedSchema: Sendable {
   /// An affected table, with its position in each state that has it.
   struct Table: Sendable {
     let name: String
+    let offset: Int
     let before: Int?
     let after: Int?
   }
 
-  /// The user's schema, which knows what the model leaves out.
-  let written: AuditSchema
-  /// Both states are read from the same text, so that a part which does not change is spelled alike.
+  /// The statements that fit the schema, and the schema after each batch of their DDL.
+  private struct Progress {
+    var statements: [MigrationStatement] = []
+    var states: [Int: DeclaredSchema] = [:]
+    var last: DeclaredSchema
+    var failures: [(MigrationStatement, SQLFailure)] = []
+  }
+
   let before: AuditSchema
   let after: AuditSchema
+  /// The model of `before`.
+  let initial: RunnableSchema
+  let statements: [MigrationStatement]
+  /// The schema after each batch that has DDL.
+  let states: [Int: DeclaredSchema]
+  /// The positions of the statements that change each name.
+  let changes: [String: [Int]]
   private(set) var tables: [Table] = []
-  /// What every test needs from the earlier schema: tables, other objects, and the plain indexes that a slice lacks.
-  private var (needed, names, indexes): ([Int], [String], String) = ([], [], "")
+  /// The existing tables whose writers a procedure restricts: the affected ones, and those whose writes can reach them.
+  private(set) var guarded: [Int] = []
 
-  /// Returns nil if a statement does not fit the schema, and adds it to the script's gaps.
-  init?(_ written: AuditSchema, _ script: inout MigrationScript) throws(AuditError) {
-    guard let runnable = written.runnable else {
+  /// A statement that does not fit the schema becomes a gap of the script. Returns nil unless the schema is PostgreSQL's.
+  init?(_ before: AuditSchema, _ script: inout MigrationScript) throws(AuditError) {
+    guard let initial = before.runnable else {
       script.refuse("the migration", "only migrations of PostgreSQL are modeled", at: 0)
       return nil
     }
-    names = script.statements.flatMap(\.names).distinct
-    var owners: [String] = []
-    for table in written.original.tables {
-      for index in table.constraints where index.name.map(names.contains) == true {
-        owners.append(table.name)
-        guard index.kind == .index else { continue }
-        let columns: [String] =
-          index.columnNames.isEmpty ? [table.columns[0].name.last] : index.columnNames
-        indexes +=
-          "CREATE INDEX \((index.name ?? "").sqlName) ON \(table.name.sqlPath) (\(columns.map(\.sqlName).joined(separator: ", ")));\n"
-      }
+    var progress = Self.apply(script.statements, to: initial.model, resolvesEach: false)
+    if (try? DatabaseSchema(progress.last)) == nil {
+      progress = Self.apply(script.statements, to: initial.model, resolvesEach: true)
     }
-    let whole: String = runnable.definitions.all.map(\.sql).joined() + indexes
-    guard let (first, last) = Self.apply(&script, to: whole) else { return nil }
-    let ddl: String = script.statements.filter { !$0.changesRows }.map { $0.sql + "\n;\n" }.joined()
-    // A schema must have a table, and the migration may drop the last one.
-    let spare: String =
-      last.declared.tables.isEmpty ? "CREATE TABLE \" \" (id int PRIMARY KEY);" : ""
-    let before: AuditSchema = try AuditSchema(SchemaSource(text: whole), reading: .postgreSQL)
-    (self.written, self.before, after) = (
-      written, before,
-      try AuditSchema(SchemaSource(text: whole + ddl + spare), reading: .postgreSQL)
-    )
-    let named: Set<String> = Set(
-      owners
-        + script.statements.flatMap {
-          $0.definition?.tableNames.map(\.text) ?? $0.names + $0.targets
-        })
-    // A write to a child can meet the deletion of its parent.
-    let emptied: [Int] = script.statements.filter(\.deletesRows).flatMap(\.targets).compactMap(
-      before.table(named:))
-    let children: [String] = before.tables.filter {
-      $0.foreignKeys.contains { emptied.contains($0.parent) }
-    }.map(\.name)
-    let (old, new): ([String: Set<String>], [String: Set<String>]) = (
-      first.declared.outline, last.declared.outline
-    )
-    // A table keeps its offset when it is renamed.
-    for offset in (first.declared.tables + last.declared.tables).map(\.offset).distinct {
-      let own: [String?] = [first, last].map {
-        $0.declared.tables.first { $0.offset == offset }?.name
-      }
-      let table: Table = Table(
-        name: own[1] ?? own[0] ?? "", before: own[0].flatMap(before.table(named:)),
-        after: own[1].flatMap(after.table(named:)))
-      if own[0] != own[1] || named.contains(table.name) || children.contains(table.name)
-        || old[table.name] != new[table.name]
-        || table.before.map({ before.slice([$0]) }) != table.after.map({ after.slice([$0]) })
-      {
-        tables.append(table)
-      }
-    }
-    needed = tables.compactMap(\.before).flatMap { index in
-      // A foreign key is left out with its parent, so one that the migration names keeps it.
-      let keys: [Syntax.Constraint] = before.tables[index].declared.constraints.filter {
-        ($0.columnNames + [$0.name ?? ""]).contains(where: names.contains)
-      }
-      return [index]
-        + keys.compactMap { $0.reference.flatMap { before.table(named: $0.table.text) } }
-    }
-    // A scenario's schema must have a table.
-    if needed.isEmpty { needed = [0] }
-  }
-
-  /// Resolves each statement against the whole schema, because a test has only a part of it.
-  private static func apply(_ script: inout MigrationScript, to ddl: String) -> (
-    DatabaseSchema, DatabaseSchema
-  )? {
-    var current: MigrationStatement?
-    do {
-      let declared: DeclaredSchema = try DeclaredSchema(Array(ddl.utf8), dialect: .postgres)
-      let order: [String] =
-        declared.tables.map(\.name)
-        + script.statements.compactMap(\.definition).flatMap(\.newTables)
-      let first: DatabaseSchema = try DatabaseSchema(declared, order: order.distinct)
-      var last: DatabaseSchema = first
-      for statement in script.statements {
-        current = statement
-        if statement.changesRows {
-          _ = try PreparedTransaction(Array(statement.sql.utf8), parameters: [], last)
-        } else {
-          last = try SchemaChange(statement.sql, on: last).schema
-        }
-      }
-      return (first, last)
-    } catch {
-      let failure: SQLFailure = error as? SQLFailure ?? SQLFailure("\(error)")
+    for (statement, failure) in progress.failures {
       script.refuse(
-        current?.sql ?? "the schema", failure.message,
-        at: current.map { $0.offset + (failure.offset ?? 0) } ?? 0)
-      return nil
+        statement.sql, failure.message,
+        at: statement.offset + min(failure.offset ?? 0, statement.sql.utf8.count))
+    }
+    self.before = before
+    self.initial = initial
+    after = try AuditSchema(migrated: progress.last)
+    statements = progress.statements
+    states = progress.states
+    changes = statements.enumerated().reduce(into: [:]) { all, entry in
+      for name in entry.element.effect.subjects.distinct {
+        all[name, default: []].append(entry.offset)
+      }
+    }
+    findTables()
+    findGuardedTables()
+  }
+
+  /// Resolving the whole schema after each statement is slow, and is needed only to find one that does not fit.
+  private static func apply(
+    _ statements: [MigrationStatement], to first: DatabaseSchema, resolvesEach: Bool
+  ) -> Progress {
+    var progress = Progress(last: first.declared)
+    var model: DatabaseSchema? = first
+    for var statement in statements {
+      do {
+        if let definition = statement.definition {
+          let next = try progress.last.applying(statement.sql).0
+          let order = (progress.last.tables + next.tables).filter {
+            resolvesEach && $0.partitionOf == nil
+          }.map(\.name)
+          model =
+            resolvesEach
+            ? try SchemaChange(
+              statement.sql, on: DatabaseSchema(progress.last, order: order.distinct)
+            ).schema : nil
+          statement.effect = StatementEffect(of: definition, from: progress.last, to: next)
+          progress.last = next
+          progress.states[statement.batch] = next
+        } else if statement.changesRows {
+          let resolved = try model ?? DatabaseSchema(progress.last)
+          model = resolved
+          statement.effect = try StatementEffect(ofRows: statement.sql, in: resolved)
+        }
+        progress.statements.append(statement)
+      } catch {
+        progress.failures.append((statement, error as? SQLFailure ?? SQLFailure("\(error)")))
+      }
+    }
+    return progress
+  }
+
+  private mutating func findTables() {
+    var later = Dictionary(uniqueKeysWithValues: zip(after.tables.map(\.declared.offset), 0...))
+    for (index, table) in before.tables.enumerated() {
+      let twin = later.removeValue(forKey: table.declared.offset)
+      guard initial.needs(of: [index], names: []).contains(where: { changes[$0] != nil }) else {
+        continue
+      }
+      let name = twin.map { after.tables[$0].name } ?? table.name
+      tables.append(Table(name: name, offset: table.declared.offset, before: index, after: twin))
+    }
+    tables += later.sorted { $0.key < $1.key }.map {
+      Table(name: after.tables[$1].name, offset: $0, before: nil, after: $1)
     }
   }
 
-  /// Cuts the earlier schema down to what the migration and a write need. The write loses its rows in all other tables.
-  func loaded(_ original: MigrationWrite) -> (write: MigrationWrite, loaded: LoadedExperiment) {
-    var (write, own): (MigrationWrite, Experiment) = (original, original.experiment)
-    if let dataTables = own.dataTables {
-      let kept: [String] = before.runnable?.definitions(of: needed, names: names).map(\.name) ?? []
-      let state: AuditSchema = write.isNew ? after : before
-      let rows: [String] = zip(dataTables, own.data).filter { index, _ in
-        tables.contains { (write.isNew ? $0.after : $0.before) == index }
-          || kept.contains(SchemaDefinitions.plain(state.tables[index].name))
-      }.map(\.1)
-      own = Experiment(tables: [], data: rows, transactions: own.transactions)
-      write.experiment = own
+  /// The tables whose triggers write an affected one are affected themselves.
+  private mutating func findGuardedTables() {
+    let newParents = tables.filter { $0.before != nil }.compactMap(\.after).flatMap {
+      after.tables[$0].declared.constraints
     }
-    if write.isNew { own = Experiment(tables: [], data: [], transactions: []) }
-    own.names += names
-    return (write, LoadedExperiment(own, before, always: needed, suffix: indexes))
+    .filter { after.original.isMigrated(at: $0.offset) }.compactMap(\.reference?.table.text)
+    var all = (tables.compactMap(\.before) + newParents.compactMap(before.table(named:))).distinct
+    var next = 0
+    while next < all.count {
+      let table = all[next]
+      let parents = initial.model.tables[table].foreignKeys.filter(\.changesChildren).map(\.parent)
+      let sources = before.triggers.filter { before.writes(of: $0).contains { $0.table == table } }
+      all += (parents + sources.compactMap { before.table(named: $0.table) }).distinct.filter {
+        !all.contains($0)
+      }
+      next += 1
+    }
+    guarded = all
   }
 
-  /// Whether a table gains or loses a foreign key, which its slice does not show.
-  func changesKeys(of table: Table) -> Bool {
-    table.before.map { before.tables[$0].foreignKeys.map(\.columns) }
-      != table.after.map { after.tables[$0].foreignKeys.map(\.columns) }
+  /// Both states of a table, unless the migration creates or drops it.
+  func states(of table: Table) -> (old: AuditTable, new: AuditTable)? {
+    guard let old = table.before, let new = table.after else { return nil }
+    return (before.tables[old], after.tables[new])
+  }
+
+  /// The statements that change a table itself, or that read or write its rows.
+  func statements(on table: Table) -> [MigrationStatement] {
+    let names = [table.name, table.before.map { before.tables[$0].name } ?? table.name]
+    return Set(names.flatMap { changes[SchemaDefinitions.plain($0)] ?? [] }).sorted().map {
+      statements[$0]
+    }
+  }
+
+  /// The clauses that alter a table.
+  func actions(on table: Table) -> [Syntax.TableAction] {
+    statements(on: table).filter { $0.effect.tables.contains(table.offset) }.flatMap {
+      $0.definition?.actions ?? []
+    }
+  }
+
+  /// Whether it gains a column that no stored row could have a value for. The migration then fails unless the table is empty.
+  func mustBeEmpty(_ table: Table) -> Bool {
+    guard let (old, new) = states(of: table) else { return false }
+    return actions(on: table).contains {
+      guard case .addColumn(let column, _, _) = $0,
+        let index = new.declared.column(column.name.last)
+      else { return false }
+      return column.isNotNull && column.defaultValue == nil && new.isRequired(index)
+        && new.origin(of: index, in: old) == nil
+    }
   }
 
   var changesTimeZones: Bool {
-    tables.contains { table in
-      guard let old = table.before.map({ before.tables[$0] }),
-        let new = table.after.map({ after.tables[$0] })
-      else { return false }
-      return zip(old.columns, old.types).contains { column, type in
+    tables.compactMap(states).contains { old, new in
+      zip(old.columns, old.types).contains { column, type in
         new.declared.column(column.name).map {
           Set([type.kind, new.types[$0].kind]) == [.timestamp, .timestamptz]
         } ?? false
@@ -162,17 +179,42 @@ struct MigratedSchema: Sendable {
     }
   }
 
-  /// Updates that change nothing, and thereby send each row of the tables whose columns have changed.
-  var resendingUpdates: [String] {
-    tables.compactMap { table in
-      guard let old = table.before.map({ before.tables[$0] }),
-        let new = table.after.map({ after.tables[$0] }),
-        old.types != new.types || old.columns.map(\.name) != new.columns.map(\.name),
-        let column = new.types.indices.last(where: {
-          !new.columns[$0].isGenerated && new.declared.columns[$0].identity?.isAlways != true
-        })
-      else { return nil }
-      return "UPDATE \(new.sqlName) SET \(new.sqlName(of: column)) = \(new.sqlName(of: column))"
+  /// An update that changes nothing, and thereby sends each row. Nil unless the table has a column whose values DDL computes.
+  func resendingUpdate(of table: Table) -> String? {
+    let computesValues = actions(on: table).contains {
+      switch $0 {
+      case .addColumn(let column, _, _):
+        column.identity != nil || column.type.name.contains("serial")
+          || !Outline([column.defaultValue]).objects.isEmpty
+      case .alterColumn(_, .setType(_, _, let using)): using != nil
+      default: false
+      }
     }
+    guard computesValues, let new = states(of: table)?.new,
+      let column = new.types.indices.last(where: {
+        !new.columns[$0].isGenerated && new.declared.columns[$0].identity?.isAlways != true
+      })
+    else { return nil }
+    return "UPDATE \(new.sqlName) SET \(new.sqlName(of: column)) = \(new.sqlName(of: column))"
+  }
+}
+
+extension ForeignKeyModel {
+  /// Whether a delete or an update of the parent writes to the child.
+  fileprivate var changesChildren: Bool {
+    [onDelete, onUpdate].contains { $0 != .noAction && $0 != .restrict }
+  }
+}
+
+extension AuditTable {
+  /// The same column in another state of the table, also after a renaming.
+  func origin(of column: Int, in other: AuditTable) -> Int? {
+    let range = declared.columns[column].range
+    return other.declared.columns.firstIndex { $0.range == range }
+  }
+
+  /// Whether an insert must give the column a value.
+  func isRequired(_ column: Int) -> Bool {
+    columns[column].isNotNull && columns[column].defaultValue == nil && !columns[column].isGenerated
   }
 }

@@ -2,15 +2,55 @@
 
 import Checking
 import ScenarioFile
+import Support
 
-/// The rollouts of one migration under some presets.
-package struct MigrationAudit: Sendable {
-  package enum Verdict: String, Sendable, CaseIterable {
-    /// Region by region, while every region writes.
+/// How a team rolls out its migrations.
+public enum MigrationRollout: String, Sendable, CaseIterable {
+  /// The whole migration runs in one region after another, while every region writes.
+  case regionByRegion = "region-by-region"
+  /// DDL goes through `pglogical.replicate_ddl_command`, and rows change in one region.
+  case replicated
+  /// Writes to the affected tables are paused, and the links are drained first.
+  case paused
+
+  package var way: RolloutPlan.Way {
+    switch self {
+    case .regionByRegion: .regionByRegion
+    case .replicated: .replicated
+    case .paused: .paused
+    }
+  }
+}
+
+/// The rollouts of one migration under some presets. It covers replication, and not locks.
+///
+///     var options = AuditOptions()
+///     options.rollout = .paused
+///     let audit = try MigrationAudit(schema, migration: SchemaSource(text: sql), options, catalog: .standard)
+///     print(audit.verdict, audit.procedure(under: "pglogical") ?? [])
+public struct MigrationAudit: Sendable {
+  /// The answer for the stated rollout.
+  public enum Verdict: String, Sendable, CaseIterable {
     case safe
     case notSafe = "not safe"
     /// No hazard was found, but something could not be tested.
     case incomplete
+  }
+
+  /// The kinds of hazard in a rollout, from the mildest to the worst.
+  public enum Severity: String, Sendable, CaseIterable, Comparable {
+    /// A link stops, and resumes by itself when its target is migrated.
+    case stall
+    /// A step fails in one region after it has succeeded in another.
+    case failedStep = "failed-step"
+    /// A link stays stopped until an operator repairs it.
+    case stoppedLink = "stopped-link"
+    /// Rows differ, are discarded or violate a constraint, and no error says so.
+    case silentDivergence = "silent-divergence"
+
+    public static func < (left: Severity, right: Severity) -> Bool {
+      allCases.firstIndex(of: left) ?? 0 < allCases.firstIndex(of: right) ?? 0
+    }
   }
 
   /// A statement and a write that break together.
@@ -25,8 +65,7 @@ package struct MigrationAudit: Sendable {
     /// Where and when the write commits and arrives.
     package let timing: String
     package let outcome: AuditOutcome
-    /// Whether the link resumes by itself when the migration is complete.
-    package let resumes: Bool
+    package let severity: Severity
     package let evidence: [String]
     package let scenario: String?
   }
@@ -34,70 +73,83 @@ package struct MigrationAudit: Sendable {
   /// One way under one preset.
   package struct Rollout: Sendable {
     package let plan: RolloutPlan
-    /// The number of runs. Only the first way goes on after a hazard.
     package var runs: Int = 0
+    /// The worst comes first. A way that a team cannot state ends at its first hazard.
     package var hazards: [Hazard] = []
-    /// Whether a run could not be judged, or the migration failed in all.
-    package var isIncomplete: Bool = false
+    package var gaps: [AuditGap] = []
 
-    package var isSafe: Bool { hazards.isEmpty && !isIncomplete }
+    package var isSafe: Bool { runs > 0 && hazards.isEmpty && gaps.isEmpty }
   }
 
   /// The rollouts under one preset, from the least to the most disruptive.
   package struct Product: Sendable {
     package let design: AuditDesign
+    /// The way that the verdict is about.
+    package let way: RolloutPlan.Way
+    /// Whether no code works with both schemas.
+    let needsPause: Bool
+    /// Whether the plans have every statement of the migration.
+    let isWhole: Bool
     package var rollouts: [Rollout] = []
+    var gaps: [AuditGap] = []
 
-    package var procedure: Rollout? { rollouts.first(where: \.isSafe) }
+    package var stated: Rollout? { rollouts.first { $0.plan.way == way } }
+
+    /// The stated way if it is safe, or else the least disruptive one that is.
+    package var procedure: Rollout? {
+      ([stated].compactMap(\.self) + rollouts.filter { !needsPause || $0.plan.way.pausesWrites })
+        .first(where: \.isSafe)
+    }
   }
 
-  package internal(set) var statements: [MigrationStatement] = []
-  /// The tables that the migration affects, and those of them that it creates.
-  package internal(set) var tables: [String] = []
-  package internal(set) var newTables: [String] = []
-  package internal(set) var products: [Product] = []
+  /// What has become of each statement, and what could not be tested in the stated rollout.
+  public internal(set) var ledger: AuditLedger = AuditLedger()
   /// The hazards that the schema has after the migration, and did not have before.
-  package internal(set) var lasting: [AuditFinding] = []
-  package internal(set) var gaps: [AuditGap] = []
-  /// Whether a column changes between `timestamp` and `timestamptz`, which is modeled for servers in UTC.
-  package internal(set) var assumesUTC: Bool = false
+  public internal(set) var lasting: [AuditFinding] = []
+  package let rollout: MigrationRollout
+  package internal(set) var products: [Product] = []
   /// Whether the user has stated assumptions, which can rule out lasting hazards.
   package let hasAssumptions: Bool
-  /// The lines of the statements that change no table. No run or procedure has them.
-  package let leftOutLines: [Int]
   package internal(set) var notes: [String] = []
   package internal(set) var coverage: LogCoverage?
   package internal(set) var complaints: [String] = []
+  let schema: MigratedSchema?
 
-  package var verdict: Verdict {
-    if !lasting.isEmpty || products.contains(where: { $0.rollouts.first?.hazards.isEmpty == false })
-    {
-      return .notSafe
-    }
-    return gaps.isEmpty ? .safe : .incomplete
+  package var gaps: [AuditGap] { ledger.gaps }
+  /// The tables that the migration affects.
+  package var tables: [String] { (schema?.tables ?? []).map(\.name).distinct }
+  /// Whether a column changes between `timestamp` and `timestamptz`, which is modeled for servers in UTC.
+  package var assumesUTC: Bool { schema?.changesTimeZones == true }
+
+  /// The worst hazard of the stated rollout under any preset. Nil if it has none.
+  public var worst: Severity? { products.compactMap(\.stated?.hazards.first?.severity).max() }
+
+  /// Whether the migration is safe in the stated rollout.
+  public var verdict: Verdict {
+    validity == .holds ? .safe : validity == .violated ? .notSafe : .incomplete
   }
 
-  package var validity: Validity {
-    verdict == .safe ? .holds : verdict == .notSafe ? .violated : .unknown
+  package var validity: Validity { ledger.validity(hasHazard: worst != nil || !lasting.isEmpty) }
+
+  /// Returns the steps of the stated rollout if it is safe, or else of the least disruptive way that is. Nil if no way is safe.
+  public func procedure(under preset: String) -> [ProcedureStep]? {
+    products.first { $0.design.name == preset }?.procedure?.plan.steps
   }
 
   /// Runs the audit.
-  package init(
-    _ schema: SchemaSource, migration: SchemaSource, _ options: AuditOptions, catalog: Catalog
+  public init(
+    _ schema: SchemaSource, migration: SchemaSource, _ options: AuditOptions = AuditOptions(),
+    catalog: Catalog
   ) throws(AuditError) {
-    var script: MigrationScript = try MigrationScript(migration)
-    let before: AuditSchema = try AuditSchema(schema, reading: .postgreSQL)
-    // After a statement that is not modeled, the schema is unknown.
-    let migrated: MigratedSchema? = script.gaps.isEmpty ? try MigratedSchema(before, &script) : nil
-    (hasAssumptions, leftOutLines) = (!options.assumptions.isEmpty, script.leftOutLines)
-    (statements, gaps, notes) = (script.statements, script.gaps, script.notes)
-    guard let migrated else { return }
-    (tables, newTables) = (
-      migrated.tables.map(\.name), migrated.tables.filter { $0.before == nil }.map(\.name)
-    )
-    assumesUTC = migrated.changesTimeZones
+    var script = try MigrationScript(migration.withRows())
+    self.schema = try MigratedSchema(AuditSchema(schema, reading: .postgreSQL), &script)
+    rollout = options.rollout ?? .regionByRegion
+    hasAssumptions = !options.assumptions.isEmpty
+    guard let migrated = self.schema else {
+      for gap in script.gaps { ledger.add(gap, to: .schema) }
+      return
+    }
     try MigrationAuditor(script, migrated, options, catalog: catalog).complete(&self)
-    var seen: Set<String> = []
-    (gaps, complaints) = (gaps.filter { seen.insert($0.id).inserted }, complaints.distinct)
+    (notes, complaints) = (notes.distinct, complaints.distinct)
   }
 }

@@ -31,14 +31,14 @@ extension MigrationAuditor {
             && !alike(earlier).contains(finding.subject)
         }
         guard !finding.trials.isEmpty else { continue }
-        finding.position = position(of: table.name)
+        finding.position = position(of: table)
         if finding.outcome.isHazard {
           audit.lasting.append(finding)
         } else {
-          audit.gaps.append(
+          audit.ledger.add(
             AuditGap(
               "\(table.name): \(finding.subject)", finding.worst.evidence.joined(separator: " "),
-              at: finding.position))
+              at: finding.position), to: .tests)
         }
       }
     }
@@ -62,8 +62,8 @@ extension MigrationAuditor {
       try auditor.bench(for: options.settings), try WriteRules(fitting, auditor.schema), nil)
   }
 
-  /// Logged writes that could not be run, and rules of the affected tables that the model lacks.
-  var gapsOfInputs: [AuditGap] {
+  /// Logged writes that could not be run.
+  var gapsOfLog: [AuditGap] {
     var all: [AuditGap] = (old.replay?.lines ?? []).filter {
       $0.fate.kind == .gap && $0.fate.readTables.isEmpty
     }.map {
@@ -75,17 +75,17 @@ extension MigrationAuditor {
           "the log", "it has no committed write; record the application while it writes",
           at: (options.log ?? "", 1)))
     }
-    let affected: [Int] = schema.tables.compactMap(\.before).compactMap {
-      schema.written.table(named: schema.before.tables[$0].name)
-    }
-    for omission in schema.written.omissions
-    where omission.canHideHazard || omission.kind == "generated column" {
-      guard omission.table.map(affected.contains) ?? !affected.isEmpty else { continue }
-      all.append(
-        AuditGap(
-          "\(omission.kind) \(omission.name)", omission.reason,
-          at: schema.written.source.position(ofLine: omission.line)))
-    }
     return all
+  }
+
+  /// The rules of the affected tables that the model lacks.
+  var gapsOfSchema: [AuditGap] {
+    let affected = schema.tables.compactMap(\.before)
+    return schema.before.omissions.filter { $0.canHideHazard || $0.kind == "generated column" }
+      .filter { $0.table.map(affected.contains) ?? !affected.isEmpty }
+      .map {
+        AuditGap(
+          "\($0.kind) \($0.name)", $0.reason, at: schema.before.source.position(ofLine: $0.line))
+      }
   }
 }

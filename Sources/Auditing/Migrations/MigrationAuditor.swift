@@ -1,260 +1,209 @@
-// Rolls a migration out in each way, and finds the statement to blame for each hazard.
+// Rolls a migration out in each way, and enters every part of it in the ledger.
 
-import Experiments
 import Relational
 import SQLSyntax
 import ScenarioFile
+import Simulation
 import Support
 
 /// Carries out the audit of one migration. Used by one thread.
 struct MigrationAuditor {
-  private typealias Trial = (rehearsal: Rehearsal, result: Rehearsal.Result)
+  private typealias ScopedGap = (exposure: Exposure, gap: AuditGap)
 
   let script: MigrationScript
   let schema: MigratedSchema
   let options: AuditOptions
   /// The auditors of the affected tables, before and after the migration.
-  let (old, new): (Auditor, Auditor)
+  let old: Auditor
+  let new: Auditor
+  private let whole: MigrationSlice
+  private let code: CodeChanges
+  private let writes: MigrationWrites
+  private var parts: [TableRehearsals] = []
+  /// The gaps that do not depend on the preset.
+  private var gaps: [ScopedGap] = []
 
   init(
     _ script: MigrationScript, _ schema: MigratedSchema, _ options: AuditOptions, catalog: Catalog
   ) throws(AuditError) {
-    var plain: AuditOptions = options
+    var plain = options
     (plain.log, plain.assumptions) = (nil, AuditAssumptions())
+    if plain.presets.isEmpty, options.rollout == .replicated { plain.presets = ["pglogical"] }
     new = try Auditor(
       schema.after, plain, catalog: catalog, only: schema.tables.compactMap(\.after))
     plain.log = options.log
-    old = try Auditor(
+    let old = try Auditor(
       schema.before, plain, catalog: catalog, only: schema.tables.compactMap(\.before))
-    (self.script, self.schema, self.options) = (script, schema, options)
+    self.old = old
+    self.script = script
+    self.schema = schema
+    self.options = options
+    whole = MigrationSlice(whole: schema)
+    code = CodeChanges(schema)
+    do { writes = try MigrationWrites(schema, log: old.replay.map { ($0, old.types) }) } catch {
+      throw AuditError("\(error)")
+    }
+    gaps =
+      (script.gaps + gapsOfSchema + gapsOfLog).map { (.always, $0) }
+      + writes.blindSpots.map { gap($1, of: schema.tables[$0]) }
+    for own in writes.all.grouped(by: \.table) {
+      let table = schema.tables[own[0].table]
+      do { parts.append(try TableRehearsals(table, own, schema, options)) } catch {
+        gaps.append(
+          gap(
+            BlindSpot(
+              .always, hidden("its test cannot be loaded: " + UserDatabase.reason(for: error))),
+            of: table))
+      }
+    }
   }
 
-  /// The first statement that names a table, or else the first of all.
-  func position(of table: String) -> (path: String, line: Int) {
-    let name: String = String(table.split(separator: ".").last ?? "")
-    return
-      (script.statements.first { $0.names.contains(name) }
-      ?? script.statements.first)?.position
-      ?? script.position(of: 0)
+  /// The first statement that changes a table, or else the first of all.
+  func position(of table: MigratedSchema.Table) -> (path: String, line: Int) {
+    (schema.statements(on: table).first ?? schema.statements.first { $0.definition != nil })?
+      .position ?? script.position(of: 0)
+  }
+
+  private func gap(_ spot: BlindSpot, of table: MigratedSchema.Table) -> ScopedGap {
+    (spot.exposure, AuditGap(table.name, spot.reason, at: position(of: table)))
+  }
+
+  private func hidden(_ reason: String) -> String {
+    options.redacts ? "a write cannot be run" : reason
   }
 
   func complete(_ audit: inout MigrationAudit) throws(AuditError) {
-    let writes: MigrationWrites
-    do {
-      writes = try MigrationWrites(
-        schema, script.statements, log: old.replay.map { ($0, old.types) })
-    } catch {
-      throw AuditError("\(error)")
-    }
     audit.coverage = old.replay?.coverage
-    audit.gaps +=
-      writes.failures.map {
-        AuditGap(schema.tables[$0].name, $1, at: position(of: schema.tables[$0].name))
-      } + gapsOfInputs
-    let benches: [Auditor.Bench] = [
-      try old.bench(for: options.settings), try new.bench(for: options.settings),
-    ]
+    let benches = [try old.bench(for: options.settings), try new.bench(for: options.settings)]
     for (isNew, auditor) in [(false, old), (true, new)] {
+      let own = writes.all.filter { $0.isNew == isNew && !$0.experiment.transactions.isEmpty }
       auditor.run(
-        writes.all.filter { $0.isNew == isNew && !$0.experiment.transactions.isEmpty }.map(
-          \.experiment), on: benches[isNew ? 1 : 0],
-        stage: "testing the writes alone")
+        own.map(\.experiment), on: benches[isNew ? 1 : 0], stage: "testing the writes alone")
     }
-    for (index, design) in benches[0].designs.enumerated() {
-      // A write that fails without the migration says nothing about it.
-      let usable: [MigrationWrite] = writes.all.filter { write in
-        guard
-          let alone = benches[write.isNew ? 1 : 0].results[write.experiment]?.observations[index],
-          alone.outcome != .preserved
-        else { return true }
-        let table: String = schema.tables[write.table].name
-        if !alone.outcome.isHazard {
-          audit.gaps.append(
-            AuditGap(
-              table,
-              options.redacts ? "a write cannot be run" : alone.evidence.joined(separator: " "),
-              at: position(of: table)))
-        } else if !write.isNew {
-          audit.notes =
-            (audit.notes + [
-              "Under \(design.name), some writes to \(table) already fail to replicate. They were left out."
-            ]).distinct
-        }
-        return false
+    for (index, plain) in benches[0].designs.enumerated() {
+      func alone(_ write: MigrationWrite) -> Observation {
+        benches[write.isNew ? 1 : 0].results[write.experiment]?.observations[index]
+          ?? Observation(outcome: .preserved)
       }
-      audit.products.append(product(design, usable, &audit))
+      let design = try plain.forMigrations(in: options.regions)
+      var own = gaps + blindSpots(under: design)
+      for write in writes.all {
+        let table = schema.tables[write.table]
+        if alone(write).outcome == .notTested {
+          own.append(
+            gap(BlindSpot(.always, hidden(alone(write).evidence.joined(separator: " "))), of: table)
+          )
+        } else if alone(write).outcome.isHazard {
+          audit.ledger.addIrrelevant(
+            .tests, because: "writes that fail to replicate without a migration")
+          if !write.isNew {
+            audit.notes.append(
+              "Under \(design.name), some writes to \(table.name) already fail to replicate. They were left out."
+            )
+          }
+        }
+      }
+      audit.products.append(product(design, own, &audit) { alone($0).outcome == .preserved })
+      old.addOptions(of: plain, written: [], to: &audit.ledger)
     }
+    addStatements(to: &audit)
     try addLastingHazards(to: &audit)
   }
 
-  private func product(
-    _ design: AuditDesign, _ writes: [MigrationWrite], _ audit: inout MigrationAudit
-  ) -> MigrationAudit.Product {
-    var product: MigrationAudit.Product = MigrationAudit.Product(design: design)
-    guard design.options.ddl != .unknown else {
-      audit.gaps.append(
-        AuditGap(
-          "the migration", "it is not known what \(design.name) does with DDL",
-          at: script.position(of: 0)))
-      return product
-    }
-    for statement in script.statements where design.options.sequences == .interleaved {
-      guard case .alterSequence(_, let change)? = statement.definition,
-        (change.restart ?? change.increment) != nil
-      else { continue }
-      audit.gaps.append(
-        AuditGap(
-          statement.sql, "the same change in each region ends the interleaving of the sequence",
-          at: statement.position))
-    }
-    var loaded: [(write: MigrationWrite, loaded: LoadedExperiment)] = writes.map(schema.loaded)
-    for way in RolloutPlan.Way.allCases where way.isAlwaysTried || product.procedure == nil {
-      guard !script.statements.isEmpty,
-        let plan = RolloutPlan(way, script.statements, schema, design.options)
-      else { continue }
-      let rehearsals: [Rehearsal] = loaded.flatMap { write, loaded in
-        plan.moments(of: write).map {
-          Rehearsal(design: design, plan: plan, write: write, loaded: loaded, moment: $0)
-        }
+  private func blindSpots(under design: AuditDesign) -> [ScopedGap] {
+    guard design.options.ddl != .unknown else { return [] }
+    let changing = Set(parts.flatMap { $0.statementsThatChangeRows(design) })
+    let ofStatements: [ScopedGap] = schema.statements.flatMap { statement in
+      schema.blindSpots(
+        of: statement, design.options, changesRow: changing.contains(statement.offset)
+      ).map {
+        ($0.exposure, AuditGap(statement.sql, $0.reason, at: statement.position))
       }
-      let isFirst: Bool = product.rollouts.isEmpty
-      let trials: [Trial] = run(
-        rehearsals, untilHazard: !isFirst, stage: "\(design.name), \(way.rawValue)")
-      let unjudged: [Trial] = trials.filter { $0.result.observation.outcome == .notTested }
-      var rollout: MigrationAudit.Rollout = MigrationAudit.Rollout(
-        plan: plan, runs: trials.count,
-        isIncomplete: !unjudged.isEmpty
-          || !trials.isEmpty && trials.allSatisfy { $0.result.failure != nil })
-      for table in schema.tables.indices {
-        guard
-          let worst = trials.filter({ $0.rehearsal.write.table == table && $0.result.severity > 0 })
-            .max(by: { $0.result.severity < $1.result.severity })
-        else { continue }
-        let hazard: MigrationAudit.Hazard = blame(worst, number: rollout.hazards.count + 1)
-        if !rollout.hazards.contains(where: { $0.statement.offset == hazard.statement.offset }) {
+    }
+    return ofStatements
+      + schema.tables.flatMap { table in
+        schema.blindSpots(of: table, design.options).map { gap($0, of: table) }
+      }
+  }
+
+  // MARK: Ways
+
+  private func product(
+    _ design: AuditDesign, _ gaps: [ScopedGap], _ audit: inout MigrationAudit,
+    isUsable: (MigrationWrite) -> Bool
+  ) -> MigrationAudit.Product {
+    let stated = design.options.ddl == .logged ? .logged : audit.rollout.way
+    var product = MigrationAudit.Product(
+      design: design, way: stated, needsPause: !code.incompatible.isEmpty,
+      isWhole: script.gaps.isEmpty)
+    for way in RolloutPlan.Way.allCases
+    where way.isOffered(by: design.options) && !schema.tables.isEmpty {
+      guard way.canBeStated || isWorthTrying(way, after: product) else { continue }
+      var rollout = MigrationAudit.Rollout(plan: RolloutPlan(way, whole, design, code: code))
+      rollout.gaps = gaps.filter { $0.exposure.applies(to: way) }.map(\.gap)
+      for (number, part) in parts.enumerated() where way.canBeStated || rollout.hazards.isEmpty {
+        options.progress("\(design.name), \(way.rawValue)", Double(number) / Double(parts.count))
+        let (trials, reasons) = part.run(way, design, using: isUsable)
+        rollout.runs += trials.count
+        rollout.gaps += reasons.map { gap(BlindSpot(.always, $0), of: part.table).gap }
+        audit.complaints += trials.flatMap(\.result.observation.complaints)
+        if let hazard = part.hazard(among: trials, number: rollout.hazards.count + 1) {
           rollout.hazards.append(hazard)
         }
       }
-      rollout.hazards.sort { $0.statement.offset < $1.statement.offset }
-      audit.complaints += trials.flatMap(\.result.observation.complaints)
-      if isFirst { audit.gaps += gaps(of: trials) }
+      // The worst comes first, and each statement is named once.
+      rollout.hazards = rollout.hazards.sorted {
+        ($1.severity, $0.statement.offset) < ($0.severity, $1.statement.offset)
+      }
+      .grouped(by: \.statement.offset).map { $0[0] }
       product.rollouts.append(rollout)
-      // The next way stops at its first hazard, which the same writes are most likely to show.
-      let breaking: Set<Experiment> = Set(
-        trials.filter { $0.result.severity > 0 }.map(\.rehearsal.write.experiment))
-      loaded =
-        loaded.filter { breaking.contains($0.write.experiment) }
-        + loaded.filter { !breaking.contains($0.write.experiment) }
+    }
+    product.gaps =
+      product.stated?.gaps ?? gaps.filter { $0.exposure.applies(to: stated) }.map(\.gap)
+    if !stated.isOffered(by: design.options) {
+      let reason =
+        design.options.ddl == .unknown
+        ? "it is not known what \(design.name) does with DDL"
+        : "\(design.name) has no replicated DDL; state another rollout"
+      product.gaps.append(AuditGap("the migration", reason, at: script.position(of: 0)))
     }
     return product
   }
 
-  private func run(_ all: [Rehearsal], untilHazard: Bool, stage: String) -> [Trial] {
-    var (trials, isDone): ([Trial], Bool) = ([], false)
-    Workers.run(
-      all.count, threads: options.threads, lookahead: 2 * options.threads,
-      isInterrupted: { isDone },
-      work: { [store = options.store] index, _ in all[index].run(store: store) },
-      each: { index, result in
-        guard !isDone else { return }
-        trials.append((all[index], result))
-        isDone = untilHazard && result.severity > 0
-        options.progress(stage, Double(index) / Double(all.count))
-      })
-    return trials
+  private func isWorthTrying(_ way: RolloutPlan.Way, after product: MigrationAudit.Product) -> Bool
+  {
+    guard product.isWhole, product.procedure?.isSafe != true else { return false }
+    return way == .resent
+      ? schema.tables.contains { schema.resendingUpdate(of: $0) != nil } : !product.needsPause
   }
 
-  /// What the runs had no chance to show.
-  private func gaps(of trials: [Trial]) -> [AuditGap] {
-    var all: [AuditGap] = []
-    for (index, table) in schema.tables.enumerated() {
-      let own: [Trial] = trials.filter { $0.rehearsal.write.table == index }
-      let unjudged: Trial? = own.first { $0.result.observation.outcome == .notTested }
-      let failure: String? = own.first { $0.rehearsal.write.experiment.transactions.isEmpty }?
-        .result.failure
-      let hasOnlyFailedWrites: Bool =
-        own.contains { !$0.rehearsal.write.experiment.transactions.isEmpty }
-        && !own.contains { $0.result.hasCommittedWrite && $0.result.failure == nil }
-      let reasons: [String?] = [
-        unjudged.map {
-          options.redacts && $0.rehearsal.write.logged != nil
-            ? "a write cannot be run" : $0.result.observation.evidence.joined(separator: " ")
-        },
-        failure.map {
-          "with a generated row in the table, the migration fails under \(own[0].rehearsal.design.name): \($0)"
-        },
-        hasOnlyFailedWrites && unjudged == nil && failure == nil
-          ? "no run committed both a write and the migration" : nil,
-      ]
-      all += reasons.compactMap(\.self).map {
-        AuditGap(table.name, $0, at: position(of: table.name))
+  // MARK: The ledger
+
+  private func addStatements(to audit: inout MigrationAudit) {
+    let ofLog = Set(gapsOfLog.map(\.id))
+    let all = audit.products.flatMap(\.gaps).grouped(by: \.id).map { $0[0] }
+    let untested = Set(all.map(\.subject))
+    let statements = Set(script.statements.map(\.sql.oneLine) + script.gaps.map(\.subject))
+    for gap in all {
+      audit.ledger.add(
+        gap, to: ofLog.contains(gap.id) ? .log : statements.contains(gap.subject) ? .schema : .tests
+      )
+    }
+    for reason in script.skipped { audit.ledger.addIrrelevant(.schema, because: reason) }
+    let run = Set(parts.flatMap(\.slice.statements).map(\.offset))
+    for statement in schema.statements where !untested.contains(statement.sql.oneLine) {
+      if statement.effect.subjects.isEmpty {
+        audit.ledger.addIrrelevant(
+          .schema, because: "settings, locks, extensions, rights and comments")
+      } else if run.contains(statement.offset) {
+        audit.ledger.addTested(.schema)
+      } else if parts.count == schema.tables.count {
+        audit.ledger.addIrrelevant(.schema, because: "objects that no table uses")
+      } else {
+        audit.ledger.add(
+          AuditGap(statement.sql, "no run has it", at: statement.position), to: .schema)
       }
     }
-    let changed: Set<String> = Set(trials.flatMap(\.result.changedTables))
-    let hasHazard: Bool = trials.contains { $0.result.severity > 0 }
-    for statement in script.statements where statement.changesRows {
-      if changed.isDisjoint(with: statement.targets) {
-        all.append(
-          AuditGap(statement.sql, "it changes none of the generated rows", at: statement.position))
-      } else if !hasHazard, script.statements.count(where: { $0.targets == statement.targets }) > 1
-      {
-        all.append(
-          AuditGap(
-            statement.sql,
-            "several statements change its table, and it is not known whether this one met a row",
-            at: statement.position))
-      }
-    }
-    return all
-  }
-
-  /// Finds the shortest beginning of the migration that has the hazard, and whether the write is needed.
-  private func blame(_ trial: Trial, number: Int) -> MigrationAudit.Hazard {
-    var best: Trial = trial
-    func attempt(_ change: (inout Rehearsal) -> Void) -> Bool {
-      var shorter: Rehearsal = best.rehearsal
-      change(&shorter)
-      let result: Rehearsal.Result = shorter.run(store: options.store)
-      guard result.severity > 0, !shorter.skipsWrite || result.severity == best.result.severity
-      else { return false }
-      best = (shorter, result)
-      return true
-    }
-    var (low, high): (Int, Int) = (1, script.statements.count)
-    while low < high, case let middle = (low + high) / 2 {
-      if attempt({ $0.length = middle }) { high = middle } else { low = middle + 1 }
-    }
-    let write: MigrationWrite = trial.rehearsal.write
-    let needsWrite: Bool =
-      !write.experiment.transactions.isEmpty && !attempt { $0.skipsWrite = true }
-    let (rehearsal, result): Trial = best
-    let (table, hides): (String, Bool) = (
-      schema.tables[write.table].name, options.redacts && write.logged != nil
-    )
-    let id: String = Auditor.identifier(
-      "\(number)", table, rehearsal.design.name,
-      rehearsal.plan.way.rawValue.split { !$0.isLetter }.joined(separator: "-"))
-    return MigrationAudit.Hazard(
-      id: id, table: table, statement: script.statements[high - 1],
-      write: !needsWrite ? nil : hides ? write.logged?.shape : write.experiment.transactions[0],
-      line: needsWrite ? write.logged?.line : nil,
-      timing: needsWrite ? rehearsal.timing : "", outcome: result.observation.outcome,
-      resumes: result.resumes,
-      evidence: hides ? [] : result.observation.evidence,
-      scenario: hides || !result.isReplayable
-        ? nil
-        : rehearsal.scenario(
-          name: id, checksDiscards: result.observation.outcome == .writeDiscarded
-        ).document)
-  }
-}
-
-extension Rehearsal {
-  fileprivate var timing: String {
-    let words: [String] = ["before", "during", "after"]
-    let arrival: Int = moment.heldThrough.map { $0 + 1 } ?? moment.step
-    return
-      "It commits in region \(Self.regions[moment.region]) \(words[plan.progress(of: moment.region, before: moment.step)]) the migration there, "
-      + "and reaches region \(Self.regions[1 - moment.region]) \(words[plan.progress(of: 1 - moment.region, before: arrival)]) the migration there."
+    audit.ledger.addTested(.tests, count: audit.products.compactMap(\.stated?.runs).reduce(0, +))
   }
 }

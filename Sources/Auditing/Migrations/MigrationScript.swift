@@ -4,37 +4,48 @@ import Relational
 import SQLSyntax
 import Support
 
-/// A statement of a migration that changes the schema or rows.
+/// A statement of a migration.
 package struct MigrationStatement: Sendable {
+  enum Role: Sendable {
+    case definition(Syntax.Definition)
+    /// It changes rows. A `TRUNCATE` has no query.
+    case rows(Syntax.Query?)
+    /// It changes no table, and every region needs it, like `CREATE EXTENSION` and `GRANT`.
+    case inert
+    /// It belongs with its neighbours, like `LOCK`.
+    case control
+    /// It holds for the later statements of its session, or only of its transaction.
+    case setting(String, isLocal: Bool)
+  }
+
   package let sql: String
   package let position: (path: String, line: Int)
   /// Its first byte in the migration.
   let offset: Int
-  /// Statements with the same number are one transaction.
+  let role: Role
+  /// Statements with the same number are one transaction of the migration.
   let transaction: Int
-  /// Nil if it changes rows.
-  var definition: Syntax.Definition?
-  /// The tables whose rows it changes, and the terms of its `WHERE`.
-  var targets: [String] = []
-  var conditions: [Clause] = []
-  /// The names in it, also those in its strings.
-  var names: [String] = []
-  var deletesRows: Bool = false
   /// Whether it cannot run inside a transaction.
-  var isConcurrent: Bool = false
+  let isConcurrent: Bool
+  /// The names in it, also those in its strings.
+  var names: [String]
+  /// Statements with the same number are in one transaction, and are all DDL or all changes of rows.
+  var batch: Int = 0
+  var effect: StatementEffect = StatementEffect()
 
-  package var changesRows: Bool { definition == nil }
+  var definition: Syntax.Definition? { if case .definition(let own) = role { own } else { nil } }
+  var changesRows: Bool { if case .rows = role { true } else { false } }
+  var isSetting: Bool { if case .setting = role { true } else { false } }
 }
 
-/// The statements of a migration. Those outside `BEGIN` and `COMMIT` are one transaction, as Flyway and Prisma run them.
+/// The statements of a migration. Those of a file outside `BEGIN` and `COMMIT` are one transaction, as Flyway and Prisma run them.
 struct MigrationScript {
   let source: SchemaSource
-  private(set) var statements: [MigrationStatement] = []
-  /// The statements that cannot be modeled.
+  var statements: [MigrationStatement] = []
+  /// The statements that cannot be modeled. No run has them.
   private(set) var gaps: [AuditGap] = []
-  private(set) var notes: [String] = []
-  /// The lines of the statements that change no table, such as `GRANT` and `SET`.
-  private(set) var leftOutLines: [Int] = []
+  /// The statements that no step needs, by the reason.
+  private(set) var skipped: [String] = []
   private let ends: [Int]
 
   init(_ source: SchemaSource) throws(AuditError) {
@@ -47,60 +58,82 @@ struct MigrationScript {
     where source.text[bytes: start + 1..<end].contains("CANNOT BE WRITTEN AS SQL") {
       refuse("an operation in Python", "its SQL is not in the file", at: start + 1)
     }
-    var (parser, transaction): (SQLParser, Int) = (SQLParser(bytes), 0)
+    var parser = SQLParser(bytes)
+    var transaction = 0
     do {
-      while let statement = try parser.next() {
-        let isAlone: Bool = statement.isConcurrent
-        if isAlone { transaction += 1 }
-        add(statement, transaction: &transaction, isConcurrent: isAlone)
-        if isAlone { transaction += 1 }
-      }
+      while let statement = try parser.next() { add(statement, transaction: &transaction) }
     } catch { throw source.error(SQLError(error, in: source.text)) }
+    numberBatches()
   }
 
-  private mutating func add(
-    _ statement: Syntax.Statement, transaction: inout Int, isConcurrent: Bool
-  ) {
-    let start: Int = statement.range.lowerBound
-    var own: MigrationStatement = MigrationStatement(
-      sql: source.text[bytes: statement.range], position: position(of: start), offset: start,
-      transaction: transaction)
-    func unsupported(_ reason: String = "the statement is not modeled") {
-      refuse(own.sql, reason, at: start)
-    }
-    own.names = statement.names
-    guard !own.names.prefix(6).contains("alembic_version") else {
-      notes = [
-        "The statements on alembic_version were left out. Keep that table out of replication, or stamp it in one region."
-      ]
-      return
-    }
+  private mutating func add(_ statement: Syntax.Statement, transaction: inout Int) {
+    let start = statement.range.lowerBound
+    let sql = source.text[bytes: statement.range]
     switch statement.kind {
-    case .begin, .commit: return transaction += 1
-    case .lock, .setTimeout, .setConstraints, .setTransaction, .use(nil):
-      return leftOutLines.append(own.position.line)
-    case .ignored:
-      // A schema's reader ignores more than a migration can: a change of an owner or a revoked right can stop a link.
-      return statement.canWithdraw ? unsupported() : leftOutLines.append(own.position.line)
-    case .unparsed(let failure):
-      return refuse(own.sql, failure.message, at: failure.offset ?? start)
+    case .begin, .commit:
+      transaction += 1
+      return skipped.append("the bounds of transactions, which each step sets itself")
+    case .ignored where statement.isCommand: return skipped.append("commands for psql")
+    case _ where statement.names.prefix(6).contains("alembic_version"):
+      return skipped.append("Alembic's own table, which alembic stamp updates")
+    default: break
+    }
+    let place = position(of: start)
+    if let last = statements.last,
+      last.isConcurrent || statement.isConcurrent || last.position.path != place.path
+    {
+      transaction += 1
+    }
+    do {
+      statements.append(
+        MigrationStatement(
+          sql: sql, position: place, offset: start, role: try Self.role(of: statement),
+          transaction: transaction, isConcurrent: statement.isConcurrent,
+          names: statement.names.distinct))
+    } catch { refuse(sql, error.message, at: error.offset ?? start) }
+  }
+
+  private static func role(of statement: Syntax.Statement) throws(SQLFailure)
+    -> MigrationStatement.Role
+  {
+    switch statement.kind {
+    case .lock: return .control
+    case .setConstraints(let names, let isDeferred) where !names.isEmpty || !isDeferred:
+      return .control
+    // A schema's reader ignores more than a migration can: a change of an owner or a revoked right can stop a link.
+    case .setTimeout, .setConstraints, .setTransaction, .use(nil),
+      .ignored where !statement.canWithdraw:
+      return statement.setting.map { .setting($0, isLocal: $1) } ?? .inert
+    case .unparsed(let failure): throw failure
     case .definition(let definition):
       guard !definition.changesPartitions else {
-        return unsupported("changes of partitions are not modeled")
+        throw SQLFailure("changes of partitions are not modeled")
       }
-      (own.definition, own.isConcurrent) = (definition, isConcurrent)
-    case .truncate(let tables, _): (own.targets, own.deletesRows) = (tables.map(\.name.text), true)
-    case .query(let query):
-      guard case .write(let write) = query.body else {
-        return unsupported("only DDL, INSERT, UPDATE, DELETE and TRUNCATE are modeled")
-      }
-      (own.targets, own.deletesRows) = ([write.table.text], write.kind == .delete)
-      own.conditions = (write.kind == .insert ? [] : write.condition?.conjuncts ?? []).map {
-        Clause(source.text[bytes: $0.range], $0)
-      }
-    default: return unsupported()
+      return .definition(definition)
+    case .truncate: return .rows(nil)
+    case .query(let query): return .rows(query)
+    default: throw SQLFailure("the statement is not modeled")
     }
-    statements.append(own)
+  }
+
+  /// A setting or a lock joins the next statement of its transaction, or else the previous one.
+  private mutating func numberBatches() {
+    var batch = 0
+    var changesRows: Bool?
+    for index in statements.indices.reversed() {
+      let statement = statements[index]
+      let own: Bool? =
+        switch statement.role {
+        case .control, .setting: nil
+        case .definition, .inert, .rows: statement.changesRows
+        }
+      let isLast =
+        index + 1 == statements.count || statements[index + 1].transaction != statement.transaction
+      let differs = own != nil && changesRows != nil && own != changesRows
+      if isLast || differs { batch += 1 }
+      changesRows = own ?? (isLast ? nil : changesRows)
+      statements[index].batch = batch
+    }
   }
 
   func position(of offset: Int) -> (path: String, line: Int) {
@@ -121,17 +154,22 @@ extension AuditGap {
 }
 
 extension Syntax.Definition {
+  /// The clauses of `CREATE TABLE` and `ALTER TABLE`.
+  var actions: [Syntax.TableAction] {
+    switch self {
+    case .createTable(_, let clauses, _), .alterTable(_, let clauses, _): clauses.map(\.action)
+    case .unlessDuplicate(let inner): inner.actions
+    default: []
+    }
+  }
+
   /// The model treats all partitions as their root, but replication does not.
   fileprivate var changesPartitions: Bool {
-    switch self {
-    case .createTable(_, let clauses, _), .alterTable(_, let clauses, _):
-      clauses.contains {
-        switch $0.action {
-        case .partitionOf, .attachPartition: true
-        default: false
-        }
+    actions.contains {
+      switch $0 {
+      case .partitionOf, .attachPartition: true
+      default: false
       }
-    default: false
     }
   }
 }

@@ -6,7 +6,7 @@ import SQLSyntax
 import SQLTypes
 import Support
 
-/// Initial rows, and at most one transaction of the application.
+/// Initial rows, and at most one transaction of the application. A second one runs in another region at the same time.
 struct MigrationWrite: Sendable {
   /// A position among the affected tables.
   let table: Int
@@ -15,6 +15,8 @@ struct MigrationWrite: Sendable {
   var isNew: Bool = false
   /// Whether the application must switch to it as soon as its region is migrated, because the old write fails there.
   var isRequired: Bool = false
+  /// Whether the steps that restrict writers name the table that it writes.
+  var isGuarded: Bool = true
   /// For a logged transaction, its first line and its statements without values.
   var logged: (line: Int, shape: String)?
 }
@@ -26,88 +28,123 @@ struct MigrationWrites {
 
   private(set) var all: [MigrationWrite] = []
   /// For each table, what could not be generated.
-  private(set) var failures: [(table: Int, reason: String)] = []
+  private(set) var blindSpots: [(table: Int, spot: BlindSpot)] = []
   private let schema: MigratedSchema
   private let (old, new): (Fixture, Fixture)
 
   init(
-    _ schema: MigratedSchema, _ statements: [MigrationStatement],
+    _ schema: MigratedSchema,
     log: (replay: LogReplay, types: [TypeProfile])?
   ) throws {
-    (self.schema, old, new) = (schema, try Fixture(schema.before), try Fixture(schema.after))
+    self.schema = schema
+    (old, new) = try schema.fixtures()
     let accesses: Set<Access>? = log.map { Set($0.types.flatMap(\.accesses)) }
     for (position, table) in schema.tables.enumerated() {
       if let log { addLogged(to: position, log.replay, log.types) }
-      let changes: [MigrationStatement] = statements.filter { $0.targets.contains(table.name) }
       let logged: Set<Syntax.Write.Kind>? = accesses.map {
         Set($0.filter { $0.table == table.before }.map(\.kind))
       }
-      do { try addGenerated(to: position, changes, logged: logged) } catch {
-        failures.append((position, error.reason))
-      }
+      do {
+        let failing = try addOldWrites(to: position, logged: logged)
+        if logged?.isEmpty != true || table.before == nil {
+          try addNewWrites(to: position, replacing: failing)
+        }
+      } catch { blindSpots.append((position, BlindSpot(.always, error.reason))) }
     }
-    var seen: Set<[Experiment?]> = []
-    all = all.filter { seen.insert($0.isNew ? [nil, $0.experiment] : [$0.experiment]).inserted }
+    all = all.grouped(by: \.table).flatMap {
+      $0.grouped { $0.isNew ? [nil, $0.experiment] : [$0.experiment] }.map { $0[0] }
+    }
   }
 
-  /// - Parameters:
-  ///   - changes: The statements of the migration that change the table's rows.
-  ///   - logged: The kinds of write that a log makes to the table. Nil without a log.
-  private mutating func addGenerated(
-    to position: Int, _ changes: [MigrationStatement], logged: Set<Syntax.Write.Kind>?
-  ) throws(Untestable) {
-    let table: MigratedSchema.Table = schema.tables[position]
-    func add(_ experiments: [Experiment?], isNew: Bool = false, isRequired: Bool = false) {
-      all += experiments.compactMap(\.self).map {
-        MigrationWrite(table: position, experiment: $0, isNew: isNew, isRequired: isRequired)
+  private mutating func add(
+    _ experiments: [Experiment?], to table: Int, isNew: Bool = false, isRequired: Bool = false
+  ) {
+    for case let experiment? in experiments {
+      all.append(
+        MigrationWrite(
+          table: table, experiment: experiment, isNew: isNew, isRequired: isRequired,
+          isGuarded: isNew || experiment.written.allSatisfy(schema.guarded.contains)))
+    }
+  }
+
+  private mutating func add(_ results: [Result<Experiment, BlindSpot>], to table: Int, isNew: Bool)
+  {
+    for result in results {
+      do { add([try result.get()], to: table, isNew: isNew) } catch {
+        blindSpots.append((table, error))
       }
     }
-    func addRejected(_ difference: TableDifference, isNew: Bool) {
-      for result in difference.rejectedInserts() {
-        do { add([try result.get()], isNew: isNew) } catch {
-          failures.append((position, error.reason))
-        }
+  }
+
+  /// Returns the kinds of write that fail in a migrated region.
+  ///
+  /// - Parameter logged: The kinds of write that a log makes to the table. Nil without a log.
+  private mutating func addOldWrites(to position: Int, logged: Set<Syntax.Write.Kind>?)
+    throws(Untestable) -> [Syntax.Write.Kind]
+  {
+    let table = schema.tables[position]
+    let changes = schema.statements(on: table).filter(\.changesRows)
+    // A guarded insert may act only on an empty table.
+    if !changes.isEmpty || schema.mustBeEmpty(table) {
+      add([Experiment(tables: [], data: [], dataTables: [], transactions: [])], to: position)
+    }
+    guard table.before != nil else { return [] }
+    let difference = TableDifference(of: table, in: schema, isNew: false, old, other: new)
+    let inserts = try difference.inserts()
+    let own = try difference.changes()
+    add(
+      logged == nil
+        ? inserts + [own.update, own.delete, own.stored] + difference.parentDeletes()
+        : [own.stored], to: position)
+    if logged == nil { add(difference.violatingInserts(), to: position, isNew: false) }
+    // A logged transaction need not meet the values that the migration converts or changes, although others of its type would.
+    if logged?.isEmpty != true {
+      add(difference.insertsForExpressions(), to: position, isNew: false)
+    }
+    for statement in changes {
+      for filled in [[], statement.names] {
+        guard
+          let (stored, update, delete) = try? difference.changes(
+            where: statement.conditions, filling: filled)
+        else { continue }
+        add(
+          [
+            logged?.contains(.update) == false ? nil : update,
+            logged?.contains(.delete) == false ? nil : delete, stored,
+          ], to: position)
       }
     }
-    // Whether the plainest insert, the update and the delete fail in a migrated region.
-    var fails: [Bool] = [false, false, false]
-    if let index = table.before {
-      let difference: TableDifference = TableDifference(
-        old, index, against: table.after, in: schema.after)
-      let (inserts, own) = (try difference.inserts(), try difference.changes())
-      fails = [inserts[0], own.update, own.delete].map { write in
-        // An update or a delete is tried without its row, which has the old columns.
-        write.map {
-          (try? new.solver.engine.attempt(
-            $0.transactions, on: $0 == inserts[0] ? $0.data : [], without: nil)) == nil
-        } ?? false
-      }
-      add(logged == nil ? inserts + [own.update, own.delete, own.stored] : [own.stored])
-      if logged == nil { addRejected(difference, isNew: false) }
-      // A guarded insert may act only on an empty table.
-      if !changes.isEmpty {
-        add([Experiment(tables: [index], data: [], dataTables: [], transactions: [])])
-      }
-      // A logged transaction need not meet the rows that the migration changes, although others of its type would.
-      for statement in changes {
-        let (stored, update, delete) = try difference.changes(where: statement.conditions)
-        add([
-          logged?.contains(.update) == false ? nil : update,
-          logged?.contains(.delete) == false ? nil : delete, stored,
-        ])
-      }
+    let plainest: [(Syntax.Write.Kind, Experiment?)] = [
+      (.insert, inserts[0]), (.update, own.update), (.delete, own.delete),
+    ]
+    return plainest.filter { kind, write in
+      // An update or a delete is tried without its row, which has the old columns.
+      write.map {
+        (try? new.solver.engine.attempt(
+          $0.transactions, on: kind == .insert ? $0.data : [], without: nil)) == nil
+      } ?? false
+    }.map(\.0)
+  }
+
+  private mutating func addNewWrites(to position: Int, replacing failing: [Syntax.Write.Kind])
+    throws(Untestable)
+  {
+    let table = schema.tables[position]
+    guard let index = table.after else { return }
+    let difference = TableDifference(of: table, in: schema, isNew: true, new, other: old)
+    let own = try difference.changes()
+    add(try difference.inserts(), to: position, isNew: true, isRequired: failing.contains(.insert))
+    add([own.update], to: position, isNew: true, isRequired: failing.contains(.update))
+    if own.update == nil || failing.contains(.delete) {
+      add([own.delete], to: position, isNew: true, isRequired: failing.contains(.delete))
     }
-    guard let index = table.after, logged?.isEmpty != true || table.before == nil,
-      table.before.map({ schema.before.slice([$0]) }) != schema.after.slice([index])
-        || schema.changesKeys(of: table)
-    else { return }
-    let difference: TableDifference = TableDifference(
-      new, index, against: table.before, in: schema.before)
-    let (inserts, own) = (try difference.inserts(), try difference.changes())
-    add(inserts, isNew: true, isRequired: fails[0])
-    add([own.update], isNew: true, isRequired: fails[1])
-    if fails[2] { add([own.delete], isNew: true, isRequired: true) }
-    addRejected(difference, isNew: true)
+    add(
+      difference.violatingInserts() + difference.insertsForExpressions(), to: position, isNew: true)
+    if schema.after.tables[index].keySource.race == .countedKeys,
+      schema.statements.contains(where: { !$0.effect.restarted.isEmpty })
+    {
+      add([difference.rivalInserts()], to: position, isNew: true)
+    }
   }
 
   // MARK: Logs
@@ -129,8 +166,12 @@ struct MigrationWrites {
       {
         let line: Int = entry.transaction.line
         guard let candidate = Candidate(alone: entry, replay) else {
-          failures.append(
-            (position, "the transaction in line \(line) of the log cannot be run by itself"))
+          blindSpots.append(
+            (
+              position,
+              BlindSpot(
+                .always, "the transaction in line \(line) of the log cannot be run by itself")
+            ))
           continue
         }
         all.append(
@@ -172,5 +213,23 @@ extension Candidate {
     self.init(
       versions: [entry.version], traces: [trace], collisions: [], rows: trace.visited,
       sequences: entry.draws.map(\.sequence.name).distinct)
+  }
+}
+
+extension MigrationStatement {
+  /// The terms of each `WHERE` in a change of rows, without the qualifiers of their columns.
+  var conditions: [Clause] {
+    guard case .rows(let query?) = role else { return [] }
+    return query.nodes.flatMap { node -> [Syntax.Expression] in
+      switch node.body {
+      case .write(let write) where write.kind != .insert: write.condition?.conjuncts ?? []
+      case .select(let select): select.condition?.conjuncts ?? []
+      default: []
+      }
+    }.map { term in
+      var plain = term
+      plain.rewrite { if case .column(let path) = $0 { $0 = .column(path.suffix(1)) } }
+      return Clause(SQLDialect.postgres.text(plain), plain)
+    }
   }
 }

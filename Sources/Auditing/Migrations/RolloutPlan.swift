@@ -1,8 +1,11 @@
-// The ways to roll out a migration, each as the steps of an operator, and the moments at which a write can fall between them.
+// The ways to roll out a migration, each as the steps of an operator.
 
+import Relational
+import ScenarioFile
 import Simulation
+import Support
 
-/// The steps of one way to roll out a migration to the regions 0 and 1.
+/// The procedure of one way, for a whole migration or for a slice of it.
 package struct RolloutPlan: Sendable {
   /// From the least to the most disruptive.
   package enum Way: String, Sendable, CaseIterable {
@@ -18,155 +21,174 @@ package struct RolloutPlan: Sendable {
     /// Its name in JSON, which never changes.
     package var id: String { stableID(of: self) }
 
-    /// Whether it is run even if a less disruptive way is safe.
-    var isAlwaysTried: Bool { [.logged, .regionByRegion, .replicated, .paused].contains(self) }
+    /// Whether a team can state it. Such a way always runs in full.
+    var canBeStated: Bool { [.logged, .regionByRegion, .replicated, .paused].contains(self) }
+    var pausesWrites: Bool { self == .paused || self == .resent }
+
+    func isOffered(by options: SQLOptions) -> Bool {
+      options.ddl != .unknown && (self == .logged) == (options.ddl == .logged)
+        && (self != .replicated || options.hasReplicatedDDL)
+    }
   }
 
-  package enum Step: Sendable {
-    /// From now on, only these regions write to the affected tables.
-    case allow([Int])
-    /// One transaction, as positions among the migration's statements.
-    case run(region: Int, statements: [Int], isReplicated: Bool = false)
-    /// Updates in region 0 that change nothing.
-    case resend([String])
-    /// Waits until both links have applied all that was committed so far.
-    case drain
-    case refresh(from: Int, copiesData: Bool)
-    /// From now on, a migrated region can get writes that need the new schema.
-    case deploy
-
-    var region: Int? { if case .run(let region, _, _) = self { region } else { nil } }
-    var isDrain: Bool { if case .drain = self { true } else { false } }
-  }
-
-  /// When and where a write commits.
-  struct Moment: Sendable {
+  /// One transaction of the operator.
+  struct Transaction: Sendable {
     let region: Int
-    /// The step that follows it.
-    let step: Int
-    /// The step until whose end its link is cut.
-    let heldThrough: Int?
+    /// The migration's own statements in it.
+    let statements: [MigrationStatement]
+    /// Whether its DDL reaches the other regions.
+    var isReplicated: Bool = false
+  }
+
+  /// Steps between which no write is tested, and what they mean for the application's writes.
+  struct Stage: Sendable {
+    enum Kind: Sendable {
+      /// From now on, only these regions write to the guarded tables.
+      case allow([Int])
+      case run(Transaction)
+      case drain, refresh
+      /// From now on, a migrated region can get writes that need the new schema.
+      case deploy
+      /// It changes nothing that a run depends on.
+      case instruct
+    }
+
+    let kind: Kind
+    let steps: [ProcedureStep]
+
+    var transaction: Transaction? { if case .run(let own) = kind { own } else { nil } }
+    var isDrain: Bool { if case .drain = kind { true } else { false } }
   }
 
   package let way: Way
-  package private(set) var steps: [Step] = []
-  let statements: [MigrationStatement]
+  let topology: Topology
+  private(set) var stages: [Stage] = []
+  private var sql: RolloutSQL
 
-  /// Returns nil if the product or the migration does not allow the way.
-  init?(
-    _ way: Way, _ statements: [MigrationStatement], _ schema: MigratedSchema, _ options: SQLOptions
+  package var steps: [ProcedureStep] { stages.flatMap(\.steps) }
+  /// What its SQL takes for granted, a sentence each.
+  package var assumptions: [String] { sql.assumptions.distinct }
+  /// Whether the migration's own tool can run it.
+  package var runsAsWritten: Bool {
+    (way == .logged || way == .regionByRegion) && sql.assumptions.isEmpty
+  }
+  var regions: [Int] { Array(0..<topology.count) }
+  private var schema: MigratedSchema { sql.slice.schema }
+
+  /// - Parameter last: If given, later statements are left out of the SQL, and the stages stay the same.
+  init(
+    _ way: Way, _ slice: MigrationSlice, _ design: AuditDesign, code: CodeChanges = CodeChanges(),
+    through last: MigrationStatement? = nil
   ) {
-    guard (way == .logged) == (options.ddl != .local),
-      way != .replicated || options.hasReplicatedDDL && !statements.contains(where: \.isConcurrent),
-      way != .resent || !schema.resendingUpdates.isEmpty
-    else { return nil }
-    (self.way, self.statements) = (way, statements)
-    let transactions: [[Int]] = batches { $0.transaction }
-    func run(in region: Int) -> [Step] {
-      transactions.map { .run(region: region, statements: $0, isReplicated: way == .replicated) }
-    }
-    guard way != .logged, way != .regionByRegion else {
-      steps = [.deploy] + run(in: 0) + (way == .logged ? [] : run(in: 1))
-      return
-    }
-    let writers: [Int]? = [.writerLast: [1], .writerFirst: [0], .paused: [], .resent: []][way]
-    let changer: Int = writers?.first ?? 0
-    steps =
-      (writers.map { [.allow($0), .drain] } ?? [])
-      + (way == .replicated ? run(in: 0) + [.drain] : lockstep(changingRowsIn: changer))
-    if way == .resent { steps += [.resend(schema.resendingUpdates), .drain] }
-    let created: [String] = schema.tables.filter { $0.before == nil }.map(\.name)
-    if !created.isEmpty {
-      let hasRows: Bool = statements.flatMap(\.targets).contains(where: created.contains)
-      steps +=
-        [
-          .refresh(from: changer, copiesData: hasRows),
-          .refresh(from: 1 - changer, copiesData: false),
-        ] + (hasRows ? [.drain] : [])
-    }
-    steps +=
-      (statements.allSatisfy(\.changesRows) ? [] : [.deploy])
-      + (writers == nil ? [] : [.allow([0, 1])])
+    self.way = way
+    topology = design.template.topology
+    sql = RolloutSQL(slice, design.options, through: last)
+    if let text = code.instruction { add(.instruct, text) }
+    if way == .logged || way == .regionByRegion { addFile() } else { addProcedure() }
   }
 
-  /// Consecutive statements with equal keys.
-  private func batches<Key: Equatable>(by key: (MigrationStatement) -> Key) -> [[Int]] {
-    statements.indices.reduce(into: []) { all, index in
-      if index == 0 || key(statements[index - 1]) != key(statements[index]) { all.append([]) }
-      all[all.count - 1].append(index)
+  /// Runs each statement by itself in one region, to see which of them change a row.
+  init(probing slice: MigrationSlice, _ design: AuditDesign) {
+    way = .logged
+    topology = design.template.topology
+    sql = RolloutSQL(slice, design.options, through: nil)
+    for own in sql.groups(by: \.offset) {
+      add(Transaction(region: 0, statements: own), sql.transaction(own))
     }
   }
 
-  /// DDL runs in each region. Changes of rows run in one, and replicate.
-  private func lockstep(changingRowsIn changer: Int) -> [Step] {
-    batches { [$0.transaction, $0.changesRows ? 1 : 0] }.flatMap { batch -> [Step] in
-      statements[batch[0]].changesRows
-        ? [.run(region: changer, statements: batch), .drain]
-        : [.run(region: 0, statements: batch)] + (way == .writerFirst ? [.drain] : []) + [
-          .run(region: 1, statements: batch)
-        ]
-    }
-  }
-
-  /// How far a region is before a step: 0 if it has not begun the migration, 1 if it is within it, and 2 if it has finished.
-  func progress(of region: Int, before step: Int) -> Int {
-    let own: [Int] = steps.indices.filter {
-      steps[$0].region == (way == .logged || way == .replicated ? 0 : region)
-    }
-    return own.allSatisfy { $0 < step } ? 2 : own.contains { $0 < step } ? 1 : 0
-  }
-
-  /// The moments at which to test a write: between any two steps, either delivered at once or held past a step of the other region.
-  func moments(of write: MigrationWrite) -> [Moment] {
-    var (writers, isDeployed): ([Int], Bool) = ([0, 1], false)
-    var (all, seen): ([Moment], Set<[Int?]>) = ([], [])
-    var changes: Int = 0
-    for step in 0...steps.count {
-      let drain: Int? = steps[step...].firstIndex(where: \.isDrain)
-      let coming: [Int] = (step..<(drain ?? steps.count)).filter { steps[$0].region != nil }
-      // Without a write, the change in flight is the migration's own.
-      let origins: [Int] =
-        !write.experiment.transactions.isEmpty
-        ? writers : changesRows(at: step) ? [steps[step].region ?? 0] : []
-      for region in origins
-      where !write.isNew
-        || (isDeployed || write.isRequired) && progress(of: region, before: step) == 2
-      {
-        let holds: [Int?] =
-          [coming.isEmpty ? drain : nil]
-          + coming.filter { way == .logged ? $0 == step : steps[$0].region != region }
-        // It does not matter where a write began if both regions have it before the first step.
-        all += holds.filter {
-          seen.insert([changes, changes == 0 && $0 == nil ? 0 : region, $0]).inserted
-        }.map {
-          Moment(region: region, step: step, heldThrough: $0)
-        }
-      }
-      switch step < steps.count ? steps[step] : .drain {
-      case .allow(let regions): writers = regions
-      case .deploy: isDeployed = true
-      case .run, .resend, .refresh: changes += 1
-      case .drain: break
+  /// The migration as its tool runs it.
+  private mutating func addFile() {
+    stages.append(Stage(kind: .deploy, steps: []))
+    let transactions = sql.groups(by: \.transaction).map { ($0, sql.transaction($0)) }
+    for region in way == .logged ? [0] : regions {
+      for (own, text) in transactions {
+        add(Transaction(region: region, statements: own, isReplicated: way == .logged), text)
       }
     }
-    return write.experiment.transactions.isEmpty
-      ? [Moment(region: 0, step: 0, heldThrough: nil)] + all.filter { $0.heldThrough != nil } : all
+    add(.instruct, Self.marking)
+    add(.instruct, Self.deploying)
   }
 
-  func changesRows(at step: Int) -> Bool {
-    guard step < steps.count, case .run(_, let own, _) = steps[step] else { return false }
-    return own.contains { statements[$0].changesRows }
+  private mutating func addProcedure() {
+    let writers = way.pausesWrites ? [] : way == .writerLast || way == .writerFirst ? [0] : regions
+    let restrictsWriters = writers != regions && !schema.guarded.isEmpty
+    if restrictsWriters {
+      let tables = schema.guarded.map { schema.before.tables[$0].name }.joined(separator: ", ")
+      add(
+        .allow(writers),
+        writers.isEmpty
+          ? "Pause writes to \(tables) in every region."
+          : "Send all writes to \(tables) to region \(topology.regions[0]).")
+      drain(regions)
+    }
+    for batch in sql.groups(by: \.batch) {
+      if batch.contains(where: \.changesRows) {
+        changeRows(batch, sql.transaction(batch))
+      } else {
+        define(batch)
+      }
+    }
+    if way == .resent, let updates = sql.resending { changeRows([], updates) }
+    add(.instruct, Self.marking)
+    add(.deploy, Self.deploying)
+    if restrictsWriters { add(.allow(regions), "Let every region write again.") }
   }
 
-  /// The SQL of a transaction.
-  package func sql(of positions: [Int], isReplicated: Bool) -> String {
-    positions.map { position in
-      let sql: String = statements[position].sql
-      guard isReplicated, !statements[position].changesRows else { return sql + ";\n" }
-      let quote: String =
-        (0...).lazy.map { $0 == 0 ? "$ddl$" : "$ddl\($0)$" }.first { !sql.contains($0) } ?? ""
-      return
-        "SELECT pglogical.replicate_ddl_command(\(quote)\n  SET LOCAL search_path = public;\n  \(sql);\n\(quote));\n"
-    }.joined()
+  /// Rows change in one region, and replicate.
+  private mutating func changeRows(_ batch: [MigrationStatement], _ text: [String]) {
+    add(Transaction(region: 0, statements: batch), text)
+    drain([0])
+  }
+
+  /// A new table joins the links while it is empty, so that it needs no copy.
+  private mutating func define(_ batch: [MigrationStatement]) {
+    let isReplicated =
+      way == .replicated && batch.contains { $0.definition != nil }
+      && !batch.contains(where: \.isConcurrent)
+    let (text, newTables) = sql.publishing(batch, isReplicated: isReplicated)
+    for region in isReplicated ? [0] : way == .writerLast ? regions.dropFirst() + [0] : regions {
+      add(Transaction(region: region, statements: batch, isReplicated: isReplicated), text)
+      if region == 0, isReplicated || way == .writerFirst { drain([0]) }
+    }
+    for region in regions {
+      guard let own = sql.interleaving(after: batch, in: region, of: topology.count) else { break }
+      add(Transaction(region: region, statements: []), own, "Give the region its own keys.")
+    }
+    guard !newTables.isEmpty else { return }
+    let links = topology.ids.flatMap { to in
+      topology.ids.filter { $0 != to }.map { ReplicationLink(from: $0, to: to) }
+    }
+    stages.append(
+      Stage(kind: .refresh, steps: links.map { commands.refreshing($0, tables: newTables) }))
+  }
+
+  // MARK: Steps
+
+  package static let marking: String =
+    "Mark it as applied: in each region, or in one if the tool's table replicates."
+  private static let deploying: String = "Deploy the code that needs the migration."
+
+  private var commands: LinkCommands { LinkCommands(.postgreSQL, topology) }
+
+  private mutating func add(_ kind: Stage.Kind, _ text: String) {
+    stages.append(Stage(kind: kind, steps: [ProcedureStep(text)]))
+  }
+
+  private mutating func add(_ transaction: Transaction, _ sql: [String], _ text: String? = nil) {
+    let fallback =
+      transaction.statements.isEmpty ? "Send its values to the other regions." : "Run the SQL."
+    let step = ProcedureStep(
+      text ?? fallback, in: topology.regions[transaction.region], sql, action: .transaction)
+    stages.append(Stage(kind: .run(transaction), steps: sql.isEmpty ? [] : [step]))
+  }
+
+  private mutating func drain(_ origins: [Int]) {
+    stages.append(Stage(kind: .drain, steps: origins.map { commands.draining(Region.ID($0)) }))
+  }
+
+  /// Whether a stage waits for the changes of a region.
+  func drains(_ region: Int, at stage: Int) -> Bool {
+    stages[stage].isDrain && stages[stage].steps.contains { $0.region == topology.regions[region] }
   }
 }

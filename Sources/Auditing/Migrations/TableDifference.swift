@@ -1,70 +1,97 @@
-// Generates writes to one state of a table: ordinary ones, and those that its other state would reject.
+// Generates writes to one state of a table: the ordinary ones, with a value in each column that changes.
 
 import Histories
 import Relational
+import SQLSchema
+import SQLSyntax
 import SQLTypes
 import Simulation
 import Support
 
 /// A table, seen from its state before or after a migration.
 struct TableDifference {
-  private let empty: Fixture
-  private let index: Int
-  private let own: AuditTable
-  /// The table in the other state, and that state's tables.
-  private let other: AuditTable?
-  private let otherTables: [AuditTable]
+  let schema: MigratedSchema
+  let isNew: Bool
+  let empty: Fixture
+  let index: Int
+  let own: AuditTable
+  /// The table in the other state, and that state without rows.
+  let other: AuditTable?
+  let otherState: Fixture
+  /// The columns whose values `USING` computes anew.
+  let conversions: [(column: Int, value: Syntax.Expression)]
+  private(set) var changedColumns: [Int] = []
 
-  init(_ empty: Fixture, _ index: Int, against other: Int?, in schema: AuditSchema) {
-    (self.empty, self.index, own) = (empty, index, empty.schema.tables[index])
-    (self.other, otherTables) = (other.map { schema.tables[$0] }, schema.tables)
+  /// The table must exist in the state that `isNew` chooses.
+  init(
+    of table: MigratedSchema.Table, in schema: MigratedSchema, isNew: Bool, _ empty: Fixture,
+    other state: Fixture
+  ) {
+    self.schema = schema
+    self.isNew = isNew
+    self.empty = empty
+    index = (isNew ? table.after : table.before) ?? 0
+    own = empty.schema.tables[index]
+    other = (isNew ? table.before : table.after).map { state.schema.tables[$0] }
+    otherState = state
+    conversions = isNew ? [] : schema.conversions(of: table)
+    changedColumns = own.types.indices.filter { !own.columns[$0].isGenerated && isChanged($0) }
   }
 
   // MARK: What differs
 
-  private func counterpart(_ column: Int) -> Int? {
+  func counterpart(_ column: Int) -> Int? {
     other?.declared.column(own.columns[column].name)
   }
 
   /// Returns the other state's columns as this one's, or nil if one is missing.
-  private func columns(_ others: [Int]) -> [Int]? {
+  func columns(_ others: [Int]) -> [Int]? {
     let found: [Int] = others.compactMap {
       other.flatMap { [column = $0] in own.declared.column($0.columns[column].name) }
     }
     return found.count == others.count ? found : nil
   }
 
-  private var changedColumns: [Int] {
-    own.types.indices.filter { column in
-      guard let other, let twin = counterpart(column) else { return true }
-      return other.types[twin] != own.types[column]
-        || other.columns[twin].isNotNull != own.columns[column].isNotNull
-    }.filter { !own.columns[$0].isGenerated }
+  private func isChanged(_ column: Int) -> Bool {
+    guard let other, let twin = counterpart(column) else { return true }
+    return other.types[twin] != own.types[column]
+      || other.columns[twin].isNotNull != own.columns[column].isNotNull
+      || other.declared.columns[twin].range != own.declared.columns[column].range
+      || conversions.contains { $0.column == column }
   }
 
-  private var missingChecks: [Clause] {
+  var missingChecks: [Clause] {
     other?.checks.filter {
       !own.checks.contains($0) && columns(other?.columns(in: $0.outline) ?? []) != nil
     } ?? []
   }
 
-  private var missingForeignKeys: [(columns: [Int], parent: String, parentColumns: [String])] {
+  /// A parent that this state lacks has the position -1.
+  var missingForeignKeys: [SQLTable.ForeignKey] {
     (other?.foreignKeys ?? []).compactMap { key in
-      let parent: AuditTable = otherTables[key.parent]
-      guard let own = columns(key.columns),
-        !self.own.foreignKeys.contains(where: {
-          $0.columns == own && empty.schema.tables[$0.parent].name == parent.name
-        })
+      guard let columns = columns(key.columns) else { return nil }
+      let theirs = otherState.schema.tables[key.parent]
+      let parent = empty.schema.tables.firstIndex { $0.declared.offset == theirs.declared.offset }
+      let targets = key.parentColumns.compactMap { column in
+        parent.flatMap { theirs.origin(of: column, in: empty.schema.tables[$0]) }
+      }
+      guard !own.foreignKeys.contains(where: { $0.columns == columns && $0.parent == parent })
       else { return nil }
-      return (own, parent.name, key.parentColumns.map { parent.columns[$0].name })
+      var missing = SQLTable.ForeignKey(
+        parent: targets.count == columns.count ? parent ?? -1 : -1, onDelete: key.onDelete)
+      (missing.columns, missing.parentColumns) = (columns, targets)
+      return missing
     }
   }
 
   // MARK: Rows
 
   /// A row with a value in each column that changes. If possible, both states accept it.
-  private func request(_ number: Int, where conditions: [Clause] = []) -> RowRequest {
-    var request: RowRequest = RowRequest(table: index, number: number, filled: Set(changedColumns))
+  func request(_ number: Int, where conditions: [Clause] = [], filling names: [String] = [])
+    -> RowRequest
+  {
+    var request: RowRequest = RowRequest(
+      table: index, number: number, filled: Set(changedColumns + own.columns(named: names)))
     for column in changedColumns where !own.isReference(column) {
       guard let other, let twin = counterpart(column),
         other.types[twin].kind != own.types[column].kind
@@ -74,27 +101,13 @@ struct TableDifference {
     }
     for condition in conditions + missingChecks {
       var stricter: RowRequest = request
+      for column in own.columns(in: condition.outline) { stricter.fixed[column] = nil }
       stricter.conditions.append(condition)
       stricter.filled.formUnion(own.columns(in: condition.outline))
       if (try? empty.solver.row(stricter)) != nil { request = stricter }
     }
     return (try? empty.solver.row(request)) == nil
       ? RowRequest(table: index, number: number) : request
-  }
-
-  /// Stores the parents that the other state's foreign keys would need.
-  private func storeFutureParents(of row: SampleRow, in fixture: inout Fixture) throws(Untestable) {
-    for key in missingForeignKeys {
-      guard let parent = fixture.schema.table(named: key.parent),
-        key.columns.allSatisfy({ row[$0]?.isNull == false })
-      else { continue }
-      let targets: [Int] = key.parentColumns.compactMap(
-        fixture.schema.tables[parent].declared.column)
-      let fixed: SampleRow = SampleRow(zip(targets, key.columns.compactMap { row[$0] })) {
-        first, _ in first
-      }
-      try fixture.storeParent(with: fixed, in: parent)
-    }
   }
 
   // MARK: Writes
@@ -105,136 +118,94 @@ struct TableDifference {
       (request: RowRequest) throws(Untestable) -> Experiment in
       var fixture: Fixture = empty
       let row: SampleRow = try fixture.prepare(request)
-      try storeFutureParents(of: row, in: &fixture)
       return try fixture.plan(own.insertion(of: row), on: index)
     }
   }
 
   /// A stored row without a write, and then its update and its delete if the schema allows them.
-  func changes(where conditions: [Clause] = []) throws(Untestable) -> (
-    stored: Experiment, update: Experiment?, delete: Experiment?
-  ) {
+  func changes(where conditions: [Clause] = [], filling names: [String] = []) throws(Untestable)
+    -> (
+      stored: Experiment, update: Experiment?, delete: Experiment?
+    )
+  {
     var fixture: Fixture = empty
-    let row: SampleRow = try fixture.store(request(2, where: conditions))
-    try storeFutureParents(of: row, in: &fixture)
+    let row: SampleRow = try fixture.store(request(2, where: conditions, filling: names))
     try fixture.attempt([])
     let (stored, delete): (Experiment, Experiment?) = (
       try fixture.plan(on: index), try? fixture.plan(own.deletion(of: row), on: index)
     )
-    // An update that both states accept can commit at every moment.
-    let avoided: [Int] = changedColumns + own.columns(in: missingChecks.outline)
-    guard let (column, values) = fixture.change(of: row, in: index, avoiding: avoided) else {
-      return (stored, nil, delete)
-    }
-    try fixture.storeParents(of: row.setting(column, to: values[0]), in: index)
-    return (
-      stored, try? fixture.plan(own.update(of: row, column, to: values[0].literal), on: index),
-      delete
-    )
+    let sql = update(of: row, in: &fixture)
+    return (stored, sql.flatMap { try? fixture.plan($0, on: index) }, delete)
   }
 
-  /// Inserts that this state accepts and the other may not. Each failure is a constraint for which none was found.
-  func rejectedInserts() -> [Result<Experiment, Untestable>] {
-    guard let other else { return [] }
-    func insert(_ subject: String, _ body: (inout Fixture) throws -> SampleRow) -> Result<
-      Experiment, Untestable
-    > {
-      var fixture: Fixture = empty
-      guard let row = try? body(&fixture),
-        let plan = try? fixture.plan(own.insertion(of: row), on: index)
-      else {
-        return .failure(Untestable("no write was found that violates \(subject)"))
+  /// An update that both states accept can commit at every moment.
+  func update(of row: SampleRow, in fixture: inout Fixture) -> String? {
+    let avoided =
+      changedColumns + own.columns(in: missingChecks.outline)
+      + rejectingExpressions.flatMap { own.columns(in: $0.outline) }
+      + missingForeignKeys.flatMap(\.columns)
+      + (other?.distinctColumns ?? []).flatMap { columns($0) ?? [] }
+    guard let (column, values) = fixture.change(of: row, in: index, avoiding: avoided),
+      (try? fixture.storeParents(of: row.setting(column, to: values[0]), in: index)) != nil
+    else { return nil }
+    return own.update(of: row, column, to: values[0].literal)
+  }
+
+  /// Deletes of a row's parent: for each kind of cascade, and for each foreign key that the migration adds.
+  func parentDeletes() -> [Experiment] {
+    let future = empty.futureKeys[index] ?? []
+    return (own.foreignKeys.filter(\.cascades).grouped(by: \.onDelete).map { $0[0] } + future)
+      .compactMap { key in
+        var fixture = empty
+        guard
+          let row = try? fixture.store(
+            request(2, filling: key.columns.map { own.columns[$0].name }))
+        else { return nil }
+        return try? fixture.plan(fixture.deletion(ofParent: key, of: row), on: key.parent)
       }
-      return .success(plan)
+  }
+
+  func insertionWithGeneratedKey(_ request: RowRequest, in fixture: inout Fixture)
+    throws(Untestable) -> String
+  {
+    let row = try fixture.prepare(request)
+    return own.insertion(of: row.filter { !own.keySource.generated.contains($0.key) })
+  }
+
+  /// Two inserts that draw their keys in different regions.
+  func rivalInserts() -> Experiment? {
+    var fixture = empty
+    let inserts = [3, 4].compactMap {
+      try? insertionWithGeneratedKey(RowRequest(table: index, number: $0), in: &fixture)
     }
-    var all: [Result<Experiment, Untestable>] = []
-    for column in changedColumns {
-      guard let twin = counterpart(column) else { continue }
-      let nulls: [Datum] =
-        other.columns[twin].isNotNull && !own.columns[column].isNotNull ? [.null] : []
-      let limits: [Datum] = own.types[column].extremes(against: other.types[twin])
-      // The column's own CHECK constraints can reject the extremes, and still allow a value that does not fit.
-      let allowed: [Datum] = empty.solver.candidates(
-        column, of: index, for: own.checks.outline, number: 3
-      )
-      .filter { !limits.isEmpty && other.types[twin].accepting($0) == nil }
-      // The other type may accept a value, and round it.
-      let precise: [Datum] =
-        own.types[column] == other.types[twin]
-        ? []
-        : ["0.123456789", "2003-01-02 03:04:05.678912", "03:04:05.678912"].compactMap {
-          own.types[column].accepting(.text($0))
-        }
-      for values in [nulls, limits + allowed, precise] {
-        let inserts = values.lazy.map { value in
-          insert("") { try $0.prepare(RowRequest(table: index, number: 3, fixed: [column: value])) }
-        }
-        all += inserts.first { (try? $0.get()) != nil }.map { [$0] } ?? []
-      }
-    }
-    all += missingChecks.map { check in
-      insert("CHECK (\(check.text))") {
-        try $0.prepare(
-          RowRequest(
-            table: index, number: 3, filled: Set(own.columns(in: check.outline)),
-            conditions: [check.negated]))
-      }
-    }
-    all += missingForeignKeys.filter { !$0.columns.allSatisfy(own.isReference) }.map { key in
-      insert("the foreign key to \(key.parent)") {
-        try $0.prepare(RowRequest(table: index, number: 7, filled: Set(key.columns)))
-      }
-    }
-    let predicates: [Clause?] =
-      (other.hasPrimaryKey ? [nil] : []) + other.uniques.map { $0.predicate.map(other.clause) }
-      + other.exclusions.map(\.predicate)
-    for (others, predicate) in zip(other.distinctColumns, predicates) {
-      guard let columns = columns(others) else { continue }
-      let duplicate: Result<Experiment, Untestable> = insert("UNIQUE (\(own.names(columns)))") {
-        fixture in
-        var request: RowRequest = RowRequest(
-          table: index, number: 2, filled: Set(columns), conditions: [predicate].compactMap(\.self))
-        request.fixed = try fixture.store(request).only(columns)
-        request.number = 3
-        return try fixture.prepare(request)
-      }
-      if (try? duplicate.get()) != nil
-        || !own.distinctColumns.contains(where: { Set($0).isSubset(of: columns) })
-      {
-        all.append(duplicate)
-      }
-    }
-    return all
+    return inserts.count == 2 ? try? fixture.plan(inserts[0], inserts[1], on: index) : nil
   }
 }
 
-extension SQLType {
-  /// Values of this type that another type is likely to reject or to change.
-  fileprivate func extremes(against other: SQLType) -> [Datum] {
-    guard self != other else { return [] }
-    var values: [Datum] = []
-    if case .enumeration(_, let labels) = kind {
-      values = labels.map(Datum.text)
-    } else if let element {
-      values = element.extremes(against: other.element ?? other).map { value in
-        if case .text(let text) = value {
-          .text("{\(Escape.json(text))}")
-        } else {
-          .text("{\(value.literal)}")
-        }
-      }
-    } else if kind.isString {
-      values = [
-        .text(String(repeating: "x", count: (other.kind.isString ? other.precision ?? 0 : 0) + 1))
-      ]
-    } else if ["INT", "NUMERIC"].contains(sampleType) {
-      let digits: Int = precision.map { $0 - scale } ?? 25
-      let nines: String = String(repeating: "9", count: max(1, digits))
-      values =
-        [Int64(Int16.max), Int64(Int32.max), .max].flatMap { [.integer($0), .integer(-$0)] } + [
-          .text(nines), .text("-" + nines), .real(0.5),
-        ]
+extension MigratedSchema {
+  /// Both states without rows. An old row also gets the parents that the migration's foreign keys need.
+  func fixtures() throws -> (old: Fixture, new: Fixture) {
+    var old = try Fixture(before)
+    let new = try Fixture(after)
+    for table in tables where table.before != nil {
+      let difference = TableDifference(of: table, in: self, isNew: false, old, other: new)
+      old.futureKeys[difference.index] = difference.missingForeignKeys.filter { $0.parent >= 0 }
     }
-    return values.compactMap(accepting).filter { other.accepting($0) == nil }
+    return (old, new)
+  }
+}
+
+extension SQLTable.ForeignKey {
+  /// Whether a delete of the parent writes to the child.
+  var cascades: Bool { onDelete != "NO ACTION" && onDelete != "RESTRICT" }
+}
+
+extension Fixture {
+  func deletion(ofParent key: SQLTable.ForeignKey, of row: SampleRow) -> String {
+    let parent = schema.tables[key.parent]
+    let terms = zip(key.parentColumns, key.columns).map {
+      parent.condition($0, is: row[$1] ?? .null)
+    }
+    return "DELETE FROM \(parent.sqlName) WHERE \(terms.joined(separator: " AND "))"
   }
 }

@@ -17,6 +17,8 @@ public struct AuditPlan: Sendable {
   public var ddl: String = ""
   /// How the application must write.
   public var assumptions: AuditAssumptions = AuditAssumptions()
+  /// How the team rolls out migrations. Nil if the plan does not say.
+  public var rollout: MigrationRollout?
   /// The comment for an entry, by its key and its value.
   var reasons: [[String]: String] = [:]
   /// Lines of comment above a key.
@@ -50,6 +52,8 @@ public struct AuditPlan: Sendable {
       }
       (presets, settings) = (list("presets"), list("set"))
       for (key, path) in AuditAssumptions.lists { assumptions[keyPath: path] = list(key) }
+      let stated = options.choice("rollout", default: MigrationRollout.regionByRegion, "")
+      rollout = options.has("rollout") ? stated : nil
       if let setting = options.setting("ddl", "text", ""), !setting.isNull {
         if case .scalar(let text, _) = setting.content {
           ddl = text
@@ -82,6 +86,7 @@ public struct AuditPlan: Sendable {
       source.append(String(repeating: "\n", count: origin.line - 1) + ddl, from: origin.path)
     }
     if options.presets.isEmpty { options.presets = presets }
+    options.rollout = options.rollout ?? rollout
     options.settings = (settings + options.settings).distinct
     for (_, path) in AuditAssumptions.lists {
       options.assumptions[keyPath: path] =
@@ -108,6 +113,7 @@ public struct AuditPlan: Sendable {
     var lines: [String] =
       comment("version").dropFirst() + ["version: \(routes.isEmpty ? 1 : Self.version)"]
     lines += list("presets", presets) + list("set", settings)
+    lines += rollout.map { ["", "rollout: \($0.rawValue)"] } ?? []
     lines += comment("ddl") + ["ddl: \(ddl.isEmpty ? "\"\"" : YAMLText.block(ddl, indent: 2))"]
     lines += routes + (remarks["anywhere"] == nil ? [] : comment("anywhere")) + others
     return lines.joined(separator: "\n") + "\n"

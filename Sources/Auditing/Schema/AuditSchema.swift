@@ -80,12 +80,27 @@ package final class AuditSchema: Sendable {
   package var tableNames: [String] { tables.map(\.name) }
   var runnable: RunnableSchema? { if case .postgreSQL(let schema) = engine { schema } else { nil } }
 
-  package init(_ source: SchemaSource, reading: Reading = .detected) throws(AuditError) {
-    let dialect: SQLDialect = Self.dialect(of: source, reading)
+  package convenience init(_ source: SchemaSource, reading: Reading = .detected) throws(AuditError)
+  {
+    try self.init(source, Self.dialect(of: source, reading), declared: nil)
+    guard !tables.isEmpty else { throw source.error(SQLError("the schema creates no table")) }
+  }
+
+  /// The schema after a migration, which may have dropped every table.
+  convenience init(migrated declared: DeclaredSchema) throws(AuditError) {
+    try self.init(
+      SchemaSource(text: String(decoding: declared.source, as: UTF8.self)), .postgres,
+      declared: declared)
+  }
+
+  private init(_ source: SchemaSource, _ dialect: SQLDialect, declared: DeclaredSchema?)
+    throws(AuditError)
+  {
     (self.source, self.dialect) = (source, dialect)
     var losses: [(line: Int, column: Int, loss: RunnableSchema.Loss)] = []
     do {
-      let original: DeclaredSchema = try DeclaredSchema(Array(source.text.utf8), dialect: dialect)
+      let original: DeclaredSchema =
+        try declared ?? DeclaredSchema(Array(source.text.utf8), dialect: dialect)
       self.original = original
       var lines: SourceLines = SourceLines(original.source)
       if dialect == .postgres {
@@ -119,7 +134,6 @@ package final class AuditSchema: Sendable {
       throw source.error(
         (error as? UserDatabase.Failure)?.error ?? SQLError(error, in: source.text))
     }
-    guard !tables.isEmpty else { throw source.error(SQLError("the schema creates no table")) }
     let positions: [String: Int] = Dictionary(
       tables.enumerated().map { (dialect.fold($1.name), $0) }
     ) { first, _ in first }

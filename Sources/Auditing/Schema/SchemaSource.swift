@@ -27,6 +27,8 @@ public struct SchemaSource: Sendable {
   package private(set) var isOneFile: Bool = true
   /// Whether the text was read from a database file of SQLite.
   private(set) var isSQLiteDatabase: Bool = false
+  /// The paths that were read without their rows.
+  private var abridged: [String] = []
 
   /// - Parameters:
   ///   - text: DDL for PostgreSQL, MySQL or SQLite.
@@ -38,6 +40,7 @@ public struct SchemaSource: Sendable {
   public init(paths: [String]) throws(AuditError) { try self.init(paths: paths, skipsRows: true) }
 
   package init(paths: [String], skipsRows: Bool) throws(AuditError) {
+    abridged = skipsRows ? paths : []
     for path in paths {
       do { try SQLFile.refuseArchive(folder: path) } catch { throw AuditError(error, in: path) }
       let migrations: [String]? = Self.migrations(in: path)
@@ -53,6 +56,11 @@ public struct SchemaSource: Sendable {
         } catch { throw AuditError(error, in: file) }
       }
     }
+  }
+
+  /// A migration needs its `INSERT` statements.
+  func withRows() throws(AuditError) -> SchemaSource {
+    abridged.isEmpty ? self : try SchemaSource(paths: abridged, skipsRows: false)
   }
 
   package mutating func append(_ more: String, from path: String) {

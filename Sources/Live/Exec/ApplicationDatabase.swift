@@ -142,18 +142,6 @@ struct ApplicationDatabase: Sendable {
 }
 
 extension PostgresCluster {
-  /// The quoted name of the program's table that an order names.
-  func table(of order: LinkOrder) throws -> String {
-    let name = (order.table ?? "").quotedLiteral
-    let found = try control(order.link.to).value(
-      """
-      SELECT format('%I.%I', schemaname, tablename) FROM pg_tables
-      WHERE tableowner = '\(UserRole.name)' AND schemaname || '.' || tablename IN (\(name), 'public.' || \(name))
-      """)
-    guard let found else { throw LiveError.failed("there is no table \(name)") }
-    return found
-  }
-
   /// Removes this run's passwords from a text, even if a message has cut one short, and any literal after PASSWORD.
   func redacted(_ text: String) -> String {
     let starts = [password, userPassword].map { String($0.prefix(8)) }

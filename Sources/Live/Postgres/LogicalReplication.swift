@@ -17,7 +17,7 @@ final class LogicalReplication: LiveSystem {
   private let subscriptions: Mutex<Set<ReplicationLink>> = Mutex([])
   /// For each region, when its failed workers are next restarted.
   private let restarts: Mutex<[Region.ID: Deadline]> = Mutex([:])
-  private let operations: LinkOperator
+  let operations: LinkOperator
   private let hasOperations: Bool
 
   init(_ testbed: Testbed, _ programs: Programs) throws {
@@ -75,11 +75,8 @@ final class LogicalReplication: LiveSystem {
 
   func obey(_ command: Command, in region: Region.ID) throws {
     guard case .removeMember = command else { throw LiveError.failed("\(name) has no promotion") }
-    let own: [ReplicationLink] = links(among: topology.ids).filter {
-      $0.from == region || $0.to == region
-    }
-    subscriptions.withLock { $0.subtract(own) }
-    try operations.drop(own)
+    subscriptions.withLock { $0.subtract(operations.commands.links(of: region)) }
+    try operations.send(operations.commands.removing(region))
   }
 
   func tend(_ region: Region.ID) {
@@ -105,7 +102,8 @@ final class LogicalReplication: LiveSystem {
     let controls = try topology.ids.map(cluster.control)
     for (region, control) in zip(topology.ids, controls) { try publish(region, on: control) }
     let members: [Region.ID] = cluster.testbed.plan.members
-    for link in links(among: members) { try operations.subscribe(link, copiesData: false) }
+    try operations.send(
+      links(among: members).map { operations.commands.subscribing($0, copiesData: false) })
     subscriptions.withLock { $0 = Set(links(among: members)) }
     // pglogical creates its replication slots in the background, and misses what is written before.
     try Deadline().require("the subscriptions to start") {
@@ -148,15 +146,20 @@ final class LogicalReplication: LiveSystem {
         (name: $0, layout: $1)
       }
     guard isPglogical else {
-      // A table that DDL creates is published at once, as with FOR ALL TABLES.
-      let schemas: [String] = try control.run(
-        "SELECT quote_ident(nspname) FROM pg_namespace WHERE nspname = 'public' OR nspowner = '\(UserRole.name)'::regrole"
-      ).map { $0[0] ?? "" }
-      try control.run(
-        "CREATE PUBLICATION everything FOR TABLE "
-          + (hasOperations
-            ? "\(PostgresSession.markers), TABLES IN SCHEMA " + schemas.joined(separator: ", ")
-            : tables.map(\.name).joined(separator: ", ")))
+      var objects = "TABLE " + tables.map(\.name).joined(separator: ", ")
+      if cluster.schema?.database.listedPublication != nil {
+        objects =
+          "TABLE "
+          + tables.map(\.name).filter(PostgresSession.replicatedTables.contains).joined(
+            separator: ", ")
+      } else if hasOperations {
+        // The tool's other tables would fail a copy.
+        for name in PostgresSession.replicatedTables where name != PostgresSession.markers {
+          try control.run("ALTER TABLE IF EXISTS \(name) SET UNLOGGED")
+        }
+        objects = "ALL TABLES"
+      }
+      try control.run("CREATE PUBLICATION \(LinkOperator.publication) FOR \(objects)")
       return
     }
     let address = cluster.address(port: cluster.port(of: region), application: "pglogical")
@@ -246,10 +249,8 @@ final class LogicalReplication: LiveSystem {
 
   /// The condition that a link has no unfinished copy.
   private func isCopied(_ link: ReplicationLink) -> String {
-    isPglogical
-      ? "NOT EXISTS (SELECT FROM pglogical.local_sync_status JOIN pglogical.subscription ON sub_id = sync_subid "
-        + "WHERE sub_name = '\(link.subscription)' AND sync_status NOT IN ('r', 'y'))"
-      : "NOT EXISTS (SELECT FROM pg_subscription_rel JOIN pg_subscription s ON s.oid = srsubid "
-        + "WHERE subname = '\(link.subscription)' AND srsubstate NOT IN ('r', 's'))"
+    "NOT "
+      + operations.commands.isCopying(link).replacingOccurrences(
+        of: operations.commands.subscription(link), with: link.subscription)
   }
 }

@@ -25,7 +25,7 @@ final class PostgresCluster: Sendable {
   /// Other users of the machine can reach the ports.
   let password = UUID().uuidString
   let userPassword: String = UUID().uuidString
-  private let calls = CallResults()
+  let calls = CallResults()
   /// The journals of servers whose data was destroyed.
   private let savedJournals = Mutex<[Journal]>([])
 
@@ -200,6 +200,9 @@ final class PostgresCluster: Sendable {
     try connection.run(
       PostgresSession.tables(for: testbed.scenario) + UserRole.creation(password: userPassword))
     try connection.run("SET search_path = pg_catalog")
+    for role in testbed.plan.grantees {
+      _ = try connection.rejection(of: "CREATE ROLE \(role.quotedName)")
+    }
     try schema?.create(
       in: region, hasRows: testbed.plan.members.contains(region), control: connection,
       preparing: region == testbed.firstPrimary ? testbed.prediction.sql : nil

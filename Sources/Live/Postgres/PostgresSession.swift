@@ -14,11 +14,18 @@ final class CallResults: Sendable {
   }
 
   private let results = Mutex<[Int64: Result]>([:])
+  private let failures: Mutex<[Int: String]> = Mutex([:])
 
   /// By the call's number.
   var all: [Int64: Result] { results.withLock { $0 } }
 
-  func set(_ result: Result, of call: Call) { results.withLock { $0[call.number] = result } }
+  func set(_ result: Result, of call: Call) {
+    results.withLock { $0[call.number] = result }
+    if case .failed(let reason, _) = result { failures.withLock { $0[call.transaction] = reason } }
+  }
+
+  /// The last error of one of the workload's transactions.
+  func failure(ofTransaction index: Int) -> String? { failures.withLock { $0[index] } }
 }
 
 /// Used by one thread at a time.

@@ -43,7 +43,7 @@ enum UserRole {
     CREATE EVENT TRIGGER splitbrain_check_ddl ON ddl_command_end EXECUTE FUNCTION splitbrain.check_ddl();
     REVOKE EXECUTE ON ALL FUNCTIONS IN SCHEMA pglogical FROM PUBLIC;
     GRANT USAGE ON SCHEMA pglogical TO \(name);
-    \(isReplicated ? "GRANT EXECUTE ON FUNCTION pglogical.replicate_ddl_command(text, text[]) TO \(name);" : "")
+    \(isReplicated ? "GRANT EXECUTE ON FUNCTION pglogical.replicate_ddl_command, pglogical.replication_set_add_table, pglogical.replication_set_remove_table TO \(name);" : "")
     """
   }
 

@@ -40,12 +40,6 @@ extension AuditReport {
         ("isKnown", .bool(gap.isKnown)),
       ])
     }
-    let ledger: [JSON] = audit.ledger.entries.map { entry in
-      .object([
-        ("input", .string(entry.input.rawValue)), ("fate", .string(entry.fate.rawValue)),
-        ("reason", .string(entry.reason)), ("count", .count(entry.count)),
-      ])
-    }
     let warnings: [JSON] = audit.warnings.map { warning in
       .object([
         ("rule", .string(warning.rule)), ("presets", .strings(warning.presets)),
@@ -82,7 +76,7 @@ extension AuditReport {
         ("log", audit.coverage.map(json(of:)) ?? .null), ("transactionTypes", .array(types)),
         ("pairs", .array(audit.pairs.map(json(of:)))),
         ("findings", .array(audit.findings.map(json(of:)))),
-        ("gaps", .array(gaps)), ("ledger", .array(ledger)), ("warnings", .array(warnings)),
+        ("gaps", .array(gaps)), ("ledger", audit.ledger.json), ("warnings", .array(warnings)),
         ("omissions", .array(omissions)),
         ("complaints", .strings(audit.complaints)),
       ])
@@ -156,7 +150,24 @@ extension AuditReport {
   }
 }
 
+extension AuditLedger {
+  var json: JSON {
+    .array(
+      entries.map {
+        .object([
+          ("input", .string($0.input.rawValue)), ("fate", .string($0.fate.rawValue)),
+          ("reason", .string($0.reason)), ("count", .count($0.count)),
+        ])
+      })
+  }
+}
+
 extension ResultSchema {
+  static let auditLedger: SchemaShape = .list(
+    .object([
+      "input": .words(AuditLedger.Input.allCases.map(\.rawValue)),
+      "fate": .words(AuditLedger.Fate.allCases.map(\.rawValue)), "reason": .text, "count": .whole,
+    ]))
   static let auditOutcome: SchemaShape = .words(AuditOutcome.allCases.map(\.rawValue))
   private static let auditVerdict: SchemaShape = .words(Audit.Verdict.allCases.map(\.rawValue))
   private static let auditStatus: SchemaShape = .told(
@@ -275,12 +286,7 @@ extension ResultSchema {
         ]))),
     "ledger": .told(
       "What has become of each line of the log, statement of the schema, option of the presets and case of the tests.",
-      .list(
-        .object([
-          "input": .words(AuditLedger.Input.allCases.map(\.rawValue)),
-          "fate": .words(AuditLedger.Fate.allCases.map(\.rawValue)), "reason": .text,
-          "count": .whole,
-        ]))),
+      auditLedger),
     "warnings": .list(
       .object(["rule": .text, "presets": .list(.text), "subjects": .list(.text), "advice": .text])),
     "omissions": .told(

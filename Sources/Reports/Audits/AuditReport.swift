@@ -252,11 +252,3 @@ package struct AuditReport: AuditPresentation {
   static let adaptation: String =
     "Some values differ from the log, so that the two transactions meet."
 }
-
-extension Array {
-  /// The elements with equal keys together, in the order of their first appearance.
-  func grouped<Key: Hashable>(by key: (Element) -> Key) -> [[Element]] {
-    let groups: [Key: [Element]] = Dictionary(grouping: self, by: key)
-    return map(key).distinct.compactMap { groups[$0] }
-  }
-}

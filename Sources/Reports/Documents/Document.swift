@@ -39,13 +39,18 @@ struct Document {
     case group(String, [Block])
     /// Lines of code or of a drawing. The terminal cuts those that are too long.
     case lines([String])
+    /// Lines to paste, which are never cut or wrapped.
+    case code([String])
+    /// Numbered instructions, each with its lines to paste.
+    case steps([(text: String, code: [String])])
     /// A chart, or anything else that only the page has.
     case html(Markup)
 
     var isEmpty: Bool {
       switch self {
       case .paragraph(let text), .note(let text): text.isEmpty
-      case .list(let items), .lines(let items): items.isEmpty
+      case .list(let items), .lines(let items), .code(let items): items.isEmpty
+      case .steps(let steps): steps.isEmpty
       case .table(_, let rows): rows.isEmpty
       case .replays(let replays): replays.isEmpty
       case .group(_, let blocks): blocks.allSatisfy(\.isEmpty)

@@ -38,7 +38,11 @@ extension Document.Block {
     case .replays(let replays): [replays.map { "- Replay: " + Markdown.code($0.command) }]
     case .group(let title, let blocks):
       [["### " + Escape.markdown(title)]] + blocks.flatMap(\.markdown)
-    case .lines(let lines): [Markdown.fenced(lines, "")]
+    case .lines(let lines), .code(let lines): [Markdown.fenced(lines, "")]
+    case .steps(let steps):
+      steps.enumerated().flatMap {
+        [["**\($0 + 1).** " + Escape.markdown($1.text)]] + Self.code($1.code).markdown
+      }
     case .html: []
     }
   }

@@ -41,7 +41,10 @@ extension Document.Block {
     case .replays(let replays):
       return "<pre class=\"replay\">\(replays.map(\.command).joined(separator: "\n"))</pre>"
     case .group(let title, let blocks): return .subsection(title, blocks.map(\.markup).joined())
-    case .lines(let lines): return "<pre>\(lines.joined(separator: "\n"))</pre>"
+    case .steps(let steps):
+      let items: [Markup] = steps.map { "<li>\($0.text)\(Self.code($0.code).markup)</li>" }
+      return "<ol>\(items)</ol>"
+    case .lines(let lines), .code(let lines): return "<pre>\(lines.joined(separator: "\n"))</pre>"
     case .html(let markup): return markup
     }
   }

@@ -1,6 +1,7 @@
 // Prints a document in a terminal.
 
 import Checking
+import Support
 
 /// The settings of a terminal.
 package struct TextStyle {
@@ -109,6 +110,24 @@ extension Document.Block {
       return [
         lines.map { line in style.width.map { (indent + line).cut(to: $0) } ?? indent + line }
       ]
+    case .code(let lines):
+      // An indent inside a string of several lines would change its value.
+      let hasOpenString = lines.contains {
+        !$0.utf8.count { $0 == UInt8(ascii: "'") }.isMultiple(of: 2)
+      }
+      return [
+        lines.map {
+          (hasOpenString ? "" : indent)
+            + $0.split(separator: "\t", omittingEmptySubsequences: false).map {
+              Escape.terminal(String($0))
+            }.joined(separator: "\t")
+        }
+      ]
+    case .steps(let steps):
+      return steps.enumerated().map {
+        style.wrapped("\($0 + 1). \($1.text)", indent: indent)
+          + Self.code($1.code).items(style, indent: indent + "    ").joined()
+      }
     case .html: return []
     }
   }

@@ -13,6 +13,15 @@ extension Run {
   package var isSimulated: Bool { !digest.isEmpty }
 }
 
+/// How far the steps of a procedure or a runbook came on real servers.
+package struct ProcedureOutcome: Sendable {
+  let steps: Int
+  package var completed: Int = 0
+  package var failure: String?
+
+  package init(steps: Int) { self.steps = steps }
+}
+
 /// One variant of a scenario, run for real and simulated.
 package struct LiveComparison {
   /// One of the two runs.
@@ -58,6 +67,7 @@ package struct LiveComparison {
   let lateness: Duration
   /// Why latencies are withheld; nil if they are reported.
   let withheld: String?
+  let procedure: ProcedureOutcome?
   /// True for a run with DDL or actions on links.
   let observesOnlyFinalState: Bool
   /// Where the real run contradicts the prediction, a sentence each.
@@ -65,8 +75,10 @@ package struct LiveComparison {
 
   package init(
     _ scenario: Scenario, system: String, real: (run: Run, recording: Recording),
-    predicted: (run: Run, recording: Recording), lateness: Duration, withheld: String?
+    predicted: (run: Run, recording: Recording), lateness: Duration, withheld: String?,
+    procedure: ProcedureOutcome? = nil
   ) {
+    self.procedure = procedure
     (self.scenario, self.system) = (scenario, system)
     (self.lateness, self.withheld) = (lateness, withheld)
     observesOnlyFinalState = real.recording.sql?.operations != nil
@@ -81,11 +93,17 @@ package struct LiveComparison {
     differences += zip(
       TransactionOutcomes.all(in: real.recording), TransactionOutcomes.all(in: predicted.recording)
     ).compactMap { $0.difference(from: $1) }
-    guard comparesRows else { return }
+    // The rest follows from a failed step.
+    if let failure = procedure?.failure { differences = [Escape.terminal(failure)] }
+    guard procedure?.failure == nil, comparesRows || comparesCounts else { return }
     let (found, expected) = (self.real.stoppedLinks, self.predicted.stoppedLinks)
     if found != expected {
       let names = [found, expected].map { $0.isEmpty ? "none" : $0.joined(separator: ", ") }
       differences.append("stopped links: \(names[0]), predicted \(names[1])")
+    }
+    guard comparesRows else {
+      differences += differentCounts
+      return
     }
     let known = KnownValues(predicted.recording)
     for (found, expected) in zip(self.real.regions, self.predicted.regions) {
@@ -99,7 +117,26 @@ package struct LiveComparison {
   }
 
   /// Only a script makes both runs execute the same transactions in the same order.
-  var comparesRows: Bool { scenario.script != nil && scenario.sql != nil }
+  var comparesRows: Bool { scenario.script != nil && scenario.sql != nil && !comparesCounts }
+  /// A write races with the step beside it, which can change its values. It must still arrive.
+  var comparesCounts: Bool { !scenario.procedure.isEmpty }
+
+  /// Leaves out the tables whose rows the procedure itself changes.
+  private var differentCounts: [String] {
+    let changed = Set(
+      scenario.procedureTransactions.flatMap {
+        predicted.run.sql?.outcome(ofTransaction: $0).changes.map(\.table) ?? []
+      })
+    return zip(real.regions, predicted.regions).flatMap { found, expected in
+      expected.tables.compactMap { table, rows in
+        let count = found.tables.first { $0.table.name == table.name }?.rows.count
+        return count == rows.count || changed.contains(table.name)
+          ? nil
+          : Escape.terminal(
+            "rows of \(table.name) in \(found.region): \(count ?? 0), predicted \(rows.count)")
+      }
+    }
+  }
 
   /// Whether the servers ran a translation of the workload's SQL.
   var isTranslated: Bool { scenario.sql?.database?.runsPostgreSQL == false }

@@ -52,6 +52,7 @@ extension LiveComparison {
         links.isEmpty || links != predicted.stoppedLinks
           ? nil : "Replication stopped, as predicted: \(Phrase.list(links)).",
         comparesRows ? "Every region holds the predicted rows." : nil,
+        procedure.map { "\(Phrase.count($0.completed, "step")) of the operator ran as printed." },
       ].compactMap(\.self)
     }
   }
@@ -157,6 +158,15 @@ extension LiveComparison {
         ("system", .string(system)), ("replayable", .bool(false)),
         ("status", .string(status.rawValue)), ("translated", .bool(isTranslated)),
         ("differences", .array(differences.map(JSON.string))),
+        (
+          "procedure",
+          procedure.map {
+            .object([
+              ("steps", .count($0.steps)), ("completed", .count($0.completed)),
+              ("failure", .optional($0.failure)),
+            ])
+          } ?? .null
+        ),
         ("rowsCompared", .bool(comparesRows)), ("timerLatenessSeconds", .number(lateness.seconds)),
         ("latenciesWithheld", withheld.map(JSON.string) ?? .null), ("checks", .object(verdicts)),
         ("metrics", .object(values)), ("real", side(real)), ("predicted", side(predicted)),

@@ -1,4 +1,4 @@
-// What all presentations of a migration's audit share: the verdict, the hazards and the procedure in words.
+// The verdict and the hazards of a migration's audit in words, its scenario files, and its annotations.
 
 import Auditing
 import Histories
@@ -6,16 +6,12 @@ import Simulation
 
 /// Presents the audit of a migration.
 package struct MigrationReport: AuditPresentation {
-  /// One step of a procedure, with its SQL or its shell commands.
-  struct Instruction: Hashable {
-    let text: String
-    var commands: [String] = []
-  }
+  typealias Entry = (preset: String, hazard: MigrationAudit.Hazard)
 
   let audit: MigrationAudit
   /// The migration's path, as the user gave it.
   let file: String
-  /// The folder that has the hazards' scenarios, if they were written.
+  /// The folder that has the scenarios, if they were written.
   let folder: String?
 
   package init(_ audit: MigrationAudit, file: String, folder: String? = nil) {
@@ -23,21 +19,32 @@ package struct MigrationReport: AuditPresentation {
   }
 
   package var scenarios: [(name: String, text: String)] {
-    let rollouts: [MigrationAudit.Hazard] = audit.products.flatMap(\.rollouts).flatMap(\.hazards)
-    return rollouts.compactMap { hazard in hazard.scenario.map { (hazard.id + ".yaml", $0) } }
-      + audit.lasting.compactMap { finding in
-        finding.worst.scenario.map { (finding.id + ".yaml", $0) }
-      }
+    let all: [[(id: String, text: String?)]] = [
+      audit.products.flatMap(\.rollouts).flatMap(\.hazards).map { ($0.id, $0.scenario) },
+      audit.lasting.map { ($0.id, $0.worst.scenario) },
+      audit.products.map {
+        (Self.procedureID($0), audit.scenario(of: $0, name: Self.procedureID($0)))
+      },
+    ]
+    return all.joined().compactMap { id, text in text.map { (id + ".yaml", $0) } }
+  }
+
+  static func procedureID(_ product: MigrationAudit.Product) -> String {
+    "procedure-" + product.design.name
   }
 
   func path(ofScenario id: String) -> String? {
     folder.map { $0 + ($0.hasSuffix("/") ? "" : "/") + id + ".yaml" }
   }
 
+  static func place(_ position: (path: String, line: Int)) -> String {
+    "\(position.path.split(separator: "/").last ?? ""):\(position.line)"
+  }
+
   // MARK: The verdict
 
   /// The verdict, and each condition that could change it.
-  var lead: String {
+  var headline: String {
     let isSafe: Bool = audit.verdict == .safe && !audit.tables.isEmpty
     let conditions: [(applies: Bool, text: String)] = [
       (isSafe && audit.coverage != nil, "This covers only the writes that the log has."),
@@ -48,78 +55,58 @@ package struct MigrationReport: AuditPresentation {
   }
 
   private var verdict: String {
-    let failing: [String] = breaks.flatMap { $0.map(\.preset) }.distinct
+    let way = audit.products.map(\.way.rawValue).distinct.joined(separator: ", or ")
+    let added = Phrase.count(lasting.count, "new hazard")
+    if let worst = audit.worst {
+      let presets = audit.products.filter { $0.stated?.hazards.first?.severity == worst }.map(
+        \.design.name)
+      return "Not safe: \(worst.phrase) under \(Phrase.list(presets)), if it is rolled out \(way)."
+        + (lasting.isEmpty ? "" : " The new schema also has \(added).")
+    }
     switch audit.verdict {
-    case .safe:
-      let way: String = audit.products.compactMap(\.rollouts.first?.plan.way.rawValue).distinct
-        .joined(separator: ", or ")
-      return audit.tables.isEmpty
-        ? "Safe: the migration affects no table."
-        : "Safe: no hazard under \(Phrase.list(audit.products.map(\.design.name), conjunction: "or")), rolled out \(way) while every region writes."
+    case .notSafe:
+      let worst =
+        audit.lasting.contains { $0.outcome != .replicationStops }
+        ? MigrationAudit.Severity.silentDivergence : .stoppedLink
+      return "Not safe: \(worst.phrase) after the migration, because the new schema has \(added)."
     case .incomplete:
       return
         "Incomplete: \(Phrase.count(audit.gaps.count, "part")) could not be tested, so it is not known whether the migration is safe."
-    case .notSafe where failing.isEmpty:
-      return
-        "Not safe: the new schema has \(Phrase.count(lasting.count, "new hazard"))."
-    case .notSafe:
-      let lacking: [String] = audit.products.filter { !$0.rollouts.isEmpty && $0.procedure == nil }
-        .map(\.design.name)
-      return "Not safe region by region, under \(Phrase.list(failing, conjunction: "or")). "
-        + (!lacking.isEmpty
-          ? "No procedure ran without a hazard under \(Phrase.list(lacking, conjunction: "or"))."
-          : audit.gaps.isEmpty
-            ? "The procedure below ran without a hazard."
-            : "The procedure below is only partly tested.")
-        + (lasting.isEmpty
-          ? "" : " The new schema also has \(Phrase.count(lasting.count, "new hazard")).")
+    case .safe:
+      let presets = Phrase.list(audit.products.map(\.design.name), conjunction: "or")
+      return "Safe for replication (locks are not checked): "
+        + (audit.tables.isEmpty
+          ? "the migration affects no table."
+          : "no hazard under \(presets), rolled out \(way) in \(regions).")
     }
   }
 
-  /// What the verdict rests on, a sentence each.
-  var scope: [String] {
-    let runs: Int = audit.products.flatMap(\.rollouts).map(\.runs).reduce(0, +)
-    guard runs > 0 else { return audit.notes }
-    let writes: String =
-      audit.coverage.map {
-        "writes from a log of \(Phrase.count($0.replayed, "transaction")), and generated ones for the new schema"
-      } ?? "generated writes"
-    return [
-      "\(Phrase.count(audit.statements.count, "change")) to \(Phrase.list(audit.tables, most: 6)); \(Phrase.count(runs, "run")) in two regions, with \(writes)."
-    ] + audit.notes
+  var regions: String {
+    Phrase.count(audit.products.first?.design.template.topology.count ?? 2, "region")
   }
 
   // MARK: Hazards
 
-  /// The hazards of the plain rollout. Those that differ only in their preset are together.
-  var breaks: [[(preset: String, hazard: MigrationAudit.Hazard)]] {
-    audit.products.flatMap { product in
-      (product.rollouts.first?.hazards ?? []).map { (preset: product.design.name, hazard: $0) }
+  /// The hazards of the stated way, the worst first. Those that differ only in their preset are together.
+  var breaks: [[Entry]] {
+    let all: [Entry] = audit.products.flatMap { product in
+      (product.stated?.hazards ?? []).map { (product.design.name, $0) }
     }
-    .grouped { [$0.hazard.statement.sql, $0.hazard.write, $0.hazard.timing] }
-    .sorted { $0[0].hazard.statement.position.line < $1[0].hazard.statement.position.line }
+    return all.sorted { $0.hazard.severity > $1.hazard.severity }.grouped {
+      [$0.hazard.statement.sql, $0.hazard.write, $0.hazard.timing]
+    }
   }
 
   var lasting: [[AuditFinding]] { audit.lasting.grouped { [$0.table, $0.subject] } }
 
-  static func outcome(of hazard: MigrationAudit.Hazard) -> String {
-    hazard.resumes ? "stops until migrated" : hazard.outcome.rawValue
-  }
-
   /// What happens under each preset, a sentence each.
-  static func results(of entries: [(preset: String, hazard: MigrationAudit.Hazard)]) -> [String] {
-    entries.grouped { [outcome(of: $0.hazard)] + $0.hazard.evidence }.map { same in
-      let hazard: MigrationAudit.Hazard = same[0].hazard
+  static func results(of entries: [Entry]) -> [String] {
+    entries.grouped { [$0.hazard.severity.rawValue] + $0.hazard.evidence }.map { same in
+      let hazard = same[0].hazard
+      let evidence = hazard.evidence.isEmpty ? [hazard.outcome.rawValue] : hazard.evidence
       return
-        "Under \(Phrase.list(same.map(\.preset))): \(hazard.outcome.rawValue)\(hazard.resumes ? " until both regions are migrated" : "")"
-        + hazard.evidence.map { "; " + $0.cut(to: 300) }.joined() + "."
+        "Under \(Phrase.list(same.map(\.preset))), \(evidence.map { $0.cut(to: 300) }.joined(separator: "; "))."
     }
-  }
-
-  static func origin(of hazard: MigrationAudit.Hazard) -> String {
-    hazard.write == nil
-      ? "It needs no write, only stored rows."
-      : "The write" + (hazard.line.map { ", from line \($0) of the log" } ?? "") + ":"
   }
 
   static func sentence(of findings: [AuditFinding]) -> String {
@@ -135,99 +122,44 @@ package struct MigrationReport: AuditPresentation {
       ?? ""
   }
 
-  /// A row for each way that was run, with a column for each preset.
-  var ways: [[String]] {
-    RolloutPlan.Way.allCases.compactMap { way in
-      let rollouts: [MigrationAudit.Rollout?] = audit.products.map {
-        $0.rollouts.first { $0.plan.way == way }
-      }
-      let cells: [String] = rollouts.map { rollout in
-        rollout.map {
-          $0.hazards.max { $0.outcome < $1.outcome }.map(Self.outcome)
-            ?? ($0.isIncomplete ? "not tested" : audit.gaps.isEmpty ? "no hazard" : "partly tested")
-        } ?? "-"
-      }
-      return rollouts.allSatisfy { $0 == nil } ? nil : [way.rawValue] + cells
+  package var annotations: [Annotation] {
+    func annotation(
+      _ rule: String, _ level: Annotation.Level, _ position: (path: String, line: Int),
+      _ message: String, _ definition: String
+    ) -> Annotation {
+      Annotation(
+        rule: "migration/" + rule, level: level, file: position.path,
+        mark: Mark(line: position.line, column: 1), message: message, definition: definition)
     }
+    let advice: [String] = procedures.map { Self.title(of: $0) + "." }
+    let rollout: [Annotation] = breaks.map {
+      annotation(
+        "rollout", .error, $0[0].hazard.statement.position,
+        (["Not safe: \($0[0].hazard.severity.phrase)."] + Self.results(of: $0) + advice).joined(
+          separator: " "),
+        "A statement that is not safe in the stated rollout.")
+    }
+    return rollout
+      + lasting.map {
+        annotation(
+          "lasting", .error, $0[0].position, Self.sentence(of: $0),
+          "A hazard that the migration adds to the schema.")
+      }
+      + audit.gaps.map {
+        annotation(
+          "not-tested", .warning, $0.position, "\($0.subject.cut(to: 120)): \($0.reason)",
+          "A part that the audit could not test.")
+      }
   }
+}
 
-  // MARK: Procedures
-
-  /// The least disruptive procedure of each preset whose plain rollout has a hazard. Equal ones are together.
-  var procedures: [(title: String, steps: [Instruction])] {
-    audit.products.filter { $0.rollouts.first?.hazards.isEmpty == false }.compactMap { product in
-      product.procedure.map {
-        (
-          preset: product.design.name, way: $0.plan.way,
-          steps: instructions($0.plan, product.design)
-        )
-      }
-    }.grouped(by: \.steps).map {
-      ("Procedure for \(Phrase.list($0.map(\.preset))): \(name(of: $0[0].way))", $0[0].steps)
+extension MigrationAudit.Severity {
+  var phrase: String {
+    switch self {
+    case .stall: "a stall that ends by itself"
+    case .failedStep: "a step that fails in one region"
+    case .stoppedLink: "a link that stays stopped"
+    case .silentDivergence: "silent divergence"
     }
-  }
-
-  /// Without DDL, no region is migrated.
-  private func name(of way: RolloutPlan.Way) -> String {
-    let names: [RolloutPlan.Way: String] = [
-      .codeLast: "in one region only", .writerLast: "with one writer",
-    ]
-    return (audit.statements.allSatisfy(\.changesRows) ? names[way] : nil) ?? way.rawValue
-  }
-
-  func instructions(_ plan: RolloutPlan, _ design: AuditDesign) -> [Instruction] {
-    let topology: Topology = design.template.topology
-    let links: LinkCommands = LinkCommands(preset: design.name, topology: topology)
-    let tables: String = Phrase.list(audit.tables.filter { !audit.newTables.contains($0) })
-    func name(_ region: Int) -> String { "region \(topology.name(of: Region.ID(region)))" }
-    func lines(_ sql: String) -> [String] {
-      sql.split(separator: "\n", omittingEmptySubsequences: false).dropLast().map(String.init)
-    }
-    var shown: [[Int]: Int] = [:]
-    let steps: [Instruction] = plan.steps.enumerated().map { number, step in
-      switch step {
-      case .allow(let regions) where regions.count == 1:
-        return Instruction(text: "Send all writes to \(tables) to \(name(regions[0])).")
-      case .allow(let regions):
-        return Instruction(
-          text: regions.isEmpty
-            ? "Pause writes to \(tables) in every region." : "Let every region write again.")
-      case .run(let region, let statements, let isReplicated):
-        if let earlier = shown.updateValue(number + 1, forKey: statements) {
-          return Instruction(text: "In \(name(region)), run the SQL of step \(earlier).")
-        }
-        let sql: [String] = lines(plan.sql(of: statements, isReplicated: isReplicated))
-        let isOnce: Bool =
-          isReplicated || statements.allSatisfy { audit.statements[$0].changesRows }
-        return Instruction(
-          text: "In \(name(region))\(isOnce ? " only" : ""), run:",
-          commands: statements.count == 1 ? sql : ["BEGIN;"] + sql + ["COMMIT;"])
-      case .resend(let updates):
-        return Instruction(
-          text: "In \(name(0)) only, send its values to the other region:",
-          commands: updates.map { $0 + ";" })
-      case .drain:
-        let isFirst: Bool = shown.updateValue(number + 1, forKey: []) == nil
-        return Instruction(
-          text: "Wait until the links have drained"
-            + (isFirst
-              ? ": in each region, until confirmed_flush_lsn in pg_replication_slots passes the present pg_current_wal_lsn()."
-              : "."))
-      case .refresh(let from, let copiesData):
-        let link: ReplicationLink = ReplicationLink(from: Region.ID(from), to: Region.ID(1 - from))
-        return Instruction(
-          text: "Add the new tables to the link from \(link.text(in: topology)):",
-          commands: links.refresh(link, copiesData: copiesData, tables: audit.newTables))
-      case .deploy: return Instruction(text: "Only now deploy code that needs the new schema.")
-      }
-    }
-    guard !audit.leftOutLines.isEmpty else { return steps }
-    let places: String = Phrase.list(audit.leftOutLines.distinct.map { "line \($0)" })
-    return steps + [
-      Instruction(
-        text:
-          "These steps leave out the statements that change no table: \(places). Add them at their places, in each region."
-      )
-    ]
   }
 }

@@ -19,7 +19,8 @@ struct RunbookCommands {
   let topology: Topology
   /// Whether AWS's databases are RDS read replicas, which are promoted; those of an Aurora global cluster fail over.
   let hasReadReplicas: Bool
-  let links: LinkCommands
+  /// Nil unless the product is PostgreSQL's logical replication or pglogical.
+  let links: LinkCommands?
 
   init(_ scenario: Scenario) {
     cloud = scenario.network.preset
@@ -28,7 +29,9 @@ struct RunbookCommands {
     ttl = scenario.traffic?.routing.ttl ?? .zero
     strategy = scenario.strategy.name
     topology = scenario.topology
-    links = LinkCommands(preset: scenario.presetUse?.name, topology: topology)
+    links = LinkCommands.Product(rawValue: scenario.presetUse?.name ?? "").map {
+      LinkCommands($0, scenario.topology, scenario.sql)
+    }
     let orders = scenario.runbook?.runbook.parts.flatMap { $0.steps.map(\.order.action) } ?? []
     hasReadReplicas = orders.contains(.promote)
   }
@@ -63,11 +66,7 @@ struct RunbookCommands {
         text: "\(kubectl(region)) scale deployment/<DEPLOYMENT> --replicas=\(order.replicas)")
     case .skipTransaction, .resync, .subscribe, .refreshSubscription, .invalidateSlot,
       .removeMember:
-      let commands: [String] = order.link.map(links.commands) ?? links.removal(of: order.region)
-      return commands.isEmpty
-        ? Instruction(
-          text: "Use your product's command for: \(order.text(in: topology)).", isCommand: false)
-        : Instruction(text: commands.joined(separator: "\n"))
+      return linkInstruction(order)
     case .wait: return Instruction(text: "Wait.", isCommand: false)
     case .verify: return Instruction(text: "No action. Check only.", isCommand: false)
     }
@@ -227,7 +226,7 @@ struct RunbookCommands {
     case .healthy, .unhealthy: return health(region, condition.what == .healthy)
     case .primary: return primary(region)
     case .caughtUp: return lag(region)
-    case .drained, .stopped, .removed: return links.look(condition)
+    case .drained, .stopped, .removed: return linkCheck(condition)
     case .ready:
       return Look(
         command: "\(kubectl(region)) get deployment/<DEPLOYMENT>"

@@ -149,7 +149,8 @@ extension RunbookDocument {
   func sight(_ condition: RunbookCondition) -> [String] {
     let look = commands.look(condition)
     guard let command = look.command else { return [plain(condition) + ". Check† \(look.shows)"] }
-    return [plain(condition) + ". Check†:", ""] + Markdown.fenced([command], "sh").map { "  \($0)" }
+    return [plain(condition) + ". Check†:", ""]
+      + Markdown.fenced(command.split(separator: "\n").map(String.init), "sh").map { "  \($0)" }
       + ["", "  Expected output: \(look.shows)"]
   }
 

@@ -48,7 +48,6 @@ enum RunbookNames {
     ("NSG-OF-LOAD-BALANCER", "network security group in front of that region's load balancer"),
     ("ORIGIN", "name of that region's origin"),
     ("ORIGIN-GROUP", "name of the origin group"),
-    ("NEW-TABLE", "each table that DDL has created"),
     ("PROFILE", "name of the routing profile"),
     ("PUBLICATION", "name of the publication"),
     ("REGION-OF-THE-PRESENT-PRIMARY", "the region of the current primary"),

@@ -52,6 +52,8 @@ final class OriginalSQL: ServerDialect {
         _ = try connection.rejection(of: statement.text().replacing(owner) { $0.1 })
         // pg_dump empties the search path, and the simulator always resolves names in `public`.
         try connection.run("RESET ALL; SET check_function_bodies = off")
+      // Only a superuser can create it, and the tool's own has the same tables.
+      case .definition(.publication(_, let change)) where change.isForAllTables: continue
       case .definition:
         guard let reason = try connection.rejection(of: statement.text()) else { continue }
         throw LiveError.refused(
@@ -66,12 +68,13 @@ final class OriginalSQL: ServerDialect {
 
   func prepareTransactions(like calls: [Call], on connection: PostgresConnection) throws {
     var (all, problems): ([OriginalTransaction], [Problem]) = ([], [])
-    for transaction in transactions {
+    let steps = scenario.procedureTransactions
+    for (index, transaction) in transactions.enumerated() {
       do {
         all.append(
           try OriginalTransaction(
             transaction, isolation: scenario.sql?.isolation, isJournaled: isJournaled,
-            on: connection))
+            isVerbatim: steps.contains(index), on: connection))
       } catch let failure as SQLFailure {
         problems += transaction.source.refusal(
           at: failure.offset ?? 0, failure.message, in: scenario.text)

@@ -46,16 +46,23 @@ struct OriginalTransaction: Sendable {
   private let isJournaled: Bool
   private var begin: String = "BEGIN"
   private var steps: [Step] = []
+  /// The statements of a procedure's step, which the server gets without any addition.
+  private var verbatim: [String]?
 
   /// Asks the server for the names and types of each statement's result columns.
   ///
   /// - Throws: `SQLFailure` for a statement that PostgreSQL rejects.
   init(
     _ transaction: SQLTransaction, isolation: IsolationOptions?, isJournaled: Bool,
+    isVerbatim: Bool,
     on connection: PostgresConnection
   ) throws {
     (self.transaction, level) = (transaction, isolation.map { transaction.level ?? $0.level })
     self.isJournaled = isJournaled
+    guard !isVerbatim else {
+      verbatim = try OriginalStatement.all(in: transaction.source.text).map { $0.text() }
+      return
+    }
     let nulls: [String: String] = parameters(transaction.parameters.map { _ in .null })
     var results: [String: (step: Int, column: Int, type: String)] = [:]
     for statement in try OriginalStatement.all(in: transaction.source.text) {
@@ -69,7 +76,8 @@ struct OriginalTransaction: Sendable {
           "TRUNCATE cannot run live, because the journal does not see the rows that it deletes",
           at: statement.offset)
       // GRANT, COMMENT and the like change no result.
-      case .ignored where statement.text().prefixMatch(of: /(?i)set|select|create\s+schema/) == nil:
+      case .ignored
+      where statement.text().prefixMatch(of: /(?i)set|select|create\s+(schema|extension)/) == nil:
         continue
       default: break
       }
@@ -111,6 +119,14 @@ struct OriginalTransaction: Sendable {
 
   /// Returns the statements of a call, or of its request.
   func pipeline(of call: Call, endingWith last: [String]) -> PostgresConnection.Pipeline {
+    if let verbatim {
+      // The last request sends the whole step. Only settings precede a statement with CONCURRENTLY, which must stand alone.
+      guard !call.traits.contains(.staysOpen) else { return [[]] }
+      let isAlone =
+        verbatim.last.flatMap { SQLParser.statement($0, dialect: .postgres) }?.isConcurrent == true
+      return [["ROLLBACK", "RESET ALL"]]
+        + (isAlone ? [verbatim.dropLast(), verbatim.suffix(1)] : [verbatim, []])
+    }
     let parameters: [String: String] = parameters(call.arguments)
     let positions: Range<Int> =
       !transaction.migration.isEmpty

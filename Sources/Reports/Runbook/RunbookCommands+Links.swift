@@ -1,0 +1,44 @@
+// Prints the steps of an action on links as shell commands.
+
+import Histories
+import ScenarioFile
+import Simulation
+import Traffic
+
+extension RunbookCommands {
+  func linkInstruction(_ order: RunbookOrder) -> Instruction {
+    guard let links else {
+      return Instruction(
+        text: "Use your product's command for: \(order.text(in: topology)).", isCommand: false)
+    }
+    return Instruction(text: shell(order.link.map(links.steps) ?? links.removing(order.region)))
+  }
+
+  func linkCheck(_ condition: RunbookCondition) -> Look {
+    guard let links else {
+      return Look(shows: "the subscriptions and replication slots of each region")
+    }
+    guard condition.what == .stopped, let link = condition.link else {
+      return Look(
+        command: shell(links.steps(awaiting: condition)),
+        shows: "`DO` from each command, which returns only when its condition holds")
+    }
+    let query = "SELECT active, wal_status \(links.slotEntry(link))"
+    return Look(
+      command: shell([ProcedureStep("", in: topology.name(of: link.from), [query])]),
+      shows: "`f`, `lost` or no row. The subscriber's log has the error")
+  }
+
+  private func shell(_ steps: [ProcedureStep]) -> String {
+    steps.flatMap { step -> [String] in
+      let comment = step.text.isEmpty ? [] : ["# " + step.text.oneLine]
+      guard let region = step.region, !step.statements.isEmpty else { return comment }
+      let arguments = step.statements.map { sql in
+        " \\\n  -c \"\(sql.replacingScalars { "\"$`\\".unicodeScalars.contains($0) ? "\\\($0)" : nil })\""
+      }
+      return comment + [
+        "psql \"\(LinkCommands.database(in: region))\" -v ON_ERROR_STOP=1" + arguments.joined()
+      ]
+    }.joined(separator: "\n")
+  }
+}
