@@ -243,6 +243,7 @@ live-servers:
 
 test-live: live test-dialect test-tools
 	python3 -B Tests/Live/smoke.py .build/release/splitbrain-live $(POSTGRES_18)/bin
+	python3 -B Tests/Live/operations.py .build/release/splitbrain-live $(POSTGRES_18)/bin
 	$(PYTHON) -B Tests/Live/exec.py .build/release/splitbrain-live $(POSTGRES_18)/bin
 
 TRANSACTIONS ?= 500
@@ -266,9 +267,9 @@ invariance: tests
 # Each part also runs alone. CASES: conflict cases for each preset, and schedules, by SEED. RESUME=1: reuse the reports of an earlier run.
 CASES ?= 200
 VALIDATE = python3 -B Validation/validate.py $(if $(RESUME),--resume) .build/release/splitbrain-live $(POSTGRES_18)/bin
-.PHONY: validate validate-timing validate-conflicts validate-isolation
+.PHONY: validate validate-timing validate-conflicts validate-isolation validate-procedures
 validate: validate-timing
-	$(MAKE) validate-conflicts validate-isolation
+	$(MAKE) validate-conflicts validate-isolation validate-procedures
 
 # The priority keeps timers punctual. Without root, nice warns and carries on.
 validate-timing: live live-servers
@@ -276,6 +277,9 @@ validate-timing: live live-servers
 
 validate-conflicts: live live-servers
 	nice -n 5 $(VALIDATE) conflicts --cases $(CASES) --seed $(SEED)
+
+validate-procedures: build live live-servers
+	$(VALIDATE) procedures
 
 validate-isolation: build live-servers
 	python3 -B Validation/isolation.py $(TOOL) $(POSTGRES_18)/bin --cases $(CASES) --seed $(SEED)

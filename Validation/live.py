@@ -14,6 +14,10 @@ class RunFailed(Exception):
     """splitbrain-live ended without a report."""
 
 
+class Refused(SystemExit):
+    """splitbrain-live does not run the scenario."""
+
+
 @dataclass
 class Runner:
     tool: Path
@@ -24,17 +28,24 @@ class Runner:
 
     def run(self, scenario: dict[str, Any]) -> Report:
         path = self.folder / f"{scenario['name']}.yaml"
-        saved = path.with_suffix(".json")
         # JSON is also YAML.
         text = json.dumps(scenario, indent=2) + "\n"
-        if not (self.resume and saved.exists() and path.read_text() == text):
-            saved.unlink(missing_ok=True)
+        if not (path.exists() and path.read_text() == text):
+            path.with_suffix(".json").unlink(missing_ok=True)
             path.write_text(text)
+        return self.run_file(path, scenario["strategy"]["preset"])
+
+    def run_file(self, path: Path, preset: str) -> Report:
+        saved = path.with_suffix(".json")
+        if not (self.resume and saved.exists()):
+            saved.unlink(missing_ok=True)
             command = [str(self.tool), "run", str(path), "--format", "json"]
-            if scenario["strategy"]["preset"].startswith("postgres-"):
+            if preset.startswith("postgres-"):
                 command += ["--bin-dir", str(self.postgres)]
             result = subprocess.run(command, capture_output=True, text=True, check=False)
-            if result.returncode in [REFUSED, NOT_INSTALLED]:
+            if result.returncode == REFUSED:
+                raise Refused(result.stderr.strip())
+            if result.returncode == NOT_INSTALLED:
                 raise SystemExit(result.stderr.strip())
             # Statuses 1 to 3 are verdicts.
             if result.returncode not in range(4) or not result.stdout:

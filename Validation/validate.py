@@ -5,6 +5,7 @@ import argparse
 from pathlib import Path
 
 import conflicts
+import procedures
 import timing
 from live import Runner
 
@@ -21,11 +22,14 @@ def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("tool", type=Path, help="splitbrain-live")
     parser.add_argument("postgres", type=Path, help="the folder with PostgreSQL 18's programs")
-    parser.add_argument("section", choices=["timing", "conflicts"])
+    parser.add_argument("section", choices=["timing", "conflicts", "procedures"])
     parser.add_argument("--cases", type=int, default=200, help="conflict cases for each preset")
     parser.add_argument("--seed", type=int, default=1, help="the seed of the conflict cases")
     parser.add_argument(
         "--out", type=Path, default=ROOT / ".build/validation", help="for scenarios and reports"
+    )
+    parser.add_argument(
+        "--inputs", type=Path, default=ROOT.parent / "shared/cases", help="migrations and runbooks"
     )
     parser.add_argument("--resume", action="store_true", help="reuse the reports in that folder")
     options = parser.parse_args()
@@ -37,6 +41,10 @@ def main() -> None:
     runner = Runner(options.tool.resolve(), options.postgres.resolve(), options.out, options.resume)
     if options.section == "timing":
         text = timing.measure(runner)
+    elif options.section == "procedures":
+        if not (options.inputs / "migrations").is_dir():
+            parser.error(f"{options.inputs} has no folder migrations")
+        text = procedures.measure(runner, options.inputs)
     else:
         text = conflicts.measure(runner, options.cases, options.seed)
     replace_section(ROOT / "docs/validation.md", options.section, text)
