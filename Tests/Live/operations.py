@@ -14,6 +14,7 @@ import sys
 import unittest
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
+from typing import Any
 
 from smoke import HERE, TOOL, LiveTest
 
@@ -40,7 +41,7 @@ COMPUTED += "ALTER TABLE visits ADD PRIMARY KEY (id);"
 
 
 class Procedures(LiveTest):
-    def procedure(self, migration, preset, regions="a,b"):
+    def procedure(self, migration: str, preset: str, regions: str = "a,b") -> dict[str, Any]:
         """Returns the procedure of the audit's JSON."""
         (self.folder / f"{preset}.sql").write_text(SCHEMA)
         audit = [Path(TOOL).with_name("splitbrain"), "audit", f"{preset}.sql", "--migration", "-"]
@@ -49,8 +50,8 @@ class Procedures(LiveTest):
         done = subprocess.run(audit, cwd=self.folder, input=migration.encode(), capture_output=True)
         return json.loads(done.stdout)["presets"][0]["procedure"]
 
-    def carry_out(self, migration, ways, regions):
-        def one(preset, way, names):
+    def carry_out(self, migration: str, ways: list[str], regions: list[str]) -> None:
+        def one(preset: str, way: str, names: str) -> None:
             procedure = self.procedure(migration, preset, names)
             self.assertEqual(procedure["wayId"], way)
             report = self.confirm(procedure["scenarioFile"])
@@ -62,31 +63,31 @@ class Procedures(LiveTest):
         with ThreadPoolExecutor() as pool:
             list(pool.map(one, PRESETS, ways, regions))
 
-    def test_additions(self):
+    def test_additions(self) -> None:
         self.carry_out(ADDITIONS, ["writer-last", "replicated"], ["a,b,c", "a,b"])
 
-    def test_removals(self):
+    def test_removals(self) -> None:
         self.carry_out(REMOVALS, ["writer-first"] * 2, ["a,b", "a,b,c"])
 
-    def test_computed_values_and_a_new_key(self):
+    def test_computed_values_and_a_new_key(self) -> None:
         self.carry_out(COMPUTED, ["resent"] * 2, ["a,b"] * 2)
 
-    def without(self, pattern, preset, status):
+    def without(self, pattern: str, preset: str, status: int) -> dict[str, Any]:
         path = self.folder / self.procedure(NEW_TABLE, preset)["scenarioFile"]
         text, count = re.subn(pattern, "SELECT 1;", path.read_text())
         self.assertEqual(count, 2)
         return json.loads(self.run_tool(self.write(text), "--format", "json", status=status)[0])
 
-    def test_a_table_that_is_not_published_fails_its_condition(self):
+    def test_a_table_that_is_not_published_fails_its_condition(self) -> None:
         report = self.without("ALTER PUBLICATION.*;", "postgres-logical", 3)
         self.assertIn("not published", report["procedure"]["failure"])
 
-    def test_a_table_in_no_replication_set_diverges(self):
+    def test_a_table_in_no_replication_set_diverges(self) -> None:
         report = self.without("SELECT pglogical.replication_set_add.*;", "pglogical", 1)
         self.assert_verdicts(report, {"converged": "violated"})
 
-    def test_a_runbook_repairs_links(self):
-        def one(preset):
+    def test_a_runbook_repairs_links(self) -> None:
+        def one(preset: str) -> None:
             report = self.confirm(str(HERE / "repairs.yaml"), "--set", f"strategy.preset={preset}")
             self.assertEqual(report["procedure"]["completed"], 8)
             rows = report["real"]["rows"]["b"]
