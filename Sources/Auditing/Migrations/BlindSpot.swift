@@ -74,6 +74,9 @@ extension MigratedSchema {
       guard let table, let (old, new) = states(of: table) else { return [] }
       return definition.actions.compactMap { blindSpot(of: $0, old, new) }
         + passingConstraints(of: statement, new)
+        + statement.effect.dependentViews.distinct.map {
+          BlindSpot(.always, "the view \($0) may use the column, and must then be dropped first")
+        }
     case .createFunction:
       let indexes = before.tables.flatMap(\.declared.constraints).filter { $0.kind == .index }
       return callsReplacedFunction(Outline(indexes.flatMap(\.expressions)))

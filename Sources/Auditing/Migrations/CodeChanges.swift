@@ -45,7 +45,7 @@ struct CodeChanges: Sendable {
       {
         forbidden.append("leave \(name) without a value")
       } else if !old.types[column].fits(in: new.types[twin]) {
-        forbidden.append("write a value that the new type of \(name) rejects")
+        forbidden.append("write a value that the old or the new type of \(name) rejects")
       }
     }
     for column in new.types.indices

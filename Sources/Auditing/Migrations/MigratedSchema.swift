@@ -179,23 +179,41 @@ struct MigratedSchema: Sendable {
     }
   }
 
-  /// An update that changes nothing, and thereby sends each row. Nil unless the table has a column whose values DDL computes.
+  /// An update that changes nothing, and thereby sends the values that DDL has computed. Nil if the table has none.
   func resendingUpdate(of table: Table) -> String? {
-    let computesValues = actions(on: table).contains {
+    let computed: [String] = actions(on: table).compactMap {
       switch $0 {
-      case .addColumn(let column, _, _):
-        column.identity != nil || column.type.name.contains("serial")
-          || !Outline([column.defaultValue]).objects.isEmpty
-      case .alterColumn(_, .setType(_, _, let using)): using != nil
-      default: false
+      case .addColumn(let column, _, _)
+      where column.identity != nil || column.type.name.contains("serial")
+        || !Outline([column.defaultValue]).objects.isEmpty:
+        column.name.last
+      case .alterColumn(let name, .setType(_, _, .some)): name.last
+      default: nil
       }
     }
-    guard computesValues, let new = states(of: table)?.new,
-      let column = new.types.indices.last(where: {
-        !new.columns[$0].isGenerated && new.declared.columns[$0].identity?.isAlways != true
-      })
-    else { return nil }
-    return "UPDATE \(new.sqlName) SET \(new.sqlName(of: column)) = \(new.sqlName(of: column))"
+    guard !computed.isEmpty, let new = states(of: table)?.new else { return nil }
+    let writable = new.types.indices.filter {
+      !new.columns[$0].isGenerated && new.declared.columns[$0].identity?.isAlways != true
+    }
+    let named = computed.compactMap { new.declared.column($0) }.filter(writable.contains)
+    let assignments = (named.count == computed.count ? named.distinct : writable).map { column in
+      let name = new.sqlName(of: column)
+      guard new.types[column].canBeToasted else { return "\(name) = \(name)" }
+      // PostgreSQL sends a value that is stored out of line only if the update builds it anew.
+      return
+        "\(name) = (\(name)::text || '')::\(SQLDialect.postgres.type(new.declared.columns[column].type))"
+    }
+    return assignments.isEmpty
+      ? nil : "UPDATE \(new.sqlName) SET \(assignments.joined(separator: ", "))"
+  }
+}
+
+extension SQLType {
+  fileprivate var canBeToasted: Bool {
+    switch kind {
+    case .numeric, .bytea, .json, .jsonb, .array, .record, .opaque: true
+    default: kind.isString
+    }
   }
 }
 

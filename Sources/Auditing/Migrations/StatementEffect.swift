@@ -15,6 +15,8 @@ struct StatementEffect: Sendable {
   private(set) var dropped: [DeclaredTable] = []
   /// The offsets of the sequences that it creates or restarts.
   private(set) var restarted: [Int] = []
+  /// The views that may use a column which it drops or gives another type.
+  private(set) var dependentViews: [String] = []
   /// Its bytes in the text of the schema after the migration.
   private(set) var bytes: Range<Int> = 0..<0
 
@@ -39,6 +41,15 @@ struct StatementEffect: Sendable {
     restarted = new.sequences.filter {
       bytes.contains($0.offset) || definition.options(of: $0)?.restart != nil
     }.map(\.offset)
+    for action in definition.actions {
+      switch action {
+      case .alterColumn(let column, .setType), .dropColumn(let column, _):
+        dependentViews += old.views.filter { view in
+          owners.contains { view.syntax.mayUse(column.last, of: $0) }
+        }.map(\.name)
+      default: break
+      }
+    }
   }
 
   /// - Throws: `SQLFailure` if the statement does not fit the schema, or writes no table.
@@ -72,5 +83,13 @@ struct StatementEffect: Sendable {
     case .other(let caveat, let table): [table ?? Syntax.Name(caveat.name)]
     case .drop(_, let names, let table, _, _): table.map { [$0] } ?? names
     }
+  }
+}
+
+extension Syntax.View {
+  fileprivate func mayUse(_ column: String, of table: DeclaredTable) -> Bool {
+    names.contains(SchemaDefinitions.plain(table.name).lowercased())
+      && (names.contains(column.lowercased())
+        || (try? query.get().nodes.contains(where: \.selectsStar)) != false)
   }
 }

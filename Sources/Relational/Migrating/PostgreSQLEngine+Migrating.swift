@@ -145,7 +145,7 @@ extension PostgreSQLEngine {
             values: try storage.schema.tables[table].row(from: $1.values))
         }
     }
-    let session = storage.openSession()
+    let session = storage.openSession(with: change.schema)
     for table in change.tables where table.target == nil || table.conversion != nil {
       let old = try present(table.source)
       converted[table.source] = []

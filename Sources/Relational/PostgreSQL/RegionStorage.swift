@@ -47,10 +47,12 @@ final class RegionStorage: SQLStorage {
   }
 
   /// - Parameter transaction: The concurrency control, if other transactions may be open.
-  func openSession(on transaction: OpenTransaction? = nil) -> SQLSession {
+  func openSession(on transaction: OpenTransaction? = nil, with changed: DatabaseSchema? = nil)
+    -> SQLSession
+  {
     forgetReads()
     let session = SQLSession(
-      schema, storage: transaction ?? self, patterns: patterns, concurrency: transaction)
+      changed ?? schema, storage: transaction ?? self, patterns: patterns, concurrency: transaction)
     (session.tablesWithoutIdentity, session.settings) = (tablesWithoutIdentity, settings)
     return session
   }
