@@ -51,7 +51,9 @@ class ExecTest(LiveTest):
         command = [TOOL, "exec", *arguments]
         return subprocess.Popen(command, cwd=self.folder, env=self.environment, text=True, **pipes)
 
-    def execute(self, scenario: str, program: list[str], status: int, setup: str = SETUP) -> dict[str, Any]:
+    def execute(
+        self, scenario: str, program: list[str], status: int, setup: str = SETUP
+    ) -> dict[str, Any]:
         arguments = [self.write(scenario), "--setup", setup, "--out", "run", "--", "timeout", "180"]
         self.out, self.errors = self.run_tool(*arguments, *program, status=status)
         return json.loads(self.read("report.json"))
@@ -71,12 +73,16 @@ class Losses(ExecTest):
         own = json.loads(self.out)
         self.assertEqual(sorted(re.findall(r"entry-\w+", str(report["lostCommits"]))), own["lost"])
         self.assertEqual(report["acknowledgedCommits"], own["acknowledged"])
-        self.assert_counts(report, **counts, **({"lostCommits": len(own["lost"])} if status else {}))
+        self.assert_counts(
+            report, **counts, **({"lostCommits": len(own["lost"])} if status else {})
+        )
 
     def test_the_example_shows_both_bugs(self) -> None:
         example = HERE.parents[1] / "Examples/exec"
         scenario = (example / "regions.yaml").read_text().replace("5s", "300s")
-        report = self.execute(scenario, ["sh", str(example / "shop.sh")], 1, f"psql -qf '{example}/schema.sql'")
+        report = self.execute(
+            scenario, ["sh", str(example / "shop.sh")], 1, f"psql -qf '{example}/schema.sql'"
+        )
         self.assertEqual(self.out.count("Bug: "), 2)
         self.assert_counts(report, lostCommits=1)
         self.assertIn("VALUES ('book')", self.errors)
@@ -86,11 +92,19 @@ class Losses(ExecTest):
         self.ledger(THREE + STREAMING, "DATABASE_URL", *steps, status=1, divergedTables=1)
 
     def test_synchronous_replication_loses_only_unacknowledged_commits(self) -> None:
-        steps = ["isolate: ap", "30", "isolate: us", "outage: us", "heal", "promote: eu-west-1", "30"]
+        steps = [
+            "isolate: ap",
+            "30",
+            "isolate: us",
+            "outage: us",
+            "heal",
+            "promote: eu-west-1",
+            "30",
+        ]
         self.ledger(THREE + SYNC, "DATABASE_URL", *steps, status=0)
 
     def test_a_crash_and_a_switch_over_lose_nothing(self) -> None:
-        steps = ["9", "crash: us", "heal", "9", "pause: us, for: 200ms", "switch-over: eu-west-1", "9"]
+        steps = ["9", "crash: us", "heal", "9", "pause: us", "heal", "switch-over: eu-west-1", "9"]
         self.ledger(TWO + STREAMING, "DATABASE_URL", *steps, status=0)
 
     def test_the_outage_of_one_of_two_writers(self) -> None:
@@ -147,7 +161,7 @@ class Writers(ExecTest):
         self.assertIn("different rows in public.entries", self.errors)
 
     def test_a_database_that_does_not_replicate_is_unknown(self) -> None:
-        script = "createdb other; sql 'CREATE TABLE x ()' other; dropdb other"
+        script = "createdb other; sql 'CREATE TABLE x ()' other"
         report = self.execute(TWO + PGLOGICAL, shell(script), 1)
         self.assertEqual((report["verdict"], report["divergedTables"]), ("unknown", None))
 

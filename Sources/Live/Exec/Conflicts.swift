@@ -51,7 +51,7 @@ private struct LoggedConflict: Hashable {
 extension ProgramLog {
   /// Returns the conflicts on a link, once each, although a stopped link repeats them.
   func conflicts(on link: ReplicationLink, _ orders: [CommitOrder], _ cluster: PostgresCluster)
-    -> [ExecReport.Conflict]
+    throws -> [ExecReport.Conflict]
   {
     let sender = orders[link.from.index]
     let written = Set(orders.flatMap(\.own).map(\.timestamp))
@@ -60,6 +60,9 @@ extension ProgramLog {
       $1
     }
     let lines = LogLine.ofWorkers(of: link, in: cluster.servers[link.to.index])
+    guard !lines.isEmpty || sent.isEmpty else {
+      throw LiveError.failed("the log has no line of the subscription \(link.subscription)")
+    }
     var seen: Set<LoggedConflict> = []
     return lines.indices.compactMap { index -> ExecReport.Conflict? in
       guard ["LOG", "ERROR"].contains(lines[index].level),

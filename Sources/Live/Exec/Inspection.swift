@@ -109,7 +109,8 @@ struct Inspection {
     listLost(among: log.commits(missingFrom: holders, orders))
     for from in topology.ids {
       for to in topology.ids where to != from {
-        report.conflicts += log.conflicts(on: ReplicationLink(from: from, to: to), orders, cluster)
+        report.conflicts += try log.conflicts(
+          on: ReplicationLink(from: from, to: to), orders, cluster)
       }
     }
     if cluster.testbed.plan.product == .logical, atoi(cluster.version) < 18,

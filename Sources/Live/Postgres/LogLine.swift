@@ -7,6 +7,7 @@ import Simulation
 struct LogLine {
   /// A `log_line_prefix` that also describes sessions. Its part after the last bar is a prefix that `audit` reads.
   static let sessionPrefix: String = "%n|%p|%e|%q@%u|%x|%v|%m [%p] vxid=%v %u@%d "
+  private static let programField: String = "@\(UserRole.name)|"
 
   struct Session {
     let user: String
@@ -28,7 +29,7 @@ struct LogLine {
   let level: String
   let text: String
 
-  /// Returns the lines after a byte offset: either those with the fields of a session, or all others.
+  /// Returns the lines after a byte offset: either those of the program's sessions, or all others.
   static func all(in server: Server, from offset: Int = 0, sessions: Bool) -> [LogLine] {
     let file = FileHandle(forReadingAtPath: server.log)
     try? file?.seek(toOffset: UInt64(offset))
@@ -67,9 +68,10 @@ struct LogLine {
       return rest
     }
     guard let time = field(), let process = field(), let state = field(),
-      (rest.pointee == 0x40) == isOfSession
+      (strncmp(rest, Self.programField, Self.programField.utf8.count) == 0) == isOfSession
     else { return nil }
-    if isOfSession {
+    // pglogical's workers also have the fields of a session.
+    if rest.pointee == 0x40 {
       guard let user = field(), let transaction = field(), let virtual = field(),
         case let original = String(cString: rest), field(until: "@") != nil,
         let database = field(until: ":  "), let space = strrchr(database, 0x20)
