@@ -179,7 +179,8 @@ extension DeclaredSchema {
       guard let view = views.firstIndex(where: { wanted.contains(dialect.fold($0.name)) }) else {
         return false
       }
-      views.remove(at: view)
+      let dropped = views.remove(at: view)
+      if cascades, dialect == .postgres { dropViews(using: dropped.name) }
     case "index":
       guard let (table, index) = index(name, on: owner) else { return false }
       tables[table].constraints.remove(at: index)

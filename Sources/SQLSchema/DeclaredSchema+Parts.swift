@@ -112,7 +112,8 @@ extension DeclaredTable {
   fileprivate mutating func removeUnmodeledParts() {
     (caveats, uncheckedForeignKeys) = ([], nil)
     triggers.removeAll { $0.syntax.failure != nil || $0.syntax.timing == .insteadOf }
-    constraints.removeAll { $0.failure != nil }
+    // A plain index rejects no row, and a migration may drop it.
+    constraints.removeAll { $0.failure != nil && $0.kind != .index }
     for index in columns.indices { (columns[index].caveats, columns[index].collation) = ([], nil) }
     for index in constraints.indices {
       constraints[index].caveats = []

@@ -196,8 +196,7 @@ extension DeclaredSchema {
     // MySQL retains the foreign keys to the table by its name.
     if cascades, dialect == .postgres {
       changeReferences(to: table) { $0 = nil }
-      let name = tables[table].unqualifiedName.lowercased()
-      views.removeAll { $0.syntax.names.contains(name) }
+      dropViews(using: tables[table].name)
     }
     let name = tables.remove(at: table).name
     sequences.removeAll { $0.owner?.table == name }
@@ -205,6 +204,14 @@ extension DeclaredSchema {
     positions = positions.mapValues { $0 > table ? $0 - 1 : $0 }
     while let partition = tables.firstIndex(where: { $0.partitionOf == name }) {
       dropTable(partition, cascades: cascades)
+    }
+  }
+
+  /// Drops the views that use a table or a view, directly or through others.
+  mutating func dropViews(using relation: String) {
+    let name = String(relation.split(separator: ".").last ?? "")
+    while let index = views.firstIndex(where: { $0.syntax.uses(name) }) {
+      dropViews(using: views.remove(at: index).name)
     }
   }
 
@@ -233,5 +240,12 @@ extension DeclaredSchema {
       views[view].syntax.query = .failure(
         .unsupported("a view that is older than \(change) of \(name)", at: views[view].offset))
     }
+  }
+}
+
+extension Syntax.View {
+  fileprivate func uses(_ relation: String) -> Bool {
+    (try? query.get())?.nodes.flatMap(\.tableNames).contains { $0.last == relation }
+      ?? names.contains(relation.lowercased())
   }
 }

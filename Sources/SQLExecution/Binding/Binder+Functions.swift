@@ -113,7 +113,7 @@ extension Binder {
 
   private func body(of function: Syntax.Function) throws -> Procedure.Step {
     guard let text = function.body, ["sql", "plpgsql"].contains(function.language) else {
-      throw SQLFailure.unsupported("a function without a quoted body in SQL or PL/pgSQL")
+      throw SQLFailure.unsupported("a function in another language than SQL or PL/pgSQL")
     }
     func fields(_ all: [Syntax.Function.Parameter]) throws -> [SQLType.Field] {
       try all.map { SQLType.Field($0.name, try schema.rowOrType(named: $0.type)) }

@@ -26,11 +26,23 @@ extension SQLParser {
       } else if accept("as"), current.kind == .string {
         function.names = Lexeme.all(in: current.text, dialect: .postgres).names
         function.body = advance()
+      } else if dialect == .postgres, keyword == "return" || accept("begin", "atomic") {
+        readUnquotedBody(of: &function)
       } else {
         advance()
       }
     }
     return function
+  }
+
+  /// Reads `RETURN value`, or the statements after `BEGIN ATOMIC`. The body is their first word, with the bytes of them all.
+  private mutating func readUnquotedBody(of function: inout Syntax.Function) {
+    let own = Array(tokens[index...].dropLast(keyword == "return" ? 1 : 2))
+    skipRest()
+    guard let first = own.first, let last = own.last else { return }
+    function.names = own.names
+    function.body = first
+    function.body?.verbatim = first.offset..<last.range.upperBound
   }
 
   private mutating func addParameters(to function: inout Syntax.Function, areOutputs: Bool) {
@@ -81,7 +93,10 @@ extension SQLParser {
     var parser: SQLParser = try SQLParser(body: body, in: source)
     var queries: [Syntax.Query] = []
     repeat {
-      queries.append(try parser.query())
+      let returns = body.kind == .word && parser.accept("return")
+      queries.append(
+        try returns
+          ? Syntax.Query(select: [Syntax.Item(expression: parser.expression())]) : parser.query())
     } while parser.accept(";") && parser.current.kind != .end
     guard parser.current.kind == .end, parser.targets?.names.isEmpty == true else {
       throw parser.unexpected()

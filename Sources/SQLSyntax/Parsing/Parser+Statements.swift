@@ -54,7 +54,8 @@ extension SQLParser {
       return try definition().map { .definition($0) } ?? .ignored
     case "do" where dialect == .postgres: return .definition(try guardedDefinition())
     case "lock" where dialect == .postgres: return try lock()
-    case "grant", "revoke", "notify", "comment", "analyze", "lock", "deallocate":
+    case "grant", "revoke", "notify", "comment", "analyze", "lock", "deallocate",
+      "reindex" where dialect == .postgres:
       skipRest()
       return .ignored
     default:
