@@ -17,6 +17,8 @@ enum Exposure: Sendable {
   case oldWrites
   /// Any write commits during the migration.
   case anyWrites
+  /// A trigger fires during the migration, for a write of the application or of the procedure.
+  case triggers
   /// Each region computes the values of its stored rows.
   case ownValues
   /// The regions replicate rows over links.
@@ -29,6 +31,7 @@ enum Exposure: Sendable {
     case .otherWriters: [.regionByRegion, .codeLast, .replicated].contains(way)
     case .oldWrites: way == .writerLast || Exposure.otherWriters.applies(to: way)
     case .anyWrites: way != .logged && !way.pausesWrites
+    case .triggers: way != .logged && way != .paused
     case .ownValues: way != .logged && way != .resent
     case .links: way != .logged
     case .always: true

@@ -123,14 +123,16 @@ struct MigratedSchema: Sendable {
     }
     .filter { after.original.isMigrated(at: $0.offset) }.compactMap(\.reference?.table.text)
     var all = (tables.compactMap(\.before) + newParents.compactMap(before.table(named:))).distinct
+    let omitted = before.omissions.compactMap(before.omittedTrigger)
     var next = 0
     while next < all.count {
       let table = all[next]
       let parents = initial.model.tables[table].foreignKeys.filter(\.changesChildren).map(\.parent)
       let sources = before.triggers.filter { before.writes(of: $0).contains { $0.table == table } }
-      all += (parents + sources.compactMap { before.table(named: $0.table) }).distinct.filter {
-        !all.contains($0)
-      }
+      let name = SchemaDefinitions.plain(before.tables[table].name)
+      let suspects = omitted.filter { $0.names.contains(name) }.map(\.table)
+      all += (parents + suspects + sources.compactMap { before.table(named: $0.table) }).distinct
+        .filter { !all.contains($0) }
       next += 1
     }
     guarded = all

@@ -78,14 +78,23 @@ extension MigrationAuditor {
     return all
   }
 
-  /// The rules of the affected tables that the model lacks.
-  var gapsOfSchema: [AuditGap] {
+  /// The rules that the model lacks: those of the affected tables, and the triggers that use something which the migration changes.
+  var gapsOfSchema: [ScopedGap] {
     let affected = schema.tables.compactMap(\.before)
-    return schema.before.omissions.filter { $0.canHideHazard || $0.kind == "generated column" }
-      .filter { $0.table.map(affected.contains) ?? !affected.isEmpty }
-      .map {
-        AuditGap(
-          "\($0.kind) \($0.name)", $0.reason, at: schema.before.source.position(ofLine: $0.line))
-      }
+    let changesRows = schema.statements.contains(where: \.changesRows)
+    return schema.before.omissions.compactMap { omission in
+      let trigger = schema.before.omittedTrigger(omission)
+      let usesChange = trigger?.names.contains { schema.changes[$0] != nil } == true
+      let isReplaced = trigger?.functions.contains { schema.changes[$0] != nil } == true
+      guard omission.canHideHazard || omission.kind == "generated column",
+        usesChange || isReplaced || omission.table.map(affected.contains) ?? !affected.isEmpty
+      else { return nil }
+      // DDL fires no trigger, and the writes before and after a pause meet the same schema in every region.
+      let isIdle = trigger?.mode == .origin && !changesRows && !isReplaced
+      let gap = AuditGap(
+        "\(omission.kind) \(omission.name)", omission.reason,
+        at: schema.before.source.position(ofLine: omission.line))
+      return (isIdle ? .triggers : .always, gap)
+    }
   }
 }

@@ -8,7 +8,7 @@ import Support
 
 /// Carries out the audit of one migration. Used by one thread.
 struct MigrationAuditor {
-  private typealias ScopedGap = (exposure: Exposure, gap: AuditGap)
+  typealias ScopedGap = (exposure: Exposure, gap: AuditGap)
 
   let script: MigrationScript
   let schema: MigratedSchema
@@ -44,7 +44,7 @@ struct MigrationAuditor {
       throw AuditError("\(error)")
     }
     gaps =
-      (script.gaps + gapsOfSchema + gapsOfLog).map { (.always, $0) }
+      (script.gaps + gapsOfLog).map { (.always, $0) } + gapsOfSchema
       + writes.blindSpots.map { gap($1, of: schema.tables[$0]) }
     for own in writes.all.grouped(by: \.table) {
       let table = schema.tables[own[0].table]

@@ -96,8 +96,11 @@ struct TableDifference {
       guard let other, let twin = counterpart(column),
         other.types[twin].kind != own.types[column].kind
       else { continue }
-      request.fixed[column] = own.types[column].accepting(
-        other.sample(twin, number, isKey: own.key.contains(column)))
+      // Two enum types can have few labels in common.
+      request.fixed[column] =
+        (number..<number + 50).lazy.compactMap {
+          own.types[column].accepting(other.sample(twin, $0, isKey: own.key.contains(column)))
+        }.first
     }
     for condition in conditions + missingChecks {
       var stricter: RowRequest = request
