@@ -161,7 +161,7 @@ class Writers(ExecTest):
         self.assertIn("different rows in public.entries", self.errors)
 
     def test_a_database_that_does_not_replicate_is_unknown(self) -> None:
-        script = "createdb other; sql 'CREATE TABLE x ()' other"
+        script = "createdb other; sql 'CREATE TABLE x ()' other; dropdb other"
         report = self.execute(TWO + PGLOGICAL, shell(script), 1)
         self.assertEqual((report["verdict"], report["divergedTables"]), ("unknown", None))
 

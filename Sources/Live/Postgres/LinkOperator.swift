@@ -121,6 +121,17 @@ struct LinkOperator: Sendable {
     )
   }
 
+  /// In pglogical 2.4.2, idle workers and the supervisor ignore the signal for which DROP DATABASE waits. They restart if ended.
+  func unblockDropOfDatabase(in region: Region.ID) throws {
+    guard isPglogical, isUp(region), cluster.testbed.plan.runsProgram else { return }
+    try cluster.control(region).run(
+      """
+      SELECT pg_terminate_backend(pid) FROM pg_stat_activity
+      WHERE backend_type ~ '^pglogical (apply|supervisor)' AND backend_start < (
+        SELECT max(query_start) FROM pg_stat_activity WHERE wait_event = 'ProcSignalBarrier')
+      """)
+  }
+
   /// Reads the position from the subscriber's log, as the step says. It has no effect on a link that is not stopped.
   private func skip(on link: ReplicationLink, _ steps: [ProcedureStep]) throws {
     let control: PostgresConnection = try cluster.control(link.to)

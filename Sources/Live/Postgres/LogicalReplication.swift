@@ -82,6 +82,7 @@ final class LogicalReplication: LiveSystem {
   func tend(_ region: Region.ID) {
     guard hasOperations, restarts.withLock({ $0[region]?.hasPassed ?? true }) else { return }
     restarts.withLock { $0[region] = Deadline(in: .milliseconds(700)) }
+    try? operations.unblockDropOfDatabase(in: region)
     try? operations.restartWorkers(in: region)
   }
 

@@ -136,7 +136,7 @@ final class StreamingReplication: LiveSystem {
     }
     if upstream(of: region) == region { try rebuild(region, from: old) }
     try follow(old, with: region)
-    guard newest == old, try areConnected(region, old) else {
+    guard try catchUp(region, with: old) else {
       return try decline("another fault interrupted it")
     }
     try servers[old.index].stop(with: SIGINT)
@@ -144,6 +144,20 @@ final class StreamingReplication: LiveSystem {
     try makeStandby(old, of: region)
     try servers[old.index].start()
     try gatherStandbys(at: region)
+  }
+
+  /// Waits until a standby has what its primary has written so far. A sender that is still starting would end with the shutdown,
+  /// and send nothing. Returns false if a fault interrupts the wait.
+  private func catchUp(_ standby: Region.ID, with primary: Region.ID) throws -> Bool {
+    func isPossible() throws -> Bool { try newest == primary && areConnected(standby, primary) }
+    guard try isPossible() else { return false }
+    let goal = try cluster.control(primary).value("SELECT pg_current_wal_flush_lsn()") ?? ""
+    let hasEnded = try Deadline(in: .seconds(600)).wait {
+      try !isPossible()
+        || (try? cluster.control(standby).value("SELECT pg_last_wal_receive_lsn() >= '\(goal)'"))
+          == "t"
+    }
+    return try hasEnded && isPossible()
   }
 
   private func areConnected(_ first: Region.ID, _ second: Region.ID) throws -> Bool {
