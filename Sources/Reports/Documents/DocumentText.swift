@@ -79,7 +79,9 @@ extension Document.Section {
   /// Returns the lines in runs that belong together.
   func items(_ style: TextStyle) -> [[String]] {
     var items = blocks.flatMap { $0.items(style, indent: title.isEmpty ? "" : "  ") }
-    if !items.isEmpty, !title.isEmpty { items[0] = ["", style.bold(title)] + items[0] }
+    if !items.isEmpty, !title.isEmpty {
+      items[0] = [""] + style.wrapped(title, indent: "").map(style.bold) + items[0]
+    }
     return items
   }
 }
