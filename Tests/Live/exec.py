@@ -111,6 +111,21 @@ class Losses(ExecTest):
         steps = ["40", "isolate: us", "60", "outage: us"]
         self.ledger(TWO + PGLOGICAL, "DATABASE_URL_EU_WEST_1", *steps, status=1)
 
+    def test_a_crash_erases_asynchronous_commits(self) -> None:
+        script = """
+        sql 'SET synchronous_commit = off' -c "INSERT INTO entries VALUES ('x')" \\
+          -c '\\! splitbrain-live fault "crash: us"'
+        fault heal; sleep 2; us 'SELECT 1 - count(*) FROM entries'"""
+        self.execute(TWO + PGLOGICAL, shell(script + "; exit 3"), 1)
+        self.assertEqual(len(json.loads(self.read("report.json"))["lostCommits"]), int(self.out))
+
+    def test_a_commit_that_does_not_replicate_is_unknown_after_an_outage(self) -> None:
+        script = """us 'SELECT FROM t FOR UPDATE'; us "SELECT lo_from_bytea(0, 'x')"
+        us 'UPDATE t SET n = 9 WHERE id = 1'; await eu 'n = 9'; fault 'outage: us'"""
+        report = self.execute(TWO + PGLOGICAL, shell(script), 1)
+        self.assertEqual((report["verdict"], report["lostCommits"]), ("unknown", None))
+        self.assertRegex(report["unknown"][0]["reason"], "1 of its commits.*lo_from_bytea")
+
     def test_only_commits_that_wrote_are_lost(self) -> None:
         script = """
         sql 'CREATE TABLE d (n int UNIQUE DEFERRABLE INITIALLY DEFERRED)'

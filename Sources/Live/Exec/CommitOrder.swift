@@ -11,14 +11,33 @@ struct CommitOrder {
   struct Record {
     let transaction: UInt32
     let position: UInt64
-    /// The commit timestamp at the transaction's origin, which identifies it in every region.
+    /// The commit timestamp at the transaction's origin. Two regions can commit in the same microsecond.
     let timestamp: String
+
+    /// The timestamp in seconds since 1970.
+    var time: Double {
+      var parts = tm()
+      let digits = timestamp.split { !$0.isNumber }.map { Int32($0.prefix(4)) ?? 0 }
+      guard digits.count == 6 else { return 0 }
+      (parts.tm_year, parts.tm_mon, parts.tm_mday) = (digits[0] - 1900, digits[1] - 1, digits[2])
+      (parts.tm_hour, parts.tm_min) = (digits[3], digits[4])
+      return Double(timegm(&parts)) + (Double(timestamp.suffix(8)) ?? 0) / 1e6
+    }
   }
 
   /// The server's own transactions, in order.
   private(set) var own: [Record] = []
-  /// The position of each transaction, own or applied, by its timestamp.
-  private(set) var positions: [String: UInt64] = [:]
+  /// The transactions that it has applied, by their timestamps, with their positions here and at their origins.
+  private(set) var applied: [String: [(here: UInt64, origin: UInt64)]] = [:]
+
+  /// Whether it has applied one of another server's own transactions.
+  func hasApplied(_ index: Int, of other: CommitOrder) -> Bool {
+    let record = other.own[index]
+    let next = index + 1 < other.own.count ? other.own[index + 1].position : .max
+    return applied[record.timestamp, default: []].contains {
+      record.position <= $0.origin && $0.origin <= next
+    }
+  }
 
   static func start(on control: PostgresConnection) throws -> Start {
     let row = try control.run(
@@ -60,8 +79,12 @@ struct CommitOrder {
         position: Self.position(line.text(after: "lsn: ", before: ",") ?? ""),
         timestamp: Self.timestamp(origin ?? local))
       guard record.position >= start.position else { continue }
-      positions[record.timestamp] = record.position
-      if origin == nil { own.append(record) }
+      if origin == nil {
+        own.append(record)
+      } else {
+        let source = Self.position(line.text(after: ", lsn ", before: ",") ?? "")
+        applied[record.timestamp, default: []].append((record.position, source))
+      }
     }
   }
 }

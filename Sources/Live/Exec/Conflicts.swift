@@ -73,8 +73,8 @@ extension ProgramLog {
         let local = conflict.localTimestamp.map(CommitOrder.timestamp)
       {
         // A row that the program did not write is from the setup, or from a copy.
-        guard written.contains(local), sender.positions[local] ?? .max > conflict.position ?? 0
-        else { return nil }
+        let seenAt = sender.applied[local]?.last?.here ?? .max
+        guard written.contains(local), seenAt > conflict.position ?? 0 else { return nil }
       }
       let statements = conflict.position.flatMap { ids[$0] }.flatMap { sent[$0] }?.statements ?? []
       return (

@@ -106,7 +106,15 @@ struct Inspection {
     let orders = try zip(cluster.servers, walStarts).map {
       try CommitOrder(of: $0, from: $1, cluster)
     }
-    listLost(among: log.commits(missingFrom: holders, orders))
+    let (lost, unsent) = log.commits(missingFrom: holders, orders)
+    listLost(among: lost)
+    if let first = unsent.first {
+      let reason =
+        "\(topology.name(of: first.region)) is gone, and \(unsent.count) of its commits changed no row elsewhere. "
+        + "DDL, large objects and unpublished tables do not replicate. The first: "
+      report.unknown.append(
+        (.lostCommits, reason + cluster.redacted(first.statements.joined(separator: "; "))))
+    }
     for from in topology.ids {
       for to in topology.ids where to != from {
         report.conflicts += try log.conflicts(
@@ -161,9 +169,9 @@ struct Inspection {
       report.notes.append(
         "The setup gave the regions different rows in \(names). Only new differences count.")
     }
-    if !tables.unlogged.isEmpty {
+    if !tables.skipped.isEmpty {
       report.notes.append(
-        "Unlogged tables do not replicate, and were not compared: \(tables.unlogged.sorted().joined(separator: ", "))."
+        "Unlogged tables and materialized views were not compared: \(tables.skipped.sorted().joined(separator: ", "))."
       )
     }
   }

@@ -18,10 +18,7 @@ extension ProgramLog {
         """)
       for row in rows {
         guard let id = UInt32(row[0] ?? ""), let time = Double(row[1] ?? "") else { continue }
-        let candidates = byID[id, default: []].filter {
-          if case .received(let end) = commits[$0].acknowledgement, time > end { return false }
-          return commits[$0].time <= time
-        }
+        let candidates = byID[id, default: []].filter { commits[$0].spans(time) }
         // In a split brain, two primaries can commit the same ID at the same time.
         let own = candidates.last { commits[$0].region == holder && commits[$0].isAcknowledged }
         if let index = own ?? candidates.last { present.insert(index) }
@@ -31,15 +28,53 @@ extension ProgramLog {
   }
 
   /// Logical replication: a region's commits after the last one that a remaining region has, and those that a crash erased.
-  func commits(missingFrom holders: [Region.ID], _ orders: [CommitOrder]) -> [Commit] {
-    var unclaimed: [Set<UInt32>] = orders.map { order in
-      let last = order.own.lastIndex { record in
-        holders.contains { orders[$0.index].positions[record.timestamp] != nil }
+  ///
+  /// - Returns: Also the earlier commits of a lost region that sent no change, although they may have made one.
+  func commits(missingFrom holders: [Region.ID], _ orders: [CommitOrder]) -> (
+    lost: [Commit], unsent: [Commit]
+  ) {
+    var present: Set<Int> = []
+    var unsent: [Commit] = []
+    for (region, order) in orders.enumerated() {
+      let byID = Dictionary(grouping: commits.indices.filter { commits[$0].region.index == region })
+      {
+        commits[$0].transaction
       }
-      return Set(order.own.prefix(last.map { $0 + 1 } ?? 0).map(\.transaction))
+      let isHeld = order.own.indices.map { index in
+        holders.contains { $0.index == region || orders[$0.index].hasApplied(index, of: order) }
+      }
+      let end = isHeld.lastIndex(of: true).map { $0 + 1 } ?? 0
+      for (record, isHeld) in zip(order.own.prefix(end), isHeld) {
+        // After a crash, a server can reuse the ID of an asynchronous commit.
+        let time = record.time
+        guard let index = byID[record.transaction]?.last(where: { commits[$0].spans(time) }) else {
+          continue
+        }
+        present.insert(index)
+        if !isHeld, !commits[index].onlyLocks { unsent.append(commits[index]) }
+      }
     }
-    // After a crash, a server can reuse the ID of an asynchronous commit.
-    return commits.reversed().filter { unclaimed[$0.region.index].remove($0.transaction) == nil }
-      .reversed()
+    return (commits.indices.filter { !present.contains($0) }.map { commits[$0] }, unsent)
+  }
+}
+
+extension ProgramLog.Commit {
+  /// Whether a commit timestamp lies between its start and its acknowledgement.
+  fileprivate func spans(_ timestamp: Double) -> Bool {
+    if case .received(let end) = acknowledgement, timestamp > end { return false }
+    return time <= timestamp + 1e-6
+  }
+
+  /// A row lock gives a transaction an ID too.
+  fileprivate var onlyLocks: Bool {
+    let all = statements.map { $0.uppercased().split { !$0.isLetter && $0 != "_" } }
+    let locks = all.filter { words in
+      words.first == "SELECT"
+        && zip(words, words.dropFirst()).contains {
+          $0 == "FOR" && ["UPDATE", "SHARE", "NO", "KEY"].contains($1)
+        }
+    }
+    let harmless: Set<Substring> = ["BEGIN", "START", "SET", "SELECT", "COMMIT", "END"]
+    return !locks.isEmpty && all.allSatisfy { harmless.contains($0.first ?? "") }
   }
 }

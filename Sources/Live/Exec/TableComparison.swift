@@ -20,8 +20,8 @@ struct TableComparison {
 
   private let regions: [Region.ID]
   private(set) var differences: [Table: Difference] = [:]
-  /// These do not replicate, and a standby cannot read them.
-  private(set) var unlogged: Set<String> = []
+  /// Unlogged tables, which a standby cannot read, and materialized views, which each writer refreshes itself.
+  private(set) var skipped: Set<String> = []
 
   init(_ regions: [Region.ID], _ cluster: PostgresCluster) throws {
     self.regions = regions
@@ -38,13 +38,13 @@ struct TableComparison {
         let connection = try cluster.connect(to: region, asUser: false, database: database)
         let rows = try connection.run(
           """
-          SELECT oid::regclass, relpersistence FROM pg_class
-          WHERE relkind = 'r' AND relpersistence <> 't' AND relowner = '\(UserRole.name)'::regrole
-          UNION SELECT 'pg_largeobject', 'p' FROM pg_largeobject_metadata
+          SELECT oid::regclass, relkind = 'm' OR relpersistence = 'u' FROM pg_class
+          WHERE relkind IN ('r', 'm') AND relpersistence <> 't' AND relowner = '\(UserRole.name)'::regrole
+          UNION SELECT 'pg_largeobject', false FROM pg_largeobject_metadata
           """)
         for row in rows {
-          if row[1] == "u" {
-            unlogged.insert(row[0] ?? "")
+          if row[1] == "t" {
+            skipped.insert(row[0] ?? "")
           } else {
             tables[row[0] ?? "", default: [:]][region] = connection
           }

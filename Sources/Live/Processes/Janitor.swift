@@ -70,7 +70,7 @@ enum Janitor {
     signal(SIGPIPE, SIG_DFL)
     execvp(command[0], command.map { strdup($0) } + [nil])
     let status: Int32 = errno == ENOENT ? 127 : 126
-    perror("user \(user) cannot run \(command[0])")
+    perror("cannot run \(command[0]) as user ID \(user)")
     exit(status)
   }
 

@@ -30,19 +30,22 @@ extension ExecReport {
 
   /// - Parameter most: The most entries of each list, and statements of each transaction.
   private func document(most: Int) -> Document {
-    func rest(of count: Int) -> [String] {
-      count > most ? ["\(count - most) more: see --details or report.json."] : []
+    func rest(_ count: Int) -> [String] {
+      count > 0 ? ["\(count) more: see --details or report.json."] : []
     }
     func code(_ statements: [String]) -> Document.Block {
-      .list(
-        statements.prefix(most).map { $0.oneLine.cut(to: max(400, most)) }
-          + rest(of: statements.count))
+      // A long transaction is mostly queries, which would hide its writes.
+      let writes = statements.filter { $0.prefix(6).uppercased() != "SELECT" }
+      let shown = (statements.count > most && !writes.isEmpty ? writes : statements).prefix(most)
+      return .list(
+        shown.map { $0.oneLine.cut(to: max(400, most)) } + rest(statements.count - shown.count))
     }
     func section<Item>(_ title: String, _ items: [Item], _ block: (Item) -> Document.Block)
       -> Document.Section
     {
       Document.Section(
-        title, .main, items.prefix(most).map(block) + rest(of: items.count).map { .paragraph($0) })
+        title, .main,
+        items.prefix(most).map(block) + rest(items.count - most).map { .paragraph($0) })
     }
     let scope =
       "\(preset) on \(system): \(Phrase.count(commits, "acknowledged commit")), "
