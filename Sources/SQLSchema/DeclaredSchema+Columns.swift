@@ -42,7 +42,9 @@ extension DeclaredSchema {
       constraints[constraints.count - 1].terms = [Syntax.Constraint.Term(column: column.name)]
     }
     tables[table].columns[position] = column
-    if base != nil || column.identity != nil { addSequence(to: position, of: table) }
+    if base != nil || column.identity != nil {
+      addSequence(to: position, of: table, at: column.name.offset)
+    }
     for constraint in constraints { try add(constraint, to: table) }
     guard let place = column.place else { return }
     var target = 0
@@ -51,7 +53,9 @@ extension DeclaredSchema {
     tables[table].columns.insert(moved, at: target > position ? target - 1 : target)
   }
 
-  mutating func alterColumn(_ position: Int, of table: Int, _ action: Syntax.ColumnAction) {
+  mutating func alterColumn(
+    _ position: Int, of table: Int, _ action: Syntax.ColumnAction, at offset: Int
+  ) {
     var column = tables[table].columns[position]
     switch action {
     case .setDefault(let value): if column.identity == nil { column.defaultValue = value }
@@ -72,7 +76,7 @@ extension DeclaredSchema {
       column.identity = identity
     }
     tables[table].columns[position] = column
-    if case .setIdentity(.some) = action { addSequence(to: position, of: table) }
+    if case .setIdentity(.some) = action { addSequence(to: position, of: table, at: offset) }
   }
 
   mutating func renameColumn(_ position: Int, of table: Int, to new: Syntax.Name) throws {
@@ -99,20 +103,31 @@ extension DeclaredSchema {
   }
 
   /// Creates the sequence of a serial or identity column, and makes it the column's default.
-  private mutating func addSequence(to position: Int, of table: Int) {
+  private mutating func addSequence(to position: Int, of table: Int, at offset: Int) {
     var column = tables[table].columns[position]
-    let (owner, offset) = (tables[table].name, column.name.offset)
+    let owner = tables[table].name
     var options = column.identity?.options ?? Syntax.SequenceOptions()
     options.type = column.type
-    let name: String =
-      options.name.map(fullName)
-      ?? tables[table].qualifier + tables[table].objectName([column.name.last], "seq")
+    let name: String = options.name.map(fullName) ?? sequenceName(for: column, of: tables[table])
     sequences.append(
       SequenceObject(name: name, offset: offset, options: options, owner: (owner, column.name.last))
     )
     column.defaultValue = Self.nextValue(of: name, at: offset)
     column.isNotNull = true
     tables[table].columns[position] = column
+  }
+
+  /// PostgreSQL appends a number if the name is taken, as by the sequence of a renamed table.
+  private func sequenceName(for column: Syntax.Column, of table: DeclaredTable) -> String {
+    var number = 0
+    while true {
+      let name =
+        table.qualifier + table.objectName([column.name.last], number == 0 ? "seq" : "seq\(number)")
+      guard dialect == .postgres, sequences.contains(where: { $0.name == name }) else {
+        return name
+      }
+      number += 1
+    }
   }
 
   private static func nextValue(of sequence: String, at offset: Int) -> Syntax.Expression {

@@ -40,7 +40,7 @@ extension DeclaredSchema {
       try renameColumn(position, of: table, to: column.name)
       try define(column, constraints, at: position, of: table)
     case .alterColumn(let name, let action):
-      try alterColumn(tables[table].existingColumn(name), of: table, action)
+      try alterColumn(tables[table].existingColumn(name), of: table, action, at: name.offset)
     case .dropColumn(let name, let ifExists):
       if ifExists, tables[table].column(name.last) == nil { return }
       let position = try tables[table].existingColumn(name)

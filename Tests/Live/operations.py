@@ -32,7 +32,7 @@ ADDITIONS = f"""SET lock_timeout = '50s';
 CREATE EXTENSION citext; {NEW_TABLE}
 ALTER TABLE copies ADD contact citext;
 GRANT SELECT ON fines TO readers;
-INSERT INTO fines (reason) VALUES ('late');
+INSERT INTO fines (reason) VALUES ('late'), ('torn');
 CREATE INDEX CONCURRENTLY ON copies (shelf);
 """
 REMOVALS = "ALTER TABLE copies DROP remark; DROP TABLE unused;"

@@ -115,10 +115,12 @@ extension MigratedSchema {
           isUnique ? .links : .ownValues,
           "each region numbers the stored rows in its own physical order")
       }
-      return new.origins[index] == .opaque
-        ? BlindSpot(
+      guard new.origins[index] != .opaque else {
+        return BlindSpot(
           .ownValues, "the default cannot be computed, so the regions may get different values")
-        : nil
+      }
+      return blindSpot(ofValue: column.defaultValue)
+    case .alterColumn(_, .setType(_, _, let value)): return blindSpot(ofValue: value)
     case .setLogged:
       return BlindSpot(
         .links, "it changes whether the table replicates, and its stored rows are not copied")
@@ -136,6 +138,27 @@ extension MigratedSchema {
       return nil
     }
   }
+
+  /// Runs are seconds apart and have few rows, so a date or a coarse random value can be equal in all of them.
+  private func blindSpot(ofValue value: Syntax.Expression?) -> BlindSpot? {
+    let called = Outline([value]).objects.map(SchemaDefinitions.plain)
+    let routines = Set(called + (after.runnable?.names(behind: called) ?? []))
+    let inner = after.original.functions.filter {
+      routines.contains(SchemaDefinitions.plain($0.key))
+    }
+    return (called + inner.flatMap(\.value.names)).contains(where: Self.regionalFunctions.contains)
+      ? BlindSpot(
+        .ownValues,
+        "the value depends on the clock, on randomness or on the session, so the regions may get different values"
+      )
+      : nil
+  }
+
+  private static let regionalFunctions: Set<String> = [
+    "now", "transaction_timestamp", "statement_timestamp", "clock_timestamp", "age", "current_date",
+    "current_time", "current_timestamp", "localtime", "localtimestamp", "random", "current_setting",
+    "current_database", "current_user", "session_user",
+  ]
 
   /// Writes are generated from the first and the last schema, so none violates a constraint that exists only in between.
   private func passingConstraints(of statement: MigrationStatement, _ last: AuditTable)

@@ -16,7 +16,11 @@ struct CodeChanges: Sendable {
   init(_ schema: MigratedSchema) {
     for table in schema.tables where table.before != nil {
       guard let (old, new) = schema.states(of: table) else {
-        forbidden.append("use \(table.name)")
+        if schema.after.table(named: table.name) == nil {
+          forbidden.append("use \(table.name)")
+        } else {
+          incompatible.append(table.name)
+        }
         continue
       }
       if old.name != new.name { incompatible.append(old.name) }

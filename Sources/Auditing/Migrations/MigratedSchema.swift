@@ -86,6 +86,11 @@ struct MigratedSchema: Sendable {
               statement.sql, on: DatabaseSchema(progress.last, order: order.distinct)
             ).schema : nil
           statement.effect = StatementEffect(of: definition, from: progress.last, to: next)
+          // The name of a new sequence depends on those that are taken.
+          let created = next.sequences.filter { statement.effect.bytes.contains($0.offset) }
+          statement.names += progress.last.sequences.map(\.name).filter { name in
+            created.contains { $0.name.hasPrefix(name) }
+          }
           progress.last = next
           progress.states[statement.batch] = next
         } else if statement.changesRows {

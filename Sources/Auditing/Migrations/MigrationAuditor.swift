@@ -156,6 +156,10 @@ struct MigrationAuditor {
         ($1.severity, $0.statement.offset) < ($0.severity, $1.statement.offset)
       }
       .grouped(by: \.statement.offset).map { $0[0] }
+      // Nothing worse than silent divergence can hide in a statement.
+      let worst = rollout.hazards.filter { $0.severity == .silentDivergence }.map(
+        \.statement.sql.oneLine)
+      rollout.gaps.removeAll { worst.contains($0.subject) }
       product.rollouts.append(rollout)
     }
     product.gaps =

@@ -129,6 +129,7 @@ package struct RolloutPlan: Sendable {
         define(batch)
       }
     }
+    interleave { [sql] in sql.interleavingAfterRows(in: $0, of: $1) }
     if way == .resent, let updates = sql.resending { changeRows([], updates) }
     add(.instruct, Self.marking)
     add(.deploy, Self.deploying)
@@ -151,16 +152,20 @@ package struct RolloutPlan: Sendable {
       add(Transaction(region: region, statements: batch, isReplicated: isReplicated), text)
       if region == 0, isReplicated || way == .writerFirst { drain([0]) }
     }
-    for region in regions {
-      guard let own = sql.interleaving(after: batch, in: region, of: topology.count) else { break }
-      add(Transaction(region: region, statements: []), own, "Give the region its own keys.")
-    }
+    interleave { [sql] in sql.interleaving(after: batch, in: $0, of: $1) }
     guard !newTables.isEmpty else { return }
     let links = topology.ids.flatMap { to in
       topology.ids.filter { $0 != to }.map { ReplicationLink(from: $0, to: to) }
     }
     stages.append(
       Stage(kind: .refresh, steps: links.map { commands.refreshing($0, tables: newTables) }))
+  }
+
+  private mutating func interleave(by text: (_ region: Int, _ count: Int) -> [String]?) {
+    for region in regions {
+      guard let own = text(region, topology.count) else { break }
+      add(Transaction(region: region, statements: []), own, "Give the region its own keys.")
+    }
   }
 
   // MARK: Steps

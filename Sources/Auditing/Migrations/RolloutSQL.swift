@@ -1,5 +1,5 @@
-// The SQL of a procedure's transactions: the migration's own statements, and those that keep publications, replication sets and
-// sequences in step with them.
+// The SQL of a procedure's transactions: the migration's own statements, and those that keep publications and replication sets
+// in step with them.
 
 import Relational
 import SQLExecution
@@ -13,8 +13,8 @@ import Support
 struct RolloutSQL: Sendable {
   let slice: MigrationSlice
   private(set) var assumptions: [String] = []
-  private let options: SQLOptions
-  private let last: MigrationStatement?
+  let options: SQLOptions
+  let last: MigrationStatement?
   /// The replication set of each table that is in the links, by its offset.
   private var sets: [Int: Syntax.ReplicationSet] = [:]
   /// The tables that the procedure has added to the publication.
@@ -63,7 +63,7 @@ struct RolloutSQL: Sendable {
     return own[0].isConcurrent ? all : Self.atomic(all)
   }
 
-  private static func atomic(_ statements: [String]) -> [String] {
+  static func atomic(_ statements: [String]) -> [String] {
     statements.count > 1 ? ["BEGIN"] + statements + ["COMMIT"] : statements
   }
 
@@ -85,7 +85,7 @@ struct RolloutSQL: Sendable {
   }
 
   /// Whether the statement that creates an object is among those that run.
-  private func exists(at offset: Int) -> Bool { offset < last?.effect.bytes.upperBound ?? .max }
+  func exists(at offset: Int) -> Bool { offset < last?.effect.bytes.upperBound ?? .max }
 
   /// Returns a transaction of DDL that also publishes its tables, and the tables that each subscription must then add.
   mutating func publishing(_ batch: [MigrationStatement], isReplicated: Bool) -> (
@@ -135,24 +135,7 @@ struct RolloutSQL: Sendable {
     }
   }
 
-  // MARK: Sequences and rows
-
-  /// Gives a region every Nth value of the sequences that a batch has created or restarted. Nil if there is none to interleave.
-  func interleaving(after batch: [MigrationStatement], in region: Int, of count: Int) -> [String]? {
-    let restarted = Set(batch.flatMap(\.effect.restarted))
-    let sequences = (slice.schema.states[batch[0].batch]?.sequences ?? []).filter {
-      restarted.contains($0.offset)
-    }
-    guard options.sequences == .interleaved, !sequences.isEmpty else { return nil }
-    return Self.atomic(
-      sequences.filter { exists(at: $0.offset) }.map { sequence in
-        let own = sequence.options
-        let step = own.increment ?? 1
-        let first = own.restart ?? own.start ?? (step > 0 ? own.minimum ?? 1 : own.maximum ?? -1)
-        return
-          "ALTER SEQUENCE \(sequence.name.sqlPath) INCREMENT BY \(step * Int64(count)) RESTART WITH \(first &+ step * Int64(region))"
-      })
-  }
+  // MARK: Rows
 
   /// Nil if no table has values that each region computes itself.
   var resending: [String]? {
