@@ -4,6 +4,7 @@ import Relational
 import SQLExecution
 import SQLSchema
 import SQLSyntax
+import Support
 import Synchronization
 
 /// A PostgreSQL schema without the parts that are not supported.
@@ -121,9 +122,12 @@ final class RunnableSchema: Sendable {
     let extensions: [(name: String, sign: String)] = [
       ("citext", "citext"), ("btree_gist", "gist"), ("\"uuid-ossp\"", "uuid_generate_v4"),
     ]
+    // It is not known which types and functions an extension has.
+    let created: [String] = declared.statements.flatMap(\.objects).filter { $0.kind == "extension" }
+      .map(\.name.sqlName)
     return schemas.sorted().map { "CREATE SCHEMA \(String($0).sqlName);\n" }.joined()
-      + extensions.filter { uses.contains($0.sign) }
-      .map { "CREATE EXTENSION IF NOT EXISTS \($0.name);\n" }.joined()
+      + (extensions.filter { uses.contains($0.sign) }.map(\.name) + created).distinct
+      .map { "CREATE EXTENSION IF NOT EXISTS \($0);\n" }.joined()
   }
 
   /// Resolves the same objects. Most slices are used by several tests.
