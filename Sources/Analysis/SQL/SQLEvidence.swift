@@ -184,7 +184,7 @@ struct SQLEvidence: Sendable {
       case (_, .cascade, _): "a cascading delete removed a row that its origin had not seen"
       case (.overwritten, .truncate, _): "TRUNCATE removed a row that its origin had not seen"
       case (_, .unloggedTable, _): "an UNLOGGED table does not replicate"
-      case (_, .notSubscribed, _): "a new table does not replicate until refresh-subscription"
+      case (_, .notSubscribed, _): "a new table does not replicate until it is added to the link"
       case (_, .operatorSkip, _): "an operator skipped the whole transaction"
       case (_, .resync, _): "a copy of the table replaced the row"
       case (.notSent, _, _):

@@ -11,7 +11,10 @@ extension RunbookCommands {
       return Instruction(
         text: "Use your product's command for: \(order.text(in: topology)).", isCommand: false)
     }
-    return Instruction(text: shell(order.link.map(links.steps) ?? links.removing(order.region)))
+    let text =
+      order.link.map { shell(links.steps($0)) }
+      ?? shell(links.removing(order.region), mayBeDown: topology.name(of: order.region))
+    return Instruction(text: text)
   }
 
   func linkCheck(_ condition: RunbookCondition) -> Look {
@@ -29,15 +32,18 @@ extension RunbookCommands {
       shows: "`f`, `lost` or no row. The subscriber's log has the error")
   }
 
-  private func shell(_ steps: [ProcedureStep]) -> String {
+  /// - Parameter absent: A region whose commands may fail to connect, for which psql exits with 2.
+  private func shell(_ steps: [ProcedureStep], mayBeDown absent: String? = nil) -> String {
     steps.flatMap { step -> [String] in
       let comment = step.text.isEmpty ? [] : ["# " + step.text.oneLine]
       guard let region = step.region, !step.statements.isEmpty else { return comment }
       let arguments = step.statements.map { sql in
         " \\\n  -c \"\(sql.replacingScalars { "\"$`\\".unicodeScalars.contains($0) ? "\\\($0)" : nil })\""
       }
-      return comment + [
+      let command =
         "psql \"\(LinkCommands.database(in: region))\" -v ON_ERROR_STOP=1" + arguments.joined()
+      return comment + [
+        region == absent ? "PGCONNECT_TIMEOUT=10 \(command) || [ $? = 2 ]" : command
       ]
     }.joined(separator: "\n")
   }

@@ -94,6 +94,11 @@ extension RunbookDocument {
           : "†\(region) never gets any row of the skipped transaction. Note what it wrote, and repair those rows.",
         "",
       ]
+    } else if action == .removeMember, commands.links != nil {
+      lines += [
+        "†A last change of \(region) may have reached only some regions, and none forwards it. Compare their tables, and resync those that differ.",
+        "",
+      ]
     } else if action == .fence {
       lines += [
         "†The simulated fence can be set while the region is down. If you cannot set it in \(region), continue if the "

@@ -22,7 +22,7 @@ extension LinkCommands {
     let behind =
       "EXISTS (SELECT FROM pg_replication_slots WHERE\n    database = current_database() AND confirmed_flush_lsn < goal)"
     return ProcedureStep(
-      "Wait until the links have drained.", in: topology.name(of: region),
+      "Wait until every logical slot has drained.", in: topology.name(of: region),
       until: waiting(while: behind, Self.goal), action: .drain)
   }
 
