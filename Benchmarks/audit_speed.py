@@ -21,6 +21,12 @@ MIGRATIONS = {
         ALTER TABLE t99 ADD COLUMN owner_id bigint REFERENCES t50;
         UPDATE t99 SET c0 = 'none' WHERE c0 IS NULL;
         CREATE INDEX ON t99 (owner_id);""",
+    **{
+        f"{count} columns, two for each table,": "".join(
+            f"ALTER TABLE t{n // 2} ADD COLUMN extra{n} text;\n" for n in range(count)
+        )
+        for count in (20, 200)
+    },
 }
 Statement = tuple[str, list[object]]
 
