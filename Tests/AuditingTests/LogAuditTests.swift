@@ -112,6 +112,13 @@ import Testing
     #expect(result.pairs.map(\.outcome) == [.notSerializable])
   }
 
+  @Test func theTextRetainsTheQuotesOfAString() throws {
+    let writes = [1, 2].map { [#"INSERT INTO "shops" ("name") VALUES ('say "hi" \#($0)')"#] }
+    let result = try audit(Self.schema, log: log(transactions: writes))
+    let text = AuditReport(result, file: "s.sql").text
+    #expect(text.contains(#"INSERT INTO shops (name) VALUES ('say "hi" 1')"#))
+  }
+
   @Test func redactionLeavesNoLoggedValue() throws {
     let text = Self.all + log(transactions: [["UPDATE items SET stock = 'secret3' /* secret4 */"]])
     func outputs(redacts: Bool) throws -> String {

@@ -2,6 +2,7 @@
 
 import Auditing
 import Histories
+import SQLSyntax
 
 extension AuditReport {
   private static let width: Int = 80
@@ -241,12 +242,23 @@ extension AuditReport {
 
   /// A statement on one line, without a long select list.
   static func brief(_ statement: Substring) -> String {
-    let line: String = String(statement).oneLine.replacing("\"", with: "")
+    let line: String = withoutNeedlessQuotes(String(statement).oneLine)
     guard line.prefix(7).uppercased() == "SELECT ",
       let from = line.firstRange(of: line.hasPrefix("s") ? " from " : " FROM "),
       line[..<from.lowerBound].count > 30
     else { return line }
     return "SELECT ..." + line[from.lowerBound...]
+  }
+
+  /// Frameworks quote every name. Strings stay as they are.
+  private static func withoutNeedlessQuotes(_ sql: String) -> String {
+    sql.split(separator: "'", omittingEmptySubsequences: false).enumerated().map { index, code in
+      let parts = code.split(separator: "\"", omittingEmptySubsequences: false).map(String.init)
+      guard index.isMultiple(of: 2), !parts.count.isMultiple(of: 2), !code.contains("\"\"") else {
+        return String(code)
+      }
+      return parts.enumerated().map { $0.isMultiple(of: 2) ? $1 : $1.sqlName }.joined()
+    }.joined(separator: "'")
   }
 
   static func shortened(_ items: [String], most: Int) -> [String] {
