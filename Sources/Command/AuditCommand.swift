@@ -1,6 +1,7 @@
 // splitbrain audit: is an application ready for active-active replication?
 
 import ArgumentParser
+import Foundation
 import Splitbrain
 
 struct AuditCommand: ParsableCommand {
@@ -28,7 +29,7 @@ struct AuditCommand: ParsableCommand {
 
   @Argument(
     help:
-      "DDL for PostgreSQL, MySQL or SQLite: files, a folder of migrations, or - for standard input.",
+      "DDL for PostgreSQL, MySQL or SQLite: files, a folder of migrations, or - for standard input. The folder of `splitbrain-live exec --out` also gives --log and --data.",
     completion: .file())
   var schema: [String]
   @OptionGroup var log: LogOptions
@@ -124,7 +125,14 @@ struct AuditCommand: ParsableCommand {
     var responseReads: [String] = []
   }
 
-  func validate() throws {
+  mutating func validate() throws {
+    let recording = ["schema.sql", "before.sql", "postgresql.log"].map {
+      schema[0] + (schema[0].hasSuffix("/") ? "" : "/") + $0
+    }
+    if recording.allSatisfy(FileManager.default.fileExists) {
+      schema[0] = recording[0]
+      if log.log == nil { (log.data, log.log) = (recording[1], recording[2]) }
+    }
     if let other = settings.first(where: { !$0.hasPrefix("strategy.") }) {
       throw ValidationError("--set \(other): audit can override only strategy.OPTION")
     }

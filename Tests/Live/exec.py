@@ -200,9 +200,8 @@ class Frameworks(ExecTest):
         program = ["pgbench", "-n", "-c2", "-t10", "-Mprepared", "-fbench.sql"]
         self.assertEqual(self.execute(TWO + STREAMING, program, 0)["acknowledgedCommits"], 20)
         self.assertNotRegex(self.read("postgresql.log"), "CREATE TABLE|DEBUG|postgres@")
-        files = ["schema.sql", "--data", "before.sql", "--log", "postgresql.log"]
-        audit = [Path(TOOL).with_name("splitbrain"), "audit", *files, "--preset", "pglogical"]
-        result = subprocess.run(audit, cwd=self.folder / "run", capture_output=True, text=True)
+        audit = [Path(TOOL).with_name("splitbrain"), "audit", "run", "--preset", "pglogical"]
+        result = subprocess.run(audit, cwd=self.folder, capture_output=True, text=True)
         self.assertIn("20 of 20 committed transactions understood", result.stdout, result.stderr)
 
 

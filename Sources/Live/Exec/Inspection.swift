@@ -186,7 +186,8 @@ struct Inspection {
       $0.key != "postgres"
     }
     .max { ($0.value.count, $0.key) < ($1.value.count, $1.key) }?.key
-    if let busiest, let region = holders.first, !read(.schema).contains("\nCREATE TABLE ") {
+    let hasTablesFromSetup = read(.schema).contains("\nCREATE TABLE ")
+    if let busiest, let region = holders.first, !hasTablesFromSetup {
       if try cluster.databases(in: region).contains(busiest) {
         try application.dump([.schema], of: busiest, in: region, cluster)
       } else {
@@ -194,6 +195,16 @@ struct Inspection {
           "schema.sql is empty, because the database \(busiest) is gone. For an audit, create the tables with --setup."
         )
       }
+    }
+    if let busiest, busiest != ApplicationDatabase.name, hasTablesFromSetup {
+      report.notes.append(
+        "The program wrote mostly to the database \(busiest), but before.sql is from \(ApplicationDatabase.name). For an audit, let it use \(ApplicationDatabase.name)."
+      )
+    }
+    if !run.faults.starts.isEmpty || Set(log.commits.map(\.region)).count > 1 {
+      report.notes.append(
+        "An audit replays the log on one server. For that, record a run in one region without faults."
+      )
     }
     return [
       "report.json": report.json.text + "\n", "report.html": report.html,
