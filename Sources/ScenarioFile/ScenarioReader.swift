@@ -153,10 +153,12 @@ package struct ScenarioReader {
             ?? false
         }
       }
+      let preset = sections.strategy?["preset"].map { " (the preset \($0.flow))" } ?? ""
+      let sql = strategy.strategy is any SQLStrategy ? ", or use a workload with kind: sql" : ""
       problems.report(
         sections.workload?.mark ?? tree.mark,
-        "workload: \(strategy.name) does not support \(need.name); remove it from mix"
-          + (option.map { ", or set \($0.replacing("=", with: ": "))" } ?? ""))
+        "workload: \(strategy.name)\(preset) does not support \(need.name); remove it from mix"
+          + (option.map { ", or set \($0.replacing("=", with: ": "))" } ?? sql))
     }
     for invariant in invariants ?? [] where !(workload.workload is SQLWorkload) {
       examine(invariant, strategy, topology)

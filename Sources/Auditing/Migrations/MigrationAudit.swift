@@ -102,7 +102,7 @@ public struct MigrationAudit: Sendable {
     }
   }
 
-  /// What has become of each statement, and what could not be tested in the stated rollout.
+  /// The account of each statement, with the gaps of the stated rollout.
   public internal(set) var ledger: AuditLedger = AuditLedger()
   /// The hazards that the schema has after the migration, and did not have before.
   public internal(set) var lasting: [AuditFinding] = []

@@ -19,7 +19,7 @@ public struct MaxRate: Sendable {
     public let perSecond: Double?
     /// Whether the design may sustain more, for example because the simulator's limits stopped the search.
     public internal(set) var isLowerBound = false
-    /// What fails at the next higher rate, or why there is no rate.
+    /// The requirement that fails at the next higher rate, or the reason why there is no rate.
     public let reason: String
     /// The share of the clients that are lost with the region. The other clients send the whole rate.
     package let lostClients: Double
