@@ -66,7 +66,7 @@ struct HelpPage {
     if file == "schema.sql" {
       return "cp '\(CommandLineTests.root.path)/scenarios/sql/shop.sql' schema.sql"
     }
-    if file == "0042_add_column.sql" { return "echo 'CREATE VIEW v AS SELECT 1' > \(file)" }
+    if file == "0042.sql" { return "echo 'CREATE VIEW v AS SELECT 1' > \(file)" }
     let isResults = file.hasSuffix(".db") && !file.contains("*")
     return isResults ? "splitbrain sweep quickstart --out \(file)" : nil
   }
