@@ -15,6 +15,8 @@ enum Exposure: Sendable {
   case otherWriters
   /// A write of a region with the old schema reaches one with the new schema.
   case oldWrites
+  /// A write of a region with the new schema reaches one with the old schema.
+  case migratedWriters
   /// Any write commits during the migration.
   case anyWrites
   /// A trigger fires during the migration, for a write of the application or of the procedure.
@@ -30,6 +32,7 @@ enum Exposure: Sendable {
     case .newWrites: way == .regionByRegion
     case .otherWriters: [.regionByRegion, .codeLast, .replicated].contains(way)
     case .oldWrites: way == .writerLast || Exposure.otherWriters.applies(to: way)
+    case .migratedWriters: way == .writerFirst || Exposure.otherWriters.applies(to: way)
     case .anyWrites: way != .logged && !way.pausesWrites
     case .triggers: way != .logged && way != .paused
     case .ownValues: way != .logged && way != .resent
@@ -106,9 +109,10 @@ extension MigratedSchema {
     case .addColumn(let column, _, _):
       guard let index = new.declared.column(column.name.last), new.origin(of: index, in: old) == nil
       else { return nil }
+      let value = initialValue(of: column)
       let isNumbered =
         column.identity != nil || column.type.name.contains("serial")
-        || Outline([column.defaultValue]).objects.contains("nextval")
+        || Outline([value]).objects.contains("nextval")
       if isNumbered {
         let isUnique = new.distinctColumns.contains { $0.contains(index) }
         return BlindSpot(
@@ -119,7 +123,7 @@ extension MigratedSchema {
         return BlindSpot(
           .ownValues, "the default cannot be computed, so the regions may get different values")
       }
-      return blindSpot(ofValue: column.defaultValue)
+      return blindSpot(ofValue: value)
     case .alterColumn(_, .setType(_, _, let value)): return blindSpot(ofValue: value)
     case .setLogged:
       return BlindSpot(
@@ -201,7 +205,28 @@ extension MigratedSchema {
     }
   }
 
-  /// The triggers and the publication of a table.
+  private func blindSpots(ofTypesIn table: Table, _ old: AuditTable, _ new: AuditTable)
+    -> [BlindSpot]
+  {
+    let retyped: [String] = actions(on: table).compactMap {
+      if case .alterColumn(let name, .setType) = $0 { name.last } else { nil }
+    }
+    return old.types.indices.compactMap { column in
+      guard !retyped.isEmpty, let twin = old.origin(of: column, in: new) else { return nil }
+      let name = old.columns[column].name
+      if retyped.count(where: { $0 == name }) > 1 {
+        return BlindSpot(.anyWrites, "no write tests the intermediate type of \(name)")
+      }
+      return old.types[column].kind.exposure(ofCastTo: new.types[twin].kind).map {
+        BlindSpot(
+          $0,
+          "a link converts \(name) through text, and the cast to \(new.types[twin]) may give another value"
+        )
+      }
+    }
+  }
+
+  /// The types, the triggers and the publication of a table.
   func blindSpots(of table: Table, _ options: SQLOptions) -> [BlindSpot] {
     var all: [BlindSpot] = []
     if let publication = initial.model.declared.linkPublication, !options.hasReplicatedDDL {
@@ -218,6 +243,7 @@ extension MigratedSchema {
       }
     }
     guard let (old, new) = states(of: table) else { return all }
+    all += blindSpots(ofTypesIn: table, old, new)
     let earlier = before.triggers.filter { $0.table == old.name }
     let later = after.triggers.filter { $0.table == new.name }
     if earlier.filter(\.firesOnApply).map(\.outline) != later.filter(\.firesOnApply).map(\.outline)

@@ -5,17 +5,31 @@ import SQLSchema
 import SQLSyntax
 
 extension MigratedSchema {
-  /// The old columns whose values `USING` computes anew, other than by casts.
-  func conversions(of table: Table) -> [(column: Int, value: Syntax.Expression)] {
+  typealias Conversion = (column: Int, value: Syntax.Expression, type: Syntax.TypeName)
+
+  /// The value of an added column in the stored rows: its own default, or else that of its domain.
+  func initialValue(of column: Syntax.Column) -> Syntax.Expression? {
+    guard column.defaultValue == nil,
+      case .domain(let base, _)? = after.original.types[column.type.name]
+    else { return column.defaultValue }
+    return base.defaultValue
+  }
+
+  /// The old columns whose values `USING` computes anew, other than by a cast to the new type.
+  func conversions(of table: Table) -> [Conversion] {
     guard let (old, new) = states(of: table) else { return [] }
     return actions(on: table).compactMap { action in
-      guard case .alterColumn(let name, .setType(_, _, let value?)) = action else { return nil }
+      guard case .alterColumn(let name, .setType(let target, _, let value?)) = action else {
+        return nil
+      }
       var inner = value
-      while case .cast = inner.kind { inner = inner.operands[0] }
+      while case .cast(let type) = inner.kind, type.isOnTheWay(to: target) {
+        inner = inner.operands[0]
+      }
       let column =
         old.declared.column(name.last)
         ?? new.declared.column(name.last).flatMap { new.origin(of: $0, in: old) }
-      return inner.columnName == name.last ? nil : column.map { ($0, value) }
+      return inner.columnName == name.last ? nil : column.map { ($0, value, target) }
     }
   }
 

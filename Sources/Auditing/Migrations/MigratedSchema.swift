@@ -192,7 +192,7 @@ struct MigratedSchema: Sendable {
       switch $0 {
       case .addColumn(let column, _, _)
       where column.identity != nil || column.type.name.contains("serial")
-        || !Outline([column.defaultValue]).objects.isEmpty:
+        || !Outline([initialValue(of: column)]).objects.isEmpty:
         column.name.last
       case .alterColumn(let name, .setType(_, _, .some)): name.last
       default: nil

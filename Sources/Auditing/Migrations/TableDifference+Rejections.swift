@@ -66,7 +66,7 @@ extension TableDifference {
     let found = [nulls, limits + allowed, precise].map {
       $0.lazy.compactMap { insert($0, into: column) }.first
     }
-    let isMissing = found[1] ?? found[2] == nil && !type.fits(in: target)
+    let isMissing = found[1] == nil && !type.fits(in: target)
     return found.compactMap(\.self).map(Search.success)
       + (isMissing ? [result(nil, "tests the other type of \(own.columns[column].name)")] : [])
   }
@@ -112,10 +112,13 @@ extension TableDifference {
 
   /// Inserts whose values `USING` changes, and inserts on which an index, a generated column or a function of the other state fails.
   func insertsForExpressions() -> [Search] {
-    let converted = conversions.map { column, value in
+    let converted = conversions.map { column, value, type in
       let name = own.columns[column].name
-      let texts = [value, Syntax.Expression(.column([name]))].map {
-        Syntax.Expression(.cast(Syntax.TypeName(name: "text", offset: 0)), [$0])
+      let text = Syntax.TypeName(name: "text")
+      let sent = Syntax.Expression(.cast(text), [Syntax.Expression(.column([name]))])
+      // Both are compared as the new type stores them, so that 1.00 does not differ from 1.0000.
+      let texts = [value, sent].map {
+        Syntax.Expression(.cast(text), [Syntax.Expression(.cast(type), [$0])])
       }
       let differs = Syntax.Expression(.isDistinct, texts)
       let request = RowRequest(
@@ -158,53 +161,5 @@ extension Syntax.Constraint {
     return Set(terms.map { text($0.expression) }).isSubset(
       of: other.terms.map { text($0.expression) })
       && (condition == nil || condition.map(text) == other.condition.map(text))
-  }
-}
-
-extension SQLType {
-  /// Whether another type is known to accept every value of this one.
-  func fits(in other: SQLType) -> Bool {
-    if let element, let theirs = other.element { return element.fits(in: theirs) }
-    if case .enumeration(_, let labels) = kind, case .enumeration(_, let theirs) = other.kind {
-      return labels.allSatisfy(theirs.contains)
-    }
-    let ladders: [[Kind]] = [
-      [kind], [.smallint, .integer, .bigint, .numeric], [.real, .double],
-      [.date, .timestamp, .timestamptz], [.timestamptz, .timestamp], [.jsonb, .json],
-    ]
-    let isWider =
-      other.kind.isString || ladders.contains { $0.drop { $0 != kind }.contains(other.kind) }
-    guard let limit = other.precision else { return isWider }
-    return isWider && kind.isString == other.kind.isString && scale <= other.scale
-      && precision.map { $0 - scale <= limit - other.scale } == true
-  }
-
-  /// Values of this type that another type is likely to reject or to change.
-  fileprivate func extremes(against other: SQLType) -> [Datum] {
-    guard self != other else { return [] }
-    var values: [Datum] = []
-    if case .enumeration(_, let labels) = kind {
-      values = labels.map(Datum.text)
-    } else if let element {
-      values = element.extremes(against: other.element ?? other).map { value in
-        if case .text(let text) = value {
-          .text("{\(Escape.json(text))}")
-        } else {
-          .text("{\(value.literal)}")
-        }
-      }
-    } else if kind.isString {
-      values = [
-        .text(String(repeating: "x", count: (other.kind.isString ? other.precision ?? 0 : 0) + 1))
-      ]
-    } else if ["INT", "NUMERIC"].contains(sampleType) {
-      let digits: Int = precision.map { $0 - scale } ?? 25
-      let nines: String = String(repeating: "9", count: max(1, digits))
-      values =
-        [Int64(Int16.max), Int64(Int32.max), .max].flatMap { [.integer($0), .integer(-$0)] } + [
-          .text(nines), .text("-" + nines), .real(0.5),
-        ]
-    }
-    return values.compactMap(accepting).filter { other.accepting($0) == nil }
   }
 }

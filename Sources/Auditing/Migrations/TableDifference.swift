@@ -19,7 +19,7 @@ struct TableDifference {
   let other: AuditTable?
   let otherState: Fixture
   /// The columns whose values `USING` computes anew.
-  let conversions: [(column: Int, value: Syntax.Expression)]
+  let conversions: [MigratedSchema.Conversion]
   private(set) var changedColumns: [Int] = []
 
   /// The table must exist in the state that `isNew` chooses.
