@@ -19,7 +19,7 @@ from typing import Any
 
 from smoke import HERE, TOOL, LiveTest, wait_until
 
-LISTS = ["lostCommits", "conflicts", "stoppedLinks", "divergedTables"]
+LISTS = ["lostCommits", "conflicts", "stoppedLinks", "divergedTables", "violatedForeignKeys"]
 TWO = "regions: [us, eu-west-1]\n"
 THREE = "regions: [us, eu-west-1, ap]\n"
 STREAMING = "strategy: {preset: postgres-streaming}\n"
@@ -166,6 +166,15 @@ class Writers(ExecTest):
             self.assert_counts(report, stoppedLinks=2, divergedTables=1, **counts)
             self.assertRegex(report["stoppedLinks"][0]["error"], "duplicate key|update_exists")
 
+    def test_regions_agree_on_a_row_without_a_parent(self) -> None:
+        setup = SETUP + """ -c 'CREATE TABLE "C" (id int PRIMARY KEY, t bigint REFERENCES t)'"""
+        script = """fault 'isolate: us'; eu 'DELETE FROM t WHERE id = 1'
+        us 'INSERT INTO "C" VALUES (1, 1), (2, 2), (3, NULL)'"""
+        report = self.execute(TWO + LOGICAL, shell(script), 1, setup)
+        self.assert_counts(report, violatedForeignKeys=2)
+        expected = {"region": "us", "table": 'public."C"', "constraint": "C_t_fkey", "rows": 1}
+        self.assertEqual(report["violatedForeignKeys"][0], expected)
+
     def test_interleaved_keys_converge_although_the_setup_differs(self) -> None:
         scenario = TWO + "strategy: {preset: postgres-logical, sequences: interleaved, lag: 300s}"
         script = """us 'INSERT INTO t (n) VALUES (3)'; eu 'INSERT INTO t (n) VALUES (4)'
@@ -193,7 +202,7 @@ class Frameworks(ExecTest):
         setup = shlex.join([*program, "-k", "migrations"])
         report = self.execute(scenario, program, 1, setup)
         self.assertIn("stale read", self.errors)
-        self.assertEqual([report[name] for name in ["commandStatus", *LISTS]], [1, [], [], [], []])
+        self.assertEqual([report[name] for name in ["commandStatus", *LISTS]], [1] + [[]] * 5)
 
     def test_the_log_of_pgbench_can_be_audited(self) -> None:
         (self.folder / "bench.sql").write_text("BEGIN;\nUPDATE t SET n = n + 2 WHERE id = 1;\nEND;")
@@ -221,6 +230,19 @@ class Guards(ExecTest):
         texts = [path.read_text() for path in (self.folder / "run").iterdir()]
         self.assertNotIn(password, "".join([self.errors, *texts]))
         self.assertIn("&lt;i&gt;postgresql", self.read("report.html"))
+
+    def test_the_comparison_sees_hidden_rows_without_a_superuser(self) -> None:
+        script = """psql -Xq <<'END'
+        CREATE FUNCTION one() RETURNS int IMMUTABLE LANGUAGE plpgsql AS $$
+          BEGIN ASSERT current_setting('is_superuser') = 'off'; RETURN 1; END $$;
+        CREATE INDEX ON t ((n + one()));\nEND
+        fault 'isolate: us'; fault 'promote: eu-west-1'
+        eu "INSERT INTO t (n) VALUES (3); SELECT lo_from_bytea(0, 'x')"
+        eu 'ALTER TABLE t ENABLE ROW LEVEL SECURITY, FORCE ROW LEVEL SECURITY'"""
+        report = self.execute(TWO + STREAMING, shell(script), 1)
+        rows = {table["table"]: table["rows"] for table in report["divergedTables"]}
+        self.assertEqual(rows["public.t"], {"us": 2, "eu-west-1": 3})
+        self.assertIn("pg_largeobject", rows)
 
     def test_streams_and_bad_faults(self) -> None:
         script = """cat

@@ -9,6 +9,8 @@ import SplitbrainCommand
 /// Replaces the scenario's tables when a `PostgresCluster` is set up.
 struct ApplicationDatabase: Sendable {
   static let name: String = "app"
+  /// The role that checks the program's tables at the end.
+  static let reader: String = "splitbrain_reader"
 
   /// Publishes the setup's tables. pglogical replicates only the inserts of a table without a key.
   static let pglogicalTables: String = """
@@ -46,9 +48,10 @@ struct ApplicationDatabase: Sendable {
     try workspace.write(
       """
       CREATE ROLE \(UserRole.name) LOGIN CREATEDB PASSWORD '\(cluster.userPassword)'
+      CREATE ROLE \(Self.reader) LOGIN BYPASSRLS PASSWORD '\(cluster.password)' IN ROLE \(UserRole.name)
       CREATE DATABASE \(Self.name) OWNER \(UserRole.name)
       ALTER ROLE \(UserRole.name) SET synchronous_commit = local
-      \(fixed.map { "ALTER ROLE postgres SET \($0)\n" }.joined())
+      \(fixed.map { "ALTER ROLE postgres SET \($0)\nALTER ROLE \(Self.reader) SET \($0)\n" }.joined())
       """, to: workspace.path("create.sql"))
     try workspace.run([
       "/bin/sh", "-c", "exec \"$@\" < create.sql", "sh", cluster.program("postgres"), "--single",

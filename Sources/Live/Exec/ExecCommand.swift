@@ -19,7 +19,7 @@ struct ExecCommand: ParsableCommand {
       Example:
         splitbrain-live exec regions.yaml --setup './manage.py migrate' -- pytest
 
-      Exit status: 0 if the program succeeded and nothing was lost, discarded, stopped or diverged. \
+      Exit status: 0 if the program succeeded, nothing was lost, discarded, stopped or diverged, and all foreign keys hold. \
       1 otherwise, or if that is unknown. 65 if the scenario is refused, 69 if a server or libpq is \
       not installed, 70 if a server fails.
       """)

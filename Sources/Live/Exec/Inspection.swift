@@ -48,6 +48,9 @@ struct Inspection {
         (topology.name(of: $0.from), topology.name(of: $0.to), run.cluster.redacted($1))
       }.sorted { $0 < $1 }
       try attempt([.lostCommits, .conflicts]) { try $0.checkWriters() }
+      try attempt([.violatedForeignKeys]) {
+        $0.report.violatedForeignKeys = try $0.remaining.flatMap($0.cluster.violatedForeignKeys)
+      }
     } else {
       try attempt([.lostCommits]) { try $0.checkPrimary() }
     }

@@ -35,7 +35,7 @@ struct TableComparison {
     for (database, regions) in holders {
       var tables: [String: [Region.ID: PostgresConnection]] = [:]
       for region in regions {
-        let connection = try cluster.connect(to: region, asUser: false, database: database)
+        let connection = try cluster.reader(in: region, database: database)
         let rows = try connection.run(
           """
           SELECT oid::regclass, relkind = 'm' OR relpersistence = 'u' FROM pg_class
@@ -46,7 +46,10 @@ struct TableComparison {
           if row[1] == "t" {
             skipped.insert(row[0] ?? "")
           } else {
-            tables[row[0] ?? "", default: [:]][region] = connection
+            tables[row[0] ?? "", default: [:]][region] =
+              row[0] == "pg_largeobject"
+              ? try cluster.connect(to: region, asUser: false, with: ["dbname": database])
+              : connection
           }
         }
       }

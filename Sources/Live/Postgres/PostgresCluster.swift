@@ -109,13 +109,21 @@ final class PostgresCluster: Sendable {
     try connect(to: region, asUser: false)
   }
 
-  func connect(to region: Region.ID, asUser: Bool, database: String? = nil) throws
+  /// A connection that sees all rows of a program's tables. Planning a query can call the functions of an index, so it is no superuser.
+  func reader(in region: Region.ID, database: String) throws -> PostgresConnection {
+    try connect(
+      to: region, asUser: false, with: ["dbname": database, "user": ApplicationDatabase.reader])
+  }
+
+  func connect(
+    to region: Region.ID, asUser: Bool, with parameters: KeyValuePairs<String, String> = [:]
+  ) throws
     -> PostgresConnection
   {
     let (deadline, server) = (Deadline(), servers[region.index])
     let address =
       address(port: port(of: region), application: "control", asUser: asUser)
-      + " options=-csynchronous_commit=local" + Self.parameter("dbname", database ?? self.database)
+      + " options=-csynchronous_commit=local" + parameters.map { Self.parameter($0, $1) }.joined()
     var connection: PostgresConnection?
     _ = try deadline.wait {
       try server.checkRunning()

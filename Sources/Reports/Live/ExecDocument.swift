@@ -15,6 +15,7 @@ extension ExecReport {
     let counts: [(Int, String)] = [
       (lostCommits.count, "lost commit"), (conflicts.count, "conflict"),
       (stoppedLinks.count, "stopped link"), (divergedTables.count, "diverged table"),
+      (Set(violatedForeignKeys.map { [$0.table, $0.constraint] }).count, "violated foreign key"),
     ]
     let found = counts.filter { $0.0 > 0 }.map { Phrase.count($0.0, $0.1) }
     let replication: String =
@@ -75,6 +76,11 @@ extension ExecReport {
             .paragraph(Phrase.list(counts)),
             code(table.examples.map { "Only in \(Phrase.list($0.regions)): \($0.row)" }),
           ])
+      },
+      section("Violated foreign keys", violatedForeignKeys) {
+        .paragraph(
+          "\($0.table), \($0.constraint): \(Phrase.count($0.rows, "row")) without a parent in \($0.region)"
+        )
       },
     ]
     return Document(

@@ -6,7 +6,7 @@ import Checking
 package struct ExecReport {
   /// A list of findings, named by its JSON key.
   package enum Subject: String {
-    case lostCommits, conflicts, stoppedLinks, divergedTables, faults
+    case lostCommits, conflicts, stoppedLinks, divergedTables, violatedForeignKeys, faults
   }
 
   package typealias LostCommit = (
@@ -22,6 +22,9 @@ package struct ExecReport {
     database: String, table: String, rows: [(region: String, count: Int?)],
     examples: [(row: String, regions: [String])]
   )
+  package typealias ViolatedForeignKey = (
+    region: String, table: String, constraint: String, rows: Int
+  )
 
   let scenario: String
   let preset: String
@@ -36,6 +39,7 @@ package struct ExecReport {
   package var conflicts: [Conflict] = []
   package var stoppedLinks: [(from: String, to: String, error: String)] = []
   package var divergedTables: [DivergedTable] = []
+  package var violatedForeignKeys: [ViolatedForeignKey] = []
   /// The reasons why a list may be incomplete.
   package var unknown: [(subject: Subject, reason: String)] = []
   package var notes: [String] = []
@@ -50,7 +54,7 @@ package struct ExecReport {
     // Two deletes of one row discard nothing.
     let isClean =
       lostCommits.isEmpty && conflicts.allSatisfy { $0.kind == "delete_missing" }
-      && stoppedLinks.isEmpty && divergedTables.isEmpty
+      && stoppedLinks.isEmpty && divergedTables.isEmpty && violatedForeignKeys.isEmpty
     return !isClean || commandStatus ?? 0 != 0 ? .violated : unknown.isEmpty ? .holds : .unknown
   }
 
@@ -89,6 +93,12 @@ package struct ExecReport {
           ("database", .string(table.database)), ("table", .string(table.table)),
           ("rows", .object(table.rows.map { ($0.region, $0.count.map(JSON.count) ?? .null) })),
           ("examples", .array(examples)),
+        ]
+      },
+      list(.violatedForeignKeys, violatedForeignKeys) {
+        [
+          ("region", .string($0.region)), ("table", .string($0.table)),
+          ("constraint", .string($0.constraint)), ("rows", .count($0.rows)),
         ]
       },
       ("unknown", .array(reasons)), ("notes", .strings(notes)),
