@@ -108,6 +108,7 @@ struct AuditCaseFile: Sendable, CustomTestStringConvertible {
     ])
     if let whole = result.scenario(of: result.products[0], name: "whole") {
       #expect(try verdict(of: whole) == .holds)
+      #expect(!whole.contains("without writes"))
     }
   }
 

@@ -30,6 +30,42 @@ import Testing
     }
   }
 
+  @Test(arguments: [
+    ("ADD x text DEFAULT 'one\ntwo'", "one\ntwo"), ("ADD x text DEFAULT $$one\ntwo$$", "one\ntwo"),
+    ("-- it's new\nADD x text", "new\n      ADD"),
+  ])
+  func theTextIndentsNoString(clause: String, printed: String) throws {
+    let report = MigrationReport(try audit("ALTER TABLE other \(clause)"), file: "m.sql")
+    #expect(report.text(TextStyle(width: 80)).contains(printed))
+  }
+
+  @Test func aDivergedRowShowsOnlyTheColumnsThatDiffer() throws {
+    let found = try audit("ALTER TABLE t ADD seen timestamptz DEFAULT now()") {
+      $0.rollout = .paused
+    }
+    #expect(MigrationReport(found, file: "m.sql").text(TextStyle()).contains("a has (seen="))
+  }
+
+  @Test(arguments: ["text", "uuid"]) func aSafeVerdictStatesThatChosenKeysMustDiffer(type: String)
+    throws
+  {
+    let found = try audit("CREATE TABLE tags (id \(type) PRIMARY KEY)") { $0.rollout = .paused }
+    let text = MigrationReport(found, file: "m.sql").text(TextStyle())
+    #expect(found.verdict == .safe)
+    #expect(text.prefix { $0 != "\n" }.contains("same key into tags") == (type == "text"))
+  }
+
+  @Test func aProcedureRunsUnderWritesDespiteACycleOfForeignKeys() throws {
+    let schema = """
+      CREATE TABLE users (id int PRIMARY KEY, plan int);
+      CREATE TABLE plans (id int PRIMARY KEY, payer int NOT NULL REFERENCES users);
+      ALTER TABLE users ADD FOREIGN KEY (plan) REFERENCES plans ON DELETE SET NULL;
+      """
+    let found = try audit("ALTER TABLE users ADD name text", schema: schema)
+    let scenario = try #require(found.scenario(of: found.products[0], name: "whole"))
+    #expect(scenario.contains("INSERT INTO users") && !scenario.contains("without writes"))
+  }
+
   @Test func theMarkdownHasTheEmptyLinesOfAString() throws {
     let audit = try audit("ALTER TABLE t ADD footer text DEFAULT 'Regards,\n\nThe shop'")
     #expect(MigrationReport(audit, file: "m.sql").markdown.contains(/Regards,\n *\n *The shop/))

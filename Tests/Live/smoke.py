@@ -472,7 +472,7 @@ class Operations(LiveTest):
         scenario = POSTGRESQL.replace("INSERT INTO t VALUES (1, 1)", ddl)
         out, _ = self.run_tool(self.write(scenario), *PATIENT, status=1)
         self.assertIn("u in b: no such table", out)
-        self.assertIn("were not observed", " ".join(out.split()))
+        self.assertIn("could not be checked", " ".join(out.split()))
 
     def test_a_join(self) -> None:
         script = ["1 a INSERT INTO t VALUES (1, 1)", "6 a INSERT INTO t VALUES (2, 2)"]

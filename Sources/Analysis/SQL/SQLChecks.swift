@@ -97,8 +97,11 @@ struct SQLChecks {
             Escape.terminal("the schemas differ: " + schemaDifferences.joined(separator: "; "))
           ])
       }
-      let held = evidence.regions.indices.map {
-        "\(evidence.topology.name(of: evidence.regions[$0].id)) has \(evidence.describe(evidence.row(key, in: $0)))"
+      let rows = evidence.regions.indices.map { evidence.row(key, in: $0) }
+      let held = zip(evidence.regions, rows).map { region, row in
+        let other = rows.first { $0.exists && $0.values != row.values }
+        return
+          "\(evidence.topology.name(of: region.id)) has \(evidence.describe(row, unlike: other))"
       }
       let blocked: String? =
         evidence.regionsWithoutData.first.map {

@@ -110,6 +110,8 @@ public struct MigrationAudit: Sendable {
   package internal(set) var products: [Product] = []
   /// Whether the user has stated assumptions, which can rule out lasting hazards.
   package let hasAssumptions: Bool
+  /// The tables that get a primary key whose values the application chooses. The schema does not show whether they can collide.
+  package internal(set) var tablesWithChosenKeys: [String] = []
   package internal(set) var notes: [String] = []
   package internal(set) var coverage: LogCoverage?
   package internal(set) var complaints: [String] = []

@@ -26,9 +26,11 @@ extension MigrationAuditor {
             trial.race.rank == 2 && (finding.kind == .primaryKey || finding.kind == .noPrimaryKey)
             || [.increments, .columns].contains(trial.race)
               && [.writeDiscarded, .diverges].contains(trial.outcome)
-          return trial.counts && trial.outcome > .preserved && !isCommon
-            && alike(later).count > alike(earlier).count
-            && !alike(earlier).contains(finding.subject)
+          let isNew: Bool =
+            trial.counts && trial.outcome > .preserved && alike(later).count > alike(earlier).count
+            && (isCommon || !alike(earlier).contains(finding.subject))
+          if isNew, trial.race == .sameKey { audit.tablesWithChosenKeys.append(table.name) }
+          return isNew && !isCommon
         }
         guard !finding.trials.isEmpty else { continue }
         finding.position = position(of: table)

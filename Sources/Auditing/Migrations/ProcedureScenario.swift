@@ -35,6 +35,8 @@ private struct ProcedureScenario {
   /// The number of the next row. Its keys are above those that sequences give.
   private var number: Int = 200
   private var script: [LoadedExperiment.Step] = []
+  /// The offsets of the tables that the script writes.
+  private var written: Set<Int> = []
 
   init(_ schema: MigratedSchema, _ design: AuditDesign) throws {
     self.schema = schema
@@ -68,8 +70,11 @@ private struct ProcedureScenario {
     tree = tree.with("workload", (tree["workload"] ?? [:]).with("timeout", "60s")).with(
       "procedure", Setting(list: steps))
     if plan.way != .logged { tree = tree.with("expect", ["link-stops": "== 0"]) }
+    // A run's verdict begins with the name.
+    let idle = schema.tables.filter { !written.contains($0.offset) }.map(\.name)
     return slice.loaded(with: []).tree(
-      like: tree, script.sorted { $0.at < $1.at }, name: name,
+      like: tree, script.sorted { $0.at < $1.at },
+      name: idle.isEmpty ? name : "\(name), without writes to \(idle.joined(separator: ", "))",
       about: "A migration is rolled out under writes: \(plan.way.rawValue).", invariant: nil)
   }
 
@@ -111,12 +116,14 @@ private struct ProcedureScenario {
       of: table, in: schema, isNew: isNew, empty, other: isNew ? old : new)
     let conditions =
       code == .old && !deletes ? schema.statements(on: table).flatMap(\.conditions) : []
-    let key = own.foreignKeys.first {
+    let keys = own.foreignKeys.filter {
       $0.cascades && $0.parent != index && slice.has(empty.schema.tables[$0.parent].name)
     }
-    for var request in [
+    let requests = [
       difference.request(number, where: conditions), RowRequest(table: index, number: number),
-    ] {
+    ]
+    // In a cycle of foreign keys, a row can be inserted only without that parent.
+    for (key, var request) in (keys + [nil]).flatMap({ key in requests.map { (key, $0) } }) {
       request.filled.formUnion(key?.columns ?? [])
       var fixture = empty
       guard let row = try? fixture.store(request) else { continue }
@@ -138,6 +145,7 @@ private struct ProcedureScenario {
         let experiment = try? fixture.plan(on: index)
       else { continue }
       inserted[isNew, default: []] += fixture.data
+      written.insert(table.offset)
       return slice.rows(of: experiment, isNew: isNew) + changes
     }
     return []

@@ -174,7 +174,8 @@ extension AuditReport {
           .oneLine.cut(to: 300)
       }
       return .group(
-        gaps[0].reason.oneLine.cut(to: 240), [.lines(Self.shortened(places, most: most.places))])
+        gaps[0].reason.oneLine.cut(to: 240),
+        [.lines(Self.shortened(places.distinct, most: most.places))])
     }
     let rest: Int = all.count - groups.count
     return .init(

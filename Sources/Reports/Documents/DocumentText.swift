@@ -114,9 +114,7 @@ extension Document.Block {
       ]
     case .code(let lines):
       // An indent inside a string of several lines would change its value.
-      let hasOpenString = lines.contains {
-        !$0.utf8.count { $0 == UInt8(ascii: "'") }.isMultiple(of: 2)
-      }
+      let hasOpenString = lines.hasStringOfSeveralLines
       return [
         lines.map {
           (hasOpenString ? "" : indent)
@@ -132,5 +130,24 @@ extension Document.Block {
       }
     case .html: return []
     }
+  }
+}
+
+extension [String] {
+  /// Whether a quoted or dollar-quoted string of SQL may continue on the next line. A body of code does not count.
+  fileprivate var hasStringOfSeveralLines: Bool {
+    var open: [Substring] = []
+    for line in self {
+      let code = line.split(separator: "--", omittingEmptySubsequences: false)[0]
+      guard code.contains(where: "'\"$".contains) else { continue }
+      if !line.utf8.count(where: { $0 == UInt8(ascii: "'") }).isMultiple(of: 2) { return true }
+      var bodies = open.count
+      for match in line.matches(of: /(?i)(\bdo\s*|\bas\s*|ddl_command\()?(\$\w*\$)/) {
+        if open.last == match.2 { open.removeLast() } else { open.append(match.2) }
+        bodies = match.1 == nil ? Swift.min(bodies, open.count) : open.count
+      }
+      if open.count > bodies { return true }
+    }
+    return false
   }
 }

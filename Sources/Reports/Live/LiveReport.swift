@@ -30,7 +30,7 @@ extension LiveComparison {
     let caveat: String =
       isTranslated
       ? ", with SQL translated from SQLite's dialect"
-      : observesOnlyFinalState ? ", but lost writes and lost updates were not observed" : ""
+      : observesOnlyFinalState ? ", but lost writes and lost updates could not be checked" : ""
     return Escape.terminal("\(scenario.title): \(result)\(caveat)")
   }
 

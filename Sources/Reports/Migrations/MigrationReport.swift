@@ -46,9 +46,14 @@ package struct MigrationReport: AuditPresentation {
   /// The verdict, and each condition that could change it.
   var headline: String {
     let isSafe: Bool = audit.verdict == .safe && !audit.tables.isEmpty
+    let keyed = audit.tablesWithChosenKeys.distinct
     let conditions: [(applies: Bool, text: String)] = [
       (isSafe && audit.coverage != nil, "This covers only the writes that the log has."),
       (isSafe && audit.hasAssumptions, "This rests on the stated assumptions."),
+      (
+        isSafe && !keyed.isEmpty,
+        "This holds only if two regions never insert the same key into \(Phrase.list(keyed, conjunction: "or"))."
+      ),
       (audit.assumesUTC, "This holds only if every session's time zone is UTC."),
     ]
     return ([verdict] + conditions.filter(\.applies).map(\.text)).joined(separator: " ")
