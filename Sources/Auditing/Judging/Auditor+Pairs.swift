@@ -216,7 +216,7 @@ extension Auditor {
       conclude(
         skew, skew.isDoubtful ? .notTested : .notSerializable,
         skew.isDoubtful
-          ? "the log does not show whether a transaction depends on a query that another connection sent just before it; record the application with one client"
+          ? "the log does not show whether a transaction depends on an earlier query, which another connection sent or which precedes few of its type; record the application with one client, and a new connection for each request"
           : "both transactions commit, but each would have had other results after the other one, such as in \(table)"
       )
     }

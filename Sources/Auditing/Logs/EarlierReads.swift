@@ -16,6 +16,8 @@ struct EarlierReads {
     let isCertain: Bool
     /// Whether it could belong to the transaction even then.
     let isPossible: Bool
+    /// Whether the transaction's connection has sent it since its last write.
+    var isRecent: Bool = false
   }
 
   /// How many queries are searched: of all connections, of the transaction's own, and those that count as just before it.
@@ -31,9 +33,16 @@ struct EarlierReads {
     let shapes: [Set<String>] = found.map { Set($0.map(\.statement.template.shape)) }
     let recurring: Set<String> =
       samples.count < 2 ? [] : shapes.reduce(shapes[0]) { $0.intersection($1) }
+    let recent: [Set<String>] = found.map {
+      Set($0.filter(\.isRecent).map(\.statement.template.shape))
+    }
     return zip(samples, found).map { sample, reads in
       let checks: [(statement: LoggedStatement, isCertain: Bool)] = reads.compactMap { read in
-        let isCertain: Bool = read.isCertain || recurring.contains(read.statement.template.shape)
+        let shape: String = read.statement.template.shape
+        // In a pool, a query that precedes few transactions can be from the connection's previous request.
+        let isUsual: Bool =
+          read.isRecent && 2 * recent.count { $0.contains(shape) } >= samples.count
+        let isCertain: Bool = read.isCertain || isUsual || recurring.contains(shape)
         return isCertain || read.isPossible ? (read.statement, isCertain) : nil
       }.prefix(Self.mostChecks).reversed()
       var entry: LogReplay.Entry = sample
@@ -79,8 +88,8 @@ struct EarlierReads {
       if sharesRow || seeksNewRow || result.keys.contains(where: known.contains) {
         all.append(
           Read(
-            statement: statement, isCertain: isRecent || seeksNewRow,
-            isPossible: isAdjacent && !isOwn))
+            statement: statement, isCertain: seeksNewRow,
+            isPossible: isRecent || (isAdjacent && !isOwn), isRecent: isRecent))
       } else if result.count <= 1 {
         // A flag or an aggregate.
         all.append(Read(statement: statement, isCertain: false, isPossible: false))
