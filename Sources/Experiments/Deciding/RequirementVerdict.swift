@@ -198,7 +198,7 @@ extension Requirement {
     case .figure where Measures.isOverloaded(sample.unasked):
       return
         "overloaded: \(percentText(sample.unasked)) of the requests found no free client or got no response. "
-        + "Raise clients-per-region or timeout"
+        + "Raise workload.timeout, or clients-per-region if the file sets it"
     case .guarantee(let guarantee):
       return sample.verdict(on: guarantee.rawValue) == nil
         ? "\(guarantee.rawValue) is not tested by this workload. Change workload.kind or mix"

@@ -141,7 +141,8 @@ package struct SweepReport {
         + Measure.throughput.text(throughput / Double(max(1, runs))) + " and availability "
         + percentText(availability / Double(max(1, runs))) + (runs > 1 ? " on average" : "")
         + (tellsLosses
-          ? "; \(grouped(lost)) acknowledged writes lost in \(grouped(runsWithLosses)) runs" : "")
+          ? "; \(grouped(lost)) acknowledged writes lost in \(Phrase.count(runsWithLosses, "run"))"
+          : "")
     }
   }
 
