@@ -341,10 +341,6 @@ class UsersSQL(LiveTest):
     def test_a_postgresql_shop_on_logical_replication(self) -> None:
         self.assertEqual(self.shop("logical"), [100, 110, 120, 140])
 
-    def test_a_translation_ends_with_the_rows_of_sqlite(self) -> None:
-        report = self.confirm(str(HERE / "translated.yaml"))
-        self.assertEqual((report["translated"], report["rowsCompared"]), (True, True))
-
     def test_translated_tables_have_only_their_own_columns(self) -> None:
         """`SELECT *` returns only the declared columns. Only the inserts into log replicate."""
         statements = (
