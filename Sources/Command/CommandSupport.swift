@@ -26,10 +26,13 @@ package enum CommandSupport {
   package static func status(of failure: FileFailure) -> ExitCode { Status.of(failure) }
 
   /// Loads a file or a built-in scenario. Prints its errors, and throws their exit status.
-  package static func load(_ path: String, settings: [String], variant: String?) throws
+  package static func load(
+    _ path: String, settings: [String], variant: String?, edit: Scenario.Edit = { $1 }
+  ) throws
     -> [Scenario]
   {
-    try ScenarioInput.only(variant, of: ScenarioInput.load(path, settings, variant: variant))
+    try ScenarioInput.only(
+      variant, of: ScenarioInput.load(path, settings, variant: variant, edit: edit))
   }
 
   /// Throws if `--out` or `--html` cannot be written, or would overwrite an input.

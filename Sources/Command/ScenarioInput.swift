@@ -18,23 +18,17 @@ enum ScenarioInput {
   ///   - complain: Told what is wrong with the file, besides the user.
   static func load(
     _ path: String, _ settings: [String], strategies: [String] = [], variant: String? = nil,
-    complain: (ScenarioError) throws -> Void = { _ in }
+    complain: (ScenarioError) throws -> Void = { _ in }, edit: Scenario.Edit = { $1 }
   ) throws -> [Scenario] {
     let settings: [String] = try settings.flatMap { try expanded($0, variant: variant) }
     do {
-      if path == "-" {
-        return try Scenario.load(
-          standardInput, file: "stdin", catalog: catalog, overrides: settings, to: variant,
-          strategies: strategies)
-      }
-      if let shipped = try builtIn(path) {
-        return try Scenario.load(
-          shipped.bytes, file: path, catalog: catalog, overrides: settings, to: variant,
-          strategies: strategies)
-      }
-      return try Scenario.load(
-        path: path, catalog: catalog, overrides: settings, to: variant,
-        strategies: strategies)
+      let bytes: [UInt8] =
+        if path == "-" { Array(standardInput) } else if let shipped = try builtIn(path) {
+          Array(shipped.bytes)
+        } else { try Scenario.contents(ofFile: path) }
+      return try Scenario.decode(
+        bytes, file: path == "-" ? "stdin" : path, catalog: catalog, overrides: settings,
+        to: variant, strategies: strategies, edit: edit)
     } catch let error as ScenarioError {
       Terminal.error(error.description)
       Terminal.annotate(error.annotations)

@@ -66,6 +66,8 @@ struct LivePlan: Sendable {
   let product: Product
   /// Whether a program of the user's replaces the workload.
   let runsProgram: Bool
+  /// The delay that the proxy adds to the stream of changes.
+  let lag: Latency?
   /// The strategy's options, including those of its preset.
   private let strategy: Setting
 
@@ -77,7 +79,9 @@ struct LivePlan: Sendable {
     return plans
   }
 
-  init?(_ scenario: Scenario, runsProgram: Bool = false, _ problems: Problems) {
+  init?(_ scenario: Scenario, runsProgram: Bool = false, lag: Latency? = nil, _ problems: Problems)
+  {
+    self.lag = lag
     self.runsProgram = runsProgram
     let written = scenario.source["strategy"] ?? scenario.source
     let strategy = EmbeddedPreset.resolved(written, in: scenario.topology, problems)
@@ -87,8 +91,7 @@ struct LivePlan: Sendable {
         preset["kind"]?.plain == scenario.strategy.name,
         written["preset"].map({ $0.plain == product.rawValue }) ?? true
       else { return nil }
-      let fixed = strategy.without(runsProgram ? ["lag"] : [])
-      return (product, Self.differences(of: fixed, from: preset, product, scenario))
+      return (product, Self.differences(of: strategy, from: preset, product, scenario))
     }
     guard let (product, differences) = candidates.min(by: { $0.1.count < $1.1.count }),
       written["preset"] != nil || differences.count <= 1
@@ -115,11 +118,6 @@ struct LivePlan: Sendable {
   func flag(_ name: String, default fallback: Bool) -> Bool {
     var options = Options(strategy, topology: scenario.topology, problems: Problems())
     return options.flag(name, default: fallback, "")
-  }
-
-  var lag: Latency? {
-    var options = Options(strategy, topology: scenario.topology, problems: Problems())
-    return options.latency("lag", default: nil, "")
   }
 
   private func duration(_ name: String) -> Duration? {

@@ -136,10 +136,13 @@ public struct Scenario: Sendable {
   /// The scenario's name, followed by the variant's name if there is one.
   public var title: String { variant.map { "\(name) / \($0)" } ?? name }
 
+  /// Changes the settings of a variant, after the overrides and before they are validated.
+  package typealias Edit = (_ variant: String?, Setting) -> Setting
+
   /// Decodes and validates a file's text. `Scenario.load` documents the parameters.
   package static func decode(
     _ bytes: [UInt8], file: String, catalog: Catalog, overrides: [String], to only: String?,
-    strategies: [String]
+    strategies: [String], edit: Edit = { $1 }
   ) throws(ScenarioError) -> [Scenario] {
     let problems = Problems(source: bytes)
     var parsed = SettingParser.parse(bytes, problems).map(Variant.withoutEmptySections)
@@ -162,7 +165,8 @@ public struct Scenario: Sendable {
           let tree = isMeant ? changes.reduce(tree) { $1.apply(to: $0, problems) } : tree
           let reader = ScenarioReader(
             catalog: catalog, problems: problems, stem: stem ?? "scenario")
-          return SQLFile.inlined(tree, file: file, problems).flatMap(reader.read)
+          return SQLFile.inlined(edit(variant.name, tree), file: file, problems).flatMap(
+            reader.read)
         }
         if var scenario {
           scenario.variant = variant.name

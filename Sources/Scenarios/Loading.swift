@@ -13,6 +13,12 @@ extension Scenario {
     path: String, catalog: Catalog = .standard, overrides: [String] = [],
     to variant: String? = nil, strategies: [String] = []
   ) throws(ScenarioError) -> [Scenario] {
+    try load(
+      contents(ofFile: path), file: path, catalog: catalog, overrides: overrides, to: variant,
+      strategies: strategies)
+  }
+
+  package static func contents(ofFile path: String) throws(ScenarioError) -> [UInt8] {
     func failure(_ message: String) -> ScenarioError {
       let problem = Problem(mark: Mark(line: 1, column: 1), message: message)
       return ScenarioError(file: path, problems: [problem])
@@ -26,9 +32,7 @@ extension Scenario {
     do { data = try file.read(upToCount: Limits.fileBytes + 1) } catch {
       throw failure("the file cannot be read; check that it is not a directory")
     }
-    return try load(
-      data ?? Data(), file: path, catalog: catalog, overrides: overrides, to: variant,
-      strategies: strategies)
+    return Array(data ?? Data())
   }
 
   /// Reads a scenario from the text of a file.

@@ -103,6 +103,14 @@ class Losses(ExecTest):
         ]
         self.ledger(THREE + SYNC, "DATABASE_URL", *steps, status=0)
 
+    def test_a_synchronous_commit_waits_for_the_lag(self) -> None:
+        scenario = TWO + SYNC + "variants: [{name: slow, strategy.lag: 2s}]"
+        script = """sql 'CREATE TABLE x AS SELECT now() AS at'
+        sql "SELECT now() - at >= '2s' FROM x"
+        fault 'outage: us'; fault 'promote: eu-west-1'; sql 'SELECT count(*) FROM x'"""
+        self.assert_counts(self.execute(scenario, shell(script), 0))
+        self.assertEqual(self.out, "t\n1\n")
+
     def test_a_crash_and_a_switch_over_lose_nothing(self) -> None:
         steps = ["9", "crash: us", "heal", "9", "pause: us", "heal", "switch-over: eu-west-1", "9"]
         self.ledger(TWO + STREAMING, "DATABASE_URL", *steps, status=0)
@@ -192,7 +200,7 @@ class Writers(ExecTest):
 
 class Frameworks(ExecTest):
     def test_django_reads_its_test_database_on_a_replica(self) -> None:
-        scenario = TWO + "strategy: {preset: postgres-streaming-sync, acknowledge: all}"
+        scenario = TWO + "strategy: {preset: postgres-streaming-sync, acknowledge: all, lag: null}"
         self.assert_counts(self.execute(scenario, python("blog.py", "test", "blog"), 0, "true"))
         self.assertRegex(self.read("postgresql.log"), '@test_app LOG: .*INSERT INTO "auth_user"')
 
@@ -259,6 +267,7 @@ class Guards(ExecTest):
     def test_refusals(self) -> None:
         for scenario, options, status, message in [
             (TWO + "strategy: {preset: etcd}", [], 65, "s.yaml:2:11: strategy: exec needs"),
+            (TWO + "strategy: {preset: pglogical, lag: x}", [], 65, "s.yaml:2:36: lag"),
             ("regions: [a-b, a_b]\n" + STREAMING, [], 65, "share DATABASE_URL_A_B"),
             (TWO + LOGICAL + "faults: [{at: 1s, promote: us}]", [], 65, "s.yaml:3:10: promote"),
             (TWO + PGLOGICAL, ["--bin-dir", "."], 69, "postgresql-15-pglogical"),

@@ -13,26 +13,19 @@ struct ExecPlan: Sendable {
   let horizon: Duration
 
   init(path: String, settings: [String], variant: String?) throws {
-    // The scenario's reader would check the faults against a duration and a schema that the program replaces.
-    let all = try CommandSupport.load(
-      path, settings: settings + ["faults=[]", "expect=null"], variant: variant)
-    guard all.count == 1, let loaded = all.first else {
+    // The reader would check the faults against a duration and a schema that the program replaces. It would also refuse the lag of a
+    // synchronous standby, which the proxy can add and the simulator cannot.
+    var trees: [String?: Setting] = [:]
+    let all = try CommandSupport.load(path, settings: settings, variant: variant) { name, tree in
+      trees[name] = tree
+      guard let strategy = tree["strategy"], !strategy.entries.isEmpty else { return tree }
+      return tree.without(["faults", "expect"]).with("strategy", strategy.without(["lag"]))
+    }
+    guard all.count == 1, let loaded = all.first, let written = trees[loaded.variant] else {
       throw ValidationError(
         "add --variant, with one of \(all.compactMap(\.variant).joined(separator: ", "))")
     }
     let problems = Problems()
-    var written = SettingParser.parse(loaded.text, problems) ?? loaded.source
-    let own =
-      loaded.isTwin
-      ? written["twin"]
-      : written["variants"]?.elements.first { $0["name"]?.plain == loaded.variant }
-    for entry in own?.entries ?? [] {
-      written =
-        entry.name.contains(".")
-        ? written.changed(by: ["\(entry.name)=\(entry.value.flow)"], Problems())
-        : written.with(entry.name, entry.value)
-    }
-    written = written.changed(by: settings, Problems())
     let ignored = [
       "workload", "script", "invariants", "expect", "requirements", "failures", "operator",
     ].filter { written[$0] != nil }
@@ -47,7 +40,11 @@ struct ExecPlan: Sendable {
       scenario.faults = FaultPlan.list(
         faults, scenario.catalog, topology: scenario.topology, duration: horizon, problems)
     }
-    let live = LivePlan(scenario, runsProgram: true, problems)
+    let strategy = EmbeddedPreset.resolved(
+      written["strategy"] ?? written, in: scenario.topology, problems)
+    var options = Options(strategy, topology: scenario.topology, problems: problems)
+    let lag = options.latency("lag", default: nil, "")
+    let live = LivePlan(scenario, runsProgram: true, lag: lag, problems)
     if live?.product == .etcd {
       problems.report(
         written["strategy"]?.mark ?? written.mark,
