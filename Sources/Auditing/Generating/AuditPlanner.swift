@@ -153,7 +153,15 @@ struct AuditPlanner {
     let conditions: [Clause] =
       [unique.predicate.map(table.clause)].compactMap(\.self) + terms.map(\.isNotNull)
     func request(_ number: Int, _ fixed: SampleRow = [:]) -> RowRequest {
-      RowRequest(
+      var fixed: SampleRow = fixed
+      // In a tree, the row would be its own parent. No row of this test has the number of the parent that it gets instead.
+      for key in table.foreignKeys where key.parent == index {
+        for (column, target) in zip(key.columns, key.parentColumns)
+        where column != target && columns.contains(column) && fixed[column] == nil {
+          fixed[column] = table.sample(target, number + 4, isKey: true)
+        }
+      }
+      return RowRequest(
         table: index, number: number, fixed: fixed, filled: Set(columns), conditions: conditions)
     }
     let subject: String =
@@ -244,10 +252,16 @@ struct AuditPlanner {
       guard !values.contains(.null), !key.columns.contains(where: { table.columns[$0].isGenerated })
       else { throw Untestable("the foreign key uses a generated column") }
       let fixed: SampleRow = SampleRow(zip(key.columns, values)) { first, _ in first }
+      let stored: Int = fixture.data.count
       let child: SampleRow = try fixture.prepare(RowRequest(table: index, number: 3, fixed: fixed))
-      var plan: Experiment = try fixture.plan(
-        parent.deletion(of: target), table.insertion(of: child), on: index)
-      plan.written.append(key.parent)
+      let deletion: String = parent.deletion(of: target)
+      // The child's other parents can refer to the target too, as with a tenant. They are then inserted together with the child.
+      let isBlocked: Bool = fixture.data.count > stored && (try? fixture.attempt([deletion])) == nil
+      let others = isBlocked ? fixture.removeData(from: stored) : []
+      let insertion: String = (others.map(\.sql) + [table.insertion(of: child)]).joined(
+        separator: "; ")
+      var plan: Experiment = try fixture.plan(deletion, insertion, on: index)
+      plan.written += [key.parent] + others.map(\.table)
       return plan
     }
     let action: String = key.onDelete == "NO ACTION" ? "" : " ON DELETE \(key.onDelete)"

@@ -78,6 +78,15 @@ struct Fixture {
         fixed: matching == nil ? wanted : [:]))
   }
 
+  /// Takes the last rows out of the initial data, for a transaction to insert.
+  mutating func removeData(from start: Int) -> [(sql: String, table: Int)] {
+    defer {
+      data.removeSubrange(start...)
+      dataTables.removeSubrange(start...)
+    }
+    return zip(data, dataTables).dropFirst(start).map { ($0, $1) }
+  }
+
   private func focused(_ request: RowRequest) -> RowRequest {
     let table: AuditTable = schema.tables[request.table]
     var request: RowRequest = request
@@ -124,7 +133,9 @@ struct Fixture {
         && table.declared.columns[$0].identity?.isAlways != true
     }
     func cost(_ column: Int) -> Int {
-      (table.isReference(column) ? 4 : 0) + (schema.identifying[index].contains(column) ? 2 : 0)
+      // A column of several foreign keys, such as a tenant's, can rarely change alone.
+      let keys: Int = table.foreignKeys.count { $0.columns.contains(column) }
+      return 4 * keys + (schema.identifying[index].contains(column) ? 2 : 0)
         + (table.columns[column].isBoolean ? 1 : 0) + (avoided.contains(column) ? 8 : 0)
     }
     var single: (column: Int, values: [Datum])?
