@@ -74,7 +74,7 @@ struct MigrationScript {
       transaction += 1
       return skipped.append("the bounds of transactions, which each step sets itself")
     case .ignored where statement.isCommand: return skipped.append("commands for psql")
-    case _ where statement.names.prefix(6).contains("alembic_version"):
+    case _ where Self.tables(of: statement) == ["alembic_version"]:
       return skipped.append("Alembic's own table, which alembic stamp updates")
     default: break
     }
@@ -91,6 +91,14 @@ struct MigrationScript {
           transaction: transaction, isConcurrent: statement.isConcurrent,
           names: statement.names.distinct))
     } catch { refuse(sql, error.message, at: error.offset ?? start) }
+  }
+
+  private static func tables(of statement: Syntax.Statement) -> Set<String> {
+    switch statement.kind {
+    case .definition(let definition): Set(definition.tableNames.map(\.last))
+    case .query(let query): Set(query.nodes.flatMap(\.tableNames).map(\.last))
+    default: []
+    }
   }
 
   private static func role(of statement: Syntax.Statement) throws(SQLFailure)
