@@ -44,14 +44,14 @@ extension MigrationReport {
     let sections: [[Document.Section]] = [
       [
         Document.Section(
-          "What breaks", .main, shortened(breaks.map(block), to: audit.tables.count > 1 ? 3 : 1))
-      ],
-      procedureSections,
-      [
+          "What breaks", .main, shortened(breaks.map(block), to: audit.tables.count > 1 ? 3 : 1)),
         Document.Section(
           "Hazards that stay after the migration", .main, shortened(remaining, to: 3)),
         Document.Section(
           "Not tested", .main, shortened(audit.gaps.map { .paragraph(Self.line(of: $0)) }, to: 5)),
+      ],
+      procedureSections,
+      [
         Document.Section(
           "The ways that were run", lacking.isEmpty ? .detail : .main,
           [ways, .list(others.map(Self.line).distinct)]),
