@@ -1,7 +1,8 @@
 // The hazards that stay after a migration, and the parts of its inputs that could hide one.
 
 extension MigrationAuditor {
-  /// Audits the affected tables before and after. Names can change, so a hazard is new if its table has more of its kind than before.
+  /// Audits the affected tables before and after. Names can change, so a hazard is new if its table has more of its kind than before,
+  /// or had none on its columns.
   func addLastingHazards(to audit: inout MigrationAudit) throws(AuditError) {
     let before: [AuditFinding] = try findings(of: old)
     let after: [AuditFinding] = try findings(of: new)
@@ -26,9 +27,13 @@ extension MigrationAuditor {
             trial.race.rank == 2 && (finding.kind == .primaryKey || finding.kind == .noPrimaryKey)
             || [.increments, .columns].contains(trial.race)
               && [.writeDiscarded, .diverges].contains(trial.outcome)
+          let known: [String] = alike(earlier)
+          let isAdded: Bool =
+            alike(later).count > known.count
+            || !known.contains { keepsColumns(of: $0, in: finding.subject, table) }
           let isNew: Bool =
-            trial.counts && trial.outcome > .preserved && alike(later).count > alike(earlier).count
-            && (isCommon || !alike(earlier).contains(finding.subject))
+            trial.counts && trial.outcome > .preserved && isAdded
+            && (isCommon || !known.contains(finding.subject))
           if isNew, trial.race == .sameKey { audit.tablesWithChosenKeys.append(table.name) }
           return isNew && !isCommon
         }
@@ -43,6 +48,21 @@ extension MigrationAuditor {
               at: finding.position), to: .tests)
         }
       }
+    }
+  }
+
+  /// Whether a constraint of the new schema has every column of one in the old schema, also after a renaming.
+  private func keepsColumns(of earlier: String, in later: String, _ table: MigratedSchema.Table)
+    -> Bool
+  {
+    guard let (before, after) = schema.states(of: table),
+      let first = old.tests.first(where: { $0.table == table.before && $0.subject == earlier }),
+      let second = new.tests.first(where: { $0.table == table.after && $0.subject == later })
+    else { return earlier == later }
+    return first.columns.allSatisfy { column in
+      let twin =
+        before.origin(of: column, in: after) ?? after.declared.column(before.columns[column].name)
+      return twin.map(second.columns.contains) ?? false
     }
   }
 
