@@ -51,7 +51,7 @@ extension MigrationAuditor {
     }
   }
 
-  /// Whether a constraint of the new schema has every column of one in the old schema, also after a renaming.
+  /// Whether a constraint of the new schema has every column of one in the old schema, and the same parent if it is a foreign key.
   private func keepsColumns(of earlier: String, in later: String, _ table: MigratedSchema.Table)
     -> Bool
   {
@@ -59,6 +59,12 @@ extension MigrationAuditor {
       let first = old.tests.first(where: { $0.table == table.before && $0.subject == earlier }),
       let second = new.tests.first(where: { $0.table == table.after && $0.subject == later })
     else { return earlier == later }
+    func involved(_ test: AuditTest, _ state: AuditSchema) -> Set<Int> {
+      Set(test.cases.flatMap(\.accesses).map { state.tables[$0.table].declared.offset })
+    }
+    if first.kind == .foreignKey, involved(first, schema.before) != involved(second, schema.after) {
+      return false
+    }
     return first.columns.allSatisfy { column in
       let twin =
         before.origin(of: column, in: after) ?? after.declared.column(before.columns[column].name)

@@ -74,7 +74,7 @@ struct MigrationScript {
       transaction += 1
       return skipped.append("the bounds of transactions, which each step sets itself")
     case .ignored where statement.isCommand: return skipped.append("commands for psql")
-    case _ where Self.tables(of: statement) == ["alembic_version"]:
+    case _ where Self.objects(in: statement) == ["alembic_version"]:
       return skipped.append("Alembic's own table, which alembic stamp updates")
     default: break
     }
@@ -93,10 +93,14 @@ struct MigrationScript {
     } catch { refuse(sql, error.message, at: error.offset ?? start) }
   }
 
-  private static func tables(of statement: Syntax.Statement) -> Set<String> {
+  /// The tables that a statement uses, and the functions that a query calls.
+  private static func objects(in statement: Syntax.Statement) -> Set<String> {
     switch statement.kind {
     case .definition(let definition): Set(definition.tableNames.map(\.last))
-    case .query(let query): Set(query.nodes.flatMap(\.tableNames).map(\.last))
+    case .query(let query):
+      Set(
+        query.nodes.flatMap { $0.tableNames.map(\.last) + Outline($0.children.expressions).objects }
+      )
     default: []
     }
   }
