@@ -154,7 +154,7 @@ struct AuditPlanner {
       [unique.predicate.map(table.clause)].compactMap(\.self) + terms.map(\.isNotNull)
     func request(_ number: Int, _ fixed: SampleRow = [:]) -> RowRequest {
       var fixed: SampleRow = fixed
-      // In a tree, the row would be its own parent. No row of this test has the number of the parent that it gets instead.
+      // In a tree, each row would be its own parent by default. The test uses rows 1 to 4, so their parents are rows 5 to 8.
       for key in table.foreignKeys where key.parent == index {
         for (column, target) in zip(key.columns, key.parentColumns)
         where column != target && columns.contains(column) && fixed[column] == nil {

@@ -97,7 +97,7 @@ struct Inspection {
     for region in remaining
     where region != run.system.promotedPrimary && run.system.isPrimary(region) == true {
       report.notes.append(
-        "Split brain: \(topology.name(of: region)) is still a primary, and does not follow the new one. To lose it, inject its outage before the promotion."
+        "Split brain: \(topology.name(of: region)) is still a primary, and does not follow the new one. For a failover without a split brain, inject its outage before the promotion."
       )
     }
     listLost(among: try log.commits(missingFrom: holders, cluster))
