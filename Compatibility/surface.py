@@ -14,8 +14,12 @@ def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("build", type=Path, help="the build folder, such as .build/release")
     parser.add_argument("--package", type=Path, default=ROOT, help="the checkout that was built")
+    parser.add_argument("--live", action="store_true", help="list splitbrain-live instead")
     arguments = parser.parse_args()
     build = arguments.build.resolve()
+    if arguments.live:
+        print("\n".join(sorted(set(usage_surface.commands(Tool(build / "splitbrain-live"))))))
+        return
     tool = Tool(build / "splitbrain")
     entries = {
         *usage_surface.entries(tool),

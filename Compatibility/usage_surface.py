@@ -13,7 +13,7 @@ CHECK_OPTIONS = ["--workload", "--model", "--input"]
 
 
 def entries(tool: Tool) -> Iterator[str]:
-    yield from command_entries(json.loads(tool.output("--experimental-dump-help"))["command"], "")
+    yield from commands(tool)
     for kind in LISTS:
         # A name is alone on its line, and its description is indented.
         for name in re.findall(r"^\S+$", tool.output("list", kind), re.MULTILINE):
@@ -24,6 +24,10 @@ def entries(tool: Tool) -> Iterator[str]:
         error = tool.usage_error("check", history, option, "?" * 20)
         for value in max(re.findall(r"[\w.+-]+(?:, [\w.+-]+)+", error), key=len).split(", "):
             yield f"value splitbrain check {option} {value}"
+
+
+def commands(tool: Tool) -> Iterator[str]:
+    return command_entries(json.loads(tool.output("--experimental-dump-help"))["command"], "")
 
 
 def command_entries(command: dict[str, Any], parent: str) -> Iterator[str]:

@@ -3,29 +3,41 @@
 // The files in Tests/Fixtures were written by released builds. Never regenerate them.
 
 import Foundation
+import TestSupport
 import Testing
 
 @Suite struct ReleasedAuditFileTests {
   private static let fixtures = URL(fileURLWithPath: #filePath).deletingLastPathComponent()
-    .deletingLastPathComponent().appending(path: "Fixtures/audit-cc92fd0f").path
+    .deletingLastPathComponent().appending(path: "Fixtures").path
   private static let log = "--data data.sql --log postgresql.log"
 
-  private func audit(_ options: String) throws -> Workspace.Result {
-    try Workspace().run("cp '\(Self.fixtures)'/* . && splitbrain audit schema.sql \(options)")
+  /// Every release audited the schema and the log in the folder of cc92fd0f.
+  private func audit(_ options: String, release: String) throws -> Workspace.Result {
+    try Workspace().run(
+      """
+      cp '\(Self.fixtures)'/audit-cc92fd0f/*.sql '\(Self.fixtures)'/audit-cc92fd0f/*.log . &&
+      cp '\(Self.fixtures)'/audit-\(release)/* . && splitbrain audit schema.sql \(options)
+      """)
   }
 
-  @Test func thePlanOfRelease030Passes() throws {
-    let result = try audit("\(Self.log) --plan plan.yaml")
+  @Test(arguments: SampleSize.cases(oneIn: 2, of: ["cc92fd0f", "1122397b"]))
+  func aPlanPasses(release: String) throws {
+    let result = try audit("\(Self.log) --plan plan.yaml", release: release)
     #expect(result.status == 0, "\(result.output)\(result.errors)")
     #expect(result.output.hasPrefix("Ready under the stated assumptions"))
   }
 
-  @Test(arguments: [
-    "\(log) --baseline baseline.json", "\(log) --baseline baseline-redacted.json",
-    "--baseline baseline-without-log.json",
-  ])
-  func aBaselineOfRelease030HasEveryHazard(options: String) throws {
-    let result = try audit("--preset pglogical \(options)")
+  private static let baselines = [
+    ("cc92fd0f", "\(log) --baseline baseline.json"),
+    ("cc92fd0f", "\(log) --baseline baseline-redacted.json"),
+    ("cc92fd0f", "--baseline baseline-without-log.json"),
+    ("1122397b", "\(log) --baseline baseline.json"),
+    ("1122397b", "\(log) --baseline baseline-redacted.json"),
+  ]
+
+  @Test(arguments: SampleSize.cases(oneIn: 5, of: baselines))
+  func aBaselineHasEveryHazard(release: String, options: String) throws {
+    let result = try audit("--preset pglogical \(options)", release: release)
     #expect(result.status == 0, "\(result.output)\(result.errors)")
     #expect(result.output.hasPrefix("Not ready"))
   }

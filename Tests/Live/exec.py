@@ -198,6 +198,28 @@ class Writers(ExecTest):
         self.assertEqual((report["verdict"], report["divergedTables"]), ("unknown", None))
 
 
+class Released(ExecTest):
+    def test_a_report_has_the_keys_and_findings_of_release_040(self) -> None:
+        def shape(value: object, path: str = "") -> set[str]:
+            if isinstance(value, dict):
+                return set().union(*(shape(item, f"{path}.{key}") for key, item in value.items()))
+            if isinstance(value, list):
+                return {f"{path}: list"}.union(*(shape(item, f"{path}[]") for item in value))
+            return {f"{path}: {type(value).__name__.replace('int', 'float')}"}
+
+        fixture = HERE.parent / "Fixtures/exec-1122397b"
+        released = json.loads((fixture / "report.json").read_text())
+        # exec must also recognize the output folder of that release as its own.
+        (self.folder / "run").mkdir()
+        (self.folder / "run/report.json").write_text(json.dumps(released))
+        scenario = (fixture / "regions.yaml").read_text()
+        setup = f"psql -qf '{fixture}/schema.sql'"
+        report = self.execute(scenario, ["sh", str(fixture / "program.sh")], 1, setup)
+        self.assertNotEqual(report["version"], released["version"])
+        self.assertEqual(shape(released) - shape(report), set())
+        self.assert_counts(report, **{name: len(released[name]) for name in LISTS})
+
+
 class Frameworks(ExecTest):
     def test_django_reads_its_test_database_on_a_replica(self) -> None:
         scenario = TWO + "strategy: {preset: postgres-streaming-sync, acknowledge: all, lag: null}"

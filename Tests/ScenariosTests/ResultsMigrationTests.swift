@@ -108,7 +108,10 @@ import Testing
     #expect(try file.rows("SELECT \(metrics) FROM runs").count == 6)
   }
 
-  @Test(arguments: [("4937997", "0.2.0+57e6b1d59e3c"), ("cc92fd0f", "0.3.0+b6fccfb469d0")])
+  @Test(arguments: [
+    ("4937997", "0.2.0+57e6b1d59e3c"), ("cc92fd0f", "0.3.0+b6fccfb469d0"),
+    ("1122397b", "0.4.0+dec61ffb7b85"),
+  ])
   func aFileOfVersionOneOpensAndMergesWithEveryValue(commit: String, tool: String) throws {
     let path = try copy("results-\(commit).db")
     let stored = try contents(path)
