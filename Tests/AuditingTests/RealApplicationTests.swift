@@ -1,10 +1,11 @@
-// The logs of real applications replay to the rows that their servers had afterwards.
+// The logs of real applications replay to the rows that their servers had afterwards, and can be audited.
 
 import Foundation
 import SQLExecution
 import SQLSyntax
 import SQLTypes
 import ScenarioFile
+import Splitbrain
 import Testing
 
 @testable import Auditing
@@ -14,9 +15,25 @@ import Testing
     path: "../../../shared/oracles/real-apps"
   ).standardized.path
 
+  /// Redmine's join tables have no primary key, and its log deletes from three of them.
+  @Test(.slow, .enabled(if: FileManager.default.fileExists(atPath: folder)))
+  func redmineIsNotReady() throws {
+    var options = AuditOptions()
+    options.presets = ["pglogical"]
+    options.log = "\(Self.folder)/redmine/postgresql.log.gz"
+    options.data = "\(Self.folder)/redmine/before.sql.gz"
+    let result = try Audit(
+      SchemaSource(paths: ["\(Self.folder)/redmine/schema.sql.gz"]), options, catalog: .standard)
+    #expect(result.verdict == .notReady)
+    #expect(
+      result.findings.filter { $0.worst.isBlocking && $0.outcome == .cannotReplicate }.map(\.table)
+        .sorted() == ["changesets_issues", "custom_fields_projects", "projects_trackers"])
+    #expect(result.gaps.map(\.reason).filter { $0.contains("please report") } == [])
+  }
+
   @Test(
     .slow, .enabled(if: FileManager.default.fileExists(atPath: folder)),
-    arguments: ["mlflow", "wagtail", "gitea"])
+    arguments: ["mlflow", "wagtail", "gitea", "redmine"])
   func replaysToTheRecordedRows(name: String) throws {
     func path(_ file: String) -> String { "\(Self.folder)/\(name)/\(file).gz" }
     let schema = try AuditSchema(SchemaSource(paths: [path("schema.sql")]))

@@ -34,7 +34,9 @@ extension SQLTable {
     }
     for (column, _) in model.generated { columns[column].isGenerated = true }
     (key, hasPrimaryKey) = (model.key, !model.primaryKey.isEmpty)
-    if !hasPrimaryKey { columns.append(Column(name: "_rowid_", type: "INTEGER")) }
+    if !hasPrimaryKey {
+      columns.append(Column(name: model.name(ofColumn: key[0]), type: "INTEGER"))
+    }
     uniques = model.uniques.dropFirst(hasPrimaryKey ? 1 : 0).map { key in
       var unique = Unique()
       unique.columns = key.lookup.terms.compactMap(\.column)

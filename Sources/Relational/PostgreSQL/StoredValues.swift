@@ -81,11 +81,6 @@ extension SQLType {
 }
 
 extension TableModel {
-  /// The row ID of a table without a primary key follows its columns.
-  func type(ofColumn index: Int) -> SQLType {
-    index < columns.count ? columns[index].type : SQLType(.bigint)
-  }
-
   func data(of row: [SQLValue]) throws -> [Datum] {
     try row.indices.map { try type(ofColumn: $0).datum(of: row[$0]) }
   }

@@ -141,7 +141,7 @@ package final class TableModel: @unchecked Sendable {
   /// Whether it only holds the position of a table that other versions of the schema have.
   package var isAbsent: Bool { columns.isEmpty }
 
-  /// The values that identify a row.
+  /// The positions of the values that identify a row. Without a primary key, that is a row ID, which follows the last of `columns`.
   package var key: [Int] { primaryKey.isEmpty ? [columns.count] : primaryKey }
   package var hasTriggers: Bool { !triggers.isEmpty }
   /// What the triggers of local writes use.
@@ -159,8 +159,18 @@ package final class TableModel: @unchecked Sendable {
     return index
   }
 
+  /// Returns the name of a column, or of the row ID.
+  package func name(ofColumn index: Int) -> String {
+    index < columns.count ? columns[index].name : "_rowid_"
+  }
+
+  /// Returns the type of a column, or of the row ID.
+  package func type(ofColumn index: Int) -> SQLType {
+    index < columns.count ? columns[index].type : SQLType(.bigint)
+  }
+
   func lookup(by columns: [Int]) -> RowLookup {
-    RowLookup(terms: columns.map { RowExpression(column: $0, self.columns[$0]) })
+    RowLookup(terms: columns.map { RowExpression(column: $0, of: self) })
   }
 }
 
@@ -182,10 +192,10 @@ package struct RowExpression: Sendable {
 }
 
 extension RowExpression {
-  init(column: Int, _ model: TableModel.ColumnModel) {
+  init(column: Int, of table: TableModel) {
     self.init(
-      number: -1 - column, text: model.name, type: model.type, table: -1, columns: [column],
-      fingerprint: "", bound: nil)
+      number: -1 - column, text: table.name(ofColumn: column), type: table.type(ofColumn: column),
+      table: -1, columns: [column], fingerprint: "", bound: nil)
   }
 }
 

@@ -282,7 +282,7 @@ extension DatabaseSchema {
         "this expression in a constraint or an index", at: syntax.offset)
     }
     if type == nil, let column = bound.column?.index, bound.type.hasCanonicalText {
-      return RowExpression(column: column, tables[table].columns[column])
+      return RowExpression(column: column, of: tables[table])
     }
     let expression = RowExpression(
       number: expressions.count, text: text ?? declared.text(of: syntax), type: bound.type,
