@@ -18,8 +18,10 @@ struct ExplainCommand: ParsableCommand {
         splitbrain explain postgres-pgactive
       """)
 
-  @Argument(
-    help: "The name to explain.", completion: .list(Listing(ScenarioInput.catalog).names))
+  /// ArgumentParser creates a command many times to print one help page, so the names are listed once.
+  private static let names: [String] = Listing(ScenarioInput.catalog).names
+
+  @Argument(help: "The name to explain.", completion: .list(names))
   var name: String
 
   func run() throws {
