@@ -1,7 +1,8 @@
 # make demo    from nothing to a report: installs the headers of SQLite and zlib if missing, builds, runs quickstart
 # make test    every suite on the demo's build, with small samples; ONLY=Replication for one test target, FILTER=... for some tests
 #              export INCREMENTAL=1 before the first build if you will edit the code: later builds then compile only affected files
-# make test-all  the same tests with full samples, linked with the optimized library
+# make test-optimized  every test, the slow ones too, linked with the optimized library, with small samples
+# make test-all  the same with full samples
 # make docs    regenerates the reference pages, and the transcripts and SVG pictures of the manual
 # make dist    dist/*.tar.gz and dist/*.whl, with programs that need only glibc; test-dist installs and uses both
 # make bench   the benchmarks, each beside its baseline
@@ -11,7 +12,7 @@
 # make mutants faults in the code of checkers or strategies, which the tests must find; MUTANTS=200 and FILES=... make it shorter
 # make fuzz    libFuzzer on each reader of history files, plans, SQL and logs, FUZZ_SECONDS each (600)
 # make lint    formatting of Swift; ruff, mypy and shellcheck on scripts
-# make compat  fails if anything that a release offered is gone
+# make compat  fails if anything that a release offered is gone; compat-live checks splitbrain-live
 # make reference  documentation of the library, as a site in .build/reference
 # make pages   the HTML pages in headless Chromium: errors, keys, phones, paper, what keeps people out
 # make pictures  retakes the screenshots in docs/; needs Chromium
@@ -23,7 +24,7 @@
 # make validate  the simulator beside real servers; rewrites the results in docs/validation.md
 # make install the tool and its manual into PREFIX (/usr/local)
 # make examples a strategy, a workload, a fault, a checker and more from outside, with their own tool and tests
-# make check   every scenario with its expected verdict, and determinism
+# make check   every scenario with its expected verdict, and determinism; SEEDS=1 for a small sample
 
 SWIFT ?= swift
 TOOL  = .build/release/splitbrain
@@ -52,7 +53,7 @@ SWIFT_FILES = Sources Tests Plugins Package.swift Benchmarks/Sources Benchmarks/
 demo: debug-tool
 	.build/debug/splitbrain run scenarios/quickstart.yaml
 
-.PHONY: debug-tool test-all
+.PHONY: debug-tool
 debug-tool: sqlite
 	$(BUILD) $(DEBUG) --product splitbrain
 
@@ -138,17 +139,13 @@ else
 endif
 
 FULL_TESTS = .build/release/tests --testing-library swift-testing
-test-all test-changed docs twins invariance swarm mutants: export SPLITBRAIN_SAMPLES = full
-test-all: tests
-	@sh Tests/skipped.sh full
+test-optimized docs: export SPLITBRAIN_SLOW_TESTS = 1
+test-all twins invariance swarm mutants: export SPLITBRAIN_SAMPLES = full
+.PHONY: test-optimized test-all docs
+test-optimized test-all: tests
+	@python3 -B Tests/runners.py -q
+	@sh Tests/skipped.sh optimized
 	@sh Tests/run.sh .build/release/tests '$(FILTER)'
-
-# `make test-all` without the test targets that have not changed since the last release. CI runs it.
-.PHONY: test-changed docs
-test-changed: tests
-	@SWIFT=$(SWIFT) python3 -B Tests/runners.py -q
-	@sh Tests/skipped.sh full
-	@unchanged=$$(SWIFT=$(SWIFT) python3 -B Tests/unchanged.py) && EXCEPT="$$unchanged $(EXCEPT)" sh Tests/run.sh .build/release/tests
 
 docs: tests
 	@REWRITE_DOCS=1 sh Tests/run.sh .build/release/tests '\.(Reference|Transcript)Tests/'
@@ -171,11 +168,15 @@ lint:
 	.ci/lint-scripts
 
 # Compares the public surface of a build with that of every release.
-.PHONY: compat
+.PHONY: compat compat-live
 compat: debug-tests
 	SWIFT=$(SWIFT) python3 -B Compatibility/test_check.py
 	SWIFT=$(SWIFT) python3 -B Compatibility/surface.py .build/debug > .build/surface.txt
 	python3 -B Compatibility/check.py .build/surface.txt Compatibility/releases/*.txt
+
+compat-live: live
+	python3 -B Compatibility/surface.py --live .build/release > .build/surface-live.txt
+	python3 -B Compatibility/check.py .build/surface-live.txt Compatibility/releases/live/*.txt
 
 format:
 	$(SWIFT) format --in-place --recursive $(SWIFT_FILES)

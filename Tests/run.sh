@@ -1,6 +1,6 @@
 #!/bin/sh
 # Runs the Swift tests, and prints only their failures and counts.
-#   [EXCEPT='TARGET TARGET.SUITE ...'] sh Tests/run.sh PROGRAM [PATTERN]
+#   sh Tests/run.sh PROGRAM [PATTERN]
 #
 # Each core runs a few suites at a time, one test after another, in a process of its own. So a test's time is its own,
 # and a crash names its test and spares the other processes. PROGRAM.times lists every test with its seconds, slowest first.
@@ -21,8 +21,7 @@ work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 trap 'exit 130' INT
 "$program" --testing-library swift-testing --list-tests >"$work/all"
-others="^($(echo "${EXCEPT:-}" | xargs | tr ' ' '|'))[./]"
-grep -E -v "$others" "$work/all" | grep -E -- "${2:-.}" >"$work/tests" || {
+grep -E -- "${2:-.}" "$work/all" >"$work/tests" || {
   echo "No test matches '${2:-}'." >&2
   exit 1
 }
@@ -30,8 +29,8 @@ grep -E -v "$others" "$work/all" | grep -E -- "${2:-.}" >"$work/tests" || {
 # The filters name suites, or single tests if there is a pattern. The longest suites start first, so that no core waits for
 # one at the end. Neighbours go to different processes, because slow suites are often neighbours.
 if [ -n "${2:-}" ]; then cat "$work/tests"; else sed 's|/.*|/|' "$work/tests"; fi | sort -u | sed 's/[().]/\\&/g' |
-  awk '/\.(Conformance|Explorer|HelpExample|SchemaDefault|Transcript)Tests\// { print "^" $0; next }
-       { batch[NR % 64] = batch[NR % 64] "|" $0 }
+  awk '/\.(Conformance|Explorer|HelpExample|Transcript)Tests\// { print "^" $0; next }
+       { batch[NR % 32] = batch[NR % 32] "|" $0 }
        END { for (i in batch) print "^(?:" substr(batch[i], 2) ")" }' |
   tr '\n' '\0' | xargs -0 -n 1 -P "$(nproc)" sh "$0" "$program" "$work"
 

@@ -1,9 +1,8 @@
-"""Tests the scripts that run the Swift tests and choose among them, on small stand-ins.
+"""Tests the script that runs the Swift tests, on a small stand-in.
 
 python3 Tests/runners.py
 """
 
-import json
 import os
 import subprocess
 import sys
@@ -39,43 +38,22 @@ with open(options["--event-stream-output-path"], "w", buffering=1) as stream:
         post("testEnded", test, 3.5 if "slow" in test else 1.25)
 sys.exit(status)
 """
-MANIFEST = """\
-// swift-tools-version:6.1
-import PackageDescription
-let package = Package(name: "p", targets: [
-  .target(name: "Low"), .target(name: "High", dependencies: ["Low"]),
-  .executableTarget(name: "SplitbrainTool"),
-  .testTarget(name: "LowTests", dependencies: ["Low"]),
-  .testTarget(name: "HighTests", dependencies: ["High"]),
-  .testTarget(name: "ToolTests", dependencies: ["SplitbrainTool"]),
-])
-"""
 
 
-class InFolder(unittest.TestCase):
+class Run(unittest.TestCase):
     def setUp(self) -> None:
         folder = tempfile.TemporaryDirectory()
         self.addCleanup(folder.cleanup)
         self.folder = Path(folder.name)
 
-    def write(self, path: str, text: str) -> Path:
-        file = self.folder / path
-        file.parent.mkdir(parents=True, exist_ok=True)
-        file.write_text(text)
-        return file
-
-    def call(self, *command: str | Path, **variables: str) -> tuple[int, list[str]]:
-        result = subprocess.run(
-            command, cwd=self.folder, env=os.environ | variables, capture_output=True, text=True
-        )
-        return result.returncode, result.stdout.splitlines()
-
-
-class Run(InFolder):
-    def run_tests(self, tests: str, pattern: str = "", **variables: str) -> tuple[int, list[str]]:
-        program = self.write("tests", f"#!{sys.executable}\n{PROGRAM}")
+    def run_tests(self, tests: str, pattern: str = "") -> tuple[int, list[str]]:
+        program = self.folder / "tests"
+        program.write_text(f"#!{sys.executable}\n{PROGRAM}")
         program.chmod(0o755)
-        return self.call("sh", HERE / "run.sh", program, pattern, TESTS=tests, **variables)
+        command = ["sh", HERE / "run.sh", program, pattern]
+        variables = os.environ | {"TESTS": tests}
+        result = subprocess.run(command, env=variables, capture_output=True, text=True)
+        return result.returncode, result.stdout.splitlines()
 
     def test_a_pass_prints_only_its_counts_and_records_its_times(self) -> None:
         result = self.run_tests("A.S/passes() A.S/slow(_:) B.S/skips()")
@@ -99,50 +77,7 @@ class Run(InFolder):
     def test_selection(self) -> None:
         tests, one = "A.S/passes() B.S/fails() C.S/fails()", (0, ["1 passed, 0 failed, 0 skipped"])
         self.assertEqual(self.run_tests(tests, "passes"), one)
-        self.assertEqual(self.run_tests(tests, EXCEPT="B\nC.S"), one)
         self.assertEqual(self.run_tests(tests, "misspelt"), (1, []))
-
-
-class Unchanged(InFolder):
-    def test_a_change_runs_the_targets_that_depend_on_it(self) -> None:
-        def pins(version: str) -> str:
-            return json.dumps({"pins": [{"identity": "yams", "state": {"version": version}}]})
-
-        def unchanged(*options: str) -> list[str]:
-            script = HERE / "unchanged.py"
-            status, lines = self.call(sys.executable, script, *options, SPLITBRAIN_HISTORIES="h")
-            self.assertEqual(status, 0)
-            return lines
-
-        files = {"Package.swift": MANIFEST, "Package.resolved": pins("1.0.0")}
-        files["Tests/HighTests/T.swift"] = 'read("Tests/Oracles/\\(name).json")'
-        for path, text in files.items():
-            self.write(path, text)
-        for path in ["Sources/Low/L.swift", "Sources/High/H.swift", "Tests/Oracles/a.json", "h/a"]:
-            files[path] = self.write(path, "").read_text()
-        self.call("git", "init", "-q")
-        self.call(
-            "git", "-c", "user.name=t", "-c", "user.email=t@t", "commit", "--allow-empty", "-mt"
-        )
-        self.write("Tests/released-suites.json", "\n".join(unchanged("--record")))
-
-        flagged = MANIFEST.replace('["High"])', '["High"], swiftSettings: [.define("X")])')
-        for path, text, expected in [
-            ("README.md", "changed", ["LowTests", "HighTests"]),
-            ("Sources/Low/L.swift", "changed", []),
-            ("Sources/High/H.swift", "changed", ["LowTests"]),
-            ("Tests/LowTests/Cases/new.txt", "new", ["HighTests"]),
-            ("Tests/Oracles/a.json", "changed", ["LowTests"]),
-            ("Package.swift", flagged, ["LowTests"]),
-            ("Package.resolved", pins("1.0.1"), []),
-            ("h/a", "changed", []),
-        ]:
-            file = self.write(path, text)
-            self.assertEqual(unchanged(), expected, path)
-            if path in files:
-                file.write_text(files[path])
-            else:
-                file.unlink()
 
 
 if __name__ == "__main__":

@@ -2,6 +2,7 @@
 # Every scenario with its expected verdict over some seeds, the same run in two processes, in debug
 # and release builds, with 1 and 2 threads, on the simulated disk and in memory.
 #   sh Tests/scenarios.sh TOOL DEBUG_TOOL [SEEDS]
+# One seed selects the small sample of CI. It checks every verdict, but compares fewer runs.
 # The programs of Examples/ must be in the folder of TOOL, where `make examples` puts them.
 # Most of it is runs on one thread: so it is cut into tasks, a process each, as many at a time as there are cores.
 set -eu
@@ -39,24 +40,31 @@ scenario() { # FILE
   expect "$1: $seeds seeds" 0 "$tool" run "$1" --seeds "$seeds" --store memory
   # Presets are configurations of strategies whose determinism the other files show.
   case "$1" in scenarios/presets/* | scenarios/benchmarks/*) return ;; esac
+  case "$seeds $1" in "1 scenarios/architectures/"* | "1 scenarios/guides/"* | "1 scenarios/hermitage/"*) return ;; esac
   plain=$(digests "$tool" "$1" --store memory --jobs 1)
   same "$1: in memory on 1 thread, on disks on 2" "$plain" "$(digests "$tool" "$1" --jobs 2)"
   case "$1" in
-  scenarios/*/*)
-    # A debug build takes ten times as long, so the long files in subfolders run only their first variant in it.
+  scenarios/*/*) ;;
+  *) expect "$1: two processes" 0 "$tool" run "$1" --verify-determinism --messages 1000 ;;
+  esac
+  case "$seeds $1" in
+  "1 "* | */*/*)
+    # A debug build takes ten times as long, so it runs only the first variant in the small sample and in subfolders.
     variant=$(echo "$plain" | head -n 1 | cut -d ' ' -f 2-)
     same "$1: debug and release" "$(echo "$plain" | head -n 1)" \
       "$(digests "$debug" "$1" --store memory ${variant:+--variant "$variant"})"
     ;;
   *)
-    expect "$1: two processes" 0 "$tool" run "$1" --verify-determinism --messages 1000
     same "$1: debug and release" "$plain" "$(digests "$debug" "$1" --store memory)"
     ;;
   esac
 }
 
 # Every known bug is found, and its safe twin is quiet.
-catalogue() { expect "the catalogue, 30 seeds" 0 "$tool" catalogue --seeds 30 --store memory; }
+catalogue() {
+  count=$((seeds == 1 ? 3 : 30))
+  expect "the catalogue, $count seeds" 0 "$tool" catalogue --seeds "$count" --store memory
+}
 
 # What another package adds runs through the whole command line.
 example() { # FILE

@@ -1,6 +1,7 @@
 // Assumptions, plans and baselines: the ways to a passing audit.
 
 import Splitbrain
+import TestSupport
 import Testing
 
 @Suite struct AssumptionTests {
@@ -27,7 +28,7 @@ import Testing
     #expect(result.findings.last?.worst.status == .accepted)
   }
 
-  @Test func aLogCanConfirmOrContradictAnAssumption() throws {
+  @Test(.slow) func aLogCanConfirmOrContradictAnAssumption() throws {
     func result(_ transactions: [[String]], _ change: (inout AuditAssumptions) -> Void) throws
       -> Audit
     {
@@ -60,7 +61,9 @@ import Testing
     #expect(error?.description.contains("did you mean 'shops'") == true)
   }
 
-  @Test(arguments: [true, false]) func aWrittenPlanPasses(hasLog: Bool) throws {
+  @Test(arguments: SampleSize.cases(oneIn: 2, of: [true, false])) func aWrittenPlanPasses(
+    hasLog: Bool
+  ) throws {
     let folder = Folder()
     var source = SchemaSource(text: Shop.schema + "CREATE UNLOGGED TABLE visit_log (path text);")
     var options = AuditOptions()

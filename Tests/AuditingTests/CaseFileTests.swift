@@ -90,7 +90,7 @@ struct AuditCaseFile: Sendable, CustomTestStringConvertible {
 @Suite struct CaseFileTests {
   @Test(
     arguments: SampleSize.cases(
-      oneIn: 4, of: try AuditCaseFile.all().filter { $0.text("migration") != nil }))
+      oneIn: 25, of: try AuditCaseFile.all().filter { $0.text("migration") != nil }))
   func migrations(_ file: AuditCaseFile) throws {
     var options = AuditOptions()
     options.presets = ["pglogical"]
@@ -112,9 +112,12 @@ struct AuditCaseFile: Sendable, CustomTestStringConvertible {
     }
   }
 
-  @Test(arguments: try AuditCaseFile.all().filter { $0.text("migration") == nil }) func audits(
-    _ file: AuditCaseFile
-  ) throws {
+  @Test(
+    arguments: SampleSize.cases(
+      oneIn: 6, of: try AuditCaseFile.all().filter { $0.text("migration") == nil })) func audits(
+      _ file: AuditCaseFile
+    ) throws
+  {
     let result = try audit(
       try #require(file.text("schema")), data: file.text("data"), log: file.logText
     ) { options in

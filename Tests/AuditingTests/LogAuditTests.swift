@@ -1,6 +1,7 @@
 // Audits of logs whose hazards follow from their design.
 
 import Splitbrain
+import TestSupport
 import Testing
 
 @Suite struct LogAuditTests {
@@ -69,13 +70,16 @@ import Testing
     #expect(result.pairs.flatMap(\.trials).filter(\.isBlocking).map(\.race) == [.oneServer])
   }
 
-  @Test(arguments: [
-    ("UPDATE items SET stock = levenshtein('a', 'b')", "levenshtein"),
-    ("INSERT INTO holds (shop_id, seat) VALUES (9, 'a')", "--data"),
-    ("LOG:  execute <unnamed>: DELETE FROM orders WHERE note = $1", "log_parameter_max_length"),
-    ("CALL tidy()", "CALL"),
-    ("UPDATE items SET stock = 1 WHERE id = 1", "changes a row"),
-  ])
+  @Test(
+    arguments: SampleSize.cases(
+      oneIn: 3,
+      of: [
+        ("UPDATE items SET stock = levenshtein('a', 'b')", "levenshtein"),
+        ("INSERT INTO holds (shop_id, seat) VALUES (9, 'a')", "--data"),
+        ("LOG:  execute <unnamed>: DELETE FROM orders WHERE note = $1", "log_parameter_max_length"),
+        ("CALL tidy()", "CALL"),
+        ("UPDATE items SET stock = 1 WHERE id = 1", "changes a row"),
+      ]))
   func aWriteThatShowsNothingPreventsReady(statement: String, reason: String) throws {
     let result = try audit(Self.schema, log: log(transactions: Self.orders + [[statement]])) {
       $0.assumptions.lastWriterWins = ["items"]
@@ -85,7 +89,7 @@ import Testing
       "\(result.gaps)")
   }
 
-  @Test func theSetupAndCleanupOfATestSuiteAreNotTested() throws {
+  @Test(.slow) func theSetupAndCleanupOfATestSuiteAreNotTested() throws {
     let test = [
       ["INSERT INTO shops (name) VALUES ('a')"],
       ["INSERT INTO holds (shop_id, seat) VALUES (1, 'b')"],

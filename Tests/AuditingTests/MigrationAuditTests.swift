@@ -30,10 +30,13 @@ import Testing
     }
   }
 
-  @Test(arguments: [
-    ("ADD x text DEFAULT 'one\ntwo'", "one\ntwo"), ("ADD x text DEFAULT $$one\ntwo$$", "one\ntwo"),
-    ("-- it's new\nADD x text", "new\n      ADD"),
-  ])
+  @Test(
+    .slow,
+    arguments: [
+      ("ADD x text DEFAULT 'one\ntwo'", "one\ntwo"),
+      ("ADD x text DEFAULT $$one\ntwo$$", "one\ntwo"),
+      ("-- it's new\nADD x text", "new\n      ADD"),
+    ])
   func theTextIndentsNoString(clause: String, printed: String) throws {
     let report = MigrationReport(try audit("ALTER TABLE other \(clause)"), file: "m.sql")
     #expect(report.text(TextStyle(width: 80)).contains(printed))
@@ -55,7 +58,7 @@ import Testing
     #expect(text.prefix { $0 != "\n" }.contains("same key into tags") == (type == "text"))
   }
 
-  @Test func aProcedureRunsUnderWritesDespiteACycleOfForeignKeys() throws {
+  @Test(.slow) func aProcedureRunsUnderWritesDespiteACycleOfForeignKeys() throws {
     let schema = """
       CREATE TABLE users (id int PRIMARY KEY, plan int);
       CREATE TABLE plans (id int PRIMARY KEY, payer int NOT NULL REFERENCES users);
@@ -66,7 +69,7 @@ import Testing
     #expect(scenario.contains("INSERT INTO users") && !scenario.contains("without writes"))
   }
 
-  @Test func theMarkdownHasTheEmptyLinesOfAString() throws {
+  @Test(.slow) func theMarkdownHasTheEmptyLinesOfAString() throws {
     let audit = try audit("ALTER TABLE t ADD footer text DEFAULT 'Regards,\n\nThe shop'")
     #expect(MigrationReport(audit, file: "m.sql").markdown.contains(/Regards,\n *\n *The shop/))
   }
@@ -110,7 +113,7 @@ import Testing
     ("DROP TABLE other CASCADE", "pglogical", .writerFirst),
   ]
 
-  @Test(arguments: SampleSize.cases(oneIn: 4, of: procedures))
+  @Test(arguments: SampleSize.cases(oneIn: 16, of: procedures))
   func findsTheLeastDisruptiveProcedure(migration: String, preset: String, way: RolloutPlan.Way)
     throws
   {
@@ -174,14 +177,17 @@ import Testing
       audit.verdict == .safe && audit.ledger.entries.contains { $0.reason.hasPrefix("Alembic") })
   }
 
-  @Test(arguments: [
-    "DO $$ BEGIN PERFORM 1; END $$", "-- THIS OPERATION CANNOT BE WRITTEN AS SQL",
-    "ALTER TABLE missing ADD x int", "SELECT f()",
-    "ALTER SCHEMA public RENAME TO old", "ALTER TABLE t OWNER TO someone",
-    "ALTER TABLE ${table} ADD x int", "\\i other.sql",
-    "ALTER TABLE t ENABLE ROW LEVEL SECURITY",
-    "DELETE FROM t WHERE id IN (SELECT id + 9 FROM other)",
-  ])
+  @Test(
+    arguments: SampleSize.cases(
+      oneIn: 10,
+      of: [
+        "DO $$ BEGIN PERFORM 1; END $$", "-- THIS OPERATION CANNOT BE WRITTEN AS SQL",
+        "ALTER TABLE missing ADD x int", "SELECT f()",
+        "ALTER SCHEMA public RENAME TO old", "ALTER TABLE t OWNER TO someone",
+        "ALTER TABLE ${table} ADD x int", "\\i other.sql",
+        "ALTER TABLE t ENABLE ROW LEVEL SECURITY",
+        "DELETE FROM t WHERE id IN (SELECT id + 9 FROM other)",
+      ]))
   func whatIsNotModeledOrNotReachedIsNeverSafe(_ statement: String) throws {
     let audit = try audit("CREATE INDEX i ON t (n);\n\(statement);")
     #expect(audit.verdict == .incomplete && audit.gaps.map(\.position.line) == [2])
@@ -227,7 +233,7 @@ import Testing
         .isEmpty)
   }
 
-  @Test func aLogDecidesWhichWritesOccur() throws {
+  @Test(.slow) func aLogDecidesWhichWritesOccur() throws {
     func writes(_ values: [Int]) -> String {
       log(
         transactions: values.map { ["INSERT INTO t (id, name, n) VALUES (\($0), 'secret', \($0))"] }

@@ -1,6 +1,7 @@
 // Plans that route the types of a log, and the run of the whole log that checks them.
 
 import Splitbrain
+import TestSupport
 import Testing
 
 @testable import Auditing
@@ -113,7 +114,7 @@ import Testing
     #expect(whole.first?.worst.evidence.last?.contains("a region refused") == true)
   }
 
-  @Test func aSmallShareIsCalledActivePassive() throws {
+  @Test(.slow) func aSmallShareIsCalledActivePassive() throws {
     let renames = (1...6).map { ["UPDATE farms SET name = 'name \($0)' WHERE id = \(1 + $0 % 2)"] }
     let text = log(transactions: [["INSERT INTO farms VALUES (1, 'a'), (2, 'b')"]] + renames)
     let source = SchemaSource(text: Self.schema)
@@ -142,14 +143,17 @@ import Testing
     #expect(error?.description.contains(message) == true)
   }
 
-  @Test(arguments: [
-    ("-- name: AddEvent :exec\n", "", "AddEvent"),
-    ("", " /*action='create',controller='events',traceparent='00-1'*/", "events#create"),
-    ("/*application:Shop,controller:events,action:create*/ ", "", "events#create"),
-    ("", " /*job='CleanJob'*/", "CleanJob"),
-    ("", " /*framework='flask',route='%2Fevents%2Fnew'*/;", "/events/new"),
-    ("/* a remark */ ", "", "insert events"),
-  ])
+  @Test(
+    arguments: SampleSize.cases(
+      oneIn: 3,
+      of: [
+        ("-- name: AddEvent :exec\n", "", "AddEvent"),
+        ("", " /*action='create',controller='events',traceparent='00-1'*/", "events#create"),
+        ("/*application:Shop,controller:events,action:create*/ ", "", "events#create"),
+        ("", " /*job='CleanJob'*/", "CleanJob"),
+        ("", " /*framework='flask',route='%2Fevents%2Fnew'*/;", "/events/new"),
+        ("/* a remark */ ", "", "insert events"),
+      ]))
   func aCommentNamesItsType(before: String, after: String, name: String) throws {
     let text = log([(1, before + "INSERT INTO events (note) VALUES ('name: a')" + after)])
     #expect(try audit(Self.schema, log: text).transactionTypes.map(\.name) == [name])

@@ -1,6 +1,7 @@
 // Audits of small schemas whose outcomes are known from the recordings of PostgreSQL and pglogical.
 
 import Splitbrain
+import TestSupport
 import Testing
 
 @Suite struct SchemaAuditTests {
@@ -81,7 +82,9 @@ import Testing
     #expect(result.hazards.map(\.outcome) == [.cannotReplicate, .cannotReplicate])
   }
 
-  @Test(arguments: ["DELETE CASCADE", "DELETE SET NULL", "UPDATE SET NULL"])
+  @Test(
+    arguments: SampleSize.cases(
+      oneIn: 3, of: ["DELETE CASCADE", "DELETE SET NULL", "UPDATE SET NULL"]))
   func aProductsRulesComeFromItsPreset(action: String) throws {
     let result = try audit(
       """

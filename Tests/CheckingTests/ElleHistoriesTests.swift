@@ -3,6 +3,7 @@
 
 import Foundation
 import Histories
+import TestSupport
 import Testing
 
 @testable import Checking
@@ -102,12 +103,16 @@ private let decided: Set<String> = [
   "session-read-atomic", "session-read-committed",
 ]
 
+/// These histories have megabytes, and take a minute without optimization.
+private let large = ["list-append-unfindable-g-single-1.edn", "list-append-huge-scc-test-1.edn"]
+
 @Suite("Elle's histories")
 struct ElleHistoriesTests {
   @Test("verdicts, anomalies and models", .enabled(if: PublicHistories.exist("elle")))
   func verdicts() throws {
-    var judged = 0
-    for known in try PublicHistories.elle() {
+    let all = try PublicHistories.elle()
+    #expect(all.count == 83)
+    for known in all where SampleSize.includesSlowTests || !large.contains(known.file) {
       var history = try known.history()
       if known.flags.transactionOrder != nil {
         history = history.toldOrder(try #require(orders[known.file]))
@@ -156,9 +161,7 @@ struct ElleHistoriesTests {
           #expect(boundary.not == known.not, "\(known.file): \(analysis.names)")
         }
       }
-      judged += 1
     }
-    #expect(judged == 83)
   }
 }
 

@@ -2,6 +2,7 @@
 // time; what needs it is not judged, and says why.
 
 import Histories
+import TestSupport
 import Testing
 
 @testable import Checking
@@ -120,7 +121,7 @@ struct EvidenceTests {
     #expect(history.toldOrder([0]).evidence == history.evidence)
   }
 
-  @Test("without real time nothing strong holds, and nothing weaker changes")
+  @Test("without real time nothing strong holds, and nothing weaker changes", .slow)
   func stripped() throws {
     var random = RandomIsolation(dice: SmallGenerator(12), isList: false)
     for _ in 0..<300 {

@@ -2,6 +2,7 @@
 // the definitions.
 
 import Histories
+import TestSupport
 import Testing
 
 @testable import Checking
@@ -341,7 +342,7 @@ import Testing
   }
 
   /// Two processes go to another key at the same instant: an order of each key need not fit the others.
-  @Test("orders follow from real time also where clocks touch")
+  @Test("orders follow from real time also where clocks touch", .slow)
   func touchingClocks() throws {
     var history = History()
     for step in 0..<Int64(40_000) {

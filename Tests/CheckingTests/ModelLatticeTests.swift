@@ -91,7 +91,7 @@ struct ModelLatticeTests {
   }
 
   /// Linearizability against all that follows from it, of what real registers did.
-  @Test("registers of etcd", .enabled(if: PublicHistories.exist("etcd")))
+  @Test("registers of etcd", .slow, .enabled(if: PublicHistories.exist("etcd")))
   func etcd() throws {
     for known in try PublicHistories.files("etcd") {
       let history = try History(etcdLog: PublicHistories.bytes("etcd/\(known)"))

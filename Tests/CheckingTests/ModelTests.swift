@@ -111,7 +111,7 @@ struct ModelTests {
     #expect(verdict.anomalies.first?.explanation.contains { $0.contains("holds 2") } == true)
   }
 
-  @Test("a model that may choose: every order of every choice")
+  @Test("a model that may choose: every order of every choice", .slow)
   func aModelThatChooses() throws {
     var random = SmallGenerator(6)
     var holding = 0

@@ -5,6 +5,7 @@
 import Checking
 import Foundation
 import Histories
+import TestSupport
 import Testing
 
 @Suite("Public histories")
@@ -31,7 +32,7 @@ struct PublicHistoriesTests {
 
   @Test(
     "etcd logs, with both meanings of a failed cas", .enabled(if: PublicHistories.exist("etcd")),
-    arguments: [true, false])
+    arguments: SampleSize.cases(oneIn: 2, of: [true, false]))
   func etcd(failedCompareAndSetObserves: Bool) throws {
     let facts = Facts(failedCompareAndSetObserves: failedCompareAndSetObserves)
     var judged = 0

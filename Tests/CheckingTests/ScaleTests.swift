@@ -9,7 +9,7 @@ import Testing
 
 @Suite struct ScaleTests {
   /// Sixty objects that are right, at once or one after the other; then one among them that is wrong.
-  @Test(.slow, arguments: Twin.chosen)
+  @Test(.slow, arguments: SampleSize.cases(optimizedOneIn: 2, of: Twin.chosen))
   func oneViolationAmongManyObjects(twin: Twin) throws {
     var (right, wrong): ([History], [History]) = ([], [])
     var facts: Facts?

@@ -227,8 +227,8 @@ struct SessionTests {
   }
 
   @Test(
-    "random histories would find these bugs",
-    arguments: SampleSize.cases(oneIn: 11, of: SessionMutant.allCases), names)
+    "random histories would find these bugs", .slow,
+    arguments: SessionMutant.allCases, names)
   func mutants(mutant: SessionMutant, name: String) throws {
     var random = RandomHistories(seed: 13)
     var kills = 0

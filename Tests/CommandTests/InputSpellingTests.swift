@@ -32,7 +32,7 @@ import Testing
     Self.base + template.replacing("FIRST", with: first).replacing("SECOND", with: second)
   }
 
-  @Test(arguments: SampleSize.cases(oneIn: 8, of: weighted))
+  @Test(arguments: SampleSize.cases(oneIn: 24, of: weighted))
   func percentagesAreWeights(template: String) throws {
     let spellings = [
       [("80", "20"), ("80%", "20%"), ("'80 %'", "20"), ("0.8", "0.2")],

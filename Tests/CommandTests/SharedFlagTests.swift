@@ -1,6 +1,7 @@
 // The groups of `--help`, and the flags that commands share.
 
 import Foundation
+import TestSupport
 import Testing
 
 @Suite struct SharedFlagTests {
@@ -116,7 +117,7 @@ import Testing
     #expect(try workspace.run(line + " --variant safe").json("variants") == #"["safe"]"#)
   }
 
-  @Test func tablesOfScenariosShowAndReplayTheirOverrides() throws {
+  @Test(.slow) func tablesOfScenariosShowAndReplayTheirOverrides() throws {
     let flags = "--set expect.converged=violated --variant within --store memory --seed 3"
     let presets = try workspace.run("splitbrain presets pglogical --seeds 1 \(flags)")
     #expect(presets.status == 1 && presets.output.contains("run pglogical \(flags)\n"))
@@ -126,7 +127,7 @@ import Testing
     #expect([fixed.json("rows.0.found"), fixed.json("settings.0")] == ["0", "duration=1s"])
   }
 
-  @Test func auditTestsChangedPresets() throws {
+  @Test(.slow) func auditTestsChangedPresets() throws {
     let workspace = try Workspace(["t.sql": "CREATE TABLE t (id INTEGER PRIMARY KEY, n INTEGER);"])
     let line = "splitbrain audit t.sql --preset pglogical --format json"
     let changed = try workspace.run(

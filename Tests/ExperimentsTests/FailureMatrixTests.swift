@@ -22,7 +22,7 @@ import Testing
       ])
   }
 
-  @Test func surviveAlsoFailsTheRegionsThatTheFileSpares() throws {
+  @Test(.slow) func surviveAlsoFailsTheRegionsThatTheFileSpares() throws {
     let entry = try decide(
       threeRegions + """
         strategy: {kind: async-primary, primary: b}
@@ -50,17 +50,20 @@ import Testing
     #expect(entry.findings.map(\.verdict) == [.violated, .violated])
   }
 
-  @Test func aRequirementThatEveryFailureReplacesDoesNotApply() throws {
+  @Test(.slow) func aRequirementThatEveryFailureReplacesDoesNotApply() throws {
     let entry = try decide(
       threeRegions + "strategy: {kind: raft}\nfailures: {zone: {rpo: 0s}}\nrequirements: {rpo: 5s}")
     #expect(entry.findings.map(\.requirement.failure) == [.zone] && entry.verdict == .holds)
   }
 
   /// The closed form of the RTO is the operator's delay, and a few round trips.
-  @Test(arguments: [
-    "operator: {takes: 50s}\nfailures: [region]\nfaults: []",
-    "faults: [{at: 1s, outage: c}, {at: 3s, promote: b, takes: 48s}]",
-  ])
+  @Test(
+    arguments: SampleSize.cases(
+      oneIn: 2,
+      of: [
+        "operator: {takes: 50s}\nfailures: [region]\nfaults: []",
+        "faults: [{at: 1s, outage: c}, {at: 3s, promote: b, takes: 48s}]",
+      ]))
   func theOperatorPromotesAStandby(operatorKeys: String) throws {
     let scenario = try load(
       threeRegions + "strategy: {kind: async-primary, failover: manual}\n"
@@ -70,11 +73,14 @@ import Testing
   }
 
   /// The limit is between the median and the p95, so most single draws would pass.
-  @Test(arguments: [
-    "operator: {takes: {median: 2s, p95: 12s}}\nfailures: [region]",
-    "operator: {takes: {median: 2s, p95: 12s}}\nfaults: [{at: 1s, outage: a}]",
-    "faults: [{at: 1s, outage: a}, {at: 1s, promote: b, takes: {median: 2s, p95: 12s}}]",
-  ])
+  @Test(
+    arguments: SampleSize.cases(
+      oneIn: 3,
+      of: [
+        "operator: {takes: {median: 2s, p95: 12s}}\nfailures: [region]",
+        "operator: {takes: {median: 2s, p95: 12s}}\nfaults: [{at: 1s, outage: a}]",
+        "faults: [{at: 1s, outage: a}, {at: 1s, promote: b, takes: {median: 2s, p95: 12s}}]",
+      ]))
   func aLuckyOperatorDoesNotMeetTheRTO(keys: String) throws {
     let text =
       threeRegions + "strategy: {kind: async-primary, failover: manual}\n"
@@ -102,7 +108,7 @@ import Testing
     #expect((17.0...26).contains(Sample(run)[.rto] ?? 0), "\(Sample(run)[.rto] ?? 0)")
   }
 
-  @Test func theOperatorLeavesAnElectedPrimaryAlone() throws {
+  @Test(.slow) func theOperatorLeavesAnElectedPrimaryAlone() throws {
     let text =
       threeRegions + "strategy: {kind: async-primary, failover: automatic}\n"
       + "faults: [{at: 1s, outage: a}]\n"
@@ -114,7 +120,8 @@ import Testing
 
   /// An isolated minority has no service until the partition heals.
   @Test(
-    arguments: SampleSize.cases(oneIn: 2, of: [("{}", Validity.violated), ("{for: 10s}", .holds)]))
+    .slow,
+    arguments: [("{}", Validity.violated), ("{for: 10s}", .holds)])
   func aFailureThatHealsOutlastsTheLimitUnlessItsLengthIsGiven(keys: String, verdict: Validity)
     throws
   {

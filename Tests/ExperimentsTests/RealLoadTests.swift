@@ -55,7 +55,7 @@ import Testing
   }
 
   /// An update takes two turns of one client, so a large pool of clients must not keep it from its write.
-  @Test func updatesSucceedAtTheRealLoad() throws {
+  @Test(.slow) func updatesSucceedAtTheRealLoad() throws {
     let text = Self.scenario(
       rate: 4, scale: 25, designs: ["{name: one, strategy: {kind: async-primary}}"])
     let cell = try load(text, ["cell=normal@real-load", "workload.timeout=1m"])[0]

@@ -15,28 +15,31 @@ import Testing
   private static let lostUpdates = "{consistency: [no-lost-updates]}"
   private static let standby = "{kind: async-primary, failover: automatic}"
 
-  @Test(arguments: [
-    ("{kind: raft}", lostUpdates, [String](), "guaranteed"),
-    (
-      standby, lostUpdates,
-      ["workload={keys: 3, think: 20ms, clients-per-region: 3, mix: {update: 1}}"], "observed"
-    ),
-    // The cell `contention` tests what the real keys do not.
-    (standby, lostUpdates, ["workload.keys=100000"], "observed"),
-    (
-      "{kind: crdt, conditional-writes: local}", lostUpdates, ["workload.keys=1000000000"],
-      "violated"
-    ),
-    ("{kind: raft}", lostUpdates, ["workload.keys=1000000"], "guaranteed"),
-    (standby, "{lost-updates: 0}", ["workload.keys=100000"], "unknown"),
-    (standby, "{write-p99: 1s}", [], "observed"),
-    // Only a standby fails, so nothing could have been lost.
-    (standby, "{rpo: 0s}", ["faults=[{at: 2s, outage: c}]"], "unknown"),
-    (standby, "{rpo: 0s}", ["faults=[{at: 2s, outage: a}]"], "violated"),
-    (standby, "{rpo: 1s}", ["faults=[{at: 2s, outage: a}]"], "observed"),
-    (standby, "{consistency: [no-lost-writes]}", ["faults=[{at: 2s, outage: a}]"], "unknown"),
-    ("{kind: raft}", "{rpo: 0s}", ["faults=[{at: 2s, outage: a}]"], "guaranteed"),
-  ])
+  @Test(
+    arguments: SampleSize.cases(
+      oneIn: 4,
+      of: [
+        ("{kind: raft}", lostUpdates, [String](), "guaranteed"),
+        (
+          standby, lostUpdates,
+          ["workload={keys: 3, think: 20ms, clients-per-region: 3, mix: {update: 1}}"], "observed"
+        ),
+        // The cell `contention` tests what the real keys do not.
+        (standby, lostUpdates, ["workload.keys=100000"], "observed"),
+        (
+          "{kind: crdt, conditional-writes: local}", lostUpdates, ["workload.keys=1000000000"],
+          "violated"
+        ),
+        ("{kind: raft}", lostUpdates, ["workload.keys=1000000"], "guaranteed"),
+        (standby, "{lost-updates: 0}", ["workload.keys=100000"], "unknown"),
+        (standby, "{write-p99: 1s}", [], "observed"),
+        // Only a standby fails, so nothing could have been lost.
+        (standby, "{rpo: 0s}", ["faults=[{at: 2s, outage: c}]"], "unknown"),
+        (standby, "{rpo: 0s}", ["faults=[{at: 2s, outage: a}]"], "violated"),
+        (standby, "{rpo: 1s}", ["faults=[{at: 2s, outage: a}]"], "observed"),
+        (standby, "{consistency: [no-lost-writes]}", ["faults=[{at: 2s, outage: a}]"], "unknown"),
+        ("{kind: raft}", "{rpo: 0s}", ["faults=[{at: 2s, outage: a}]"], "guaranteed"),
+      ]))
   func isMarked(strategy: String, requirement: String, settings: [String], mark: String) throws {
     let text = Self.updates + "strategy: \(strategy)\nrequirements: \(requirement)"
     let finding = try decide(text, settings).findings[0]
@@ -45,7 +48,7 @@ import Testing
   }
 
   /// Local conditional writes can always lose an update, however rarely two of them meet.
-  @Test(arguments: 0..<SampleSize.of(quick: UInt64(4), full: 60))
+  @Test(arguments: 0..<SampleSize.of(quick: UInt64(1), full: 60))
   func lastWriterWinsNeverPassesNoLostUpdates(seed: UInt64) throws {
     var random = Random(seed: seed, stream: "workload")
     let text =

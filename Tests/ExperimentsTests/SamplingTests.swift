@@ -21,7 +21,7 @@ import Testing
     """
 
   /// The same 200 requests a second, stated in full or as a sample of any size.
-  @Test(arguments: 0..<SampleSize.of(quick: UInt64(1), full: 16))
+  @Test(.slow, arguments: 0..<SampleSize.of(quick: UInt64(1), full: 16))
   func theSampleMovesNoMetricBeyondItsError(seed: UInt64) throws {
     var random = Random(seed: seed, stream: "sample")
     let scale = seed == 0 ? 1 : random.pick([1, 2, 5, 10, 25, 50])
@@ -44,7 +44,7 @@ import Testing
     #expect(abs(bill.monthly - closedForm) < bill.error && bill.error < 0.15 * closedForm)
   }
 
-  @Test func heartbeatsAreNotMultiplied() throws {
+  @Test(.slow) func heartbeatsAreNotMultiplied() throws {
     let bills = try [(2, 1_000), (40, 50)].map { rate, scale in
       let settings = [
         "workload.rate=\(rate)/s", "cost.scale=\(scale)", "workload.record=10B", "duration=60s",
@@ -57,10 +57,13 @@ import Testing
   }
 
   /// One instance serves 60 requests a second, so the 200 need four.
-  @Test(arguments: [
-    (0, "{}", false), (1, "{rate: 60/s}", false), (3, "{rate: 60/s}", false),
-    (4, "{rate: 60/s}", true),
-  ])
+  @Test(
+    arguments: SampleSize.cases(
+      oneIn: 4,
+      of: [
+        (0, "{}", false), (1, "{rate: 60/s}", false), (3, "{rate: 60/s}", false),
+        (4, "{rate: 60/s}", true),
+      ]))
   func instancesLimitTheCapacityOfAStandby(count: Int, capacity: String, passes: Bool) throws {
     let tier = count == 0 ? [] : ["capacity=\(capacity)"]
     let scenario = try load(

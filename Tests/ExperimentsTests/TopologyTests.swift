@@ -78,7 +78,7 @@ import Testing
   }
 
   /// Without a promotion of another region, the zones behave as one fenced cluster.
-  @Test(arguments: 1...SampleSize.of(quick: UInt64(1), full: 40))
+  @Test(.slow, arguments: 1...SampleSize.of(quick: UInt64(1), full: 40))
   func crashesAndPartitionsLoseNoWrite(seed: UInt64) throws {
     let faults =
       "faults=[{every: 5s, for: 2s, crash: any}, {every: 9s, for: 5s, partition: random}]"

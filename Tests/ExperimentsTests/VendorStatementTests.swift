@@ -17,7 +17,7 @@ import Testing
 
   @Test(
     arguments: SampleSize.cases(
-      oneIn: 2,
+      oneIn: 6,
       of: [
         ("aurora-global-database", "zone", "rpo: 0s", [String](), stated),
         ("aurora-global-database", "zone", "rto: 2m", [], stated),

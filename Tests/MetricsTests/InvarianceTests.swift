@@ -26,9 +26,9 @@ import Testing
     ProcessInfo.processInfo.environment["SPLITBRAIN_DESIGNS"].flatMap { Int($0) } ?? pairs.count
 
   /// Rare cases: a multi-home partition longer than the lag, and increments that meet a rollback or a resumed primary.
-  static let rare = [144, 1_079, 1_410].filter { $0 >= count }
+  static let rare = [144, 1_079, 1_410].filter { $0 >= count && SampleSize.includesSlowTests }
 
-  @Test(arguments: SampleSize.cases(oneIn: 90, of: Array(0..<count) + rare))
+  @Test(arguments: SampleSize.cases(oneIn: 90, optimizedOneIn: 5, of: 0..<count) + rare)
   func metricsFollowTheClosedForms(number: Int) throws {
     let (change, design) = Self.pairs[number % Self.pairs.count]
     var random = Random(seed: UInt64(number), stream: "invariance")

@@ -2,6 +2,7 @@
 
 import Splitbrain
 import Synchronization
+import TestSupport
 import Testing
 
 @Suite struct LongRunTests {
@@ -30,7 +31,7 @@ import Testing
     #expect(text.fields == nil)
   }
 
-  @Test func reportingProgressDoesNotChangeTheRun() throws {
+  @Test(.slow) func reportingProgressDoesNotChangeTheRun() throws {
     let scenario = try scenarios(
       """
       regions: [a, b, c]

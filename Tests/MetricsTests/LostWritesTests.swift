@@ -159,7 +159,7 @@ import Testing
   }
 
   /// The standby promotes itself and is destroyed. The primary's writes stay.
-  @Test func aPromotionThatNoOtherRegionSawRollsNothingBack() throws {
+  @Test(.slow) func aPromotionThatNoOtherRegionSawRollsNothingBack() throws {
     let run = try run(
       """
       regions: [a, b, c]
@@ -186,7 +186,7 @@ import Testing
 
   /// The follower has every acknowledged write in its log, and can never learn that the last ones are committed.
   @Test(
-    arguments: SampleSize.cases(oneIn: 12, of: ["raft, preferred: a", "viewstamped"]),
+    .slow, arguments: ["raft, preferred: a", "viewstamped"],
     ["register", "set", "counter"])
   func aWriteInASurvivorsLogIsNotLost(strategy: String, workload: String) throws {
     let run = try run(

@@ -62,10 +62,12 @@ import Testing
   /// Faster servers remove each knee, so it is neither the client pool's nor the network's.
   @Test(
     .slow,
-    arguments: [
-      ("async primary", 800), ("raft", 500), ("quorum", 800), ("crdt", 3_200), ("chain", 800),
-      ("certification", 800), ("commit-wait", 400),
-    ])
+    arguments: SampleSize.cases(
+      optimizedOneIn: 3,
+      of: [
+        ("async primary", 800), ("raft", 500), ("quorum", 800), ("crdt", 3_200), ("chain", 800),
+        ("certification", 800), ("commit-wait", 400),
+      ]))
   func theShippedBenchmarkSaturatesItsServers(variant: String, rate: Int) throws {
     let root = URL(fileURLWithPath: #filePath + "/../../..").standardized
     let text = try String(

@@ -64,7 +64,8 @@ import Testing
     #expect(try run(text).lost > 3)
   }
 
-  @Test(arguments: ["failover: automatic, fencing: false", "failover: manual, fencing: false"])
+  @Test(
+    .slow, arguments: ["failover: automatic, fencing: false", "failover: manual, fencing: false"])
   func anEmptyStandbyIsNotPromoted(strategy: String) throws {
     let faults =
       "faults: [{at: 4s, for: 2s, bit-rot: b}, {at: 5s, for: 6s, crash: a}, {at: 7s, promote: b}]"
@@ -82,13 +83,13 @@ import Testing
   private static let synchronous =
     "failover: automatic, acknowledge: one, promote-only-synchronous: true"
 
-  @Test(arguments: ["a, b, c", "a, b, c, d, e"])
+  @Test(.slow, arguments: ["a, b, c", "a, b, c, d, e"])
   func theSynchronousStandbyIsPromoted(regions: String) throws {
     let run = try run(Self.scenario(regions, Self.synchronous, "faults: [{at: 3s, outage: a}]"))
     #expect(run.lost == 0 && run["rto-first"] < 4)
   }
 
-  @Test func aSilentSynchronousStandbyIsReplaced() throws {
+  @Test(.slow) func aSilentSynchronousStandbyIsReplaced() throws {
     let faults = "faults: [{at: 2s, outage: b}, {at: 8s, outage: a}]"
     let run = try run(Self.scenario("a, b, c, d, e", Self.synchronous, faults))
     #expect(run.lost == 0 && run["rto-first"] < 4)

@@ -14,7 +14,7 @@ import Testing
   ]
 
   @Test(
-    arguments: SampleSize.cases(oneIn: 135, of: Design.all),
+    arguments: SampleSize.cases(oneIn: 135, optimizedOneIn: 3, of: Design.all),
     [Incident.Workload.register, .set, .transactions])
   func clientSideMetricsAndVerdictsNeedNoSimulator(design: Design, workload: Incident.Workload)
     throws

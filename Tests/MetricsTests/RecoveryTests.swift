@@ -33,7 +33,7 @@ import Testing
   /// The standby is promoted 30 s after the outage, if the run lasts that long.
   @Test(
     arguments: SampleSize.cases(
-      oneIn: 2,
+      oneIn: 4,
       of: [
         (20, "1m", Validity.unknown), (20, "10s", .violated), (50, "1m", .holds),
         (50, "10s", .violated),
@@ -159,7 +159,7 @@ import Testing
   }
 
   /// The survivor is 90 % busy, and has room for fewer requests than the probes would add.
-  @Test func probesTakeNoCapacity() throws {
+  @Test(.slow) func probesTakeNoCapacity() throws {
     let run = try run(
       """
       regions: [a, b]
@@ -189,7 +189,9 @@ import Testing
     #expect(decision.ranking.map(\.candidate.name) == ["w=2"])
   }
 
-  @Test(arguments: [("outage: a", true), ("for: 1h, outage: a", false), ("crash: a", false)])
+  @Test(
+    arguments: SampleSize.cases(
+      oneIn: 3, of: [("outage: a", true), ("for: 1h, outage: a", false), ("crash: a", false)]))
   func onlyAnOutageWithoutAnEndIsPermanent(fault: String, isPermanent: Bool) throws {
     let run = try run(
       """

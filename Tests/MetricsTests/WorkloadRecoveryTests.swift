@@ -7,11 +7,10 @@ import Testing
 @Suite struct WorkloadRecoveryTests {
   /// In three of these four cases, probes during the earlier fault change the election.
   @Test(
-    arguments: SampleSize.cases(
-      oneIn: 3,
-      of: [
-        "{at: 2s, for: 1s, slow-disk: c, by: 5ms}", "{at: 1s, for: 2s, crash: c}",
-      ]), [2, 8] as [UInt64])
+    .slow,
+    arguments: [
+      "{at: 2s, for: 1s, slow-disk: c, by: 5ms}", "{at: 1s, for: 2s, crash: c}",
+    ], [2, 8] as [UInt64])
   func recoveryFollowsTheElectionOfTheTimeline(earlierFault: String, seed: UInt64) throws {
     let run = try run(
       """

@@ -64,7 +64,9 @@ import Testing
     return try Scenario.load(Array(text.utf8), file: "test.yaml")[0]
   }
 
-  @Test(arguments: 0..<SampleSize.of(quick: 3, full: 20), ["sqlite", "postgresql"])
+  @Test(
+    arguments: SampleSize.cases(oneIn: 3, of: 0..<SampleSize.of(quick: 3, full: 20)),
+    SampleSize.cases(oneIn: 2, of: ["sqlite", "postgresql"]))
   func theFinalRowsEqualASerialReplay(number: Int, dialect: String) throws {
     let folder: String = FileManager.default.temporaryDirectory.appending(path: UUID().uuidString)
       .path
@@ -96,7 +98,7 @@ import Testing
     }
   }
 
-  @Test(arguments: 0..<SampleSize.of(quick: 1, full: 8))
+  @Test(.slow, arguments: 0..<SampleSize.of(quick: 1, full: 8))
   func bothStoresGiveTheSameRunWithoutViolations(number: Int) throws {
     let scenario: Scenario = try scenario(
       number + 1, dialect: number % 2 == 0 ? "sqlite" : "postgresql")

@@ -40,7 +40,7 @@ import Testing
   private static let transfer: String =
     "UPDATE t SET n = n - 1 WHERE id = :a; UPDATE t SET n = n + 1 WHERE id = :b"
 
-  @Test(arguments: presets, ["sqlite", "postgresql"])
+  @Test(arguments: SampleSize.cases(oneIn: 2, of: presets), ["sqlite", "postgresql"])
   func theLastSeatsAreSoldOnce(preset: String, dialect: String) throws {
     let run: Run = try simulate(
       text(
@@ -55,7 +55,7 @@ import Testing
     #expect(run.measures.ok == 5)
   }
 
-  @Test(arguments: ["sqlite", "postgresql"])
+  @Test(.slow, arguments: ["sqlite", "postgresql"])
   func aRangeReadSeesNoPhantom(dialect: String) throws {
     let run: Run = try simulate(
       text(
@@ -67,7 +67,9 @@ import Testing
   }
 
   /// The audit rolls back if it sees half of a transfer.
-  @Test(arguments: ["clock: interval", "clock: hybrid", "reads: stale, staleness: 500ms"])
+  @Test(
+    arguments: SampleSize.cases(
+      oneIn: 3, of: ["clock: interval", "clock: hybrid", "reads: stale, staleness: 500ms"]))
   func aReadOnlyTransactionSeesOneSnapshot(option: String) throws {
     let run: Run = try simulate(
       text(
@@ -92,7 +94,7 @@ import Testing
   }
 
   /// The key of the new row depends on a hot row, so its lock cannot be predicted.
-  @Test func aCounterGivesConsecutiveKeys() throws {
+  @Test(.slow) func aCounterGivesConsecutiveKeys() throws {
     let run: Run = try simulate(
       text(
         schema: "\(Self.accounts) CREATE TABLE orders (id integer PRIMARY KEY);",
@@ -105,7 +107,7 @@ import Testing
   }
 
   /// Inserts of different values do not wait for each other, so the rate is far above one for each round trip.
-  @Test(arguments: [("sqlite", "INTEGER"), ("postgresql", "serial")])
+  @Test(.slow, arguments: [("sqlite", "INTEGER"), ("postgresql", "serial")])
   func generatedKeysAndUniqueValuesDoNotConflict(dialect: String, type: String) throws {
     let run: Run = try simulate(
       text(
@@ -118,13 +120,16 @@ import Testing
   }
 
   /// A write takes a round trip to the leader in `a`, and then the longer of replication and commit wait.
-  @Test(arguments: [
-    ("shards: 1", "UPDATE t SET n = 1 WHERE id = :s", 40.0),
-    ("shards: 3", "INSERT INTO t VALUES (:s, 0)", 40),
-    ("shards: 3, clock-uncertainty: 100ms", "INSERT INTO t VALUES (:s, 0)", 200),
-    ("shards: 3", "INSERT INTO t VALUES (:s, 0), (-:s, 0), (:s + 9000000, 0)", 80),
-    ("shards: 3", "SELECT n FROM t WHERE id = :a", 40),
-  ])
+  @Test(
+    arguments: SampleSize.cases(
+      oneIn: 5,
+      of: [
+        ("shards: 1", "UPDATE t SET n = 1 WHERE id = :s", 40.0),
+        ("shards: 3", "INSERT INTO t VALUES (:s, 0)", 40),
+        ("shards: 3, clock-uncertainty: 100ms", "INSERT INTO t VALUES (:s, 0)", 200),
+        ("shards: 3", "INSERT INTO t VALUES (:s, 0), (-:s, 0), (:s + 9000000, 0)", 80),
+        ("shards: 3", "SELECT n FROM t WHERE id = :a", 40),
+      ]))
   func latencyIsTheProtocolsRoundTrips(options: String, sql: String, atLeader: Double) throws {
     let run: Run = try simulate(
       text(

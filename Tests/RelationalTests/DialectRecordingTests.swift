@@ -46,7 +46,9 @@ import Testing
     }
   }
 
-  @Test(arguments: try cases()) func equalsPostgreSQL(_ recorded: Case) throws {
+  @Test(arguments: SampleSize.cases(oneIn: 8, of: try cases())) func equalsPostgreSQL(
+    _ recorded: Case
+  ) throws {
     var script = PostgreSQLScript(
       schema: (recorded.schema + ["CREATE TABLE committed (number integer PRIMARY KEY)"]).joined(
         separator: ";\n"),

@@ -1,6 +1,7 @@
 // A primary that restarts with an empty disk does not erase its standbys, in any failover mode.
 
 import Analysis
+import TestSupport
 import Testing
 
 @Suite struct EmptyPrimaryTests {
@@ -16,18 +17,23 @@ import Testing
       """, seed: seed)
   }
 
-  @Test(arguments: [
-    ("acknowledge: all", ""), ("acknowledge: all, reads: local", ""),
-    ("acknowledge: one, home: per-key", ""), ("acknowledge: one, retain: 2", ""),
-    // The only standby with the latest writes answers last.
-    ("acknowledge: one", ", {at: 2s, for: 2s, isolate: b}, {at: 4s, for: 2s, isolate: c}"),
-    ("acknowledge: all", ", {at: 4100ms, for: 100ms, crash: a}"),
-    ("acknowledge: all", ", {at: 4s, for: 10ms, bit-rot: b}"),
-    ("acknowledge: one, failover: automatic", ""),
-    ("acknowledge: one, failover: automatic, witness: c", ""),
-    ("acknowledge: one, failover: manual, witness: c", ", {at: 6s, promote: b}"),
-    ("acknowledge: all, failover: automatic, fencing: false", ", {at: 4s, for: 3s, isolate: a}"),
-  ])
+  @Test(
+    arguments: SampleSize.cases(
+      oneIn: 3,
+      of: [
+        ("acknowledge: all", ""), ("acknowledge: all, reads: local", ""),
+        ("acknowledge: one, home: per-key", ""), ("acknowledge: one, retain: 2", ""),
+        // The only standby with the latest writes answers last.
+        ("acknowledge: one", ", {at: 2s, for: 2s, isolate: b}, {at: 4s, for: 2s, isolate: c}"),
+        ("acknowledge: all", ", {at: 4100ms, for: 100ms, crash: a}"),
+        ("acknowledge: all", ", {at: 4s, for: 10ms, bit-rot: b}"),
+        ("acknowledge: one, failover: automatic", ""),
+        ("acknowledge: one, failover: automatic, witness: c", ""),
+        ("acknowledge: one, failover: manual, witness: c", ", {at: 6s, promote: b}"),
+        (
+          "acknowledge: all, failover: automatic, fencing: false", ", {at: 4s, for: 3s, isolate: a}"
+        ),
+      ]))
   func noAcknowledgedWriteIsLost(options: String, faults: String) throws {
     let run = try run(options, faults: faults)
     #expect(run.lost == 0 && run.validity(of: "converged") == "holds")

@@ -41,12 +41,15 @@ import Testing
     """
   }
 
-  @Test(arguments: [
-    ("read-committed", "read-committed", ["no-lost-updates", "snapshot-isolation"]),
-    ("repeatable-read", "snapshot-isolation", ["serializable"]),
-    ("serializable", "serializable", []),
-    ("serial", "strict-serializable", []),
-  ])
+  @Test(
+    arguments: SampleSize.cases(
+      oneIn: 3,
+      of: [
+        ("read-committed", "read-committed", ["no-lost-updates", "snapshot-isolation"]),
+        ("repeatable-read", "snapshot-isolation", ["serializable"]),
+        ("serializable", "serializable", []),
+        ("serial", "strict-serializable", []),
+      ]))
   func eachLevelKeepsItsPromiseAndNoMore(level: String, promise: String, weaknesses: [String])
     throws
   {
@@ -60,7 +63,8 @@ import Testing
   }
 
   @Test(
-    arguments: ["postgres-streaming", "postgres-patroni-sync", "pglogical"],
+    arguments: SampleSize.cases(
+      oneIn: 3, of: ["postgres-streaming", "postgres-patroni-sync", "pglogical"]),
     ["read-committed", "serializable"])
   func runsWithFaultsAreEqualOnBothStores(preset: String, level: String) throws {
     let faults =
@@ -81,10 +85,13 @@ import Testing
   }
 
   /// The means of three runs on PostgreSQL 18.6: eight clients each attempt 100 purchases on 10 accounts.
-  @Test(arguments: [
-    ("read-committed", "", 800.0, 568.0), ("repeatable-read", "", 559, 559),
-    ("serializable", "", 557, 557), ("read-committed", "FOR UPDATE", 800, 800),
-  ])
+  @Test(
+    arguments: SampleSize.cases(
+      oneIn: 4,
+      of: [
+        ("read-committed", "", 800.0, 568.0), ("repeatable-read", "", 559, 559),
+        ("serializable", "", 557, 557), ("read-committed", "FOR UPDATE", 800, 800),
+      ]))
   func predictsARealServerWithinTenPercent(
     level: String, lock: String, purchases: Double, charges: Double
   ) throws {

@@ -68,7 +68,9 @@ import Testing
     #expect(run.sql?.schemaDifferences == ["a has t.y integer DEFAULT 7, unlike b"])
   }
 
-  @Test(arguments: ["{preset: postgres-streaming}", "{kind: raft}"]) func ddlIsInTheLog(
+  @Test(
+    arguments: SampleSize.cases(oneIn: 2, of: ["{preset: postgres-streaming}", "{kind: raft}"]))
+  func ddlIsInTheLog(
     _ strategy: String
   ) throws {
     let text = scenario(
@@ -121,7 +123,7 @@ import Testing
     #expect(error.map { "\($0)" }?.contains("it is not known what \(preset) does with it") == true)
   }
 
-  @Test func retainedLogGrowsWithThePartitionUntilTheSlotIsLost() throws {
+  @Test(.slow) func retainedLogGrowsWithThePartitionUntilTheSlotIsLost() throws {
     func run(_ seconds: Int, _ limit: String = "") throws -> Run {
       try simulate(
         scenario(
@@ -218,7 +220,7 @@ import Testing
       ])
   }
 
-  @Test(arguments: 1...SampleSize.of(quick: 1, full: 8))
+  @Test(.slow, arguments: 1...SampleSize.of(quick: 1, full: 8))
   func ddlBesideALoadIsDeterministicAndLosesNothing(seed: Int) throws {
     let steps = [
       "4 a \(Self.addColumn)", "14 b \(Self.addColumn)", "20 a CREATE INDEX ON t (y)",

@@ -1,5 +1,6 @@
 // REPLICA IDENTITY, deferrable primary keys, UNLOGGED tables, TRUNCATE and TOAST under logical replication.
 
+import TestSupport
 import Testing
 
 @Suite struct ReplicaIdentityTests {
@@ -182,7 +183,9 @@ import Testing
       query: "SELECT x, length(body) FROM t", rows: ["1|3000", "1|3000"]),
   ]
 
-  @Test(arguments: cases) func replicates(_ example: ApplyCase) throws { try example.check() }
+  @Test(arguments: SampleSize.cases(oneIn: 3, of: cases)) func replicates(_ example: ApplyCase)
+    throws
+  { try example.check() }
 
   /// Each has a schema, a transaction and a part of the error.
   static let refusals: [[String]] = [

@@ -1,6 +1,7 @@
 // Interleaved transactions end with the rows that they had on PostgreSQL 18.6.
 
 import Foundation
+import TestSupport
 import Testing
 
 @Suite struct ScheduleRecordingTests {
@@ -25,7 +26,9 @@ import Testing
     return try JSONDecoder().decode(Recording.self, from: Data(contentsOf: file)).cases
   }
 
-  @Test(arguments: try cases()) func equalsPostgreSQL(_ recorded: Case) throws {
+  @Test(arguments: SampleSize.cases(oneIn: 6, of: try cases())) func equalsPostgreSQL(
+    _ recorded: Case
+  ) throws {
     let schedule = Schedule(
       schema: recorded.schema, data: recorded.data,
       workload: "isolation: \(recorded.level), deadlock-timeout: \(recorded.deadlockTimeout)",

@@ -3,6 +3,7 @@
 import Relational
 import Simulation
 import Storage
+import TestSupport
 import Testing
 
 @Suite struct TableLayoutTests {
@@ -72,7 +73,8 @@ import Testing
   @Test func equalsSQLitesOwnDescription() throws {
     var (random, compared) = (Random(seed: 59), 0)
     func draw(_ choices: [String]) -> String { choices[Int(random.next() % UInt64(choices.count))] }
-    for _ in 0..<600 {
+    let count = SampleSize.of(quick: 150, full: 600)
+    for _ in 0..<count {
       let columns = ["a", "key", "end"].map {
         "\($0) \(draw(Self.types)) \(draw(Self.options)) /* , */ \(draw(Self.options))"
       }
@@ -86,6 +88,6 @@ import Testing
       #expect(try derived(tables[1]) == reported(database), "\(ddl)")
       compared += 1
     }
-    #expect(compared > 100)
+    #expect(compared > count / 6)
   }
 }

@@ -3,6 +3,7 @@
 import Histories
 import Replication
 import Simulation
+import TestSupport
 import Testing
 
 private let data = ["registers", "members", "sets", "lists"]
@@ -160,7 +161,7 @@ private func lab(
 
 @Suite struct AsyncPrimaryOrders {
   /// Behind by a few entries at the moment of the order, and clients go on.
-  @Test(arguments: ["manual", "automatic"], ["true", "false"])
+  @Test(arguments: SampleSize.cases(oneIn: 2, of: ["manual", "automatic"]), ["true", "false"])
   func aSwitchOverLosesNothing(failover: String, fencing: String) throws {
     for seed in 0..<5 as Range<UInt64> {
       let lab = try lab(["failover": failover, "fencing": fencing], seed: seed)

@@ -291,7 +291,7 @@ private func lab(
 
   /// The old primary, cut off, still has its lease when the other is ordered to take over; and the
   /// voters may have forgotten that they granted it.
-  @Test(arguments: SampleSize.cases(oneIn: 4, of: ["manual", "automatic"]), [false, true])
+  @Test(.slow, arguments: ["manual", "automatic"], [false, true])
   func noReadIsStaleWhileThePrimaryChanges(failover: String, forgetful: Bool) throws {
     for seed in 0..<10 as Range<UInt64> {
       let lab = try lab(["failover": failover, "acknowledge": "one"], seed: seed)

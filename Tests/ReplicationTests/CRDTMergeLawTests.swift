@@ -168,7 +168,7 @@ import Testing
   }
 
   /// What is missing comes in an order in which it can be delivered, however small the batches.
-  @Test func batchesAreInCausalOrder() {
+  @Test(.slow) func batchesAreInCausalOrder() {
     let strategy = strategy("plain")
     let log = CRDT.Layout(strategy, in: topology).log
     for seed in 0..<100 as Range<UInt64> {

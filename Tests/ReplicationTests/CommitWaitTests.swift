@@ -58,7 +58,7 @@ import Testing
   }
 
   /// The same of what transactions log that began before it.
-  @Test(arguments: SampleSize.cases(oneIn: 4, of: 0..<4 as Range<Int64>))
+  @Test(.slow, arguments: 0..<4 as Range<Int64>)
   func transactionsDoNotSpoilAHandOver(_ phase: Int64)
     throws
   {

@@ -30,9 +30,9 @@ extension Conformance: CustomTestStringConvertible {
     }
   }()
 
-  /// A quick run takes only the plain form of each strategy.
-  static let sample = SampleSize.of(
-    quick: Array(all.prefix(Catalog.standard.strategies.count)), full: all)
+  /// `make test` takes only the plain form of each strategy.
+  static let sample =
+    SampleSize.includesSlowTests ? all : Array(all.prefix(Catalog.standard.strategies.count))
 
   /// The plain form of every strategy in the Catalog, and the settings that change what it promises.
   private static let everything: [Conformance] =
@@ -275,12 +275,12 @@ extension Conformance: CustomTestStringConvertible {
     UInt64(ProcessInfo.processInfo.environment[name] ?? "")
   }
 
-  /// The seeds of each workload of a configuration, each of which draws faults of its own: four from
+  /// The seeds of each workload of a configuration, each of which draws faults of its own: up to four from
   /// `SPLITBRAIN_SEED` (0) on, or so many that `SPLITBRAIN_SWARM` runs fall to each strategy.
   private static func seeds(of configuration: Conformance) -> Range<UInt64> {
     let first = number("SPLITBRAIN_SEED") ?? 0
     guard let runs = number("SPLITBRAIN_SWARM") else {
-      return first..<(first + SampleSize.of(quick: 1, full: 4))
+      return first..<(first + SampleSize.of(quick: SampleSize.includesSlowTests ? 2 : 1, full: 4))
     }
     let pairs = Conformance.all.filter { $0.strategy == configuration.strategy }
       .reduce(0) { $0 + UInt64($1.workloads.count) }
@@ -315,7 +315,7 @@ extension Conformance: CustomTestStringConvertible {
     }
   }
 
-  @Test(arguments: SampleSize.cases(oneIn: 4, of: Conformance.sample))
+  @Test(arguments: SampleSize.cases(oneIn: 8, of: Conformance.sample))
   func servesAgainAfterFaults(_ configuration: Conformance) throws {
     for workload in configuration.workloads {
       try configuration.checkLiveness(workload, seeds: Self.seeds(of: configuration))
@@ -369,19 +369,22 @@ extension Conformance: CustomTestStringConvertible {
   }
 
   @Test(
-    arguments: SampleSize.cases(oneIn: 116, of: Conformance.all.filter { $0.regions == nil }),
+    .slow,
+    arguments: SampleSize.cases(
+      optimizedOneIn: 3, of: Conformance.all.filter { $0.regions == nil }),
     [1, 2, 5, 7])
   func keepsItsPromisesInClustersOfAllSizes(_ configuration: Conformance, count: Int) throws {
     _ = try configuration.run("register", regions: count, seed: UInt64(count))
   }
 
   /// Real SQLite on a disk that tears sectors, against plain arrays: the same run to the byte.
-  @Test(arguments: SampleSize.cases(oneIn: 80, of: Conformance.all))
+  @Test(arguments: SampleSize.cases(oneIn: 80, optimizedOneIn: 3, of: Conformance.all))
   func isTheSameOnDiskAndInMemory(_ configuration: Conformance) throws {
     for seed in 100..<(102 as UInt64) { try configuration.compareStores(seed: seed) }
   }
 
-  @Test(arguments: SampleSize.cases(oneIn: 480, fullOneIn: 3, of: Conformance.all))
+  @Test(
+    arguments: SampleSize.cases(oneIn: 480, optimizedOneIn: 12, fullOneIn: 3, of: Conformance.all))
   func messagesAreTheSameInTwoRunsAndThroughTheirWireForm(_ configuration: Conformance) throws {
     let workload = try #require(configuration.workloads.first)
     try configuration.compareMessages(Self.withAllTypes(workload), seed: 102)
@@ -407,12 +410,11 @@ extension Conformance: CustomTestStringConvertible {
   }
 
   @Test(
-    arguments: SampleSize.cases(
-      oneIn: 2,
-      of: [
-        ("hash", "in another run with the same seed"),
-        ("sleep", "differ, but not in the contents of a message"),
-      ]))
+    .slow,
+    arguments: [
+      ("hash", "in another run with the same seed"),
+      ("sleep", "differ, but not in the contents of a message"),
+    ])
   func whatOnlyASecondProcessShowsIsTold(_ boasts: String, _ words: String) throws {
     let catalog = Catalog.standard.adding(strategies: [Boastful.self])
     let conformance = Conformance(
@@ -423,7 +425,9 @@ extension Conformance: CustomTestStringConvertible {
     #expect(failure?.what.contains(words) == true, "\(failure?.description ?? "")")
   }
 
-  @Test(arguments: [("shrug", "no guarantee could be checked"), ("bank", "none of the workloads")])
+  @Test(
+    .slow,
+    arguments: [("shrug", "no guarantee could be checked"), ("bank", "none of the workloads")])
   func aPromiseThatNobodyCanJudgeIsNotKept(_ promise: String, _ words: String) throws {
     let catalog = Catalog.standard.adding(strategies: [Boastful.self], checkers: [Shrug.self])
     let failure = #expect(throws: ConformanceFailure.self) {
@@ -434,7 +438,7 @@ extension Conformance: CustomTestStringConvertible {
     #expect(failure?.what.contains(words) == true, "\(failure?.what ?? "")")
   }
 
-  @Test func aSecondProcessThatChecksSomethingElseIsNoPass() throws {
+  @Test(.slow) func aSecondProcessThatChecksSomethingElseIsNoPass() throws {
     let options = "{kind: raft, retain: \(Int.random(in: 1_000..<1_000_000))}"
     let failure = #expect(throws: ConformanceFailure.self) {
       try Conformance(options, ["register"], regions: 1).check(seeds: 0..<1)
@@ -443,7 +447,8 @@ extension Conformance: CustomTestStringConvertible {
   }
 
   /// Clients that go to another region with a request's id, and come back with it long after.
-  @Test(arguments: ["raft", "certification"], 0..<4 as Range<UInt64>)
+  @Test(
+    arguments: SampleSize.cases(oneIn: 2, of: ["raft", "certification"]), 0..<4 as Range<UInt64>)
   func aClientTableKnowsARetryAgain(_ strategy: String, seed: UInt64) throws {
     let workload = "retry, same-request-id: true, retries: {attempts: 3, next-region: true}"
     let run = try Conformance.hold("{kind: \(strategy)}", [workload]).run(
@@ -451,7 +456,7 @@ extension Conformance: CustomTestStringConvertible {
     #expect(run.checks.first { $0.name == "exactly-once" }?.outcome == .holds)
   }
 
-  @Test func alsoWhereManyCommitsAreOnTheirWayToTheDisk() throws {
+  @Test(.slow) func alsoWhereManyCommitsAreOnTheirWayToTheDisk() throws {
     try isTheSameOnDiskAndInMemory(
       .hold("{kind: quorum, linearizable: true, durability: before-sync}", ["set"]))
     try isTheSameOnDiskAndInMemory(.hold("{kind: crdt, durability: before-sync}", ["register"]))

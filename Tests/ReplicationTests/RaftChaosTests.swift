@@ -195,7 +195,7 @@ private struct RaftChaos {
     if setup.regions > 2 {
       #expect(tallies[Tally.promotions.rawValue] > Int(Self.seeds))
       // Two members discard next to nothing: what one of them has alone is rarely followed by another's.
-      if !setup.settings.contains(where: { $0.0 == "members" }) {
+      if SampleSize.isFull, !setup.settings.contains(where: { $0.0 == "members" }) {
         #expect(tallies[Tally.discarded.rawValue] > 0)
       }
     }

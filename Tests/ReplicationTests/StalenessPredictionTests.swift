@@ -15,7 +15,8 @@ import Testing
   /// From a client to its region.
   private static let uplink = 200_000 as Int64
 
-  @Test(arguments: SampleSize.cases(oneIn: 4, of: [(1, 1), (1, 2), (2, 1), (2, 2)]))
+  @Test(
+    .slow, arguments: SampleSize.cases(optimizedOneIn: 4, of: [(1, 1), (1, 2), (2, 1), (2, 2)]))
   func theMeasuredCurveIsThePredictedOne(_ quorums: (read: Int, write: Int)) throws {
     var before = 1.0
     for wait in [0, 20, 50, 90].map({ Duration.milliseconds($0) }) {

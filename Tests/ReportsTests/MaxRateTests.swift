@@ -31,7 +31,7 @@ import Testing
     """
 
   /// A leader that needs S of CPU time for a request serves 1/S.
-  @Test(arguments: [("10ms", 100.0), ("4ms", 250)])
+  @Test(arguments: SampleSize.cases(oneIn: 2, of: [("10ms", 100.0), ("4ms", 250)]))
   func aCPUBoundLeader(cpu: String, capacity: Double) throws {
     let result = try search(Self.server, ["machine.cpu=\(cpu)"])
     #expect(isNear(result.allRegions, capacity), "\(result.allRegions.perSecond ?? 0)")

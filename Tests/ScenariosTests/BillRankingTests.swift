@@ -33,11 +33,16 @@ import Testing
   /// Each winner agrees with the vendors' figures that its file cites.
   @Test(
     .slow,
-    arguments: [
-      ("architectures/aws.yaml", "Aurora warm standby", ["RDS warm standby", "DynamoDB eventual"]),
-      ("architectures/azure.yaml", "Cosmos DB strong", ["Cosmos DB multi-write"]),
-      ("architectures/gcp.yaml", "Spanner", ["Bigtable", "PostgreSQL standby"]),
-    ])
+    arguments: SampleSize.cases(
+      optimizedOneIn: 3,
+      of: [
+        (
+          "architectures/aws.yaml", "Aurora warm standby",
+          ["RDS warm standby", "DynamoDB eventual"]
+        ),
+        ("architectures/azure.yaml", "Cosmos DB strong", ["Cosmos DB multi-write"]),
+        ("architectures/gcp.yaml", "Spanner", ["Bigtable", "PostgreSQL standby"]),
+      ]))
   func shippedDecisionsHaveAWinnerAndCompleteBills(
     _ file: String, _ winner: String, _ ruledOut: [String]
   ) throws {
@@ -102,7 +107,9 @@ import Testing
     #expect(capacity.allSatisfy { $0.quantity == 4 * 730 && $0.price?.dollars == 0.372 })
   }
 
-  @Test(arguments: EmbeddedPreset.all.filter { $0.preset?.isManaged == true }.map(\.name))
+  @Test(
+    arguments: SampleSize.cases(
+      oneIn: 4, of: EmbeddedPreset.all.filter { $0.preset?.isManaged == true }.map(\.name)))
   func managedPresetsHaveListPrices(_ name: String) throws {
     let regions = try #require(EmbeddedPreset.named(name)?.scenario(in: .standard)).topology.regions
     let cloud = Cloud.allCases.first {
@@ -117,7 +124,9 @@ import Testing
   }
 
   /// Computes every item of an Azure design from its rates and the published prices.
-  @Test(arguments: [("several write regions", 0.016), ("one write region", 0.008)])
+  @Test(
+    arguments: SampleSize.cases(
+      oneIn: 2, of: [("several write regions", 0.016), ("one write region", 0.008)]))
   func theAzureBillMatchesAnIndependentCalculation(_ variant: String, _ throughputPrice: Double)
     throws
   {

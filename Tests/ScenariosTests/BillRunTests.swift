@@ -33,7 +33,7 @@ import Testing
   }
 
   /// Each write leaves its region for each other one once, with its record.
-  @Test func egressIsForTheSizeOfRecords() throws {
+  @Test(.slow) func egressIsForTheSizeOfRecords() throws {
     let (large, small) = (try run("{kind: crdt}"), try run("{kind: crdt}", record: "0B"))
     #expect(large.digest == small.digest && large.bill?.isWhole == true)
     func gigabytes(_ run: Run) -> Double {
@@ -58,7 +58,7 @@ import Testing
     #expect(abs(late / soon - 1) < 0.05, "\(late) GB, \(soon) GB")
   }
 
-  @Test func everyStrategyCountsItsRecords() throws {
+  @Test(.slow) func everyStrategyCountsItsRecords() throws {
     for kind in Catalog.standard.strategies.map({ $0.name }) {
       let lines = try run("{kind: \(kind)}", duration: "2s").bill?.items.map(\.name) ?? []
       #expect(!lines.contains("records"), "\(kind)")

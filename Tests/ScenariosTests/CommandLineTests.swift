@@ -101,7 +101,7 @@ import Testing
         .hasSuffix("replay: splitbrain run \(path) --seed 7"))
   }
 
-  @Test func quietSaysOnlyWhatIsNotAsExpected() throws {
+  @Test(.slow) func quietSaysOnlyWhatIsNotAsExpected() throws {
     let path = try Self.file(small + "expect: {linearizable: holds}\n")
     for more in [[], ["--details"], ["--seeds", "3"]] {
       let result = try Self.run(["run", path, "--quiet"] + more)
@@ -282,7 +282,7 @@ import Testing
     #expect(try String(contentsOfFile: out, encoding: .utf8) == printed.output)
   }
 
-  @Test func aRunbookThatDoesNotVerifyIsOneAndNoRunbookIsBadInput() throws {
+  @Test(.slow) func aRunbookThatDoesNotVerifyIsOneAndNoRunbookIsBadInput() throws {
     let never = try Self.file(
       runbook.replacing("then: {primary: b}", with: "then: {primary: a}, within: 2s, attempts: 1"))
     let failed = try Self.run("runbook", never, "--seeds", "1")

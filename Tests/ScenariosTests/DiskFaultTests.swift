@@ -106,12 +106,14 @@ import Testing
 
   @Test(
     .slow,
-    arguments: [
-      "{every: 1s, for: 500ms, lose-syncs: any}", "{every: 1s, for: 500ms, full-disk: any}",
-      "{every: 1s, for: 500ms, fail-syncs: any}",
-      "{every: 1s, for: 500ms, misdirected-write: eu}",
-      "{every: 1s, for: 500ms, slow-disk: primary}",
-    ]) func bothStoresGoTheSameWay(_ fault: String) throws
+    arguments: SampleSize.cases(
+      optimizedOneIn: 3,
+      of: [
+        "{every: 1s, for: 500ms, lose-syncs: any}", "{every: 1s, for: 500ms, full-disk: any}",
+        "{every: 1s, for: 500ms, fail-syncs: any}",
+        "{every: 1s, for: 500ms, misdirected-write: eu}",
+        "{every: 1s, for: 500ms, slow-disk: primary}",
+      ])) func bothStoresGoTheSameWay(_ fault: String) throws
   {
     for seed in UInt64(1)...4 {
       let crashes = "{every: 900ms, for: 100ms, crash: any}"
@@ -143,7 +145,7 @@ import Testing
   /// So many seeds of each pair, `SPLITBRAIN_DISK_SEEDS` if that is set.
   static let seeds: Range<UInt64> = {
     let asked = ProcessInfo.processInfo.environment["SPLITBRAIN_DISK_SEEDS"]
-    return 1..<(1 + (asked.flatMap(UInt64.init) ?? 2))
+    return 1..<(1 + (asked.flatMap(UInt64.init) ?? SampleSize.of(quick: 1, full: 2)))
   }()
 
   /// Nothing acknowledged is lost in silence: a strategy keeps what it promises, or the run says that a disk has broken

@@ -1,10 +1,11 @@
 // Programs that use the library with nothing but `import Splitbrain`.
 
 import Splitbrain
+import TestSupport
 import Testing
 
 @Suite struct EmbeddingTests {
-  @Test func aScenarioFileRuns() throws {
+  @Test(.slow) func aScenarioFileRuns() throws {
     let path = TidyTests.root.appendingPathComponent("scenarios/bank.yaml").path
     let scenario = try Scenario.load(path: path)[0]
     let run = try Runner.run(scenario, seed: 7).run

@@ -192,14 +192,15 @@ import Testing
       ("{kind: raft}", "{kind: bank, accounts: 300}"),
     ])
   func promisesInRandomSchedules(strategy: String, workload: String) throws {
+    let (walks, total) = SampleSize.of(quick: (75, "300"), full: (300, "1,200"))
     let survey = try survey(strategy, workload: workload, programs: 4) {
-      $0.walk(300)
+      $0.walk(walks)
       $0.limits.crashes = 1
       $0.limits.copies = 1
     }
     let text = survey.report
-    #expect(survey.outcome == .holds && text.contains("no violation in 1,200"), "\(text)")
-    #expect(survey.read > 20, "what nobody read at the end was not judged")
+    #expect(survey.outcome == .holds && text.contains("no violation in \(total)"), "\(text)")
+    #expect(survey.read > walks / 15, "too few schedules had a final read")
   }
 
   /// What comes out depends on the seed alone, however many threads look for it.

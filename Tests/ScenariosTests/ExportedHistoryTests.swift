@@ -49,7 +49,7 @@ import Testing
     #expect(alone.output.contains("cannot detect a lost write that was later overwritten"))
   }
 
-  @Test func visibleLossesNeedNoWarning() throws {
+  @Test(.slow) func visibleLossesNeedNoWarning() throws {
     let (warnings, history) = try export("kind: set, mix: {insert: 100}")
     #expect(!warnings.contains("warning"), "\(warnings)")
     let check = try CommandLineTests.run("check", history, "--model", "no-lost-writes")

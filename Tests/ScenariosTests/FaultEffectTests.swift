@@ -110,7 +110,7 @@ import Testing
   }
 
   /// A run in which the operator was too slow shows what that does: it is evidence.
-  @Test func anOperatorMayTakeLongerThanTheRun() throws {
+  @Test(.slow) func anOperatorMayTakeLongerThanTheRun() throws {
     let run = try run("{at: 1s, promote: eu, takes: {median: 1h}}")
     #expect(run.faults.map(\.isLate) == [true] && run.faults.map(\.effect) == [0])
     let evidence = try #require(run.checks.first { $0.name == "evidence" })

@@ -156,8 +156,9 @@ import Testing
   /// Nor does it matter that all regions write, nor that others have written over what was lost.
   @Test(
     .slow,
-    arguments: [50, 500, 2_000],
-    ["register, keys: 3", "set, keys: 3", "counter, keys: 3"])
+    arguments: SampleSize.cases(optimizedOneIn: 3, of: [50, 500, 2_000]),
+    SampleSize.cases(
+      optimizedOneIn: 3, of: ["register, keys: 3", "set, keys: 3", "counter, keys: 3"]))
   func whereAllRegionsWriteAnOutageTakesTheSame(milliseconds: Int, workload: String) throws {
     var sum = 0.0
     let seeds = 6

@@ -154,12 +154,11 @@ import Testing
 
   /// Down from 20 s on, whichever fault says so; and of two regions that are both lost nothing is left.
   @Test(
-    arguments: SampleSize.cases(
-      oneIn: 2,
-      of: [
-        ("[a, b]", "{at: 20s, for: 30s, crash: a}, {at: 45s, outage: a}", 0.5),
-        ("[a]", "{at: 20s, outage: a}", 20.0),
-      ]))
+    .slow,
+    arguments: [
+      ("[a, b]", "{at: 20s, for: 30s, crash: a}, {at: 45s, outage: a}", 0.5),
+      ("[a]", "{at: 20s, outage: a}", 20.0),
+    ])
   func whatWasLostWithARegion(regions: String, faults: String, seconds: Double) throws {
     let measures = try run(
       """
@@ -191,7 +190,9 @@ import Testing
   }
 
   /// Two crashes of 10 s are none of 80 s, and a clock that drifts stops nobody from writing.
-  @Test(.slow, arguments: ["think: 20s", "think: 1s", "think: 200ms"])
+  @Test(
+    .slow,
+    arguments: SampleSize.cases(optimizedOneIn: 3, of: ["think: 20s", "think: 1s", "think: 200ms"]))
   func oneOutageIsNotAnother(pause: String) throws {
     let measures = try run(
       """

@@ -13,7 +13,7 @@ import Testing
   }
 
   /// The old primary said that it had resigned just when its last entries came; the region heard both, and never took over.
-  @Test(arguments: SampleSize.cases(oneIn: 3, of: 1...5 as ClosedRange<UInt64>))
+  @Test(.slow, arguments: 1...5 as ClosedRange<UInt64>)
   func aSwitchOverToAFarRegion(seed: UInt64) throws {
     try expectAllWell(
       """
@@ -27,7 +27,7 @@ import Testing
   }
 
   /// It waited for ever until the last primary would hand over, which was itself before a crash.
-  @Test(arguments: SampleSize.cases(oneIn: 3, of: 1...6 as ClosedRange<UInt64>))
+  @Test(.slow, arguments: 1...6 as ClosedRange<UInt64>)
   func aSwitchOverToTheLastPrimary(seed: UInt64) throws {
     try expectAllWell(
       """
@@ -101,7 +101,7 @@ import Testing
   @Test(
     .slow,
     arguments: ["raft", "certification", "commit-wait"],
-    1...4 as ClosedRange<UInt64>)
+    1...SampleSize.of(quick: UInt64(2), full: 4))
   func oneOfTwoRegionsLosesItsDisk(strategy: String, seed: UInt64) throws {
     try expectAllWell(
       """
@@ -119,10 +119,12 @@ import Testing
   /// The others had cut their logs, or thought that it still had what it once acknowledged.
   @Test(
     .slow,
-    arguments: [
-      "exchange: operation", "exchange: delta", "exchange: state",
-      "register: multi-value, conditional-writes: local", "counter: bounded", "lag: 200ms",
-    ], 1...4 as ClosedRange<UInt64>)
+    arguments: SampleSize.cases(
+      optimizedOneIn: 2,
+      of: [
+        "exchange: operation", "exchange: delta", "exchange: state",
+        "register: multi-value, conditional-writes: local", "counter: bounded", "lag: 200ms",
+      ]), 1...4 as ClosedRange<UInt64>)
   func aRegionThatMergesLosesItsDisk(options: String, seed: UInt64) throws {
     let run = try carryOut(
       """

@@ -29,6 +29,11 @@ struct HelpPage {
 }
 
 @Suite struct HelpExampleTests {
+  /// A small sample leaves out the failure matrix, which takes half a minute. Other tests check these decisions.
+  static let smallerDecision = SampleSize.of(
+    quick: "--set workload.rate=20/s --set 'failures=[]' --set 'requirements={p99: 1s}'",
+    full: "--set workload.rate=50/s")
+
   /// Defines `splitbrain` for the examples. It lowers the number of runs, which is possible because
   /// the last value of a repeated option wins. It stops `serve` once the server has printed its address.
   private static let prelude = #"""
@@ -43,7 +48,7 @@ struct HelpPage {
           [ $? = 143 ] ;;
         " audit "*) "$tool" "$@"; [ $? -le 1 ] ;;
         " decide decision.yaml "* | " decide scenarios/architectures/"*)
-          "$tool" "$@" --seeds 1 --flip-seeds 0 --set workload.rate=50/s ;;
+          "$tool" "$@" --seeds 1 --flip-seeds 0 \#(smallerDecision) ;;
         " decide "*) "$tool" "$@" --seeds 1 --flip-seeds 0 ;;
         " curve "*) "$tool" "$@" --seeds 1 --points 2 ;;
         " compare "*) "$tool" "$@" --seeds 1 ;;

@@ -4,6 +4,7 @@
 import Foundation
 import Simulation
 import Scenarios
+import TestSupport
 import Testing
 
 @testable import ScenarioFile
@@ -94,7 +95,7 @@ import Testing
     #expect(scenario.faults.map(\.windows) == [[window(1, 2)], [window(5, 6)]])
   }
 
-  @Test func manyValues() {
+  @Test(.slow) func manyValues() {
     let text = "x: [" + Array(repeating: "1", count: 200_000).joined(separator: ",") + "]"
     #expect(complaints(text) == ["1:199997: the file exceeds the limit of 100,000 values"])
   }

@@ -69,7 +69,7 @@ struct ImportCommandTests {
     return result.output
   }
 
-  @Test func everyPresetFitsTheImportedRegions() throws {
+  @Test(.slow) func everyPresetFitsTheImportedRegions() throws {
     func cosmos(_ level: String, _ flag: String) -> [(type: String, values: String)] {
       let values = """
         "consistency_policy": [{"consistency_level": "\(level)", "max_staleness_prefix": 2147483647}], "\(flag)": true,

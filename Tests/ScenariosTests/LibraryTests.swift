@@ -26,7 +26,7 @@ import Testing
     try Scenario.load(Array(text.utf8), file: "orders.yaml")[0]
   }
 
-  @Test func literalsGiveTheSameRunAsAFile() throws {
+  @Test(.slow) func literalsGiveTheSameRunAsAFile() throws {
     let built = try Scenario(Self.settings)
     let digests = try [built, Self.load(Self.yaml), Self.load(built.yaml)].map {
       try Runner.run($0, seed: 3).run.digest

@@ -143,7 +143,7 @@ import Testing
     "`explore --operations`": ["explore", "bank", "--operations", "101"],
   ]
 
-  @Test func theDocumentedLimitsAreInTheErrors() throws {
+  @Test(.slow) func theDocumentedLimitsAreInTheErrors() throws {
     let page = try String(
       contentsOf: TidyTests.root.appendingPathComponent("docs/limits.md"), encoding: .utf8)
     let lines = page.split(separator: "\n").drop { $0 != "| quantity | limit |" }.dropFirst(2)

@@ -4,6 +4,7 @@ import Checking
 import Foundation
 import Histories
 import Scenarios
+import TestSupport
 import Testing
 
 @testable import Reports
@@ -141,7 +142,7 @@ import Testing
   }
 
   /// Names end with their units, every sample belongs to the metric before it, and nothing follows the end.
-  @Test(arguments: ["markdown", "csv", "metrics"])
+  @Test(arguments: SampleSize.cases(oneIn: 3, of: ["markdown", "csv", "metrics"]))
   func aFormatPrintsWhatItsFileHas(_ name: String) throws {
     let (scenario, file) = try (CommandLineTests.file(Self.text), CommandLineTests.file(""))
     let run = try CommandLineTests.run(

@@ -12,14 +12,16 @@ import Testing
 @Suite struct MarkTests {
   @Test(
     .slow,
-    arguments: [
-      "{kind: raft, retain: 20}", "{kind: certification, retain: 20}",
-      "{kind: commit-wait, shards: 2}", "{kind: chain, reads: clean}", "{kind: crdt}",
-      "{kind: crdt, exchange: delta}",
-      "{kind: quorum, linearizable: true, compare-and-set: paxos}",
-      "{kind: quorum, n: 2, sloppy: true, anti-entropy: 1s}",
-      "{kind: async-primary, failover: automatic, failback: reapply, retain: 50}",
-    ])
+    arguments: SampleSize.cases(
+      optimizedOneIn: 2,
+      of: [
+        "{kind: raft, retain: 20}", "{kind: certification, retain: 20}",
+        "{kind: commit-wait, shards: 2}", "{kind: chain, reads: clean}", "{kind: crdt}",
+        "{kind: crdt, exchange: delta}",
+        "{kind: quorum, linearizable: true, compare-and-set: paxos}",
+        "{kind: quorum, n: 2, sloppy: true, anti-entropy: 1s}",
+        "{kind: async-primary, failover: automatic, failback: reapply, retain: 50}",
+      ]))
   func randomFaultsReachMost(strategy: String) throws {
     let text = """
       regions: [us, eu, asia]

@@ -87,7 +87,7 @@ import Testing
   }
 
   /// A read that does not write back what it found: the picture has its queries, what they found, and no store.
-  @Test func theMissingWriteBackIsToBeSeen() throws {
+  @Test(.slow) func theMissingWriteBackIsToBeSeen() throws {
     let (run, messages) = try run("B28")
     let rows = HTMLReport.rowsDrawn(run)
     let reads = rows.filter { run.history.functions[$0] == .read && !run.history.finals[$0] }

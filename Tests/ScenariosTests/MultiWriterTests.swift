@@ -174,8 +174,8 @@ import Testing
   }
 
   @Test(
-    arguments: SampleSize.cases(
-      oneIn: 3, of: ["clock: hybrid", "clock: count", "clock: count, granularity: column"]), 1...4)
+    .slow,
+    arguments: ["clock: hybrid", "clock: count", "clock: count, granularity: column"], 1...4)
   func theLatestChangeWinsEverywhere(options: String, seed: Int) throws {
     let statements = [
       "UPDATE t SET x = :v WHERE id = :id", "UPDATE t SET y = :v WHERE id = :id",

@@ -20,28 +20,31 @@ import Testing
     try scenarios(text, set: set).map { "\(try Runner.run($0, seed: 1, .forDecisions).run.digest)" }
   }
 
-  @Test(arguments: [
-    ("workload: {sessions: False, keys: 1_000}", "workload: {sessions: false, keys: 1000}"),
-    ("network: {ordered: YES, loss: 1e-2}", "network: {ordered: true, loss: 1%}"),
-    ("seed: 0x10\nworkload: {keys: 1e2}", "seed: 16\nworkload: {keys: 100}"),
-    ("workload: {keys: !!int 3.0}", "workload: {keys: 3}"),
-    ("workload: {rate: 50 ops/sec}", "workload: {rate: 50/s}"),
-    ("workload: {rate: 50 rps}", "workload: {rate: 3000/min}"),
-    ("faults:\n#  - {at: 0s, crash: a}\nexpect:\nworkload:\nvariants:\ntwin: ~", ""),
-    ("network:\n  links:\n  #  - {}\nworkload:\n  mix:\n  retries:", ""),
-    ("faults: ~\nseed: null\nworkload: {rate: NULL, think: 20ms}", "workload: {think: 20ms}"),
-    ("faults: [{at: 0.5s, for: ~, crash: any}]", "faults: [{at: 0.5s, crash: any}]"),
-    ("...\n", ""), ("---\n# the end\n", ""),
-    (
-      "x-a: &a {keys: 2, think: 10ms}\nx-b: &b {keys: 3, timeout: 30ms, roam: 50%}\n"
-        + "workload: {think: 20ms, <<: [*a, *b], roam: ~}",
-      "workload: {keys: 2, think: 20ms, timeout: 30ms}"
-    ),
-    (
-      "faults: [{at: 0s, crash: a}]\nvariants:\n- name: x\n  faults:",
-      "variants: [{name: x}]"
-    ),
-  ])
+  @Test(
+    arguments: SampleSize.cases(
+      oneIn: 3,
+      of: [
+        ("workload: {sessions: False, keys: 1_000}", "workload: {sessions: false, keys: 1000}"),
+        ("network: {ordered: YES, loss: 1e-2}", "network: {ordered: true, loss: 1%}"),
+        ("seed: 0x10\nworkload: {keys: 1e2}", "seed: 16\nworkload: {keys: 100}"),
+        ("workload: {keys: !!int 3.0}", "workload: {keys: 3}"),
+        ("workload: {rate: 50 ops/sec}", "workload: {rate: 50/s}"),
+        ("workload: {rate: 50 rps}", "workload: {rate: 3000/min}"),
+        ("faults:\n#  - {at: 0s, crash: a}\nexpect:\nworkload:\nvariants:\ntwin: ~", ""),
+        ("network:\n  links:\n  #  - {}\nworkload:\n  mix:\n  retries:", ""),
+        ("faults: ~\nseed: null\nworkload: {rate: NULL, think: 20ms}", "workload: {think: 20ms}"),
+        ("faults: [{at: 0.5s, for: ~, crash: any}]", "faults: [{at: 0.5s, crash: any}]"),
+        ("...\n", ""), ("---\n# the end\n", ""),
+        (
+          "x-a: &a {keys: 2, think: 10ms}\nx-b: &b {keys: 3, timeout: 30ms, roam: 50%}\n"
+            + "workload: {think: 20ms, <<: [*a, *b], roam: ~}",
+          "workload: {keys: 2, think: 20ms, timeout: 30ms}"
+        ),
+        (
+          "faults: [{at: 0s, crash: a}]\nvariants:\n- name: x\n  faults:",
+          "variants: [{name: x}]"
+        ),
+      ]))
   func givesTheSameRun(written: String, clean: String) throws {
     let start = Self.head + Self.primary
     #expect(try digests("%YAML 1.1\n---\n" + start + written) == digests(start + clean))

@@ -53,7 +53,9 @@ import Testing
   }
 
   /// With a wall clock, a region that is a minute ahead wins against every later write. Only concurrent writes may lose to it.
-  @Test(arguments: ["redis-active-active", "dynamodb-global-tables-mrec", "postgres-pgactive"])
+  @Test(
+    arguments: SampleSize.cases(
+      oneIn: 3, of: ["redis-active-active", "dynamodb-global-tables-mrec", "postgres-pgactive"]))
   func aWriteReplacesWhatItsRegionHasSeen(name: String) throws {
     func lost(_ options: String) throws -> Int {
       try run(
@@ -65,7 +67,7 @@ import Testing
     #expect(try lost(", clock: wall") >= 20)
   }
 
-  @Test func pgactiveAppliesTransactionsAtomically() throws {
+  @Test(.slow) func pgactiveAppliesTransactionsAtomically() throws {
     func integrity(_ options: String) throws -> Validity? {
       let run = try run(
         "preset: postgres-pgactive, batch: 5\(options)", workload: "kind: orders, keys: 1",
@@ -86,12 +88,11 @@ import Testing
 
   /// The vendor's examples: 3 or 4 regions can lose one, and 5 regions can lose two.
   @Test(
-    arguments: SampleSize.cases(
-      oneIn: 3,
-      of: [
-        ("a, b", "b", false), ("a, b, c", "c", true), ("a, b, c, d", "d", true),
-        ("a, b, c, d", "c, d", false), ("a, b, c, d, e", "d, e", true),
-      ]))
+    .slow,
+    arguments: [
+      ("a, b", "b", false), ("a, b, c", "c", true), ("a, b, c, d", "d", true),
+      ("a, b, c, d", "c, d", false), ("a, b, c, d, e", "d, e", true),
+    ])
   func cosmosDBShrinksItsQuorumToAMajority(regions: String, down: String, resumes: Bool) throws {
     let run = try run(
       "preset: cosmos-db-strong", regions: regions, think: "400ms", duration: "12s",

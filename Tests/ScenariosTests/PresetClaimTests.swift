@@ -57,7 +57,7 @@ import Testing
     }
   }
 
-  @Test(.slow, arguments: names, [2, 3, 5])
+  @Test(.slow, arguments: SampleSize.cases(optimizedOneIn: 3, of: names), [2, 3, 5])
   func holdsItsClaimInOtherRegions(name: String, count: Int)
     throws
   {

@@ -22,7 +22,7 @@ import Testing
       Array(text.utf8), file: "tail.yaml", catalog: .standard)
     var table = PresetTable()
     for scenario in scenarios {
-      for seed in 1...3 as ClosedRange<UInt64> {
+      for seed in 1...SampleSize.of(quick: UInt64(1), full: 3) {
         table.add(
           try Runner.run(scenario, seed: seed, wallClock: { 0 }).run, of: scenario,
           path: "tail.yaml")

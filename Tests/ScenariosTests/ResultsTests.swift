@@ -240,7 +240,7 @@ import Testing
       FileManager.default.enumerator(atPath: root.path)?.compactMap { $0 as? String } ?? []
     let scenarios = files.filter { $0.hasSuffix(".yaml") }.sorted()
     #expect(scenarios.count > 70)
-    for file in SampleSize.cases(oneIn: 25, fullOneIn: 4, of: scenarios) {
+    for file in SampleSize.cases(oneIn: 25, optimizedOneIn: 12, fullOneIn: 4, of: scenarios) {
       let scenarios = try Scenario.load(path: root.appendingPathComponent(file).path)
       // The first and the last variant of a file differ most.
       for scenario in scenarios.prefix(1) + scenarios.dropFirst().suffix(1) {

@@ -162,6 +162,8 @@ import Testing
     var wrong: Set<String> = []
     for scenario in try scenarios() {
       for key in omitted(in: scenario.source, root, [], id: "") where !wrong.contains(key.id) {
+        // A small sample tries each default in the first scenario that accepts it.
+        guard SampleSize.isFull || !accepted.contains(key.id) else { continue }
         // Sections that differ only in their numbers exercise the same rules.
         let section = scenario.source[key.path[0]]?.flow.filter { !$0.isNumber } ?? ""
         guard tried.insert("\(key.id) \(scenario.topology.count) \(section)").inserted else {

@@ -64,11 +64,9 @@ import Testing
     #expect(try tool("validate 'a: #b.yaml'").output.hasPrefix("a: #b.yaml: valid: a: #b"))
   }
 
-  @Test(.slow) func theDecisionTemplateHasCompleteBillsAndAWinner() throws {
+  /// `TopologyTests` and the transcript in docs/decide.md check its winner.
+  @Test(.slow) func theDecisionTemplateHasCompleteBills() throws {
     #expect(try tool("init --template decision").status == 0)
-    let result = try tool("decide scenario.yaml --seeds 1 --flip-seeds 0 --format json")
-    #expect(result.status == 0, "\(result.errors)")
-    #expect(result.output.contains(/"winner": ?"warm standby"/))
     // A cost requirement is met only by a complete bill.
     let priced = try tool(
       "decide scenario.yaml --seeds 1 --flip-seeds 0 --set 'failures=[]' "

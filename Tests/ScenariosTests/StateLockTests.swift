@@ -74,7 +74,7 @@ import Testing
     #expect(single.measures.refusedReads == 0)
   }
 
-  @Test func forcedOpenOnlyTheFencedStateIsSafe() throws {
+  @Test(.slow) func forcedOpenOnlyTheFencedStateIsSafe() throws {
     let forced = "updates: 4, force-unlock-after: 2"
     let open = try run("{kind: raft}", "backend: s3-lockfile, \(forced)")
     #expect(try check(open, "no-lost-updates").verdict.validity == .violated)

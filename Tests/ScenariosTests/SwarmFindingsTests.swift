@@ -36,9 +36,12 @@ import Testing
     return file
   }
 
-  @Test(arguments: [
-    ("holds", crash, false), ("holds", forced, true), ("violated", crash, true),
-  ])
+  @Test(
+    arguments: SampleSize.cases(
+      oneIn: 3,
+      of: [
+        ("holds", crash, false), ("holds", forced, true), ("violated", crash, true),
+      ]))
   func aGuaranteeThatMustHoldIsEnforcedInsideTheFaultModel(
     expected: String, faults: String, passes: Bool
   ) throws {

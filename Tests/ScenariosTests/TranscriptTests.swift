@@ -34,7 +34,7 @@ struct TranscriptTests {
     var rewritten: [String] = []
     var copied = 0
     let blocks = Self.fencedBlocks(in: lines).filter {
-      SampleSize.isFull || !lines[$0.lowerBound - 1].hasSuffix("text slow")
+      SampleSize.includesSlowTests || !lines[$0.lowerBound - 1].hasSuffix("text slow")
     }
     for range in blocks {
       let block = Array(lines[range])
@@ -51,7 +51,9 @@ struct TranscriptTests {
         let later = blocks.filter { $0.lowerBound > range.lowerBound }.flatMap { lines[$0] }
         let needed = later.filter { $0.hasPrefix("$ ") }.flatMap(Self.files)
         for command in Self.examples(in: block)
-        where SampleSize.isFull || Self.files(in: command).contains(where: needed.contains) {
+        where SampleSize.includesSlowTests
+          || Self.files(in: command).contains(where: needed.contains)
+        {
           let failure = try Self.failure(of: command, in: folder)
           #expect(failure == nil, "\(page): \(command)")
         }
@@ -164,13 +166,13 @@ struct TranscriptTests {
   private static func failure(of command: String, in folder: String) throws -> String? {
     let (statusFile, bannerFile) = (Scratch.path(), Scratch.path())
     // Each status goes to a file, because a pipeline hides all but its last. `serve` runs until it
-    // has printed its address, and is then stopped with SIGTERM (status 143). A decision gets one seed, unless it names more.
+    // has printed its address, and is then stopped with SIGTERM (status 143). A decision is made smaller, unless it names its seeds.
     let script = """
       GITHUB_STEP_SUMMARY=step-summary.md
       splitbrain() {
         case " $* " in
           *" --seeds "*) ;;
-          " decide "*) set -- "$@" --seeds 1 --flip-seeds 0 ;;
+          " decide "*) set -- "$@" --seeds 1 --flip-seeds 0 \(HelpExampleTests.smallerDecision) ;;
         esac
         if [ "$1" = serve ]; then
           "$tool" "$@" > '\(bannerFile)' &

@@ -144,7 +144,7 @@ import Testing
 
   // MARK: Capacity and cost
 
-  @Test func withoutZonesThereAreNoReplicas() throws {
+  @Test(.slow) func withoutZonesThereAreNoReplicas() throws {
     for nodes in ["", ", nodes: {provisioning: 1h}"] {
       let run = try run(
         """
@@ -175,7 +175,7 @@ import Testing
     #expect(try rules("max: 30") == (24, 30))
   }
 
-  @Test func nothingCostsNothing() throws {
+  @Test(.slow) func nothingCostsNothing() throws {
     let run = try run(
       """
       regions: [us-east-1, eu-west-1]
@@ -207,7 +207,7 @@ import Testing
   }
 
   /// Of a region that is asked more than it can serve, the few that were answered tell nothing.
-  @Test func whoTimesOutHasALatency() throws {
+  @Test(.slow) func whoTimesOutHasALatency() throws {
     let verdict = try judge(
       """
       regions: [us-east-1, eu-west-1]
@@ -219,7 +219,7 @@ import Testing
   }
 
   /// A time before the first fault has nothing of it.
-  @Test func whoMetTheFaultIsNotSteady() throws {
+  @Test(.slow) func whoMetTheFaultIsNotSteady() throws {
     let run = try run(
       """
       regions: [us-east-1, eu-west-1]
@@ -231,7 +231,7 @@ import Testing
   }
 
   /// No client wrote during the outage, and the probes still measure it.
-  @Test func aRecoveryThatNobodyNeededIsMeasured() throws {
+  @Test(.slow) func aRecoveryThatNobodyNeededIsMeasured() throws {
     let verdict = try judge(
       """
       regions: [us-east-1, eu-west-1]

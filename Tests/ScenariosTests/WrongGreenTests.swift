@@ -133,7 +133,7 @@ import Testing
   }
 
   /// Who could never write has no fault to blame.
-  @Test func aTimeoutShorterThanTheWayIsNoFault() throws {
+  @Test(.slow) func aTimeoutShorterThanTheWayIsNoFault() throws {
     let run = try run(
       """
       strategy: {kind: async-primary}
@@ -179,16 +179,19 @@ import Testing
   }
 
   /// What nobody used, what clients did in two steps, and what an operator forced break no promise.
-  @Test(arguments: [
-    "strategy: {kind: async-primary}\nworkload: {kind: lock, clients-per-region: 1}\nduration: 6s",
-    "strategy: {kind: quorum, linearizable: true}\nworkload: {kind: uniqueness}\nduration: 10s",
-    """
-    strategy: {kind: async-primary, failover: automatic}
-    workload: {kind: list, clients-per-region: 2, think: 50ms}
-    duration: 10s
-    faults: [{at: 3s, fail-over: eu-west-1}]
-    """,
-  ])
+  @Test(
+    arguments: SampleSize.cases(
+      oneIn: 2,
+      of: [
+        "strategy: {kind: async-primary}\nworkload: {kind: lock, clients-per-region: 1}\nduration: 6s",
+        "strategy: {kind: quorum, linearizable: true}\nworkload: {kind: uniqueness}\nduration: 10s",
+        """
+        strategy: {kind: async-primary, failover: automatic}
+        workload: {kind: list, clients-per-region: 2, think: 50ms}
+        duration: 10s
+        faults: [{at: 3s, fail-over: eu-west-1}]
+        """,
+      ]))
   func noPromiseIsBroken(text: String) throws { expectAllWell(try run(text)) }
 
   /// One region alone answers, and the other has nothing yet: they have not converged.
@@ -220,7 +223,7 @@ import Testing
   }
 
   /// Counters that cannot go below nothing are asked not to.
-  @Test func boundedAccountsAreNotOverdrawn() throws {
+  @Test(.slow) func boundedAccountsAreNotOverdrawn() throws {
     for seed in 1...6 as ClosedRange<UInt64> {
       let run = try run(
         """
@@ -346,7 +349,7 @@ import Testing
   }
 
   /// Who plans a switch-over has the log shipped at once, whatever it lags by otherwise.
-  @Test func aSwitchOverWaitsForNoLag() throws {
+  @Test(.slow) func aSwitchOverWaitsForNoLag() throws {
     let run = try run(
       """
       strategy: {kind: async-primary, failover: automatic, lag: 10s}
@@ -411,7 +414,7 @@ import Testing
   /// What only a lost disk had is lost, whether or not somebody has written over it since, in either kind of store and
   /// whenever the region comes back.
   @Test(
-    arguments: ["", "for: 5s,"],
+    .slow, arguments: ["", "for: 5s,"],
     ["{kind: crdt, lag: 3s}", "{kind: async-primary, lag: 3s, empty-primary: serves}"])
   func aLostDiskTakesWhatHadNotLeft(length: String, strategy: String) throws {
     let text = """

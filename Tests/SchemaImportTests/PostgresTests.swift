@@ -1,5 +1,6 @@
 import SQLSyntax
 import SchemaImport
+import TestSupport
 import Testing
 
 @Suite struct PostgresTests {
@@ -124,7 +125,7 @@ import Testing
     #expect(database.refuses("INSERT INTO User VALUES (1, 0, 1)", "CHECK"))
   }
 
-  @Test func aThousandTablesAreTranslated() throws {
+  @Test(.slow) func aThousandTablesAreTranslated() throws {
     let text = (0..<1000).map {
       "CREATE TABLE t\($0) (id serial PRIMARY KEY, p int REFERENCES t\($0 / 2));"
     }

@@ -2,6 +2,7 @@
 
 import Foundation
 import SQLSyntax
+import TestSupport
 import Testing
 
 @Suite struct PrinterTests {
@@ -26,9 +27,12 @@ import Testing
     }
   }
 
-  @Test(arguments: [
-    "dialect/pg18", "dialect/pg18-applications", "dialect/pg15-functions", "isolation/pg18",
-  ])
+  @Test(
+    arguments: SampleSize.cases(
+      oneIn: 4,
+      of: [
+        "dialect/pg18", "dialect/pg18-applications", "dialect/pg15-functions", "isolation/pg18",
+      ]))
   func aPrintedQueryHasTheSameTree(recording: String) throws {
     let tests = URL(fileURLWithPath: #filePath).deletingLastPathComponent()
       .deletingLastPathComponent()

@@ -1,11 +1,12 @@
 // The wheel against a plain sorted array: any order of scheduling, near, far and at once.
 
+import TestSupport
 import Testing
 
 @testable import Simulation
 
 @Suite struct EventQueueTests {
-  @Test(arguments: 0..<20)
+  @Test(arguments: SampleSize.cases(oneIn: 4, of: 0..<20))
   func deliversInOrderOfTimeThenSequence(seed: UInt64) {
     var random = Random(seed: seed)
     var queue = EventQueue()

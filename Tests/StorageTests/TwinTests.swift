@@ -32,7 +32,7 @@ import Testing
     let sqlite = try SQLiteStore(schema, options: .init(checkpointPages: 8))
     let cached = try CachedStore(schema)
     var workloads = Array(repeating: Workload(seed: seed), count: 3)
-    for number in 0..<2_000 {
+    for number in 0..<SampleSize.of(quick: 400, full: 2_000) {
       let expected = try step(memory, &workloads[0])
       let rows = contents(memory)
       let same =
@@ -87,7 +87,9 @@ import Testing
   }
 
   /// Something changes on a disk: both find it damaged, and both begin again with nothing.
-  @Test(arguments: DiskDamage.allCases, 1...20) func damage(_ damage: DiskDamage, seed: UInt64)
+  @Test(arguments: SampleSize.cases(oneIn: 2, of: DiskDamage.allCases), 1...20) func damage(
+    _ damage: DiskDamage, seed: UInt64
+  )
     throws
   {
     let table = schema.tables[0]

@@ -65,7 +65,10 @@ import Testing
   }
 
   /// A cache of one's own comes on top of all that the resolver's copy has left: 60 s and 30 s.
-  @Test(.slow, arguments: [("jvm", 90.0), ("browser", 120.0), ("honours", 60.0)])
+  @Test(
+    .slow,
+    arguments: SampleSize.cases(
+      optimizedOneIn: 3, of: [("jvm", 90.0), ("browser", 120.0), ("honours", 60.0)]))
   func aCacheOfOnesOwnIsOnTop(kind: String, most: Double) throws {
     let run = try run(
       "{at: 60s, outage: us-east-1}", clients: 300,

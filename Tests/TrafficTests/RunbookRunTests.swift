@@ -158,7 +158,7 @@ import Testing
     #expect(record.after(.failedOver) == nil && record.after(.executed) == nil)
   }
 
-  @Test func aBlockedRunbookSaysSo() throws {
+  @Test(.slow) func aBlockedRunbookSaysSo() throws {
     let steps = """
           - do: promote
             region: eu-west-1
@@ -176,7 +176,7 @@ import Testing
   }
 
   /// No fault, no failover: that proves nothing.
-  @Test func anIdleRunbookIsUnknown() throws {
+  @Test(.slow) func anIdleRunbookIsUnknown() throws {
     let (run, record) = try record(
       Self.text(Self.there, outage: "{at: 20s, for: 20s, isolate: us-east-1}"))
     #expect(!record.log.isTriggered && record.began == nil)
@@ -184,7 +184,7 @@ import Testing
     #expect(RunbookReportText.of(run).contains("the runbook was not triggered"))
   }
 
-  @Test func stepsThatAreNotReachedAreUnknown() throws {
+  @Test(.slow) func stepsThatAreNotReachedAreUnknown() throws {
     let (run, record) = try record(
       Self.text(Self.there, back: Self.back, outage: "{at: 20s, outage: us-east-1}"))
     #expect(record.log.parts[0].isVerified && record.log.parts[1].triggered == nil)
@@ -211,7 +211,7 @@ import Testing
     #expect(try check(run).outcome == .unknown)
   }
 
-  @Test func expectationsOverrideTheCheck() throws {
+  @Test(.slow) func expectationsOverrideTheCheck() throws {
     let (run, _) = try record(
       Self.text(Self.there, expect: "{unverified-steps: \"== 0\", runbook-time: \"< 40s\"}"))
     #expect(!run.checks.contains { $0.name == "runbook" })
@@ -220,7 +220,7 @@ import Testing
   }
 
   /// What an order does is undone when all is healed, so that final reads see every region.
-  @Test func aFenceDoesNotOutliveTheLoad() throws {
+  @Test(.slow) func aFenceDoesNotOutliveTheLoad() throws {
     let (run, record) = try record(Self.text(Self.there))
     #expect(record.log.parts[0].isVerified)
     #expect(run.defects.isEmpty && run.unfinished.isEmpty)
