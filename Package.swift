@@ -247,13 +247,13 @@ if let folder = Context.environment["SPLITBRAIN_TEST_INDEX"] {
 }
 
 // SPLITBRAIN_WHOLE_MODULE=1 compiles each module of the debug build in one piece. That is less work, but an edit repeats all of it.
-// ScenariosTests is the largest module and starts last, so it stays in pieces for all cores.
+// The compiler does not verify its own intermediate code in that build.
 if Context.environment["SPLITBRAIN_WHOLE_MODULE"] == "1" {
   let flags = [
     "-wmo", "-num-threads", "2", "-no-emit-module-separately-wmo", "-disable-batch-mode",
+    "-Xfrontend", "-disable-llvm-verify", "-Xfrontend", "-sil-verify-none",
   ]
-  for target in package.targets
-  where [.regular, .test].contains(target.type) && target.name != "ScenariosTests" {
+  for target in package.targets where [.regular, .test].contains(target.type) {
     target.swiftSettings =
       (target.swiftSettings ?? []) + [.unsafeFlags(flags, .when(configuration: .debug))]
   }
@@ -269,9 +269,8 @@ if Context.environment["SPLITBRAIN_TUNED_BUILD"] == "1" {
   }
   // These modules parse, plan and print. No run spends measurable time in them, and optimizing them is a quarter of the build.
   let unoptimized = [
-    "Importing", "SchemaImport", "SQLSchema", "Experiments", "Reports",
-    "Splitbrain",
-    "SplitbrainCommand", "Live", "ViewstampedExample",
+    "Importing", "SchemaImport", "SQLSchema", "ScenarioFile", "Experiments", "Reports",
+    "Splitbrain", "SplitbrainCommand", "Live", "ViewstampedExample",
   ]
   add(["-Onone"]) { unoptimized.contains($0.name) }
   // The executor's objects belong to one transaction, and the checks take a twentieth of its time.
