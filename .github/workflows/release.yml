@@ -1,10 +1,12 @@
-# Builds and tests the packages for a tag such as v0.4.0, and attaches them to that tag's release.
+# Builds and tests the packages for a tag such as v0.5.0. If the full tests pass too, attaches them to that tag's release.
 name: release
 on:
   push:
     tags: ["v[0-9]*"]
 permissions: {contents: read}
 jobs:
+  full-tests:
+    uses: ./.github/workflows/full-tests.yml
   build:
     runs-on: ubuntu-latest
     # The image's glibc decides how old a system the packages run on.
@@ -20,7 +22,7 @@ jobs:
       - uses: actions/upload-artifact@v7
         with: {name: packages, path: dist, if-no-files-found: error, overwrite: true}
   attach:
-    needs: build
+    needs: [full-tests, build]
     runs-on: ubuntu-latest
     permissions: {contents: write}
     env:
