@@ -28,7 +28,7 @@ import Testing
     #expect(result.findings.last?.worst.status == .accepted)
   }
 
-  @Test(.slow) func aLogCanConfirmOrContradictAnAssumption() throws {
+  @Test func aLogCanConfirmOrContradictAnAssumption() throws {
     func result(_ transactions: [[String]], _ change: (inout AuditAssumptions) -> Void) throws
       -> Audit
     {

@@ -2,7 +2,6 @@
 
 import Splitbrain
 import Synchronization
-import TestSupport
 import Testing
 
 @Suite struct LongRunTests {
@@ -31,7 +30,7 @@ import Testing
     #expect(text.fields == nil)
   }
 
-  @Test(.slow) func reportingProgressDoesNotChangeTheRun() throws {
+  @Test func reportingProgressDoesNotChangeTheRun() throws {
     let scenario = try scenarios(
       """
       regions: [a, b, c]

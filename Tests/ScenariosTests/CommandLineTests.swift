@@ -101,7 +101,7 @@ import Testing
         .hasSuffix("replay: splitbrain run \(path) --seed 7"))
   }
 
-  @Test(.slow) func quietSaysOnlyWhatIsNotAsExpected() throws {
+  @Test func quietSaysOnlyWhatIsNotAsExpected() throws {
     let path = try Self.file(small + "expect: {linearizable: holds}\n")
     for more in [[], ["--details"], ["--seeds", "3"]] {
       let result = try Self.run(["run", path, "--quiet"] + more)
