@@ -1,5 +1,5 @@
 # make demo    from nothing to a report: installs the headers of SQLite and zlib if missing, builds, runs quickstart
-# make test    every suite on the demo's build, with small samples; ONLY=Replication for one test target, FILTER=... for some tests
+# make test    the quick tests, on the demo's build; ONLY=Replication for one test target, FILTER=... for some tests
 #              export INCREMENTAL=1 before the first build if you will edit the code: later builds then compile only affected files
 # make test-optimized  every test, the slow ones too, linked with the optimized library, with small samples
 # make test-all  the same with full samples
