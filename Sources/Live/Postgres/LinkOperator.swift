@@ -14,6 +14,7 @@ struct LinkOperator: Sendable {
   let isPglogical: Bool
   let commands: LinkCommands
   /// Two skips must not wait for the same transaction, and two new subscriptions in opposite directions would wait for each other.
+  /// Two copies into one region would need the same replication origin.
   private let oneAtATime: NSLock = NSLock()
 
   init(cluster: PostgresCluster, isPglogical: Bool) {
@@ -34,9 +35,9 @@ struct LinkOperator: Sendable {
     else { return }
     let steps = try commands(for: order).steps(order)
     switch order.action {
-    case .subscribe: try oneAtATime.withLock { try send(steps) }
+    case .subscribe, .resync: try oneAtATime.withLock { try send(steps) }
     case .skipTransaction: try oneAtATime.withLock { try skip(on: link, steps) }
-    case .resync, .refreshSubscription, .invalidateSlot: try send(steps)
+    case .refreshSubscription, .invalidateSlot: try send(steps)
     }
   }
 
@@ -119,6 +120,13 @@ struct LinkOperator: Sendable {
     try cluster.control(region).run(
       "SELECT pglogical.alter_subscription_enable(subscription_name::name, true) FROM pglogical.show_subscription_status() WHERE status = 'down'"
     )
+  }
+
+  /// A copy of pglogical that has to catch up ends only at its origin's next commit.
+  func unblockCopies(from region: Region.ID) throws {
+    guard isPglogical, isUp(region) else { return }
+    try cluster.control(region).run(
+      LinkCommands.emptyCommit + " FROM pg_stat_replication WHERE application_name LIKE '%catchup'")
   }
 
   /// In pglogical 2.4.2, idle workers and the supervisor ignore the signal for which DROP DATABASE waits. They restart if ended.

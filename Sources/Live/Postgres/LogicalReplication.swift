@@ -83,6 +83,7 @@ final class LogicalReplication: LiveSystem {
     guard hasOperations, restarts.withLock({ $0[region]?.hasPassed ?? true }) else { return }
     restarts.withLock { $0[region] = Deadline(in: .milliseconds(700)) }
     try? operations.unblockDropOfDatabase(in: region)
+    try? operations.unblockCopies(from: region)
     try? operations.restartWorkers(in: region)
   }
 

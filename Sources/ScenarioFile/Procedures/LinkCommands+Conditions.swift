@@ -7,6 +7,9 @@ import Traffic
 extension LinkCommands {
   private static let goal: String = "DECLARE goal pg_lsn := pg_current_wal_lsn(); "
 
+  /// A transaction that replicates, but changes no row.
+  package static let emptyCommit: String = "SELECT pg_logical_emit_message(true, '', '')"
+
   private func waiting(while condition: String, _ declaration: String = "", each: String = "")
     -> String
   {
@@ -39,10 +42,16 @@ extension LinkCommands {
     let behind = "NOT EXISTS (SELECT \(slotEntry(link)) AND confirmed_flush_lsn >= goal)"
     let applied = step(
       "Wait for the slot.", in: link.from, until: waiting(while: behind, Self.goal))
+    let advice =
+      isPglogical
+      ? " A copy can need one more commit at its origin. If that is idle, run \(Self.emptyCommit) there."
+      : ""
     // pglogical's request for a copy travels on the link, so the slot comes first.
     return [
       applied,
-      step("Wait for the end of each copy.", in: link.to, until: waiting(while: isCopying(link))),
+      step(
+        "Wait for the end of each copy." + advice, in: link.to,
+        until: waiting(while: isCopying(link))),
     ]
   }
 
@@ -59,10 +68,12 @@ extension LinkCommands {
           "EXISTS (SELECT FROM pg_stat_subscription WHERE subname = '\(subscription(link))' AND pid IS NOT NULL)"
       )
     }
-    return waiting(
-      while:
-        "EXISTS (SELECT FROM pg_stat_activity WHERE backend_type LIKE (SELECT 'pglogical apply %:' || sub_id \(entry(link))))",
-      each: "pg_stat_clear_snapshot(), ")
+    return waiting(while: workerExists("apply", link), each: "pg_stat_clear_snapshot(), ")
+  }
+
+  /// - Parameter kind: The kind of pglogical's worker, `apply` or `sync`.
+  func workerExists(_ kind: String, _ link: ReplicationLink) -> String {
+    "EXISTS (SELECT FROM pg_stat_activity WHERE backend_type LIKE (SELECT 'pglogical \(kind) %:' || sub_id \(entry(link))))"
   }
 
   /// Fails unless a subscription of PostgreSQL has some tables.

@@ -171,13 +171,7 @@ package struct LinkCommands: Sendable {
       layout.isPartitioned
       ? "pg_partition_tree(\(table.sqlString)) WHERE isleaf"
       : "CAST(\(table.sqlString) AS regclass) AS relid"
-    let emptying = [
-      "SET session_replication_role = replica",
-      "SELECT pg_replication_origin_create('repair') WHERE pg_replication_origin_oid('repair') IS NULL",
-      "SELECT pg_replication_origin_session_setup('repair')",
-      layout.isReferenced ? "DELETE FROM \(table)" : "TRUNCATE \(table)",
-      "SELECT pg_replication_origin_session_reset()", "SELECT pg_replication_origin_drop('repair')",
-    ]
+    let emptying = layout.isReferenced ? "DELETE FROM \(table)" : "TRUNCATE \(table)"
     let request =
       isPglogical
       ? "SELECT pglogical.alter_subscription_resynchronize_table('\(subscription(link))', relid, false) FROM \(relations)"
@@ -189,9 +183,42 @@ package struct LinkCommands: Sendable {
       ), disabling(link),
       step(
         "As a superuser, empty the table. The settings keep that from replicating and from cascading.",
-        in: link.to, emptying),
-      step("Request the copy.", in: link.to, [request]), enabling(link),
+        in: link.to, unreplicated(emptying)),
+      step("Request the copy.", in: link.to, [request]),
+      isPglogical ? startingCopy(of: relations, on: link, after: emptying) : enabling(link),
     ]
+  }
+
+  private func unreplicated(_ sql: String) -> [String] {
+    [
+      "SET session_replication_role = replica",
+      "SELECT pg_replication_origin_create('repair') WHERE pg_replication_origin_oid('repair') IS NULL",
+      "SELECT pg_replication_origin_session_setup('repair')", sql,
+      "SELECT pg_replication_origin_session_reset()", "SELECT pg_replication_origin_drop('repair')",
+    ]
+  }
+
+  /// pglogical's worker can apply one transaction before it reads the request. The copy then fails on a duplicate key, and pglogical
+  /// reports success. A lock on the request holds the copy back until the worker has read it and the table is empty again.
+  private func startingCopy(of relations: String, on link: ReplicationLink, after emptying: String)
+    -> ProcedureStep
+  {
+    let body = """
+       BEGIN PERFORM pglogical.alter_subscription_enable('\(subscription(link))'); COMMIT;
+        IF (SELECT bool_and(sync_status = 'i') FROM (SELECT sync_status FROM pglogical.local_sync_status
+          WHERE sync_subid = (SELECT sub_id \(entry(link)))
+          AND to_regclass(quote_ident(sync_nspname) || '.' || quote_ident(sync_relname)) IN (SELECT relid FROM \(relations))
+          FOR UPDATE) AS requests) THEN
+          FOR attempt IN 1..100 LOOP
+            EXIT WHEN \(workerExists("sync", link));
+            PERFORM pg_stat_clear_snapshot(), pg_sleep(0.1);
+          END LOOP;
+          \(emptying);
+        END IF; END
+      """
+    return step(
+      "Start the worker again, and remove what it applies before the copy begins. pglogical does not report a failed copy, so compare the row counts afterwards.",
+      in: link.to, unreplicated("DO " + (body + " ").dollarQuoted()))
   }
 
   // MARK: Subscriptions and slots
