@@ -3,6 +3,7 @@
 #              export INCREMENTAL=1 before the first build if you will edit the code: later builds then compile only affected files
 # make test-optimized  every test, the slow ones too, linked with the optimized library, with small samples
 # make test-all  the same with full samples
+# make test-testbed  the quick tests of the testbed, and the build of Examples, without the package trait SQL
 # make docs    regenerates the reference pages, and the transcripts and SVG pictures of the manual
 # make dist    dist/*.tar.gz and dist/*.whl, with programs that need only glibc; test-dist installs and uses both
 # make bench   the benchmarks, each beside its baseline
@@ -44,8 +45,8 @@ RELEASE = -c release -Xswiftc -enable-testing -Xswiftc -gnone -j $(BUILD_JOBS)
 BUILD_JOBS := $(shell expr $$(nproc 2>/dev/null || getconf _NPROCESSORS_ONLN) + 1)
 
 # What is formatted.
-SWIFT_FILES = Sources Tests Plugins Package.swift Benchmarks/Sources Benchmarks/Package.swift Fuzzing/Sources \
-  Fuzzing/Package.swift Mutation/Sources Mutation/Runtime Mutation/Package.swift \
+SWIFT_FILES = Sources Tests Plugins Package.swift Benchmarks/Sources Benchmarks/Package.swift Tools/Fuzzing/Sources \
+  Tools/Fuzzing/Package.swift Tools/Mutation/Sources Tools/Mutation/Runtime Tools/Mutation/Package.swift \
   Examples/Sources Examples/Tests Examples/Package.swift
 
 .PHONY: test-slurm reference examples build-examples pages static install demo test tests twins invariance swarm mutants fuzz bench lint format check build sqlite clean
@@ -75,7 +76,7 @@ reference: debug-tests
 	target=$$($(SWIFT) -print-target-info | sed -n 's/.*"triple": "\(.*\)".*/\1/p' | head -n 1); \
 	for module in $(MODULES); do \
 	  $(dir $(DOCC))swift-symbolgraph-extract -module-name $$module -target $$target -skip-synthesized-members \
-	    -I .build/debug/Modules -I Sources/CSQLite -I Sources/CZlib -I .build/checkouts/Yams/Sources/CYaml/include \
+	    -I .build/debug/Modules -I Sources/Testbed/CSQLite -I Sources/Checker/CZlib -I .build/checkouts/Yams/Sources/CYaml/include \
 	    -I .build/checkouts/FlyingFox/CSystemLinux/include \
 	    -output-dir $(SYMBOLS) || exit 1; done
 	$(DOCC) convert --warnings-as-errors \
@@ -102,7 +103,7 @@ generate-manual: sqlite
 	$(BUILD) $(RELEASE) --product generate-manual
 
 dist: dist-tools $(MANUAL)/splitbrain $(MANUAL)/splitbrain-live
-	SWIFT=$(SWIFT) python3 -B Packaging/package.py .build/release $(MANUAL) dist
+	SWIFT=$(SWIFT) python3 -B Tools/Packaging/package.py .build/release $(MANUAL) dist
 
 # libyaml-0-2 has the licence of LibYAML, which is part of Yams.
 dist-tools:
@@ -138,6 +139,16 @@ else
 	@sh Tests/run.sh .build/debug/splitbrainPackageTests.xctest '$(FILTER)'
 endif
 
+TESTBED = $(DEBUG) --scratch-path .build-testbed --disable-build-manifest-caching
+TESTBED_TESTS = Histories Checking Importing Simulation Storage Replication Traffic ScenarioFile Metrics Experiments Reports
+.PHONY: test-testbed
+test-testbed: sqlite
+	SPLITBRAIN_TESTS="$(or $(ONLY),$(TESTBED_TESTS))" \
+	  SPLITBRAIN_TEST_INDEX="$$($(SWIFT) build --scratch-path .build-testbed --show-bin-path)/index/store" \
+	  $(BUILD) $(TESTBED) --disable-default-traits --product splitbrainPackageTests
+	@sh Tests/run.sh .build-testbed/debug/splitbrainPackageTests.xctest '$(FILTER)'
+	$(if $(ONLY)$(FILTER),,SPLITBRAIN_WITHOUT_SQL=1 $(BUILD) $(TESTBED) --package-path Examples)
+
 FULL_TESTS = .build/release/tests --testing-library swift-testing
 test-optimized docs: export SPLITBRAIN_SLOW_TESTS = 1
 test-all twins invariance swarm mutants: export SPLITBRAIN_SAMPLES = full
@@ -170,13 +181,16 @@ lint:
 # Compares the public surface of a build with that of every release.
 .PHONY: compat compat-live
 compat: debug-tests
-	SWIFT=$(SWIFT) python3 -B Compatibility/test_check.py
-	SWIFT=$(SWIFT) python3 -B Compatibility/surface.py .build/debug > .build/surface.txt
-	python3 -B Compatibility/check.py .build/surface.txt Compatibility/releases/*.txt
+	SWIFT=$(SWIFT) python3 -B Tools/Compatibility/test_check.py
+	SWIFT=$(SWIFT) python3 -B Tools/Compatibility/surface.py .build/debug > .build/surface.txt
+	python3 -B Tools/Compatibility/check.py .build/surface.txt Tools/Compatibility/releases/*.txt
+	sed -nE '/ \[(settable|requirement|default for .*)\]$$| requires | conforms to /d; s/^swift [^ ]+ //p' .build/surface.txt | LC_ALL=C sort -u > .build/public.txt
+	$(if $(REWRITE),cp .build/public.txt Tools/Compatibility/public.txt)
+	@diff -u Tools/Compatibility/public.txt .build/public.txt || { echo 'The public declarations have changed. Run make compat REWRITE=1.'; exit 1; }
 
 compat-live: live
-	python3 -B Compatibility/surface.py --live .build/release > .build/surface-live.txt
-	python3 -B Compatibility/check.py .build/surface-live.txt Compatibility/releases/live/*.txt
+	python3 -B Tools/Compatibility/surface.py --live .build/release > .build/surface-live.txt
+	python3 -B Tools/Compatibility/check.py .build/surface-live.txt Tools/Compatibility/releases/live/*.txt
 
 format:
 	$(SWIFT) format --in-place --recursive $(SWIFT_FILES)
@@ -250,11 +264,11 @@ test-live: live test-dialect test-tools
 TRANSACTIONS ?= 500
 .PHONY: test-dialect
 test-dialect: build live-servers
-	@if [ -x $(POSTGRES_18)/bin/postgres ]; then PYTHONPATH=Validation python3 -B Tests/Live/dialect.py $(TOOL) $(POSTGRES_18)/bin $(TRANSACTIONS); \
+	@if [ -x $(POSTGRES_18)/bin/postgres ]; then PYTHONPATH=Tools/Validation python3 -B Tests/Live/dialect.py $(TOOL) $(POSTGRES_18)/bin $(TRANSACTIONS); \
 	else .ci/skip "the comparison with PostgreSQL 18" "install micromamba, or set POSTGRES_18 to its folder"; fi
 
 clean:
-	rm -rf dist .build .build-mutants Benchmarks/.build Examples/.build Fuzzing/.build Mutation/.build
+	rm -rf dist .build .build-testbed .build-mutants Benchmarks/.build Examples/.build Tools/Fuzzing/.build Tools/Mutation/.build
 
 # Every checker beside its brute-force twin on 100,000 random histories. The brute force is worth optimizing.
 TWINS ?= 100000
@@ -267,7 +281,7 @@ invariance: tests
 
 # Each part also runs alone. CASES: conflict cases for each preset, and schedules, by SEED. RESUME=1: reuse the reports of an earlier run.
 CASES ?= 200
-VALIDATE = python3 -B Validation/validate.py $(if $(RESUME),--resume) .build/release/splitbrain-live $(POSTGRES_18)/bin
+VALIDATE = python3 -B Tools/Validation/validate.py $(if $(RESUME),--resume) .build/release/splitbrain-live $(POSTGRES_18)/bin
 .PHONY: validate validate-timing validate-conflicts validate-isolation validate-procedures
 validate: validate-timing
 	$(MAKE) validate-conflicts validate-isolation validate-procedures
@@ -283,31 +297,31 @@ validate-procedures: build live live-servers
 	$(VALIDATE) procedures
 
 validate-isolation: build live-servers
-	python3 -B Validation/isolation.py $(TOOL) $(POSTGRES_18)/bin --cases $(CASES) --seed $(SEED)
+	python3 -B Tools/Validation/isolation.py $(TOOL) $(POSTGRES_18)/bin --cases $(CASES) --seed $(SEED)
 
 # Every strategy against random faults inside its fault model; SPLITBRAIN_STRATEGY=NAME for one alone.
 SWARM ?= 2000
 swarm: tests
 	SPLITBRAIN_SWARM=$(SWARM) $(FULL_TESTS) --filter keepsItsPromisesUnderFaults
 
-# Faults in the checkers' own code, one at a time: which do the tests not find? For all of them see Mutation/README.md.
+# Faults in the checkers' own code, one at a time: which do the tests not find? For all of them see Tools/Mutation/README.md.
 # MODULE=Replication: the same in the strategies, which their tests must find.
-# MUTANTS=200: a sample, by SEED. FILES='Sources/Checking/Invariants/*.swift': only these. AGAIN=1: only those that were not
+# MUTANTS=200: a sample, by SEED. FILES='Sources/Checker/Checking/Invariants/*.swift': only these. AGAIN=1: only those that were not
 # found the last time, also with TESTS=A,B alone. RESUME=1: go on after an interruption. EACH=10: at most so many seconds of
-# tests for one mutant. EXPLAINED=1: those of Mutation/Explained instead, to refute it. JOBS: how many at once.
+# tests for one mutant. EXPLAINED=1: those of Tools/Mutation/Explained instead, to refute it. JOBS: how many at once.
 SEED ?= 1
 MODULE ?= Checking
 mutants:
-	$(SWIFT) run --package-path Mutation mutate . --module $(MODULE) --seed $(SEED) $(if $(MUTANTS),--count $(MUTANTS)) \
+	$(SWIFT) run --package-path Tools/Mutation mutate . --module $(MODULE) --seed $(SEED) $(if $(MUTANTS),--count $(MUTANTS)) \
 	  $(if $(FILES),--files "$(wildcard $(FILES))") $(if $(JOBS),--jobs $(JOBS)) $(if $(AGAIN),--again) \
 	  $(if $(RESUME),--resume) $(if $(TESTS),--tests "$(TESTS)") $(if $(EACH),--seconds $(EACH)) \
 	  $(if $(EXPLAINED),--explained)
 
-# What it finds is kept in Fuzzing/.build/FORMAT; inputs that were interesting too, for the next time.
+# What it finds is kept in Tools/Fuzzing/.build/FORMAT; inputs that were interesting too, for the next time.
 FUZZ_SECONDS ?= 600
 FORMATS ?= jsonl csv edn json etcd-log awdit plume dbcop terraform ddl postgresql statement-log
 fuzz: sqlite
-	cd Fuzzing && $(SWIFT) build -c release --sanitize=fuzzer --product fuzz
-	cd Fuzzing && for format in $(FORMATS); do mkdir -p .build/$$format && \
+	cd Tools/Fuzzing && $(SWIFT) build -c release --sanitize=fuzzer --product fuzz
+	cd Tools/Fuzzing && for format in $(FORMATS); do mkdir -p .build/$$format && \
 	  SWIFT_BACKTRACE=enable=no FUZZ_FORMAT=$$format .build/release/fuzz -max_total_time=$(FUZZ_SECONDS) -timeout=10 -max_len=4096 \
 	    -print_final_stats=1 -artifact_prefix=.build/$$format/found- .build/$$format Seeds/$$format || exit 1; done

@@ -3,11 +3,15 @@
 // command line over them: swift run --package-path Examples viewstamped run Examples/scenarios/boards.yaml
 import PackageDescription
 
+// These examples need no SQL. They leave the trait on by default, so that they can share a build with the library's own tests.
+let traits: Set<Package.Dependency.Trait> =
+  Context.environment["SPLITBRAIN_WITHOUT_SQL"] == nil ? [.defaults] : []
+
 let package = Package(
   name: "examples",
   platforms: [.macOS(.v15)],
   products: [.executable(name: "viewstamped", targets: ["viewstamped"])],
-  dependencies: [.package(name: "splitbrain", path: "..")],
+  dependencies: [.package(name: "splitbrain", path: "..", traits: traits)],
   targets: [
     .target(
       name: "ViewstampedReplication",

@@ -16,3 +16,4 @@ jobs:
       - run: .ci/apt-install make python3
       # A clone lacks the recordings of other projects. Without CI, the log names their tests as skipped.
       - run: env -u CI make test-all check
+      - run: env -u CI make test-testbed

@@ -65,8 +65,7 @@ struct LiveRunCommand: ParsableCommand {
   @Option(help: "Run only this variant.") var variant: String?
   @Option(help: "The seed of the clients and faults. Default: the scenario's seed.")
   var seed: UInt64?
-  @Option(name: .customLong("set"), help: "Override a scenario key: path=value. May be repeated.")
-  var settings: [String] = []
+  @OptionGroup var overrides: OverrideOptions
   @Option(help: "Output format. json prints one line for each variant.") var format = Format.text
   @Flag(help: "Print every check, counterexample and metric instead of the summary.")
   var details = false
@@ -94,13 +93,14 @@ struct LiveRunCommand: ParsableCommand {
     do {
       try compareAll()
     } catch {
-      throw LiveCommand.report(error, scenario: scenario, settings: settings)
+      throw LiveCommand.report(error, scenario: scenario, settings: overrides.settings)
     }
   }
 
   private func compareAll() throws {
-    let scenarios = try CommandSupport.load(scenario, settings: settings, variant: variant)
-    let inputs = [scenario] + scenarios.flatMap(\.sqlFiles).compactMap(\.file)
+    let scenarios = try CommandSupport.load(
+      scenario, settings: overrides.settings, variant: variant)
+    let inputs = [scenario] + scenarios.flatMap(\.sqlFiles).map(\.file)
     try CommandSupport.checkOutputs(out: out, html: html, inputs: inputs)
     let plans = try LivePlan.all(scenarios)
     var results: [LiveComparison] = []

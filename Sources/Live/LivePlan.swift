@@ -2,6 +2,7 @@
 
 import Recordings
 import Relational
+import SQLScenarios
 import SQLSyntax
 import ScenarioFile
 import Simulation

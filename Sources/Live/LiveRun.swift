@@ -3,6 +3,7 @@
 import Foundation
 import Histories
 import Recordings
+import Relational
 import Reports
 import Running
 import ScenarioFile
@@ -102,7 +103,7 @@ struct LiveRun {
       let unfinished = try healAndRead()
       if let defect = host.defects.first { throw LiveError.failed(defect) }
       var recording = try clients.recording(load: load) {
-        try system.record(of: $0, faults.survivors)
+        try ($0 as? SQLWorkload).flatMap { try system.record(of: $0, faults.survivors) }
       }
       try faults.complete(&recording, late: late)
       probes?.downtimes = recording.downtimes

@@ -1,5 +1,6 @@
 // Assumptions, plans and baselines: the ways to a passing audit.
 
+import AuditReports
 import Splitbrain
 import TestSupport
 import Testing

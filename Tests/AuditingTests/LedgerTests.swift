@@ -73,13 +73,14 @@ import Testing
   @Test func everyOptionOfAStrategyHasARole() throws {
     let topology = try Scenario.load(
       "{regions: [a, b, c], strategy: {kind: raft}}".utf8, file: "s.yaml")[0].topology
-    let strategies: [any Strategy.Type] = [
-      AsyncPrimary.self, Raft.self, Certification.self, CommitWait.self, MultiWriter.self,
-    ]
-    for field in strategies.flatMap({ $0.fields(in: topology) }) {
-      #expect(
-        DesignOption(field.name, value: "primary", writesLocally: false).role != .unknown,
-        "\(field.name)")
+    let types = Catalog.standard.strategies.compactMap { $0 as? any SQLStrategy.Type }
+    #expect(types.count >= 5)
+    for type in types {
+      var options = Options.defaults(in: topology)
+      let strategy = type.init(&options)
+      for field in options.fields {
+        #expect(DesignOption(field.name, of: strategy).role != .unknown, "\(field.name)")
+      }
     }
   }
 

@@ -1,5 +1,6 @@
 // Audits of logs whose hazards follow from their design.
 
+import AuditReports
 import Splitbrain
 import TestSupport
 import Testing

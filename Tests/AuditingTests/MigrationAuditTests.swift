@@ -1,5 +1,6 @@
 // The verdicts and procedures of `audit --migration`. They follow from the recorded rules of PostgreSQL and pglogical.
 
+import AuditReports
 import Splitbrain
 import TestSupport
 import Testing

@@ -2,6 +2,7 @@
 
 import Foundation
 import SQLExecution
+import SQLScenarios
 import SQLSyntax
 import SQLTypes
 import ScenarioFile

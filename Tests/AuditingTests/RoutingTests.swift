@@ -1,5 +1,6 @@
 // Plans that route the types of a log, and the run of the whole log that checks them.
 
+import AuditReports
 import Splitbrain
 import TestSupport
 import Testing

@@ -1,5 +1,6 @@
 // Audits of small schemas whose outcomes are known from the recordings of PostgreSQL and pglogical.
 
+import AuditReports
 import Splitbrain
 import TestSupport
 import Testing

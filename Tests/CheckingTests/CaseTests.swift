@@ -1,5 +1,5 @@
 // The histories in Cases/, each of which tells some fault in a checker's code from the right code. Support/Case.swift says
-// how they are written, Mutation/README.md where they come from.
+// how they are written, Tools/Mutation/README.md where they come from.
 
 import Checking
 import Foundation

@@ -37,10 +37,29 @@ import Testing
       separatedBy: " SUBCOMMANDS:"
     )
     .dropFirst().map { $0.matches(of: /\n  ([a-z]+)\s/).map { String($0.1) } }
+    #expect(try workspace.run("splitbrain --help").output.hasSuffix("Stopped by SIGTERM\n"))
     #expect(groups.first == ["run", "init", "list", "explain"])
     #expect(groups.allSatisfy { $0.count <= 5 })
     #expect(groups.joined().count == 22 && Set(groups.joined()).count == 22)
     #expect(try workspace.run("splitbrain shrnk").errors.contains("'shrink'"))
+  }
+
+  @Test(arguments: [
+    "check h.jsonl", "compare s.yaml --seeds 1 --set duration=1s", "audit t.sql --preset pglogical",
+    "sweep s.yaml --seeds 1 --set duration=1s --out r.db",
+    "explore s.yaml --variant 'stale reads' --operations 2",
+  ])
+  func reportsHaveColorAndMarkdown(command: String) throws {
+    let workspace = try Workspace([
+      "s.yaml": Self.scenario, "t.sql": "CREATE TABLE t (id INTEGER PRIMARY KEY);",
+      "h.jsonl":
+        #"{"process": 0, "call": 1, "return": 2, "f": "read", "key": "x", "value": 7, "ok": true}"#,
+    ])
+    let text = try workspace.run("splitbrain \(command) --color always")
+    let markdown = try workspace.run(
+      "rm -f r.db; splitbrain \(command) --color always --format markdown")
+    #expect(text.output.contains("\u{1b}[") && !markdown.output.contains("\u{1b}"))
+    #expect(markdown.output.contains(/^(#|```)/) && markdown.status == text.status)
   }
 
   @Test func whyAndShrinkReplayTheirRunOnEitherStore() throws {

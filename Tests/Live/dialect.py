@@ -1,6 +1,6 @@
 """Runs random transactions on real PostgreSQL and in the simulator, and compares their results.
 
-usage: PYTHONPATH=Validation dialect.py TOOL BIN_DIR [COUNT [FIRST_SEED]]
+usage: PYTHONPATH=Tools/Validation dialect.py TOOL BIN_DIR [COUNT [FIRST_SEED]]
 
 The simulator may refuse a transaction. The test fails if one that it runs has another result, or
 if it refuses more than a tenth of those that PostgreSQL commits.

@@ -84,7 +84,9 @@ import Testing
     """
 
   /// The result is an upper bound, and the ticks are 1/16 of their distance from a fault apart.
-  @Test(arguments: SampleSize.cases(oneIn: 8, of: cases.indices)) func exposureFollowsTheClosedForm(
+  @Test(
+    arguments: SampleSize.cases(oneIn: 8, of: cases.indices.filter { canRun(cases[$0].scenario) }))
+  func exposureFollowsTheClosedForm(
     number: Int
   ) throws {
     let (name, scenario, seconds) = Self.cases[number]

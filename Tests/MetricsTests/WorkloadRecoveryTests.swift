@@ -101,7 +101,8 @@ import Testing
     ),
   ]
 
-  @Test(arguments: SampleSize.cases(oneIn: 8, of: cases.indices))
+  @Test(
+    arguments: SampleSize.cases(oneIn: 8, of: cases.indices.filter { canRun(cases[$0].scenario) }))
   func recoveryNeedsAWorkingWorkload(number: Int) throws {
     let (name, scenario, rto) = Self.cases[number]
     let run = try run(scenario)

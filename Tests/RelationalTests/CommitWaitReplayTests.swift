@@ -6,6 +6,7 @@ import Foundation
 import Histories
 import Recordings
 import Running
+import SQLScenarios
 import ScenarioFile
 import Scenarios
 import Simulation

@@ -130,7 +130,7 @@ import Testing
       try Schedule(
         strategy: strategy, regions: "[a, b, c]", workload: workload,
         steps: [("a/0", "SELECT x FROM t")]
-      ).run().run.sql?.isolation?.rawValue
+      ).run().run.sql?.levels.first?.rawValue
     }
     #expect(
       try level("{preset: pglogical}") == "read-committed"

@@ -16,7 +16,7 @@ import Testing
 
   private func lines(_ path: String) throws -> [String] {
     let sources = URL(filePath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
-      .deletingLastPathComponent().appending(path: "Sources/Replication")
+      .deletingLastPathComponent().appending(path: "Sources/Testbed/Replication")
     let text = try String(contentsOf: sources.appending(path: path), encoding: .utf8)
     return text.split(separator: "\n", omittingEmptySubsequences: false).map(String.init)
   }

@@ -112,7 +112,7 @@ import Testing
     told += readme.matches(of: /`splitbrain ([a-z][^`]*)`/).map { $0.1.split(separator: " ")[0...] }
     let help = try CommandLineTests.run("--help").output
     let subcommands = help.split(separator: "\n").drop { !$0.hasSuffix("SUBCOMMANDS:") }
-      .filter { $0.hasPrefix("  ") && !$0.hasPrefix("   ") && !$0.hasPrefix("  See ") }
+      .prefix { !$0.hasPrefix("  See ") }.filter { $0.hasPrefix("  ") && !$0.hasPrefix("   ") }
       .map { $0.split(separator: " ")[0...0] }
     #expect(told.count > 20 && subcommands.count >= 12)
     let tried = Self.commands.map { $0.split(separator: " ") }

@@ -36,7 +36,9 @@ import Testing
   }
 
   @Test func knowsEveryAnomaly() {
-    let code = (TidyTests.sources("Sources/Checking") + TidyTests.sources("Sources/Analysis"))
+    let code =
+      (TidyTests.sources("Sources/Checker/Checking") + TidyTests.sources("Sources/Testbed/Analysis")
+      + TidyTests.sources("Sources/SQL/SQLScenarios"))
       .map(\.code).joined()
     let reported = code.matches(of: /(?:[aA]nomaly|findings\.add)\(\s*"([\w-]+)"/).map { "\($0.1)" }
     let forbidden = AnomalyNames.implying(IsolationModel.all.flatMap(\.forbids))

@@ -44,7 +44,7 @@ extension ReferencePage {
     let introduction = """
       # PostgreSQL's functions and operators
 
-      This page is generated from the table in `Sources/SQLTypes/Functions`. The [SQL reference](../sql-reference.md) has the
+      This page is generated from the table in `Sources/SQL/SQLTypes/Functions`. The [SQL reference](../sql-reference.md) has the
       statements, the conditional expressions and the limits.
 
       `?` marks an optional argument, and `...` one that repeats. `double` is `double precision`, and `bpchar` is `char(n)`.

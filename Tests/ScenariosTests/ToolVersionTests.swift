@@ -1,6 +1,7 @@
 // The version identifies the sources of a build, and depends on nothing else.
 
 import Foundation
+import Histories
 import Reports
 import Testing
 

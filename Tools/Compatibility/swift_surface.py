@@ -38,8 +38,8 @@ def entries(package: Path, build: Path) -> Iterator[str]:
     modules = [module for module in modules if module != "Live"]
     includes = [
         build / "Modules",
-        package / "Sources/CSQLite",
-        package / "Sources/CZlib",
+        package / "Sources/Testbed/CSQLite",
+        package / "Sources/Checker/CZlib",
         build.parents[1] / "checkouts/Yams/Sources/CYaml/include",
         build.parents[1] / "checkouts/FlyingFox/CSystemLinux/include",
     ]

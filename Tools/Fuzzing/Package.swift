@@ -10,10 +10,10 @@ let aliases: [SwiftSetting] = ["SQLSyntax", "SQLSchema", "Support"].map {
 let package = Package(
   name: "fuzzing",
   platforms: [.macOS(.v15)],
-  dependencies: [.package(name: "splitbrain", path: "..")],
+  dependencies: [.package(name: "splitbrain", path: "../..")],
   targets: [
     // Links to folders in Sources. Their `package` declarations are visible only inside the package that builds them.
-    .target(name: "FuzzedSQLSyntax"),
+    .target(name: "FuzzedSQLSyntax", dependencies: ["FuzzedSupport"], swiftSettings: [aliases[2]]),
     .target(
       name: "FuzzedSQLSchema", dependencies: ["FuzzedSQLSyntax"], swiftSettings: [aliases[0]]),
     .target(

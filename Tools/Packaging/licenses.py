@@ -3,7 +3,7 @@
 import re
 from pathlib import Path
 
-ROOT = Path(__file__).resolve().parent.parent
+ROOT = Path(__file__).resolve().parents[2]
 # The Debian package whose copyright file covers a static library.
 DEBIAN_PACKAGES = {
     "libsqlite3.a": ("sqlite", "libsqlite3-dev"),

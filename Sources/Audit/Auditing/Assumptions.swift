@@ -1,6 +1,7 @@
 // What users state about how their application writes.
 
 import Simulation
+import Support
 
 /// Rules that the application follows. A hazard that they rule out does not count.
 public struct AuditAssumptions: Sendable, Equatable {

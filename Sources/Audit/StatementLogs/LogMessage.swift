@@ -1,5 +1,7 @@
 // The statement in a message of the log, and its bound parameters.
 
+import Support
+
 /// A message that reports the execution of SQL.
 struct LogMessage {
   enum Source: Equatable {
@@ -22,10 +24,11 @@ struct LogMessage {
   init?(_ message: String) {
     var rest: Substring.UTF8View = message[...].utf8
     if rest.starts(with: "AUDIT: SESSION,".utf8) {
-      let (fields, end) = CSVRow.read(rest)
-      guard end != nil, fields.count >= 9, let text = fields[7] else { return nil }
+      guard let fields = CSVRecords.verbatimCells(of: message), fields.count >= 9,
+        let text = fields[7]
+      else { return nil }
       source = .audit(number: fields[1] ?? "", isNested: fields[2] != "1", class: fields[3] ?? "")
-      let values: [String?] = CSVRow.read((fields[8] ?? "").utf8).fields
+      let values = fields[8].map { CSVRecords.verbatimCells(of: $0) ?? [] } ?? [nil]
       let isLogged: Bool = !["<none>", "<not logged>", "<long param suppressed>"].contains(
         where: values.contains)
       (sql, ownParameters) = (text, isLogged ? values.map { $0 == "<null>" ? nil : $0 } : [])

@@ -157,43 +157,11 @@ struct LogSource {
       bytes[position + 4] == 45, bytes[position + 19] == 46, !head[..<comma].contains(91),
       [34, 44].contains(bytes[comma + 1])
     else { return nil }
-    let (values, end) = CSVRow.read(bytes[position..<bytes.count], endsAtLineBreak: true)
-    advance(to: end ?? bytes.count)
-    guard end != nil, values.count > 20 else {
+    let record = CSVRecords.verbatimRecord(in: bytes, at: position)
+    advance(to: record?.end ?? bytes.count)
+    guard let values = record?.cells, values.count > 20 else {
       return [(.other(position == bytes.count ? Self.cut : Self.foreign), nil)]
     }
     return [(.fields(Self.columns.compactMapValues { values[$0] }), nil)]
-  }
-}
-
-/// The CSV of a csvlog and of pgAudit.
-enum CSVRow {
-  /// Returns the fields, and the position after the row. That is nil if a quoted field does not end. An empty field is nil.
-  static func read<Bytes: Collection<UInt8>>(_ bytes: Bytes, endsAtLineBreak: Bool = false)
-    -> (fields: [String?], end: Bytes.Index?)
-  {
-    var (fields, field, isQuoted): ([String?], [UInt8], Bool) = ([], [], false)
-    var (index, previous): (Bytes.Index, UInt8) = (bytes.startIndex, 44)
-    func endField() {
-      fields.append(field.isEmpty ? nil : field[...].text)
-      field.removeAll(keepingCapacity: true)
-    }
-    while index < bytes.endIndex {
-      let byte: UInt8 = bytes[index]
-      bytes.formIndex(after: &index)
-      if byte == 34 {
-        if !isQuoted, previous == 34 { field.append(34) }
-        isQuoted.toggle()
-      } else if !isQuoted, byte == 10, endsAtLineBreak {
-        break
-      } else if !isQuoted, byte == 44 {
-        endField()
-      } else {
-        field.append(byte)
-      }
-      previous = byte
-    }
-    endField()
-    return (fields, isQuoted ? nil : index)
   }
 }

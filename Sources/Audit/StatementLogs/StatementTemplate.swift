@@ -1,6 +1,7 @@
 // A logged statement without its values. All statements that differ only in their values share one template.
 
 import SQLSyntax
+import Support
 
 /// The text of a statement, with a slot for each literal and bound parameter.
 package final class StatementTemplate: Sendable {
@@ -39,7 +40,7 @@ package final class StatementTemplate: Sendable {
     var seen: Set<String> = []
     names = tokens.filter { $0.isName && seen.insert($0.text).inserted }.map(\.text)
     let pairs = zip(tokens, tokens.dropFirst())
-    calls = pairs.filter { $0.isName && $1.key == "(" && SQLParser.isPlainName($0.text) }.map(
+    calls = pairs.filter { $0.isName && $1.key == "(" && PostgreSQLNames.isPlain($0.text) }.map(
       \.0.text)
     mentions =
       names

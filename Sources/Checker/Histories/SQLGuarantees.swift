@@ -13,4 +13,7 @@ extension Guarantee {
     (.checkConstraints, "Every CHECK constraint of the schema holds in every region."),
     (.noStoppedLinks, "No replication link is blocked by a transaction that cannot be applied."),
   ]
+
+  /// These must hold unless the scenario expects otherwise, because a schema itself demands them.
+  package static let ofSchema: [Guarantee] = [.converged] + ofSQL.map(\.guarantee)
 }

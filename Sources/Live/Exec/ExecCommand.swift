@@ -38,8 +38,7 @@ struct ExecCommand: ParsableCommand {
   var out: String?
   @Flag(help: "Print every finding and statement.") var details: Bool = false
   @Option(help: "The variant to use, if the scenario has several.") var variant: String?
-  @Option(name: .customLong("set"), help: "Override a scenario key: path=value. May be repeated.")
-  var settings: [String] = []
+  @OptionGroup var overrides: OverrideOptions
   @Option(
     help: "A folder with PostgreSQL's programs, instead of PATH. May be repeated.",
     completion: .directory)
@@ -49,12 +48,12 @@ struct ExecCommand: ParsableCommand {
 
   func run() throws {
     do { try execute() } catch {
-      throw LiveCommand.report(error, scenario: scenario, settings: settings)
+      throw LiveCommand.report(error, scenario: scenario, settings: overrides.settings)
     }
   }
 
   private func execute() throws {
-    let plan = try ExecPlan(path: scenario, settings: settings, variant: variant)
+    let plan = try ExecPlan(path: scenario, settings: overrides.settings, variant: variant)
     try CommandSupport.checkOutputs(
       out: out, html: out.map { $0 + "/report.html" }, inputs: [scenario])
     let database = ApplicationDatabase(setup: setup, isDumped: out != nil)

@@ -1,5 +1,6 @@
 // Finds the program's commits that the remaining regions lack.
 
+import SQLSyntax
 import Simulation
 
 extension ProgramLog {
@@ -66,15 +67,5 @@ extension ProgramLog.Commit {
   }
 
   /// A row lock gives a transaction an ID too.
-  fileprivate var onlyLocks: Bool {
-    let all = statements.map { $0.uppercased().split { !$0.isLetter && $0 != "_" } }
-    let locks = all.filter { words in
-      words.first == "SELECT"
-        && zip(words, words.dropFirst()).contains {
-          $0 == "FOR" && ["UPDATE", "SHARE", "NO", "KEY"].contains($1)
-        }
-    }
-    let harmless: Set<Substring> = ["BEGIN", "START", "SET", "SELECT", "COMMIT", "END"]
-    return !locks.isEmpty && all.allSatisfy { harmless.contains($0.first ?? "") }
-  }
+  fileprivate var onlyLocks: Bool { SQLParser.onlyLocksRows(requests) }
 }

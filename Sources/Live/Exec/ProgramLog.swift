@@ -23,12 +23,20 @@ struct ProgramLog {
 
     var isAcknowledged: Bool { if case .received = acknowledgement { true } else { false } }
 
+    /// The SQL as the program sent it.
+    var requests: [String] { lines.filter { $0.level == "LOG" }.map(Self.body) }
+
+    /// The same with the parameters as comments.
     var statements: [String] {
       lines.reduce(into: []) { statements, line in
-        let text = line.text.replacingOccurrences(of: "\n\t", with: "\n")
-        let body = String(text[(text.range(of: ": ")?.upperBound ?? text.startIndex)...])
+        let body = Self.body(of: line)
         statements.append(line.level == "LOG" ? body : "\(statements.popLast() ?? "") -- \(body)")
       }
+    }
+
+    private static func body(of line: LogLine) -> String {
+      let text = line.text.replacingOccurrences(of: "\n\t", with: "\n")
+      return String(text[(text.range(of: ": ")?.upperBound ?? text.startIndex)...])
     }
   }
 

@@ -4,6 +4,7 @@
 import Histories
 import Recordings
 import Relational
+import SQLScenarios
 import Simulation
 
 extension PostgresSchema {

@@ -3,6 +3,7 @@
 import Foundation
 import Recordings
 import Relational
+import SQLScenarios
 import ScenarioFile
 import Simulation
 import Synchronization

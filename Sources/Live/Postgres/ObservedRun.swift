@@ -8,6 +8,7 @@ import Foundation
 import Histories
 import Recordings
 import Relational
+import SQLScenarios
 import Simulation
 
 struct ObservedRun {

@@ -4,6 +4,7 @@ import Foundation
 import Histories
 import Recordings
 import Relational
+import SQLScenarios
 import ScenarioFile
 import Simulation
 import Support

@@ -3,6 +3,7 @@
 import Histories
 import Recordings
 import Relational
+import SQLScenarios
 import SQLSyntax
 import ScenarioFile
 import Simulation

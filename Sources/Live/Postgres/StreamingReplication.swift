@@ -7,6 +7,7 @@ import Foundation
 import Histories
 import Recordings
 import Relational
+import SQLScenarios
 import ScenarioFile
 import Simulation
 import Synchronization

@@ -1,5 +1,6 @@
 // The terminal text and the page of `splitbrain-live exec`.
 
+import Reports
 import Support
 
 extension ExecReport {

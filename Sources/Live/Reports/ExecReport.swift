@@ -1,6 +1,7 @@
 // The result of `splitbrain-live exec`, and its JSON.
 
 import Checking
+import Reports
 
 /// What replication did to a program's writes.
 package struct ExecReport {

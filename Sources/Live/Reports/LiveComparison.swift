@@ -5,13 +5,10 @@ import Checking
 import Histories
 import Recordings
 import Relational
+import Reports
+import SQLScenarios
 import ScenarioFile
 import Simulation
-
-extension Run {
-  /// False for a run on real servers, which has no digest and cannot be replayed.
-  package var isSimulated: Bool { !digest.isEmpty }
-}
 
 /// How far the steps of a procedure or a runbook came on real servers.
 package struct ProcedureOutcome: Sendable {

@@ -5,6 +5,7 @@ import Analysis
 import Checking
 import Histories
 import Relational
+import Reports
 import ScenarioFile
 import Simulation
 
@@ -145,8 +146,8 @@ extension LiveComparison {
     }
     let values = metrics.map { metric -> (String, JSON) in
       let fields: [(String, JSON)] = [
-        ("real", .figure(metric.real)), ("predicted", .figure(metric.predicted)),
-        ("error", .figure(metric.error)), ("unit", .string(metric.measure.unit.name)),
+        ("real", JSONMetric(metric.real).json), ("predicted", JSONMetric(metric.predicted).json),
+        ("error", JSONMetric(metric.error).json), ("unit", .string(metric.measure.unit.name)),
       ]
       return (metric.name, .object(fields))
     }
@@ -175,20 +176,10 @@ extension LiveComparison {
 
   /// One page for the variants of a scenario.
   package static func page(_ all: [LiveComparison], command: String) -> String {
-    guard let first = all.first else { return "" }
-    var sections = all.map(\.markup)
-    let charts = RunCharts(all.map { (run: $0.real.run, series: $0.series) })
-    sections.append(.section("Real metrics over time", charts?.markup ?? ""))
-    sections += all.enumerated().map {
-      HTMLReport(replay: command).section($1.real.run, nil, nil, index: $0)
-    }
-    return Page(
-      title: "\(first.scenario.name) on real servers", about: first.scenario.about,
-      lead: all.map { $0.headline + "." }.joined(separator: " "), body: sections.joined(),
-      command: command, reproducibility: notReplayable,
-      footer: "Times count from the first operation.",
-      assets: RunCharts.assets + OperationsChart.assets
-    ).text
+    HTMLReport(replay: command).text(
+      ofRealRuns: all.map { ($0.real.run, $0.series) },
+      lead: all.map { $0.headline + "." }.joined(separator: " "),
+      opening: all.map(\.markup).joined(), reproducibility: notReplayable)
   }
 
   private var markup: Markup {

@@ -3,6 +3,8 @@
 import Histories
 import Recordings
 import Relational
+import Reports
+import SQLScenarios
 import SQLSyntax
 import Simulation
 

@@ -4,6 +4,8 @@ import Foundation
 import Histories
 import Recordings
 import Relational
+import Reports
+import SQLScenarios
 import Simulation
 
 /// The calls of one transaction that a region ran.

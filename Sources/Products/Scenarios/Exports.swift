@@ -3,7 +3,11 @@
 @_exported import Analysis
 @_exported import Experiments
 @_exported import Recordings
-@_exported import Relational
 @_exported import Running
 @_exported import ScenarioFile
 @_exported import Workloads
+
+#if SQL
+  @_exported import Relational
+  import SQLScenarios
+#endif

@@ -1,9 +1,8 @@
-// The built-in strategies, workloads, checkers and metrics. This is the only file above Replication that names a strategy, so
-// the other modules build without it.
+// The built-in strategies, workloads, checkers and metrics. Only this module imports Replication, so the
+// other modules of the testbed build without it.
 
 import Checking
 import Histories
-import Relational
 import Replication
 import Simulation
 
@@ -32,8 +31,14 @@ extension Catalog {
       UniquenessWorkload.self, StockWorkload.self, OrdersWorkload.self, IndexWorkload.self,
       CausalReverseWorkload.self, LongForkWorkload.self, MonotonicWorkload.self,
       PredicateSkewWorkload.self, QueueWorkload.self, LockWorkload.self, StateLockWorkload.self,
-      RetryWorkload.self, ProfilesWorkload.self, SQLWorkload.self,
-    ], checkers: Checkers.unassigned)
+      RetryWorkload.self, ProfilesWorkload.self,
+    ] + sqlWorkloads, checkers: Checkers.unassigned)
+
+  #if SQL
+    private static let sqlWorkloads: [any Workload.Type] = [SQLWorkload.self]
+  #else
+    private static let sqlWorkloads: [any Workload.Type] = []
+  #endif
 
   /// Returns the catalog with further parts. A part replaces an existing part of the same name.
   ///

@@ -52,8 +52,11 @@ public struct HistoryCheck: Sendable {
   package func run(
     _ history: History, name: String, willSearch: (@escaping @Sendable () -> CheckReport) -> Void
   ) throws -> CheckReport {
-    let guess = workload == nil ? WorkloadGuess(history) : nil
-    let (kind, models) = try chosenModels(workload ?? guess?.workload ?? .register, history)
+    let choice = try RequestedModels(
+      models, workload: workload, checkers: catalog.checkers, for: history)
+    let kind = choice.kind
+    let models = choice.chosen
+    let guess = choice.guess
     let facts = try completeFacts(history, models)
     let began = Sweep.wallClock()
     var budget = Budget(operations: history.count)
@@ -68,7 +71,15 @@ public struct HistoryCheck: Sendable {
     }
     willSearch { report(HistoryVerdict(tooLateFor: models, kind)) }
     let believed = noOrder == nil ? history : history.blackBox
-    var checked = report(verdict(believed, kind, models, facts, budget, guess))
+    var verdict = choice.verdict(on: believed, facts, budget)
+    if lacksUnitForStaleness(history) {
+      verdict = verdict.leavingUnknown(
+        BoundedStaleness.name,
+        because: history.ticksPerUnit > 0
+          ? "the unit of the timestamps is not known; pass --time-unit ns, us, ms or s"
+          : "the history has no timestamps; give --max-staleness in versions")
+    }
+    var checked = report(verdict)
     checked.warnings = CheckReport.blindSpots(of: checked.result, history)
     // The verdict stands even if time runs out during the remaining steps.
     let (result, warnings) = (checked.result, checked.warnings)
@@ -83,44 +94,5 @@ public struct HistoryCheck: Sendable {
     }
     checked.metrics = HistoryMetrics(history)
     return checked
-  }
-
-  /// An ambiguous workload gives no verdict. The default model has a weaker fallback, in case it cannot be decided.
-  private func verdict(
-    _ history: History, _ kind: HistoryWorkload, _ chosen: [String], _ facts: Facts,
-    _ budget: Budget, _ guess: WorkloadGuess?
-  ) -> HistoryVerdict {
-    let isGuessed = guess?.workload == kind
-    if isGuessed, let ambiguity = guess?.ambiguity {
-      return HistoryVerdict(unjudged: chosen, kind, because: ambiguity)
-    }
-    let weaker = models.isEmpty ? kind.weakerModel : nil
-    let result = HistoryVerdict(
-      history, kind, models: chosen + [weaker].compactMap { $0 }, facts, budget,
-      doubt: isGuessed ? guess?.doubt : nil, checkers: catalog.checkers
-    ).fallingBack(from: chosen.count)
-    if lacksUnitForStaleness(history) {
-      return result.leavingUnknown(
-        BoundedStaleness.name,
-        because: history.ticksPerUnit > 0
-          ? "the unit of the timestamps is not known; pass --time-unit ns, us, ms or s"
-          : "the history has no timestamps; give --max-staleness in versions")
-    }
-    return models == ["auto"] ? result.withoutIdle : result
-  }
-}
-
-/// The reason why a history could not be checked.
-public enum HistoryCheckError: Error, CustomStringConvertible {
-  /// An option is wrong, or does not fit the history.
-  case option(String)
-  /// The history is unreadable or malformed. Each line is `file:line:column: message`.
-  case input([String])
-
-  public var description: String {
-    switch self {
-    case .option(let message): message
-    case .input(let lines): lines.joined(separator: "\n")
-    }
   }
 }

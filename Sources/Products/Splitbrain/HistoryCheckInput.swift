@@ -64,27 +64,7 @@ extension HistoryCheck {
       throw HistoryCheckError.option(
         "--initial: expected a value such as 0, :free or a string, found '\(initial)'")
     }
-    var defects = history.defects()
-    if !defects.isEmpty {
-      history.separateAfterUnknown()
-      defects = history.defects()
-    }
-    guard defects.isEmpty else {
-      throw HistoryCheckError.input(
-        defects.prefix(20).map { "\(name):\(max(1, $0.line)):1: \($0.message)" })
-    }
-    guard history.count > 0 else {
-      throw HistoryCheckError.input(["\(name):1:1: no operations in this file"])
-    }
-    let end = history.returns.lazy.filter { $0 != History.never }.max() ?? .min
-    let last = max(end, history.calls[history.count - 1])
-    guard !last.subtractingReportingOverflow(history.calls[0]).overflow else {
-      throw HistoryCheckError.input([
-        "\(name):\(history.line(of: 0) ?? 1):1: the times from `call` \(history.calls[0]) to \(last) "
-          + "span more than 63 bits; use a larger unit"
-      ])
-    }
-    return history
+    return try history.validated(name: name)
   }
 
   /// Returns whether `maxStaleness` is a duration that cannot be compared with the history's timestamps.
@@ -122,47 +102,5 @@ extension HistoryCheck {
       throw HistoryCheckError.option("\(BoundedStaleness.name) needs --max-staleness")
     }
     return facts
-  }
-
-  /// Returns the workload and the canonical names of the models. A model that does not apply to an inferred workload
-  /// selects another workload that fits the history.
-  func chosenModels(
-    _ kind: HistoryWorkload, _ history: History
-  ) throws -> (HistoryWorkload, [String]) {
-    if models.isEmpty { return (kind, [kind.defaultModel(for: history)]) }
-    if models == ["auto"] {
-      let applicable = kind.allModels(for: history)
-      return (kind, applicable.isEmpty ? kind.models : applicable)
-    }
-    func apply(to kind: HistoryWorkload) -> Bool {
-      models.allSatisfy { canonical($0, for: kind) != nil }
-    }
-    var chosen = kind
-    if workload == nil, !apply(to: kind) {
-      chosen =
-        HistoryWorkload.allCases.first { apply(to: $0) && $0.misfit($0.reading(history)) == nil }
-        ?? kind
-    }
-    return (chosen, try models.map { try resolved($0, chosen) })
-  }
-
-  /// The canonical name of a model, if it applies to a workload. Custom checkers apply to all.
-  private func canonical(_ name: String, for kind: HistoryWorkload) -> String? {
-    catalog.checkers.first { $0.name == name }?.name ?? kind.model(named: name)
-  }
-
-  private func resolved(_ name: String, _ kind: HistoryWorkload) throws -> String {
-    if let found = canonical(name, for: kind) { return found }
-    let others = HistoryWorkload.judged(by: name).map(\.rawValue)
-    guard others.isEmpty else {
-      let own = kind.models.prefix(6).joined(separator: ", ")
-      throw HistoryCheckError.option(
-        "\(name) applies to \(others.joined(separator: ", ")). Pass --workload \(others[0]). "
-          + "Models for \(kind.rawValue): \(own)\(kind.models.count > 6 ? ", ..." : "")")
-    }
-    let known =
-      (Checkers.all + catalog.checkers).flatMap { [$0.name] + $0.aliases }
-      + IsolationModel.all.flatMap { [$0.name] + $0.aliases }
-    throw HistoryCheckError.option(unknownName(name, "model", among: known))
   }
 }

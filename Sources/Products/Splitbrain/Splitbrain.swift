@@ -1,5 +1,4 @@
 // One import for those who embed the testbed: `import Splitbrain`.
-@_exported import Auditing
 @_exported import Checking
 @_exported import Histories
 @_exported import Importing
@@ -12,3 +11,7 @@
 
 // An import by name takes precedence over Foundation's `Operation`.
 @_exported import enum Histories.Operation
+
+#if SQL
+  @_exported import Auditing
+#endif

@@ -8,24 +8,18 @@ struct BrokenRunOptions: ParsableArguments {
   var seed: UInt64?
   @Option(help: "The variant of the failing run. Default: the first with a violation.")
   var variant: String?
-  @Option(
-    name: .customLong("set"),
-    help:
-      "Override a scenario key: path=value, or @results.db:SEED for the settings of a swept run. May be repeated."
-  )
-  var settings: [String] = []
+  @OptionGroup var overrides: OverrideOptions
   @Option(
     help: "The violated check, such as linearizable. Default: the first violated check.")
   var check: String?
   @Option(help: "Storage engine of the regions. Both give the same results. Default: memory.")
   var store: RunOptions.StoreKind?
-  @Option(help: "Output format.") var format = OutputFormat.text
 
   /// What is made of the first variant in which something broke; exits with 2 if nothing did.
   func first<Found>(
     of path: String, _ find: (Scenario, _ seed: UInt64) throws -> Found?
   ) throws -> Found {
-    let all = try ScenarioInput.load(path, settings, variant: variant)
+    let all = try ScenarioInput.load(path, overrides.settings, variant: variant)
     let candidates = try ScenarioInput.only(variant, of: all)
     Terminal.catchInterrupt()
     var unknown: [UnknownCheck] = []
@@ -45,6 +39,7 @@ struct BrokenRunOptions: ParsableArguments {
 
   /// The command that replays the failing run.
   func replay(of path: String, variant: String?, seed: UInt64) -> String {
-    ReplayLine.text(path, ReplayLine.flags(settings, variant: variant, store: store), seed: seed)
+    ReplayLine.text(
+      path, ReplayLine.flags(overrides.settings, variant: variant, store: store), seed: seed)
   }
 }

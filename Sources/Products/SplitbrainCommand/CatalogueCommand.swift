@@ -19,7 +19,7 @@ struct CatalogueCommand: ParsableCommand {
 
   @Argument(help: "Bug IDs, such as B17. Default: all.") var bugs: [String] = []
   @OptionGroup var options: SeedOptions
-  @Option(help: "Output format.") var format = OutputFormat.text
+  @OptionGroup var output: ReportOptions
   @Option(
     help: "Folder of bug scenarios. Default: scenarios/catalogue, or else the built-in ones.",
     completion: .directory)
@@ -32,12 +32,8 @@ struct CatalogueCommand: ParsableCommand {
       entries = try FolderSweep.entries(of: ShippedScenario.all.filter { $0.group == "catalogue" })
     }
     try FolderSweep(bugs, of: entries, in: folder, kind: "known bug", options) { $0.bug?.id }
-      .run(into: KillTable()) {
-        if format == .json {
-          Terminal.out($0.json.text + "\n")
-        } else {
-          Terminal.tell($0.text(width: Terminal.width))
-        }
+      .run(into: KillTable()) { table in
+        output.print(json: table.json.text) { $0.highlighted(table.text(width: $0.width)) }
       }
   }
 }

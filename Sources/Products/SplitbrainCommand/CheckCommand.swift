@@ -47,7 +47,7 @@ struct CheckCommand: ParsableCommand {
   var model: String?
   @Option(help: "Wall-clock limit in seconds, including parsing.")
   var timeLimit: Double?
-  @Option(help: "Output format.") var format = OutputFormat.text
+  @OptionGroup var output: ReportOptions
   @Option(help: "With svg, print a drawing of the first counterexample instead of the report.")
   var explain = Explanation.text
   @Option(
@@ -209,8 +209,7 @@ struct CheckCommand: ParsableCommand {
 
   private func tell(_ report: CheckReport, of history: History) {
     switch explain {
-    case .text where format == .json: Terminal.out(report.json.text + "\n")
-    case .text: Terminal.tell(report.text)
+    case .text: output.print(json: report.json.text) { $0.highlighted(report.text) }
     case .svg:
       if let drawing = report.drawing {
         Terminal.out(drawing.svg)

@@ -21,13 +21,10 @@ struct CandidateOptions: ParsableArguments {
   var givenSeeds: Int?
   var seeds: Int { givenSeeds ?? 10 }
   @OptionGroup var cores: CoreOptions
-  @Option(name: .customLong("set"), help: "Override a setting: path=value. Repeatable.")
-  var settings: [String] = []
+  @OptionGroup var overrides: OverrideOptions
   @Option(help: "Storage engine of the regions. Both give the same results.")
   var store = RunOptions.StoreKind.memory
-  @Option(help: "Output format.") var format = Format.text
-
-  enum Format: String, ExpressibleByArgument, CaseIterable { case text, json, markdown }
+  @OptionGroup var output: ReportOptions
 
   func validate() throws {
     try SeedOptions.validate(seeds)
@@ -49,22 +46,21 @@ struct CandidateOptions: ParsableArguments {
         throw ValidationError("--strategies lists \(kind) twice")
       }
     }
-    let all = try ScenarioInput.load(scenario, settings, strategies: kinds)
+    let all = try ScenarioInput.load(scenario, overrides.settings, strategies: kinds)
     let chosen = try variants.distinct.flatMap { try ScenarioInput.only($0, of: all) }
     return Comparison(
-      variants.isEmpty ? all : chosen, seeds: seeds, firstSeed: seed, settings: settings,
+      variants.isEmpty ? all : chosen, seeds: seeds, firstSeed: seed, settings: overrides.settings,
       byStrategy: !kinds.isEmpty)
   }
 
   /// Prints a report in the chosen format.
+  /// Prints a report whose text already fits the terminal.
   func print(
-    text: @autoclosure () -> String, json: @autoclosure () -> JSON,
-    markdown: @autoclosure () -> String
+    _ text: @autoclosure () -> String, highlighting phrases: [String: Validity] = [:],
+    json: @autoclosure () -> JSON, markdown: @autoclosure () -> String
   ) {
-    switch format {
-    case .text: Terminal.out(text())
-    case .json: Terminal.out(json().text + "\n")
-    case .markdown: Terminal.out(markdown())
+    output.print(json: json().text, markdown: markdown()) {
+      TextStyle(isColored: $0.isColored).highlighted(text(), phrases)
     }
   }
 
@@ -112,7 +108,7 @@ struct CandidateOptions: ParsableArguments {
     var words = more
     if let strategies { words += ["--strategies", strategies] }
     words += variants.flatMap { ["--variant", $0] } + (seed.map { ["--seed", "\($0)"] } ?? [])
-    words += settings.flatMap { ["--set", $0] } + ["--seeds", "\(seeds)"]
+    words += overrides.settings.flatMap { ["--set", $0] } + ["--seeds", "\(seeds)"]
     return ReplayLine.text(name, scenario, words)
   }
 
@@ -159,7 +155,7 @@ struct CompareCommand: ParsableCommand {
       try WholeFile.write(page, to: html)
     }
     options.print(
-      text: table.text, json: table.json,
+      table.text, json: table.json,
       markdown: table.markdown(command: options.command("compare")))
     if comparison.verdict != .holds { throw Status.of(comparison.verdict) }
   }

@@ -47,7 +47,6 @@ struct CurveCommand: ParsableCommand {
   @Option(
     help: "Write all metrics to this CSV file.", completion: .file(extensions: ["csv"]))
   var csv: String?
-  @OptionGroup var colors: ColorOptions
 
   mutating func validate() throws {
     if maxRate { options.givenSeeds = options.givenSeeds ?? 1 }
@@ -125,12 +124,8 @@ struct CurveCommand: ParsableCommand {
       try WholeFile.write(report.html(command: command, about: base.about), to: html)
     }
     if let csv { try WholeFile.write(report.csv, to: csv) }
-    if options.format == .text { return show(report.text, report.highlights) }
-    options.print(text: report.text, json: report.json, markdown: report.markdown)
-  }
-
-  private func show(_ text: String, _ highlights: [String: Validity]) {
-    Terminal.out(colors.color) { TextStyle(isColored: $0).highlighted(text, highlights) }
+    options.print(
+      report.text, highlighting: report.highlights, json: report.json, markdown: report.markdown)
   }
 
   private func findMaxRates(of base: Comparison) throws {
@@ -141,8 +136,9 @@ struct CurveCommand: ParsableCommand {
     }
     if let csv { try WholeFile.write(report.csv, to: csv) }
     let width = min(Terminal.width ?? 80, 80)
-    if options.format == .text { return show(report.text(width: width), MaxRateReport.highlights) }
-    options.print(text: report.text(width: width), json: report.json, markdown: report.markdown)
+    options.print(
+      report.text(width: width), highlighting: MaxRateReport.highlights, json: report.json,
+      markdown: report.markdown)
   }
 
   private func maxRates(of base: Comparison) throws -> [MaxRate] {

@@ -49,7 +49,6 @@ struct DecideCommand: ParsableCommand {
   var html: String?
   @Flag(help: "Also print every requirement, the replay commands and the assumptions.")
   var details: Bool = false
-  @Option(help: "When to use colors.") var color: ColorChoice = .auto
 
   func validate() throws {
     if flipSeeds < 0 { throw ValidationError("--flip-seeds must be at least 0") }
@@ -76,12 +75,8 @@ struct DecideCommand: ParsableCommand {
     if let html {
       try WholeFile.write(report.html(command: command, about: comparison.about), to: html)
     }
-    if options.format == .text {
-      Terminal.out(color) {
-        report.text(TextStyle(width: Terminal.width ?? 80, isColored: $0, showsDetails: details))
-      }
-    } else {
-      options.print(text: "", json: report.json, markdown: report.markdown(command: command))
+    options.output.print(json: report.json.text, markdown: report.markdown(command: command)) {
+      report.text(TextStyle(width: $0.width ?? 80, isColored: $0.isColored, showsDetails: details))
     }
     if decision.verdict != .holds { throw Status.of(decision.verdict) }
   }

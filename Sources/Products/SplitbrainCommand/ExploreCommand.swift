@@ -32,11 +32,9 @@ struct ExploreCommand: ParsableCommand {
   @Option(
     help: "The seed of the client programs and random schedules. Default: the scenario's seed.")
   var seed: UInt64?
-  @Option(help: "Output format. json prints one line for each variant.")
-  var format = OutputFormat.text
+  @OptionGroup var output: ReportOptions
   @Option(help: "Run only this variant.") var variant: String?
-  @Option(name: .customLong("set"), help: "Override a scenario key: path=value. May be repeated.")
-  var settings: [String] = []
+  @OptionGroup var overrides: OverrideOptions
   @Option(
     help: "The guarantee to check. Default: those that are expected or promised."
   )
@@ -108,7 +106,7 @@ struct ExploreCommand: ParsableCommand {
   func run() throws {
     var outputs = OutputPaths(reading: [scenario])
     try outputs.tryFiles(["--svg": svg])
-    let all = try ScenarioInput.load(scenario, settings, variant: variant)
+    let all = try ScenarioInput.load(scenario, overrides.settings, variant: variant)
     Terminal.catchInterrupt()
     var outcomes: [Validity] = []
     var drawing: ScheduleDiagram?
@@ -134,7 +132,7 @@ struct ExploreCommand: ParsableCommand {
 
   /// What decides on the programs and their steps.
   private func replay(of variant: String?) -> String {
-    var words = ReplayLine.flags(settings, variant: variant)
+    var words = ReplayLine.flags(overrides.settings, variant: variant)
     if let seed { words += ["--seed", "\(seed)"] }
     if let check { words += ["--check", check] }
     if clients != 2 { words += ["--clients", "\(clients)"] }
@@ -150,9 +148,8 @@ struct ExploreCommand: ParsableCommand {
         Terminal.isInterrupted
       }
       let (seconds, replay) = (Sweep.wallClock() - start, replay(of: design.variant))
-      switch format {
-      case .text: Terminal.tell(survey.text(seconds: seconds, replay: replay))
-      case .json: Terminal.out(survey.json(seconds: seconds, replay: replay).line + "\n")
+      output.print(json: survey.json(seconds: seconds, replay: replay).line) {
+        $0.highlighted(survey.text(seconds: seconds, replay: replay))
       }
       return survey
     } catch {

@@ -58,7 +58,7 @@ struct InitCommand: ParsableCommand {
       switch (fromSchema, template) {
       case (let schema?, _):
         (
-          try LogOptions.reading { try proposal(for: schema, name: title, at: path, progress: $0) },
+          try proposal(for: schema, name: title, at: path),
           ReplayLine.text(log.log == nil || replay ? "run" : "decide", path, [])
         )
       case (nil, .starter):
@@ -76,71 +76,5 @@ struct InitCommand: ParsableCommand {
     }
     try WholeFile.write(text, to: path)
     Terminal.out("Wrote \(path). Next:\n  \(next)\n")
-  }
-
-  private func proposal(
-    for file: String, name: String, at path: String, progress: (String, Double) -> Void
-  ) throws -> String {
-    let schema: AuditSchema = try AuditSchema(
-      SchemaSource(paths: [file]), reading: log.log == nil ? .detected : .postgreSQL)
-    let schemaPath: String? =
-      schema.source.isOneFile && ScenarioInput.isFile(file)
-      ? Self.relativePath(of: file, from: path) : nil
-    if let omission = schema.omissions.first(where: \.affectsBehavior) {
-      let place: (path: String, line: Int) = schema.source.position(ofLine: omission.line)
-      Terminal.error(
-        "warning: parts of the schema are left out, such as at \(place.path):\(place.line): \(omission.reason)"
-      )
-    }
-    guard let logPath = log.log else {
-      do {
-        return try ProposedScenario(schema).draft.text(name: name, schemaPath: schemaPath)
-      } catch {
-        throw schema.source.error(error)
-      }
-    }
-    let workload: LoggedWorkload = try LoggedWorkload(
-      schema, log: logPath, data: log.data, redacts: log.redact, progress: progress)
-    for note in workload.coverage.notes { Terminal.error("warning: \(note)") }
-    for gap in workload.damages { Terminal.error("warning: \(logPath):\(gap.line): \(gap.text)") }
-    for problem in workload.coverage.problems {
-      Terminal.error(
-        "warning: \(logPath):\(problem.line): left out, with \(problem.count - 1) more like it: \(problem.reason)"
-      )
-    }
-    let dataPath: String? = log.data.map { Self.relativePath(of: $0, from: path) }
-    guard !replay else {
-      return workload.script(name: name, schemaPath: schemaPath, dataPath: dataPath)
-    }
-    let rowsFile: URL = URL(fileURLWithPath: path).deletingLastPathComponent()
-      .appendingPathComponent(name + "-rows.sql")
-    let (draft, rows, marked): (ScenarioDraft, String?, Int) = workload.draft(
-      dataPath: dataPath, rowsPath: rowsFile.lastPathComponent)
-    if let rows {
-      guard !FileManager.default.fileExists(atPath: rowsFile.path) else {
-        throw ValidationError("\(rowsFile.relativePath) already exists. Choose another file name")
-      }
-      try WholeFile.write(rows, to: rowsFile.path)
-      Terminal.out("Wrote \(rowsFile.lastPathComponent), with the rows that the log has created.\n")
-    }
-    if marked > 0 {
-      Terminal.error(
-        "warning: review the statements that are marked CHECK (\(marked)). The log does not explain a value in them"
-      )
-    }
-    return draft.text(name: name, schemaPath: schemaPath)
-  }
-
-  /// The path of a file as seen from the folder of a scenario.
-  private static func relativePath(of file: String, from scenario: String) -> String {
-    func folder(_ path: String) -> [String] {
-      URL(fileURLWithPath: path).deletingLastPathComponent().resolvingSymlinksInPath()
-        .pathComponents
-    }
-    let (target, origin): ([String], [String]) = (folder(file), folder(scenario))
-    let shared: Int = zip(target, origin).prefix { $0 == $1 }.count
-    let up: [String] = Array(repeating: "..", count: origin.count - shared)
-    return (up + target.dropFirst(shared) + [URL(fileURLWithPath: file).lastPathComponent])
-      .joined(separator: "/")
   }
 }

@@ -27,7 +27,7 @@ struct MergeCommand: ParsableCommand {
   var parts: [String]
   @Option(name: .shortAndLong, help: "The merged file. Runs that it already has are retained.")
   var out: String
-  @Option(help: "Format of the summary.") var format = OutputFormat.text
+  @OptionGroup var output: ReportOptions
 
   func run() throws {
     var outputs = OutputPaths(reading: parts)
@@ -55,7 +55,7 @@ struct MergeCommand: ParsableCommand {
       if isNew { try? FileManager.default.removeItem(atPath: out) }
       throw error
     }
-    try ResultsCommand.show(all, as: format)
+    try ResultsCommand.show(all, as: output.format, color: output.colors.color)
   }
 
   /// Opens a part. Returns nil for the empty file of a shard that was killed before it stored anything.

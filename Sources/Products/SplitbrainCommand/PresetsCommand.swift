@@ -19,18 +19,16 @@ struct PresetsCommand: ParsableCommand {
       Exit status: 0 if every preset behaved as its file expects.
       """)
 
-  enum Format: String, ExpressibleByArgument, CaseIterable { case text, markdown, json }
-
   @Argument(help: "Preset names, such as mongodb-w1. Default: all.")
   var presets: [String] = []
   @OptionGroup var options: SeedOptions
   @Option(help: "Run only this variant: within or beyond.") var variant: String?
-  @Option(help: "Output format.") var format = Format.text
+  @OptionGroup var output: ReportOptions
   @Option(help: "Folder of presets. Default: the built-in presets.", completion: .directory)
   var directory: String?
 
   func validate() throws {
-    if variant != nil, format == .markdown {
+    if variant != nil, output.format == .markdown {
       throw ValidationError("--format markdown compares both variants, so remove --variant")
     }
   }
@@ -44,11 +42,7 @@ struct PresetsCommand: ParsableCommand {
       $0.preset == nil ? nil : $0.name
     }
     try sweep.run(into: PresetTable()) { table in
-      switch format {
-      case .text: Terminal.tell(table.text)
-      case .markdown: Terminal.out(table.markdown)
-      case .json: Terminal.out(table.json.text + "\n")
-      }
+      output.print(json: table.json.text, markdown: table.markdown) { $0.highlighted(table.text) }
     }
   }
 }

@@ -25,7 +25,7 @@ struct ResultsCommand: ParsableCommand {
     String?
   @Option(help: "Run an SQL SELECT over the runs, checks and events.") var sql: String?
   @Option(help: "Output format. With --sql, json prints one object per line. csv needs --sql.")
-  var format = QueryTable.Format.text
+  var format: Format = .text
   @Option(
     help: "Write a self-contained HTML report with charts to this file.",
     completion: .file(extensions: ["html"]))
@@ -40,10 +40,15 @@ struct ResultsCommand: ParsableCommand {
   var missing: Int?
   @OptionGroup var colors: ColorOptions
 
+  enum Format: String, ExpressibleByArgument, CaseIterable { case text, csv, json, markdown }
+
   func validate() throws {
     if file == nil, !schema { throw ValidationError("Give a results file, or --schema") }
     if let missing, missing < 1 { throw ValidationError("--missing must be at least 1") }
     if format == .csv, sql == nil { throw ValidationError("--format csv requires --sql") }
+    if format == .markdown, sql != nil {
+      throw ValidationError("--format markdown cannot be combined with --sql")
+    }
     if format != .text, schema || scenario || replay != nil || missing != nil {
       throw ValidationError("--format applies only to the summary and to --sql")
     }
@@ -71,7 +76,8 @@ struct ResultsCommand: ParsableCommand {
       return Terminal.out(parts.isEmpty ? "" : parts.joined(separator: ",") + "\n")
     }
     if let sql {
-      var table = QueryTable(format) { [format] (text: String) in
+      var table = QueryTable(QueryTable.Format(rawValue: format.rawValue) ?? .text) {
+        [format] (text: String) in
         if format == .csv { Terminal.document(text) } else { Terminal.out(text) }
       }
       do {
@@ -83,7 +89,8 @@ struct ResultsCommand: ParsableCommand {
     }
     if let html { try writePage(of: results, to: html) }
     try ResultsCommand.show(
-      results, as: format == .json ? .json : .text, since: try since.map(ResultsInput.open),
+      results, as: ReportFormat(rawValue: format.rawValue) ?? .text,
+      since: try since.map(ResultsInput.open),
       color: colors.color)
   }
 
@@ -116,8 +123,8 @@ struct ResultsCommand: ParsableCommand {
 
   /// Prints what all runs came to, and throws its status.
   static func show(
-    _ file: ResultsFile, as format: OutputFormat, since before: ResultsFile? = nil,
-    color: ColorChoice = .auto
+    _ file: ResultsFile, as format: ReportFormat, since before: ResultsFile? = nil,
+    color: ColorChoice
   )
     throws
   {
@@ -125,18 +132,12 @@ struct ResultsCommand: ParsableCommand {
     file.replayPath = swept.path
     let (report, text) = try ResultsInput.carryOut(on: file.path) {
       let report = try ResultsReport(file, since: before)
-      return (report, try format == .json ? report.json().text + "\n" : report.text())
+      return (report, try format == .json ? report.json().text : report.text())
     }
-    if format == .json {
-      Terminal.out(text)
-    } else {
-      Terminal.tell(text, color, highlighting: report.highlights)
-    }
+    format.print(color, json: text) { $0.highlighted(text, report.highlights) }
     for change in swept.changes { Terminal.error("warning: \(change)") }
     for complaint in report.complaints { Terminal.error(complaint) }
     if !report.complaints.isEmpty { throw Status.ourBug }
     if report.verdict != .holds { throw Status.of(report.verdict) }
   }
 }
-
-extension QueryTable.Format: ExpressibleByArgument {}

@@ -51,12 +51,7 @@ struct RunCommand: ParsableCommand {
       and seed if there are several.
       """)
   var keepDatabases: String?
-  @Option(
-    name: .customLong("set"),
-    help:
-      "Override a scenario key: path=value, or @results.db:SEED for the settings of a swept run. May be repeated."
-  )
-  var settings: [String] = []
+  @OptionGroup var overrides: OverrideOptions
   @Option(help: "Run only this variant.") var variant: String?
   @Flag(help: "Run in two processes and compare every event and message.")
   var verifyDeterminism = false
@@ -128,7 +123,7 @@ struct RunCommand: ParsableCommand {
   private func replay(_ variant: String?) -> String {
     ReplayLine.text(
       scenario,
-      settings.flatMap { ["--set", $0] } + (variant.map { ["--variant", $0] } ?? [])
+      overrides.settings.flatMap { ["--set", $0] } + (variant.map { ["--variant", $0] } ?? [])
         + (blackBox ? ["--black-box"] : []))
   }
 
@@ -136,7 +131,7 @@ struct RunCommand: ParsableCommand {
     var outputs = OutputPaths(reading: [scenario])
     try outputs.tryFolders(["--out": out, "--keep-databases": keepDatabases])
     try outputs.tryFiles(files.named)
-    let all = try ScenarioInput.load(scenario, settings, variant: variant) {
+    let all = try ScenarioInput.load(scenario, overrides.settings, variant: variant) {
       try Repository.write($0.annotations, to: files.sarif)
     }
     let scenarios = try ScenarioInput.only(variant, of: all)
@@ -155,7 +150,8 @@ struct RunCommand: ParsableCommand {
     let first = seed ?? scenarios[0].seed
     if verifyDeterminism {
       try Determinism.verify(
-        scenarios, file: scenario, settings, seed: first, messages: messages ?? 100_000, options)
+        scenarios, file: scenario, overrides.settings, seed: first, messages: messages ?? 100_000,
+        options)
       return
     }
     let jobList = (0..<UInt64(seeds ?? 1)).flatMap { offset in
@@ -165,7 +161,7 @@ struct RunCommand: ParsableCommand {
       return try Determinism.printDigests(of: jobList, options, threads: worlds.cores.threads)
     }
     let source = Provenance(
-      file: scenario, isFile: ScenarioInput.isFile(scenario), settings: settings,
+      file: scenario, isFile: ScenarioInput.isFile(scenario), settings: overrides.settings,
       scenarios, seed: first, seeds: seeds ?? 1, replayOf: { replay($0) })
     try carryOut(jobList, options, folders, source)
   }

@@ -30,8 +30,7 @@ struct RunbookCommand: ParsableCommand {
   @Option(help: "Number of seeds.") var seeds = 20
   @Option(help: "The variant to use. Default: the first that has a runbook.")
   var variant: String?
-  @Option(name: .customLong("set"), help: "Override a scenario key: path=value. May be repeated.")
-  var settings: [String] = []
+  @OptionGroup var overrides: OverrideOptions
   @Option(help: "Write the runbook to this file instead of stdout.") var out: String?
   @Option(help: "Output format. text is the Markdown document, and json has its measurements.")
   var format = Format.text
@@ -42,11 +41,11 @@ struct RunbookCommand: ParsableCommand {
   }
 
   func run() throws {
-    let all = try ScenarioInput.load(scenario, settings, variant: variant)
+    let all = try ScenarioInput.load(scenario, overrides.settings, variant: variant)
     let candidates = try ScenarioInput.only(variant, of: all)
     guard let chosen = candidates.first(where: { $0.runbook != nil }),
       var document = RunbookDocument(
-        chosen, file: scenario, settings: settings, store: worlds.chosenStore,
+        chosen, file: scenario, settings: overrides.settings, store: worlds.chosenStore,
         version: ToolVersion.text)
     else {
       Terminal.error(RunbookDocument.absence(candidates[0], file: scenario))

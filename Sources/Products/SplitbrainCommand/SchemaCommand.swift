@@ -18,6 +18,9 @@ struct SchemaCommand: ParsableCommand {
   @Flag(help: "Print the schema of the output of --format json.") var results = false
 
   func run() {
-    Terminal.out(results ? ResultSchema.text : ScenarioSchema(ScenarioInput.catalog).text)
+    Terminal.out(
+      results
+        ? ResultSchema.text(adding: AuditCommand.resultKinds)
+        : ScenarioSchema(ScenarioInput.catalog).text)
   }
 }

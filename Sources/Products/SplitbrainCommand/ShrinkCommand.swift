@@ -27,6 +27,7 @@ struct ShrinkCommand: ParsableCommand {
     completion: .file(extensions: ["yaml", "yml"]))
   var scenario: String
   @OptionGroup var broken: BrokenRunOptions
+  @Option(help: "Output format.") var format: OutputFormat = .text
   @Option(help: "Maximum number of runs.") var runs = 10_000
   @Option(help: "Write the scenario to this file instead of stdout.") var out: String?
   @Flag(help: "Also remove and change the strategy's options.") var simplifyStrategy = false
@@ -56,7 +57,7 @@ struct ShrinkCommand: ParsableCommand {
     let summary = report.summary(
       limit: Terminal.isInterrupted ? "interrupted" : "reached --runs \(runs)")
     if let out { try WholeFile.write(report.document, to: out, backup: .always) }
-    if broken.format == .json {
+    if format == .json {
       Terminal.out(report.json.text + "\n")
     } else if out != nil {
       Terminal.tell(summary + "\n")

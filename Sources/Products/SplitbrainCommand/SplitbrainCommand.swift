@@ -18,23 +18,13 @@ public struct SplitbrainCommand: ParsableCommand {
       guarantees and measures availability, RTO, RPO, latency and cost. The same scenario and seed \
       always produce the same run.
 
+      `audit` tests your schema, transactions and migrations. The program splitbrain-live runs a \
+      scenario, or your own tests, on real PostgreSQL or etcd servers.
+
       Examples:
         splitbrain run quickstart
         splitbrain init decision.yaml --template decision
         splitbrain decide decision.yaml --html decision.html
-
-      Exit status:
-        0    All guarantees and expectations hold
-        1    A guarantee or expectation is violated
-        2    Inconclusive
-        64   Invalid command line
-        65   Invalid scenario, history or results file
-        70   A bug in Splitbrain or in a strategy
-        73   An output file cannot be created
-        74   A write to a file, stdout or stderr failed
-        129  Stopped by SIGHUP
-        130  Stopped by Ctrl-C (SIGINT)
-        143  Stopped by SIGTERM
       """,
     version: ToolVersion.text,
     groupedSubcommands: [
@@ -61,6 +51,22 @@ public struct SplitbrainCommand: ParsableCommand {
         subcommands: [ResultsCommand.self, MergeCommand.self, ServeCommand.self]),
       CommandGroup(name: "Scenario file", subcommands: [ValidateCommand.self, SchemaCommand.self]),
     ])
+
+  /// The help prints these after the commands.
+  private static let exitStatuses: String = """
+    Exit status:
+      0    All guarantees and expectations hold
+      1    A guarantee or expectation is violated
+      2    Inconclusive
+      64   Invalid command line
+      65   Invalid scenario, history or results file
+      70   A bug in Splitbrain or in a strategy
+      73   An output file cannot be created
+      74   A write to a file, stdout or stderr failed
+      129  Stopped by SIGHUP
+      130  Stopped by Ctrl-C (SIGINT)
+      143  Stopped by SIGTERM
+    """
 
   public init() {}
 
@@ -140,7 +146,9 @@ public struct SplitbrainCommand: ParsableCommand {
     }
     // What the parser of arguments says: help that was asked for, or what is wrong with them.
     switch exitCode(for: error) {
-    case .success: Terminal.out(fullMessage(for: error) + "\n")
+    case .success:
+      let message = fullMessage(for: error)
+      Terminal.out(message + (message == helpMessage() ? "\n\n" + exitStatuses : "") + "\n")
     case .validationFailure:
       Terminal.error(fullMessage(for: error))
       exit(withError: Status.badUsage)

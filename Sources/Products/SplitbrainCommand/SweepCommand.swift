@@ -53,11 +53,9 @@ struct SweepCommand: ParsableCommand {
       """)
   var guided = false
   @Option(help: "Run only this variant.") var variant: String?
-  @Option(name: .customLong("set"), help: "Override a scenario key: path=value. May be repeated.")
-  var settings: [String] = []
-  @Option(help: "Format of the summary.") var format = OutputFormat.text
+  @OptionGroup var overrides: OverrideOptions
+  @OptionGroup var output: ReportOptions
   @OptionGroup var worlds: WorldOptions
-  @OptionGroup var colors: ColorOptions
 
   func validate() throws {
     try SeedOptions.validate(seeds ?? 1)
@@ -77,7 +75,7 @@ struct SweepCommand: ParsableCommand {
     var outputs = OutputPaths(reading: [scenario])
     try outputs.tryFiles(["--out": out])
     let scenarios = try ScenarioInput.only(
-      variant, of: ScenarioInput.load(scenario, settings, variant: variant))
+      variant, of: ScenarioInput.load(scenario, overrides.settings, variant: variant))
     for scenario in scenarios {
       for warning in scenario.warnings { Terminal.error("\(scenario.title): \(warning)") }
     }
@@ -90,8 +88,10 @@ struct SweepCommand: ParsableCommand {
       return (file, try Campaign(scenarios, into: file, part: part ?? .whole))
     }
     try carryOut(campaign, file)
-    guard let part else { return try ResultsCommand.show(file, as: format, color: colors.color) }
-    if format == .json {
+    guard let part else {
+      return try ResultsCommand.show(file, as: output.format, color: output.colors.color)
+    }
+    if output.format == .json {
       let json = ResultsReport.json(of: part, in: file, seedsRun: campaign.seedsLeft)
       return Terminal.out(json.text + "\n")
     }
@@ -119,7 +119,7 @@ struct SweepCommand: ParsableCommand {
       try Runner.run($0, seed: $0.seed, options, wallClock: Sweep.wallClock).run.digest
     }
     let plan = SweepPlan(
-      scenarios, file: scenario, settings: settings,
+      scenarios, file: scenario, settings: overrides.settings,
       search: guided ? .guided : swarm ? .swarm : .plain, tool: ToolVersion.text,
       sample: digests.joined(separator: "\n"), firstSeed: first, seeds: seeds)
     guard let old else { return try ResultsFile(creating: out, plan) }

@@ -28,7 +28,9 @@ struct SweptScenario {
       path = plan.file
     }
     for (file, text) in plan.files.sorted(by: <)
-    where ScenarioInput.isFile(file) && (try? SQLFile.read(file)) != text {
+    where ScenarioInput.isFile(file)
+      && ScenarioInput.catalog.tableWorkload.map({ $0.text(ofFile: file) != text }) == true
+    {
       changes.append(
         "\(file) has changed since the sweep. To replay a run, first restore the swept version, which this prints:\n  "
           + ReplayLine.text(

@@ -33,29 +33,6 @@ enum Status {
   }
 }
 
-enum OutputFormat: String, ExpressibleByArgument, CaseIterable {
-  case text, json
-}
-
-/// When what people read has colours.
-enum ColorChoice: String, ExpressibleByArgument, CaseIterable {
-  case auto, always, never
-
-  var isWanted: Bool {
-    switch self {
-    case .auto:
-      isatty(STDOUT_FILENO) == 1 && ProcessInfo.processInfo.environment["NO_COLOR"] == nil
-    case .always: true
-    case .never: false
-    }
-  }
-}
-
-struct ColorOptions: ParsableArguments {
-  @Option(help: "When to use color. auto uses it on a terminal, unless NO_COLOR is set.")
-  var color: ColorChoice = .auto
-}
-
 extension HistoryFormat: ExpressibleByArgument {
   /// The names of the formats that can be written. `check` detects the format of its input.
   public static var allValueStrings: [String] { written.map(\.rawValue) }

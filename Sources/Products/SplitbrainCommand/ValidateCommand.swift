@@ -19,8 +19,7 @@ struct ValidateCommand: ParsableCommand {
     help: "A scenario file, or the name of a built-in scenario.",
     completion: .file(extensions: ["yaml", "yml"]))
   var scenario: String
-  @Option(name: .customLong("set"), help: "Override a scenario key: path=value. May be repeated.")
-  var settings: [String] = []
+  @OptionGroup var overrides: OverrideOptions
   @Option(help: "Apply --set to this variant only, and print only its warnings.")
   var variant: String?
   @Option(help: "Output format.") var format = OutputFormat.text
@@ -32,7 +31,7 @@ struct ValidateCommand: ParsableCommand {
   func run() throws {
     var outputs = OutputPaths(reading: [scenario])
     try outputs.tryFiles(["--sarif": sarif])
-    let all = try ScenarioInput.load(scenario, settings, variant: variant) {
+    let all = try ScenarioInput.load(scenario, overrides.settings, variant: variant) {
       try Repository.write($0.annotations, to: sarif)
       if format == .json { printJSON([], errors: $0.annotations) }
     }

@@ -28,7 +28,7 @@ struct WhyCommand: ParsableCommand {
   var seeds = 20
   @Option(help: "Number of forks at each point in time.") var futures = 50
   @OptionGroup var cores: CoreOptions
-  @OptionGroup var colors: ColorOptions
+  @OptionGroup var output: ReportOptions
 
   func validate() throws {
     if seeds < 1 || futures < 1 {
@@ -51,10 +51,8 @@ struct WhyCommand: ParsableCommand {
     progress.end()
     try Terminal.endIfInterrupted(after: finished, of: most)
     let replay = broken.replay(of: scenario, variant: cause.run.variant, seed: cause.run.seed)
-    switch broken.format {
-    case .text:
-      Terminal.tell(cause.text(replay: replay), colors.color, highlighting: Cause.highlights)
-    case .json: Terminal.out(cause.json(replay: replay).text + "\n")
+    output.print(json: cause.json(replay: replay).text) {
+      $0.highlighted(cause.text(replay: replay), Cause.highlights)
     }
   }
 }

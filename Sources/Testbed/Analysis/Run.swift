@@ -67,7 +67,7 @@ public struct Run: Sendable {
   /// The metrics of a run.
   public let measures: Measures
   /// Discarded changes, stopped links and the outcomes of transactions; nil unless the workload is SQL.
-  package let sql: SQLFindings?
+  package let sql: (any SQLFindings)?
   /// The injected faults and their effects.
   public let faults: [FaultReport]
   /// The time of the first operation. Times in `history` and `roles` count from boot, and reports count from this

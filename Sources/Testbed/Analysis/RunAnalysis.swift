@@ -42,13 +42,15 @@ extension Run {
       : ToldVersions.objection(
         recording.clients.history, scenario.workload.workload.facts, options.budget)
     if noOrder != nil { recording.clients.forgetVersions() }
-    let sql = SQLEvidence(recording, of: scenario)
+    let workload =
+      (scenario.workload.workload as? any AnalyzedWorkload)?.analysis(of: recording, scenario)
+      ?? HistoryOnlyAnalysis()
     lazy var registers = RegisterChecks(recording, of: scenario, options)
-    var measures = try Measures(recording, of: scenario, sql: sql) { registers }
+    var measures = try Measures(recording, of: scenario, workload) { registers }
     measures.add(scenario.catalog.figures, of: recording.clients.history)
     let judge = Judge(
       scenario: scenario, options: options, recording: recording, measures: measures,
-      registers: registers, noOrder: noOrder, sql: try sql.map { try SQLChecks($0, recording) })
+      registers: registers, noOrder: noOrder, workload: workload)
     var defects: [String] = []
     let checks = try judge.checks(&defects)
     self.init(
@@ -61,7 +63,7 @@ extension Run {
         $0.applies(under: scenario.cell?.failure?.kind)
       },
       measures: measures,
-      sql: sql.map { SQLFindings($0, recording.clients) }, faults: recording.faults,
+      sql: workload.findings, faults: recording.faults,
       start: recording.load.lowerBound, loadEnded: recording.load.upperBound,
       roles: recording.roles, marks: simulation?.marks ?? [:],
       simulated: simulation?.duration ?? .zero, events: simulation?.events ?? 0,
@@ -84,7 +86,6 @@ extension RegisterChecks {
     self.init(
       recording.clients.history, workload.facts, options.budget,
       checking: Set(wanted.map(\.rawValue)),
-      stalenessWithin: recording.load.lowerBound.nanoseconds..<recording.load.upperBound.nanoseconds
-    )
+      stalenessWithin: recording.loadSpan)
   }
 }

@@ -1,7 +1,6 @@
 // What clients asked and heard: the history, and beside each of its rows what only the testbed knows.
 
 import Histories
-import Relational
 import Simulation
 import Workloads
 
@@ -94,22 +93,22 @@ package struct ClientRecord: Sendable {
   /// What its keys are called.
   package mutating func name(keys: [String]) { history.keyNames = keys }
 
-  /// Replaces each SQL call with the reads and writes of its rows.
-  package mutating func resolve(_ sql: SQLRecord) {
+  /// Replaces each call with the reads and writes of its rows.
+  package mutating func resolve(_ record: some CallRecord) {
     // Every write has read the version that it replaces, which orders the versions of each row.
     history.forgetVersions()
-    history.keyNames = (0..<Key(sql.rows.count)).map(sql.rows.name) + sql.transactions.map(\.name)
-    for row in sql.calls.indices {
+    history.keyNames = record.keyNames
+    for row in record.calls.indices {
       let completion = history.completions[row]
       let (value, extra) = history.store(
-        steps: sql.steps(of: row, isAcknowledged: completion == .ok))
+        steps: record.steps(of: row, isAcknowledged: completion == .ok))
       history.complete(
         row, completion, at: history.returns[row], shape: .steps, value: value, extra: extra,
         version: nil)
     }
     for place in writes.indices {
       guard case .write(_, let call) = writes[place].operation else { continue }
-      let rows = sql.execution(of: writes[place].row)?.writes ?? []
+      let rows = record.execution(of: writes[place].row)?.writes ?? []
       writes[place].call = call
       writes[place].operation = .transaction(rows.map { .write($0.key, $0.value) })
     }

@@ -46,8 +46,8 @@ package struct Recording: Sendable {
   package var promotedPrimary: Region.ID?
   /// Why the run did not quiesce; empty if it did.
   package var unfinished: [String] = []
-  /// What the calls of a SQL workload did.
-  package var sql: SQLRecord?
+  /// Nil unless the workload has its own engine, as SQL has.
+  package var callRecord: (any CallRecord)?
   /// What only a simulator can know; nil for a run on a real system.
   package var simulation: SimulationDetails?
 
@@ -61,5 +61,26 @@ package struct Recording: Sendable {
     recording.simulation = nil
     recording.clients.forgetVersions()
     return recording
+  }
+}
+
+extension Recording {
+  /// The links between members whose slots are invalidated at the end.
+  package var invalidatedLinks: [ReplicationLink] {
+    let statuses: [LinkStatus?] = simulation?.linkStatuses ?? []
+    return statuses.indices.flatMap { from in
+      statuses.indices.filter {
+        statuses[from]?.slots[$0] == .invalidated && statuses[$0]?.isMember == true
+      }
+      .map { ReplicationLink(from: Region.ID(from), to: Region.ID($0)) }
+    }
+  }
+
+  /// The members that have lost their disk, and have had no copy since.
+  package var regionsWithoutData: [Region.ID] {
+    (simulation?.linkStatuses ?? []).enumerated().filter {
+      $1?.lacksData == true && $1?.isMember == true
+    }
+    .map { Region.ID($0.offset) }
   }
 }

@@ -162,7 +162,7 @@ package final class StallSearch {
   private func forEachTrial(of row: Int, ofRefusalsOnly: Bool, _ body: (Group, Trial) -> Void) {
     let client = Int(recording.clients.askers[row])
     guard client < recording.clients.homes.count else { return }
-    let (history, call) = (recording.clients.history, recording.sql?.calls[row])
+    let (history, call) = (recording.clients.history, recording.callRecord?.calls[row])
     let isRead = call?.isReadOnly ?? history.isReadOnly(row)
     func add(_ subject: Group.Subject, succeeded: Bool) {
       body(
@@ -179,8 +179,8 @@ package final class StallSearch {
     if ofRefusalsOnly { return }
     add(.service(nil), succeeded: isServed)
     guard !isRead else { return }
-    if let sql = recording.sql {
-      for write in sql.execution(of: row)?.writes ?? [] {
+    if let record = recording.callRecord {
+      for write in record.execution(of: row)?.writes ?? [] {
         add(.service(write.key), succeeded: isServed)
       }
     } else if history.shapes[row] == .steps {

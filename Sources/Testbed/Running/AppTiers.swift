@@ -1,5 +1,5 @@
 // The app tiers of a run: between the world, which offers them what arrives, and the state machines that
-// decide who gets in (Sources/Traffic/AppTier.swift). What clients, operators and health checkers ask is a
+// decide who gets in (Sources/Testbed/Traffic/AppTier.swift). What clients, operators and health checkers ask is a
 // tier's work; the starting state and the final reads, which are the testbed's own, pass by it.
 
 import Histories

@@ -2,9 +2,9 @@
 
 import Histories
 import Recordings
-import Relational
 import ScenarioFile
 import Simulation
+import Workloads
 
 /// The clients of one run on a real system. The host calls it from one thread.
 package final class HostedClients {
@@ -67,17 +67,19 @@ package final class HostedClients {
 
   /// The clients' part of the recording.
   ///
-  /// - Parameter sql: Returns what the calls of a SQL workload did.
-  package func recording(load: Range<Instant>, sql: (SQLWorkload) throws -> SQLRecord?) rethrows
+  /// - Parameter callRecord: Returns what the calls of a workload did, if it makes any.
+  package func recording(
+    load: Range<Instant>, callRecord: (any Workload) throws -> (any CallRecord)?
+  ) rethrows
     -> Recording
   {
     var record = driver.clients.record
     record.name(keys: driver.load.workload.keyNames)
     record.unreadableKeys = driver.finalReads.unreadableKeys
-    let calls = try (driver.load.workload as? SQLWorkload).flatMap(sql)
+    let calls = try callRecord(driver.load.workload)
     if let calls { record.resolve(calls) }
     var recording = Recording(seed: seed, clients: record, load: load)
-    recording.sql = calls
+    recording.callRecord = calls
     recording.emulatesUpdates = driver.load.emulatesUpdates
     recording.retries = driver.clients.retries
     return recording

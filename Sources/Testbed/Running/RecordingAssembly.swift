@@ -2,7 +2,6 @@
 
 import Histories
 import Recordings
-import Relational
 import ScenarioFile
 import Simulation
 import Storage
@@ -11,12 +10,10 @@ extension RunExecution {
   /// The clients' part of the recording. Call it once.
   func clientRecording() -> Recording {
     clients.record.name(keys: driver.load.keyNames)
-    let calls = sql.flatMap { run in
-      (driver.load.workload as? SQLWorkload).map { SQLRecord(run, $0) }
-    }
+    let calls = engines?.record(driver.load.workload)
     if let calls { clients.record.resolve(calls) }
     var recording = Recording(seed: seed, clients: clients.record, load: start..<end)
-    recording.sql = calls
+    recording.callRecord = calls
     return recording
   }
 

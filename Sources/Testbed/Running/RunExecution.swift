@@ -3,7 +3,6 @@
 
 import Histories
 import Recordings
-import Relational
 import ScenarioFile
 import Simulation
 import Storage
@@ -30,8 +29,7 @@ struct RunExecution: ~Copyable {
   let strategy: any Strategy
   let schema: Schema
   let stores: [any DurableStore]
-  /// Nil unless the workload is SQL.
-  let sql: SQLRun?
+  let engines: WorkloadEngines?
   let driver: RunDriver
   let tiers: AppTiers?
   var world: World
@@ -74,17 +72,9 @@ struct RunExecution: ~Copyable {
     if let observe = options.observeStore {
       for (region, store) in zip(topology.regions, stores) { observe(region, store) }
     }
-    let sql = scenario.sql.flatMap { workload in
-      let options = (strategy as? any SQLStrategy)?.sqlOptions ?? SQLOptions()
-      return workload.database.map {
-        SQLRun(
-          $0, workload.transactions, options, isolation: workload.isolation,
-          copiesRows: scenario.operatesLinks, schemas: workload.schemas, seed: seed)
-      }
-    }
-    let replicaStores = try zip(stores, topology.ids).map {
-      try sql?.store(over: $0, schema, region: $1, of: topology) ?? $0
-    }
+    engines = try (scenario.workload.workload as? any EngineWorkload)?.startEngines(
+      over: stores, scenario, seed: seed)
+    let replicaStores = engines?.stores ?? stores
     self.purpose = purpose
     self.scenario = scenario
     self.seed = seed
@@ -92,7 +82,6 @@ struct RunExecution: ~Copyable {
     self.strategy = strategy
     self.schema = schema
     self.stores = stores
-    self.sql = sql
     coverage = options.recordsCoverage ? CoverageRecorder() : nil
     driver = RunDriver(scenario, seed: seed)
     tiers = scenario.capacity.map { [clients = driver.clients] in

@@ -1,7 +1,6 @@
 // The entry point of this module: simulates a scenario with one seed and returns its recording.
 
 import Recordings
-import Relational
 import ScenarioFile
 import Simulation
 import Storage
@@ -61,11 +60,11 @@ package struct SimulatedRun: Sendable {
     self.recording = recording
     (trail, described) = (execution.trail, execution.described)
     let turns: [ClientTurn] = execution.driver.load.turns
-    let sql: SQLRecord? = options.recordsTurns ? recording.sql : nil
-    self.turns = turns.enumerated().map { sql?.written($1, row: $0) ?? $1 }
+    let workload = options.recordsTurns ? scenario.workload.workload as? any EngineWorkload : nil
+    self.turns = workload?.script(of: turns, in: recording, isStepped: false) ?? turns
     steppedTurns =
       turns.count > Self.mostSteppedTurns
-      ? [] : turns.enumerated().compactMap { sql?.stepped($1, row: $0) }
+      ? [] : workload?.script(of: turns, in: recording, isStepped: true) ?? []
     coverage = execution.coverage?.coverage(of: recording)
   }
 
@@ -90,8 +89,8 @@ package struct SimulatedRun: Sendable {
     let keys = recording.clients.history.keyNames
     for contents in recording.simulation?.databases ?? [] {
       let path = "\(folder)/\(scenario.topology.name(of: contents.region)).sqlite"
-      if let sql = recording.sql {
-        try FinalTables(sql.rows, registers: sql.registers(of: contents)).export(to: path)
+      if let record = recording.callRecord {
+        try record.export(contents, to: path)
       } else {
         try SQLiteStore(schema, tables: contents.tables, keys: keys).export(to: path)
       }

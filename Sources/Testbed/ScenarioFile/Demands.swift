@@ -3,7 +3,6 @@
 
 import Checking
 import Histories
-import Relational
 import Simulation
 
 /// Whether what is expected and required can be judged.
@@ -74,7 +73,8 @@ struct Demands {
       return checked.contains(.noLostUpdates)
         ? nil : "\(name): workload \(workload.name) has no read-modify-write updates"
     case .isolation:
-      return workload.workload is SQLWorkload ? nil : "\(name) needs a workload with kind: sql"
+      return workload.workload is any TableWorkload
+        ? nil : "\(name) needs a workload with kind: sql"
     case .links:
       return strategy.strategy is any LinkedStrategy ? nil : "\(name) \(Scenario.needsLinks)"
     case .cost: return hasCost ? nil : "\(name) needs a cost model; add cost:"

@@ -3,6 +3,7 @@
 // preset's own.
 
 import Simulation
+import Support
 
 /// A scenario of a managed database, as text.
 package struct EmbeddedPreset: Sendable {

@@ -165,7 +165,7 @@ package struct Invariant: Sendable, Hashable {
   package let expect: Rows
   package let mark: Mark
 
-  init(name: String, sql: String, mark: Mark) {
+  package init(name: String, sql: String, mark: Mark) {
     (self.name, self.sql, expect, self.mark) = (name, sql, .none, mark)
   }
 

@@ -1,7 +1,7 @@
 // Checks a scenario's commands on replication links against its strategy and its schema.
 
-import Relational
 import Simulation
+import Support
 import Traffic
 
 extension Scenario {
@@ -34,17 +34,17 @@ extension Scenario {
     }
     for (order, mark) in linkOrders {
       guard let table = order.table else { continue }
-      guard let sql else {
+      guard let tableWorkload else {
         return problems.report(mark, "resync: needs a workload with kind: sql; use subscribe")
       }
-      if let tables = sql.database?.tables, tables.table(named: table) == nil {
+      if let tables = tableWorkload.tableVersions.first, tables.table(named: table) == nil {
         problems.report(mark, "table: " + unknownName(table, "table", among: tables.map(\.name)))
       } else if let options = (strategy.strategy as? any SQLStrategy)?.sqlOptions,
         options.refusesKeylessUpdates,
-        let tables = sql.database?.tables, let index = tables.table(named: table),
+        let tables = tableWorkload.tableVersions.first, let index = tables.table(named: table),
         !tables[index].isAbsent,
         !options.identifiesRows(of: tables[index]),
-        LinkCommands(.postgreSQL, topology, sql).table(named: table)?.isReferenced == true
+        LinkCommands(.postgreSQL, topology, tableWorkload).table(named: table)?.isReferenced == true
       {
         problems.report(
           mark,

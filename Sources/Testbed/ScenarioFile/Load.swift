@@ -34,7 +34,7 @@ package struct Load: Sendable {
   let sampleFactor: Int?
 
   /// The options that say when clients ask, as a script does.
-  static let pace = ["think", "rate", "operations"]
+  package static let pace = ["think", "rate", "operations"]
 
   /// Whether a client's requests may go to some other region than its own.
   package var roams: Bool { roam != .never || retries?.goesOn ?? false }

@@ -3,6 +3,7 @@
 // the great circle's. Without the section clients live beside the regions, as many beside each.
 
 import Simulation
+import Support
 import Traffic
 
 /// Where clients live, and how many.

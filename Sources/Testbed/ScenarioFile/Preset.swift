@@ -1,8 +1,6 @@
 // The `preset` section of a scenario that models a managed database: the vendor's claim, its sources, the limits of the model,
 // and how the preset applies to other regions.
 
-import Relational
-import SQLSyntax
 import Simulation
 
 /// What a preset scenario models.
@@ -19,7 +17,7 @@ package struct Preset: Sendable {
   /// The behavior of the product that the model leaves out.
   package let limits: String?
   /// The product's default level for transactions in PostgreSQL's dialect.
-  let isolation: IsolationLevel?
+  package let isolation: IsolationChoice
   /// The numbers of regions that the product allows.
   package let regionCounts: ClosedRange<Int>
   /// Why the product allows no other number.
@@ -59,7 +57,7 @@ package struct Preset: Sendable {
       options.choice(
         "isolation", default: IsolationChoice.serial,
         "the default of workload.isolation with dialect: postgresql"
-      ).level
+      )
     let all = 1...Topology.most
     let least = options.integer(
       "min-regions", in: all, "the fewest regions that the product allows")

@@ -45,13 +45,17 @@ struct StrategyOptions {
 /// A closed form for the response time. It ignores queueing, retries and faults.
 struct ResponseTime {
   private let scenario: Scenario
-  private let options: StrategyOptions
+  private let plan: Coordination?
   private let readShare: Double
   /// For each region, the round trips to all regions in ascending order.
   private var sortedRoundTrips: [[Double]] = []
 
   init(_ scenario: Scenario, _ options: StrategyOptions, readShare: Double) {
-    (self.scenario, self.options, self.readShare) = (scenario, options, readShare)
+    self.scenario = scenario
+    self.readShare = readShare
+    plan = (scenario.strategy.strategy as? any CoordinatingStrategy)?.coordination(
+      in: scenario.topology
+    ) { options[$0] }
     let regions = scenario.topology.ids
     sortedRoundTrips = regions.map { one in regions.map { roundTrip(one, $0) }.sorted() }
   }
@@ -70,45 +74,24 @@ struct ResponseTime {
 
   /// The time that a read and a write wait for other regions. It is zero for a strategy from another package.
   private func coordination(from region: Region.ID) -> (read: Double, write: Double) {
-    let topology = scenario.topology
-    let (majority, all) = (topology.count / 2, topology.count - 1)
-    func word(_ name: String) -> String { options[name]?.text ?? "" }
-    switch scenario.strategy.name {
-    case "async-primary":
-      let primary = topology.region(named: word("primary")) ?? region
-      let forwarding =
-        word("home") == "one"
-        ? roundTrip(region, primary) : roundTrip(from: region, toNearest: 1) / 2
-      let named = ["one": 1, "majority": majority, "all": all]
-      let copies = named[word("acknowledge")] ?? options["acknowledge"]?.integer ?? 0
-      return (
-        word("reads") == "primary" ? forwarding : 0,
-        forwarding + roundTrip(from: primary, toNearest: copies)
-      )
-    case "quorum":
-      func wait(_ name: String) -> Double {
-        let named = ["one": 0, "local-one": 0, "local-quorum": 1, "all": all]
-        let others = named[word(name)] ?? options[name]?.integer.map { $0 - 1 } ?? majority
-        return roundTrip(from: region, toNearest: others)
+    guard let plan else { return (0, 0) }
+    let leaders: [Region.ID] =
+      switch plan.leader {
+      case .local: [region]
+      case .region(let leader): [leader]
+      case .any: scenario.topology.ids
       }
-      return (wait("r"), wait("w"))
-    case "raft", "commit-wait", "certification", "chain":
-      let voters = options["members"]?.elements.count ?? topology.count
-      // Without a preference, any region may lead.
-      let preferred = topology.region(named: word("preferred") + word("leaders"))
-      let leaders = preferred.map { [$0] } ?? Array(topology.ids)
-      func mean(_ time: (Region.ID) -> Double) -> Double {
-        leaders.map(time).reduce(0, +) / Double(leaders.count)
-      }
-      let forwarding = mean { roundTrip(region, $0) }
-      let commit = mean { roundTrip(from: $0, toNearest: voters / 2) }
-      switch word("reads") {
-      case "local", "stale", "clean": return (0, forwarding + commit)
-      case "lease", "leader", "tail": return (forwarding, forwarding + commit)
-      default: return (forwarding + commit, forwarding + commit)
-      }
-    default: return (0, 0)
+    func mean(_ time: (Region.ID) -> Double) -> Double {
+      leaders.map(time).reduce(0, +) / Double(leaders.count)
     }
+    func seconds(_ wait: Coordination.Wait) -> Double {
+      switch wait {
+      case .leader: mean { roundTrip(region, $0) }
+      case .keyHome: roundTrip(from: region, toNearest: 1) / 2
+      case .peers(let count): mean { roundTrip(from: $0, toNearest: count) }
+      }
+    }
+    return (plan.read.map(seconds).reduce(0, +), plan.write.map(seconds).reduce(0, +))
   }
 
   private func roundTrip(_ one: Region.ID, _ other: Region.ID) -> Double {
@@ -136,7 +119,6 @@ extension [OptionField] {
 }
 
 extension Setting {
-  fileprivate var text: String? { if case .scalar(let text, _) = content { text } else { nil } }
-  var integer: Int? { text.flatMap(Quantity.integer) }
+  var integer: Int? { scalarText.flatMap(Quantity.integer) }
   var seconds: Double? { Quantity.duration(self, "", Problems())?.seconds }
 }

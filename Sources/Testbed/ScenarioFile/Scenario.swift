@@ -1,7 +1,6 @@
 // A scenario: everything a run depends on but the program itself. Loading one gives it, or all that
 // is wrong with it at once.
 
-import Relational
 import Simulation
 import Support
 
@@ -27,7 +26,7 @@ public struct Scenario: Sendable {
   package internal(set) var machine: Machine
   package internal(set) var clocks: ClockPlan
   package internal(set) var strategy: StrategyPlan
-  package internal(set) var workload: WorkloadPlan
+  package var workload: WorkloadPlan
   /// When which client asks, in the order of time; nil: the load is drawn.
   package var script: [ClientTurn]?
   /// A script that runs beside the load. Each client that it names gets one more connection for it.
@@ -39,12 +38,12 @@ public struct Scenario: Sendable {
   /// What regions' app tiers can serve; nil: whatever comes.
   package internal(set) var capacity: CapacityPlan?
   /// The length of the load phase, during which faults are injected.
-  public internal(set) var duration: Duration
+  public package(set) var duration: Duration
   /// How long the run waits without progress for the regions to quiesce, after the faults have healed.
   public internal(set) var settle: Duration
   /// Take some out and the others do just what they did.
   package var faults: [FaultPlan]
-  package internal(set) var invariants: [Invariant]
+  package var invariants: [Invariant]
   package internal(set) var expectations: [Expectation]
   /// How to price it, if it says.
   package internal(set) var cost: CostPlan?
@@ -126,9 +125,8 @@ public struct Scenario: Sendable {
     {
       warnings.append("clients-per-region has no effect, because every place sets its own clients")
     }
-    if let sql, let strategy = strategy.strategy as? any SQLStrategy {
-      let ofSchema: [String] = strategy.warnings(for: sql.database?.tables ?? [])
-      warnings += (sql.warnings(with: strategy.sqlOptions) + ofSchema).map { Escape.terminal($0) }
+    warnings += (tableWorkload?.warnings(under: strategy.strategy) ?? []).map {
+      Escape.terminal($0)
     }
     return warnings + (capacity?.warnings ?? []) + weightWarnings + (traffic?.rareCaches ?? [])
   }
@@ -165,7 +163,7 @@ public struct Scenario: Sendable {
           let tree = isMeant ? changes.reduce(tree) { $1.apply(to: $0, problems) } : tree
           let reader = ScenarioReader(
             catalog: catalog, problems: problems, stem: stem ?? "scenario")
-          return SQLFile.inlined(edit(variant.name, tree), file: file, problems).flatMap(
+          return catalog.inliningFiles(in: edit(variant.name, tree), of: file, problems).flatMap(
             reader.read)
         }
         if var scenario {

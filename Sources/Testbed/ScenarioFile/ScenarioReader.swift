@@ -3,9 +3,9 @@
 // would then be wrong.
 
 import Histories
-import Relational
 import Simulation
 import Storage
+import Workloads
 
 /// Decodes one scenario.
 package struct ScenarioReader {
@@ -13,8 +13,8 @@ package struct ScenarioReader {
   let problems: Problems
   /// What a scenario without a name is called.
   let stem: String
-  /// Takes the place of the schema and the data of a SQL workload.
-  var database: UserDatabase?
+  /// Changes the workload before it is checked against the rest of the scenario.
+  var editWorkload: ((any Workload) -> any Workload)?
 
   /// The scenario; what is wrong with it goes to `problems`.
   package func read(_ tree: Setting) -> Scenario? {
@@ -69,39 +69,51 @@ package struct ScenarioReader {
       }
     }
     let presetUse = PresetUse(tree, own: (head.name, preset), topology: topology, problems)
-    let costPlan = sections.cost.map {
-      var options = section($0, topology)
-      return CostPlan(&options, network: networkPlan.preset, preset: presetUse?.preset)
+    guard var scenario = readDesign(tree, head, sections, networkPlan, presetUse) else {
+      return nil
     }
-    let requirements = sections.requirements.map {
-      var options = section($0, topology)
-      return Requirement.list(&options, catalog)
+    scenario.bug = bug
+    scenario.preset = preset
+    scenario.presetUse = presetUse
+    scenario.procedure = procedure
+    prepareWorkload(of: &scenario, script: sections.script)
+    scenario.checkLinkOrders(problems)
+    scenario.checkMemberChanges(problems)
+    // After an error, the scenario has defaults in place of the user's values.
+    if problems.all.count == earlier { RunSize(scenario).reportExceededLimit(problems) }
+    return scenario
+  }
+
+  /// Reads the sections that depend on the network. Returns nil without a strategy or a workload.
+  private func readDesign(
+    _ tree: Setting, _ head: Head, _ sections: Sections, _ network: NetworkPlan,
+    _ presetUse: PresetUse?
+  ) -> Scenario? {
+    let topology = network.topology
+    func read<Plan>(_ setting: Setting?, _ plan: (inout Options) -> Plan) -> Plan? {
+      guard let setting else { return nil }
+      var options = section(setting, topology)
+      return plan(&options)
     }
-    var machine = section(sections.machine, topology)
-    var machinePlan = Machine(&machine)
+    let cost = read(sections.cost) {
+      CostPlan(&$0, network: network.preset, preset: presetUse?.preset)
+    }
+    let requirements = read(sections.requirements) { Requirement.list(&$0, catalog) } ?? []
     var clocks = section(sections.clocks, topology)
     let clockPlan = ClockPlan(&clocks)
     let workload = WorkloadPlan(
       sections.workload ?? Setting(.map([])), catalog, topology: topology, problems)
-    let strategy = sections.strategy.flatMap { section -> StrategyPlan? in
-      let resolved = EmbeddedPreset.resolved(section, in: topology, problems)
-      // An unknown preset has been reported, and leaves no kind.
-      if section["preset"] != nil, resolved["kind"] == nil { return nil }
-      return StrategyPlan(resolved, catalog, topology: topology, problems)
-    }
-    // A product that scales out is not limited by one server for each region.
-    if presetUse?.preset.vendor.scalesOut == true, workload?.load.rate != nil, !machine.has("cpu") {
-      machinePlan.cpu = .zero
-    }
-    let instances = costPlan?.compute?.instancesByNode(in: topology)
+    let strategy = readStrategy(sections.strategy, of: tree, topology)
+    let machine = readMachine(
+      section(sections.machine, topology), strategy,
+      scalesOut: presetUse?.preset.vendor.scalesOut == true && workload?.load.rate != nil)
+    let instances = cost?.compute?.instancesByNode(in: topology)
     var traffic = workload.flatMap {
-      readTraffic(sections, networkPlan, $0.load, strategy?.strategy.witness)
+      readTraffic(sections, network, $0.load, strategy?.strategy.witness)
     }
     let capacity = workload.flatMap { workload in
-      sections.capacity.map {
-        var options = section($0, topology)
-        return CapacityPlan(
-          &options, load: workload.load, instances: instances, scale: costPlan?.scale ?? 1)
+      read(sections.capacity) {
+        CapacityPlan(&$0, load: workload.load, instances: instances, scale: cost?.scale ?? 1)
       }
     }
     if let instances {
@@ -111,95 +123,109 @@ package struct ScenarioReader {
           instances[$0.index] == 0 && !canScale && capacity?.tiers[$0.index].autoscaler == nil
         })
     }
-    let failures = sections.failures.map {
-      FailurePlan.list($0, catalog, topology: topology, problems)
-    }
-    let standbyOperator = sections.standbyOperator.map {
-      var options = section($0, topology)
-      return OperatorPlan(&options)
-    }
-    let faults = sections.faults.map {
-      FaultPlan.list($0, catalog, topology: topology, duration: head.duration, problems)
-    }
-    for fault in faults ?? [] { examine(fault, traffic, hasCapacity: capacity != nil) }
-    let invariants = sections.invariants.map {
-      Invariant.list($0, topology: topology, problems)
-    }
-    let named = (invariants ?? []).map { Guarantee(rawValue: $0.name) }
-    let expectations = sections.expect.map {
-      Expectation.list($0, catalog, invariants: named, problems)
-    }
-    if sections.strategy == nil {
-      problems.report(
-        tree.mark,
-        "strategy: is missing; known kinds: \(catalog.strategies.map { $0.name }.joined(separator: ", "))"
-      )
-    }
+    let failures =
+      sections.failures.map { FailurePlan.list($0, catalog, topology: topology, problems) } ?? []
+    let standbyOperator = read(sections.standbyOperator) { OperatorPlan(&$0) }
+    let faults =
+      sections.faults.map {
+        FaultPlan.list($0, catalog, topology: topology, duration: head.duration, problems)
+      } ?? []
+    for fault in faults { examine(fault, traffic, hasCapacity: capacity != nil) }
+    let invariants =
+      sections.invariants.map { Invariant.list($0, topology: topology, problems) } ?? []
+    let named = invariants.map { Guarantee(rawValue: $0.name) }
+    let expectations =
+      sections.expect.map { Expectation.list($0, catalog, invariants: named, problems) } ?? []
     guard let strategy else { return nil }
-    let runbook = sections.runbook.map {
-      var options = section($0, topology)
-      return RunbookPlan(
-        &options,
-        RunbookPlan.Surroundings(
-          routing: traffic?.routing, offersWrites: strategy.strategy.supports(.write(0, 0)),
-          hasCapacity: capacity != nil, hasLinks: strategy.strategy is any LinkedStrategy))
-    }
+    let surroundings = RunbookPlan.Surroundings(
+      routing: traffic?.routing, offersWrites: strategy.strategy.supports(.write(0, 0)),
+      hasCapacity: capacity != nil, hasLinks: strategy.strategy is any LinkedStrategy)
+    let runbook = read(sections.runbook) { RunbookPlan(&$0, surroundings) }
     guard let workload else { return nil }
+    examine(
+      workload, at: sections.workload?.mark ?? tree.mark, strategy, sections.strategy, topology)
+    for invariant in invariants where !(workload.workload is any TableWorkload) {
+      examine(invariant, strategy, topology)
+    }
+    Invariant.examine(invariants, catalog, problems)
+    Demands(
+      catalog: catalog, workload: workload, strategy: strategy, topology: topology,
+      traffic: traffic, hasCapacity: capacity != nil, hasRunbook: runbook != nil,
+      hasFaults: !faults.isEmpty, hasCost: cost != nil, invariants: named, problems: problems
+    ).examine(
+      expectations,
+      requirements: [sections.requirements] + (sections.failures?.entries ?? []).map(\.value))
+    return Scenario(
+      name: head.name, about: head.about, seed: head.seed, topology: topology, network: network,
+      machine: machine, clocks: clockPlan, strategy: strategy, workload: workload, traffic: traffic,
+      capacity: capacity, duration: head.duration, settle: head.settle, faults: faults,
+      invariants: invariants, expectations: expectations, cost: cost, runbook: runbook,
+      requirements: FailurePlan.requirements(requirements, with: failures), failures: failures,
+      standbyOperator: standbyOperator, catalog: catalog, source: tree.without(["cell"]))
+  }
+
+  private func readStrategy(_ section: Setting?, of tree: Setting, _ topology: Topology)
+    -> StrategyPlan?
+  {
+    guard let section else {
+      let kinds = catalog.strategies.map { $0.name }.joined(separator: ", ")
+      problems.report(tree.mark, "strategy: is missing; known kinds: \(kinds)")
+      return nil
+    }
+    let resolved = EmbeddedPreset.resolved(section, in: topology, problems)
+    // An unknown preset has been reported, and leaves no kind.
+    if section["preset"] != nil, resolved["kind"] == nil { return nil }
+    return StrategyPlan(resolved, catalog, topology: topology, problems)
+  }
+
+  private func readMachine(_ section: Options, _ strategy: StrategyPlan?, scalesOut: Bool)
+    -> Machine
+  {
+    var options = section
+    var machine = Machine(&options)
+    // A product that scales out is not limited by one server for each region.
+    if scalesOut, !options.has("cpu") { machine.cpu = .zero }
+    if let durability = strategy?.durability {
+      if options.has("durability"), machine.durability != durability.value {
+        problems.report(
+          durability.mark, "durability: conflicts with machine.durability; set only one of them")
+      }
+      machine.durability = durability.value
+    }
+    return machine
+  }
+
+  /// Reads the script, and lets the workload check itself against the whole scenario.
+  private func prepareWorkload(of scenario: inout Scenario, script: Setting?) {
+    scenario.script = script.map { ClientTurn.list($0, of: scenario, problems) }
+    scenario.prepareSteps(problems)
+    if let editWorkload { scenario.workload.workload = editWorkload(scenario.workload.workload) }
+    if let workload = scenario.tableWorkload { return workload.prepare(&scenario, problems) }
+    for mark in (script?.elements ?? []).compactMap({ $0.mark(of: "sql") }) {
+      problems.report(mark, "sql: needs a workload with kind: sql")
+    }
+  }
+
+  /// Reports each operation of the workload that the strategy does not support.
+  private func examine(
+    _ workload: WorkloadPlan, at mark: Mark, _ strategy: StrategyPlan, _ section: Setting?,
+    _ topology: Topology
+  ) {
     for need in workload.workload.needs where !strategy.strategy.supports(need.operation) {
-      let option = sections.strategy.flatMap { section in
+      let option = section.flatMap { section in
         let setting = EmbeddedPreset.resolved(section, in: topology, Problems())
         return strategy.changes(in: topology).joined().first {
           StrategyPlan.changed(setting, by: [$0], catalog, topology)?.supports(need.operation)
             ?? false
         }
       }
-      let preset = sections.strategy?["preset"].map { " (the preset \($0.flow))" } ?? ""
+      let preset = section?["preset"].map { " (the preset \($0.flow))" } ?? ""
       let sql = strategy.strategy is any SQLStrategy ? ", or use a workload with kind: sql" : ""
       problems.report(
-        sections.workload?.mark ?? tree.mark,
+        mark,
         "workload: \(strategy.name)\(preset) does not support \(need.name); remove it from mix"
           + (option.map { ", or set \($0.replacing("=", with: ": "))" } ?? sql))
     }
-    for invariant in invariants ?? [] where !(workload.workload is SQLWorkload) {
-      examine(invariant, strategy, topology)
-    }
-    Invariant.examine(invariants ?? [], catalog, problems)
-    Demands(
-      catalog: catalog, workload: workload, strategy: strategy, topology: topology,
-      traffic: traffic,
-      hasCapacity: capacity != nil, hasRunbook: runbook != nil, hasFaults: faults?.isEmpty == false,
-      hasCost: costPlan != nil, invariants: named, problems: problems
-    ).examine(
-      expectations ?? [],
-      requirements: [sections.requirements] + (sections.failures?.entries ?? []).map(\.value))
-    if let durability = strategy.durability {
-      if machine.has("durability"), machinePlan.durability != durability.value {
-        problems.report(
-          durability.mark, "durability: conflicts with machine.durability; set only one of them")
-      }
-      machinePlan.durability = durability.value
-    }
-    var scenario = Scenario(
-      name: head.name, about: head.about, variant: nil, bug: bug, preset: preset, seed: head.seed,
-      topology: topology,
-      network: networkPlan, machine: machinePlan, clocks: clockPlan, strategy: strategy,
-      workload: workload, traffic: traffic, capacity: capacity, duration: head.duration,
-      settle: head.settle,
-      faults: faults ?? [], invariants: invariants ?? [], expectations: expectations ?? [],
-      cost: costPlan, runbook: runbook,
-      requirements: FailurePlan.requirements(requirements ?? [], with: failures ?? []),
-      failures: failures ?? [], standbyOperator: standbyOperator, catalog: catalog,
-      source: tree.without(["cell"]))
-    scenario.procedure = procedure
-    scenario.script = sections.script.map { ClientTurn.list($0, of: scenario, problems) }
-    scenario.prepareSteps(problems)
-    scenario.presetUse = presetUse
-    scenario.prepareSQL(on: database, problems)
-    scenario.checkLinkOrders(problems)
-    scenario.checkMemberChanges(problems)
-    // After an error, the scenario has defaults in place of the user's values.
-    if problems.all.count == earlier { RunSize(scenario).reportExceededLimit(problems) }
-    return scenario
   }
 
   /// Returns the cell of a scenario's failure matrix that `cell` names.
@@ -316,90 +342,5 @@ package struct ScenarioReader {
     }
     if name.isEmpty || !isPlain { return "use letters, digits, '-', '_' and '.'" }
     return name.utf8.count > 64 ? "it is longer than 64 bytes" : nil
-  }
-}
-
-/// The single values at the top of a scenario.
-struct Head {
-  let name: String
-  let about: String
-  let seed: UInt64
-  let duration: Duration
-  let settle: Duration
-
-  init(_ top: inout Options, stem: String) {
-    name = top.text("name", default: nil, "the scenario's name (default: the file name)") ?? stem
-    about = top.text("about", default: nil, "a description of the scenario") ?? ""
-    seed = UInt64(
-      top.integer("seed", default: 1, in: 0...Int.max, "the seed for all randomness in the run"))
-    duration = top.duration(
-      "duration", default: .seconds(30), in: .milliseconds(1)...Limits.duration,
-      "duration of the workload and the faults")
-    settle = top.duration(
-      "settle", default: .seconds(60), in: .milliseconds(1)...Limits.duration,
-      "how long to wait for regions that make no progress after faults are healed; at least 30s is used"
-    )
-  }
-}
-
-/// The trees at the top of a scenario.
-struct Sections {
-  let regions: Setting?
-  let network: Setting?
-  let machine: Setting?
-  let clocks: Setting?
-  let strategy: Setting?
-  let workload: Setting?
-  let places: Setting?
-  let traffic: Setting?
-  let capacity: Setting?
-  let script: Setting?
-  let faults: Setting?
-  let invariants: Setting?
-  let expect: Setting?
-  let cost: Setting?
-  let requirements: Setting?
-  let runbook: Setting?
-  let failures: Setting?
-  let standbyOperator: Setting?
-
-  init(_ top: inout Options) {
-    regions = top.setting("regions", "regions", "the region names (1 to \(Topology.most) regions)")
-    network = top.setting("network", "network", "latencies and other link properties")
-    machine = top.setting("machine", "machine", "CPU and disk settings of each region's server")
-    clocks = top.setting("clocks", "clocks", "initial clock skew and drift")
-    strategy = top.setting("strategy", "strategy", "the replication strategy and its options")
-    workload = top.setting("workload", "workload", "the clients' operations and load")
-    places = top.setting(
-      "places", "places", "client locations (default: clients are in the regions)")
-    traffic = top.setting("traffic", "traffic", "how clients are routed to regions")
-    capacity = top.setting("capacity", "capacity", "the capacity of each region's app tier")
-    script = top.setting(
-      "script", "script",
-      "an explicit schedule of client operations, instead of a random load; shrink writes one. A script of SQL runs beside the workload's transactions if it has DDL, or if the workload sets rate or think"
-    )
-    _ = top.setting(
-      "procedure", "procedure",
-      "the steps of an operator, beside the writes of script; audit --migration --out writes one")
-    faults = top.setting("faults", "faults", "the faults to inject, and their timing")
-    invariants = top.setting(
-      "invariants", "invariants", "SQL queries that are checked on every region's database")
-    expect = top.setting(
-      "expect", "expect", "expected results, checked in addition to the strategy's guarantees")
-    cost = top.setting("cost", "cost", "the cost model: prices, storage and instances")
-    runbook = top.setting(
-      "runbook", "runbook", "the manual or automated steps to follow when a region fails")
-    requirements = top.setting(
-      "requirements", "requirements",
-      "the requirements that a design must meet to be recommended by splitbrain decide")
-    failures = top.setting(
-      "failures", "failures",
-      "the kinds of failure that decide and compare run each design through, at each of its places")
-    standbyOperator = top.setting(
-      "operator", "operator", "a person who promotes a standby when a manual failover is needed")
-    _ = top.setting(
-      "cell", "text",
-      "run one cell of the failure matrix instead of the scenario's faults, such as "
-        + "region:us-east-1; replay commands set it")
   }
 }

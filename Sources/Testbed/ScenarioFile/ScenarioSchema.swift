@@ -4,7 +4,6 @@
 // validate`.
 
 import Histories
-import Relational
 import Simulation
 import Traffic
 import Workloads
@@ -144,7 +143,7 @@ package struct ScenarioSchema {
 
   private func strategy(_ type: any Strategy.Type) -> SchemaText {
     func read(_ options: inout Options) { _ = type.init(&options) }
-    var members = objectMembers(fields { read(&$0) }, required: ["kind"], .strategy(type.name))
+    var members = objectMembers(fields { read(&$0) }, required: ["kind"])
     members.insert(("description", .text(type.summary)), at: 0)
     let durability = Machine.Durability.allCases.map { SchemaText.text($0.rawValue) }
     let own: [(String, SchemaText)] = [
@@ -215,7 +214,9 @@ package struct ScenarioSchema {
   ) -> [(String, SchemaText)] {
     var properties: [(String, SchemaText)] = []
     for field in fields where !properties.contains(where: { $0.0 == field.name }) {
-      let rule = required.contains(field.name) ? .absent : defaults[field.name]
+      let rule =
+        required.contains(field.name)
+        ? .absent : field.derivedDefault.map { .derived($0) } ?? defaults[field.name]
       properties.append((field.name, property(field, rule)))
     }
     var members: [(String, SchemaText)] = [
@@ -357,10 +358,13 @@ package struct ScenarioSchema {
     case "sql": return .any([.string, .properties([("file", .string), ("sql", .string)])])
     case "list of transactions":
       return .list(
-        of: object(fields { _ = SQLWorkload.read(&$0, number: 1) }, required: ["sql"]), from: 1)
+        of: object(
+          catalog.tableWorkload?.entryFields(in: topology).transaction ?? [], required: ["sql"]),
+        from: 1)
     case "parameters":
       let each = SchemaText.any([
-        .words(["uuid", "serial", "client"]), object(fields { _ = SQLParameter(&$0, nil) }),
+        .words(["uuid", "serial", "client"]),
+        object(catalog.tableWorkload?.entryFields(in: topology).parameter ?? []),
       ])
       return .object([("type", .text("object")), ("additionalProperties", each)])
     case "two integers": return .list(of: .object([("type", .text("integer"))]), from: 2, to: 2)

@@ -39,14 +39,6 @@ struct SchemaDefaults: ExpressibleByDictionaryLiteral {
     return defaults
   }
 
-  static func strategy(_ kind: String) -> SchemaDefaults {
-    switch kind {
-    case "async-primary": ["primary": .derived("the first region")]
-    case "quorum": ["n": .derived("all regions, or the size of the smallest data center")]
-    default: [:]
-    }
-  }
-
   static func fault(_ kind: String) -> SchemaDefaults {
     kind == ClockStep.name ? ["by": .absent] : [:]
   }

@@ -1,7 +1,7 @@
 // The rules of a product that `splitbrain audit` cannot show by a run. A preset lists those that apply to it.
 
-import SQLSyntax
 import Simulation
+import Support
 
 /// A part of a schema that some products refuse, or that needs care with them.
 package enum SchemaFeature: String, Sendable, CaseIterable {
@@ -64,8 +64,10 @@ package enum SchemaFeature: String, Sendable, CaseIterable {
 
 /// The `audit` section of a preset.
 package struct AuditRules: Sendable {
-  /// The dialect of the product's schemas.
-  package let dialect: SQLDialect?
+  package enum Database: String, Sendable, CaseIterable { case sqlite, postgres, mysql }
+
+  /// The database whose schemas the product takes.
+  package let database: Database?
   package let refuses: [SchemaFeature]
   package let warns: [SchemaFeature]
   /// How to make the product's sequences interleave. Nil if it cannot, or already does.
@@ -74,9 +76,9 @@ package struct AuditRules: Sendable {
   package let counters: String?
 
   init(_ options: inout Options) {
-    let database: SQLDialect = options.choice(
-      "database", default: SQLDialect.sqlite, "the database whose schemas the product takes")
-    dialect = options.has("database") ? database : nil
+    let database = options.choice(
+      "database", default: Database.sqlite, "the database whose schemas the product takes")
+    self.database = options.has("database") ? database : nil
     func features(_ key: String, _ about: String) -> [SchemaFeature] {
       (options.setting(key, "list of words", about)?.elements ?? []).compactMap { element in
         if let feature = SchemaFeature(rawValue: element.flow) { return feature }

@@ -3,8 +3,8 @@
 // down, and what is left when turns are taken out is still something that this workload does (MacIver and Donaldson,
 // "Test-Case Reduction via Test-Case Generation", 2020, section 2). A user can also spell out SQL, or an operation on a key.
 
-import Relational
 import Simulation
+import Support
 import Workloads
 
 /// One operation of one client.
@@ -19,7 +19,7 @@ package struct ClientTurn: Sendable, Hashable {
   package let arrival: Int?
   /// With a SQL workload, the statements to run instead of a drawn transaction, and where the scenario has them.
   package var sql: String?
-  var sqlMark = Mark(line: 1, column: 1)
+  package var sqlMark = Mark(line: 1, column: 1)
   /// With a key-value workload, the operation to run instead of a drawn one.
   package var step: KeyValueStep?
   /// Where the scenario has the entry, in a script of such steps.
@@ -59,7 +59,8 @@ extension ClientTurn {
     if let setting = options.setting(
       "sql", "text", "with a SQL workload, the statements of the transaction")
     {
-      (sql, sqlMark) = (SQLSource(setting, named: "sql", options.problems)?.text, setting.mark)
+      sql = setting.sqlText(named: "sql", options.problems)
+      sqlMark = setting.mark
     }
     step = KeyValueStep(&options)
     options.finish()
@@ -110,52 +111,9 @@ extension ClientTurn {
   }
 }
 
-extension ClientTurn {
-  var source: SQLSource? { sql.map { SQLSource($0, mark: sqlMark) } }
-
-  /// Makes the steps of a client from `BEGIN` to `COMMIT` or `ROLLBACK` one turn. Without an end, a step is a transaction by itself.
-  static func joiningTransactions(_ steps: [ClientTurn], isInterleaved: Bool, _ problems: Problems)
-    -> [ClientTurn]
-  {
-    let bounds: [(begins: Bool, ends: Bool, count: Int)?] = steps.map { $0.source?.bounds }
-    var (turns, open): ([ClientTurn?], [Int: [Int]]) = (steps, [:])
-    for (index, step) in steps.enumerated() where isInterleaved {
-      if bounds[index]?.begins == true, let first = open[step.client]?.first,
-        bounds[first]?.count == 1
-      {
-        problems.report(
-          step.sqlMark,
-          "sql: this BEGIN is inside a transaction of its client; end that with COMMIT or ROLLBACK")
-        turns[first] = nil
-      }
-      if let own = bounds[index], own.ends, own.count == 1, open[step.client] == nil {
-        problems.report(
-          step.sqlMark, "sql: its client has no open transaction; add a step with BEGIN")
-      }
-      if bounds[index]?.begins != false { open[step.client] = bounds[index] == nil ? nil : [] }
-      open[step.client]?.append(index)
-      guard bounds[index]?.ends == true, let members = open.removeValue(forKey: step.client) else {
-        continue
-      }
-      turns[members[0]]?.laterSteps = members.dropFirst().map { steps[$0] }
-      for member in members.dropFirst() { turns[member] = nil }
-    }
-    for case (let turn?, let own?) in zip(turns, bounds)
-    where own.begins && own.count == 1 && turn.laterSteps.isEmpty {
-      problems.report(
-        turn.sqlMark,
-        isInterleaved
-          ? "sql: this transaction never ends; add a step of its client with COMMIT or ROLLBACK"
-          : "sql: a transaction of several steps needs workload.isolation, and async-primary or multi-writer"
-      )
-    }
-    return turns.compactMap(\.self)
-  }
-}
-
 extension Scenario {
   /// The clients that make the load, in their order: "eu/0" is the first of a region or a place.
-  var clientNames: [String] {
+  package var clientNames: [String] {
     let homes =
       traffic.map { Array(zip($0.places.places.map(\.name), $0.places.clients)) }
       ?? topology.ids.filter { $0 != strategy.strategy.witness }.map {
@@ -165,8 +123,8 @@ extension Scenario {
   }
 
   /// Whether a script needs nothing from the workload's transactions, so that those could run as well.
-  func canRunBesideLoad(_ script: Setting) -> Bool {
-    sql != nil && source["workload"]?["transactions"] != nil
+  package func canRunBesideLoad(_ script: Setting) -> Bool {
+    tableWorkload != nil && source["workload"]?["transactions"] != nil
       && script.elements.allSatisfy { $0["sql"] != nil }
   }
 

@@ -1,7 +1,7 @@
 // Scenarios that programs make of others: small edits of a tree, and the scenario that it then is, without YAML in between.
 
-import Relational
 import Simulation
+import Workloads
 
 extension Setting {
   package static func word(_ text: String) -> Setting { Setting(.scalar(text, quoted: false)) }
@@ -51,18 +51,20 @@ extension Scenario {
 
   /// The scenario with settings changed as `--set` would.
   ///
-  /// - Parameter other: A tree to begin with, in place of its own.
-  ///
-  /// `database` takes the place of the schema and the data of a scripted SQL workload.
+  /// - Parameters:
+  ///   - other: A tree to begin with, in place of its own.
+  ///   - texts: The changes, each as `path=value`.
+  ///   - editWorkload: Changes the workload before it is checked against the rest of the scenario.
   package func changed(
-    to other: Setting? = nil, by texts: [String] = [], on database: UserDatabase? = nil
+    to other: Setting? = nil, by texts: [String] = [],
+    editWorkload: ((any Workload) -> any Workload)? = nil
   ) throws(ScenarioError)
     -> Scenario
   {
     let problems = Problems()
     let tree = (other ?? source).changed(by: texts, problems)
     var reader = ScenarioReader(catalog: catalog, problems: problems, stem: name)
-    reader.database = database
+    reader.editWorkload = editWorkload
     guard var scenario = reader.read(tree), problems.all.isEmpty else {
       throw ScenarioError(file: name, problems: problems.all, overrides: texts)
     }

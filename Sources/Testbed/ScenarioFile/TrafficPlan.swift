@@ -2,6 +2,7 @@
 // here overrides them.
 
 import Simulation
+import Support
 import Traffic
 
 /// Who lives where, and how they are sent to regions.

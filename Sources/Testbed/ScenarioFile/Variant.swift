@@ -1,6 +1,7 @@
 // The variants of a scenario file: `variants:`, and the `twin:` of a known bug.
 
 import Simulation
+import Support
 
 /// One of a file's variants. A plain key replaces a whole section of the file, and a dotted key changes one setting, as `--set` does.
 struct Variant {

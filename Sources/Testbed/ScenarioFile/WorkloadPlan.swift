@@ -2,6 +2,7 @@
 // push.
 
 import Simulation
+import Support
 import Workloads
 
 /// A workload with its load.
@@ -10,7 +11,7 @@ package struct WorkloadPlan: Sendable {
   package let name: String
   package let load: Load
   /// What clients do.
-  package internal(set) var workload: any Workload
+  package var workload: any Workload
 
   /// Reads a scenario's `workload`; without one, registers. Nil, and a problem reported, if there
   /// is no such kind.
@@ -22,7 +23,11 @@ package struct WorkloadPlan: Sendable {
     let names = catalog.workloads.map { $0.name }
     guard let type = catalog.workloads.first(where: { $0.name == kind }) else {
       let mark = own.setting("kind", "workload", "the kind of workload")?.mark ?? setting.mark
-      problems.report(mark, unknownName(kind ?? "", "workload", among: names))
+      problems.report(
+        mark,
+        kind == "sql"
+          ? "kind: sql is not in this program's catalog. It " + Catalog.needsSQLTrait
+          : unknownName(kind ?? "", "workload", among: names))
       return nil
     }
     name = type.name

@@ -2,6 +2,7 @@
 
 import Auditing
 import Histories
+import Reports
 import SQLSyntax
 
 extension AuditReport {

@@ -3,6 +3,7 @@
 import Auditing
 import Checking
 import Histories
+import Reports
 
 extension AuditReport {
   /// The logged writes by where they may run.

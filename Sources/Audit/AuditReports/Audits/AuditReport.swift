@@ -2,6 +2,7 @@
 
 import Auditing
 import Histories
+import Reports
 
 /// The output formats of `splitbrain audit`.
 package protocol AuditPresentation {

@@ -3,6 +3,7 @@
 import Auditing
 import Checking
 import Histories
+import Reports
 import ScenarioFile
 import Simulation
 

@@ -1,146 +1,109 @@
-// The audit of a migration as JSON, with the schema of that JSON.
+// The audit of a migration as JSON.
 
 import Auditing
 import Histories
+import Reports
 import ScenarioFile
 
 extension MigrationReport {
-  package var json: JSON {
-    let presets: [JSON] = audit.products.map { product in
-      let procedure: JSON? = product.procedure.map { rollout in
-        let steps: [JSON] = rollout.plan.steps.map { step in
-          let tools = step.text == RolloutPlan.marking ? Self.markingCommands.map { $0 + "." } : []
-          let place = step.region.map { ["In region \($0):"] } ?? []
-          return .object([
-            ("text", .string((place + [step.text] + tools).joined(separator: " "))),
-            ("region", .optional(step.region)),
-            ("commands", .strings(step.lines)), ("sql", .strings(step.sql)),
-            ("condition", .optional(step.condition)),
-          ])
+  package var json: JSON { Self.jsonResult.json(of: self) }
+
+  package static var jsonResult: JSONResult<Self> {
+    JSONResult("migration") { json in
+      json("verdict") { $0.audit.verdict }
+      json("rollout", "The way that the verdict is about.") { $0.audit.rollout }
+      json("worst", "The worst hazard of that way.") { $0.audit.worst }
+      json("file") { $0.file }
+      json("tables", "The tables that the migration affects.") { $0.audit.tables }
+      json.list("presets", \.audit.products) { product in
+        product("name") { $0.design.name }
+        product("basis") { $0.design.preset.basis }
+        product.list(
+          "rollouts", \.rollouts, "The ways that were run, from the least to the most disruptive."
+        ) { rollout in
+          rollout.include({ $0.plan.way }, fields: way)
+          rollout("isSafe") { $0.isSafe }
+          rollout("runs") { $0.runs }
+          rollout.list("hazards", \.hazards) { hazard($0, of: json) }
+          rollout.list("gaps", \.gaps, fields: gap)
         }
-        return .object([
-          ("way", .string(rollout.plan.way.rawValue)), ("wayId", .string(rollout.plan.way.id)),
-          ("steps", .array(steps)), ("assumptions", .strings(rollout.plan.assumptions)),
-          ("scenarioFile", .optional(path(ofScenario: Self.procedureID(product)))),
-        ])
+        product.optional(
+          "procedure", \.procedure?.plan,
+          "The stated way if it is safe, or else the least disruptive one that is."
+        ) { plan in
+          plan.include({ $0.way }, fields: way)
+          plan.list("steps", \.steps, fields: step)
+          plan("assumptions") { $0.assumptions }
+          plan("scenarioFile") { _ in json.subject.path(ofScenario: procedureID(product.subject)) }
+        }
       }
-      let rollouts: [JSON] = product.rollouts.map {
-        .object([
-          ("way", .string($0.plan.way.rawValue)), ("wayId", .string($0.plan.way.id)),
-          ("isSafe", .bool($0.isSafe)),
-          ("runs", .count($0.runs)), ("hazards", .array($0.hazards.map(json(of:)))),
-          ("gaps", json(of: $0.gaps)),
-        ])
+      json.list(
+        "lastingHazards", \.audit.lasting,
+        "The hazards that the schema has after the migration, and did not have before."
+      ) { finding in
+        finding("table") { $0.table }
+        finding("subject") { $0.subject }
+        finding("preset") { $0.preset }
+        finding("race") { $0.worst.race.rawValue }
+        finding("outcome") { $0.outcome }
+        finding("transactions") { $0.worst.transactions }
+        finding("remedy") { json.subject.remedy(for: $0) }
+        finding("scenario", AuditReport.aboutScenario) { $0.worst.scenario }
       }
-      return .object([
-        ("name", .string(product.design.name)), ("basis", .string(product.design.preset.basis)),
-        ("rollouts", .array(rollouts)),
-        ("procedure", procedure ?? .null),
-      ])
+      json.list("gaps", \.audit.gaps, "What could not be tested in the stated way.", fields: gap)
+      json("ledger", "What has become of each statement of the migration, option and case.") {
+        $0.audit.ledger.entries
+      }
+      json("notes") { $0.audit.notes }
+      json("complaints") { $0.audit.complaints }
     }
-    let lasting: [JSON] = audit.lasting.map {
-      .object([
-        ("table", .string($0.table)), ("subject", .string($0.subject)),
-        ("preset", .string($0.preset)), ("race", .string($0.worst.race.rawValue)),
-        ("outcome", .string($0.outcome.rawValue)),
-        ("transactions", .strings($0.worst.transactions)), ("remedy", .string(remedy(for: $0))),
-        ("scenario", .optional($0.worst.scenario)),
-      ])
-    }
-    return ToolVersion.object(
-      "migration",
-      [
-        ("verdict", .string(audit.verdict.rawValue)), ("rollout", .string(audit.rollout.rawValue)),
-        ("worst", .optional(audit.worst?.rawValue)), ("file", .string(file)),
-        ("tables", .strings(audit.tables)), ("presets", .array(presets)),
-        ("lastingHazards", .array(lasting)), ("gaps", json(of: audit.gaps)),
-        ("ledger", audit.ledger.json),
-        ("notes", .strings(audit.notes)), ("complaints", .strings(audit.complaints)),
-      ])
   }
 
-  private func json(of gaps: [AuditGap]) -> JSON {
-    .array(
-      gaps.map {
-        .object([
-          ("subject", .string($0.subject)), ("reason", .string($0.reason)),
-          ("file", .string($0.position.path)), ("line", .count($0.position.line)),
-        ])
-      })
+  private static func way(_ json: JSONFields<RolloutPlan.Way>) {
+    json("way") { $0 }
+    json("wayId", as: .words(RolloutPlan.Way.allCases.map(\.id))) { $0.id }
   }
 
-  private func json(of hazard: MigrationAudit.Hazard) -> JSON {
-    .object([
-      ("table", .string(hazard.table)), ("statement", .string(hazard.statement.sql)),
-      ("file", .string(hazard.statement.position.path)),
-      ("line", .count(hazard.statement.position.line)), ("write", .optional(hazard.write)),
-      ("logLine", hazard.line.map(JSON.count) ?? .null),
-      ("timing", .string(hazard.timing)), ("outcome", .string(hazard.outcome.rawValue)),
-      ("resumes", .bool(hazard.severity == .stall)),
-      ("severity", .string(hazard.severity.rawValue)),
-      ("evidence", .strings(hazard.evidence)), ("scenario", .optional(hazard.scenario)),
-      ("scenarioFile", .optional(hazard.scenario.flatMap { _ in path(ofScenario: hazard.id) })),
-    ])
+  private static func step(_ json: JSONFields<ProcedureStep>) {
+    json("text") { step in
+      let tools = step.text == RolloutPlan.marking ? markingCommands.map { $0 + "." } : []
+      let place = step.region.map { ["In region \($0):"] } ?? []
+      return (place + [step.text] + tools).joined(separator: " ")
+    }
+    json("region", "Null for a step that concerns the application.") { $0.region }
+    json("commands", "The lines of sql and condition.") { $0.lines }
+    json("sql", "Statements to send one by one, in one session.") { $0.sql }
+    json("condition", "A statement that returns when the next step may begin.") { $0.condition }
+  }
+
+  private static func gap(_ json: JSONFields<AuditGap>) {
+    json("subject") { $0.subject }
+    json("reason") { $0.reason }
+    json("file") { $0.position.path }
+    json("line") { $0.position.line }
+  }
+
+  private static func hazard(_ json: JSONFields<MigrationAudit.Hazard>, of report: JSONFields<Self>)
+  {
+    json("table") { $0.table }
+    json("statement") { $0.statement.sql }
+    json("file") { $0.statement.position.path }
+    json("line") { $0.statement.position.line }
+    json("write", "Null if stored rows are enough.") { $0.write }
+    json("logLine") { $0.line }
+    json("timing") { $0.timing }
+    json("outcome") { $0.outcome }
+    json("resumes", "Whether the link resumes by itself when both regions are migrated.") {
+      $0.severity == .stall
+    }
+    json("severity") { $0.severity }
+    json("evidence", AuditReport.aboutEvidence) { $0.evidence }
+    json("scenario", AuditReport.aboutScenario) { $0.scenario }
+    json("scenarioFile") { $0.scenario == nil ? nil : report.subject.path(ofScenario: $0.id) }
   }
 }
 
-extension ResultSchema {
-  private static let way: SchemaShape = .words(RolloutPlan.Way.allCases.map(\.rawValue))
-  private static let severity: SchemaShape = .words(
-    MigrationAudit.Severity.allCases.map(\.rawValue))
-  private static let migrationGaps: SchemaShape = .list(
-    .object(["subject": .text, "reason": .text, "file": .text, "line": .whole]))
-  private static let procedureStep: SchemaShape = .object([
-    "text": .text, "region": .told("Null for a step that concerns the application.", .maybe(.text)),
-    "commands": .told("The lines of sql and condition.", .list(.text)),
-    "sql": .told("Statements to send one by one, in one session.", .list(.text)),
-    "condition": .told("A statement that returns when the next step may begin.", .maybe(.text)),
-  ])
-  private static let migrationHazard: SchemaShape = .object([
-    "table": .text, "statement": .text, "file": .text, "line": .whole,
-    "write": .told("Null if stored rows are enough.", .maybe(.text)),
-    "logLine": .maybe(.whole), "timing": .text, "outcome": auditOutcome,
-    "resumes": .told("Whether the link resumes by itself when both regions are migrated.", .flag),
-    "severity": severity, "evidence": auditEvidence,
-    "scenario": auditScenario, "scenarioFile": .maybe(.text),
-  ])
-
-  static let migration: SchemaShape.Members = [
-    "verdict": .words(MigrationAudit.Verdict.allCases.map(\.rawValue)),
-    "rollout": .told(
-      "The way that the verdict is about.", .words(MigrationRollout.allCases.map(\.rawValue))),
-    "worst": .told("The worst hazard of that way.", .maybe(severity)), "file": .text,
-    "tables": .told("The tables that the migration affects.", .list(.text)),
-    "presets": .list(
-      .object([
-        "name": .text, "basis": .text,
-        "rollouts": .told(
-          "The ways that were run, from the least to the most disruptive.",
-          .list(
-            .object([
-              "way": way, "wayId": .words(RolloutPlan.Way.allCases.map(\.id)), "isSafe": .flag,
-              "runs": .whole, "hazards": .list(migrationHazard), "gaps": migrationGaps,
-            ]))),
-        "procedure": .told(
-          "The stated way if it is safe, or else the least disruptive one that is.",
-          .maybe(
-            .object([
-              "way": way, "wayId": .words(RolloutPlan.Way.allCases.map(\.id)),
-              "steps": .list(procedureStep), "assumptions": .list(.text),
-              "scenarioFile": .maybe(.text),
-            ]))),
-      ])),
-    "lastingHazards": .told(
-      "The hazards that the schema has after the migration, and did not have before.",
-      .list(
-        .object([
-          "table": .text, "subject": .text, "preset": .text, "race": .text, "outcome": auditOutcome,
-          "transactions": .list(.text), "remedy": .text,
-          "scenario": auditScenario,
-        ]))),
-    "gaps": .told("What could not be tested in the stated way.", migrationGaps),
-    "ledger": .told(
-      "What has become of each statement of the migration, option and case.", auditLedger),
-    "notes": .list(.text), "complaints": .list(.text),
-  ]
-}
+extension MigrationAudit.Severity: JSONValue {}
+extension MigrationAudit.Verdict: JSONValue {}
+extension MigrationRollout: JSONValue {}
+extension RolloutPlan.Way: JSONValue {}

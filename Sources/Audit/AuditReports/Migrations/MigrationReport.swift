@@ -2,6 +2,7 @@
 
 import Auditing
 import Histories
+import Reports
 import Simulation
 
 /// Presents the audit of a migration.

@@ -5,6 +5,7 @@ import Checking
 import Experiments
 import Relational
 import Running
+import SQLScenarios
 import SQLSyntax
 import ScenarioFile
 import Simulation

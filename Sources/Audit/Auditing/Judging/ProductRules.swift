@@ -116,3 +116,7 @@ struct ProductRules {
       }
   }
 }
+
+extension AuditRules {
+  var dialect: SQLDialect? { database.flatMap { SQLDialect(rawValue: $0.rawValue) } }
+}

@@ -1,7 +1,16 @@
 // Finds the queries before a transaction on which it can depend.
 //
 // Many applications check a row in one transaction, and write in the next. A log does not show their requests, so this goes by
-// the connection, by the values, and by what recurs before every transaction of the type.
+// the connection, by the values, and by what recurs before every transaction of the type. A transaction gets these queries:
+//
+// - Of its connection since that one's last write: those that ask for one of its keys or have returned one. Also recent ones with one
+//   row, such as `SELECT count(*) FROM seats`, if one precedes every transaction of the variant.
+// - Of any connection: those that look for the values which it inserts, such as `WHERE email = 'ann'` before that user's INSERT.
+// - Recent ones of other connections, or of its own under autocommit, that ask for one of its keys, if one precedes every transaction
+//   of the variant.
+//
+// A race is a gap if it rests on a query of another connection that precedes only some transactions of the variant, or on one of its
+// own connection that precedes fewer than half of them.
 
 import SQLExecution
 import SQLTypes

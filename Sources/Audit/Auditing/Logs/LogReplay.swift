@@ -2,6 +2,7 @@
 
 import Relational
 import SQLExecution
+import SQLScenarios
 import SQLSyntax
 import SQLTypes
 import ScenarioFile

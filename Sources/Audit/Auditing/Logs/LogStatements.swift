@@ -77,8 +77,7 @@ final class ResolvedTemplate {
       mayDraw = mayWrite
     }
     isPlainQuery =
-      !mayWrite && prepared != nil && !tables.isEmpty && objects.isEmpty
-      && !template.shape.contains(" for ")
+      !mayWrite && prepared?.takesLocks == false && !tables.isEmpty && objects.isEmpty
       && !template.calls.contains { $0.hasPrefix("pg_") || $0 == "set_config" }
     let target: Int? = prepared?.usage.writes.first?.table
     columns = template.slots.map { slot in

@@ -4,6 +4,7 @@ import Analysis
 import Histories
 import Relational
 import Running
+import SQLScenarios
 import SQLSyntax
 import ScenarioFile
 import Simulation

@@ -1,5 +1,13 @@
 // Finds a plan. It first repairs the tables that cannot replicate, then interleaves the sequences, and then routes the types of
 // a log, or restricts tables. It never accepts discarded writes.
+//
+// With a log, types that a hazard or a gap connects share a route. They run at home if a root table or column gives each of their
+// transactions one home, and another audit finds nothing between two homes. Rows take their homes from their nearest parents.
+// `response-reads` is proposed only where a route depends on it, the queries read none of the type's own tables, and the log never
+// rolls back after them.
+//
+// Without a log, each table with a hazard or a gap gets a single writer. The search repeats that with up to three home columns, and
+// chooses the plan with the most tables that are writable everywhere.
 
 import ScenarioFile
 import Support

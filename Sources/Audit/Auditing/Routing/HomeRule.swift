@@ -1,6 +1,7 @@
 // How the rows of a table get their home, and the text of such a rule in an option or a plan.
 
 import Simulation
+import Support
 
 /// Where the rows of one table are written.
 enum HomeRule: Hashable {

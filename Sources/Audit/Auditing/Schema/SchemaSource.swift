@@ -2,6 +2,7 @@
 
 import Foundation
 import Relational
+import SQLScenarios
 import ScenarioFile
 
 /// An input of an audit that cannot be used.

@@ -36,15 +36,14 @@ package struct IsolationOptions: Sendable {
   }
 }
 
-/// The value of the option `isolation`.
-package enum IsolationChoice: String, Sendable, CaseIterable {
-  /// The product's default level with PostgreSQL's dialect and a PostgreSQL preset, and otherwise `serial`.
-  case `default`
-  /// Each region runs one transaction at a time.
-  case serial
-  case readCommitted = "read-committed"
-  case repeatableRead = "repeatable-read"
-  case serializable
+extension IsolationChoice {
+  package init(_ level: IsolationLevel) {
+    switch level {
+    case .readCommitted: self = .readCommitted
+    case .repeatableRead: self = .repeatableRead
+    case .serializable: self = .serializable
+    }
+  }
 
   package var level: IsolationLevel? { IsolationLevel(rawValue: rawValue) }
 }
@@ -55,13 +54,4 @@ enum OwnIsolation: String, CaseIterable {
   case readCommitted = "read-committed"
   case repeatableRead = "repeatable-read"
   case serializable
-}
-
-/// How much the transactions of a run were in each other's way, over all regions.
-package struct Contention: Sendable {
-  /// The statements and replicated transactions that waited.
-  package internal(set) var lockWaits: Int = 0
-  package internal(set) var longestLockWait: Duration = .zero
-  package internal(set) var deadlocks: Int = 0
-  package internal(set) var serializationFailures: Int = 0
 }

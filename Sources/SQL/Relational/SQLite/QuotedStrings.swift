@@ -1,5 +1,6 @@
 // SQLite takes a name in double quotes for a string if no column has that name. A misspelt column then gives no error.
 
+import Histories
 import SQLSyntax
 import Simulation
 import Storage

@@ -50,12 +50,8 @@ package struct SQLSource: Sendable {
     (self.text, self.file, self.mark) = (text, file, mark)
   }
 
-  /// Reads SQL, or `{file: PATH, sql: TEXT}`, which loading a scenario makes of a path.
   package init?(_ setting: Setting, named name: String, _ problems: Problems) {
-    guard case .scalar(let text, _) = (setting["sql"] ?? setting).content else {
-      problems.report(setting.mark, "\(name): expected SQL, found \(setting.kind)")
-      return nil
-    }
+    guard let text = setting.sqlText(named: name, problems) else { return nil }
     let file: String? =
       if case .scalar(let path, _) = setting["file"]?.content { path } else { nil }
     self.init(text, file: file, mark: setting.mark)

@@ -15,9 +15,7 @@ package struct SQLWorkload: Workload {
   package static let summary =
     "your own transactions on your own schema, with its constraints and triggers"
   package static let guarantees: [Guarantee] =
-    ofSchema + [.noLostUpdates, .noLostWrites] + Guarantee.isolation
-  /// These must hold unless the scenario expects otherwise, because the schema itself demands them.
-  package static let ofSchema: [Guarantee] = [.converged] + Guarantee.ofSQL.map(\.guarantee)
+    Guarantee.ofSchema + [.noLostUpdates, .noLostWrites] + Guarantee.isolation
   /// The name of the transactions of a script.
   package static let scriptName = "script"
   /// A register that no row has. Reading it at the end shows whether a region still serves.
@@ -253,10 +251,8 @@ package struct SQLWorkload: Workload {
       ? [isolation.level] : Set(transactions.map { $0.level ?? isolation.level }).sorted()
   }
 
-  package var weakestLevel: IsolationLevel? { levels.first }
-
   package var forgoes: Set<Guarantee> {
-    switch weakestLevel {
+    switch levels.first {
     case .readCommitted:
       Set(Guarantee.isolation + [.noLostUpdates]).subtracting([.readCommitted, .readUncommitted])
     // PostgreSQL's repeatable read is snapshot isolation, which allows the write skew that Adya's level of that name forbids.

@@ -1,5 +1,6 @@
 // Corrects the fates of SQL writes by the regions' conflict logs, which know of changes that reached a region and left no row there.
 
+import Analysis
 import Histories
 import Recordings
 import Simulation
@@ -8,7 +9,7 @@ extension SQLEvidence {
   func correct(_ writes: inout [KeyWrite], of requests: WriteRequests) {
     guard !discarded.isEmpty || !merged.isEmpty else { return }
     let fates = Dictionary(
-      dropped.map { entry -> (KeyAndValue, Fate) in
+      dropped.map { entry -> (KeyAndValue, WriteFate) in
         (entry.change, isLostToEarlierWrite(entry) ? .lostToEarlierWrite : .discarded)
       }, uniquingKeysWith: max)
     let arrived = Set(

@@ -1,6 +1,7 @@
 // The fates of SQL writes on a real system. Each row names the call that wrote it, and each call names the versions that it replaced,
 // so the rules of `RegisterFates` apply without a journal of the regions' storage.
 
+import Analysis
 import Histories
 import Recordings
 import Simulation

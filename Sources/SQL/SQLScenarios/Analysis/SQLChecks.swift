@@ -1,5 +1,6 @@
 // The verdicts on the user's tables at the end of a run: convergence, constraints, links, lost updates and invariants.
 
+import Analysis
 import Checking
 import Histories
 import Recordings

@@ -1,5 +1,6 @@
 // The final rows and the conflict logs of a SQL run's surviving regions, and the sentences that describe them.
 
+import Analysis
 import Checking
 import Histories
 import Recordings

@@ -1,5 +1,6 @@
 // Compares the regions of a run whose schemas have changed.
 
+import Analysis
 import Histories
 import Recordings
 import Relational
@@ -32,27 +33,6 @@ extension SQLEvidence {
     return zip(record.rows.versions.table(of: one).columns, one.values).contains { column, value in
       theirs.firstIndex { $0.name == column.name }.map { other.values[$0] != value } ?? false
     }
-  }
-}
-
-extension Recording {
-  /// The links between members whose slots are invalidated at the end.
-  var invalidatedLinks: [ReplicationLink] {
-    let statuses: [LinkStatus?] = simulation?.linkStatuses ?? []
-    return statuses.indices.flatMap { from in
-      statuses.indices.filter {
-        statuses[from]?.slots[$0] == .invalidated && statuses[$0]?.isMember == true
-      }
-      .map { ReplicationLink(from: Region.ID(from), to: Region.ID($0)) }
-    }
-  }
-
-  /// The members that have lost their disk, and have had no copy since.
-  var regionsWithoutData: [Region.ID] {
-    (simulation?.linkStatuses ?? []).enumerated().filter {
-      $1?.lacksData == true && $1?.isMember == true
-    }
-    .map { Region.ID($0.offset) }
   }
 }
 

@@ -1,5 +1,6 @@
 // What a SQL run can say about reads, of which it sees only a part: staleness, and the reasons why a check cannot hold.
 
+import Analysis
 import Checking
 import Histories
 import Recordings

@@ -1,6 +1,7 @@
 // The versions of the user's rows. The parent of a version is the one that its call replaced at its origin, so a fork is a set of
 // concurrent changes.
 
+import Analysis
 import Histories
 import Recordings
 import Simulation

@@ -6,6 +6,7 @@ import Foundation
 import Histories
 import Relational
 import SQLSyntax
+import ScenarioFile
 import Simulation
 import Support
 
@@ -114,9 +115,8 @@ package enum SQLFile {
   /// Replaces the paths under `workload.schema` and `workload.data` with `{file: PATH, sql: TEXT}`.
   ///
   /// - Returns: Nil if a file cannot be read.
-  static func inlined(_ tree: Setting, file: String, _ problems: Problems) -> Setting? {
-    guard var workload = tree["workload"], workload["kind"]?.flow.contains(SQLWorkload.name) == true
-    else { return tree }
+  static func inlined(_ section: Setting, file: String, _ problems: Problems) -> Setting? {
+    var workload = section
     let shipped = ShippedScenario.named(file, withBytes: problems.source)?.path
     let folder = (shipped ?? file).reversed().drop { $0 != "/" }.reversed()
     var isComplete = true
@@ -135,7 +135,7 @@ package enum SQLFile {
         isComplete = false
       }
     }
-    return isComplete ? tree.with("workload", workload) : nil
+    return isComplete ? workload : nil
   }
 
   private static func isSQL(_ text: String) -> Bool {

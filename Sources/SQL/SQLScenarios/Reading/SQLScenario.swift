@@ -2,17 +2,58 @@
 
 import Relational
 import SQLSyntax
+import ScenarioFile
 import Simulation
+import Workloads
+
+extension SQLWorkload: TableWorkload {
+  package static func inliningFiles(
+    in section: Setting, of scenarioFile: String, _ problems: Problems
+  ) -> Setting? {
+    SQLFile.inlined(section, file: scenarioFile, problems)
+  }
+
+  package static func text(ofFile path: String) -> String? { try? SQLFile.read(path) }
+
+  package static func entryFields(in topology: Topology) -> (
+    transaction: [OptionField], parameter: [OptionField]
+  ) {
+    (
+      Options.fields(in: topology) { _ = read(&$0, number: 1) },
+      Options.fields(in: topology) { _ = SQLParameter(&$0, nil) }
+    )
+  }
+
+  package func prepare(_ scenario: inout Scenario, _ problems: Problems) {
+    scenario.prepare(self, problems)
+  }
+
+  package func warnings(under strategy: any Strategy) -> [String] {
+    guard let strategy = strategy as? any SQLStrategy else { return [] }
+    return warnings(with: strategy.sqlOptions) + strategy.warnings(for: database?.tables ?? [])
+  }
+
+  package var tableVersions: [[SQLTable]] {
+    schemas.map { all in (0..<all.count).map { all[$0].tables } } ?? database.map { [$0.tables] }
+      ?? []
+  }
+
+  package var isolationLevels: [IsolationChoice] { levels.map(IsolationChoice.init) }
+}
 
 extension Scenario {
   /// The workload, if it is SQL.
   package var sql: SQLWorkload? { workload.workload as? SQLWorkload }
 
-  /// The SQL files that it was read from.
-  package var sqlFiles: [SQLSource] {
-    ["schema", "data"].compactMap { key in
-      source["workload"]?[key].flatMap { SQLSource($0, named: key, Problems()) }
-    }.filter { $0.file != nil }
+  /// Returns the scenario with other settings, and with a loaded database in the place of their schema and data.
+  package func changed(to tree: Setting?, by texts: [String] = [], on database: UserDatabase?)
+    throws(ScenarioError) -> Scenario
+  {
+    try changed(to: tree, by: texts) { workload in
+      guard var sql = workload as? SQLWorkload, let database else { return workload }
+      sql.database = database
+      return sql
+    }
   }
 
   /// Returns the scenario with another SQL workload, which already has the script's transactions. Its `source` stays as it was.
@@ -42,7 +83,7 @@ extension Scenario {
     guard sql.database?.runsPostgreSQL == true else { return nil }
     if options.interleavesTransactions {
       return sql.isolationChoice == .default
-        ? presetUse?.preset.isolation : sql.isolationChoice.level
+        ? presetUse?.preset.isolation.level : sql.isolationChoice.level
     }
     guard sql.isolationChoice.level != nil else { return nil }
     let places: [Setting?] =
@@ -72,14 +113,8 @@ extension Scenario {
   }
 
   /// Checks that the strategy can run a SQL workload, and gives the workload its script.
-  mutating func prepareSQL(on loaded: UserDatabase?, _ problems: Problems) {
-    let entries = source["script"]?.elements ?? []
-    guard var sql else {
-      for mark in entries.compactMap({ $0.mark(of: "sql") }) {
-        problems.report(mark, "sql: needs a workload with kind: sql")
-      }
-      return
-    }
+  fileprivate mutating func prepare(_ unprepared: SQLWorkload, _ problems: Problems) {
+    var sql = unprepared
     let mark = source["strategy"]?.mark ?? source.mark
     guard let strategy = strategy.strategy as? any SQLStrategy else {
       let names = catalog.strategies.filter { $0 is any SQLStrategy.Type }.map { $0.name }
@@ -88,7 +123,6 @@ extension Scenario {
         "strategy: \(self.strategy.name) cannot run SQL; use one of \(names.joined(separator: ", "))"
       )
     }
-    sql.database = loaded ?? sql.database
     guard let database = sql.database else { return }
     for error in strategy.validationErrors(for: database.tables) { problems.report(mark, error) }
     if database.hasProcedures, strategy.sqlOptions.firesTriggersOnApply {

@@ -2,15 +2,14 @@
 // isolation checkers and the tracing of lost writes work on SQL as they do on registers.
 
 import Histories
+import Recordings
 import Relational
-import SQLSyntax
 import Simulation
 
 /// The calls of a run, with their executions.
-package struct SQLRecord: Sendable {
+package struct SQLRecord: CallRecord {
   package let rows: RowDirectory
   package let transactions: [SQLTransaction]
-  /// Call N is at position N - 1, as is its operation in the history.
   package let calls: [Call]
   package let executions: [Execution]
   /// For each call, the execution that its client was told of, or else its last one. It is -1 if no region ran the call.
@@ -18,24 +17,21 @@ package struct SQLRecord: Sendable {
   package let exceededLimit: String?
   /// The surviving regions of a real system. Nil in a simulation, which records the regions' storage.
   package var observed: [ObservedRegion]?
-  /// Set if only their final state was observed.
   package var operations: ObservedOperations?
   /// For a real system, the calls of which it is not known whether they lost an update.
   package var unexplainedCalls: Set<Int64> = []
-  /// The isolation levels of the transactions, the weakest first. Empty if they ran one at a time.
-  package let levels: [IsolationLevel]
-  /// Nil unless simulated transactions ran statement by statement.
+  package let levels: [IsolationChoice]
   package let contention: Contention?
   private let traces: [TransactionTrace?]
   private let registerTables: [Int]
 
-  package var isolation: IsolationLevel? { levels.first }
+  package var keyNames: [String] { (0..<Key(rows.count)).map(rows.name) + transactions.map(\.name) }
 
   package init(_ run: SQLRun, _ workload: SQLWorkload) {
     (rows, executions, exceededLimit) = (run.rows, run.executions, run.exceededLimit)
     (transactions, calls) = (workload.transactions, workload.calls)
     (levels, contention, traces) = (
-      workload.levels, run.isolation == nil ? nil : run.contention, run.traces
+      workload.isolationLevels, run.isolation == nil ? nil : run.contention, run.traces
     )
     registerTables = run.options.registerTables
     chosen = zip(calls, workload.answers).map { call, answer in
@@ -43,7 +39,6 @@ package struct SQLRecord: Sendable {
     }
   }
 
-  /// The execution of a history row's call.
   package func execution(of row: Int) -> Execution? {
     chosen.indices.contains(row) && chosen[row] >= 0 ? executions[chosen[row]] : nil
   }
@@ -54,7 +49,7 @@ package struct SQLRecord: Sendable {
   }
 
   /// The steps of a call. A step's value is the number of the call that wrote the row, because column values repeat.
-  func steps(of row: Int, isAcknowledged: Bool) -> [Step] {
+  package func steps(of row: Int, isAcknowledged: Bool) -> [Step] {
     let own = ValueID(calls[row].number)
     guard let execution = execution(of: row), isAcknowledged || !execution.writes.isEmpty else {
       // An update that never wrote still counts as a write in the metrics.
@@ -83,7 +78,16 @@ package struct SQLRecord: Sendable {
   }
 }
 
+extension Recording {
+  /// Nil unless the workload is SQL.
+  package var sql: SQLRecord? { callRecord as? SQLRecord }
+}
+
 extension SQLRecord {
+  package func export(_ database: DatabaseContents, to path: String) throws {
+    try FinalTables(rows, registers: registers(of: database)).export(to: path)
+  }
+
   /// The registers of a region that hold rows, and the version of its schema.
   package func registers(of database: DatabaseContents) -> [Key: Datum] {
     var registers = [Key: Datum](minimumCapacity: database.tables[0].count)

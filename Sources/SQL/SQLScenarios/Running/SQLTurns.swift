@@ -14,7 +14,7 @@ extension SQLRecord {
     var turn: ClientTurn = turn
     let transaction: SQLTransaction = transactions[calls[row].transaction]
     turn.sql = transaction.literal(calls[row].arguments)
-    if isolation != nil, transaction.level != nil {
+    if !levels.isEmpty, transaction.level != nil {
       let begin: String = transaction.begin + ";\n"
       turn.sql =
         begin
@@ -26,7 +26,7 @@ extension SQLRecord {
 
   /// Returns a turn with a step for each request, at the time at which it ran. Nil if transactions ran serially.
   func stepped(_ turn: ClientTurn, row: Int) -> ClientTurn? {
-    guard isolation != nil else { return nil }
+    guard !levels.isEmpty else { return nil }
     let (call, transaction): (Call, SQLTransaction) = (
       calls[row], transactions[calls[row].transaction]
     )

@@ -14,7 +14,8 @@ extension SQLParser {
     case .blob: return Expression(.blob(advance().text), at: start)
     case .parameter: return Expression(.parameter(advance().text), at: start)
     case .invalid
-    where dialect == .postgres && targets != nil && text(current.range).hasPrefix("$"):
+    where dialect == .postgres && (targets != nil || acceptsNumberedParameters)
+      && text(current.range).hasPrefix("$"):
       return Expression(.column([text(advance().range)]), at: start)
     default: break
     }

@@ -1,25 +1,14 @@
 // A recursive-descent parser of PostgreSQL's grammar, with the differences of MySQL and SQLite. This file has the cursor. The grammar
 // is in the extensions.
 
+import Support
+
 /// Reads the statements of a text, one at a time.
 package struct SQLParser {
   /// The deepest nesting of expressions, queries and blocks.
   package static let deepest = 100
 
-  /// The words that cannot be the name of a column or table without quotes.
-  private static let reserved: Set<String> = Set(
-    """
-    all analyse analyze and any array as asc asymmetric authorization binary both case cast check \
-    collate collation column concurrently constraint create cross current_catalog current_date \
-    current_role current_schema current_time current_timestamp current_user default deferrable desc \
-    distinct do else end except false fetch for foreign freeze from full grant group having ilike in \
-    initially inner intersect into is isnull join lateral leading left like limit localtime \
-    localtimestamp natural not notnull null offset on only or order outer overlaps placing primary \
-    references returning right select session_user similar some symmetric table tablesample then to \
-    trailing true union unique user using variadic verbose when where window with
-    """.split(separator: " ").map(String.init))
-
-  /// The same in MySQL and SQLite, as far as the grammar needs it.
+  /// The reserved words of MySQL and SQLite, as far as the grammar needs them.
   private static let reservedElsewhere: Set<String> = Set(
     """
     all and as between case check collate constraint create default distinct else except exists \
@@ -37,6 +26,8 @@ package struct SQLParser {
   private(set) var copiedRows: Syntax.CopiedRows?
   /// The variables after `INTO`, while a statement of PL/pgSQL is read.
   var targets: (names: [Syntax.Name], isStrict: Bool)?
+  /// Whether `$1` is an operand outside a function too, as in a statement that a server has logged.
+  var acceptsNumberedParameters: Bool = false
   /// The clauses that were left out, until the object that has them takes them.
   var caveats: [Syntax.Caveat] = []
   /// What the current statement creates.
@@ -76,18 +67,6 @@ package struct SQLParser {
   package static func statement(_ text: String, dialect: SQLDialect) -> Syntax.Statement? {
     var parser = SQLParser(Array(text.utf8), dialect: dialect)
     return try? parser.next()
-  }
-
-  /// Whether PostgreSQL reads a name in the same way without quotes.
-  package static func isPlainName(_ name: String) -> Bool {
-    // These words are not reserved, but start a clause or an expression in some places.
-    let special: [String] = [
-      "values", "set", "exclude", "time", "timestamp", "interval", "position", "row", "exists",
-      "between", "partition", "if",
-    ]
-    return name.utf8.first.map { $0 &- 97 < 26 } == true
-      && name.utf8.allSatisfy { $0 &- 97 < 26 || $0 &- 48 < 10 || $0 == 95 }
-      && !reserved.contains(name) && !special.contains(name)
   }
 
   /// Parses the name in a string such as `'public."Order_id_seq"'`.
@@ -182,7 +161,7 @@ package struct SQLParser {
   // MARK: Names and literals
 
   var isAtName: Bool {
-    let reserved = dialect == .postgres ? Self.reserved : Self.reservedElsewhere
+    let reserved = dialect == .postgres ? PostgreSQLNames.reserved : Self.reservedElsewhere
     return current.kind == .quotedName || current.kind == .word && !reserved.contains(current.text)
   }
 

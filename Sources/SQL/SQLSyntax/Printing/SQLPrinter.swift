@@ -58,24 +58,3 @@ extension SQLPrinter {
     expression.map { prefix + text($0) + suffix } ?? ""
   }
 }
-
-extension String {
-  /// This name as a quoted SQL identifier.
-  package var quotedName: String { quoted(with: "\"") }
-
-  /// This name in SQL, with quotes only if PostgreSQL needs them.
-  package var sqlName: String { SQLParser.isPlainName(self) ? self : quotedName }
-
-  /// The same for a name that may have a schema.
-  package var sqlPath: String {
-    split(separator: ".", maxSplits: 1).map { String($0).sqlName }.joined(separator: ".")
-  }
-
-  package var sqlString: String { quoted(with: "'") }
-
-  private func quoted(with mark: Unicode.Scalar) -> String {
-    let quote = String(mark)
-    guard utf8.contains(UInt8(ascii: mark)) else { return quote + self + quote }
-    return quote + unicodeScalars.map { $0 == mark ? quote + quote : String($0) }.joined() + quote
-  }
-}

@@ -62,3 +62,23 @@ extension Syntax {
     package init() {}
   }
 }
+
+extension SQLParser {
+  /// Whether some statements lock rows, and none of them is a write. A statement that cannot be parsed may write.
+  package static func onlyLocksRows(_ requests: [String]) -> Bool {
+    var parser = SQLParser(Array(requests.joined(separator: "\n;").utf8))
+    parser.acceptsNumberedParameters = true
+    var queries: [Syntax.Query] = []
+    do {
+      while let statement = try parser.next() {
+        switch statement.kind {
+        case .query(let query): queries += query.nodes
+        case .begin, .commit, .savepoint, .release, .rollBackTo: continue
+        default: if statement.text.tokens.first?.text != "set" { return false }
+        }
+      }
+    } catch { return false }
+    return queries.contains { !$0.locks.isEmpty }
+      && !queries.contains { if case .write = $0.body { true } else { false } }
+  }
+}

@@ -1,6 +1,7 @@
 // Conversions between bytes and text.
 
 import SQLSyntax
+import Support
 
 extension Builtin {
   static let encodings: [Builtin] = [
@@ -24,7 +25,7 @@ extension Builtin {
       }
       return .text(text)
     },
-    Builtin("sha256(bytea) bytea") { .bytes(sha256($0[0].bytes)) },
+    Builtin("sha256(bytea) bytea") { .bytes(SHA256.digest($0[0].bytes)) },
   ]
 
   private static let base64Digits: [UInt8] = Array(

@@ -1,4 +1,4 @@
-// The hashes of the functions `md5`, `hashtext` and `sha256`.
+// The hashes of the functions `md5` and `hashtext`.
 
 /// The whole parts of 2^32 × |sin(n)|, for n from 1 to 64.
 private let sines: [UInt32] = [
@@ -69,48 +69,4 @@ func lookup3(_ bytes: [UInt8]) -> UInt32 {
     state[own] = (state[own] ^ state[previous]) &- rotated(previous, by: bits)
   }
   return state[2]
-}
-
-/// The first 32 fractional bits of the square roots and of the cube roots of the first 64 primes.
-private let primeRoots: [[UInt32]] = [2, 3].map { (degree: Int) in
-  (2...311).filter { number in !(2..<number).contains { number % $0 == 0 } }.map { prime in
-    let root: Int128 = (0..<36).reversed().reduce(0) { root, bit in
-      let next: Int128 = root | 1 << bit
-      return repeatElement(next, count: degree).reduce(1, *) <= Int128(prime) << (32 * degree)
-        ? next : root
-    }
-    return UInt32(truncatingIfNeeded: root)
-  }
-}
-
-/// SHA-256, as in FIPS 180-4.
-func sha256(_ message: [UInt8]) -> [UInt8] {
-  func mix(_ word: UInt32, _ rotations: Int...) -> UInt32 {
-    rotations.reduce(0) { $0 ^ (word >> $1 | word << (32 - $1)) }
-  }
-  var bytes: [UInt8] = message + [0x80]
-  while bytes.count % 64 != 56 { bytes.append(0) }
-  bytes += (0..<8).map { UInt8(truncatingIfNeeded: (message.count * 8) >> (56 - $0 * 8)) }
-  var state: [UInt32] = Array(primeRoots[0].prefix(8))
-  for block in stride(from: 0, to: bytes.count, by: 64) {
-    var words: [UInt32] = stride(from: block, to: block + 64, by: 4).map {
-      bytes[$0..<$0 + 4].reduce(0) { $0 << 8 | UInt32($1) }
-    }
-    for step in 16..<64 {
-      let early: UInt32 = mix(words[step - 15], 7, 18) ^ words[step - 15] >> 3
-      let late: UInt32 = mix(words[step - 2], 17, 19) ^ words[step - 2] >> 10
-      words.append(words[step - 16] &+ early &+ words[step - 7] &+ late)
-    }
-    var work: [UInt32] = state
-    for (word, constant) in zip(words, primeRoots[1]) {
-      let (a, b, c, e): (UInt32, UInt32, UInt32, UInt32) = (work[0], work[1], work[2], work[4])
-      let choice: UInt32 = (e & work[5]) ^ (~e & work[6])
-      let majority: UInt32 = (a & b) ^ (a & c) ^ (b & c)
-      let sum: UInt32 = work.removeLast() &+ mix(e, 6, 11, 25) &+ choice &+ constant &+ word
-      work.insert(sum &+ mix(a, 2, 13, 22) &+ majority, at: 0)
-      work[4] &+= sum
-    }
-    state = zip(state, work).map { $0 &+ $1 }
-  }
-  return state.flatMap { word in (0..<4).map { UInt8(truncatingIfNeeded: word >> (24 - $0 * 8)) } }
 }

@@ -3,7 +3,6 @@
 import Checking
 import Histories
 import Recordings
-import Relational
 import ScenarioFile
 import Simulation
 
@@ -66,7 +65,7 @@ extension Judge {
     where faults.filter({ $0.kind == kind }).allSatisfy({ $0.effect == 0 && !$0.isLate }) {
       missing.append("fault \(kind) had no effect")
     }
-    if let limit = recording.sql?.exceededLimit { missing.append(limit) }
+    if let limit = recording.callRecord?.exceededLimit { missing.append(limit) }
     if measures.ok == 0 { missing.append("no client request succeeded") }
     // What should break and does is shown, however little happened.
     let isShown = scenario.expectations.contains { expectation in

@@ -11,7 +11,7 @@ extension Judge {
   /// An invariant must hold, unless `expect:` names it.
   func invariants() throws -> [Check] {
     guard !scenario.invariants.isEmpty else { return [] }
-    let verdicts = try sql.map { scenario.invariants.map($0.verdict) } ?? verdictsOnViews()
+    let verdicts = try workload.verdicts(on: scenario.invariants) ?? verdictsOnViews()
     return zip(scenario.invariants, verdicts).map { invariant, verdict in
       let name = Guarantee(rawValue: invariant.name)
       let wanted = scenario.guaranteesAskedFor.contains(name) ? scenario.wanted(name) : .holds

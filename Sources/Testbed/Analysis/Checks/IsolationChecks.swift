@@ -3,7 +3,6 @@
 import Checking
 import Histories
 import Recordings
-import Relational
 import ScenarioFile
 import Simulation
 
@@ -14,16 +13,14 @@ extension Judge {
   func isolationChecks(
     _ guarantees: [Guarantee], _ seen: History, _ facts: Facts, _ defects: inout [String]
   ) -> [Check] {
-    if sql?.evidence.options.mergesRows == true {
-      let reason = "merged rows have no single order of versions"
+    if let reason = workload.unknownIsolation {
       return guarantees.filter { isAsked($0) || $0 == .serializable }.map {
         check($0, Verdict(checker: $0.rawValue, judged: 0, anomalies: [], unknown: reason))
       }
     }
-    let (unobserved, ofConstraints) = (sql?.evidence.unobservedReads, sql?.evidence.constraintReads)
     // Concurrent updates leave the order of versions open, and the search for one is quadratic. In a long run it is worth its time
     // only for a model that is promised or asked for. The others are unknown, unless an anomaly shows without a search.
-    let isShort = sql == nil && seen.count <= 3_000
+    let isShort = !workload.checksTables && seen.count <= 3_000
     let isDemanded = guarantees.contains { promised.contains($0) || isAsked($0) }
     let budget = isShort || isDemanded ? options.budget : Budget(steps: 20_000, bytes: 1 << 16)
     let analysis = IsolationAnalysis(seen, facts, budget)
@@ -44,10 +41,9 @@ extension Judge {
     for (guarantee, model, found) in judged {
       var verdict = found
       verdict.checker = guarantee.rawValue
-      if let sql { verdict.anomalies = verdict.anomalies.map(sql.evidence.restated) }
+      verdict.anomalies = verdict.anomalies.map(workload.restated)
       if let blind = blind?.verdict(model) { compare(verdict, blind: blind, &defects) }
-      // A design that promises a model checks its constraints in the same order as its other reads.
-      let doubt = unobserved ?? (promised.contains(guarantee) ? nil : ofConstraints)
+      let doubt = workload.doubtAboutIsolation(isPromised: promised.contains(guarantee))
       let check = check(guarantee, doubt.map(verdict.doubted) ?? verdict)
       let follows = kept.contains { $0.implies(model) }
       if promised.contains(guarantee), verdict.validity == .holds { kept.append(model) }

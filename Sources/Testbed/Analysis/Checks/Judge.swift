@@ -4,7 +4,6 @@
 import Checking
 import Histories
 import Recordings
-import Relational
 import ScenarioFile
 import Simulation
 
@@ -17,8 +16,7 @@ struct Judge {
   let registers: RegisterChecks
   /// What shows that the versions that were told are no order; they are not in the history then.
   let noOrder: Anomaly?
-  /// Nil unless the workload is SQL.
-  let sql: SQLChecks?
+  let workload: any WorkloadAnalysis
 
   var history: History { recording.clients.history }
   var faults: [FaultReport] { recording.faults }
@@ -40,7 +38,7 @@ struct Judge {
       return
         (!(Guarantee.orders + [.boundedStaleness]).contains($0) || promised.contains($0) || isAsked)
         // Where nobody updates there is nothing to say of updates.
-        && ($0 != .noLostUpdates || isAsked || sql != nil
+        && ($0 != .noLostUpdates || isAsked || workload.checksTables
           || history.functions.contains(.compareAndSet))
         && (!options.judgesDemandsAlone || isAsked || isPromisedAlone($0) || Flaw.concerns($0))
     }
@@ -62,7 +60,7 @@ struct Judge {
     var orders: [Verdict] = []
     return transactional
       + (try judgeable.filter { !isolation.contains($0) }.compactMap { guarantee in
-        if let verdict = try sql?.verdict(on: guarantee, measures) {
+        if let verdict = try workload.verdict(on: guarantee, measures) {
           return check(guarantee, verdict)
         }
         if Guarantee.orders.contains(guarantee),
@@ -154,12 +152,12 @@ struct Judge {
   }
 
   func check(_ guarantee: Guarantee, _ verdict: Verdict) -> Check {
-    let wish = scenario.wanted(guarantee) ?? (isDemandedBySchema(guarantee) ? .holds : nil)
+    let wish = scenario.wanted(guarantee) ?? (isDemandedByWorkload(guarantee) ? .holds : nil)
     // Stuck survivors may answer no final read, and then a promise has nothing to be checked against.
     // Nor has it if SQL reads rows in ways that cannot be observed.
     // A script that spells out its steps does not try to exercise every promise.
     let isExcused =
-      isStuck || sql != nil && Guarantee.isolation.contains(guarantee)
+      isStuck || workload.checksTables && Guarantee.isolation.contains(guarantee)
       || verdict.judged == 0 && !scenario.scriptKeyNames.isEmpty
     let isPromised = promised.contains(guarantee) && !(isExcused && verdict.validity == .unknown)
     let basis: Check.Basis = wish != nil ? .expected : isPromised ? .promised : .observed
@@ -170,16 +168,15 @@ struct Judge {
       outcome: basis == .observed ? .holds : outcome(verdict.validity, wanted))
   }
 
-  /// A SQL schema demands its constraints and one copy of its rows, unless the scenario says otherwise.
-  private func isDemandedBySchema(_ guarantee: Guarantee) -> Bool {
-    sql != nil && SQLWorkload.ofSchema.contains(guarantee)
+  private func isDemandedByWorkload(_ guarantee: Guarantee) -> Bool {
+    workload.demands.contains(guarantee)
       && !scenario.guaranteesAskedFor.contains(guarantee) && !(guarantee == .converged && isStuck)
   }
 
   /// Whether the scenario expects or requires something of it.
   func isAsked(_ guarantee: Guarantee) -> Bool {
     scenario.guaranteesAskedFor.contains(guarantee) || isRequired(guarantee)
-      || isDemandedBySchema(guarantee)
+      || isDemandedByWorkload(guarantee)
   }
 
   /// Whether a design must keep it to be chosen.

@@ -22,20 +22,15 @@ struct Durability {
   /// - Parameter registers: The checks of the history. They are requested after the journal's replay, which needs the most memory.
   /// - Throws: `StrategyError` if a view of the strategy cannot be read.
   init(
-    _ recording: Recording, of scenario: Scenario, sql: SQLEvidence?,
+    _ recording: Recording, of scenario: Scenario, _ workload: any WorkloadAnalysis,
     registers: () -> RegisterChecks
   ) throws {
     let (history, requests) = (recording.clients.history, recording.clients.writes)
     let regions = RegionStates(recording, scenario.topology)
     let survivors = SurvivorData(recording, of: scenario)
     var writes = KeyWrite.all(of: requests)
-    var unknown: String?
-    if sql?.record.operations != nil {
-      unknown = ObservedOperations.limit
-    } else if let sql, sql.record.observed != nil {
-      sql.traceObserved(&writes, of: requests, regions)
-    } else {
-      unknown = Self.traceRegisters(&writes, recording, scenario, regions)
+    var unknown = workload.trace(&writes, regions) {
+      Self.traceRegisters(&$0, recording, scenario, regions)
     }
     do {
       try ElementFates(
@@ -47,7 +42,7 @@ struct Durability {
       unknown = "a set has no final read, and the surviving databases do not show its contents"
     }
     if !recording.lostRegions.isEmpty { Self.strandUnstored(&writes, requests, regions) }
-    sql?.correct(&writes, of: requests)
+    workload.correct(&writes)
     for place in writes.indices
     where writes[place].fate.isLost
       && survivors.holdsUnapplied(writes[place], of: requests[writes[place].request])
@@ -57,7 +52,7 @@ struct Durability {
     // The final reads alone prove some losses. They also cover a strategy that answers from other rows than its views show.
     let hasRegisters = writes.contains { !$0.isOfElement }
     let needsProof =
-      sql == nil && (hasRegisters || writes.contains(where: \.fate.isLost))
+      !workload.checksTables && (hasRegisters || writes.contains(where: \.fate.isLost))
       && registers().verdicts[NoLostWrites.name]?.validity != .holds
     let proven =
       needsProof ? Set(LostWrites.rows(in: history, scenario.workload.workload.facts)) : []
@@ -74,7 +69,7 @@ struct Durability {
     }
     if writes.isEmpty { unknown = "no write was acknowledged" }
 
-    var worst = [Fate](repeating: .survived, count: history.count)
+    var worst = [WriteFate](repeating: .survived, count: history.count)
     var lost: [Int: KeyWrite] = [:]
     for write in writes where write.fate != .survived {
       let row = requests[write.request].row

@@ -71,7 +71,7 @@ struct ElementFates {
   }
 
   private func fate(ofMissing write: KeyWrite, holders: UInt64, _ dataLosses: [Region.ID: Instant])
-    -> Fate
+    -> WriteFate
   {
     guard !changes.isEmpty else { return regions.hasPrimaries ? .rolledBack : .stranded }
     if let (region, at) = write.origin {
@@ -129,7 +129,7 @@ struct ElementFates {
         .append((write.origin?.at ?? request.returned, place))
     }
     for places in order.values {
-      var (previous, between) = (Fate.survived, [Int]())
+      var (previous, between) = (WriteFate.survived, [Int]())
       for (_, place) in places.sorted(by: <) {
         if evidence[place] == .cancelled {
           between.append(place)

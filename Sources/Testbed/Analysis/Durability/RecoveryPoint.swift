@@ -12,7 +12,7 @@ struct RecoveryPoint {
     let executor: Region.ID
     /// The region that the client sent it to.
     let gateway: Region.ID
-    let fate: Fate
+    let fate: WriteFate
   }
 
   /// In the order of time.

@@ -90,12 +90,12 @@ struct RegisterFates {
     }
   }
 
-  private func fate(of version: Int) -> Fate {
+  private func fate(of version: Int) -> WriteFate {
     if isAncestor[version] { return .survived }
     let birth = lineage.birth(of: version)
     if regions.wasPrimary(birth.region, at: birth.at) { return .rolledBack }
     if isSuperseded[version] { return .survived }
-    let conflict: Fate = isLinearizable ? .survived : .discarded
+    let conflict: WriteFate = isLinearizable ? .survived : .discarded
     let (direct, final) = winners[version]
     if direct >= 0, let sent = request(of: version)?.sent {
       func isEarlier(_ winner: Int32) -> Bool {
@@ -205,7 +205,7 @@ struct RegisterFates {
     }
     guard isStored.contains(true) else { return }
     let highest = zip(outcomes, isStored).lazy.compactMap { $1 ? $0.version : nil }.max()
-    let conflict: Fate = isLinearizable || regions.hasPrimaries ? .survived : .discarded
+    let conflict: WriteFate = isLinearizable || regions.hasPrimaries ? .survived : .discarded
     var latestEnd = Instant.zero
     for (place, request) in outcomes.enumerated() where request.isAcknowledged {
       defer { latestEnd = max(latestEnd, request.returned) }

@@ -43,7 +43,7 @@ final class SurvivorData {
     // A SQL workload has one final read, which stands for all rows.
     let finals = recording.clients.finalValues
     guard !recording.lostRegions.isEmpty,
-      recording.sql == nil ? finals[write.key] == nil : finals.isEmpty
+      recording.callRecord == nil ? finals[write.key] == nil : finals.isEmpty
     else { return false }
     if otherRows == nil { otherRows = indexOtherRows() }
     if let call = request.call, otherRows?[call] != nil { return true }

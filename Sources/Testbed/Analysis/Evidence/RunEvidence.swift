@@ -75,14 +75,7 @@ extension Judge {
   private var implied: [Guarantee] {
     let promised = promised
     guard !recording.emulatesUpdates else { return [] }
-    if sql != nil {
-      // One server enforces its constraints at every isolation level.
-      let isOneServer: Bool =
-        promised.contains(.readCommitted)
-        && scenario.strategy.promises(in: scenario.topology).contains(.serializable)
-      return (promised.contains(.serializable) ? [.noLostUpdates] : [])
-        + (isOneServer || promised.contains(.serializable) ? Guarantee.ofSQL.map(\.guarantee) : [])
-    }
+    if let own = workload.guarantees(impliedBy: promised) { return own }
     // An update of a register is one compare-and-set. Other workloads update in several steps.
     let isAtomic = !promised.isDisjoint(with: [.linearizable, .serializable, .snapshotIsolation])
     return isAtomic && judgeable.contains(.linearizable) ? [.noLostUpdates] : []

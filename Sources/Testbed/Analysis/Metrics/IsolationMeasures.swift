@@ -1,6 +1,5 @@
 // The metrics of SQL transactions that overlap inside a region.
 
-import Relational
 import ScenarioFile
 import Simulation
 

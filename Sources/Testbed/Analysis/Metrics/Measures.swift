@@ -3,7 +3,6 @@
 import Checking
 import Histories
 import Recordings
-import Relational
 import ScenarioFile
 import Simulation
 import Traffic
@@ -23,52 +22,52 @@ public struct Recovery: Sendable, Equatable {
 /// The metrics of a run.
 public struct Measures: Sendable {
   /// The number of operations that succeeded.
-  public let ok: Int
+  public private(set) var ok: Int = 0
   /// The number of operations that certainly had no effect.
-  public let fail: Int
+  public private(set) var fail: Int = 0
   /// The number of operations with an unknown outcome, such as a timeout.
-  public let info: Int
+  public private(set) var info: Int = 0
   /// How many operations that change something happened.
-  package let acknowledgedWrites: Int
+  package private(set) var acknowledgedWrites: Int = 0
   /// Throughput during the load, in successful operations per second of simulated time.
-  public let operationsPerSecond: Double
+  public private(set) var operationsPerSecond: Double = 0
   /// The latencies of each kind of operation, in the order of `Function`.
-  public let latencies: [(name: String, latency: LatencyFigures)]
+  public private(set) var latencies: [(name: String, latency: LatencyFigures)] = []
   /// The latencies of all successful operations.
-  public let overall: LatencyFigures?
+  public private(set) var overall: LatencyFigures?
   /// The latencies of the successful operations that write.
-  public let writes: LatencyFigures?
+  public private(set) var writes: LatencyFigures?
   /// Over all operations that only read, including transactions without a write.
-  package let reads: LatencyFigures?
+  package private(set) var reads: LatencyFigures?
   /// Open-loop operations that found no free client before the load stopped, though they were due long enough before it.
-  public let neverBegun: Int
+  public private(set) var neverBegun: Int = 0
   /// The share of the requests that no client was free to ask within a time-out, or that nobody answered, though no fault had
   /// to do with it: all other figures are of a smaller load then.
-  package let unasked: Double
+  package private(set) var unasked: Double = 0
   /// The share of time with service, averaged over clients, from 0 to 1.
-  public let availability: Double
+  public private(set) var availability: Double = 0
   /// Availability in the last quarter of the load, which shows whether the system has recovered.
-  public let finalAvailability: Double
+  public private(set) var finalAvailability: Double = 0
   /// The share of scheduled operations that were answered in time. A failed condition counts as an answer.
-  public let servedRequests: Double
+  public private(set) var servedRequests: Double = 0
   /// The metrics before, during and after the faults. Empty phases are omitted.
-  public let phases: [PhaseFigures]
+  public private(set) var phases: [PhaseFigures] = []
   /// The metrics of each client location. Without `places:`, the locations are the regions.
-  public let places: [PlaceFigures]
+  public private(set) var places: [PlaceFigures] = []
   /// What became of clients when records changed; nil if they are not directed by any.
-  package let traffic: TrafficFigures?
+  package private(set) var traffic: TrafficFigures?
   /// What became of the scenario's runbook, if it has one.
-  package let runbook: RunbookRecord?
+  package private(set) var runbook: RunbookRecord?
   /// How load met capacity; nil without app tiers.
-  package let capacity: CapacityFigures?
+  package private(set) var capacity: CapacityFigures?
   /// What clients sent again; nil if they do not.
-  package let retries: RetryFigures?
+  package private(set) var retries: RetryFigures?
   /// The staleness of the reads.
   public let staleness: Staleness
   /// Why the staleness of a SQL run could not be measured.
   package let unknownStaleness: String?
   /// The strategy's event counters. A count is nil if the strategy does not report that event.
-  public let tallies: [(name: String, count: Int?)]
+  public private(set) var tallies: [(name: String, count: Int?)] = []
   /// The acknowledged writes that were lost, in history order.
   public let losses: [Loss]
   /// How many acknowledged writes lost conflict resolution to a write that had not seen them; nil if that is unknown.
@@ -80,36 +79,37 @@ public struct Measures: Sendable {
   /// The RPO that continuous writes would have had.
   let exposure: Exposure
   /// Why recovery times are unknown; nil if they are known.
-  package let unknownRecovery: String?
+  package private(set) var unknownRecovery: String?
   /// How long clients that never recovered had been waiting at the end of the run; nil if all recovered.
-  package let openOutage: Duration?
+  package private(set) var openOutage: Duration?
   /// Updates that started from the same value as another; nil if the workload has none.
   public let lostUpdates: Int?
   /// Nil unless simulated SQL transactions ran statement by statement.
-  package let contention: Contention?
+  package private(set) var contention: Contention?
   /// Nil unless SQL transactions ran statement by statement.
-  package let transactionRetries: Int?
+  package private(set) var transactionRetries: Int?
   /// Nil unless a simulated strategy has replication links.
-  package let linkLog: LinkLog?
+  package private(set) var linkLog: LinkLog?
   /// The regions that have lost their disk, and have had no copy since.
-  package let regionsWithoutData: [Region.ID]
+  package private(set) var regionsWithoutData: [Region.ID] = []
   /// The recovery times (RTO) and the data loss (RPO) of a run.
-  public let recovery: Recovery
+  public private(set) var recovery: Recovery = Recovery(
+    times: nil, slowestPlace: nil, rpoOperations: 0, rpoSeconds: 0)
   /// The number of packets sent, including messages between regions, requests and responses.
-  public let messages: Int
+  public private(set) var messages: Int = 0
   /// The number of dropped packets.
-  public let dropped: Int
+  public private(set) var dropped: Int = 0
   /// The number of bytes sent, including the clients' traffic.
-  public let bytes: Int
+  public private(set) var bytes: Int = 0
   /// The number of bytes sent between regions, which providers bill as egress.
-  public let bytesBetweenRegions: Int
+  public private(set) var bytesBetweenRegions: Int = 0
   /// Regions that faults had down.
-  package let outages: [RegionLoss]
+  package private(set) var outages: [RegionLoss] = []
   /// What it would cost; nil if the scenario does not ask.
   package let bill: Bill?
 
   /// The number of reads that were rejected because their result was inconsistent.
-  public let refusedReads: Int
+  public private(set) var refusedReads: Int = 0
   /// The figures that a catalog has besides the library's.
   package internal(set) var added: [(measure: Measure, amount: Int64?)] = []
   /// The number of acknowledged writes that were lost.
@@ -125,18 +125,38 @@ public struct Measures: Sendable {
 extension Measures {
   /// - Parameter registers: Returns the checks of the history, which include its staleness.
   init(
-    _ recording: Recording, of scenario: Scenario, sql: SQLEvidence?,
+    _ recording: Recording, of scenario: Scenario, _ workload: any WorkloadAnalysis,
     registers: () -> RegisterChecks
   ) throws {
     // It needs the most memory, so it comes first.
-    let durability = try Durability(recording, of: scenario, sql: sql, registers: registers)
-    let (clients, simulation) = (recording.clients, recording.simulation)
-    let (start, end) = (recording.load.lowerBound, recording.load.upperBound)
-    let (faults, losses) = (recording.faultTimes, recording.downtimes)
-    let facts = scenario.workload.workload.facts
+    let durability = try Durability(recording, of: scenario, workload, registers: registers)
+    losses = durability.losses
+    discardedWrites = durability.unknownReason == nil ? durability.discarded : nil
+    isLostByFailure = durability.isLostByFailure
+    unknownLosses = durability.unknownReason
+    exposure = Exposure(recording)
+    bill = Bill(recording, of: scenario)
+
+    let history = recording.clients.history
+    let reads = workload.staleness(within: recording.loadSpan)
+    staleness = reads?.value ?? registers().staleness
+    unknownStaleness = reads?.unknown
+    lostUpdates =
+      workload.checksTables
+      ? workload.lostUpdates : Self.lostUpdates(history, scenario.workload.workload.facts, scenario)
+
+    let rows = history.rows(calledIn: recording.loadSpan)
+    measureOperations(rows, of: recording)
+    measureService(rows, of: recording, scenario, rpo: durability.rpo)
+    measureRegions(of: recording, scenario)
+  }
+
+  /// Counts the operations of the load, and measures their latencies.
+  private mutating func measureOperations(_ rows: Range<Int>, of recording: Recording) {
+    let clients = recording.clients
     let history = clients.history
-    let load = start.nanoseconds..<end.nanoseconds
-    let rows = history.rows(calledIn: load)
+    let start = recording.load.lowerBound
+    let end = recording.load.upperBound
     func count(_ completion: Completion) -> Int {
       rows.count { history.completions[$0] == completion }
     }
@@ -155,6 +175,28 @@ extension Measures {
       clients.refusedByCondition[$0] && history.isReadOnly($0)
     }
     overall = LatencyFigures(clients, rows)
+    var occurs = Function.allCases.map { _ in false }
+    for row in rows { occurs[Int(history.functions[row].rawValue)] = true }
+    latencies = Function.allCases.filter { occurs[Int($0.rawValue)] }.compactMap { function in
+      LatencyFigures(clients, rows.lazy.filter { history.functions[$0] == function })
+        .map { (function.name, $0) }
+    }
+    writes = LatencyFigures(clients, rows.lazy.filter { !history.isReadOnly($0) })
+    reads = LatencyFigures(clients, rows.lazy.filter(history.isReadOnly))
+    retries = recording.retries.map { RetryFigures($0) }
+    if recording.callRecord?.levels.isEmpty == false {
+      transactionRetries = clients.transactionRetries
+    }
+  }
+
+  /// Measures availability and recovery, in all and for each phase and client location.
+  private mutating func measureService(
+    _ rows: Range<Int>, of recording: Recording, _ scenario: Scenario, rpo: Duration
+  ) {
+    let clients = recording.clients
+    let start = recording.load.lowerBound
+    let end = recording.load.upperBound
+    let faults = recording.faultTimes
     let timeout = scenario.workload.load.timeout
     let windows = faults.map(\.window)
     let loadEnd = LoadEnd(clients, rows, faults: windows, until: end)
@@ -164,23 +206,14 @@ extension Measures {
     servedRequests = served.share
     unasked = served.unasked
 
-    var occurs = Function.allCases.map { _ in false }
-    for row in rows { occurs[Int(history.functions[row].rawValue)] = true }
-    latencies = Function.allCases.filter { occurs[Int($0.rawValue)] }.compactMap { function in
-      LatencyFigures(clients, rows.lazy.filter { history.functions[$0] == function })
-        .map { (function.name, $0) }
-    }
-    writes = LatencyFigures(clients, rows.lazy.filter { !history.isReadOnly($0) })
-    reads = LatencyFigures(clients, rows.lazy.filter(history.isReadOnly))
-
     let plan = scenario.traffic
     let residents = Residents(
       clients, named: plan?.places.places.map(\.name) ?? scenario.topology.regions, rows: rows)
     let router = plan?.clientsMove == true ? recording.router : nil
     let paths = router.map { ClientPaths($0, until: end) }
     let setting = ServiceTime.Setting(
-      homes: residents.homes, paths, windows, losses, timeout: timeout)
-    let service = ServiceTime(clients, rows: rows, within: load, loadEnd, setting)
+      homes: residents.homes, paths, windows, recording.downtimes, timeout: timeout)
+    let service = ServiceTime(clients, rows: rows, within: recording.loadSpan, loadEnd, setting)
     availability = service.availability()
     let lastQuarter = (end - (end - start) / 4).nanoseconds
     finalAvailability = service.availability(within: lastQuarter..<end.nanoseconds)
@@ -193,47 +226,34 @@ extension Measures {
     if let router, let paths {
       traffic = TrafficFigures(
         router, paths, names: scenario.topology.regions, from: start, to: end, faults: faults)
-    } else {
-      traffic = nil
     }
     if let runbookPlan = scenario.runbook, let log = recording.runbook {
       runbook = RunbookRecord(
         runbookPlan, log, recoveries, traffic, faults: faults, from: start)
-    } else {
-      runbook = nil
     }
-    capacity = simulation.flatMap { simulation in
-      scenario.capacity.map {
-        CapacityFigures(
-          $0, simulation.tiers, scenario.topology, plan, from: start, to: end,
-          firstFault: faults.map(\.at).min())
-      }
-    }
-    retries = recording.retries.map { RetryFigures($0) }
-
-    let reads = sql?.staleness(within: load)
-    (staleness, unknownStaleness) = (reads?.value ?? registers().staleness, reads?.unknown)
-    tallies = zip(Tally.allCases, simulation?.tallies ?? []).map { ($0.name, $1) }
-    self.losses = durability.losses
-    discardedWrites = durability.unknownReason == nil ? durability.discarded : nil
-    isLostByFailure = durability.isLostByFailure
-    unknownLosses = durability.unknownReason
-    exposure = Exposure(recording)
     recovery = Recovery(
       times: recoveries.summary(), slowestPlace: Self.slowest(places),
-      rpoOperations: durability.losses.count, rpoSeconds: durability.rpo.seconds)
+      rpoOperations: losses.count, rpoSeconds: rpo.seconds)
     unknownRecovery = recovery.times == nil ? recoveries.unknownReason : nil
     openOutage = recoveries.longestOpenOutage
+    outages = (recording.probes?.downtimes ?? recording.downtimes).filter(\.hadEffect).map {
+      RegionLoss($0, recording, recoveries, of: scenario, locations: residents.names)
+    }
+  }
 
-    lostUpdates =
-      sql?.unobservedLostUpdates != nil
-      ? nil : sql?.lostUpdates.count ?? Self.lostUpdates(history, facts, scenario)
-
-    contention = recording.sql?.contention
-    (linkLog, regionsWithoutData) = (
-      simulation?.linkLog ?? recording.sql?.operations?.linkLog, recording.regionsWithoutData
-    )
-    transactionRetries = recording.sql?.isolation == nil ? nil : clients.transactionRetries
+  /// Reads the counters of the servers, the app tiers and the network.
+  private mutating func measureRegions(of recording: Recording, _ scenario: Scenario) {
+    let simulation = recording.simulation
+    if let simulation, let plan = scenario.capacity {
+      capacity = CapacityFigures(
+        plan, simulation.tiers, scenario.topology, scenario.traffic,
+        from: recording.load.lowerBound, to: recording.load.upperBound,
+        firstFault: recording.faultTimes.map(\.at).min())
+    }
+    tallies = zip(Tally.allCases, simulation?.tallies ?? []).map { ($0.name, $1) }
+    contention = recording.callRecord?.contention
+    linkLog = simulation?.linkLog ?? recording.callRecord?.operations?.linkLog
+    regionsWithoutData = recording.regionsWithoutData
 
     let links = simulation?.links ?? []
     messages = links.reduce(0) { $0 + $1.sent }
@@ -241,10 +261,6 @@ extension Measures {
     bytes = links.reduce(0) { $0 + $1.bytes }
     bytesBetweenRegions =
       links.prefix(scenario.topology.count * scenario.topology.count).reduce(0) { $0 + $1.bytes }
-    outages = (recording.probes?.downtimes ?? losses).filter(\.hadEffect).map {
-      RegionLoss($0, recording, recoveries, of: scenario, locations: residents.names)
-    }
-    bill = Bill(recording, of: scenario)
   }
 }
 
@@ -277,4 +293,9 @@ extension History {
   func rows(calledIn period: Range<Int64>) -> Range<Int> {
     calls.partition { $0 >= period.lowerBound }..<calls.partition { $0 >= period.upperBound }
   }
+}
+
+extension Recording {
+  /// The time of the load, in nanoseconds.
+  var loadSpan: Range<Int64> { load.lowerBound.nanoseconds..<load.upperBound.nanoseconds }
 }

@@ -1,7 +1,6 @@
 // What a file of results is of. Runs of two sweeps stand in one file only if the same tool would give the same runs for both.
 
 import Histories
-import Relational
 import ScenarioFile
 
 /// A scenario and the seeds with which it is to be run.
@@ -70,7 +69,7 @@ package struct SweepPlan: Sendable, Equatable {
   ) {
     scenario = scenarios.first?.name ?? ""
     text = String(decoding: scenarios.first?.text ?? [], as: UTF8.self)
-    for source in scenarios.flatMap(\.sqlFiles) { files[source.file ?? ""] = source.text }
+    for source in scenarios.flatMap(\.sqlFiles) { files[source.file] = source.text }
     designs = scenarios.map(Design.init)
     self.settings = settings.joined(separator: "\n")
     (self.file, self.search) = (file, search)

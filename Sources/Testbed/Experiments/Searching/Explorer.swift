@@ -83,7 +83,7 @@ package struct Explorer: Sendable {
   /// - Parameter check: What to judge; nil: what the scenario expects, and what the strategy promises.
   package init(_ scenario: Scenario, _ bounds: Bounds, check: String?) throws(Refusal) {
     (self.scenario, self.bounds) = (scenario, bounds)
-    guard scenario.sql == nil else {
+    guard scenario.tableWorkload == nil else {
       throw Refusal(description: "explore cannot run SQL workloads. Use sweep --swarm or audit")
     }
     let workload = scenario.workload.workload

@@ -244,7 +244,7 @@ extension Shrinker.Small {
   /// Its file: what is expected is what it shows, and beside each turn of its script stands what came of it.
   package var document: String {
     let tree = scenario.source.with("seed", .word("\(seed)"))
-    guard let script = scenario.script, scenario.sql == nil else { return tree.document }
+    guard let script = scenario.script, scenario.tableWorkload == nil else { return tree.document }
     let entries = scenario.scripted(script, seed: seed)["script"]?.elements ?? []
     var rows = Array(turns.indices)
     let lines = zip(script, entries).map { turn, entry in

@@ -3,6 +3,7 @@
 import Analysis
 import Checking
 import Simulation
+import Support
 
 /// A guarantee that broke, and how.
 package struct Signature: Sendable, Hashable, CustomStringConvertible {

@@ -3,7 +3,6 @@
 // by itself.
 
 import Histories
-import Relational
 import Running
 import ScenarioFile
 import Simulation
@@ -67,7 +66,7 @@ struct Swarm: Sendable {
 
     // A design that is expected to break its schema in one run may break it anywhere in another.
     let isSafe = !scenario.guaranteesAskedFor.contains { scenario.wanted($0) == .violated }
-    let ofSchema = scenario.sql == nil || isSafe ? [] : SQLWorkload.ofSchema
+    let ofSchema = scenario.tableWorkload == nil || isSafe ? [] : Guarantee.ofSchema
     // A promise is stricter than an expectation, which no longer applies once a fault breaks the strategy's assumptions.
     let promises = scenario.strategy.promises(in: scenario.topology)
     let judged = (scenario.guaranteesAskedFor + ofSchema).distinct.map { guarantee in

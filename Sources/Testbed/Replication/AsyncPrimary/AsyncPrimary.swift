@@ -189,6 +189,7 @@ package struct AsyncPrimary: Strategy {
     homes = home == .one ? 1 : max(1, options.topology.count)
     primary = options.region(
       "primary", default: Region.ID(0), "the initial primary region")
+    options.describeDefault(of: "primary", as: "the first region")
     witness = options.witness()
     let zones = options.topology.count == 0 ? 1 : options.topology.zones(beside: primary).count
     let isClustered = options.has("lag") && zones > 1 && zones < options.topology.count
@@ -394,6 +395,28 @@ package struct AsyncPrimary: Strategy {
 }
 
 extension AsyncPrimary: SQLStrategy {
+  package static let optionRoles: [(OptionRole, Set<String>)] = [
+    (
+      .transactions,
+      [
+        "acknowledge", "batch", "commit-visibility", "forwarding", "home", "lag", "max-lag",
+        "primary", "reads", "row-locks", "shows", "variant", "witness",
+      ]
+    ),
+    (
+      .failures,
+      [
+        "demote-after", "empty-primary", "failback", "failover", "fallback", "fencing", "heartbeat",
+        "lease", "old-primary", "promote-empty", "promote-max-lag", "promote-only-synchronous",
+        "retain", "switch-over-only-synchronous", "tcp-connect-round-trips", "tcp-connect-timeout",
+        "tcp-timeout", "transport",
+      ]
+    ),
+    (.staleness, ["max-age"]),
+  ]
+
+  package var staleReadOption: String? { reads == .local || reads == .bounded ? "reads" : nil }
+
   package var sqlOptions: SQLOptions {
     var options = SQLOptions()
     (options.leavesSequenceGaps, options.interleavesTransactions) = (true, variant == .sound)
@@ -403,5 +426,16 @@ extension AsyncPrimary: SQLStrategy {
 
   package func validationErrors(for tables: [SQLTable]) -> [String] {
     home == .one ? [] : ["home: per-key cannot run SQL, because a transaction can touch any row"]
+  }
+}
+
+extension AsyncPrimary: CoordinatingStrategy {
+  package func coordination(in topology: Topology, stated: (String) -> Setting?) -> Coordination {
+    let forwarding: Coordination.Wait = home == .one ? .leader : .keyHome
+    let named = ["majority": topology.count / 2, "all": topology.count - 1, "one": 1]
+    let peers = stated("acknowledge")?.scalarText.flatMap { named[$0] } ?? copies
+    return Coordination(
+      leader: stated("primary")?.scalarText.flatMap(topology.region).map { .region($0) } ?? .local,
+      read: reads == .primary ? [forwarding] : [], write: [forwarding, .peers(peers)])
   }
 }

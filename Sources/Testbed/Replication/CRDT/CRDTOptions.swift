@@ -1,6 +1,7 @@
 // The options of the strategy: those that products ship, the unsafe ones too, and deliberate flaws. Options
 // that would have no effect together are refused.
 
+import Histories
 import Simulation
 
 extension CRDT {

@@ -104,11 +104,25 @@ package struct Certification: Strategy {
 }
 
 extension Certification: SQLStrategy {
+  package static let optionRoles: [(OptionRole, Set<String>)] =
+    Raft.optionRoles + [
+      (.transactions, ["certify", "certify-foreign-keys", "skip-unchanged-rows"]),
+      (.failures, ["minority-reads"]),
+    ]
+
+  package var staleReadOption: String? { reads == .local ? "reads" : nil }
+
   /// As with Galera's `wsrep_auto_increment_control`, so that inserts do not conflict on their sequence.
   package var sqlOptions: SQLOptions {
     var options = SQLOptions()
     options.sequences = .interleaved
     options.skipsUnchangedRows = skipsUnchangedRows
     return options
+  }
+}
+
+extension Certification: CoordinatingStrategy {
+  package func coordination(in topology: Topology, stated: (String) -> Setting?) -> Coordination {
+    order.coordination(in: topology, stated: stated)
   }
 }

@@ -162,3 +162,9 @@ package enum ChainMessage: Payload {
     }
   }
 }
+
+extension Chain: CoordinatingStrategy {
+  package func coordination(in topology: Topology, stated: (String) -> Setting?) -> Coordination {
+    Coordination(reader: reads == .tail ? .leader : .ownRegion, in: topology)
+  }
+}

@@ -217,3 +217,11 @@ package struct CommitWait: Strategy {
     Member(self, region, topology)
   }
 }
+
+extension CommitWait: CoordinatingStrategy {
+  package func coordination(in topology: Topology, stated: (String) -> Setting?) -> Coordination {
+    Coordination(
+      reader: reads == .stale ? .ownRegion : .majority, preferred: stated("leaders"),
+      members: stated("members"), in: topology)
+  }
+}

@@ -14,6 +14,14 @@ import Histories
 import Simulation
 
 extension CommitWait: SQLStrategy {
+  package static let optionRoles: [(OptionRole, Set<String>)] =
+    Raft.optionRoles + [
+      (.transactions, ["clock", "clock-uncertainty", "commit-wait", "leaders", "shards"]),
+      (.staleness, ["staleness"]),
+    ]
+
+  package var staleReadOption: String? { reads == .stale ? "reads" : nil }
+
   package var sqlOptions: SQLOptions {
     var options = SQLOptions()
     options.sequences = .interleaved

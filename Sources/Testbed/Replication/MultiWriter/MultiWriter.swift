@@ -148,6 +148,26 @@ package struct MultiWriter: LinkedStrategy {
 }
 
 extension MultiWriter: SQLStrategy {
+  package static let optionRoles: [(OptionRole, Set<String>)] = [
+    (
+      .transactions,
+      [
+        "apply-by-column", "binary-values", "clock", "deferrable-keys-on-apply", "delete_missing",
+        "delete_origin_differs", "delta-columns", "foreign-keys-on-apply", "full-identity-uses-key",
+        "granularity", "insert-match", "insert_exists", "lag", "members",
+        "multiple_unique_conflicts", "no-primary-key", "on-error", "replica-identity-full",
+        "replica-triggers", "send-unchanged-toast", "sequences", "tombstone-lifetime", "tombstones",
+        "triggers-on-apply", "truncate-referenced-tables", "unsupported", "update_deleted",
+        "update_exists", "update_missing", "update_origin_differs",
+      ]
+    ),
+    (.failures, ["max-retained-log", "retransmit"]),
+    (
+      .schemaChanges,
+      ["atomic-copy", "ddl", "drop-needs-cascade", "new-tables", "replicate-ddl-command"]
+    ),
+  ]
+
   package func warnings(for tables: [SQLTable]) -> [String] {
     guard unsupported.contains(.nullableKey) else { return [] }
     let names: [String] = tables.filter(\.hasPrimaryKey).flatMap { table in

@@ -66,6 +66,7 @@ struct Placement: Sendable {
       "n", default: min(smallest, sizes.min() ?? smallest), in: 1...max(1, everywhere.count),
       "replication factor: the number of regions that store each key (per data center, with "
         + "datacenters)")
+    options.describeDefault(of: "n", as: "all regions, or the size of the smallest data center")
     if replicas > smallest {
       options.reject("n", "n: \(replicas) is more than the \(smallest) regions of a data center")
     }

@@ -332,3 +332,18 @@ package struct Quorum: RingStrategy {
     QuorumReplica(strategy: self, region: region, topology: topology)
   }
 }
+
+extension Quorum: CoordinatingStrategy {
+  package func coordination(in topology: Topology, stated: (String) -> Setting?) -> Coordination {
+    func peers(_ level: Level) -> Int {
+      switch level {
+      case .count(let count): count - 1
+      case .named(.one), .named(.localOne): 0
+      case .named(.localQuorum): 1
+      case .named(.all): topology.count - 1
+      case .named: topology.count / 2
+      }
+    }
+    return Coordination(leader: .local, read: [.peers(peers(read))], write: [.peers(peers(write))])
+  }
+}

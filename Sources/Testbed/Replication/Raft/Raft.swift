@@ -331,9 +331,43 @@ extension Raft: EnvironmentOptions {
 
 // The log carries the calls, and every region runs their statements.
 extension Raft: SQLStrategy {
+  package static let optionRoles: [(OptionRole, Set<String>)] = [
+    (
+      .transactions,
+      [
+        "batch", "batch-reads", "members", "pin-functions", "preferred", "reads", "variant",
+        "witness",
+      ]
+    ),
+    (
+      .failures,
+      [
+        "backtrack-by-entry", "check-quorum", "deduplicate", "drop-early-reads", "election-jitter",
+        "election-timeout", "etcd-timers", "heartbeat", "pre-vote", "rebuild-before-voting",
+        "request-timeout", "resend-requests", "retain", "snapshot-rows", "tcp-connect-round-trips",
+        "tcp-connect-timeout", "tcp-timeout", "transport",
+      ]
+    ),
+  ]
+
+  package var staleReadOption: String? { reads == .local ? "reads" : nil }
+
   package var sqlOptions: SQLOptions {
     var options = SQLOptions()
     (options.sharesRandomness, options.ddl) = (pinsFunctions, .logged)
     return options
+  }
+}
+
+extension Raft: CoordinatingStrategy {
+  package func coordination(in topology: Topology, stated: (String) -> Setting?) -> Coordination {
+    let reader: Coordination.Reader =
+      switch reads {
+      case .local: .ownRegion
+      case .lease, .leader: .leader
+      case .log, .index: .majority
+      }
+    return Coordination(
+      reader: reader, preferred: stated("preferred"), members: stated("members"), in: topology)
   }
 }

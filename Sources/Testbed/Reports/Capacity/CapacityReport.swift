@@ -124,76 +124,64 @@ package enum CapacityReport {
         return "    \(padded(tier.region, name))  \(String(line))|"
       }
   }
+}
 
-  // MARK: JSON
-
-  static func object(_ retries: RetryFigures) -> JSON {
-    .object([
-      ("operations", .integer(Int64(retries.operations))),
-      ("retries", .integer(Int64(retries.retries))),
-      ("deniedByBudget", .integer(Int64(retries.denied))),
-      ("givenUp", .integer(Int64(retries.exhausted))),
-      ("amplification", .number(retries.amplification)),
-    ])
+extension RetryFigures: JSONObject {
+  package static func declare(_ json: JSONFields<Self>) {
+    json("operations") { $0.operations }
+    json("retries") { $0.retries }
+    json("deniedByBudget") { $0.denied }
+    json("givenUp") { $0.exhausted }
+    json("amplification") { $0.amplification }
   }
+}
 
-  static func object(_ capacity: CapacityFigures) -> JSON {
-    .object([
-      ("regions", .array(capacity.regions.map(object))),
-      ("headroom", capacity.headroom.map { object($0, capacity) } ?? .null),
-      ("commits", .array(capacity.commits.map(object))),
-      ("stepSeconds", .number(capacity.step.seconds)),
-    ])
-  }
-
-  private static func object(_ headroom: Headroom, _ capacity: CapacityFigures) -> JSON {
-    .object(
-      capacity.regions.indices.map { region in
-        let load = headroom.load(without: region)
-        return ("without " + capacity.regions[region].region, load.isFinite ? .number(load) : .null)
-      })
-  }
-
-  private static func object(_ tier: TierFigures) -> JSON {
-    func part(_ part: TierFigures.Part?) -> JSON {
-      part.map {
-        .object([
-          ("arrivalsPerSecond", .number($0.arrivals)),
-          ("capacityPerSecond", .number($0.capacity)), ("load", .number($0.load)),
-          ("utilisation", .number($0.utilisation)),
-        ])
-      } ?? .null
+extension CapacityFigures: JSONObject {
+  package static func declare(_ json: JSONFields<Self>) {
+    json.define("capacity")
+    json.list("regions", \.regions) { json in
+      json("region") { $0.region }
+      json.list("replicas", \.replicas) { json in
+        json("at") { $0.at }
+        json("count") { $0.count }
+      }
+      json("beforeFaults") { $0.early }
+      json("lastQuarter") { $0.late }
+      json("served") { $0.served }
+      json("wasted") { $0.wasted }
+      json("shed") { $0.shed }
+      json("expired") { $0.expired }
+      json("lost") { $0.lost }
+      json("longestQueue") { $0.longestQueue }
+      json("wait") { $0.wait }
+      json("stockOuts") { $0.stockOuts }
+      json("reverted") { $0.reverted }
+      json("loads") { $0.series.map(\.load) }
+      json("queues") { $0.series.map(\.queue) }
     }
-    return .object([
-      ("region", .string(tier.region)),
-      (
-        "replicas",
-        .array(
-          tier.replicas.map {
-            .object([("at", .number($0.at.seconds)), ("count", .integer(Int64($0.count)))])
-          })
-      ),
-      ("beforeFaults", part(tier.early)), ("lastQuarter", part(tier.late)),
-      ("served", .integer(Int64(tier.served))), ("wasted", .integer(Int64(tier.wasted))),
-      ("shed", .integer(Int64(tier.shed))), ("expired", .integer(Int64(tier.expired))),
-      ("lost", .integer(Int64(tier.lost))),
-      ("longestQueue", .integer(Int64(tier.longestQueue))),
-      ("wait", tier.wait.map(JSONReport.latency) ?? .null),
-      ("stockOuts", .integer(Int64(tier.stockOuts))),
-      ("reverted", .integer(Int64(tier.reverted))),
-      ("loads", .array(tier.series.map { $0.load.map { .number($0) } ?? .null })),
-      ("queues", .array(tier.series.map { .integer(Int64($0.queue)) })),
-    ])
+    // An infinite load is written as null.
+    json("headroom") { capacity in
+      capacity.headroom.map { headroom in
+        JSONMap<Double?>(
+          capacity.regions.enumerated().map { ("without " + $1.region, headroom.load(without: $0)) }
+        )
+      }
+    }
+    json.list("commits", \.commits) { json in
+      json("at") { $0.at }
+      json("reachedAfterSeconds") { JSONMap($0.reached.map { ($0.region, $0.after) }) }
+      json("driftSeconds") { $0.drift }
+    }
+    json("stepSeconds") { $0.step }
   }
+}
 
-  private static func object(_ commit: CommitFigures) -> JSON {
-    .object([
-      ("at", .number(commit.at.seconds)),
-      (
-        "reachedAfterSeconds",
-        .object(commit.reached.map { ($0.region, $0.after.map { .number($0.seconds) } ?? .null) })
-      ),
-      ("driftSeconds", commit.drift.map { .number($0.seconds) } ?? .null),
-    ])
+extension TierFigures.Part: JSONObject {
+  package static func declare(_ json: JSONFields<Self>) {
+    json.define("load")
+    json("arrivalsPerSecond") { $0.arrivals }
+    json("capacityPerSecond") { $0.capacity }
+    json("load") { $0.load }
+    json("utilisation") { $0.utilisation }
   }
 }

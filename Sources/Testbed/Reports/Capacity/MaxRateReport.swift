@@ -134,33 +134,24 @@ package struct MaxRateReport {
     return out
   }
 
-  package var json: JSON {
-    func number(_ value: Double?) -> JSON { value.map { .number($0) } ?? .null }
-    func object(_ estimate: MaxRate.Estimate) -> JSON {
-      .object([
-        ("lostRegion", estimate.lostRegion.map { .string($0) } ?? .null),
-        ("perSecond", number(estimate.perSecond)), ("isLowerBound", .bool(estimate.isLowerBound)),
-        ("failsAt", number(estimate.failedTrial?.rate)), ("reason", .string(estimate.reason)),
-        ("lostClients", .number(estimate.lostClients)),
-        ("p50Seconds", number(estimate.load?[.p50])), ("p99Seconds", number(estimate.load?[.p99])),
-        ("bottleneck", .optional(estimate.bottleneck?.text)),
-      ])
+  package var json: JSON { Self.jsonResult.json(of: self) }
+
+  static var jsonResult: JSONResult<Self> {
+    JSONResult("max-rate") { json in
+      json("scenario") { $0.name }
+      json("seeds") { $0.seeds }
+      json("resolution", "The largest relative step between the rates that are tried.") { _ in 0.05
+      }
+      json.list("designs", \.results) { json in
+        json("name") { $0.design.name }
+        json("loadPerSecond", "The real request rate. Null without a rate.") { $0.realLoad }
+        json("allRegions") { $0.allRegions }
+        json("afterWorstLoss") { $0.afterWorstLoss }
+        json("afterLoss") { $0.afterLoss }
+      }
+      json("explanations?") { $0.explanations }
+      json("notes") { $0.notes }
     }
-    let designs = results.map { result -> JSON in
-      .object([
-        ("name", .string(result.design.name)), ("loadPerSecond", number(result.realLoad)),
-        ("allRegions", object(result.allRegions)),
-        ("afterWorstLoss", result.afterWorstLoss.map(object) ?? .null),
-        ("afterLoss", .array(result.afterLoss.map(object))),
-      ])
-    }
-    return ToolVersion.object(
-      "max-rate",
-      [
-        ("scenario", .string(name)), ("seeds", .array(seeds.map { .seed($0) })),
-        ("resolution", .number(0.05)), ("designs", .array(designs)),
-        ("explanations", .strings(explanations)), ("notes", .strings(notes)),
-      ])
   }
 }
 
@@ -234,5 +225,25 @@ extension MaxRate.Estimate {
   /// Whether the design sustains some load, but certainly not the remaining clients' part of this one.
   fileprivate func isShort(of load: Double) -> Bool {
     !isLowerBound && failedTrial.map { $0.rate <= load * (1 - lostClients) } == true
+  }
+}
+
+extension MaxRate.Estimate: JSONObject {
+  package static func declare(_ json: JSONFields<Self>) {
+    json.define("rate")
+    json("lostRegion") { $0.lostRegion }
+    json(
+      "perSecond",
+      "The highest request rate. 0 if the design sustains no load, and null if it is unknown."
+    ) { $0.perSecond }
+    json("isLowerBound") { $0.isLowerBound }
+    json("failsAt", "The next higher rate, if a run failed at it.") { $0.failedTrial?.rate }
+    json("reason") { $0.reason }
+    json("lostClients", "The share of the clients that are lost with the region.") {
+      $0.lostClients
+    }
+    json("p50Seconds?") { $0.load?[.p50] }
+    json("p99Seconds?") { $0.load?[.p99] }
+    json("bottleneck?") { $0.bottleneck?.text }
   }
 }

@@ -19,14 +19,6 @@ extension Preset {
 
 extension PresetUse {
   var line: String { "Preset: \(label)" }
-
-  var json: JSON {
-    .object([
-      ("name", .string(name)), ("basis", .string(preset.basis)), ("source", .string(preset.source)),
-      ("limits", preset.limits.map { .string($0) } ?? .null),
-      ("changedOptions", .array(changedOptions.map { .string($0) })),
-    ])
-  }
 }
 
 extension Comparison {
@@ -37,5 +29,18 @@ extension Comparison {
         design.name == $0.name ? "\($0.line)." : "Preset of \(design.name): \($0.label)."
       }
     }
+  }
+}
+
+extension PresetUse: JSONObject {
+  static let aboutJSON: String =
+    "The preset that the strategy comes from, and whether it was measured. Null without a preset."
+
+  package static func declare(_ json: JSONFields<Self>) {
+    json("name") { $0.name }
+    json("basis") { $0.preset.basis }
+    json("source") { $0.preset.source }
+    json("limits") { $0.preset.limits }
+    json("changedOptions") { $0.changedOptions }
   }
 }

@@ -167,40 +167,35 @@ extension PresetTable {
   }
 
   /// One object for each preset.
-  package var json: JSON {
-    func tally(_ tally: Tally) -> JSON {
-      .object([
-        ("check", .string(tally.name)), ("expectation", .string(tally.expectation)),
-        ("holds", .integer(Int64(tally.holds))), ("violated", .integer(Int64(tally.violated))),
-        ("unknown", .integer(Int64(tally.unknown))),
-      ])
+  package var json: JSON { Self.jsonResult.json(of: self) }
+
+  static var jsonResult: JSONResult<Self> {
+    JSONResult("presets") { json in
+      json("outcome", as: .outcome) { $0.verdict.outcome }
+      json("settings", "The overrides of `--set`.") { $0.flags.settings }
+      json.list("presets", \.rows) { json in
+        json("product") { $0.preset.product }
+        json("claim") { $0.preset.claim }
+        json("source") { $0.preset.source }
+        json("date") { $0.preset.date }
+        json("basis") { $0.preset.basis }
+        json("limits?") { $0.preset.limits }
+        json("scenario") { $0.path }
+        json("strategy") { $0.strategy }
+        json.list("sides", \.sides) { json in
+          json("variant") { $0.name }
+          json("seeds") { $0.runs }
+          json("faults") { $0.faults }
+          json.list("checks", \.tallies) { json in
+            json("check") { $0.name }
+            json("expectation") { $0.expectation }
+            json("holds") { $0.holds }
+            json("violated") { $0.violated }
+            json("unknown") { $0.unknown }
+          }
+          json("asExpected") { $0.badSeed == nil }
+        }
+      }
     }
-    func side(_ side: Side) -> JSON {
-      .object([
-        ("variant", .string(side.name)), ("seeds", .integer(Int64(side.runs))),
-        ("faults", .array(side.faults.map { .string($0) })),
-        ("checks", .array(side.tallies.map(tally))),
-        ("asExpected", .bool(side.badSeed == nil)),
-      ])
-    }
-    return ToolVersion.object(
-      "presets",
-      [
-        ("outcome", .string(verdict.outcome)), ("settings", .strings(flags.settings)),
-        (
-          "presets",
-          .array(
-            rows.map { row in
-              .object([
-                ("product", .string(row.preset.product)), ("claim", .string(row.preset.claim)),
-                ("source", .string(row.preset.source)), ("date", .string(row.preset.date)),
-                ("basis", .string(row.preset.basis)),
-                ("limits", row.preset.limits.map { .string($0) } ?? .null),
-                ("scenario", .string(row.path)), ("strategy", .string(row.strategy)),
-                ("sides", .array(row.sides.map(side))),
-              ])
-            })
-        ),
-      ])
   }
 }

@@ -10,24 +10,27 @@ package enum ValidationReport {
   }
 
   package static func json(file: String, _ scenarios: [Scenario], errors: [Annotation]) -> JSON {
-    let problems: [JSON] = errors.map {
-      .object([
-        ("line", .count($0.mark.line)), ("column", .count($0.mark.column)),
-        ("message", .string($0.message)),
-      ])
-    }
-    let notes: [JSON] = scenarios.flatMap { scenario in
-      warnings(of: scenario).map {
-        JSON.object([("variant", .optional(scenario.variant)), ("message", .string($0))])
+    jsonResult.json(of: (file, scenarios, errors))
+  }
+
+  static var jsonResult: JSONResult<(file: String, scenarios: [Scenario], errors: [Annotation])> {
+    JSONResult("validation") { json in
+      json("file") { $0.file }
+      json("isValid") { $0.errors.isEmpty }
+      json("scenario") { $0.scenarios.first?.name }
+      json("variants") { $0.scenarios.compactMap(\.variant) }
+      json.list("errors", \.errors) { json in
+        json("line") { $0.mark.line }
+        json("column") { $0.mark.column }
+        json("message") { $0.message }
+      }
+      json.list("warnings") {
+        $0.scenarios.flatMap { own in warnings(of: own).map { (variant: own.variant, message: $0) }
+        }
+      } fields: { json in
+        json("variant") { $0.variant }
+        json("message") { $0.message }
       }
     }
-    return ToolVersion.object(
-      "validation",
-      [
-        ("file", .string(file)), ("isValid", .bool(errors.isEmpty)),
-        ("scenario", .optional(scenarios.first?.name)),
-        ("variants", .strings(scenarios.compactMap(\.variant))), ("errors", .array(problems)),
-        ("warnings", .array(notes)),
-      ])
   }
 }

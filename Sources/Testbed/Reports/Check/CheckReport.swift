@@ -122,66 +122,60 @@ public struct CheckReport {
   }
 
   /// The output of `check --format json`.
-  public var json: JSON {
-    let boundary = result.boundary.map { boundary in
-      [
-        ("not", JSON.array(boundary.not.map { .string($0) })),
-        ("alsoNot", JSON.array(boundary.alsoNot.map { .string($0) })),
-      ]
-    }
-    var optional = boundary ?? []
-    if let weaker {
-      let lists = Validity.allCases.map {
-        ($0.rawValue, JSON.array(weaker.names($0).map { .string($0) }))
-      }
-      optional.append(("weaker", .object(lists)))
-    }
-    if let metrics { optional.append(("metrics", metrics.json)) }
-    return ToolVersion.object(
-      "check",
-      [
-        ("file", .string(file)), ("workload", .string(result.workload.rawValue)),
-        ("workloadGuessed", .bool(isGuessed)),
-        ("model", .string(models.joined(separator: ","))),
-        ("verdict", .string(result.validity.rawValue)), ("operations", .integer(Int64(operations))),
-        (
-          "leftOut",
-          .object(
-            ([leftOut.nemesis] + leftOut.functions).map { ($0.name, .integer(Int64($0.events))) })
-        ),
-        (
-          "otherFields",
-          .object(leftOut.fields.map { ($0.name, .integer(Int64($0.events))) })
-        ),
-        ("models", .array(result.verdicts.map(CheckReport.model))),
-        ("ignored", result.ignored.map { .string($0) } ?? .null),
-        ("missing", missing.map { .string($0) } ?? .null),
-        (
-          "anomalies",
-          .array(result.verdicts.flatMap { $0.anomalies.map(JSONReport.anomaly) })
-        ),
-        (
-          "counts",
-          .object(
-            result.verdicts.filter { !$0.counts.isEmpty }.map {
-              ($0.checker, JSONReport.counts($0))
-            })
-        ),
-        ("strongest", result.strongest.map { .string($0) } ?? .null),
-        ("explanation", .string(explanation)), ("seconds", .number(seconds)),
-      ] + optional)
-  }
+  public var json: JSON { Self.jsonResult.json(of: self) }
 
-  /// One model with its definition.
-  private static func model(_ verdict: Verdict) -> JSON {
-    let guide = ModelGuide.named(verdict.checker)
-    return .object([
-      ("name", .string(verdict.checker)),
-      ("definition", guide?.source.map { .string($0) } ?? .null),
-      ("verdict", .string(verdict.validity.rawValue)),
-      ("judged", .integer(Int64(verdict.judged))),
-      ("explanation", .string(verdict.explanation)),
-    ])
+  static var jsonResult: JSONResult<Self> {
+    JSONResult("check") { json in
+      json("file") { $0.file }
+      json("workload") { $0.result.workload.rawValue }
+      json("workloadGuessed") { $0.isGuessed }
+      json("model") { $0.models.joined(separator: ",") }
+      json("verdict") { $0.result.validity }
+      json("operations") { $0.operations }
+      json("leftOut", "Events that are not checked, by function.") {
+        JSONMap(([$0.leftOut.nemesis] + $0.leftOut.functions).map { ($0.name, $0.events) })
+      }
+      json("otherFields", "Ignored fields, with the number of events that have them.") {
+        JSONMap($0.leftOut.fields.map { ($0.name, $0.events) })
+      }
+      json.list("models", \.result.verdicts) { json in
+        json("name") { $0.checker }
+        json("definition") { ModelGuide.named($0.checker)?.source }
+        json("verdict") { $0.validity }
+        json("judged") { $0.judged }
+        json("explanation") { $0.explanation }
+      }
+      json("ignored") { $0.result.ignored }
+      json("missing") { $0.missing }
+      json("anomalies") { $0.result.verdicts.flatMap(\.anomalies) }
+      json("counts") {
+        JSONMap(
+          $0.result.verdicts.filter { !$0.counts.isEmpty }.map { ($0.checker, $0.countsByName) })
+      }
+      json("strongest", "The strongest model that is not ruled out.") { $0.result.strongest }
+      json("explanation") { $0.explanation }
+      json("seconds") { $0.seconds }
+      json.include(\.result.boundary) { json in
+        json("not?") { $0.not }
+        json("alsoNot?") { $0.alsoNot }
+      }
+      json.include(\.weaker) { json in
+        json.object(
+          "weaker?", \.self, "The verdicts of the weaker models, if the default model is violated."
+        ) { json in
+          for validity in Validity.allCases { json(validity.rawValue) { $0.names(validity) } }
+        }
+      }
+      json.include(\.metrics) { json in
+        json.object("metrics?", \.self, "Each has a value, or the reason why it is unknown.") {
+          json in
+          json("readLatency") { $0.readLatency }
+          json("writeLatency") { $0.writeLatency }
+          json("availability") { $0.availability }
+          json("recoveryTime") { $0.recoveryTime }
+        }
+      }
+    }
   }
 
   /// The first line: what was judged.

@@ -26,15 +26,6 @@ extension HistoryMetrics {
     return parts.joined(separator: "  ")
       + "  (\(times.clients) affected client\(times.clients == 1 ? "" : "s"))"
   }
-
-  var json: JSON {
-    .object([
-      ("readLatency", readLatency.json(JSONReport.latency)),
-      ("writeLatency", writeLatency.json(JSONReport.latency)),
-      ("availability", availability.json { .number($0) }),
-      ("recoveryTime", recoveryTime.json(TrafficReport.times)),
-    ])
-  }
 }
 
 extension HistoryMetrics.Measured {
@@ -44,11 +35,11 @@ extension HistoryMetrics.Measured {
     case .unknown(let reason): "unknown (\(reason))"
     }
   }
+}
 
-  fileprivate func json(_ encode: (Value) -> JSON) -> JSON {
-    switch self {
-    case .value(let value): .object([("value", encode(value)), ("unknown", .null)])
-    case .unknown(let reason): .object([("value", .null), ("unknown", .string(reason))])
-    }
+extension HistoryMetrics.Measured: JSONValue, JSONObject where Value: JSONValue {
+  package static func declare(_ json: JSONFields<Self>) {
+    json("value") { own -> Value? in if case .value(let value) = own { value } else { nil } }
+    json("unknown") { own -> String? in if case .unknown(let reason) = own { reason } else { nil } }
   }
 }

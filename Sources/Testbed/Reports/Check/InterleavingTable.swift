@@ -3,18 +3,18 @@
 import Histories
 
 /// Presents the rows of an interleaving: the headings, and then the time and a cell for each transaction.
-struct InterleavingTable {
+package struct InterleavingTable {
   /// Longer tables lose their middle in the terminal.
   private static let mostRows: Int = 30
 
-  let rows: [[String]]
+  package let rows: [[String]]
 
-  init(_ rows: [[String]]) { self.rows = rows }
+  package init(_ rows: [[String]]) { self.rows = rows }
 
   /// - Parameters:
   ///   - width: The most columns of a line.
   ///   - indent: The spaces before each line.
-  func lines(width: Int, indent: Int) -> [String] {
+  package func lines(width: Int, indent: Int) -> [String] {
     guard !rows.isEmpty else { return [] }
     let half: Int = Self.mostRows / 2
     let shown: [[String]] =
@@ -39,7 +39,7 @@ struct InterleavingTable {
     }
   }
 
-  var markup: Markup {
+  package var markup: Markup {
     guard let head = rows.first else { return "" }
     return .table(
       head,
@@ -47,6 +47,4 @@ struct InterleavingTable {
         [Markup(text: $0[0])] + $0.dropFirst().map { "<code class=\"wrapped\">\($0)</code>" }
       })
   }
-
-  var json: JSON { .array(rows.map(JSON.strings)) }
 }

@@ -153,36 +153,51 @@ package struct ComparisonTable {
   // MARK: JSON
 
   /// The same as an object.
-  package var json: JSON {
-    ToolVersion.object(
-      "comparison",
-      [
-        ("scenario", .string(comparison.name)),
-        ("outcome", .string(comparison.verdict.outcome)),
-        ("seeds", .array(comparison.seeds.map { .seed($0) })),
-        ("runs", .integer(Int64(comparison.runs))),
-        (
-          "methods",
-          .object([
-            ("shares", .string("Wilson score interval, 95 %")),
-            ("medians", .string("distribution-free order statistics, at least 95 %")),
-            ("quantiles", .string("nearest rank")),
-          ])
-        ),
-        ("candidates", .array(candidates.map(object))),
-      ])
+  package var json: JSON { Self.jsonResult.json(of: self) }
+
+  static var jsonResult: JSONResult<Self> {
+    JSONResult("comparison") { json in
+      json("scenario") { $0.comparison.name }
+      json("outcome", as: .outcome) { $0.comparison.verdict.outcome }
+      json("seeds") { $0.comparison.seeds }
+      json("runs") { $0.comparison.runs }
+      json.object("methods", \.self) { json in
+        json("shares") { _ in "Wilson score interval, 95 %" }
+        json("medians") { _ in "distribution-free order statistics, at least 95 %" }
+        json("quantiles") { _ in "nearest rank" }
+      }
+      json.list("candidates", \.candidates) { design($0, of: json) }
+    }
   }
 
-  private func object(_ candidate: Candidate) -> JSON {
-    .object([
-      ("name", .string(candidate.name)),
-      ("strategy", .string(candidate.scenario.strategy.name)),
-      ("preset", candidate.scenario.presetUse?.json ?? .null),
-      ("guarantees", .array(comparison.guarantees.map { guarantee($0, candidate) })),
-      ("figures", .array(figures.map { Self.figure($0, candidate) })),
-      ("cost", candidate.billedSamples.first?.bill.map { BillReport.object($0) } ?? .null),
-      ("cells", Decision([candidate]).entries[0].cellsJSON(file: file)),
-    ])
+  private static func design(_ json: JSONFields<Candidate>, of table: JSONFields<Self>) {
+    json("name") { $0.name }
+    json("strategy") { $0.scenario.strategy.name }
+    json("preset?", PresetUse.aboutJSON) { $0.scenario.presetUse }
+    json.list("guarantees") { design in
+      table.subject.comparison.guarantees.map { (name: $0, score: design.score($0)) }
+    } fields: { row in
+      row("name") { $0.name }
+      row("holds") { $0.score.holds }
+      row("violated") { $0.score.violated }
+      row("unknown") { $0.score.unknown }
+      row("interval", as: Interval.shape) {
+        Interval.ofShare($0.score.holds, of: $0.score.judged)?.bounds
+      }
+      row("firstViolation") { $0.score.firstViolation }
+      row("replay") {
+        $0.score.firstViolation.flatMap {
+          json.subject.replayCommand(file: table.subject.file, seed: $0)
+        }
+      }
+    }
+    json("figures") { design in table.subject.figures.map { FigureSpread($0, of: design) } }
+    json("cost") { $0.billedSamples.first?.bill }
+    json.include {
+      Decision([$0]).entries[0]
+    } fields: {
+      DecisionReport.cells($0, file: table.subject.file)
+    }
   }
 
   private var figures: [Figure] {
@@ -190,41 +205,6 @@ package struct ComparisonTable {
       + comparison.places.flatMap { place in
         [.availability, .errorTime, .p50, .p99].map { Figure($0, at: place) }
       }
-  }
-
-  private func guarantee(_ name: String, _ candidate: Candidate) -> JSON {
-    let score = candidate.score(name)
-    let interval = Interval.ofShare(score.holds, of: score.judged)
-    let seed: UInt64? = score.firstViolation
-    let replay: String? = seed.flatMap { candidate.replayCommand(file: file, seed: $0) }
-    return .object([
-      ("name", .string(name)), ("holds", .integer(Int64(score.holds))),
-      ("violated", .integer(Int64(score.violated))), ("unknown", .integer(Int64(score.unknown))),
-      ("interval", ComparisonTable.json(interval)),
-      ("firstViolation", seed.map { JSON.seed($0) } ?? JSON.null),
-      ("replay", replay.map { JSON.string($0) } ?? JSON.null),
-    ])
-  }
-
-  static func figure(_ figure: Figure, _ candidate: Candidate) -> JSON {
-    let spread = figure.place == nil ? candidate.spread(figure.measure) : candidate.spread(figure)
-    func number(_ value: Double?) -> JSON {
-      .figure(value)
-    }
-    return .object([
-      ("name", .string(figure.measure.name)),
-      ("place", figure.place.map { .string($0) } ?? .null),
-      ("unit", .string(figure.measure.unit.name)), ("n", .integer(Int64(spread.values.count))),
-      ("missing", .integer(Int64(spread.missing))), ("p50", number(spread.median)),
-      ("p95", number(spread.quantile(0.95))), ("max", number(spread.values.last)),
-      ("interval", ComparisonTable.json(spread.interval)),
-    ])
-  }
-
-  private static func json(_ interval: Interval?) -> JSON {
-    guard let interval else { return .null }
-    return .array(
-      [interval.low, interval.high].map(JSON.figure))
   }
 
   // MARK: Text
@@ -265,4 +245,37 @@ package struct ComparisonTable {
     }
     return lines
   }
+}
+
+/// One metric over the runs of a design.
+struct FigureSpread: JSONObject {
+  private let figure: Figure
+  private let spread: Spread
+
+  init(_ figure: Figure, of design: Candidate) {
+    self.figure = figure
+    spread = figure.place == nil ? design.spread(figure.measure) : design.spread(figure)
+  }
+
+  static func declare(_ json: JSONFields<Self>) {
+    json.define("figure")
+    json("name") { $0.figure.measure.name }
+    json("place") { $0.figure.place }
+    json("unit") { $0.figure.measure.unit.name }
+    json("n") { $0.spread.values.count }
+    json("missing") { $0.spread.missing }
+    json("p50") { JSONMetric($0.spread.median) }
+    json("p95") { JSONMetric($0.spread.quantile(0.95)) }
+    json("max") { JSONMetric($0.spread.values.last) }
+    json("interval", as: Interval.shape) { $0.spread.interval?.bounds }
+  }
+}
+
+extension Interval {
+  fileprivate static let shape: SchemaShape = .part(
+    "interval",
+    .described(
+      "A 95 % confidence interval. Null if there are too few runs.",
+      .maybe(.list(.any([.number, .words(["never"])])))))
+  fileprivate var bounds: [JSONMetric] { [JSONMetric(low), JSONMetric(high)] }
 }

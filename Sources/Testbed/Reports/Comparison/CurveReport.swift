@@ -186,7 +186,7 @@ package struct CurveReport {
     }
     for line in lines {
       for (value, point) in zip(curve.axis.values, line.points) {
-        for measure in wanted.isEmpty ? curve.comparison.measures : wanted {
+        for measure in exportedMetrics {
           let spread = point.spread(measure)
           guard let median = spread.median else { continue }
           out += CSV.line([
@@ -201,30 +201,27 @@ package struct CurveReport {
   }
 
   /// The same as an object.
-  package var json: JSON {
-    let shown = wanted.isEmpty ? curve.comparison.measures : wanted
-    let designs = lines.map { line in
-      JSON.object([
-        ("name", .string(line.name)),
-        (
-          "points",
-          .array(
-            zip(curve.axis.values, line.points).map { value, point in
-              .object([
-                ("value", .string(value)),
-                ("outcome", .string(Decision([point]).entries[0].verdict.outcome)),
-                ("figures", .array(shown.map { ComparisonTable.figure(Figure($0), point) })),
-              ])
-            })
-        ),
-      ])
+  package var json: JSON { Self.jsonResult.json(of: self) }
+
+  static var jsonResult: JSONResult<Self> {
+    JSONResult("curve") { json in
+      json("scenario") { $0.curve.comparison.name }
+      json("setting") { $0.curve.axis.path }
+      json("seeds") { $0.curve.comparison.seeds }
+      json.list("designs", \.lines) { line in
+        line("name") { $0.name }
+        line.list("points") {
+          zip(json.subject.curve.axis.values, $0.points).map { (value: $0, design: $1) }
+        } fields: { point in
+          point("value") { $0.value }
+          point("outcome", as: .outcome) { Decision([$0.design]).entries[0].verdict.outcome }
+          point("figures") { own in
+            json.subject.exportedMetrics.map { FigureSpread(Figure($0), of: own.design) }
+          }
+        }
+      }
     }
-    return ToolVersion.object(
-      "curve",
-      [
-        ("scenario", .string(curve.comparison.name)), ("setting", .string(curve.axis.path)),
-        ("seeds", .array(curve.comparison.seeds.map { .seed($0) })),
-        ("designs", .array(designs)),
-      ])
   }
+
+  private var exportedMetrics: [Measure] { wanted.isEmpty ? curve.comparison.measures : wanted }
 }

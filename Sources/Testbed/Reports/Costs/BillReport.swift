@@ -74,51 +74,50 @@ package enum BillReport {
     "\(value < 0 ? "-" : "+")\(amount(abs(value)))"
   }
 
-  /// The bill as an object.
-  package static func object(_ bill: Bill) -> JSON {
-    .object([
-      ("provider", .string(bill.provider.rawValue)), ("scale", .integer(Int64(bill.scale))),
-      ("currency", .string("USD")), ("basis", .string(bill.basis.rawValue)),
-      ("perMonth", .number(bill.monthly)), ("error", .number(bill.error)),
-      ("perMillionOperations", bill.perMillionOperations.map { .number($0) } ?? .null),
-      ("operationsPerSecond", bill.offeredRate.map { .number($0) } ?? .null),
-      ("isWhole", .bool(bill.isWhole)),
-      ("items", .array(bill.items.map { object($0, "perMonth") })),
-      (
-        "notPriced",
-        .array(
-          bill.unpriced.map {
-            .object([
-              ("name", .string($0.name)), ("quantity", .number($0.quantity)),
-              ("unit", .string($0.unit)),
-            ])
-          })
-      ),
-      (
-        "incident",
-        bill.incident.map { incident in
-          .object([
-            ("seconds", .number(incident.seconds)), ("extra", .number(incident.extra)),
-            ("items", .array(incident.items.map { object($0, "extra") })),
-          ])
-        } ?? .null
-      ),
-    ])
-  }
-
-  private static func object(_ item: Bill.Item, _ sum: String) -> JSON {
-    .object([
-      ("name", .string(item.name)), ("quantity", .number(item.quantity)),
-      ("unit", .string(item.unit)), ("price", item.price.map { .number($0.dollars) } ?? .null),
-      (sum, item.dollars.map { .number($0) } ?? .null),
-      ("source", item.price.map { .string($0.source) } ?? .null),
-      ("date", item.price.map { $0.date.isEmpty ? .null : .string($0.date) } ?? .null),
-      ("borrowedFrom", item.price?.borrowedFrom.map { .string($0) } ?? .null),
-      ("isEstimate", .bool(item.isEstimate)),
-    ])
-  }
-
   private static func amount(_ value: Double) -> String {
     value >= 100 ? grouped(Int(value.rounded())) : fixed(value, value < 0.9995 ? 3 : 2)
+  }
+}
+
+extension Bill: JSONObject {
+  package static func declare(_ json: JSONFields<Self>) {
+    json.define("bill")
+    json("provider") { $0.provider.rawValue }
+    json("scale") { $0.scale }
+    json("currency") { _ in "USD" }
+    json("basis") { $0.basis.rawValue }
+    json("perMonth") { $0.monthly }
+    json("error?", "The dollars by which perMonth may be off.") { $0.error }
+    json("perMillionOperations") { $0.perMillionOperations }
+    json("operationsPerSecond") { $0.offeredRate }
+    json("isWhole", "Whether everything that is billed has a price.") { $0.isWhole }
+    json.list("items", \.items) { item($0, sum: "perMonth?") }
+    json.list("notPriced", \.unpriced) { json in
+      json("name") { $0.name }
+      json("quantity") { $0.quantity }
+      json("unit") { $0.unit }
+    }
+    json.optional("incident", \.incident) { json in
+      json("seconds") { $0.seconds }
+      json("extra") { $0.extra }
+      json.list("items", \.items) { item($0, sum: "extra?") }
+    }
+  }
+
+  private static func item(_ json: JSONFields<Item>, sum: String) {
+    json.define("bill-item")
+    json("name") { $0.name }
+    json("quantity") { $0.quantity }
+    json("unit") { $0.unit }
+    json("price") { $0.price?.dollars }
+    for key in ["perMonth?", "extra?"] {
+      json.include({ key == sum ? $0 : nil }, fields: { json in json(key) { $0.dollars } })
+    }
+    json("source") { $0.price?.source }
+    json("date") { $0.price.flatMap { $0.date.isEmpty ? nil : $0.date } }
+    json("borrowedFrom?", "The region whose price is used, if it is another.") {
+      $0.price?.borrowedFrom
+    }
+    json("isEstimate?", "Whether the quantity rests on an assumption.") { $0.isEstimate }
   }
 }

@@ -7,23 +7,102 @@ import ScenarioFile
 
 extension DecisionReport {
   /// The same as an object.
-  package var json: JSON {
-    ToolVersion.object(
-      "decision",
-      [
-        ("scenario", .string(comparison.name)),
-        ("outcome", .string(outcome)),
-        ("seeds", .array(comparison.seeds.map { .seed($0) })),
-        ("winner", decision.winner.map { .string($0.name) } ?? .null),
-        ("order", .array(Decision.order.map { .string($0.name) })),
-        ("ranking", .array(decision.ranking.map { .string($0.candidate.name) })),
-        ("candidates", .array(decision.entries.map(object))),
-        ("flips", .array(flips.map(object))),
-        ("reason", .string(decision.reason)),
-        ("nearest", decision.nearest.map { .string($0.candidate.name) } ?? .null),
-        ("assumed", .array(scope.assumed.map { .string($0) })),
-        ("notTested", .array(scope.untested.map { .string($0) })),
-      ])
+  package var json: JSON { Self.jsonResult.json(of: self) }
+
+  static var jsonResult: JSONResult<Self> {
+    JSONResult("decision") { json in
+      json("scenario") { $0.comparison.name }
+      json("outcome", as: .words(["decided", "none-passes", "unknown"])) { $0.outcome }
+      json("seeds") { $0.comparison.seeds }
+      json("winner") { $0.decision.winner?.name }
+      json("order") { _ in Decision.order.map(\.name) }
+      json("ranking") { $0.decision.ranking.map(\.candidate.name) }
+      json.list("candidates", \.decision.entries) { design($0, file: json.subject.file) }
+      json.list("flips", \.flips) { flip in
+        flip("lever") { $0.lever.name }
+        flip("flipsAt") { $0.changes(since: json.subject.decision.winner?.name).map(\.override) }
+        flip.list("turns", \.turns) { json in
+          json("factor") { Lever.text($0.factor) }
+          json("setting") { $0.override }
+          json("seeds") { $0.comparison.seeds.count }
+          json("winner") { $0.decision.winner?.name }
+        }
+      }
+      json("reason") { $0.decision.reason }
+      json("nearest", "If no design passes, the sound design that comes closest.") {
+        $0.decision.nearest?.candidate.name
+      }
+      json("assumed") { $0.scope.assumed }
+      json("notTested") { $0.scope.untested }
+    }
+  }
+
+  private static func design(_ json: JSONFields<Decision.Entry>, file: @autoclosure () -> String) {
+    json("name") { $0.candidate.name }
+    json("preset?", PresetUse.aboutJSON) { $0.candidate.scenario.presetUse }
+    json("verdict", as: .passOrFail) { $0.verdict.decisionWord }
+    json.optional("broken", \.broken) { run in
+      run("checks") { $0.broken }
+      run("seed") { $0.seed }
+      run("replay") { json.subject.candidate.replay(file: file(), $0)?.command }
+    }
+    json.list(
+      "flaws", \.listedFlaws,
+      "Why the design is not sound. A flaw rules it out whatever the requirements are."
+    ) { flaw in
+      flaw("kind") { $0.kind }
+      flaw("explanation") { $0.text }
+      flaw("replay") { _ in
+        json.subject.flawed.flatMap { json.subject.candidate.replay(file: file(), $0) }?.command
+      }
+    }
+    json.list("requirements", \.listedFindings) { finding in
+      finding("requirement") { $0.requirement.text }
+      finding("verdict", as: .passOrFail) { $0.verdict.decisionWord }
+      finding("kept", "The number of runs in which the requirement was met.") { $0.kept }
+      finding("worst") { JSONMetric($0.worst) }
+      finding("margin") { JSONMetric($0.margin) }
+      finding("runs") { $0.runs }
+      finding("seed") { $0.seed }
+      finding("cell") { $0.cell?.description }
+      finding("explanation") { $0.verdict == .holds ? nil : json.subject.explanation(of: $0) }
+      finding("replay") {
+        json.subject.candidate.replay(file: file(), cell: $0.cell, seed: $0.seed)?.command
+      }
+      Finding.declareEvidence(finding)
+    }
+    cells(json, file: file())
+    json("cost?") { $0.candidate.medianBill }
+    json.optional(
+      "year?", \.candidate.yearlyDowntime, "The expected downtime of a year. Null without per-year."
+    ) { json in
+      json("downtimeSeconds") { $0.unknownReason == nil ? $0.seconds : nil }
+      json("availability") { $0.unknownReason == nil ? $0.availability : nil }
+      json("unknown") { $0.unknownReason }
+    }
+  }
+
+  static func cells(_ json: JSONFields<Decision.Entry>, file: @autoclosure () -> String) {
+    json.list("cells", \.cells) { cell in
+      cell.define(
+        "cell",
+        "One failure at one place, with the worst values of its runs. The name is null for the scenario as it is written."
+      )
+      cell("name") { $0.name?.description }
+      cell("failure") { $0.failure?.kind }
+      cell("places") { $0.failure?.places ?? [] }
+      cell("realLoad") { $0.isAtRealLoad }
+      cell("verdict", as: .passOrFail) { $0.verdict.decisionWord }
+      cell("runs") { $0.samples.count }
+      cell("rto") { JSONMetric($0.samples.spread(.rto).values.last) }
+      cell("rpo") { JSONMetric($0.samples.spread(.rpo).values.last) }
+      cell("rpoExposure") { JSONMetric($0.samples.spread(.rpoExposure).values.last) }
+      cell("seed") { $0.seed }
+      cell("explanation") { json.subject.problem(in: $0) }
+      cell("replay") {
+        $0.decidingRun.flatMap { json.subject.candidate.replay(file: file(), $0) }?.command
+      }
+    }
   }
 
   /// Whether a design was found.
@@ -31,123 +110,40 @@ extension DecisionReport {
     decision.verdict == .holds
       ? "decided" : decision.verdict == .violated ? "none-passes" : "unknown"
   }
-
-  private func object(_ entry: Decision.Entry) -> JSON {
-    let broken = entry.broken.map { run -> JSON in
-      .object([
-        ("checks", .array(run.broken.map { .string($0) })), ("seed", .seed(run.seed)),
-        ("replay", entry.candidate.replay(file: file, run).json),
-      ])
-    }
-    let flaws = (entry.flawed?.evidence.flaws ?? []).map { flaw -> JSON in
-      .object([
-        ("kind", .string(flaw.kind.rawValue)), ("explanation", .string(flaw.text)),
-        ("replay", entry.flawed.flatMap { entry.candidate.replay(file: file, $0) }.json),
-      ])
-    }
-    // A requirement that a kind of failure overrides comes before the general one if it fares worse.
-    let names = entry.findings.map(\.requirement.name)
-    let findings = names.distinct.flatMap { name in
-      [Validity.violated, .unknown, .holds].flatMap { verdict in
-        entry.findings.filter { $0.requirement.name == name && $0.verdict == verdict }
-      }
-    }
-    return .object([
-      ("name", .string(entry.candidate.name)),
-      ("preset", entry.candidate.scenario.presetUse?.json ?? .null),
-      ("verdict", .string(entry.verdict.decisionWord)), ("broken", broken ?? .null),
-      ("flaws", .array(flaws)), ("requirements", .array(findings.map { object($0, of: entry) })),
-      ("cells", entry.cellsJSON(file: file)),
-      ("cost", entry.candidate.medianBill.map { BillReport.object($0) } ?? .null),
-      ("year", entry.candidate.yearlyDowntime?.json ?? .null),
-    ])
-  }
-
-  private func object(_ finding: Finding, of entry: Decision.Entry) -> JSON {
-    let explanation: JSON =
-      finding.verdict == .holds ? .null : .string(entry.explanation(of: finding))
-    let replay = entry.candidate.replay(file: file, cell: finding.cell, seed: finding.seed)
-    let members: [(String, JSON)] = [
-      ("requirement", .string(finding.requirement.text)),
-      ("verdict", .string(finding.verdict.decisionWord)), ("kept", .integer(Int64(finding.kept))),
-      ("worst", .figure(finding.worst)), ("margin", .figure(finding.margin)),
-      ("runs", .integer(Int64(finding.runs))), ("seed", finding.seed.map { .seed($0) } ?? .null),
-      ("cell", finding.cell.map { .string($0.description) } ?? .null),
-      ("explanation", explanation), ("replay", replay.json),
-    ]
-    return .object(members + finding.evidenceMembers)
-  }
-
-  private func object(_ flip: Flip) -> JSON {
-    .object([
-      ("lever", .string(flip.lever.name)),
-      (
-        "flipsAt",
-        .array(flip.changes(since: decision.winner?.name).map { .string($0.override) })
-      ),
-      (
-        "turns",
-        .array(
-          flip.turns.map { turn in
-            .object([
-              ("factor", .string(Lever.text(turn.factor))), ("setting", .string(turn.override)),
-              ("seeds", .integer(Int64(turn.comparison.seeds.count))),
-              ("winner", turn.decision.winner.map { .string($0.name) } ?? .null),
-            ])
-          })
-      ),
-    ])
-  }
 }
 
 extension Finding {
-  /// The JSON members `evidence`, `chances` and `statements`.
-  var evidenceMembers: [(String, JSON)] {
-    let chances = evidence.flatMap(\.chances)
-    return [
-      ("evidence", evidence.map { .string($0.level.rawValue) } ?? .null),
-      ("chances", chances.map { .integer(Int64($0)) } ?? .null),
-      (
-        "statements",
-        .array(
-          (evidence?.statements ?? []).map {
-            .object([("says", .string($0.says)), ("source", .string($0.source))])
-          })
-      ),
-    ]
-  }
-}
-
-extension YearlyDowntime {
-  fileprivate var json: JSON {
-    let isKnown = unknownReason == nil
-    return .object([
-      ("downtimeSeconds", isKnown ? .number(seconds) : .null),
-      ("availability", isKnown ? .number(availability) : .null),
-      ("unknown", unknownReason.map { .string($0) } ?? .null),
-    ])
+  static func declareEvidence(_ json: JSONFields<Self>) {
+    json(
+      "evidence",
+      "For a met requirement: whether the strategy promises it, the runs had the chance to break it, or the vendor states it."
+    ) { $0.evidence?.level }
+    json("chances", "For an observed requirement, the number of chances to break it.") {
+      $0.evidence?.chances
+    }
+    json.list(
+      "statements?", { $0.evidence?.statements ?? [] },
+      "The vendor's statements that the requirement rests on.",
+      fields: { json in
+        json("says") { $0.says }
+        json("source") { $0.source }
+      })
   }
 }
 
 extension Decision.Entry {
-  /// Every cell of the design's failure matrix.
-  func cellsJSON(file: String) -> JSON {
-    .array(cells.map { object($0, file: file) })
-  }
+  fileprivate var listedFlaws: [Flaw] { flawed?.evidence.flaws ?? [] }
 
-  private func object(_ cell: CellResult, file: String) -> JSON {
-    func worst(_ measure: Measure) -> JSON { .figure(cell.samples.spread(measure).values.last) }
-    let explanation: JSON = problem(in: cell).map { .string($0) } ?? .null
-    let places: [JSON] = (cell.failure?.places ?? []).map { .string($0) }
-    return .object([
-      ("name", cell.name.map { .string($0.description) } ?? .null),
-      ("failure", cell.failure.map { .string($0.kind.rawValue) } ?? .null),
-      ("places", .array(places)), ("realLoad", .bool(cell.isAtRealLoad)),
-      ("verdict", .string(cell.verdict.decisionWord)),
-      ("runs", .integer(Int64(cell.samples.count))), ("rto", worst(.rto)), ("rpo", worst(.rpo)),
-      ("rpoExposure", worst(.rpoExposure)), ("seed", cell.seed.map { .seed($0) } ?? .null),
-      ("explanation", explanation),
-      ("replay", cell.decidingRun.flatMap { candidate.replay(file: file, $0) }.json),
-    ])
+  /// A requirement that a kind of failure overrides comes before the general one if it fares worse.
+  fileprivate var listedFindings: [Finding] {
+    findings.map(\.requirement.name).distinct.flatMap { name in
+      [Validity.violated, .unknown, .holds].flatMap { verdict in
+        findings.filter { $0.requirement.name == name && $0.verdict == verdict }
+      }
+    }
   }
 }
+
+extension Flaw.Kind: JSONValue {}
+extension FailureMode.Kind: JSONValue {}
+extension RequirementEvidence.Level: JSONValue {}

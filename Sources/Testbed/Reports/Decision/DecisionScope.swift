@@ -3,8 +3,6 @@
 import Analysis
 import Experiments
 import Histories
-import Relational
-import SQLSyntax
 import ScenarioFile
 import Simulation
 
@@ -113,8 +111,8 @@ package struct DecisionScope {
   }
 
   private static func isolation(of design: Candidate) -> String? {
-    design.scenario.sql.map { sql in
-      sql.weakestLevel.map {
+    design.scenario.tableWorkload.map { workload in
+      workload.isolationLevels.first.map {
         "Transactions run at \($0.words), with a round trip for each statement"
       }
         ?? "Transactions run serially, each in one round trip"

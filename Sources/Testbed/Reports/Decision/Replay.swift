@@ -6,7 +6,7 @@ import ScenarioFile
 import Support
 
 /// One run of one cell of a design.
-struct Replay: Hashable {
+package struct Replay: Hashable {
   let file: String
   let words: [String]
 
@@ -34,10 +34,6 @@ struct Replay: Hashable {
     }
     return lines
   }
-}
-
-extension Replay? {
-  var json: JSON { map { .string($0.command) } ?? .null }
 }
 
 extension Candidate {

@@ -3,9 +3,9 @@
 import Checking
 
 /// An answer, and the sections that support it.
-struct Document {
+package struct Document {
   /// Where a section is shown without being asked for. Markdown has every section.
-  enum Prominence {
+  package enum Prominence {
     /// In the terminal and on the page.
     case main
     /// In the terminal. The page folds it away.
@@ -14,20 +14,20 @@ struct Document {
     case detail
   }
 
-  struct Section {
+  package struct Section {
     /// Empty for a section that continues the answer.
-    let title: String
-    var prominence: Prominence = .detail
-    let blocks: [Block]
+    package let title: String
+    package var prominence: Prominence = .detail
+    package let blocks: [Block]
 
-    init(_ title: String, _ prominence: Prominence = .detail, _ blocks: [Block]) {
+    package init(_ title: String, _ prominence: Prominence = .detail, _ blocks: [Block]) {
       (self.title, self.prominence) = (title, prominence)
       self.blocks = blocks.filter { !$0.isEmpty }
     }
   }
 
   /// All text in a block is plain text, and each renderer escapes it.
-  enum Block {
+  package enum Block {
     case paragraph(String)
     /// Explains the block before it. The terminal shows it only with `--details`.
     case note(String)
@@ -46,7 +46,7 @@ struct Document {
     /// A chart, or anything else that only the page has.
     case html(Markup)
 
-    var isEmpty: Bool {
+    package var isEmpty: Bool {
       switch self {
       case .paragraph(let text), .note(let text): text.isEmpty
       case .list(let items), .lines(let items), .code(let items): items.isEmpty
@@ -59,38 +59,51 @@ struct Document {
     }
 
     /// A table of plain text. The first row is the heading.
-    static func table(_ rows: [[String]]) -> Block {
+    package static func table(_ rows: [[String]]) -> Block {
       .table(head: rows.first ?? [], rows: rows.dropFirst().map { $0.map { Cell($0) } })
     }
   }
 
-  struct Cell {
-    let text: String
+  package struct Cell {
+    package let text: String
     /// Colours the cell.
-    let verdict: Validity?
+    package let verdict: Validity?
     /// Small print, for which only the page has room.
-    let notes: [String]
+    package let notes: [String]
 
-    init(_ text: String, _ verdict: Validity? = nil, notes: [String?] = []) {
+    package init(_ text: String, _ verdict: Validity? = nil, notes: [String?] = []) {
       (self.text, self.verdict, self.notes) = (text, verdict, notes.compactMap(\.self))
     }
   }
 
-  let title: String
+  package let title: String
   /// The answer, in one sentence.
-  let headline: String
-  let verdict: Validity
+  package let headline: String
+  package let verdict: Validity
   /// The user's description of the input, or empty.
-  var about: String = ""
-  let sections: [Section]
+  package var about: String = ""
+  package let sections: [Section]
   /// What was run, in a few words.
-  let scope: String
+  package let scope: String
   /// The command that reproduces the report, or empty.
-  var command: String = ""
+  package var command: String = ""
   /// The most lines in a terminal without `--details`.
-  var summaryLines: Int = 40
+  package var summaryLines: Int = 40
   /// Why the command gives the same result.
-  var reproducibility: String = "The same seeds give the same result on every machine."
+  package var reproducibility: String = "The same seeds give the same result on every machine."
   /// Further style sheets and scripts of the page.
-  var assets: [String] = []
+  package var assets: [String] = []
+
+  package init(
+    title: String, headline: String, verdict: Validity, about: String = "", sections: [Section],
+    scope: String, command: String = ""
+  ) {
+    self.title = title
+    self.headline = headline
+    self.verdict = verdict
+    self.about = about
+    self.sections = sections
+    self.scope = scope
+    self.command = command
+  }
 }

@@ -3,7 +3,7 @@
 import Support
 
 extension Document {
-  var markdown: String {
+  package var markdown: String {
     let answer = ["**\(Escape.markdown(headline))**"]
     let context = about.isEmpty ? [] : [["## Context"], [Markdown.prose(about)]]
     let (lead, rest) = (sections.prefix { $0.title.isEmpty }, sections.drop { $0.title.isEmpty })
@@ -22,7 +22,7 @@ extension Document {
 
 extension Document.Section {
   /// The lines of each paragraph.
-  var markdown: [[String]] {
+  package var markdown: [[String]] {
     let body = blocks.flatMap(\.markdown)
     return body.isEmpty || title.isEmpty ? body : [["## " + Escape.markdown(title)]] + body
   }

@@ -3,7 +3,7 @@
 import Checking
 
 extension Document {
-  var html: String {
+  package var html: String {
     let context = Section("About", .detail, [.paragraph(about)])
     let (open, folded) = (
       sections.filter { $0.prominence == .main }, sections.filter { $0.prominence != .main }
@@ -20,7 +20,7 @@ extension Document {
 }
 
 extension Document.Section {
-  var markup: Markup {
+  package var markup: Markup {
     let body = blocks.map(\.markup).joined()
     if title.isEmpty { return body }
     return prominence == .main ? .section(title, body) : .details(title, body)

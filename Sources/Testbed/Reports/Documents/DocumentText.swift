@@ -10,7 +10,7 @@ package struct TextStyle {
   package var isColored: Bool = false
   package var showsDetails: Bool = false
   /// Whether a name that is wider than a line is cut, and loses its control characters.
-  var cutsNames: Bool = false
+  package var cutsNames: Bool = false
 
   package init(width: Int? = nil, isColored: Bool = false, showsDetails: Bool = false) {
     (self.width, self.isColored, self.showsDetails) = (width, isColored, showsDetails)
@@ -29,7 +29,7 @@ package struct TextStyle {
   /// Wraps a plain report and colours it. Its first paragraph is bold, and check marks have their colours.
   ///
   /// - Parameter phrases: Whole lines or table cells, with their colours.
-  package func highlighted(_ report: String, _ phrases: [String: Validity]) -> String {
+  package func highlighted(_ report: String, _ phrases: [String: Validity] = [:]) -> String {
     let colours: [String: Validity] = phrases.merging(["✓": .holds, "✗": .violated]) { own, _ in own
     }
     let lines: [String] = report.split(separator: "\n", omittingEmptySubsequences: false).map(
@@ -60,7 +60,7 @@ package struct TextStyle {
 
 extension Document {
   /// Returns the text, which ends in a newline. Without details, it stops at the first item that does not fit.
-  func text(_ style: TextStyle) -> String {
+  package func text(_ style: TextStyle) -> String {
     let answer = style.wrapped(headline, indent: "").map { style.bold(style.painted($0, verdict)) }
     let shown = sections.filter { style.showsDetails || $0.prominence != .detail }
     let more = style.showsDetails ? "" : " Add --details for the rest."

@@ -16,11 +16,11 @@ public enum JSON: Sendable {
   case encoded(String)
 
   /// Seeds use all 64 bits.
-  static func seed(_ seed: UInt64) -> JSON { .encoded(String(seed)) }
+  package static func seed(_ seed: UInt64) -> JSON { .encoded(String(seed)) }
 
-  static func count(_ count: Int) -> JSON { .integer(Int64(count)) }
-  static func optional(_ text: String?) -> JSON { text.map(JSON.string) ?? .null }
-  static func strings(_ texts: [String]) -> JSON { .array(texts.map(JSON.string)) }
+  package static func count(_ count: Int) -> JSON { .integer(Int64(count)) }
+  package static func optional(_ text: String?) -> JSON { text.map(JSON.string) ?? .null }
+  package static func strings(_ texts: [String]) -> JSON { .array(texts.map(JSON.string)) }
 
   /// The text, indented by two spaces a level.
   public var text: String { written(isIndented: true) }

@@ -3,7 +3,7 @@
 import Support
 
 /// Builds GitHub Flavored Markdown.
-enum Markdown {
+package enum Markdown {
   /// A user's paragraphs. Text between backticks stays code, and everything else is literal.
   static func prose(_ text: String) -> String {
     text.unicodeScalars.split(separator: "\n", omittingEmptySubsequences: false).map { line in
@@ -19,13 +19,15 @@ enum Markdown {
     }.joined(separator: "\n")
   }
 
-  static func title(_ text: String) -> String { "# " + Escape.markdown(text) }
+  package static func title(_ text: String) -> String { "# " + Escape.markdown(text) }
 
   /// The lines of a bulleted list of plain text.
-  static func list(_ items: [String]) -> [String] { items.map { "- " + Escape.markdown($0) } }
+  package static func list(_ items: [String]) -> [String] {
+    items.map { "- " + Escape.markdown($0) }
+  }
 
   /// The lines of a table of plain text. The first row is the heading.
-  static func table(_ rows: [[String]]) -> [String] {
+  package static func table(_ rows: [[String]]) -> [String] {
     guard let heading = rows.first, rows.count > 1 else { return [] }
     let cells = rows.map { $0.map { Escape.markdown($0) } }
     return ([cells[0], heading.map { _ in "---" }] + cells.dropFirst()).map {
@@ -34,7 +36,7 @@ enum Markdown {
   }
 
   /// A code span. It is not safe in a table cell.
-  static func code(_ text: String) -> String {
+  package static func code(_ text: String) -> String {
     let content = Escape.terminal(text)
     let fence = backticks(around: content, atLeast: 1)
     let padding = fence.count > 1 ? " " : ""
@@ -45,6 +47,11 @@ enum Markdown {
   static func fenced(_ lines: [String], _ language: String = "text") -> [String] {
     let fence = backticks(around: lines.joined(separator: "\n"), atLeast: 3)
     return [fence + language] + lines + [fence]
+  }
+
+  /// A whole text as a code block.
+  package static func block(_ text: String) -> String {
+    fenced([text.hasSuffix("\n") ? String(text.dropLast()) : text]).joined(separator: "\n") + "\n"
   }
 
   /// A run of backticks that is longer than any in the text.

@@ -26,7 +26,7 @@ enum MetricText {
   ]
 
   /// The metric's short name, for a sentence or a table row.
-  static func name(_ measure: Measure) -> String { names[measure] ?? measure.name }
+  package static func name(_ measure: Measure) -> String { names[measure] ?? measure.name }
 
   /// The metric's name at the start of a caption.
   static func heading(_ measure: Measure) -> String {

@@ -3,15 +3,17 @@
 import Histories
 
 /// Builds the parts of a sentence that depend on a number of items.
-enum Phrase {
+package enum Phrase {
   /// Returns "1 write" or "1,200 writes".
-  static func count(_ number: Int, _ noun: String) -> String {
+  package static func count(_ number: Int, _ noun: String) -> String {
     "\(grouped(number)) \(noun)\(number == 1 ? "" : "s")"
   }
 
   /// Returns "a, b and c", or "a, b and 2 more" if there are more than `most` items. Semicolons separate items
   /// that contain commas.
-  static func list(_ items: [String], most: Int = .max, conjunction: String = "and") -> String {
+  package static func list(_ items: [String], most: Int = .max, conjunction: String = "and")
+    -> String
+  {
     let shown = items.count > most ? items.prefix(most) + ["\(items.count - most) more"] : items
     guard let last = shown.last, shown.count > 1 else { return shown.joined() }
     if shown.contains(where: { $0.contains(", ") && !$0.hasSuffix("]") }) {

@@ -13,7 +13,7 @@ package enum TextTable {
   ///   - width: In characters. Columns that do not fit follow below, beside the first one again. No column is left on its own if
   ///     the table can be split another way.
   ///   - paint: Adds escape sequences to the text of a cell.
-  static func lines(
+  package static func lines(
     _ rows: [[String]], width: Int? = nil,
     paint: (_ row: Int, _ column: Int, _ text: String) -> String = { $2 }
   ) -> [String] {
@@ -68,7 +68,7 @@ package enum TextTable {
 
   /// A line of prose as several, the later ones further in. What is to be copied stays whole.
   /// - Parameter further: Where later lines begin; by default four further in than the first.
-  static func wrapped(_ line: String, width: Int?, indent further: Int? = nil) -> [String] {
+  package static func wrapped(_ line: String, width: Int?, indent further: Int? = nil) -> [String] {
     guard let width, line.terminalWidth > width, !line.contains("replay: ") else { return [line] }
     let indent = String(line.prefix { $0 == " " })
     let later = further.map { String(repeating: " ", count: $0) } ?? indent + "    "

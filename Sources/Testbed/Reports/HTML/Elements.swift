@@ -3,29 +3,29 @@
 import Checking
 
 extension Markup {
-  static func paragraph(_ text: String) -> Markup { text.isEmpty ? "" : "<p>\(text)</p>" }
+  package static func paragraph(_ text: String) -> Markup { text.isEmpty ? "" : "<p>\(text)</p>" }
 
-  static func section(_ title: String, _ body: Markup) -> Markup {
+  package static func section(_ title: String, _ body: Markup) -> Markup {
     body.isEmpty ? "" : "<section><h2>\(title)</h2>\n\(body)</section>\n"
   }
 
-  static func subsection(_ title: String, _ body: Markup) -> Markup {
+  package static func subsection(_ title: String, _ body: Markup) -> Markup {
     body.isEmpty ? "" : "<h3>\(title)</h3>\n\(body)\n"
   }
 
   /// Content that stays collapsed until the reader opens it.
-  static func details(_ summary: String, _ body: Markup) -> Markup {
+  package static func details(_ summary: String, _ body: Markup) -> Markup {
     body.isEmpty ? "" : "<details><summary>\(summary)</summary>\n\(body)</details>"
   }
 
-  static func list(_ items: [Markup]) -> Markup {
+  package static func list(_ items: [Markup]) -> Markup {
     items.isEmpty ? "" : "<ul>\(items.map { item -> Markup in "<li>\(item)</li>\n" })</ul>"
   }
 
   /// A table that scrolls sideways if it is wider than the page.
   ///
   /// - Parameter tooltips: Explanations of the first columns.
-  static func table(_ head: [String], tooltips: [String] = [], rows: [[Markup]]) -> Markup {
+  package static func table(_ head: [String], tooltips: [String] = [], rows: [[Markup]]) -> Markup {
     let names = head.enumerated().map { index, name -> Markup in
       index < tooltips.count && !tooltips[index].isEmpty
         ? "<th scope=\"col\" title=\"\(tooltips[index])\">\(name)</th>"
@@ -45,12 +45,12 @@ extension Markup {
   }
 
   /// A table of plain text.
-  static func table(_ head: [String], text rows: [[String]]) -> Markup {
+  package static func table(_ head: [String], text rows: [[String]]) -> Markup {
     table(head, rows: rows.map { row in row.map { Markup(text: $0) } })
   }
 
   /// Prevents line breaks in all columns of a table but the first.
-  static func numbers(_ table: Markup) -> Markup {
+  package static func numbers(_ table: Markup) -> Markup {
     table.isEmpty ? "" : "<div class=\"numbers\">\(table)</div>\n"
   }
 
@@ -58,7 +58,7 @@ extension Markup {
   static func unbroken(_ text: String) -> Markup { "<span class=\"unbroken\">\(text)</span>" }
 
   /// Text in the colour of a verdict.
-  static func badge(_ text: String, _ verdict: Validity) -> Markup {
+  package static func badge(_ text: String, _ verdict: Validity) -> Markup {
     let style =
       switch verdict {
       case .holds: "good"
@@ -69,7 +69,7 @@ extension Markup {
   }
 
   /// Whether a run went as expected.
-  static func outcome(_ verdict: Validity) -> Markup { badge(verdict.outcomeText, verdict) }
+  package static func outcome(_ verdict: Validity) -> Markup { badge(verdict.outcomeText, verdict) }
 
   /// Whether a requirement is met.
   static func requirement(_ verdict: Validity) -> Markup {

@@ -6,6 +6,7 @@ import Checking
 import Experiments
 import Histories
 import ScenarioFile
+import Support
 
 extension SweepReport {
   /// The most runs that the page lists. `--csv` has all of them.

@@ -52,6 +52,22 @@ package struct HTMLReport {
     ).text
   }
 
+  /// Returns the page of runs on real servers, which has no map and no messages.
+  package func text(
+    ofRealRuns runs: [(run: Run, series: RunSeries)], lead: String, opening: Markup,
+    reproducibility: String
+  ) -> String {
+    guard let scenario = runs.first?.series.scenario else { return "" }
+    let charts = Markup.section("Real metrics over time", RunCharts(runs)?.markup ?? "")
+    let details = runs.enumerated().map { section($1.run, nil, nil, index: $0) }
+    return Page(
+      title: "\(scenario.name) on real servers", about: scenario.about, lead: lead,
+      body: opening + charts + details.joined(), command: replay, reproducibility: reproducibility,
+      footer: "Times count from the first operation.",
+      assets: RunCharts.assets + OperationsChart.assets
+    ).text
+  }
+
   /// Repeats each run to compute its time series, so that runs without a page do not have to retain their recordings.
   package static func series(of runs: [(run: Run, scenario: Scenario)]) throws -> [RunSeries] {
     let steps = runs.map { run, scenario in

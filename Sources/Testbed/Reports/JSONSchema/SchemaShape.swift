@@ -1,25 +1,41 @@
 // What a value of a report may be, as JSON Schema says it.
 
 /// The shape of a value.
-indirect enum SchemaShape: Sendable {
-  /// By name; one that ends in a question mark may be missing.
-  typealias Members = KeyValuePairs<String, SchemaShape>
-
+package indirect enum SchemaShape: Sendable {
   case text, whole, number, flag, null, anything
   case words([String])
   case list(SchemaShape)
   /// An object whose members are named by what the report is about.
   case map(SchemaShape)
   case any([SchemaShape])
-  /// Something that several places have.
-  case part(String)
-  case object(Members)
-  /// An object that says of which kind it is, and who wrote it.
-  case report(String, Members)
-  case told(String, SchemaShape)
+  /// An entry of `$defs`.
+  case part(String, SchemaShape)
+  /// A member whose key ends in a question mark may be missing.
+  case object([(key: String, shape: SchemaShape)])
+  case described(String, SchemaShape)
+
+  static let outcome: SchemaShape = .words(["as-expected", "not-as-expected", "unknown"])
+  static let passOrFail: SchemaShape = .words(["pass", "fail", "unknown"])
+  static let basis: SchemaShape = .words(["promised", "expected", "observed"])
+  static let runbookPart: SchemaShape = .words(["fail-over", "fail-back"])
 
   /// A value, or null.
-  static func maybe(_ shape: SchemaShape) -> SchemaShape { .any([shape, .null]) }
+  package static func maybe(_ shape: SchemaShape) -> SchemaShape { .any([shape, .null]) }
+
+  static func name(ofKey key: String) -> String {
+    key.hasSuffix("?") ? String(key.dropLast()) : key
+  }
+
+  /// The entries of `$defs` that the shape needs, with repetitions.
+  var parts: [(name: String, shape: SchemaShape)] {
+    switch self {
+    case .text, .whole, .number, .flag, .null, .anything, .words: []
+    case .list(let shape), .map(let shape), .described(_, let shape): shape.parts
+    case .any(let shapes): shapes.flatMap(\.parts)
+    case .part(let name, let shape): [(name, shape)] + shape.parts
+    case .object(let members): members.flatMap(\.shape.parts)
+    }
+  }
 
   var json: JSON { .object(members) }
 
@@ -38,27 +54,18 @@ indirect enum SchemaShape: Sendable {
     case .list(let item): return type("array", [("items", item.json)])
     case .map(let value): return type("object", [("additionalProperties", value.json)])
     case .any(let shapes): return [("anyOf", .array(shapes.map(\.json)))]
-    case .part(let name): return [("$ref", .string("#/$defs/\(name)"))]
-    case .object(let members): return Self.object(members.map { ($0.key, $0.value) })
-    case .report(let kind, let members):
-      let head: Members = ["kind": .words([kind]), "schemaVersion": .whole, "toolVersion": .text]
-      return Self.object((Array(head) + Array(members)).map { ($0.key, $0.value) })
-    case .told(let words, let shape): return [("description", .string(words))] + shape.members
+    case .part(let name, _): return [("$ref", .string("#/$defs/\(name)"))]
+    case .described(let text, let shape):
+      return (text.isEmpty ? [] : [("description", .string(text))]) + shape.members
+    case .object(let members):
+      let properties = JSON.object(members.map { (Self.name(ofKey: $0.key), $0.shape.json) })
+      let required = members.map(\.key).filter { !$0.hasSuffix("?") }
+      return type(
+        "object",
+        [
+          ("properties", properties), ("required", required.json),
+          ("additionalProperties", .bool(false)),
+        ])
     }
-  }
-
-  private static func object(_ members: [(name: String, shape: SchemaShape)]) -> [(String, JSON)] {
-    let needed = members.map(\.name).filter { !$0.hasSuffix("?") }
-    return [
-      ("type", .string("object")),
-      (
-        "properties",
-        .object(
-          members.map {
-            ($0.name.hasSuffix("?") ? String($0.name.dropLast()) : $0.name, $0.shape.json)
-          })
-      ),
-      ("required", .array(needed.map { .string($0) })), ("additionalProperties", .bool(false)),
-    ]
   }
 }

@@ -21,6 +21,20 @@ package struct Annotation {
   var definition: String?
   /// The path of a built-in scenario in Splitbrain's repository, if `file` is nil.
   var builtInPath: String?
+
+  package init(
+    rule: String, level: Level, file: String? = nil, mark: Mark, message: String,
+    related: [(line: Int, text: String)] = [], definition: String? = nil, builtInPath: String? = nil
+  ) {
+    self.rule = rule
+    self.level = level
+    self.file = file
+    self.mark = mark
+    self.message = message
+    self.related = related
+    self.definition = definition
+    self.builtInPath = builtInPath
+  }
 }
 
 extension SweepReport {

@@ -10,14 +10,8 @@ package enum ToolVersion {
   package static let schema: Int64 = 2
 
   /// A report of some kind.
-  static func object(_ kind: String, _ fields: [(String, JSON)]) -> JSON {
-    .object(head(kind: kind) + fields)
-  }
-
-  /// What every JSON object of a report begins with.
-  static func head(kind: String) -> [(String, JSON)] {
-    [
-      ("kind", .string(kind)), ("schemaVersion", .integer(schema)), ("toolVersion", .string(text)),
-    ]
+  package static func object(_ kind: String, _ fields: [(String, JSON)]) -> JSON {
+    JSONResult<Void>(kind) { json in for (key, value) in fields { json(key) { value } } }.json(
+      of: ())
   }
 }

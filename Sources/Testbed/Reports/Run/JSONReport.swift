@@ -10,260 +10,261 @@ import Simulation
 /// The machine-readable report.
 public enum JSONReport {
   /// Returns the JSON object for one run.
-  public static func object(_ run: Run) -> JSON {
-    let measures = run.measures
-    func ofLosses(_ figure: JSON) -> JSON { run.tellsLostWrites ? figure : .null }
-    let fields: [(String, JSON)] = [
-      ("scenario", .string(run.scenario)),
-      ("variant", run.variant.map { .string($0) } ?? .null),
-      ("strategy", .string(run.strategy)),
-      ("preset", run.preset?.json ?? .null),
-      ("workload", .string(run.workload)),
-      ("seed", .seed(run.seed)),
-      ("digest", .string(run.digest)),
-      ("outcome", .string(run.verdict.outcome)),
-      ("checks", .array(run.checks.map(check))),
-      ("requirements", .array(run.requirementResults.map(\.json))),
-      (
-        "requirementsVerdict",
-        run.requirements.isEmpty ? .null : .string(RunOutcome(run).requirements.rawValue)
-      ),
-      ("promisedNotJudged", .array(run.unjudged.map { .string($0.rawValue) })),
-      (
-        "operations",
-        .object([
-          ("ok", .integer(Int64(measures.ok))), ("fail", .integer(Int64(measures.fail))),
-          ("info", .integer(Int64(measures.info))),
-          ("neverBegun", .integer(Int64(measures.neverBegun))),
-        ])
-      ),
-      (
-        "throughput",
-        .object([
-          ("simulatedOperationsPerSecond", .number(measures.operationsPerSecond)),
-          (
-            "wallOperationsPerSecond",
-            .number(Double(measures.ok) / max(1e-9, run.wallSeconds))
-          ),
-        ])
-      ),
-      ("latency", .object(measures.latencies.map { ($0.name, latency($0.latency.service)) })),
-      (
-        "responseTime", .object(measures.latencies.map { ($0.name, latency($0.latency.response)) })
-      ),
-      ("figures", figures(Sample(run))),
-      ("unknownFigures", unknownFigures(measures)),
-      ("availability", value(.availability, measures)),
-      ("finalAvailability", value(.finalAvailability, measures)),
-      ("servedRequests", value(.servedRequests, measures)),
-      ("phases", .array(measures.phases.map(phase))),
-      ("staleness", measures.staleness.judged > 0 ? staleness(measures.staleness) : .null),
-      ("conflicts", measures.conflicts.map { .integer(Int64($0)) } ?? .null),
-      ("refusedReads", .integer(Int64(measures.refusedReads))),
-      (
-        "counts",
-        .object(measures.tallies.map { ($0.name, $0.count.map { .integer(Int64($0)) } ?? .null) })
-      ),
-      ("lostAcknowledgedWrites", ofLosses(.integer(Int64(measures.lostAcknowledgedWrites)))),
-      (
-        "recovery",
-        .object([
-          ("rtoSeconds", value(.rto, measures)),
-          ("clients", measures.recovery.times.map(TrafficReport.times) ?? .null),
-          ("slowestPlace", measures.recovery.slowestPlace.map { .string($0) } ?? .null),
-          ("rpoOperations", ofLosses(.integer(Int64(measures.recovery.rpoOperations)))),
-          ("rpoSeconds", ofLosses(.number(measures.recovery.rpoSeconds))),
-        ])
-      ),
-      (
-        "network",
-        .object([
-          ("messages", .integer(Int64(measures.messages))),
-          ("dropped", .integer(Int64(measures.dropped))),
-          ("bytes", .integer(Int64(measures.bytes))),
-          ("bytesBetweenRegions", .integer(Int64(measures.bytesBetweenRegions))),
-        ])
-      ),
-    ]
-    return .object(ToolVersion.head(kind: "run") + fields + SQLReport(run).json + aftermath(run))
+  public static func object(_ run: Run) -> JSON { jsonResult.json(of: run) }
+
+  static var jsonResult: JSONResult<Run> {
+    JSONResult("run") { json in
+      json("scenario") { $0.scenario }
+      json("variant") { $0.variant }
+      json("strategy") { $0.strategy }
+      json("preset?", PresetUse.aboutJSON) { $0.preset }
+      json("workload") { $0.workload }
+      json("seed") { $0.seed }
+      json("digest", "A hash of the run. Identical runs have the same digest on every machine.") {
+        $0.digest
+      }
+      json("outcome", "Whether all promised guarantees and expectations were met.", as: .outcome) {
+        $0.verdict.outcome
+      }
+      json.list("checks", \.checks, fields: check)
+      json("requirements", "The scenario's requirements. They do not change the outcome.") {
+        $0.requirementResults
+      }
+      json(
+        "requirementsVerdict?", "The worst verdict on a requirement. Null if the scenario has none."
+      ) { $0.requirements.isEmpty ? nil : RunOutcome($0).requirements }
+      json("promisedNotJudged", "Promised guarantees that this workload does not test.") {
+        $0.unjudged.map(\.rawValue)
+      }
+      metrics(json)
+      json.include(SQLReport.init, fields: SQLReport.declare)
+      events(json)
+    }
   }
 
-  /// All figures as `compare` and spreadsheets have them. What never came is no null, which scripts take for less than any limit.
-  private static func figures(_ sample: Sample) -> JSON {
-    .object(sample.measures.map { ($0.name, .figure(sample[$0])) })
+  private static func metrics(_ json: JSONFields<Run>) {
+    json.object("operations", \.measures) { json in
+      json("ok") { $0.ok }
+      json("fail") { $0.fail }
+      json("info") { $0.info }
+      json("neverBegun") { $0.neverBegun }
+    }
+    json.object("throughput", \.self) { json in
+      json("simulatedOperationsPerSecond") { $0.measures.operationsPerSecond }
+      json("wallOperationsPerSecond") { Double($0.measures.ok) / max(1e-9, $0.wallSeconds) }
+    }
+    json("latency", "Service time, by function.") {
+      JSONMap($0.measures.latencies.map { ($0.name, $0.latency.service) })
+    }
+    json("responseTime", "Response time including queueing, by function.") {
+      JSONMap($0.measures.latencies.map { ($0.name, $0.latency.response) })
+    }
+    json(
+      "figures",
+      "Every metric by its name in `expect:`, in the unit that `explain` shows. Null if there is no data."
+    ) { run in
+      let sample = Sample(run)
+      return JSONMap(sample.measures.map { ($0.name, JSONMetric(sample[$0])) })
+    }
+    json.list(
+      "unknownFigures", unknownMetrics,
+      "Why RTO, RPO, RPO exposure, lost writes or discarded writes could not be measured."
+    ) { json in
+      json("name") { $0.name }
+      json("reason") { $0.reason }
+    }
+    metric("availability", .availability, json)
+    metric("finalAvailability", .finalAvailability, json)
+    metric("servedRequests", .servedRequests, json)
+    json.list("phases", \.measures.phases, fields: phase)
+    json.optional(
+      "staleness", { $0.measures.staleness.judged > 0 ? $0.measures.staleness : nil },
+      fields: staleness)
+    json("conflicts", Measure.conflicts.definition) { $0.measures.conflicts }
+    json("refusedReads", Measure.refusedReads.definition) { $0.measures.refusedReads }
+    json("counts", "The strategy's counters. Null for a counter that it does not have.") {
+      JSONMap($0.measures.tallies)
+    }
+    json("lostAcknowledgedWrites", Measure.lostAcknowledgedWrites.definition) {
+      $0.tellsLostWrites ? $0.measures.lostAcknowledgedWrites : nil
+    }
+    json.object("recovery", \.self) { json in
+      metric("rtoSeconds", .rto, json)
+      json("clients") { $0.measures.recovery.times }
+      json("slowestPlace") { $0.measures.recovery.slowestPlace }
+      json("rpoOperations") { $0.tellsLostWrites ? $0.measures.recovery.rpoOperations : nil }
+      json("rpoSeconds", Measure.rpo.definition) {
+        $0.tellsLostWrites ? $0.measures.recovery.rpoSeconds : nil
+      }
+    }
+    json.object("network", \.measures) { json in
+      json("messages") { $0.messages }
+      json("dropped") { $0.dropped }
+      json("bytes") { $0.bytes }
+      json("bytesBetweenRegions") { $0.bytesBetweenRegions }
+    }
   }
 
-  /// Why the metrics of recovery, loss and SQL's staleness that are null could not be measured.
-  private static func unknownFigures(_ measures: Measures) -> JSON {
+  /// Declares a metric in its usual unit. It is null if there was nothing to measure, or if the event never happened.
+  private static func metric(_ key: String, _ measure: Measure, _ json: JSONFields<Run>) {
+    json(key, measure.definition) {
+      $0.measures.amount(of: measure).flatMap { $0 == .max ? nil : measure.value($0) }
+    }
+  }
+
+  private static func unknownMetrics(of run: Run) -> [(name: String, reason: String)] {
     let metrics: [Measure] =
       [.rto, .rpo, .rpoExposure, .lostAcknowledgedWrites, .discardedWrites]
-      + (measures.unknownStaleness == nil ? [] : [.staleness, .versionStaleness, .staleReads])
-    return .array(
-      metrics.compactMap { measure in
-        measures.unknownReason(of: measure).map {
-          .object([("name", .string(measure.name)), ("reason", .string($0))])
-        }
-      })
+      + (run.measures.unknownStaleness == nil ? [] : [.staleness, .versionStaleness, .staleReads])
+    return metrics.compactMap { measure in
+      run.measures.unknownReason(of: measure).map { (measure.name, $0) }
+    }
   }
 
-  /// A figure in what people count in; null if there was nothing to measure, or if it never came.
-  private static func value(_ measure: Measure, _ measures: Measures) -> JSON {
-    measures.amount(of: measure).flatMap { $0 == .max ? nil : .number(measure.value($0)) } ?? .null
-  }
-
-  private static func phase(_ phase: PhaseFigures) -> JSON {
-    .object([
-      ("phase", .string(phase.phase.rawValue)), ("fromSeconds", .number(phase.from.seconds)),
-      ("untilSeconds", .number(phase.until.seconds)),
-      ("operationsPerSecond", .number(phase.operationsPerSecond)),
-      ("availability", .number(phase.availability)),
-      ("latency", phase.latency.map { latency($0.service) } ?? .null),
-      ("responseTime", phase.latency.map { latency($0.response) } ?? .null),
-      ("writeLatency", phase.writes.map { latency($0.service) } ?? .null),
-    ])
-  }
-
-  /// Where clients were, what was done to the run, and what it took.
-  private static func aftermath(_ run: Run) -> [(String, JSON)] {
-    [
-      ("places", .array(run.measures.places.map(TrafficReport.place))),
-      ("traffic", run.measures.traffic.map(TrafficReport.object) ?? .null),
-      (
-        "runbook",
-        run.measures.runbook.map { RunbookReport.object($0, run.topology) } ?? .null
-      ),
-      ("capacity", run.measures.capacity.map(CapacityReport.object) ?? .null),
-      ("retries", run.measures.retries.map(CapacityReport.object) ?? .null),
-      ("faults", .array(run.faults.map(fault))),
-      ("roles", .array(run.roles.map { role($0, run) })),
-      ("outages", .array(run.measures.outages.map(outage))),
-      ("cost", run.bill.map { BillReport.object($0) } ?? .null),
-      ("complaints", .array(run.complaints.map { .string($0) })),
-      ("unfinished", .array(run.unfinished.map { .string($0) })),
-      ("events", .integer(Int64(run.events))),
-      ("simulatedSeconds", .number(run.simulated.seconds)),
-      ("wallSeconds", .number(run.wallSeconds)),
-      ("checkSeconds", .number(run.checkSeconds)),
-    ]
-  }
-
-  private static func check(_ check: Check) -> JSON {
-    .object([
-      ("name", .string(check.name)),
-      ("verdict", .string(check.verdict.validity.rawValue)),
-      ("basis", .string(check.basis.rawValue)),
-      ("expected", check.expectation.isEmpty ? .null : .string(check.expectation)),
-      ("outcome", .string(check.outcome.outcome)),
-      ("judged", .integer(Int64(check.verdict.judged))),
-      ("anomalyCount", .integer(Int64(check.verdict.anomalyCount))),
-      ("anomalies", .array(check.verdict.anomalies.map(anomaly))),
-      ("counts", counts(check.verdict)),
-      ("explanation", .string(check.verdict.explanation)),
-    ])
-  }
-
-  /// The figures of a verdict by name.
-  static func counts(_ verdict: Verdict) -> JSON {
-    .object(verdict.counts.map { ($0.name, .integer($0.value)) })
-  }
-
-  /// An anomaly with its witness: the operations as history files have them, so that they can be judged again.
-  static func anomaly(_ anomaly: Anomaly) -> JSON {
-    .object([
-      ("name", .string(anomaly.name)),
-      ("rows", .array(anomaly.rows.map { .integer(Int64($0)) })),
-      ("operations", .array(anomaly.told.map { .encoded(anomaly.operations.jsonLine($0)) })),
-      ("reasons", .array(anomaly.sentences.map { .string($0) })),
-      ("argument", anomaly.argument),
-      ("partial", .bool(anomaly.isPartial)),
-      ("explanation", .array(anomaly.explanation.map { .string($0) })),
-      ("interleaving", InterleavingTable(anomaly.interleaving).json),
-      (
-        "links",
-        .array(
-          anomaly.links.map { link in
-            .object([
-              ("before", .integer(Int64(link.before))), ("after", .integer(Int64(link.after))),
-              ("reason", .string(link.reason)),
-            ])
-          })
-      ),
-    ])
-  }
-
-  static func latency(_ summary: LatencySummary) -> JSON {
-    .object([
-      ("count", .integer(Int64(summary.count))), ("p50", .number(summary.p50)),
-      ("p95", .number(summary.p95)), ("p99", .number(summary.p99)), ("max", .number(summary.max)),
-    ])
-  }
-
-  private static func staleness(_ staleness: Staleness) -> JSON {
-    func milliseconds(_ value: Int64) -> JSON { .number(Double(value) / 1e6) }
-    return .object([
-      ("readsJudged", .integer(Int64(staleness.judged))),
-      ("staleReads", .integer(Int64(staleness.stale))),
-      (
-        "milliseconds",
-        .object([
-          ("p50", milliseconds(staleness.age.p50)), ("p95", milliseconds(staleness.age.p95)),
-          ("p99", milliseconds(staleness.age.p99)), ("max", milliseconds(staleness.age.worst)),
-        ])
-      ),
-      (
-        "versions",
-        .object([
-          ("p50", .integer(staleness.lag.p50)), ("p95", .integer(staleness.lag.p95)),
-          ("p99", .integer(staleness.lag.p99)), ("max", .integer(staleness.lag.worst)),
-        ])
-      ),
-      (
-        "shareWithinMilliseconds",
-        .object(
-          [Int64(0), 1, 10, 100, 1_000, 10_000].map {
-            (String($0), .number(staleness.share(ageAtMost: $0 * 1_000_000)))
-          })
-      ),
-      (
-        "shareWithinVersions",
-        .object(
-          [Int64(0), 1, 2, 5, 10, 100].map {
-            (String($0), .number(staleness.share(lagAtMost: $0)))
-          })
-      ),
-    ])
-  }
-
-  private static func outage(_ outage: RegionLoss) -> JSON {
-    .object([
-      ("region", .string(outage.region)),
-      ("at", .number(Double(outage.from.nanoseconds) / 1e9)),
-      ("until", .number(Double(outage.until.nanoseconds) / 1e9)),
-      (
+  private static func events(_ json: JSONFields<Run>) {
+    json("places") { $0.measures.places }
+    json("traffic") { $0.measures.traffic }
+    json.optional("runbook", \.measures.runbook) { RunbookReport.declare($0, of: json) }
+    json("capacity") { $0.measures.capacity }
+    json("retries") { $0.measures.retries }
+    json.list("faults", \.faults) { json in
+      json("kind") { $0.kind }
+      json("text") { $0.text }
+      json("occurrences") { $0.occurrences }
+      json("at") { $0.at }
+      json("until") { $0.until }
+      json("effect", "The number of packets, requests or clock readings that the fault affected.") {
+        $0.effect
+      }
+      json("isLate") { $0.isLate }
+      json("isPermanent") { $0.isPermanent }
+    }
+    json.list("roles", \.roles, "Each time that a region became primary or stepped down.") { role in
+      role("region") { json.subject.topology.name(of: $0.region) }
+      role("at") { $0.at - json.subject.start }
+      role("isPrimary") { $0.isPrimary }
+    }
+    json.list("outages", \.measures.outages) { json in
+      json("region") { $0.region }
+      json("at") { $0.from }
+      json("until") { $0.until }
+      json(
         "writesBackSeconds",
-        .object(outage.writesBack.map { ($0.place, $0.after.map { .number($0.seconds) } ?? .null) })
-      ),
-    ])
+        "By client location. Null if writes did not resume before the outage ended."
+      ) { JSONMap($0.writesBack.map { ($0.place, $0.after) }) }
+    }
+    json("cost") { $0.bill }
+    json(
+      "complaints",
+      "Bugs in splitbrain or in the strategy's code. If there are any, the verdicts are invalid."
+    ) { $0.complaints }
+    json("unfinished", "Why the run did not quiesce.") { $0.unfinished }
+    json("events") { $0.events }
+    json("simulatedSeconds") { $0.simulated }
+    json("wallSeconds") { $0.wallSeconds }
+    json("checkSeconds") { $0.checkSeconds }
   }
 
-  /// Who took himself for the primary, or no longer did.
-  private static func role(_ change: RoleChange, _ run: Run) -> JSON {
-    .object([
-      ("region", .string(run.topology.name(of: change.region))),
-      ("at", .number((change.at - run.start).seconds)), ("isPrimary", .bool(change.isPrimary)),
-    ])
+  private static func check(_ json: JSONFields<Check>) {
+    json.define("check-of-run")
+    json("name") { $0.name }
+    json("verdict") { $0.verdict.validity }
+    json(
+      "basis", "Why it is checked: the strategy promises it, the scenario expects it, or neither.",
+      as: .basis
+    ) { $0.basis.rawValue }
+    json("expected") { $0.expectation.isEmpty ? nil : $0.expectation }
+    json("outcome", as: .outcome) { $0.outcome.outcome }
+    json("judged") { $0.verdict.judged }
+    json("anomalyCount") { $0.verdict.anomalyCount }
+    json("anomalies") { $0.verdict.anomalies }
+    json("counts") { $0.verdict.countsByName }
+    json("explanation") { $0.verdict.explanation }
   }
 
-  private static func fault(_ fault: FaultReport) -> JSON {
-    .object([
-      ("kind", .string(fault.kind)), ("text", .string(fault.text)),
-      ("occurrences", .integer(Int64(fault.occurrences))),
-      ("at", .number(Double(fault.at.nanoseconds) / 1e9)),
-      ("until", .number(Double(fault.until.nanoseconds) / 1e9)),
-      ("effect", .integer(Int64(fault.effect))), ("isLate", .bool(fault.isLate)),
-      ("isPermanent", .bool(fault.isPermanent)),
-    ])
+  private static func phase(_ json: JSONFields<PhaseFigures>) {
+    json.define("phase")
+    json("phase", as: .words(["before", "during", "after"])) { $0.phase.rawValue }
+    json("fromSeconds") { $0.from }
+    json("untilSeconds") { $0.until }
+    json("operationsPerSecond") { $0.operationsPerSecond }
+    json("availability") { $0.availability }
+    json("latency") { $0.latency?.service }
+    json("responseTime") { $0.latency?.response }
+    json("writeLatency") { $0.writes?.service }
   }
+
+  private static func staleness(_ json: JSONFields<Staleness>) {
+    json.define("staleness")
+    json("readsJudged") { $0.judged }
+    json("staleReads") { $0.stale }
+    json.object("milliseconds", \.age) { json in
+      json("p50") { Double($0.p50) / 1e6 }
+      json("p95") { Double($0.p95) / 1e6 }
+      json("p99") { Double($0.p99) / 1e6 }
+      json("max") { Double($0.worst) / 1e6 }
+    }
+    json.object("versions", \.lag) { json in
+      json("p50") { $0.p50 }
+      json("p95") { $0.p95 }
+      json("p99") { $0.p99 }
+      json("max") { $0.worst }
+    }
+    let ages: [Int64] = [0, 1, 10, 100, 1_000, 10_000]
+    let lags: [Int64] = [0, 1, 2, 5, 10, 100]
+    json("shareWithinMilliseconds") { reads in
+      JSONMap(ages.map { ("\($0)", reads.share(ageAtMost: $0 * 1_000_000)) })
+    }
+    json("shareWithinVersions") { reads in
+      JSONMap(lags.map { ("\($0)", reads.share(lagAtMost: $0)) })
+    }
+  }
+}
+
+extension LatencySummary: JSONObject {
+  package static func declare(_ json: JSONFields<Self>) {
+    json.define("latency")
+    json("count") { $0.count }
+    json("p50") { $0.p50 }
+    json("p95") { $0.p95 }
+    json("p99") { $0.p99 }
+    json("max") { $0.max }
+  }
+}
+
+extension Anomaly: JSONObject {
+  package static func declare(_ json: JSONFields<Self>) {
+    json.define("anomaly")
+    json("name") { $0.name }
+    json("rows") { $0.rows }
+    json(
+      "operations", "The operations in history file format, which `splitbrain check` accepts.",
+      as: .list(.map(.anything))
+    ) { anomaly in anomaly.told.map { JSON.encoded(anomaly.operations.jsonLine($0)) } }
+    json("reasons") { $0.sentences }
+    json(
+      "argument",
+      "The reasons as data: each has a `kind`, and the operations, keys and values that it refers to.",
+      as: .list(.map(.anything))
+    ) { $0.argument }
+    json("partial", "Whether the violation also depends on operations that are not listed.") {
+      $0.isPartial
+    }
+    json("explanation") { $0.explanation }
+    json(
+      "interleaving",
+      "For SQL transactions that overlapped, the rows of a table of their statements, with its headings."
+    ) { InterleavingTable($0.interleaving).rows }
+    json.list("links", \.links) { json in
+      json("before") { $0.before }
+      json("after") { $0.after }
+      json("reason") { $0.reason }
+    }
+  }
+}
+
+extension Verdict {
+  var countsByName: JSONMap<Int64> { JSONMap(counts.map { ($0.name, $0.value) }) }
 }
 
 extension Validity {
@@ -283,12 +284,5 @@ extension Validity {
     case .violated: "not-as-expected"
     case .unknown: "unknown"
     }
-  }
-}
-
-extension JSON {
-  /// Null if there was nothing to measure; "never" for what never came.
-  static func figure(_ value: Double?) -> JSON {
-    value.map { $0.isFinite ? .number($0) : .string("never") } ?? .null
   }
 }

@@ -6,7 +6,7 @@ import Experiments
 import ScenarioFile
 
 /// One requirement in one run.
-struct RequirementResult {
+struct RequirementResult: JSONObject {
   /// As the scenario states it, such as "rto <= 30s".
   let text: String
   let verdict: Validity
@@ -21,12 +21,11 @@ struct RequirementResult {
       + (detail.map { " (\($0))" } ?? "")
   }
 
-  var json: JSON {
-    .object(
-      [
-        ("requirement", .string(text)), ("verdict", .string(verdict.rawValue)),
-        ("detail", detail.map { .string($0) } ?? .null),
-      ] + finding.evidenceMembers)
+  static func declare(_ json: JSONFields<Self>) {
+    json("requirement") { $0.text }
+    json("verdict") { $0.verdict }
+    json("detail") { $0.detail }
+    json.include({ $0.finding }, fields: Finding.declareEvidence)
   }
 }
 

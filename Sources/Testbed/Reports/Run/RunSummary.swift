@@ -9,7 +9,7 @@ extension Run {
   var designName: String { variant ?? strategy }
 
   /// The guarantees that were violated, whether or not the scenario expected it.
-  var violatedGuarantees: [Check] {
+  package var violatedGuarantees: [Check] {
     let violated = checks.filter { $0.subject == .guarantee && $0.verdict.validity == .violated }
     guard sql != nil else { return violated }
     // The user's own invariants and constraints matter more than isolation models.
@@ -106,4 +106,9 @@ extension Run {
     else { return "" }
     return ", with \(percentText(measures.availability)) availability"
   }
+}
+
+extension Run {
+  /// False for a run on real servers, which has no digest and cannot be replayed.
+  package var isSimulated: Bool { !digest.isEmpty }
 }

@@ -2,8 +2,6 @@
 
 import Analysis
 import Histories
-import Relational
-import SQLSyntax
 import ScenarioFile
 import Simulation
 
@@ -21,7 +19,7 @@ package struct SQLReport {
     (transactions, links) = (run.sql?.transactions ?? [], run.sql?.stoppedLinks ?? [])
     (discarded, schemaDifferences) = (run.sql?.discarded ?? [], run.sql?.schemaDifferences ?? [])
     isolation = run.sql.map { sql in
-      guard let level = sql.isolation else {
+      guard let level = sql.levels.first else {
         return (
           "serial",
           run.isSimulated
@@ -98,39 +96,50 @@ package struct SQLReport {
   }
 
   /// The members of a run's JSON.
-  var json: [(String, JSON)] {
-    let stopped = links.map { link -> JSON in
-      .object([
-        ("from", .string(link.from)), ("to", .string(link.to)),
-        ("transaction", .string(link.transaction)),
-        ("row", .string(link.row)), ("conflict", .string(link.conflict.rawValue)),
-        ("reason", .string(link.reason)),
-      ])
+  static func declare(_ json: JSONFields<Self>) {
+    json("isolation", "With SQL, the weakest isolation level of any transaction, or serial.") {
+      $0.isolation?.name
     }
-    let changes = discarded.map { change -> JSON in
-      .object([
-        ("seconds", .encoded(fixed(change.at, 6))), ("region", .string(change.region)),
-        ("operation", .count(change.operation)), ("transaction", .string(change.transaction)),
-        ("origin", .string(change.origin)), ("table", .string(change.table)),
-        ("row", .string(change.row)), ("conflict", .string(change.conflict.rawValue)),
-        ("rule", .string(change.rule.rawValue)), ("reason", .string(change.reason)),
-        ("discarded", .string(change.discardedValues)), ("kept", .string(change.keptValues)),
-      ])
+    json.list(
+      "stoppedLinks", \.links, "With SQL, the replication links that are blocked at the end."
+    ) { json in
+      json("from") { $0.from }
+      json("to") { $0.to }
+      json("transaction") { $0.transaction }
+      json("row") { $0.row }
+      json("conflict") { $0.conflict.rawValue }
+      json("reason") { $0.reason }
     }
-    let counts = transactions.map { count -> JSON in
-      let failures = count.failures.map {
-        JSON.object([("reason", .string($0.reason)), ("count", .integer(Int64($0.count)))])
+    json("schemaDifferences?", "With SQL, how the regions' schemas differ at the end.") {
+      $0.schemaDifferences
+    }
+    json.list(
+      "discardedChanges", \.discarded,
+      "With SQL, every row change that a region dropped or overwrote, once for each such region."
+    ) { json in
+      json("seconds", as: .number) { JSON.encoded(fixed($0.at, 6)) }
+      json("region") { $0.region }
+      json("operation") { $0.operation }
+      json("transaction") { $0.transaction }
+      json("origin") { $0.origin }
+      json("table") { $0.table }
+      json("row") { $0.row }
+      json("conflict") { $0.conflict.rawValue }
+      json("rule") { $0.rule.rawValue }
+      json("reason") { $0.reason }
+      json("discarded") { $0.discardedValues }
+      json("kept") { $0.keptValues }
+    }
+    json.list("transactions", \.transactions, "With SQL, the outcomes of each transaction.") {
+      json in
+      json("name") { $0.name }
+      json("committed") { $0.committed }
+      json("unknown") { $0.unknown }
+      json.list("failures", \.failures) { json in
+        json("reason") { $0.reason }
+        json("count") { $0.count }
       }
-      return .object([
-        ("name", .string(count.name)), ("committed", .integer(Int64(count.committed))),
-        ("unknown", .integer(Int64(count.unknown))), ("failures", .array(failures)),
-      ])
     }
-    return [
-      ("isolation", isolation.map { .string($0.name) } ?? .null), ("stoppedLinks", .array(stopped)),
-      ("schemaDifferences", .strings(schemaDifferences)), ("discardedChanges", .array(changes)),
-      ("transactions", .array(counts)),
-    ]
   }
 
   /// A page lists this many discarded changes.

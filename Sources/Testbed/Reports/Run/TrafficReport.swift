@@ -141,82 +141,67 @@ enum TrafficReport {
     }
     return [String(line)]
   }
+}
 
-  // MARK: JSON
-
-  static func place(_ place: PlaceFigures) -> JSON {
-    .object([
-      ("name", .string(place.name)), ("clients", .integer(Int64(place.clients))),
-      ("operations", .integer(Int64(place.operations))),
-      ("availability", .number(place.availability)),
-      ("errorSeconds", .number(place.errorSeconds)),
-      ("worstErrorSeconds", .number(place.worstErrorSeconds)),
-      ("latency", place.latency.map { JSONReport.latency($0.service) } ?? .null),
-      ("responseTime", place.latency.map { JSONReport.latency($0.response) } ?? .null),
-      ("recovery", place.recovery.map(times) ?? .null),
-    ])
+extension PlaceFigures: JSONObject {
+  package static func declare(_ json: JSONFields<Self>) {
+    json.define("place")
+    json("name") { $0.name }
+    json("clients") { $0.clients }
+    json("operations") { $0.operations }
+    json("availability") { $0.availability }
+    json("errorSeconds") { $0.errorSeconds }
+    json("worstErrorSeconds") { $0.worstErrorSeconds }
+    json("latency") { $0.latency?.service }
+    json("responseTime") { $0.latency?.response }
+    json("recovery") { $0.recovery }
   }
+}
 
-  static func object(_ traffic: TrafficFigures) -> JSON {
-    .object([
-      (
-        "kinds",
-        .array(
-          traffic.kinds.map {
-            .object([("kind", .string($0.name)), ("clients", .integer(Int64($0.clients)))])
-          })
-      ),
-      ("failovers", .array(traffic.episodes.map(episode))),
-      ("recordRegressions", .integer(Int64(traffic.regressions))),
-      (
-        "putBack",
-        .array(
-          traffic.putBack.map {
-            .object([("region", .string($0.region)), ("atSeconds", .number($0.at.seconds))])
-          })
-      ),
-      ("recordEmptiedAt", seconds(traffic.emptied)),
-      ("requestsWithoutRegion", .integer(Int64(traffic.unanswered))),
-      ("stepSeconds", .number(traffic.step.seconds)),
-      (
-        "shareByRegion",
-        .object(traffic.series.map { ($0.region, .array($0.shares.map { .number($0) })) })
-      ),
-    ])
+extension TrafficFigures: JSONObject {
+  package static func declare(_ json: JSONFields<Self>) {
+    json.define("traffic")
+    json.list("kinds", \.kinds) { json in
+      json("kind") { $0.name }
+      json("clients") { $0.clients }
+    }
+    json.list("failovers", \.episodes) { json in
+      json("region") { $0.region }
+      json("fault") { $0.fault?.text }
+      json("faultAt") { $0.fault?.at }
+      json("detectedAt") { $0.detected }
+      json("switchedAt") { $0.switched }
+      json("honouring", "Clients that honour the DNS TTL.") { $0.honouring }
+      json("byKind") { JSONMap($0.moves.map { ($0.kind, $0.moved) }) }
+      json.optional("closedForm", \.predicted) { json in
+        json("detectionSeconds") { $0.detection }
+        json("propagationSeconds") { $0.propagation }
+        json("timeToLiveSeconds") { $0.timeToLive }
+        json("sumSeconds") { $0.sum }
+      }
+    }
+    json("recordRegressions") { $0.regressions }
+    json.list("putBack", \.putBack) { json in
+      json("region") { $0.region }
+      json("atSeconds") { $0.at }
+    }
+    json("recordEmptiedAt") { $0.emptied }
+    json("requestsWithoutRegion") { $0.unanswered }
+    json("stepSeconds") { $0.step }
+    json("shareByRegion", "Each region's share of the traffic, one number per time step.") {
+      JSONMap($0.series.map { ($0.region, $0.shares) })
+    }
   }
+}
 
-  private static func episode(_ episode: FailoverEpisode) -> JSON {
-    .object([
-      ("region", .string(episode.region)),
-      ("fault", episode.fault.map { .string($0.text) } ?? .null),
-      ("faultAt", seconds(episode.fault?.at)),
-      ("detectedAt", seconds(episode.detected)),
-      ("switchedAt", seconds(episode.switched)),
-      ("honouring", episode.honouring.map(times) ?? .null),
-      ("byKind", .object(episode.moves.map { ($0.kind, times($0.moved)) })),
-      ("closedForm", episode.predicted.map(object) ?? .null),
-    ])
-  }
-
-  private static func object(_ predicted: ClosedForm) -> JSON {
-    .object([
-      ("detectionSeconds", .number(predicted.detection.seconds)),
-      ("propagationSeconds", .number(predicted.propagation.seconds)),
-      ("timeToLiveSeconds", .number(predicted.timeToLive.seconds)),
-      ("sumSeconds", .number(predicted.sum.seconds)),
-    ])
-  }
-
-  /// When clients were where they should be; null for what never came.
-  static func times(_ times: ClientTimes) -> JSON {
-    .object([
-      ("clients", .integer(Int64(times.clients))), ("never", .integer(Int64(times.never))),
-      ("firstSeconds", seconds(times.first)), ("p50Seconds", seconds(times.half)),
-      ("p95Seconds", seconds(times.most)), ("p100Seconds", seconds(times.last)),
-    ])
-  }
-
-  private static func seconds(_ time: Duration?) -> JSON {
-    time.map { .number($0.seconds) } ?? .null
+extension ClientTimes: JSONObject {
+  package static func declare(_ json: JSONFields<Self>) {
+    json.define("times", "When clients were served again. Null if they never were.")
+    json("clients") { $0.clients }
+    json("never") { $0.never }
+    json("firstSeconds") { $0.first }
+    json("p50Seconds") { $0.half }
+    json("p95Seconds") { $0.most }
+    json("p100Seconds") { $0.last }
   }
 }

@@ -30,7 +30,7 @@ struct RunbookCommands {
     strategy = scenario.strategy.name
     topology = scenario.topology
     links = LinkCommands.Product(rawValue: scenario.presetUse?.name ?? "").map {
-      LinkCommands($0, scenario.topology, scenario.sql)
+      LinkCommands($0, scenario.topology, scenario.tableWorkload)
     }
     let orders = scenario.runbook?.runbook.parts.flatMap { $0.steps.map(\.order.action) } ?? []
     hasReadReplicas = orders.contains(.promote)

@@ -90,35 +90,43 @@ package struct RunbookDocument {
   }
 
   /// The document's measurements.
-  package var json: JSON {
-    func percentiles(_ spread: Spread) -> JSON {
-      .object([("p50", .figure(spread.median)), ("p95", .figure(spread.quantile(0.95)))])
+  package var json: JSON { Self.jsonResult.json(of: self) }
+
+  static var jsonResult: JSONResult<Self> {
+    JSONResult("runbook-test") { json in
+      json("scenario") { $0.scenario.name }
+      json("variant") { $0.scenario.variant }
+      json("outcome", as: .outcome) { $0.verdict.outcome }
+      json("verified", "Whether every step was verified in every run.") { $0.survey.isVerified }
+      json.list("steps") {
+        Array($0.survey.rows.enumerated())
+      } fields: { step in
+        step("name") { $0.element.words.name }
+        step("part", as: .runbookPart) {
+          $0.offset < json.subject.plan.runbook.failOver.steps.count ? "fail-over" : "fail-back"
+        }
+        step("verifiedRuns") { $0.element.verified }
+        step("fenceUntestedRuns", "Runs in which a fenced region was down anyway.") {
+          $0.element.blind
+        }
+        step("firstBadSeed") { $0.element.badSeed }
+        step("seconds") { $0.element.time }
+      }
+      json("secondsSinceFault") { document in
+        JSONMap(RunbookMilestone.allCases.map { ($0.rawValue, document.survey.after($0)) })
+      }
+      json("failBackSeconds") { $0.survey.failBack }
+      json("lostAcknowledgedWrites") { Spread($0.survey.lost.map { Double($0) }) }
+      json.list("failedChecks", \.broken) { json in
+        json("name") { $0.check }
+        json("firstBadSeed") { $0.seed }
+      }
+      json.list("runs", \.survey.evidence) { json in
+        json("seed") { $0.seed }
+        json("digest") { $0.digest }
+      }
+      json("replay") { $0.replay }
     }
-    let steps: [JSON] = survey.rows.enumerated().map { number, row in
-      .object([
-        ("name", .string(row.words.name)),
-        ("part", .string(number < plan.runbook.failOver.steps.count ? "fail-over" : "fail-back")),
-        ("verifiedRuns", .count(row.verified)), ("fenceUntestedRuns", .count(row.blind)),
-        ("firstBadSeed", row.badSeed.map(JSON.seed) ?? .null), ("seconds", percentiles(row.time)),
-      ])
-    }
-    let runs: [JSON] = survey.evidence.map {
-      .object([("seed", .seed($0.seed)), ("digest", .string($0.digest))])
-    }
-    let failed: [JSON] = broken.map {
-      .object([("name", .string($0.check)), ("firstBadSeed", .seed($0.seed))])
-    }
-    let milestones = RunbookMilestone.allCases.map { ($0.rawValue, percentiles(survey.after($0))) }
-    return ToolVersion.object(
-      "runbook-test",
-      [
-        ("scenario", .string(scenario.name)), ("variant", .optional(scenario.variant)),
-        ("outcome", .string(verdict.outcome)), ("verified", .bool(survey.isVerified)),
-        ("steps", .array(steps)), ("secondsSinceFault", .object(milestones)),
-        ("failBackSeconds", percentiles(survey.failBack)),
-        ("lostAcknowledgedWrites", percentiles(Spread(survey.lost.map { Double($0) }))),
-        ("failedChecks", .array(failed)), ("runs", .array(runs)), ("replay", .string(replay)),
-      ])
   }
 
   // MARK: What comes before the steps
@@ -263,5 +271,13 @@ extension RunbookMilestone {
     case .recovered: "clients everywhere can write again (RTO)"
     case .failedOver: "the last step is verified"
     }
+  }
+}
+
+extension Spread: JSONObject {
+  package static func declare(_ json: JSONFields<Self>) {
+    json.define("percentiles")
+    json("p50") { JSONMetric($0.median) }
+    json("p95") { JSONMetric($0.quantile(0.95)) }
   }
 }

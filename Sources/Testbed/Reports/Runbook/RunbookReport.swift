@@ -61,67 +61,55 @@ enum RunbookReport {
     return text
   }
 
-  static func object(_ record: RunbookRecord, _ topology: Topology) -> JSON {
-    let parts = record.log.parts.enumerated().map { number, part in
-      JSON.object([
-        ("part", .string(number == 0 ? "fail-over" : "fail-back")),
-        ("level", .string(record.plan.parts[number].level.rawValue)),
-        ("triggeredAt", seconds(part.triggered)), ("detectedAt", seconds(part.detected)),
-        ("decidedAt", seconds(part.decided)), ("endedAt", seconds(part.ended)),
-        ("verified", .bool(part.isVerified)),
-        (
-          "steps",
-          .array(
-            part.steps.indices.map { step in
-              self.step(
-                record.plan.runbook.parts[number].steps[step],
-                record.plan.parts[number].steps[step], part.steps[step], topology)
-            })
-        ),
-      ])
+  static func declare(_ json: JSONFields<RunbookRecord>, of run: JSONFields<Run>) {
+    json.define("runbook")
+    json("triggered") { $0.log.isTriggered }
+    json("faultAt") { $0.began }
+    json("secondsSinceFault") { JSONMap($0.milestones.map { ($0.milestone.rawValue, $0.after) }) }
+    json("failBackSeconds") { $0.failBack }
+    json.list("parts") {
+      $0.log.parts.enumerated().map { (number: $0, log: $1) }
+    } fields: { part in
+      part("part", as: .runbookPart) { $0.number == 0 ? "fail-over" : "fail-back" }
+      part("level") { json.subject.plan.parts[$0.number].level.rawValue }
+      part("triggeredAt") { $0.log.triggered }
+      part("detectedAt") { $0.log.detected }
+      part("decidedAt") { $0.log.decided }
+      part("endedAt") { $0.log.ended }
+      part("verified") { $0.log.isVerified }
+      part.list("steps") { number, log in
+        let plan = json.subject.plan
+        return log.steps.enumerated().map {
+          (
+            plan: plan.runbook.parts[number].steps[$0], name: plan.parts[number].steps[$0].name,
+            log: $1
+          )
+        }
+      } fields: { step in
+        step("name") { $0.name }
+        step("action") { $0.plan.order.action.rawValue }
+        step("region") {
+          $0.plan.order.action.acts ? run.subject.topology.name(of: $0.plan.order.region) : nil
+        }
+        step("level") { $0.plan.level.rawValue }
+        step("startedAt") { $0.log.began }
+        step("endedAt") { $0.log.ended }
+        step("outcome") { $0.log.outcome.rawValue }
+        step.list("tries", \.log.tries) { attempt($0, of: run) }
+        step.optional("rollback", \.log.rollback) { attempt($0, of: run) }
+      }
     }
-    return .object([
-      ("triggered", .bool(record.log.isTriggered)), ("faultAt", seconds(record.began)),
-      (
-        "secondsSinceFault",
-        .object(
-          record.milestones.map {
-            ($0.milestone.rawValue, $0.after.map { .number($0.seconds) } ?? .null)
-          })
-      ),
-      ("failBackSeconds", record.failBack.map { .number($0.seconds) } ?? .null),
-      ("parts", .array(parts)),
-    ])
   }
 
-  private static func step(
-    _ step: RunbookStep, _ words: RunbookWords, _ log: RunbookStepLog, _ topology: Topology
-  ) -> JSON {
-    .object([
-      ("name", .string(words.name)), ("action", .string(step.order.action.rawValue)),
-      (
-        "region",
-        step.order.action.acts ? .string(topology.name(of: step.order.region)) : .null
-      ),
-      ("level", .string(step.level.rawValue)), ("startedAt", seconds(log.began)),
-      ("endedAt", seconds(log.ended)), ("outcome", .string(log.outcome.rawValue)),
-      ("tries", .array(log.tries.map { one($0, topology) })),
-      ("rollback", log.rollback.map { one($0, topology) } ?? .null),
-    ])
-  }
-
-  private static func one(_ one: RunbookTry, _ topology: Topology) -> JSON {
-    .object([
-      ("startedAt", seconds(one.began)), ("actedAt", seconds(one.acted)),
-      ("doneWrongly", .bool(one.isError)), ("endedAt", seconds(one.ended)),
-      ("outcome", .string(one.outcome.rawValue)),
-      ("fencedOnlyAsDown", .array(one.blind.map { .string(topology.name(of: $0)) })),
-      ("notSeen", .array(one.missing.map { .string($0.text(in: topology)) })),
-    ])
-  }
-
-  private static func seconds(_ instant: Instant?) -> JSON {
-    instant.map { .number(($0 - .zero).seconds) } ?? .null
+  private static func attempt(_ json: JSONFields<RunbookTry>, of run: JSONFields<Run>) {
+    json.define("try")
+    json("startedAt") { $0.began }
+    json("actedAt") { $0.acted }
+    json("doneWrongly") { $0.isError }
+    json("endedAt") { $0.ended }
+    json("outcome") { $0.outcome.rawValue }
+    json("fencedOnlyAsDown") { $0.blind.map { run.subject.topology.name(of: $0) } }
+    json("notSeen") { $0.missing.map { $0.text(in: run.subject.topology) } }
   }
 
   // MARK: Many runs

@@ -30,33 +30,52 @@ extension Cause {
   }
 
   /// Returns the report as JSON.
-  package func json(replay: String) -> JSON {
-    func counts(_ share: Share) -> [(String, JSON)] {
-      [("violations", .count(share.broke)), ("runs", .count(share.runs))]
+  package func json(replay: String) -> JSON { Self.jsonResult.json(of: (self, replay)) }
+
+  static var jsonResult: JSONResult<(cause: Cause, replay: String)> {
+    JSONResult("cause") { json in
+      json("scenario") { $0.cause.run.scenario }
+      json("variant") { $0.cause.run.variant }
+      json("seed") { $0.cause.run.seed }
+      json("check") { $0.cause.signature.check }
+      json("explanation") { $0.cause.causeSentence }
+      json("anomaly") { $0.cause.anomaly }
+      json.object("withAllFaults", \.cause.withAll, fields: reruns)
+      json.list(
+        "withoutFault", \.cause.without,
+        "The reruns without each fault. A fault is needed if it more than doubles the violations, with a p-value of at most 0.01."
+      ) { row in
+        row("fault") { $0.fault }
+        row("isNeeded") { json.subject.cause.isNeeded($0.share) }
+        row("conclusion") { json.subject.cause.effect($0.share).rawValue }
+        row("pValue") { $0.share.pValue(against: json.subject.cause.withAll) }
+        row.include({ $0.share }, fields: reruns)
+      }
+      json.optional(
+        "withoutUnneededFaults", \.cause.withoutSpare, "Null unless several faults are not needed.",
+        fields: reruns)
+      let forks = SchemaShape.part(
+        "forks",
+        .described(
+          "For each time at which the run was forked, the forks with the same violation.",
+          .list(JSONFields.shape(fork))))
+      json("forks", as: forks) { $0.cause.futures.map { JSONFields.json(of: $0, fork) } }
+      json("forksWithFaultsEnded", as: forks) {
+        $0.cause.healed.map { JSONFields.json(of: $0, fork) }
+      }
+      json("replay") { $0.replay }
     }
-    func series(_ futures: Futures) -> JSON {
-      .array(futures.map { .object([("at", .number($0.at.seconds))] + counts($0.share)) })
-    }
-    let faults: [JSON] = without.map {
-      .object(
-        [
-          ("fault", .string($0.fault)), ("isNeeded", .bool(isNeeded($0.share))),
-          ("conclusion", .string(effect($0.share).rawValue)),
-          ("pValue", .number($0.share.pValue(against: withAll))),
-        ] + counts($0.share))
-    }
-    return ToolVersion.object(
-      "cause",
-      [
-        ("scenario", .string(run.scenario)), ("variant", .optional(run.variant)),
-        ("seed", .seed(run.seed)), ("check", .string(signature.check)),
-        ("explanation", .string(causeSentence)),
-        ("anomaly", anomaly.map(JSONReport.anomaly) ?? .null),
-        ("withAllFaults", .object(counts(withAll))), ("withoutFault", .array(faults)),
-        ("withoutUnneededFaults", withoutSpare.map { .object(counts($0)) } ?? .null),
-        ("forks", series(futures)), ("forksWithFaultsEnded", series(healed)),
-        ("replay", .string(replay)),
-      ])
+  }
+
+  private static func reruns(_ json: JSONFields<Share>) {
+    json.define("reruns")
+    json("violations") { $0.broke }
+    json("runs") { $0.runs }
+  }
+
+  private static func fork(_ json: JSONFields<Futures.Element>) {
+    json("at") { $0.at }
+    json.include({ $0.share }, fields: reruns)
   }
 
   // MARK: The cause

@@ -46,36 +46,49 @@ extension ExplorationSurvey {
 
   /// The report as JSON. The parameters are those of `text`.
   package func json(seconds: Double, replay: String) -> JSON {
-    let (scenario, bounds) = (explorer.scenario, explorer.bounds)
-    let limits: JSON = .object([
-      ("clients", .count(bounds.clients)), ("operations", .count(bounds.operations)),
-      ("timeouts", .count(bounds.limits.timeouts)), ("crashes", .count(bounds.limits.crashes)),
-      ("copies", .count(bounds.limits.copies)), ("clocksDiffer", .bool(bounds.limits.clocksDiffer)),
-      ("states", .count(bounds.states)), ("walks", bounds.walks.map(JSON.count) ?? .null),
-    ])
-    return ToolVersion.object(
-      "exploration",
-      [
-        ("scenario", .string(scenario.name)), ("variant", .optional(scenario.variant)),
-        ("seed", .seed(scenario.seed)), ("outcome", .string(outcome.outcome)),
-        ("checks", .strings(explorer.judged.map(\.rawValue))), ("bounds", limits),
-        ("programs", .count(programs)), ("unfinishedPrograms", .count(unfinished)),
-        ("unservedPrograms", .count(unserved)), ("states", .count(states)),
-        ("depth", .count(depth)), ("unreached", .strings(unreached)),
-        ("violation", find.map { json(of: $0, replay: replay) } ?? .null),
-        ("wallSeconds", .number(seconds)),
-      ])
+    Self.jsonResult.json(of: (self, seconds, replay))
   }
 
-  private func json(of find: Find, replay: String) -> JSON {
-    .object([
-      ("check", .optional(find.broken?.guarantee.rawValue)),
-      ("explanation", .string(headline(of: find))), ("clients", .strings(clients(of: find))),
-      ("steps", .strings(find.violation.steps.map { text(of: $0) })),
-      ("anomaly", find.broken?.verdict.anomalies.first.map(JSONReport.anomaly) ?? .null),
-      ("schedule", .string(find.schedule.text)),
-      ("replay", .string("\(replay) --schedule \(find.schedule.text)")),
-    ])
+  static var jsonResult: JSONResult<(survey: Self, seconds: Double, replay: String)> {
+    JSONResult("exploration") { json in
+      json("scenario") { $0.survey.explorer.scenario.name }
+      json("variant") { $0.survey.explorer.scenario.variant }
+      json("seed") { $0.survey.explorer.scenario.seed }
+      json("outcome", as: .outcome) { $0.survey.outcome.outcome }
+      json("checks") { $0.survey.explorer.judged.map(\.rawValue) }
+      json.object("bounds", \.survey.explorer.bounds) { json in
+        json("clients") { $0.clients }
+        json("operations") { $0.operations }
+        json("timeouts") { $0.limits.timeouts }
+        json("crashes") { $0.limits.crashes }
+        json("copies") { $0.limits.copies }
+        json("clocksDiffer") { $0.limits.clocksDiffer }
+        json("states") { $0.states }
+        json("walks") { $0.walks }
+      }
+      json("programs") { $0.survey.programs }
+      json("unfinishedPrograms", "Programs that reached the state limit or were interrupted.") {
+        $0.survey.unfinished
+      }
+      json("unservedPrograms", "Programs with an operation that is never served.") {
+        $0.survey.unserved
+      }
+      json("states") { $0.survey.states }
+      json("depth") { $0.survey.depth }
+      json("unreached", "The coverage marks that no schedule reached.") { $0.survey.unreached }
+      json.optional("violation", \.survey.find) { find in
+        find("check", "Null if an invariant of the strategy is violated.") {
+          $0.broken?.guarantee.rawValue
+        }
+        find("explanation") { json.subject.survey.headline(of: $0) }
+        find("clients") { json.subject.survey.clients(of: $0) }
+        find("steps") { $0.violation.steps.map { json.subject.survey.text(of: $0) } }
+        find("anomaly") { $0.broken?.verdict.anomalies.first }
+        find("schedule") { $0.schedule.text }
+        find("replay") { "\(json.subject.replay) --schedule \($0.schedule.text)" }
+      }
+      json("wallSeconds") { $0.seconds }
+    }
   }
 
   private func headline(of find: Find) -> String {

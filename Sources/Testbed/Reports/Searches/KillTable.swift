@@ -140,31 +140,32 @@ package struct KillTable: RunTable {
   }
 
   /// One object for each bug.
-  package var json: JSON {
-    ToolVersion.object(
-      "catalogue",
-      [
-        ("outcome", .string(verdict.outcome)), ("settings", .strings(flags.settings)),
-        ("killed", .integer(Int64(killed))), ("bugs", .integer(Int64(rows.count))),
-        (
-          "rows",
-          .array(
-            rows.map { row in
-              .object([
-                ("id", .string(row.bug.id)), ("title", .string(row.bug.title)),
-                ("source", .string(row.bug.source)), ("scenario", .string(row.path)),
-                ("seeds", .integer(Int64(row.found.count))),
-                ("found", .integer(Int64(row.timesFound))),
-                ("medianSeeds", row.medianSeeds.map { .integer(Int64($0)) } ?? .null),
-                ("checks", .array(row.checks.map { .string($0.name) })),
-                ("twinQuiet", .integer(Int64(row.quiet))),
-                ("twinUnknown", .integer(Int64(row.unknown))),
-                ("twinFalseAlarms", .integer(Int64(row.falseAlarms.count))),
-                ("killed", .bool(row.isKilled)), ("wallSeconds", .number(row.wallSeconds)),
-              ])
-            })
-        ),
-      ])
+  package var json: JSON { Self.jsonResult.json(of: self) }
+
+  static var jsonResult: JSONResult<Self> {
+    JSONResult("catalogue") { json in
+      json("outcome", as: .outcome) { $0.verdict.outcome }
+      json("settings", "The overrides of `--set`.") { $0.flags.settings }
+      json("killed", "The number of bugs found with no false alarm in the fixed configuration.") {
+        $0.killed
+      }
+      json("bugs") { $0.rows.count }
+      json.list("rows", \.rows) { json in
+        json("id") { $0.bug.id }
+        json("title") { $0.bug.title }
+        json("source") { $0.bug.source }
+        json("scenario") { $0.path }
+        json("seeds") { $0.found.count }
+        json("found") { $0.timesFound }
+        json("medianSeeds") { $0.medianSeeds }
+        json("checks") { $0.checks.map(\.name) }
+        json("twinQuiet") { $0.quiet }
+        json("twinUnknown") { $0.unknown }
+        json("twinFalseAlarms") { $0.falseAlarms.count }
+        json("killed") { $0.isKilled }
+        json("wallSeconds") { $0.wallSeconds }
+      }
+    }
   }
 }
 

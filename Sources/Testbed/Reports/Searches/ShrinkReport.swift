@@ -35,23 +35,30 @@ package struct ShrinkReport {
       + "in \(shrinker.runs) runs; \(end)"
   }
 
-  package var json: JSON {
-    func size(_ small: Shrinker.Small) -> JSON {
-      .object([
-        ("seed", .seed(small.seed)), ("faults", .count(small.size.faults)),
-        ("operations", .count(small.size.operations)), ("regions", .count(small.size.regions)),
-      ])
+  package var json: JSON { Self.jsonResult.json(of: self) }
+
+  static var jsonResult: JSONResult<Self> {
+    JSONResult("reduction") { json in
+      json("scenario") { $0.shrinker.first.scenario.name }
+      json("variant") { $0.shrinker.first.scenario.variant }
+      json("check") { $0.shrinker.signature.check }
+      json("anomalyName") { $0.shrinker.signature.anomaly }
+      json.object("original", \.shrinker.first, fields: runSize)
+      json.object("reduced", \.shrinker.best, fields: runSize)
+      json("runs") { $0.shrinker.runs }
+      json("isMinimal", "Whether no single further change preserves the anomaly.") {
+        $0.shrinker.isSmallest
+      }
+      json("document", "The reduced scenario as YAML.") { $0.document }
+      json("replay", "Replays the original run.") { $0.replay }
     }
-    let original = shrinker.first.scenario
-    return ToolVersion.object(
-      "reduction",
-      [
-        ("scenario", .string(original.name)), ("variant", .optional(original.variant)),
-        ("check", .string(shrinker.signature.check)),
-        ("anomalyName", .string(shrinker.signature.anomaly)),
-        ("original", size(shrinker.first)), ("reduced", size(shrinker.best)),
-        ("runs", .count(shrinker.runs)), ("isMinimal", .bool(shrinker.isSmallest)),
-        ("document", .string(document)), ("replay", .string(replay)),
-      ])
+  }
+
+  private static func runSize(_ json: JSONFields<Shrinker.Small>) {
+    json.define("run-size")
+    json("seed") { $0.seed }
+    json("faults") { $0.size.faults }
+    json("operations") { $0.size.operations }
+    json("regions") { $0.size.regions }
   }
 }

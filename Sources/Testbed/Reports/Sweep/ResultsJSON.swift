@@ -6,73 +6,102 @@ import Experiments
 
 extension ResultsReport {
   package func json() throws -> JSON {
-    let plan = file.plan
-    let gaps: [JSON] = missing.map {
-      .object([("from", .seed($0.lowerBound)), ("through", .seed($0.upperBound))])
-    }
     let replay = try file.firstBad().flatMap { try Self.replay(file, $0.variant, $0.seed) }
-    return ToolVersion.object(
-      "sweep",
-      [
-        ("scenario", .string(plan.scenario)), ("file", .string(file.path)),
-        ("outcome", .string(verdict.outcome)), ("firstSeed", .seed(plan.firstSeed)),
-        ("seeds", .count(plan.seeds)), ("isSwarm", .bool(plan.isSwarm)),
-        ("runs", .count(count)), ("planned", .count(plan.runs)),
-        ("asExpected", .count(report.count(.holds))),
-        ("notAsExpected", .count(report.count(.violated))),
-        ("unknown", .count(report.count(.unknown))), ("missingSeeds", .array(gaps)),
-        ("designs", .array(report.groups.map(Self.json(of:)))),
-        ("violations", .array(try violations())), ("replay", .optional(replay)),
-        ("complaints", .strings(complaints)),
-      ])
+    return Self.jsonResult.json(of: (self, try violations(), replay))
   }
 
-  /// The result of `sweep --shard`. It has no outcome, because `merge` reports that.
+  /// A shard has no verdict of its own.
   package static func json(of shard: Shard, in file: ResultsFile, seedsRun: Int) -> JSON {
-    ToolVersion.object(
-      "shard",
-      [
-        ("scenario", .string(file.plan.scenario)), ("file", .string(file.path)),
-        ("shard", .count(shard.index)), ("shards", .count(shard.count)),
-        ("seedsRun", .count(seedsRun)),
-      ])
+    shardResult.json(of: (shard, file, seedsRun))
   }
 
-  private static func json(of group: SweepReport.Group) -> JSON {
-    let checks: [JSON] = group.rows.map { row in
-      .object([
-        ("name", .string(row.name)), ("basis", .string(row.basis.rawValue)),
-        ("outcome", .string(row.outcome.outcome)), ("holds", .count(row.holds)),
-        ("violated", .count(row.violated)), ("unknown", .count(row.unknown)),
-        ("firstBadSeed", row.badSeed.map(JSON.seed) ?? .null),
-      ])
+  static var jsonResult: JSONResult<(results: Self, violations: [Violation], replay: String?)> {
+    JSONResult("sweep") { json in
+      json.include({ $0.results }, fields: totals)
+      json("violations") { $0.violations }
+      json("replay", "Replays the first run that was not as expected.") { $0.replay }
+      json("complaints") { $0.results.complaints }
     }
-    return .object([
-      ("variant", .optional(group.variant)), ("strategy", .string(group.strategy)),
-      ("runs", .count(group.runs)), ("checks", .array(checks)), ("notes", .strings(group.notes)),
-    ])
   }
 
-  /// Each kind of violation, followed by those that only the older file has.
-  private func violations() throws -> [JSON] {
-    func entry(_ way: Break, runs: Int, seed: UInt64?, since: String?) throws -> JSON {
-      let replay = try seed.flatMap { try Self.replay(file, way.variant, $0, selectsVariant: true) }
-      return .object([
-        ("variant", .optional(way.variant.isEmpty ? nil : way.variant)),
-        ("check", .string(way.check)), ("anomalyName", .string(way.anomaly)),
-        ("circumstances", .string(way.circumstances)), ("isExpected", .bool(way.isExpected)),
-        ("isOutsideFaultModel", .bool(way.isOutsideFaultModel)), ("runs", .count(runs)),
-        ("seed", seed.map(JSON.seed) ?? .null), ("replay", .optional(replay)),
-        ("since", .optional(since)),
-      ])
+  static var shardResult: JSONResult<(shard: Shard, file: ResultsFile, seedsRun: Int)> {
+    JSONResult("shard") { json in
+      json("scenario") { $0.file.plan.scenario }
+      json("file") { $0.file.path }
+      json("shard") { $0.shard.index }
+      json("shards") { $0.shard.count }
+      json("seedsRun", "The number of seeds that the file did not have before.") { $0.seedsRun }
     }
+  }
+
+  private static func totals(_ json: JSONFields<Self>) {
+    json("scenario") { $0.file.plan.scenario }
+    json("file") { $0.file.path }
+    json("outcome", as: .outcome) { $0.verdict.outcome }
+    json("firstSeed") { $0.file.plan.firstSeed }
+    json("seeds") { $0.file.plan.seeds }
+    json("isSwarm", "Whether faults were drawn at random, and `expect:` was ignored.") {
+      $0.file.plan.isSwarm
+    }
+    json("runs") { $0.count }
+    json("planned") { $0.file.plan.runs }
+    json("asExpected") { $0.report.count(.holds) }
+    json("notAsExpected") { $0.report.count(.violated) }
+    json("unknown") { $0.report.count(.unknown) }
+    json.list("missingSeeds", \.missing) { json in
+      json("from") { $0.lowerBound }
+      json("through") { $0.upperBound }
+    }
+    json.list("designs", \.report.groups) { json in
+      json("variant") { $0.variant }
+      json("strategy") { $0.strategy }
+      json("runs") { $0.runs }
+      json.list("checks", \.rows) { json in
+        json("name") { $0.name }
+        json("basis", as: .basis) { $0.basis.rawValue }
+        json("outcome", as: .outcome) { $0.outcome.outcome }
+        json("holds") { $0.holds }
+        json("violated") { $0.violated }
+        json("unknown") { $0.unknown }
+        json("firstBadSeed") { $0.badSeed }
+      }
+      json("notes") { $0.notes }
+    }
+  }
+
+  struct Violation: JSONObject {
+    let way: Break
+    var runs: Int = 0
+    var seed: UInt64?
+    var replay: String?
+    let since: String?
+
+    static func declare(_ json: JSONFields<Self>) {
+      json("variant") { $0.way.variant.isEmpty ? nil : $0.way.variant }
+      json("check") { $0.way.check }
+      json("anomalyName") { $0.way.anomaly }
+      json("circumstances") { $0.way.circumstances }
+      json("isExpected", "Whether it is expected, or the guarantee is not promised.") {
+        $0.way.isExpected
+      }
+      json("isOutsideFaultModel") { $0.way.isOutsideFaultModel }
+      json("runs") { $0.runs }
+      json("seed") { $0.seed }
+      json("replay") { $0.replay }
+      json(
+        "since", "The comparison with the file of `--since`.",
+        as: .maybe(.words(["new", "known", "gone"]))
+      ) { $0.since }
+    }
+  }
+
+  private func violations() throws -> [Violation] {
     let all = try file.breaks()
     let present = try all.map { way, runs, seed in
-      try entry(way, runs: runs, seed: seed, since: state(of: way))
+      let replay = try Self.replay(file, way.variant, seed, selectsVariant: true)
+      return Violation(way: way, runs: runs, seed: seed, replay: replay, since: state(of: way))
     }
-    let absent = try gone(from: all.map(\.way)).map {
-      try entry($0, runs: 0, seed: nil, since: "gone")
-    }
-    return present + absent.sorted { $0.line < $1.line }
+    let absent = gone(from: all.map(\.way)).map { Violation(way: $0, since: "gone") }
+    return present + absent.sorted { $0.json.line < $1.json.line }
   }
 }

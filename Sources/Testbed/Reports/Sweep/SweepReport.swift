@@ -325,22 +325,24 @@ package struct SweepReport {
 
   /// The last object of JSON Lines: all runs together.
   /// - Parameter planned: How many there were to be; after an interrupt more than there are.
-  package func json(planned: Int) -> JSON {
-    let outcome = runs < planned ? max(verdict, .unknown) : verdict
-    return .object(
-      ToolVersion.head(kind: "summary") + [
-        ("runs", .integer(Int64(runs))), ("planned", .integer(Int64(planned))),
-        ("asExpected", .integer(Int64(count(.holds)))),
-        ("notAsExpected", .integer(Int64(count(.violated)))),
-        ("unknown", .integer(Int64(count(.unknown)))),
-        ("outcome", .string(outcome.outcome)),
-        (
-          "requirementsVerdict",
-          requirementOutcomes.isEmpty ? .null : .string(requirementsVerdict.rawValue)
-        ),
-        ("firstBadSeed", firstBadSeed.map { .seed($0) } ?? .null),
-        ("complaints", .array(complaints.map { .string($0) })),
-      ])
+  package func json(planned: Int) -> JSON { Self.jsonResult.json(of: (self, planned)) }
+
+  static var jsonResult: JSONResult<(report: Self, planned: Int)> {
+    JSONResult("summary") { json in
+      json("runs") { $0.report.runs }
+      json("planned") { $0.planned }
+      json("asExpected") { $0.report.count(.holds) }
+      json("notAsExpected") { $0.report.count(.violated) }
+      json("unknown") { $0.report.count(.unknown) }
+      json("outcome", as: .outcome) {
+        max($0.report.verdict, $0.report.runs < $0.planned ? .unknown : .holds).outcome
+      }
+      json(
+        "requirementsVerdict?", "The worst verdict on a requirement. Null if the scenario has none."
+      ) { $0.report.requirementOutcomes.isEmpty ? nil : $0.report.requirementsVerdict }
+      json("firstBadSeed") { $0.report.firstBadSeed }
+      json("complaints") { $0.report.complaints }
+    }
   }
 
   /// How many runs came out so.

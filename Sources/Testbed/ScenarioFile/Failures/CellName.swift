@@ -1,6 +1,7 @@
 // The name of one cell of the failure matrix. `--set cell=NAME` turns a scenario into that cell, so every command can replay it.
 
 import Simulation
+import Support
 
 /// The faults, the load and the length of a cell's runs, written as in `region:us-east-1@real-load`.
 package struct CellName: Sendable, Hashable, CustomStringConvertible {

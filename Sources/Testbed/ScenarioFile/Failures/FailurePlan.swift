@@ -1,6 +1,7 @@
 // The `failures` of a scenario: the kinds of failure that `decide` and `compare` run each design through.
 
 import Simulation
+import Support
 
 /// One kind of failure, with its own settings.
 package struct FailurePlan: Sendable {

@@ -2,6 +2,7 @@
 // of single links, and how far clients are from their region.
 
 import Simulation
+import Support
 
 /// A network still without its seed.
 package struct NetworkPlan: Sendable {

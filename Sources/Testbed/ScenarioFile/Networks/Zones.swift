@@ -10,6 +10,7 @@
 //   Azure   The target is less than about 2 ms ("What are Azure availability zones?", 2025-08-01).
 
 import Simulation
+import Support
 
 /// The availability zones of the three clouds.
 package enum Zones {

@@ -2,6 +2,7 @@
 // the testbed knows nothing of. Each with the source and the date that it is from, as the list's own.
 
 import Simulation
+import Support
 
 /// A price that the scenario gives.
 package struct OwnPrice: Sendable {

@@ -1,6 +1,5 @@
 // The conditions of steps on links. Each is a statement that returns when it holds, so a script that runs the steps in order is safe.
 
-import SQLSyntax
 import Simulation
 import Traffic
 

@@ -2,8 +2,6 @@
 // it, and `splitbrain-live` sends it. Names in angle brackets are filled in by whoever runs it.
 
 import Histories
-import Relational
-import SQLSyntax
 import Simulation
 
 /// The steps of each action on links, for one product.
@@ -34,20 +32,17 @@ package struct LinkCommands: Sendable {
   let topology: Topology
   package var tables: [Table]
 
-  package init(_ product: Product, _ topology: Topology, _ workload: SQLWorkload? = nil) {
+  package init(_ product: Product, _ topology: Topology, _ workload: (any TableWorkload)? = nil) {
     isPglogical = product == .pglogical
     self.topology = topology
-    let versions =
-      workload?.schemas.map { all in (0..<all.count).map { all[$0].tables } } ?? [
-        workload?.database?.tables ?? []
-      ]
+    let versions = workload?.tableVersions ?? []
     let parents = Set(
       versions.flatMap {
         $0.enumerated().flatMap { index, table in
           table.foreignKeys.map(\.parent).filter { $0 != index }
         }
       })
-    tables = versions[0].indices.compactMap { index in
+    tables = (versions.first ?? []).indices.compactMap { index in
       versions.map { $0[index] }.last { !$0.isAbsent }.map {
         Table(
           $0.name, hasKey: $0.hasReplicaIdentity(acceptsFull: false),
@@ -138,9 +133,9 @@ package struct LinkCommands: Sendable {
       ]
     }
     let additions = tables.filter(\.isNew).map { table in
-      let set: Syntax.ReplicationSet = table.hasKey ? .allChanges : .insertsOnly
+      let set = table.hasKey ? "default" : "default_insert_only"
       return
-        "SELECT pglogical.replication_set_add_table('\(set.rawValue)', relid, synchronize_data := \(copiesData)) "
+        "SELECT pglogical.replication_set_add_table('\(set)', relid, synchronize_data := \(copiesData)) "
         + "FROM pglogical.tables WHERE relid = to_regclass(\(Self.qualified(table.name).sqlString)) AND set_name IS NULL"
     }
     return [step("Add each new table to a replication set.", in: link.from, additions)]

@@ -1,6 +1,5 @@
 // Reads a scenario's `procedure`. Its steps join the script and the faults, so the simulator needs nothing else.
 
-import Relational
 import Simulation
 
 /// A step of a scenario's procedure, with its time.

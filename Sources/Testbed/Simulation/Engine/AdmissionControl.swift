@@ -3,7 +3,7 @@
 // in at once, and its events are what they were.
 //
 // The world knows what waits only by name; what a tier does with it is the tier's own affair
-// (Sources/Traffic/AppTier.swift).
+// (Sources/Testbed/Traffic/AppTier.swift).
 
 import Histories
 

@@ -1,6 +1,8 @@
 // The network falls apart into groups: links between different groups are cut, both ways. A region
 // in no group still reaches everybody. Clients always reach their own region.
 
+import Histories
+
 /// Groups of regions that cannot reach each other.
 package struct Partition: Fault {
   package static let name = "partition"

@@ -2,6 +2,8 @@
 // for each occurrence; `primary` only when the action happens, since nobody knows it before.
 // The name of a cloud region selects all of its zones. Where only one node can be meant, a region with several zones is an error.
 
+import Histories
+
 /// The regions that a fault affects.
 public enum RegionChoice: Sendable, Hashable {
   case some([Region.ID])

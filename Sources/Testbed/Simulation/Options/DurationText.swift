@@ -1,5 +1,7 @@
 // Parses the usual spellings of a duration: 250ms, 1h30m, "2 minutes", ISO 8601's PT1H30M, and 01:30:00.
 
+import Histories
+
 enum DurationText {
   enum Failure: Error {
     case overflow

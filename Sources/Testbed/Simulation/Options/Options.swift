@@ -2,6 +2,8 @@
 // about, and gives its value; the same calls against an empty map describe the options for
 // `splitbrain list`, and make the JSON Schema. So an option exists in one place only.
 
+import Histories
+
 /// The declaration of an option, which `Options` records when the option is read.
 public struct OptionField: Sendable {
   /// The type of an option's value.
@@ -18,6 +20,8 @@ public struct OptionField: Sendable {
   public let fallback: String?
   /// One sentence for help and listings.
   public let about: String
+  /// What the default depends on, if it is not a constant.
+  package var derivedDefault: String?
 
   public init(name: String, kind: Kind, fallback: String?, about: String) {
     self.name = name
@@ -232,6 +236,13 @@ public struct Options {
           valid here; known: \(names.joined(separator: ", "))
           """
           : unknownName(entry.name, "known key here", among: names))
+    }
+  }
+
+  /// Says that the default of an option depends on the scenario, so that the schema offers no constant.
+  package mutating func describeDefault(of name: String, as text: String) {
+    for index in fields.indices where fields[index].name == name {
+      fields[index].derivedDefault = text
     }
   }
 

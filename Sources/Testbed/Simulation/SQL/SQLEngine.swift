@@ -104,6 +104,10 @@ package struct ApplyFailure: Error, Sendable {
 
 /// A strategy that can run SQL workloads.
 package protocol SQLStrategy: Strategy {
+  /// What each option affects. An audit reports an option that is missing here as a gap.
+  static var optionRoles: [(OptionRole, Set<String>)] { get }
+  /// The option under whose value a read does not wait for the client's earlier writes, if there is one.
+  var staleReadOption: String? { get }
   var sqlOptions: SQLOptions { get }
   /// The reasons why it cannot run a schema with its options.
   func validationErrors(for tables: [SQLTable]) -> [String]
@@ -111,7 +115,17 @@ package protocol SQLStrategy: Strategy {
   func warnings(for tables: [SQLTable]) -> [String]
 }
 
+package enum OptionRole: Sendable {
+  /// How a transaction runs and replicates.
+  case transactions
+  case failures
+  case schemaChanges
+  /// How stale a stale read may be.
+  case staleness
+}
+
 extension SQLStrategy {
+  package var staleReadOption: String? { nil }
   package var sqlOptions: SQLOptions { SQLOptions() }
   package func validationErrors(for tables: [SQLTable]) -> [String] { [] }
 

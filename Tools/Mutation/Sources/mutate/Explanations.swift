@@ -1,4 +1,4 @@
-// Why no test can find a mutant, by somebody who has read it: Mutation/Explained/MODULE.txt. A line has a mutant's name, a
+// Why no test can find a mutant, by somebody who has read it: Tools/Mutation/Explained/MODULE.txt. A line has a mutant's name, a
 // tab, one of the kinds, a colon and the reason; lines that begin with # say nothing.
 
 import Foundation

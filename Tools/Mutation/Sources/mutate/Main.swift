@@ -21,7 +21,7 @@ struct Main {
     let options = try Options(CommandLine.arguments)
     let package = URL(fileURLWithPath: options.package).standardizedFileURL
     let explanations = try Explanations(
-      package.appendingPathComponent("Mutation/Explained/\(options.subject.module).txt"))
+      package.appendingPathComponent("Tools/Mutation/Explained/\(options.subject.module).txt"))
     let workshop = try Workshop(package: package, subject: options.subject)
     let notes = workshop.folder.appendingPathComponent("outcomes.txt")
     let program = TestProgram(subject: options.subject, path: workshop.program.path)

@@ -3,6 +3,8 @@
 /// A module whose tests are put to the test.
 struct Subject: Sendable {
   let module: String
+  /// Its folder in Sources.
+  let group: String
   /// Files that decide nothing.
   var leftAlone: Set<String> = []
   /// Parts of the names of tests that do not say whether the module is right: those about the brute force, and those that
@@ -18,14 +20,15 @@ struct Subject: Sendable {
   let mark: String
 
   var tests: String { "\(module)Tests" }
-  var sources: String { "Sources/\(module)" }
+  var sources: String { "Sources/\(group)/\(module)" }
 
   static let all = [checking, replication]
 
   static let checking = Subject(
-    module: "Checking",
+    module: "Checking", group: "Checker",
     leftAlone: [
-      "Sources/Checking/Witnesses/Prose.swift", "Sources/Checking/Witnesses/ReasonProse.swift",
+      "Sources/Checker/Checking/Witnesses/Prose.swift",
+      "Sources/Checker/Checking/Witnesses/ReasonProse.swift",
     ], notJudging: ["mutants("],
     isRepeated: { $0.hasSuffix("(twin:)") || $0.hasSuffix("(checker:)") },
     variable: "SPLITBRAIN_CHECKERS", listing: ("TwinTests/agree", "SPLITBRAIN_TWINS", "100"),
@@ -33,7 +36,7 @@ struct Subject: Sendable {
 
   /// Judged by all its tests but golden traces, which would find every mutant that sends another message, right or wrong.
   static let replication = Subject(
-    module: "Replication",
+    module: "Replication", group: "Testbed",
     notJudging: ["GoldenTests"],
     isRepeated: { $0.contains(/ConformanceTests.(keepsItsPromises|isTheSame|serves)/) },
     variable: "SPLITBRAIN_STRATEGY",
@@ -54,6 +57,7 @@ struct Subject: Sendable {
       }
       next += 1
     }
+    names += ["EmbedFiles", "HashSources"]
     package.products = []
     package.targets.removeAll { !names.contains($0.name) }
     for target in package.targets where target.name == "\(module)" {

@@ -18,11 +18,11 @@ struct Workshop {
     self.package = package
     self.subject = subject
     folder = package.appendingPathComponent(".build-mutants/\(subject.module)")
-    let runtime = package.appendingPathComponent("Mutation/Runtime")
-    let sources = package.appendingPathComponent("Sources")
-    let modules = try FileManager.default.contentsOfDirectory(atPath: sources.path)
-    for path in modules.filter({ $0 != subject.module }).map({ "Sources/\($0)" })
-      + ["Tests/\(subject.tests)", "Tests/TestSupport"]
+    let runtime = package.appendingPathComponent("Tools/Mutation/Runtime")
+    let modules = try FileManager.default.subpathsOfDirectory(atPath: package.path + "/Sources")
+      .filter { $0.split(separator: "/").count == 2 }.map { "Sources/\($0)" }
+    for path in modules.filter({ $0 != subject.sources })
+      + ["Tests/\(subject.tests)", "Tests/TestSupport", "Plugins", "Assets", "scenarios"]
     {
       try copy(package.appendingPathComponent(path), to: path)
     }
@@ -89,7 +89,8 @@ struct Workshop {
   private mutating func build() throws {
     let sources = package.appendingPathComponent(subject.sources)
     removeStrangers(from: subject.sources) {
-      $0 == "/Mutants.swift" ? package.path + "/Mutation/Runtime/Mutants.swift" : sources.path + $0
+      $0 == "/Mutants.swift"
+        ? package.path + "/Tools/Mutation/Runtime/Mutants.swift" : sources.path + $0
     }
     var rejected = Set(remembered())
     while true {

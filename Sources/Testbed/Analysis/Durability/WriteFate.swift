@@ -5,7 +5,7 @@ import Recordings
 import Simulation
 
 /// The fate of a write, from best to worst.
-enum Fate: Comparable {
+package enum WriteFate: Comparable {
   /// The survivors hold it, or a later write that replaced it in the normal way.
   case survived
   /// It lost conflict resolution to a write that had not seen it.
@@ -21,17 +21,17 @@ enum Fate: Comparable {
 }
 
 /// One step of a write request: the change of one key. A long run has millions, so it takes 32 bytes.
-struct KeyWrite {
+package struct KeyWrite {
   private enum Kind { case write, compareAndSet, increment, addElement, remove }
 
   private var storedAt = Instant.never
   private let position: Int32
-  let key: Key
+  package let key: Key
   /// The value that it writes, the element that it adds or removes, or the amount that it adds.
   let value: Datum
   private let kind: Kind
   private var storedIn = Region.ID(0)
-  var fate = Fate.survived
+  package var fate = WriteFate.survived
 
   /// Nil for an operation that is not the change of one key.
   private init?(_ operation: Operation, request: Int) {
@@ -49,7 +49,7 @@ struct KeyWrite {
   }
 
   /// The position of its request in `ClientRecord.writes`.
-  var request: Int { Int(position) }
+  package var request: Int { Int(position) }
 
   /// The region that stored it first, and when. Nil if no region ever stored it.
   var origin: (region: Region.ID, at: Instant)? {
@@ -86,9 +86,14 @@ struct KeyWrite {
 }
 
 /// A key and a value, for dictionaries.
-struct KeyAndValue: Hashable {
-  let key: Key
-  let value: Datum
+package struct KeyAndValue: Hashable, Sendable {
+  package let key: Key
+  package let value: Datum
+
+  package init(key: Key, value: Datum) {
+    self.key = key
+    self.value = value
+  }
 
   /// A 64-bit hash, which stands for the pair in `HashNumbers`.
   var fingerprint: UInt64 {
@@ -98,11 +103,11 @@ struct KeyAndValue: Hashable {
     return digest.short
   }
 
-  func hash(into hasher: inout Hasher) { hasher.combine(fingerprint) }
+  package func hash(into hasher: inout Hasher) { hasher.combine(fingerprint) }
 }
 
 /// Which regions were primaries, and which survived.
-struct RegionStates {
+package struct RegionStates {
   /// The regions that did not fail permanently, are members and are not replaced primaries, a bit each.
   let survivors: UInt64
   /// Whether a region failed permanently or a primary stepped down.
@@ -117,9 +122,9 @@ struct RegionStates {
   }
 
   /// Whether any region ever was a primary.
-  var hasPrimaries: Bool { roles.contains { !$0.isEmpty } }
+  package var hasPrimaries: Bool { roles.contains { !$0.isEmpty } }
 
-  func survives(_ region: Region.ID) -> Bool { survivors >> region.raw & 1 == 1 }
+  package func survives(_ region: Region.ID) -> Bool { survivors >> region.raw & 1 == 1 }
 
   /// Whether a region was a primary at an instant, or until that instant.
   func wasPrimary(_ region: Region.ID, at instant: Instant) -> Bool {

@@ -1,65 +1,19 @@
-// What reports list about a SQL run besides its checks: discarded changes, stopped links, and the outcomes of each transaction.
+// Describes the discarded changes, stopped links and transactions of a SQL run.
 
+import Analysis
 import Histories
 import Recordings
 import Relational
-import SQLSyntax
 import Simulation
 
-/// A change that one region dropped or overwrote.
-package struct DiscardedChange: Sendable {
-  /// When and where it was discarded, in seconds from the first operation.
-  package let at: Double
-  package let region: String
-  /// The history row of its transaction, the transaction with its parameters, and the region that ran it.
-  package let operation: Int
-  package let transaction: String
-  package let origin: String
-  package let table: String
-  package let row: String
-  package let conflict: Conflict.Kind
-  package let rule: Conflict.Rule
-  package let reason: String
-  package let discardedValues: String
-  package let keptValues: String
-}
+struct RecordedFindings: SQLFindings {
+  let evidence: SQLEvidence
+  let clients: ClientRecord
 
-/// A link that cannot apply its next transaction.
-package struct StoppedLink: Sendable {
-  package let from: String
-  package let to: String
-  package let transaction: String
-  package let row: String
-  package let conflict: Conflict.Kind
-  package let reason: String
-}
+  var exceededLimit: String? { evidence.record.exceededLimit }
+  var levels: [IsolationChoice] { evidence.record.levels }
 
-/// The outcomes of all calls of one transaction.
-package struct TransactionCount: Sendable {
-  package let name: String
-  package var committed = 0
-  /// Calls whose client never heard the outcome.
-  package var unknown = 0
-  /// The most frequent first.
-  package var failures: [(reason: String, count: Int)] = []
-}
-
-/// The findings of a SQL run. Their text is made on demand, because sweeps never read it.
-package struct SQLFindings: Sendable {
-  private let evidence: SQLEvidence
-  private let clients: ClientRecord
-
-  init(_ evidence: SQLEvidence, _ clients: ClientRecord) {
-    (self.evidence, self.clients) = (evidence, clients)
-  }
-
-  /// The weakest level of any transaction. Nil if they ran one at a time.
-  package var isolation: IsolationLevel? { evidence.record.isolation }
-  /// Why a transaction could not be simulated, if one could not.
-  package var exceededLimit: String? { evidence.record.exceededLimit }
-  package var levels: [IsolationLevel] { evidence.record.levels }
-
-  package var discarded: [DiscardedChange] {
+  var discarded: [DiscardedChange] {
     evidence.discarded.map { entry in
       let (conflict, rows) = (entry.conflict, evidence.record.rows)
       let operation = Int(entry.loser) - 1
@@ -76,7 +30,7 @@ package struct SQLFindings: Sendable {
     }
   }
 
-  package var stoppedLinks: [StoppedLink] {
+  var stoppedLinks: [StoppedLink] {
     evidence.stopped.map { entry in
       StoppedLink(
         from: evidence.topology.name(of: entry.conflict.origin),
@@ -92,10 +46,9 @@ package struct SQLFindings: Sendable {
       }
   }
 
-  package var schemaDifferences: [String] { evidence.schemaDifferences }
+  var schemaDifferences: [String] { evidence.schemaDifferences }
 
-  /// What the first call of a transaction did. The failure is nil if it committed.
-  package func outcome(ofTransaction index: Int) -> (
+  func outcome(ofTransaction index: Int) -> (
     failure: String?, changes: [(table: String, changesValues: Bool, isInsert: Bool)]
   ) {
     let record: SQLRecord = evidence.record
@@ -117,7 +70,7 @@ package struct SQLFindings: Sendable {
     )
   }
 
-  package var transactions: [TransactionCount] {
+  var transactions: [TransactionCount] {
     let record = evidence.record
     var counts = record.transactions.map(\.name).distinct.map { TransactionCount(name: $0) }
     let places = record.transactions.map { own in counts.firstIndex { $0.name == own.name } ?? 0 }

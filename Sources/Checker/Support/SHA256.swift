@@ -1,10 +1,12 @@
-// What auditors compare files by: the digits that `sha256sum` prints. Written out here, since the libraries that have it take
-// longer to build than all of ours (FIPS 180-4, "Secure Hash Standard", sections 4.2.2, 5.1.1 and 6.2).
+// SHA-256, as in FIPS 180-4, sections 4.2.2, 5.1.1 and 6.2. The libraries that have it take longer to build than this package.
 
-/// The SHA-256 digest of some bytes.
 package enum SHA256 {
-  /// 64 hexadecimal digits.
+  /// The 64 hexadecimal digits that `sha256sum` prints.
   package static func text(_ bytes: some Collection<UInt8>) -> String {
+    digest(bytes).map { ($0 < 16 ? "0" : "") + String($0, radix: 16) }.joined()
+  }
+
+  package static func digest(_ bytes: some Collection<UInt8>) -> [UInt8] {
     var message = Array(bytes)
     let bits = UInt64(message.count) * 8
     message.append(0x80)
@@ -17,10 +19,8 @@ package enum SHA256 {
     for start in stride(from: 0, to: message.count, by: 64) {
       mix(message[start..<start + 64], into: &state)
     }
-    return state.map { word in
-      let digits = String(word, radix: 16)
-      return String(repeating: "0", count: 8 - digits.count) + digits
-    }.joined()
+    return state.flatMap { word in (0..<4).map { UInt8(truncatingIfNeeded: word >> (24 - $0 * 8)) }
+    }
   }
 
   private static func mix(_ block: ArraySlice<UInt8>, into state: inout [UInt32]) {

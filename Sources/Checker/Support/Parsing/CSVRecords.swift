@@ -1,0 +1,89 @@
+// Splits CSV (RFC 4180) into records and cells.
+
+/// Reads the records of a CSV file one after another.
+package struct CSVRecords {
+  package struct Cell {
+    /// Without quotes, and without the blanks around it.
+    package var bytes: [UInt8] = []
+    package let offset: Int
+
+    package var text: String { String(decoding: bytes, as: UTF8.self) }
+  }
+
+  package private(set) var scanner: ByteScanner
+  package let separator: UInt8
+  /// Whether a program wrote the file. Blanks are then part of a cell, and so is text after its closing quote.
+  private var isVerbatim: Bool = false
+
+  package init(_ scanner: ByteScanner, separator: UInt8) {
+    (self.scanner, self.separator) = (scanner, separator)
+  }
+
+  /// Returns the cells of the next record, or nil at the end of the file.
+  package mutating func next() throws -> [Cell]? {
+    guard !scanner.isAtEnd else { return nil }
+    if !isVerbatim { scanner.release() }
+    var cells: [Cell] = []
+    repeat { cells.append(try cell()) } while scanner.accept(separator)
+    _ = scanner.accept(0x0A)
+    return cells
+  }
+
+  /// Reads one record of a log. An empty cell is nil. Returns nil if a quoted cell does not end.
+  package static func verbatimRecord(in bytes: ByteView, at position: Int) -> (
+    cells: [String?], end: Int
+  )? {
+    var records = CSVRecords(ByteScanner(bytes, from: position), separator: UInt8(ascii: ","))
+    records.isVerbatim = true
+    guard let cells = try? records.next() else { return nil }
+    return (cells.map { $0.bytes.isEmpty ? nil : $0.text }, records.scanner.position)
+  }
+
+  package static func verbatimCells(of text: String) -> [String?]? {
+    Array(text.utf8).withUnsafeBufferPointer { verbatimRecord(in: ByteView($0), at: 0)?.cells }
+  }
+
+  private var isAtCellEnd: Bool {
+    scanner.isAtEnd || scanner.byte == separator || scanner.byte == 0x0A
+  }
+
+  private mutating func skipBlanks() {
+    while !isAtCellEnd, Self.isBlank(scanner.byte) { scanner.position += 1 }
+  }
+
+  private static func isBlank(_ byte: UInt8) -> Bool {
+    byte == 0x20 || byte == 0x09 || byte == 0x0D
+  }
+
+  private mutating func cell() throws -> Cell {
+    if !isVerbatim {
+      // Files that were concatenated have a byte order mark before each header.
+      _ = scanner.acceptWord("\u{FEFF}")
+      skipBlanks()
+    }
+    var cell = Cell(offset: scanner.position)
+    let quote = UInt8(ascii: "\"")
+    guard scanner.accept(quote) else {
+      while !isAtCellEnd { scanner.position += 1 }
+      cell.bytes = Array(scanner.bytes[cell.offset..<scanner.position])
+      while !isVerbatim, cell.bytes.last.map(Self.isBlank) == true { cell.bytes.removeLast() }
+      return cell
+    }
+    while !scanner.accept(quote) || scanner.byte == quote {
+      guard !scanner.isAtEnd else {
+        throw scanner.fail(at: cell.offset, "this quoted cell has no closing quote")
+      }
+      cell.bytes.append(scanner.byte)
+      scanner.position += 1
+    }
+    while isVerbatim, !isAtCellEnd {
+      cell.bytes.append(scanner.byte)
+      scanner.position += 1
+    }
+    skipBlanks()
+    guard isAtCellEnd else {
+      throw scanner.fail("text follows the closing quote; write a quote inside a cell as \"\"")
+    }
+    return cell
+  }
+}

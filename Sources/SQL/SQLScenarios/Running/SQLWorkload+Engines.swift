@@ -1,0 +1,33 @@
+// Puts a SQL engine into each region of a simulated run.
+
+import Recordings
+import Relational
+import Running
+import ScenarioFile
+import Simulation
+
+extension SQLWorkload: EngineWorkload {
+  package func startEngines(over stores: [any DurableStore], _ scenario: Scenario, seed: UInt64)
+    throws -> WorkloadEngines?
+  {
+    guard let database else { return nil }
+    let strategy = scenario.strategy.strategy
+    let run = SQLRun(
+      database, transactions, (strategy as? any SQLStrategy)?.sqlOptions ?? SQLOptions(),
+      isolation: isolation, copiesRows: scenario.operatesLinks, schemas: schemas, seed: seed)
+    let schema = strategy.schema(in: scenario.topology)
+    let wrapped = try zip(stores, scenario.topology.ids).map {
+      try run.store(over: $0, schema, region: $1, of: scenario.topology)
+    }
+    return WorkloadEngines(stores: wrapped) { ($0 as? SQLWorkload).map { SQLRecord(run, $0) } }
+  }
+
+  package func script(of turns: [ClientTurn], in recording: Recording, isStepped: Bool)
+    -> [ClientTurn]
+  {
+    let record = recording.sql
+    return turns.enumerated().compactMap { row, turn in
+      isStepped ? record?.stepped(turn, row: row) : record?.written(turn, row: row)
+    }
+  }
+}

@@ -1,0 +1,27 @@
+// The part of a recording that a workload's own engine supplies. The module SQLScenarios implements it for `kind: sql`.
+
+import Histories
+import Simulation
+
+/// What the calls of a workload did in the regions.
+package protocol CallRecord: Sendable {
+  /// Call N is at position N - 1, as is its operation in the history.
+  var calls: [Call] { get }
+  /// The names of the keys in `steps`.
+  var keyNames: [String] { get }
+  /// Why a call could not be simulated, if one could not.
+  var exceededLimit: String? { get }
+  /// The isolation levels of the transactions, the weakest first. Empty if they ran one at a time.
+  var levels: [IsolationChoice] { get }
+  /// Nil unless simulated transactions ran statement by statement.
+  var contention: Contention? { get }
+  /// Set if only the final state of a real system was observed.
+  var operations: ObservedOperations? { get }
+
+  /// The execution of a history row's call.
+  func execution(of row: Int) -> Execution?
+  /// The reads and writes of a history row's call.
+  func steps(of row: Int, isAcknowledged: Bool) -> [Step]
+  /// Writes a region's tables to a SQLite file.
+  func export(_ database: DatabaseContents, to path: String) throws
+}

@@ -1,0 +1,59 @@
+// What a scenario needs from a workload that brings its own tables. The module SQLScenarios implements it for `kind: sql`.
+
+import Simulation
+import Workloads
+
+/// A workload on the user's tables, instead of the strategy's registers, counters and sets.
+package protocol TableWorkload: Workload {
+  /// Replaces the paths in the workload's section with the text of their files. Returns nil if a file cannot be read.
+  static func inliningFiles(in section: Setting, of scenarioFile: String, _ problems: Problems)
+    -> Setting?
+  /// The text that such a file has now, or nil if it cannot be read.
+  static func text(ofFile path: String) -> String?
+  /// The keys of one transaction and of one parameter, for the schema of scenario files.
+  static func entryFields(in topology: Topology) -> (
+    transaction: [OptionField], parameter: [OptionField]
+  )
+
+  /// Checks the workload against the scenario's strategy, script and invariants, and completes the scenario's copy of it.
+  func prepare(_ scenario: inout Scenario, _ problems: Problems)
+  /// One message for each effect that the workload's author may not expect.
+  func warnings(under strategy: any Strategy) -> [String]
+
+  /// The tables at the start, and after each change of the schema. Empty if the schema has an error.
+  var tableVersions: [[SQLTable]] { get }
+  /// The isolation levels of the transactions, the weakest first. Empty if they run one at a time.
+  var isolationLevels: [IsolationChoice] { get }
+}
+
+extension Scenario {
+  package var tableWorkload: (any TableWorkload)? { workload.workload as? any TableWorkload }
+
+  /// The SQL files that the scenario was read from.
+  package var sqlFiles: [(file: String, text: String)] {
+    ["schema", "data"].compactMap { source["workload"]?[$0] }.compactMap { setting in
+      guard let file = setting["file"]?.scalarText, let text = setting["sql"]?.scalarText else {
+        return nil
+      }
+      return (file, text)
+    }
+  }
+}
+
+extension Catalog {
+  /// The end of an error about a feature that this build lacks.
+  package static let needsSQLTrait: String =
+    "needs the package trait SQL; remove `traits: []` from the dependency on splitbrain, and build again"
+
+  package var tableWorkload: (any TableWorkload.Type)? {
+    workloads.lazy.compactMap { $0 as? any TableWorkload.Type }.first
+  }
+
+  /// Returns a scenario's settings with the files that its workload names, or nil if one cannot be read.
+  func inliningFiles(in tree: Setting, of file: String, _ problems: Problems) -> Setting? {
+    guard let type = tableWorkload, let section = tree["workload"],
+      section["kind"]?.flow.contains(type.name) == true
+    else { return tree }
+    return type.inliningFiles(in: section, of: file, problems).map { tree.with("workload", $0) }
+  }
+}
