@@ -1,8 +1,6 @@
 """Carries out printed procedures on real servers: those of migrations, and runbooks on links."""
 
 import json
-import runpy
-import shlex
 import subprocess
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
@@ -12,7 +10,6 @@ from live import Refused, Report, RunFailed, Runner, table, versions
 
 PRESETS = ["postgres-logical", "pglogical"]
 REGIONS = ["a,b", "a,b,c"]
-RUNBOOKS = ["resync-parent", "resync-three-regions", "remove-lost-region"]
 
 
 @dataclass
@@ -73,11 +70,9 @@ def repair(runner: Runner, scenario: Path, preset: str) -> Result:
 
 
 def migrations(cases: Path) -> list[tuple[Path, Path]]:
-    """Each schema and migration that a case names."""
-    folder, other = cases / "migrations", cases / "postgresql/schemas"
-    lines = [shlex.split(case[1]) for case in runpy.run_path(str(folder / "cases.py"))["CASES"]]
-    pairs = {(folder / words[1], folder / words[3]) for words in lines}
-    return [*sorted(pairs), (other / "notes.sql", other / "add-keyless-table.sql")]
+    """Each schema NAME.sql with each migration in the folder NAME."""
+    changes = sorted(cases.glob("migrations/*/*.sql"))
+    return [(change.parent.with_suffix(".sql"), change) for change in changes]
 
 
 def measure(runner: Runner, cases: Path) -> str:
@@ -89,8 +84,8 @@ def measure(runner: Runner, cases: Path) -> str:
             for files in migrations(cases)
             for preset in PRESETS
         ] + [
-            pool.submit(repair, runner, cases / f"postgresql/scenarios/{name}.yaml", preset)
-            for name in RUNBOOKS
+            pool.submit(repair, runner, scenario, preset)
+            for scenario in sorted(cases.glob("runbooks/*.yaml"))
             for preset in PRESETS
         ]
     results = [future.result() for future in futures]

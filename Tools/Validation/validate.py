@@ -9,7 +9,7 @@ import procedures
 import timing
 from live import Runner
 
-ROOT = Path(__file__).resolve().parent.parent
+ROOT = Path(__file__).resolve().parents[2]
 
 
 def replace_section(page: Path, name: str, text: str) -> None:
@@ -29,7 +29,7 @@ def main() -> None:
         "--out", type=Path, default=ROOT / ".build/validation", help="for scenarios and reports"
     )
     parser.add_argument(
-        "--inputs", type=Path, default=ROOT.parent / "shared/cases", help="migrations and runbooks"
+        "--inputs", type=Path, default=Path(__file__).with_name("inputs"), help="for the procedures"
     )
     parser.add_argument("--resume", action="store_true", help="reuse the reports in that folder")
     options = parser.parse_args()
