@@ -147,7 +147,7 @@ test-testbed: sqlite
 	  SPLITBRAIN_TEST_INDEX="$$($(SWIFT) build --scratch-path .build-testbed --show-bin-path)/index/store" \
 	  $(BUILD) $(TESTBED) --disable-default-traits --product splitbrainPackageTests
 	@sh Tests/run.sh .build-testbed/debug/splitbrainPackageTests.xctest '$(FILTER)'
-	$(if $(ONLY)$(FILTER),,SPLITBRAIN_WITHOUT_SQL=1 $(BUILD) $(TESTBED) --package-path Examples)
+	$(if $(ONLY)$(FILTER),,SPLITBRAIN_WITHOUT_SQL=1 $(BUILD) $(TESTBED) --package-path Examples && .build-testbed/debug/viewstamped list scenarios >/dev/null)
 
 FULL_TESTS = .build/release/tests --testing-library swift-testing
 test-optimized docs: export SPLITBRAIN_SLOW_TESTS = 1

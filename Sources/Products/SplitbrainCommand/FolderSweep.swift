@@ -39,10 +39,10 @@ struct FolderSweep {
 
   /// Loads built-in scenarios under the names that commands accept for them.
   static func entries(of shipped: [ShippedScenario]) throws -> [Entry] {
-    try shipped.map {
+    try shipped.compactMap {
       // A file with the short name takes precedence over the built-in scenario.
       let name = ScenarioInput.isFile($0.name) ? $0.path : $0.name
-      return Entry(path: name, scenarios: try ScenarioInput.load(name, []))
+      return try entry(name, text: $0.bytes)
     }
   }
 
@@ -50,10 +50,21 @@ struct FolderSweep {
   static func entries(in folder: String) throws -> [Entry] {
     let files = (FileManager.default.subpaths(atPath: folder) ?? [])
       .filter { $0.hasSuffix(".yaml") }.sorted()
-    return try files.map { file in
+    return try files.compactMap { file in
       let path = "\(folder)/\(file)"
-      return Entry(path: path, scenarios: try ScenarioInput.load(path, []))
+      return try entry(path, text: (try? Scenario.contents(ofFile: path)) ?? [])
     }
+  }
+
+  /// Returns nil for a SQL scenario in a program without SQL, which can still list and run the others.
+  private static func entry(_ path: String, text: @autoclosure () -> [UInt8]) throws -> Entry? {
+    guard
+      ScenarioInput.catalog.tableWorkload != nil || text().firstRange(of: "kind: sql".utf8) == nil
+    else {
+      Terminal.error("warning: \(path) is left out, because it needs the package trait SQL")
+      return nil
+    }
+    return Entry(path: path, scenarios: try ScenarioInput.load(path, []))
   }
 
   private let entries: [Entry]
