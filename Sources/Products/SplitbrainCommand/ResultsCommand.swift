@@ -87,7 +87,12 @@ struct ResultsCommand: ParsableCommand {
       }
       return table.end()
     }
-    if let html { try writePage(of: results, to: html) }
+    if let html {
+      var outputs = OutputPaths(
+        reading: [results.path, results.plan.file] + results.plan.files.keys)
+      try outputs.tryFiles(["--html": html])
+      try Self.writePage(of: results, to: html)
+    }
     try ResultsCommand.show(
       results, as: ReportFormat(rawValue: format.rawValue) ?? .text,
       since: try since.map(ResultsInput.open),
@@ -111,9 +116,7 @@ struct ResultsCommand: ParsableCommand {
     Terminal.out(lines.distinct.map { $0 + "\n" }.joined())
   }
 
-  private func writePage(of results: ResultsFile, to path: String) throws {
-    var outputs = OutputPaths(reading: [results.path, results.plan.file] + results.plan.files.keys)
-    try outputs.tryFiles(["--html": path])
+  static func writePage(of results: ResultsFile, to path: String) throws {
     results.replayPath = SweptScenario(of: results).path
     let page = try ResultsReport(results).html(
       command: ReplayLine.text("results", results.path, ["--html", "results.html"]),

@@ -54,11 +54,17 @@ struct SweepCommand: ParsableCommand {
   var guided = false
   @Option(help: "Run only this variant.") var variant: String?
   @OptionGroup var overrides: OverrideOptions
+  @Option(
+    help: "Write the HTML report of `results --html` to this file.",
+    completion: .file(extensions: ["html"])) var html: String?
   @OptionGroup var output: ReportOptions
   @OptionGroup var worlds: WorldOptions
 
   func validate() throws {
     try SeedOptions.validate(seeds ?? 1)
+    if html != nil, shard != nil {
+      throw ValidationError("--html needs all shards. Merge them, and use results --html")
+    }
     if guided, shard != nil {
       throw ValidationError(
         "--guided cannot be combined with --shard. Give each machine a different --seed"
@@ -73,7 +79,7 @@ struct SweepCommand: ParsableCommand {
       }
     }
     var outputs = OutputPaths(reading: [scenario])
-    try outputs.tryFiles(["--out": out])
+    try outputs.tryFiles(["--out": out, "--html": html])
     let scenarios = try ScenarioInput.only(
       variant, of: ScenarioInput.load(scenario, overrides.settings, variant: variant))
     for scenario in scenarios {
@@ -88,6 +94,7 @@ struct SweepCommand: ParsableCommand {
       return (file, try Campaign(scenarios, into: file, part: part ?? .whole))
     }
     try carryOut(campaign, file)
+    if let html { try ResultsCommand.writePage(of: file, to: html) }
     guard let part else {
       return try ResultsCommand.show(file, as: output.format, color: output.colors.color)
     }

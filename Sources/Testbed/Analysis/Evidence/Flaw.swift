@@ -35,6 +35,11 @@ package struct Flaw: Sendable, Hashable {
 }
 
 extension Guarantee {
+  /// Whether it is a rule of the application that a built-in workload models, or a constraint of a schema.
+  package var isApplicationRule: Bool {
+    Flaw.invariants.contains(self) || Flaw.totals.contains(self)
+  }
+
   /// Whether the loss of an acknowledged write in a failover can violate it.
   package var dependsOnDurability: Bool {
     self != .converged && self != .noStoppedLinks && !Flaw.invariants.contains(self)

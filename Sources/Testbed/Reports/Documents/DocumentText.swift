@@ -34,7 +34,7 @@ package struct TextStyle {
     }
     let lines: [String] = report.split(separator: "\n", omittingEmptySubsequences: false).map(
       String.init)
-    let opening: Int = lines.firstIndex(of: "") ?? 0
+    let opening: Int = lines.dropLast().firstIndex(of: "") ?? 1
     return lines.enumerated().flatMap { number, line in
       let whole: Validity? = colours[String(line.drop { $0 == " " })]
       return TextTable.wrapped(line, width: width).map { part in

@@ -99,7 +99,11 @@ package struct HTMLReport {
     }
     let met = runs.contains { !$0.requirements.isEmpty } ? ", and all requirements are met." : "."
     let passed = runs.count == 1 ? "As expected" : "All \(runs.count) designs ran as expected"
-    var sentences = problems.isEmpty ? [passed + met] : problems
+    let broken = runs.compactMap { run in
+      run.brokenRule.map { "\(run.designName) violated \($0.name): \($0.finding)." }
+    }
+    var sentences = (runs.count > 1 ? broken : []) + problems
+    if broken.isEmpty, problems.isEmpty { sentences = [passed + met] }
     let losing = runs.filter { $0.knownLostWrites > 0 }.map(\.designName)
     if runs.count == 1 {
       let isNamed = RunOutcome(runs[0]).requirements != .holds

@@ -70,15 +70,22 @@ extension ResultsReport {
 
   private func cells(of variant: String) throws -> [SeedGrid.Cell] {
     var cells: [SeedGrid.Cell] = try file.rows(
-      "SELECT seed, outcome, lost_acknowledged_writes FROM runs WHERE variant = ? ORDER BY seed LIMIT \(SeedGrid.mostSeeds)",
+      "SELECT seed, outcome, lost_acknowledged_writes, discarded_writes FROM runs WHERE variant = ? ORDER BY seed LIMIT \(SeedGrid.mostSeeds)",
       [.text(variant)]
     ).map {
       SeedGrid.Cell(
         seed: UInt64($0[0]) ?? 0, outcome: Validity(rawValue: $0[1]) ?? .unknown,
-        lostWrites: Int(min(Double($0[2]) ?? 0, 1e15)))
+        lostWrites: Int(min(Double($0[2]) ?? 0, 1e15)),
+        discardedWrites: Int(min(Double($0[3]) ?? 0, 1e15)),
+        violated: try file.rows(
+          "SELECT name FROM checks WHERE variant = ? AND seed = ? AND subject = 'guarantee' AND verdict = 'violated' ORDER BY number",
+          [.text(variant), .integer(Int64($0[0]) ?? 0)]
+        ).map { $0[0] })
     }
     let notable: [Int] = cells.indices.filter { cells[$0].isNotable }
-    for place in notable.sorted(by: { cells[$0].outcome > cells[$1].outcome }).prefix(
+    for place in notable.sorted(by: {
+      (cells[$0].outcome, cells[$0].lostWrites) > (cells[$1].outcome, cells[$1].lostWrites)
+    }).prefix(
       SeedGrid.mostTimelines)
     {
       let (seed, outcome) = (cells[place].seed, cells[place].outcome)

@@ -15,19 +15,27 @@ struct SeedGrid {
     let seed: UInt64
     let outcome: Validity
     let lostWrites: Int
+    let discardedWrites: Int
+    /// The violated guarantees, whether or not they were promised.
+    let violated: [String]
     /// What `isNotable` runs have, up to `mostTimelines`.
     var details: Details?
 
-    var isNotable: Bool { outcome != .holds || lostWrites > 0 }
+    var isNotable: Bool {
+      outcome != .holds || lostWrites > 0 || discardedWrites > 0 || !violated.isEmpty
+    }
 
     fileprivate var style: String {
       outcome == .violated
-        ? "failed" : lostWrites > 0 ? "lossy" : outcome == .unknown ? "unsure" : "fine"
+        ? "failed"
+        : lostWrites > 0 ? "lossy" : outcome == .unknown ? "unsure" : isNotable ? "harmed" : "fine"
     }
 
     fileprivate var text: String {
       "seed \(seed): " + (outcome == .violated ? "failed" : outcome.outcomeText)
         + (lostWrites > 0 ? ", lost \(Phrase.count(lostWrites, "acknowledged write"))" : "")
+        + (discardedWrites > 0 ? ", discarded \(Phrase.count(discardedWrites, "write"))" : "")
+        + (violated.isEmpty ? "" : ", violated \(Phrase.list(violated, most: 3))")
     }
   }
 
@@ -57,7 +65,7 @@ struct SeedGrid {
     }
     let keys = [
       ("failed", "failed"), ("lossy", "lost writes"), ("unsure", "inconclusive"),
-      ("fine", "as expected"),
+      ("harmed", "violations or discarded writes"), ("fine", "no harm"),
     ].map { style, label -> Markup in "<li><i class=\"\(style)\"></i>\(label)</li>" }
     let isCut: Bool = designs.contains { design in
       design.runs > design.cells.count

@@ -195,7 +195,11 @@ extension SweepReport {
         }
         return SeedGrid.Cell(
           seed: sample.seed, outcome: outcome.worst,
-          lostWrites: Int(sample[.lostAcknowledgedWrites] ?? 0), details: details)
+          lostWrites: Int(sample[.lostAcknowledgedWrites] ?? 0),
+          discardedWrites: Int(sample[.discardedWrites] ?? 0),
+          violated: group.rows.filter {
+            $0.subject == .guarantee && sample.verdict(on: $0.name) == .violated
+          }.map(\.name), details: details)
       }
       return SweepPage.Design(
         group: group,

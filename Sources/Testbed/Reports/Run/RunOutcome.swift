@@ -17,11 +17,12 @@ struct RunOutcome {
 
   enum Harm: String {
     case lostWrites = "lost writes"
+    case brokenRule = "broken invariant"
     case twoPrimaries = "two primaries"
     case discardedWrites = "conflicts"
     case violations
 
-    var tone: Validity { self == .lostWrites ? .violated : .unknown }
+    var tone: Validity { self == .lostWrites || self == .brokenRule ? .violated : .unknown }
   }
 
   var requirements: Validity { !missed.isEmpty ? .violated : unknown.isEmpty ? .holds : .unknown }
@@ -71,6 +72,8 @@ extension RunOutcome {
     self.init(run.verdict, requirements: run.requirementResults.map { ($0.text, $0.verdict) })
     if run.knownLostWrites > 0 {
       harm = .lostWrites
+    } else if run.brokenRule != nil {
+      harm = .brokenRule
     } else if !run.splitBrains.isEmpty {
       harm = .twoPrimaries
     } else if run.measures.discardedWrites ?? 0 > 0 {

@@ -31,7 +31,13 @@ extension Run {
   /// Returns a sentence such as "CRDT discarded 51 conflicting writes and violated linearizable."
   func findingSentence(subject: String) -> String {
     let late = faults.first(where: \.isLate)
-    return "\(subject) \(Phrase.list(findings))\(serviceClause)"
+    let rest = Phrase.list(findings)
+    let opening = brokenRule.map {
+      "violated \($0.name): \($0.finding)"
+        + (rest.isEmpty
+          ? (serviceClause.isEmpty ? "" : ". It had no other violation") : ". It also \(rest)")
+    }
+    return "\(subject) \(opening ?? rest)\(serviceClause)"
       + (late.map { ", but the load ended before \($0.kind) took effect" } ?? "") + "."
       + lostDiskSentence + resumedLinkSentence
   }
@@ -84,8 +90,10 @@ extension Run {
     }
     // Lost writes violate many guarantees at once, so their number says more than the list.
     guard lost == 0 || sql != nil else { return findings }
-    let violated = violatedGuarantees.map(\.name)
+    let rule = brokenRule?.name
+    let violated = violatedGuarantees.map(\.name).filter { $0 != rule }
     if !violated.isEmpty { return findings + ["violated \(Phrase.list(violated, most: 3))"] }
+    guard rule == nil else { return findings }
     guard checks.contains(where: { $0.subject == .guarantee && $0.verdict.validity == .holds })
     else { return findings + ["was not checked"] }
     if findings.isEmpty, tellsLostWrites { findings = ["lost no writes"] }

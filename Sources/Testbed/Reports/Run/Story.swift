@@ -80,7 +80,7 @@ package struct Story {
   {
     let strategy = run.designName == run.strategy ? "" : " (\(run.strategy))"
     let outcome = RunOutcome(run)
-    var lines = [bold(run.designName) + "\(strategy): " + paint(outcome.text, outcome.worst)]
+    var lines = [bold(run.designName) + "\(strategy): " + paint(outcome.text, outcome.tone)]
     if let preset = run.preset { lines += wrapped("  " + preset.line) }
     lines += timeline.flatMap { wrapped($0, indent: 11) }
     if designs == 1 { lines += wrapped(figures(run)) }
@@ -105,10 +105,6 @@ package struct Story {
     lines += run.complaints.flatMap { wrapped("  " + $0) }
     if let remedy {
       lines += wrapped("  " + fix(remedy, for: run)) + wrapped("  " + effect(of: remedy))
-    }
-    if !run.unjudged.isEmpty, run.sql == nil {
-      let names = Phrase.list(run.unjudged.map(\.rawValue), most: 3)
-      lines += wrapped("  Guarantees that this workload does not test: \(names)")
     }
     return lines
   }

@@ -70,12 +70,12 @@ package struct SweepReport {
     var requirements: [RequirementTally] = []
     /// The outcome of each of `samples`.
     var sampleOutcomes: [RunOutcome] = []
-    /// By seed, the events of the first of those runs that failed or lost writes.
+    /// By seed, the events of the first of those runs that failed or did harm.
     var timelines: [UInt64: [RunRecord.Event]] = [:]
 
     /// The colour of what happened to the data, whether or not it was expected.
     var harmTone: Validity {
-      lost > 0
+      lost > 0 || brokenRule != nil
         ? .violated
         : rows.contains { $0.subject == .guarantee && $0.violated > 0 } ? .unknown : .holds
     }
@@ -107,8 +107,26 @@ package struct SweepReport {
 
     /// A sentence on the checks that failed, or else on the design's lost writes and violations.
     var summarySentence: String {
-      [checkSentence, fullOutcome.requirementSentence(subject: "It"), evidenceSentence]
-        .compactMap { $0 }.joined(separator: " ")
+      [
+        checkSentence, ruleSentence, fullOutcome.requirementSentence(subject: "It"),
+        evidenceSentence,
+      ]
+      .compactMap { $0 }.joined(separator: " ")
+    }
+
+    private var brokenRule: BrokenRule? {
+      BrokenRule(
+        among: rows.filter { $0.subject == .guarantee && $0.violated > 0 }.map {
+          ($0.name, $0.violation)
+        })
+    }
+
+    private var ruleSentence: String? {
+      guard let rule = brokenRule, let row = rows.first(where: { $0.name == rule.name }) else {
+        return nil
+      }
+      return
+        "Example of \(rule.name), which \(Phrase.count(row.violated, "run")) broke: \(rule.finding)."
     }
 
     /// Counts the drawn runs that prove little, such as those with a fault that had no effect. They do not fail a sweep.
@@ -234,8 +252,10 @@ package struct SweepReport {
     if keepsSamples {
       groups[place].samples.append(Sample(run))
       groups[place].sampleOutcomes.append(outcome)
-      if outcome.worst != .holds || run.knownLostWrites > 0,
-        groups[place].timelines.count < SeedGrid.mostTimelines
+      // Violations that nothing rules out must leave room for the failures.
+      let isSevere = outcome.worst != .holds || run.knownLostWrites > 0
+      if outcome.tone != .holds,
+        groups[place].timelines.count < SeedGrid.mostTimelines / (isSevere ? 1 : 4)
       {
         groups[place].timelines[run.seed] = RunRecord.events(of: run)
       }
@@ -284,7 +304,7 @@ package struct SweepReport {
 
   /// The lines to colour in a terminal.
   package var highlights: [String: Validity] {
-    let tone: Validity = max(verdict, requirementsVerdict)
+    let tone = groups.map(\.harmTone).reduce(max(verdict, requirementsVerdict), max)
     return Dictionary(
       [(lead, tone), (conclusion, tone)] + groups.map { ($0.summarySentence, $0.tone) }
     ) { first, _ in first }
