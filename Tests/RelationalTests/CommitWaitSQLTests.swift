@@ -18,7 +18,7 @@ import Testing
   private func text(
     _ strategy: String = "kind: commit-wait", dialect: String = "sqlite", schema: String,
     data: String, load: String = "clients-per-region: 2, think: 100ms", _ transactions: [String],
-    invariant: String = "SELECT 1", more: String = "duration: 5s"
+    invariant: String = "SELECT 1 FROM t", more: String = "duration: 5s"
   ) -> String {
     let list: [String] = transactions.map {
       "{params: {s: serial, a: {range: [1, 6]}, b: {range: [1, 6]}}, sql: \"\($0)\"}"

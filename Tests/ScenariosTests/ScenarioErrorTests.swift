@@ -152,7 +152,8 @@ func with(_ more: String) -> String { "regions: [us, eu, asia]\nstrategy: {kind:
     ),
     Case(
       with("invariants: [{sql: SELECT x FROM nowhere}, {sql: DELETE FROM items}]"),
-      "3:14: sql: no such table: nowhere", "3:44: sql: only SELECT statements are allowed"),
+      "3:14: sql: no such table: nowhere; dummy has no views, and your own tables need a workload with kind: sql",
+      "3:44: sql: only SELECT statements are allowed"),
     Case(
       with("workload: {kind: bank, keys: 5}"),
       "3:24: 'keys' is not a known key here; known: accounts, balance, max-transfer, "
@@ -198,7 +199,8 @@ func with(_ more: String) -> String { "regions: [us, eu, asia]\nstrategy: {kind:
     Case(
       with("invariants: [{name: x}, {sql: SELECT 1, expect: nine}]"),
       "3:14: sql is missing; an invariant needs a SQL query",
-      "3:49: 'nine' is not a value of expect; did you mean 'none'?"),
+      "3:49: expect: expected none, some, true, false or a comparison such as \"== 300\", found 'nine'"
+    ),
   ]
 
   static let regions = [

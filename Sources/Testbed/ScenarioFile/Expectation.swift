@@ -1,4 +1,4 @@
-// The `expect` and `invariants` of a scenario: what must come out, both ways. What should break and
+// The `expect` of a scenario: what must come out, both ways. What should break and
 // does not, fails too.
 
 import Checking
@@ -152,47 +152,6 @@ package struct Expectation: Sendable, Hashable {
       }
     }
     return limit.map { (comparison, $0) }
-  }
-}
-
-/// A query that runs on each region's database at the end.
-package struct Invariant: Sendable, Hashable {
-  /// How many rows it may give.
-  package enum Rows: String, Sendable, Hashable, CaseIterable { case none, some }
-
-  package let name: String
-  package let sql: String
-  package let expect: Rows
-  package let mark: Mark
-
-  package init(name: String, sql: String, mark: Mark) {
-    (self.name, self.sql, expect, self.mark) = (name, sql, .none, mark)
-  }
-
-  /// Reads `invariants`.
-  package static func list(
-    _ setting: Setting, topology: Topology, _ problems: Problems
-  ) -> [Invariant] {
-    guard case .list(let entries) = setting.content else {
-      problems.report(setting.mark, "invariants: expected a list, found \(setting.kind)")
-      return []
-    }
-    return entries.enumerated().map { number, entry in
-      var options = Options(entry, topology: topology, problems: problems)
-      return Invariant(&options, number: number + 1)
-    }
-  }
-
-  /// Reads an entry.
-  init(_ options: inout Options, number: Int) {
-    mark = options.mark
-    name =
-      options.text("name", default: nil, "the invariant's name in reports") ?? "invariant \(number)"
-    sql = options.text("sql", default: nil, "a SQL query, run on each region's database") ?? ""
-    expect = options.choice(
-      "expect", default: .none, "whether the query must return no rows or some rows")
-    options.finish()
-    if sql.isEmpty { options.reject("sql", "sql is missing; an invariant needs a SQL query") }
   }
 }
 

@@ -128,6 +128,7 @@ public struct Scenario: Sendable {
     warnings += (tableWorkload?.warnings(under: strategy.strategy) ?? []).map {
       Escape.terminal($0)
     }
+    warnings += invariants.compactMap(\.warning)
     return warnings + (capacity?.warnings ?? []) + weightWarnings + (traffic?.rareCaches ?? [])
   }
 

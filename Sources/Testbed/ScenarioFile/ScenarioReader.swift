@@ -131,8 +131,10 @@ package struct ScenarioReader {
         FaultPlan.list($0, catalog, topology: topology, duration: head.duration, problems)
       } ?? []
     for fault in faults { examine(fault, traffic, hasCapacity: capacity != nil) }
+    let ddl = sections.workload?["schema"]?.sqlText(named: "schema", Problems()) ?? ""
     let invariants =
-      sections.invariants.map { Invariant.list($0, topology: topology, problems) } ?? []
+      sections.invariants.map { Invariant.list($0, schema: ddl, topology: topology, problems) }
+      ?? []
     let named = invariants.map { Guarantee(rawValue: $0.name) }
     let expectations =
       sections.expect.map { Expectation.list($0, catalog, invariants: named, problems) } ?? []
@@ -286,7 +288,12 @@ package struct ScenarioReader {
       _ = try SQLiteStore(plan.strategy.schema(in: topology)).query(
         invariant.sql, limit: 1, steps: 50_000_000)
     } catch let error as SQLiteError {
-      problems.report(invariant.mark, "sql: \(error.message)")
+      let views = plan.strategy.schema(in: topology).views.map(\.name).joined(separator: ", ")
+      let advice =
+        "; \(plan.name) has \(views.isEmpty ? "no views" : "the views " + views), and your own tables need a workload with kind: sql"
+      problems.report(
+        invariant.mark,
+        "sql: \(error.message)" + (error.message.hasPrefix("no such table") ? advice : ""))
     } catch {
       problems.report(invariant.mark, "sql: \(error)")
     }

@@ -59,7 +59,10 @@ package struct ScenarioSchema {
       OptionField(
         name: "preset", kind: .other("preset"), fallback: nil,
         about: "the managed database that the scenario models, and its vendor's claim"))
-    var object = objectMembers(top, required: ["regions", "strategy"])
+    var object = objectMembers(top, required: [])
+    // Each variant can bring its own regions and strategy.
+    object.append(("if", .object([("required", .array([.text("variants")]))])))
+    object.append(("else", .object([("required", .array([.text("regions"), .text("strategy")]))])))
     object.insert(("$schema", .text("https://json-schema.org/draft/2020-12/schema")), at: 0)
     object.insert(("title", .text("splitbrain scenario")), at: 1)
     object.append(("patternProperties", .object([("^x-", .flag(true))])))
@@ -354,6 +357,9 @@ package struct ScenarioSchema {
     case "vendor write-latency": return object(fields { _ = Vendor.WriteLatency(&$0) })
     case "audit rules": return object(fields { _ = AuditRules(&$0) })
     case "strategy options": return .object([("type", .text("object"))])
+    case Invariant.expectKind:
+      let values = ["number", "boolean"].map { SchemaText.object([("type", .text($0))]) }
+      return SchemaText.any([.words(["none", "some"]), .string] + values).titled(kind)
     case "list of words": return .list(of: .string)
     case "sql": return .any([.string, .properties([("file", .string), ("sql", .string)])])
     case "list of transactions":

@@ -110,7 +110,7 @@ indirect enum SchemaText {
 
   /// Whether an object shape lists a key as required.
   func requires(_ key: String) -> Bool {
-    self["required"]?.elements.contains { $0.scalar == key } ?? false
+    (self["else"] ?? self)["required"]?.elements.contains { $0.scalar == key } ?? false
   }
 
   /// As text, two spaces a level.

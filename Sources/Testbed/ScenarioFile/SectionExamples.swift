@@ -50,7 +50,9 @@ enum SectionExamples {
     """,
     "invariants": """
     invariants:
-      - {sql: "SELECT * FROM pragma_foreign_key_check", expect: none}
+      # Built-in workloads have the views items(key, value) and elements(key, element).
+      - {name: no debts, sql: "SELECT * FROM items WHERE value < 0", expect: none}
+      - {name: few keys, sql: "SELECT count(*) FROM items", expect: "<= 100"}
     """,
     "expect": #"expect: {converged: holds, rto: "< 30s"}"#,
     "cost": """

@@ -70,11 +70,12 @@ extension FinalTables.QueryResult {
       let query = try PreparedQuery(Array(sql.utf8), schema)
       rows = try query.run(in: storage.openSession()).prefix(limit).map { row in
         try zip(query.fields, row).map { field, value in
+          if case .boolean(let truth) = value { return "\(truth)" }
           let isNumber = field.type.kind == .numeric && !value.isNull
-          return
-            "\(field.name)=\(isNumber ? value.numeric.description : try field.type.datum(of: value).literal)"
-        }.joined(separator: ", ")
+          return isNumber ? value.numeric.description : try field.type.datum(of: value).literal
+        }
       }
+      columns = query.fields.map(\.name)
       (keys, tables) = (Array(storage.reads.prefix(16)), query.scannedTables)
     } catch { throw SQLError(error, in: sql) }
   }

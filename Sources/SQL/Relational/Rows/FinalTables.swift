@@ -40,6 +40,12 @@ package final class FinalTables {
     try self.init(RowDirectory(database), registers: [:])
   }
 
+  /// Loads other versions of some rows. A row without a register has its initial value.
+  package func update(_ keys: some Sequence<Key>, from registers: [Key: Datum]) {
+    for key in keys { cache.invalidate(key) }
+    cache.refresh { registers[$0] }
+  }
+
   private func values(_ sql: String, _ bindings: [Datum] = []) throws -> [[Datum]] {
     cache.sandbox.allow(steps: .max)
     return try cache.loader.values(sql, bindings)
@@ -148,8 +154,9 @@ package final class FinalTables {
 
   /// The first rows of a query.
   package struct QueryResult: Sendable {
-    /// Each as `column=value, ...`.
-    package var rows: [String] = []
+    package var columns: [String] = []
+    /// The values, as SQL literals.
+    package var rows: [[String]] = []
     /// The rows of tables that the first result row has values of.
     package var keys: [Key] = []
     /// The tables that the query reads.
@@ -177,10 +184,9 @@ package final class FinalTables {
       }
       var result = QueryResult()
       result.quotedStrings = try GuardedStatement.quotedStrings(in: sql, tables, on: cache.loader)
-      let (names, origins) = (guarded.statement.columns, guarded.statement.origins(in: tables))
-      result.rows = rows.map {
-        zip(names, $0).map { "\($0)=\($1.literal)" }.joined(separator: ", ")
-      }
+      let origins = guarded.statement.origins(in: tables)
+      result.columns = guarded.statement.columns
+      result.rows = rows.map { $0.map(\.literal) }
       result.tables = tables.indices.filter { guarded.reads.contains(tables[$0].name.lowercased()) }
       for table in result.tables {
         let own = zip(origins, rows.first ?? []).compactMap { origin, value in

@@ -1,23 +1,21 @@
-// The verdicts on the user's tables at the end of a run: convergence, constraints, links, lost updates and invariants.
+// The verdicts on the user's tables at the end of a run: convergence, constraints, links and lost updates.
 
 import Analysis
 import Checking
 import Histories
 import Recordings
 import Relational
-import ScenarioFile
 import Simulation
 
 /// Checks the final tables of a SQL run.
 struct SQLChecks {
   let evidence: SQLEvidence
-  private let unfinished: String?
-  private let seed: UInt64
+  let recording: Recording
   /// The rows on which the regions disagree.
   private let diverged: [Key]
   private let schemaDifferences: [String]
   /// One database for each region, or one for all if they agree.
-  private let databases: [(regions: String, tables: FinalTables)]
+  let databases: [(regions: String, tables: FinalTables)]
   private var tables: [SQLTable] {
     databases.first?.tables.tables ?? evidence.record.rows.database.tables
   }
@@ -26,7 +24,8 @@ struct SQLChecks {
   private static let mostExamples = 3
 
   init(_ evidence: SQLEvidence, _ recording: Recording) throws {
-    (self.evidence, unfinished, seed) = (evidence, recording.unfinished.first, recording.seed)
+    self.evidence = evidence
+    self.recording = recording
     let regions = evidence.regions
     diverged = (0..<Key(evidence.record.rows.count)).filter { key in
       regions.indices.dropFirst().contains {
@@ -71,7 +70,7 @@ struct SQLChecks {
     }
   }
 
-  private func verdict<Finding>(
+  func verdict<Finding>(
     _ name: String, _ findings: [Finding], judged: Int, unknown: String? = nil, summary: String,
     _ anomaly: (Finding) -> Anomaly
   ) -> Verdict {
@@ -81,7 +80,7 @@ struct SQLChecks {
   }
 
   private var convergence: Verdict {
-    let doubt = unfinished.map { "the regions had not quiesced: \($0)" }
+    let doubt = recording.unfinished.first.map { "the regions had not quiesced: \($0)" }
     // A row with a logged conflict explains more than one that merely waits behind a stopped link.
     let logged = Set((evidence.stopped + evidence.discarded).map(\.key))
     let diverged = diverged.filter(logged.contains) + diverged.filter { !logged.contains($0) }
@@ -194,30 +193,6 @@ struct SQLChecks {
       return evidence.anomaly(
         "lost-write", rows: entry.map { [$0.key] } ?? [], calls: [call, entry?.winner ?? 0],
         "\(evidence.describe(call: call)) was acknowledged, but \(cause)")
-    }
-  }
-
-  func verdict(on invariant: Invariant) -> Verdict {
-    var offending: [(regions: String, result: FinalTables.QueryResult)] = []
-    var unknown: String?
-    for (regions, tables) in databases {
-      do {
-        let result = try tables.query(invariant.sql, limit: 3, seed: seed)
-        if result.rows.isEmpty == (invariant.expect == .some) {
-          offending.append((regions, result))
-        }
-      } catch { unknown = error.message }
-    }
-    return verdict(
-      invariant.name, offending, judged: evidence.regions.count, unknown: unknown,
-      summary: "in \(evidence.regions.count) databases"
-    ) { regions, result in
-      // A result without a table's columns, such as a sum, points to no row. A discarded change in its tables is the likely cause.
-      let suspect = evidence.discarded.first { result.tables.contains($0.conflict.local.table) }
-      let keys = result.keys.isEmpty ? suspect.map { [$0.key] } ?? [] : result.keys
-      let found =
-        result.rows.isEmpty ? "no rows" : result.rows.map { "(\($0))" }.joined(separator: ", ")
-      return evidence.anomaly("invariant", rows: keys, "in \(regions), the query returns \(found)")
     }
   }
 }

@@ -269,12 +269,16 @@ struct SQLEvidence: Sendable {
   ///
   /// - Parameters:
   ///   - name: The anomaly's name.
-  ///   - keys: The rows that show it.
+  ///   - rows: The rows that show it.
   ///   - known: The calls that caused it. By default, those of the rows' last conflict, or else their last writers.
   ///   - conclusion: The last sentence.
-  func anomaly(_ name: String, rows keys: [Key], calls known: [Int64]? = nil, _ conclusion: String)
-    -> Anomaly
-  {
+  ///   - note: Returns the sentence before it, given the calls that are shown as T1, T2 and so on.
+  func anomaly(
+    _ name: String, rows: [Key], calls known: [Int64]? = nil, _ conclusion: String,
+    note: ([Int64]) -> String? = { _ in nil }
+  ) -> Anomaly {
+    // A final check also numbers the rows that no transaction has touched.
+    let keys = rows.filter { $0 < record.rows.count }
     let logged = stopped + discarded
     let last = logged.last {
       keys.contains($0.conflict.localKey) || keys.contains($0.conflict.remoteKey)
@@ -311,10 +315,11 @@ struct SQLEvidence: Sendable {
         + "\(reason(entry)). Result: \(describe(conflict.result))"
     }
     if conflicts.isEmpty, stopped.isEmpty, halted.isEmpty, calls.count > 1,
-      name != "lost-update"
+      name != "lost-update", !merged.contains(where: { calls.contains($0.conflict.remote.writer) })
     {
       lines.append("No conflict was detected between these transactions")
     }
+    if let note = note(calls) { lines.append(note) }
     var anomaly: Anomaly = Anomaly(
       name, calls.map { Int($0) - 1 }, of: history,
       stating: (lines + [conclusion]).map { Escape.terminal($0) })

@@ -15,10 +15,10 @@ extension Judge {
     return zip(scenario.invariants, verdicts).map { invariant, verdict in
       let name = Guarantee(rawValue: invariant.name)
       let wanted = scenario.guaranteesAskedFor.contains(name) ? scenario.wanted(name) : .holds
-      let rows = invariant.expect == .some ? "some rows" : "no rows"
       return Check(
         name: invariant.name, subject: .guarantee, basis: wanted == nil ? .observed : .expected,
-        expectation: wanted == .holds ? rows : wanted?.rawValue ?? "", verdict: verdict,
+        expectation: wanted == .holds ? invariant.expectation : wanted?.rawValue ?? "",
+        verdict: verdict,
         outcome: wanted.map { outcome(verdict.validity, $0) } ?? .holds)
     }
   }
@@ -35,15 +35,22 @@ extension Judge {
         try SQLiteStore(schema, tables: $0.tables, keys: history.keyNames)
       )
     }
-    return try scenario.invariants.map { invariant in
-      let anomalies = try databases.compactMap { region, database -> Anomaly? in
-        let rows = try database.query(invariant.sql, limit: 3, seed: recording.seed)
-        guard rows.isEmpty == (invariant.expect == .some) else { return nil }
-        let found = rows.map { $0.joined(separator: ", ") }.joined(separator: "; ")
-        return Anomaly("invariant", because: "\(region): \(rows.isEmpty ? "no rows" : found)")
+    return scenario.invariants.map { invariant in
+      var anomalies: [Anomaly] = []
+      var unknown: String?
+      for (region, database) in databases {
+        do {
+          let rows = try database.query(
+            invariant.sql, limit: Invariant.mostRows, seed: recording.seed)
+          let result = invariant.check(rows)
+          unknown = unknown ?? result.unknown
+          guard result.validity == .violated else { continue }
+          anomalies.append(
+            Anomaly("invariant", because: "in \(region), \(invariant.violation(rows))"))
+        } catch { unknown = (error as? SQLiteError)?.message ?? "\(error)" }
       }
       return Verdict(
-        checker: invariant.name, judged: databases.count, anomalies: anomalies,
+        checker: invariant.name, judged: databases.count, anomalies: anomalies, unknown: unknown,
         summary: "in \(databases.count) databases")
     }
   }

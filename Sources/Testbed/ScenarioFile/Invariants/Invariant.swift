@@ -1,0 +1,165 @@
+// The `invariants` of a scenario, and the verdict on the result of each one's query.
+
+import Checking
+import Foundation
+import Histories
+import Simulation
+
+/// A query that runs on each region's database at the end.
+package struct Invariant: Sendable, Hashable {
+  private enum Rule: Hashable {
+    case noRows, someRows
+    /// The result is one value. The limit is a number, `true` or `false`.
+    case value(Expectation.Comparison, limit: String)
+    /// The query always returns a row, and the scenario does not say which value is right.
+    case unclear
+  }
+
+  /// A query is stopped after this number of rows.
+  package static let mostRows: Int = 1_000
+  static let expectKind: String = "none, some, or a comparison"
+  private static let advice: String =
+    "the query always returns a row. State its one value, as in expect: 0, expect: \">= 300\" or expect: true"
+
+  package let name: String
+  package let sql: String
+  package let mark: Mark
+  /// False for a query that an audit has generated for two known transactions.
+  package private(set) var isStated: Bool = true
+  private var rule: Rule = .noRows
+
+  package init(name: String, sql: String, mark: Mark) {
+    self.name = name
+    self.sql = sql
+    self.mark = mark
+    isStated = false
+  }
+
+  /// Reads `invariants`. `schema` is the user's DDL, whose views the queries can read.
+  static func list(_ setting: Setting, schema: String, topology: Topology, _ problems: Problems)
+    -> [Invariant]
+  {
+    guard case .list(let entries) = setting.content else {
+      problems.report(setting.mark, "invariants: expected a list, found \(setting.kind)")
+      return []
+    }
+    return entries.enumerated().map { number, entry in
+      var options = Options(entry, topology: topology, problems: problems)
+      var invariant = Invariant(&options, number: number + 1)
+      invariant.interpret(QueryShape(invariant.sql, schema: schema))
+      return invariant
+    }
+  }
+
+  init(_ options: inout Options, number: Int) {
+    mark = options.mark
+    name =
+      options.text("name", default: nil, "the invariant's name in reports") ?? "invariant \(number)"
+    sql = options.text("sql", default: nil, "a SQL query, run on each region's database") ?? ""
+    let expect = options.setting(
+      "expect", Self.expectKind,
+      "none (default) or some for the query's rows, or a comparison of its one value, such as \"== 300\" or true"
+    )
+    options.finish()
+    if sql.isEmpty { options.reject("sql", "sql is missing; an invariant needs a SQL query") }
+    guard let text = expect.map({ $0.scalarText ?? $0.flow }), text != "none" else { return }
+    let comparison = Expectation.Comparison.allCases.first { text.hasPrefix($0.rawValue) }
+    let limit = text.dropFirst(comparison?.rawValue.count ?? 0).trimmingCharacters(in: .whitespaces)
+      .lowercased()
+    if text == "some" {
+      rule = .someRows
+    } else if Self.number(limit) != nil {
+      rule = .value(comparison ?? .equal, limit: limit)
+    } else {
+      options.reject(
+        "expect",
+        "expect: expected none, some, true, false or a comparison such as \"== 300\", found '\(text)'"
+      )
+    }
+  }
+
+  /// `none` and `some` say nothing about a query that always has a row, so they apply to its value where that is clear.
+  private mutating func interpret(_ shape: QueryShape) {
+    switch (rule, shape.column) {
+    case (.value, _): break
+    case (.someRows, .condition), (.someRows, .exists): rule = .value(.equal, limit: "true")
+    case _ where !shape.alwaysHasRow: break
+    case (.noRows, .exists): rule = .value(.equal, limit: "false")
+    case (_, .count): rule = .value(rule == .noRows ? .equal : .more, limit: "0")
+    default: rule = .unclear
+    }
+  }
+
+  /// Such as "no rows" or "== 300".
+  package var expectation: String {
+    switch rule {
+    case .noRows: "no rows"
+    case .someRows: "some rows"
+    case .value(let comparison, let limit): "\(comparison.rawValue) \(limit)"
+    case .unclear: "holds"
+    }
+  }
+
+  var warning: String? {
+    rule == .unclear ? Escape.terminal("'\(name)' cannot be checked, because \(Self.advice)") : nil
+  }
+
+  /// Returns the verdict on the rows of the query, and the reason if it is unknown.
+  package func check(_ rows: [[String]]) -> (validity: Validity, unknown: String?) {
+    switch rule {
+    case .someRows where !rows.isEmpty && rows.allSatisfy({ $0 == ["false"] }):
+      return (
+        .unknown,
+        "the query returns only false. Use expect: true or expect: false, or move the condition to WHERE"
+      )
+    case .noRows, .someRows: return (rows.isEmpty == (rule == .noRows) ? .holds : .violated, nil)
+    case .unclear: return (.unknown, "\(Self.advice). Here it returns \(Self.text(of: rows))")
+    case .value(let comparison, let limit):
+      guard let row = rows.first, row != ["NULL"] || rows.count > 1 || comparison != .equal else {
+        return (.violated, nil)
+      }
+      guard rows.count == 1, row.count == 1, let value = Self.number(row[0]),
+        let limit = Self.number(limit)
+      else {
+        let remedy =
+          rows.count > 1
+          ? "Use an aggregate, or select the wrong rows with expect: none"
+          : row == ["NULL"] ? "Use coalesce" : "Select one number or condition"
+        return (
+          .unknown,
+          "\(expectation) needs one number or truth value, but the query returns \(Self.text(of: rows)). \(remedy)"
+        )
+      }
+      return (
+        comparison.holds(value < limit ? -1 : value == limit ? 0 : 1, 0) ? .holds : .violated, nil
+      )
+    }
+  }
+
+  /// Such as "the query returns (sum=317), not 300".
+  package func violation(_ rows: [[String]], columns: [String] = []) -> String {
+    let found = "the query returns " + Self.text(of: rows, columns: columns)
+    guard case .value(let comparison, let limit) = rule else { return found }
+    return "\(found), not \(comparison == .equal ? limit : expectation)"
+      + (rows == [["NULL"]] ? "; an aggregate of no rows needs coalesce" : "")
+  }
+
+  /// The first rows of a result. A column without a plain name shows only its value.
+  package static func text(of rows: [[String]], columns: [String] = []) -> String {
+    let labels = columns.map { $0.contains(where: "?=<> \n".contains) ? "" : $0 + "=" }
+    let shown = rows.prefix(rows.count > 3 ? 1 : 3).map { row in
+      "("
+        + row.indices.map { ($0 < labels.count ? labels[$0] : "") + row[$0] }.joined(
+          separator: ", ") + ")"
+    }.joined(separator: ", ")
+    guard rows.count > 1 else { return rows.isEmpty ? "no rows" : shown }
+    return (rows.count >= mostRows ? "at least " : "")
+      + "\(grouped(rows.count)) rows\(rows.count > 3 ? ", such as" : ":") \(shown)"
+  }
+
+  private static func number(_ text: String) -> Decimal? {
+    if text == "true" || text == "false" { return text == "true" ? 1 : 0 }
+    return Double(text) != nil && text.allSatisfy("0123456789.eE+-".contains)
+      ? Decimal(string: text) : nil
+  }
+}
