@@ -246,7 +246,7 @@ class ActionTests(unittest.TestCase):
 
     def test_the_cache_key_follows_the_sources(self) -> None:
         job = Job(self.folder, script(self.tool, "#!/bin/sh\n"))
-        for file, builds in [("README.md", 1), ("LICENSE", 1), ("Sources/Checker/Support/New.swift", 2)]:
+        for file, builds in [("README.md", 1), ("LICENSE", 1), ("Sources/Live/New.swift", 2)]:
             (job.workspace / file).write_text("changed")
             job.use("")
             self.assertEqual(job.builds(), builds, file)
