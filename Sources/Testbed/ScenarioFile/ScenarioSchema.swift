@@ -359,7 +359,7 @@ package struct ScenarioSchema {
     case "strategy options": return .object([("type", .text("object"))])
     case Invariant.expectKind:
       let values = ["number", "boolean"].map { SchemaText.object([("type", .text($0))]) }
-      return SchemaText.any([.words(["none", "some"]), .string] + values).titled(kind)
+      return SchemaText.any([.words(["none", "some"]).orNull, .string] + values).titled(kind)
     case "list of words": return .list(of: .string)
     case "sql": return .any([.string, .properties([("file", .string), ("sql", .string)])])
     case "list of transactions":

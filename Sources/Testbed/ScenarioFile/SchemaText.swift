@@ -75,7 +75,7 @@ indirect enum SchemaText {
       })
   }
 
-  private var orNull: SchemaText {
+  var orNull: SchemaText {
     let null = SchemaText.object([("type", .text("null"))])
     return .object(
       members.map { name, value in

@@ -50,8 +50,8 @@ enum SectionExamples {
     """,
     "invariants": """
     invariants:
-      # Built-in workloads have the views items(key, value) and elements(key, element).
-      - {name: no debts, sql: "SELECT * FROM items WHERE value < 0", expect: none}
+      # Built-in workloads have items(key, value) and elements(key, element).
+      - {name: no debts, sql: "SELECT * FROM items WHERE value < 0"}
       - {name: few keys, sql: "SELECT count(*) FROM items", expect: "<= 100"}
     """,
     "expect": #"expect: {converged: holds, rto: "< 30s"}"#,

@@ -58,7 +58,7 @@ package struct Invariant: Sendable, Hashable {
     sql = options.text("sql", default: nil, "a SQL query, run on each region's database") ?? ""
     let expect = options.setting(
       "expect", Self.expectKind,
-      "none (default) or some for the query's rows, or a comparison of its one value, such as \"== 300\" or true"
+      "whether the query returns rows, or a comparison of its one value, such as \"== 300\" or true (default: none)"
     )
     options.finish()
     if sql.isEmpty { options.reject("sql", "sql is missing; an invariant needs a SQL query") }
