@@ -90,7 +90,8 @@ struct AuditCaseFile: Sendable, CustomTestStringConvertible {
 @Suite struct CaseFileTests {
   @Test(
     arguments: SampleSize.cases(
-      oneIn: 25, of: try AuditCaseFile.all().filter { $0.text("migration") != nil }))
+      oneIn: 25, optimizedOneIn: 2,
+      of: try AuditCaseFile.all().filter { $0.text("migration") != nil }))
   func migrations(_ file: AuditCaseFile) throws {
     var options = AuditOptions()
     options.presets = ["pglogical"]

@@ -315,7 +315,7 @@ extension Conformance: CustomTestStringConvertible {
     }
   }
 
-  @Test(arguments: SampleSize.cases(oneIn: 8, of: Conformance.sample))
+  @Test(arguments: SampleSize.cases(oneIn: 8, optimizedOneIn: 2, of: Conformance.sample))
   func servesAgainAfterFaults(_ configuration: Conformance) throws {
     for workload in configuration.workloads {
       try configuration.checkLiveness(workload, seeds: Self.seeds(of: configuration))

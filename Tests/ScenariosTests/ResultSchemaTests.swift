@@ -68,24 +68,26 @@ import Testing
 
   @Test(
     .slow,
-    arguments: [
-      "run scenarios/quickstart.yaml", "run scenarios/guides/failover-runbook.yaml",
-      "run scenarios/guides/capacity.yaml", "run scenarios/architectures/gcp.yaml",
-      "run scenarios/catalogue/b45-retry-storm-outlives-its-cause.yaml",
-      "run scenarios/guides/isolation.yaml --seed 18446744073709551615",
-      "compare scenarios/guides/ack-modes.yaml --seeds 6",
-      "compare scenarios/architectures/aws.yaml --seeds 1 --set workload.rate=20/s",
-      "decide scenarios/architectures/azure.yaml --seeds 1 --flip-seeds 0 --set workload.rate=10/s",
-      // At a higher latency, no design is left.
-      "decide scenarios/quickstart.yaml --seeds 1 --flip-seeds 1 --set requirements.rpo=0s --set requirements.steady-write-p99=900ms --set requirements.discarded-writes=0",
-      "curve scenarios/quickstart.yaml --vary workload.keys=1,2 --seeds 1",
-      "presets mongodb-w1 --seeds 1", "catalogue B17 --seeds 1",
-      "run scenarios/sql/directory.yaml", "audit scenarios/sql/shop.sql",
-      "why stale-reads --set duration=2s --seeds 2 --futures 2",
-      "shrink stale-reads --set duration=2s --runs 5", "validate quickstart",
-      "explore b28-reads-do-not-write-back --variant unsafe",
-      "runbook failover-runbook --seeds 1 --store memory",
-    ])
+    arguments: SampleSize.cases(
+      optimizedOneIn: 3,
+      of: [
+        "run scenarios/quickstart.yaml", "run scenarios/guides/failover-runbook.yaml",
+        "run scenarios/guides/capacity.yaml", "run scenarios/architectures/gcp.yaml",
+        "run scenarios/catalogue/b45-retry-storm-outlives-its-cause.yaml",
+        "run scenarios/guides/isolation.yaml --seed 18446744073709551615",
+        "compare scenarios/guides/ack-modes.yaml --seeds 6",
+        "compare scenarios/architectures/aws.yaml --seeds 1 --set workload.rate=20/s",
+        "decide scenarios/architectures/azure.yaml --seeds 1 --flip-seeds 0 --set workload.rate=10/s",
+        // At a higher latency, no design is left.
+        "decide scenarios/quickstart.yaml --seeds 1 --flip-seeds 1 --set requirements.rpo=0s --set requirements.steady-write-p99=900ms --set requirements.discarded-writes=0",
+        "curve scenarios/quickstart.yaml --vary workload.keys=1,2 --seeds 1",
+        "presets mongodb-w1 --seeds 1", "catalogue B17 --seeds 1",
+        "run scenarios/sql/directory.yaml", "audit scenarios/sql/shop.sql",
+        "why stale-reads --set duration=2s --seeds 2 --futures 2",
+        "shrink stale-reads --set duration=2s --runs 5", "validate quickstart",
+        "explore b28-reads-do-not-write-back --variant unsafe",
+        "runbook failover-runbook --seeds 1 --store memory",
+      ]))
   func everyReportIsAsTheSchemaSays(_ command: String) throws {
     let words = command.split(separator: " ").map(String.init) + ["--format", "json"]
     let output = try CommandLineTests.run(words).output

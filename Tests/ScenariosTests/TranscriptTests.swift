@@ -5,6 +5,7 @@
 // - In any other block, each `splitbrain` command must run and exit with a status below 64.
 //
 // `make test` omits the transcripts whose fence says `text slow`, and the other commands unless a transcript needs their files.
+// Only `make test-all` and `make docs` run a transcript whose fence says `text full`.
 // `make docs` replaces the transcripts and pictures with the current output.
 
 import Foundation
@@ -34,7 +35,9 @@ struct TranscriptTests {
     var rewritten: [String] = []
     var copied = 0
     let blocks = Self.fencedBlocks(in: lines).filter {
-      SampleSize.includesSlowTests || !lines[$0.lowerBound - 1].hasSuffix("text slow")
+      let fence = lines[$0.lowerBound - 1]
+      if fence.hasSuffix("text full") { return SampleSize.isFull || Self.isRewriting }
+      return SampleSize.includesSlowTests || !fence.hasSuffix("text slow")
     }
     for range in blocks {
       let block = Array(lines[range])
