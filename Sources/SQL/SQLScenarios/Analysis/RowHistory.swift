@@ -31,7 +31,7 @@ struct RowHistory {
   }
 
   /// Bounds the number of checked states times the number of rows. A longer history is sampled, and then bisected.
-  private static let mostWork: Int = 20_000
+  private static let mostWork: Int = 4_000
 
   private let rows: RowDirectory
   private var changes: [Change] = []
