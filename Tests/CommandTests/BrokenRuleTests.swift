@@ -22,6 +22,7 @@ import Testing
     for command in ["sweep s.yaml --out r.db", "run s.yaml"] {
       let output = try workspace.run("splitbrain \(command) --seeds 2 --html grid.html").output
       #expect(output.contains("bank, which 2 runs broke: the accounts hold"))
+      #expect(output.contains("merging broke an invariant.\n"))
       let rows = try workspace.run(#"grep '<div class="seeds">' grid.html"#).output
       #expect(
         rows.matches(of: /<([ia]) class="(\w+)"/).map { "\($0.1) \($0.2)" } == [

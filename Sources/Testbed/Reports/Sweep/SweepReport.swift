@@ -114,7 +114,7 @@ package struct SweepReport {
       .compactMap { $0 }.joined(separator: " ")
     }
 
-    private var brokenRule: BrokenRule? {
+    var brokenRule: BrokenRule? {
       BrokenRule(
         among: rows.filter { $0.subject == .guarantee && $0.violated > 0 }.map {
           ($0.name, $0.violation)
@@ -338,6 +338,8 @@ package struct SweepReport {
       requirementOutcomes[verdict].map { "\(grouped($0)) of \(Phrase.count(runs, "run")) \(text)." }
     }
     guard wrong.isEmpty, unmet.isEmpty else { return (wrong + unmet).joined(separator: " ") }
+    let broken = groups.filter { $0.brokenRule != nil }.map(\.title)
+    if verdict == .holds, !broken.isEmpty { return "\(Phrase.list(broken)) broke an invariant." }
     return verdict == .holds
       ? "As expected in \(everyRun)."
       : "Inconclusive: some guarantees were not checked in any run."
