@@ -2,6 +2,7 @@
 
 import CSQLite
 import Foundation
+import SQLScenarios
 import Splitbrain
 
 enum SQLCost {
