@@ -73,7 +73,7 @@ import Testing
   @Test func everyOptionOfAStrategyHasARole() throws {
     let topology = try Scenario.load(
       "{regions: [a, b, c], strategy: {kind: raft}}".utf8, file: "s.yaml")[0].topology
-    let types = Catalog.standard.strategies.compactMap { $0 as? any SQLStrategy.Type }
+    let types = Catalog.standard.strategies.compactMap { $0 as? any AuditableStrategy.Type }
     #expect(types.count >= 5)
     for type in types {
       var options = Options.defaults(in: topology)

@@ -232,7 +232,10 @@ import Testing
     }
   }
 
-  @Test(arguments: ["crdt", "quorum", "chain", "async-primary, home: per-key"])
+  @Test(arguments: [
+    "crdt, register: multi-value", "crdt, counter: bounded", "quorum, conflicts: siblings", "chain",
+    "async-primary, home: per-key",
+  ])
   func otherStrategiesRefuseSQL(kind: String) {
     let test = SQLCase(
       schema: "CREATE TABLE t (id)", strategy: "{kind: \(kind)}", script: [("a", "SELECT 1")])

@@ -37,6 +37,9 @@ package struct Call: Sendable, Hashable {
     }
   }
 
+  /// A register that no row has. The final read of a SQL workload asks for it, and stands for a read of all rows.
+  package static let finalKey: Key = 999_999_999
+
   /// Unique in its run, from 1. Rows record the number of the call that wrote them.
   package let number: Int64
   /// The transaction's position in its workload.
@@ -105,6 +108,10 @@ extension Operation {
 
   /// Whether it carries a `Call`.
   package var isCall: Bool { callTraits != nil }
+
+  package var isFinalSQLRead: Bool {
+    if case .read(Call.finalKey, _) = self { true } else { false }
+  }
 
   /// Whether it is a call with a trait.
   package func has(_ trait: Call.Traits) -> Bool { callTraits?.contains(trait) == true }

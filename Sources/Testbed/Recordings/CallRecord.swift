@@ -23,5 +23,6 @@ package protocol CallRecord: Sendable {
   /// The reads and writes of a history row's call.
   func steps(of row: Int, isAcknowledged: Bool) -> [Step]
   /// Writes a region's tables to a SQLite file.
-  func export(_ database: DatabaseContents, to path: String) throws
+  func export(
+    _ region: Region.ID, of recording: Recording, _ strategy: any Strategy, to path: String) throws
 }

@@ -90,7 +90,7 @@ package struct SimulatedRun: Sendable {
     for contents in recording.simulation?.databases ?? [] {
       let path = "\(folder)/\(scenario.topology.name(of: contents.region)).sqlite"
       if let record = recording.callRecord {
-        try record.export(contents, to: path)
+        try record.export(contents.region, of: recording, scenario.strategy.strategy, to: path)
       } else {
         try SQLiteStore(schema, tables: contents.tables, keys: keys).export(to: path)
       }

@@ -34,24 +34,26 @@ package struct AuditDesign: Sendable {
   package let preset: Preset
   /// A scenario whose workload and script each experiment replaces.
   package private(set) var template: Scenario
-  private let strategy: any SQLStrategy
+  private let strategy: any AuditableStrategy
 
   var options: SQLOptions { strategy.sqlOptions }
   var numbering: KeyNumbering {
     options.sequences == .local ? .shared : .interleaved(regions: template.topology.count)
   }
 
-  /// The presets whose strategy runs SQL.
+  /// The presets whose strategy can be audited.
   package static func names(in catalog: Catalog) -> [String] {
-    EmbeddedPreset.all.filter { $0.scenario(in: catalog)?.strategy.strategy is any SQLStrategy }
-      .map(\.name)
+    EmbeddedPreset.all.filter {
+      $0.scenario(in: catalog)?.strategy.strategy is any AuditableStrategy
+    }
+    .map(\.name)
   }
 
   init(_ name: String, settings: [String], _ schema: AuditSchema, catalog: Catalog)
     throws(AuditError)
   {
     guard let scenario = EmbeddedPreset.named(name)?.scenario(in: catalog),
-      scenario.strategy.strategy is any SQLStrategy,
+      scenario.strategy.strategy is any AuditableStrategy,
       let preset = scenario.preset
     else {
       throw AuditError(unknownName(name, "preset that runs SQL", among: Self.names(in: catalog)))
@@ -76,8 +78,8 @@ package struct AuditDesign: Sendable {
     do { template = try scenario.changed(to: tree, by: settings, on: database) } catch {
       throw AuditError(error.lines.map { "\(name): \($0)" }.joined(separator: "\n"))
     }
-    guard let strategy = template.strategy.strategy as? any SQLStrategy else {
-      throw AuditError("\(name) cannot run SQL")
+    guard let strategy = template.strategy.strategy as? any AuditableStrategy else {
+      throw AuditError("\(name) cannot be audited")
     }
     (self.name, self.preset, self.strategy) = (name, preset, strategy)
   }

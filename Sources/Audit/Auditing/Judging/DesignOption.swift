@@ -21,7 +21,7 @@ package struct DesignOption: Sendable {
     (.transactions, ["kind"]), (.failures, ["durability", "promises"]),
   ]
 
-  package init(_ name: String, of strategy: any SQLStrategy) {
+  package init(_ name: String, of strategy: any AuditableStrategy) {
     self.name = name
     // A client that writes in its own region finds its writes there.
     let isStale = name == strategy.staleReadOption && strategy.sqlOptions.sequences == .replicated
@@ -41,7 +41,7 @@ package struct DesignOption: Sendable {
 extension AuditDesign {
   /// The preset's options, with the user's changes.
   var statedOptions: [DesignOption] {
-    guard let strategy = template.strategy.strategy as? any SQLStrategy else { return [] }
+    guard let strategy = template.strategy.strategy as? any AuditableStrategy else { return [] }
     let sections = [EmbeddedPreset.named(name)?.strategy, template.source["strategy"]]
     return sections.flatMap { $0?.entries.map(\.name) ?? [] }.distinct.filter { $0 != "preset" }.map
     { DesignOption($0, of: strategy) }

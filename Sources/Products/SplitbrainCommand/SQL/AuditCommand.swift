@@ -174,7 +174,7 @@
       }
       for name in preset
       where EmbeddedPreset.named(name)?.scenario(in: ScenarioInput.catalog)?.strategy.strategy
-        is any SQLStrategy == false
+        is any AuditableStrategy == false
       {
         throw ValidationError(
           unknownName(

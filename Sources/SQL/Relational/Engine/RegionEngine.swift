@@ -56,6 +56,10 @@ class RegionEngine {
     sequences.register = { [unowned self] in register($0)?.integer }
   }
 
+  final var options: SQLOptions { run.options }
+  final func initialRow(_ key: Key) -> RowImage { run.rows.initial[Int(key)] }
+  final func record(_ write: MergedWrite) { run.mergedWrites.append(write) }
+
   final func noteRegister(_ key: Int64, _ value: Datum?) {
     cache.note(key, value)
     sequences.note(key, value)

@@ -14,7 +14,9 @@ package final class FinalTables {
     package let keys: [Key]
   }
 
-  private let cache: RowCache
+  private var cache: RowCache
+  /// The rows that had the unique values of another row when the tables were loaded.
+  private var duplicates: [Violation] = []
   private let run: SQLRun
   private let database: UserDatabase
   package var tables: [SQLTable] { cache.tables }
@@ -24,15 +26,32 @@ package final class FinalTables {
   ///   - registers: The values of the region's registers.
   ///   - now: The time that queries see, in simulated nanoseconds.
   package init(_ rows: RowDirectory, registers: [Key: Datum], now: Int64 = 0) throws {
-    run = SQLRun(rows.database, [], SQLOptions(), seed: 0)
+    var options = SQLOptions()
+    options.mergesRows = true
+    run = SQLRun(rows.database, [], options, seed: 0)
     run.rows = rows
     database = rows.schema(in: registers)
-    cache = try RowCache(
+    cache = try Self.load(registers, run, now: now)
+    duplicates = try rejectedRows()
+    try acceptDuplicates(registers)
+  }
+
+  private static func load(_ registers: [Key: Datum], _ run: SQLRun, now: Int64) throws -> RowCache
+  {
+    let cache = try RowCache(
       run, registers: Table(0, "", key: [], columns: []),
-      version: Int(rows.schemaKey.flatMap { registers[$0]?.integer } ?? 0))
+      version: Int(run.rows.schemaKey.flatMap { registers[$0]?.integer } ?? 0))
     cache.sandbox.vfs.now = now
     cache.invalidateAll()
     cache.refresh { registers[$0] }
+    return cache
+  }
+
+  /// Loads the tables again without their UNIQUE constraints, if those have kept a row out.
+  private func acceptDuplicates(_ registers: [Key: Datum]) throws {
+    guard !cache.rejected.isEmpty, !run.acceptsDuplicates else { return }
+    run.acceptsDuplicates = true
+    cache = try Self.load(registers, run, now: cache.sandbox.vfs.now)
   }
 
   /// A database with the initial rows.
@@ -41,9 +60,10 @@ package final class FinalTables {
   }
 
   /// Loads other versions of some rows. A row without a register has its initial value.
-  package func update(_ keys: some Sequence<Key>, from registers: [Key: Datum]) {
+  package func update(_ keys: some Sequence<Key>, from registers: [Key: Datum]) throws {
     for key in keys { cache.invalidate(key) }
     cache.refresh { registers[$0] }
+    try acceptDuplicates(registers)
   }
 
   private func values(_ sql: String, _ bindings: [Datum] = []) throws -> [[Datum]] {
@@ -59,19 +79,22 @@ package final class FinalTables {
   // MARK: Constraints
 
   package func uniqueViolations() throws -> [Violation] {
-    try duplicatesInDeferrableKeys() + exclusionViolations()
-      + cache.rejected.map { key, row in
-        let table = tables[row.table]
-        let rivals = try table.uniques.filter { !$0.hasExpression }.flatMap { unique in
-          try values(
-            "\(table.select) WHERE \(table.matching(unique.columns))",
-            unique.columns.map { row.values[$0] })
-        }.map { name($0, in: row.table) }
-        let other = rivals.first?.name ?? "another row"
-        return Violation(
-          description: "\(run.rows.name(of: key)) has the same unique values as \(other)",
-          keys: [key] + rivals.map(\.key))
-      }
+    try duplicatesInDeferrableKeys() + exclusionViolations() + duplicates
+  }
+
+  private func rejectedRows() throws -> [Violation] {
+    try cache.rejected.map { key, row in
+      let table = tables[row.table]
+      let rivals = try table.uniques.filter { !$0.hasExpression }.flatMap { unique in
+        try values(
+          "\(table.select) WHERE \(table.matching(unique.columns))",
+          unique.columns.map { row.values[$0] })
+      }.map { name($0, in: row.table) }
+      let other = rivals.first?.name ?? "another row"
+      return Violation(
+        description: "\(run.rows.name(of: key)) has the same unique values as \(other)",
+        keys: [key] + rivals.map(\.key))
+    }
   }
 
   private func duplicatesInDeferrableKeys() throws -> [Violation] {
@@ -221,6 +244,7 @@ package final class FinalTables {
         }
       }
     }
+    if run.acceptsDuplicates { objects = DuplicateRows.accepted(by: objects, tables) }
     try UserDatabase.copy(objects, tables, rows, isForRegions: false) {
       try $0.export(to: path)
     }

@@ -58,7 +58,7 @@ final class RowCache {
     storedColumns = tables.map(\.storedColumns)
     loads = tables.map { _ in nil }
     loader = try sandbox.open(triggers: false, foreignKeys: false, checks: false)
-    try loader.restore(run.interleavesKeys ? database.interleavedTemplate() : database.template)
+    try loader.restore(database.template(for: run))
     guard version > 0 else { return }
     run.rows.numberInitialRows()
     entries = run.rows.initial.map {
@@ -126,9 +126,19 @@ final class RowCache {
         rejected.append((key, image))
         (image.values, value) = ([], .integer(0))
       }
+      if run.options.mergesRows { regenerate(&image) }
       (entries[Int(key)].row, entries[Int(key)].value) = (image, value)
     }
     _ = try? loader.cached("COMMIT").run()
+  }
+
+  /// A merge does not compute generated columns, so a loaded row takes them from SQLite.
+  private func regenerate(_ row: inout RowImage) {
+    guard row.exists, storedColumns[row.table].count < row.values.count else { return }
+    let table = tables[row.table]
+    let loaded = try? loader.values(
+      "\(table.select) WHERE \(table.matching(table.key))", table.key.map { row.values[$0] })
+    row.values = loaded?.first ?? row.values
   }
 
   private func statements(of table: Int) -> (insert: Statement, delete: Statement)? {

@@ -114,6 +114,9 @@ final class SQLiteEngine: RegionEngine {
           reads[earlierReads...].map(\.key) + cache.edits[earlierEdits...].map(\.oldKey)
         lastUses += keys.map { RowUse(statement: index, key: $0, row: cache.row($0)) }
       }
+      for edit in run.acceptsDuplicates ? cache.edits[earlierEdits...] : [] {
+        try DuplicateRows.check(edit, in: tables[edit.after.table], on: connection)
+      }
       try checkDeferrableKeys(includesDeferred: false, on: connection)
     }
   }

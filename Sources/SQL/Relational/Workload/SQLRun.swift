@@ -21,7 +21,10 @@ package final class SQLRun {
   let seed: UInt64
   /// Whether the regions store their tables as `InterleavedKeys` describes.
   let interleavesKeys: Bool
+  /// Whether the regions store their tables as `DuplicateRows` describes.
+  var acceptsDuplicates: Bool
   let hasDeferrableKeys: Bool
+  package internal(set) var mergedWrites: [MergedWrite] = []
   /// The first columns that any region stored for each register and writer. Nil unless regions convert or copy rows.
   var originals: [SIMD2<Int64>: Row]?
   /// The transactions as they resolve against later versions of the schema, by position and version.
@@ -59,6 +62,9 @@ package final class SQLRun {
     if changesSchema { rows.allowSchemaChanges(knowing: schemas) }
     originals = copiesRows || changesSchema && options.ddl == .local ? [:] : nil
     hasDeferrableKeys = changesSchema || database.tables.contains(where: \.hasDeferrableKey)
+    acceptsDuplicates =
+      DuplicateRows.arePossible(in: database, options)
+      && DuplicateRows.obstacle(in: database, transactions) == nil
     interleavesKeys =
       InterleavedKeys.areNeeded(in: database, options)
       && InterleavedKeys.obstacle(in: database, transactions) == nil

@@ -18,8 +18,6 @@ package struct SQLWorkload: Workload {
     Guarantee.ofSchema + [.noLostUpdates, .noLostWrites] + Guarantee.isolation
   /// The name of the transactions of a script.
   package static let scriptName = "script"
-  /// A register that no row has. Reading it at the end shows whether a region still serves.
-  private static let finalKey: Key = 999_999_999
 
   /// Nil only if the scenario has an error.
   package var database: UserDatabase?
@@ -176,6 +174,13 @@ package struct SQLWorkload: Workload {
       let obstacle = InterleavedKeys.obstacle(in: database, transactions)
     {
       warnings.append("INTEGER PRIMARY KEY is not interleaved, because the SQL uses \(obstacle)")
+    }
+    if let database, DuplicateRows.arePossible(in: database, options),
+      let obstacle = DuplicateRows.obstacle(in: database, transactions)
+    {
+      warnings.append(
+        "transactions see only one of two rows that break a UNIQUE constraint, because the SQL uses \(obstacle). The checks see both. Use dialect: postgresql to avoid this"
+      )
     }
     return warnings
   }
@@ -429,8 +434,8 @@ package struct SQLWorkload: Workload {
   package func finalReads(_ supports: (Operation) -> Bool) -> [Intent] {
     [
       Intent(
-        function: .read, key: Self.finalKey,
-        procedure: Procedure(.single(.read(Self.finalKey, .register))))
+        function: .read, key: Call.finalKey,
+        procedure: Procedure(.single(.read(Call.finalKey, .register))))
     ]
   }
 }

@@ -54,8 +54,8 @@ package final class UserDatabase: Sendable {
   let sequences: [String: Int64]
   /// The database file from which each region starts.
   let template: [UInt8]
-  /// The same with `InterleavedKeys`, once a run has needed it.
-  private let interleaved = Mutex<[UInt8]?>(nil)
+  /// The same with `InterleavedKeys` or `DuplicateRows`, once a run has needed it.
+  private let variants: Mutex<[[Bool]: [UInt8]]> = Mutex([:])
   /// The sequences that continue above the largest value of a column, as AUTO_INCREMENT does. Each has the query for that value.
   let largestKeys: [String: String]
 
@@ -182,13 +182,16 @@ package final class UserDatabase: Sendable {
 
   package var hasFunctions: Bool { model?.declared.functions.isEmpty == false }
 
-  /// The database file from which regions start if each generates its own keys.
-  func interleavedTemplate() throws -> [UInt8] {
-    if let file = interleaved.withLock({ $0 }) { return file }
-    let file = try Self.copy(objects, tables, rows, isForRegions: true, interleavesKeys: true) {
-      try $0.serialized()
-    }
-    interleaved.withLock { $0 = file }
+  /// The database file from which the regions of a run start.
+  func template(for run: SQLRun) throws -> [UInt8] {
+    let variant = [run.interleavesKeys, run.acceptsDuplicates]
+    guard variant.contains(true) else { return template }
+    if let file = variants.withLock({ $0[variant] }) { return file }
+    let file = try Self.copy(
+      run.acceptsDuplicates ? DuplicateRows.accepted(by: objects, tables) : objects, tables, rows,
+      isForRegions: !runsPostgreSQL, interleavesKeys: run.interleavesKeys, model
+    ) { try $0.serialized() }
+    variants.withLock { $0[variant] = file }
     return file
   }
 

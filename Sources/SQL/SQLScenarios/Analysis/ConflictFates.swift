@@ -7,6 +7,7 @@ import Simulation
 
 extension SQLEvidence {
   func correct(_ writes: inout [KeyWrite], of requests: WriteRequests) {
+    if let columnFates { return correct(&writes, of: requests, by: columnFates) }
     guard !discarded.isEmpty || !merged.isEmpty else { return }
     let fates = Dictionary(
       dropped.map { entry -> (KeyAndValue, WriteFate) in

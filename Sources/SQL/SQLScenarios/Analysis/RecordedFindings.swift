@@ -14,7 +14,8 @@ struct RecordedFindings: SQLFindings {
   var levels: [IsolationChoice] { evidence.record.levels }
 
   var discarded: [DiscardedChange] {
-    evidence.discarded.map { entry in
+    if let fates = evidence.columnFates { return fates.losses.map(evidence.discardedChange) }
+    return evidence.discarded.map { entry in
       let (conflict, rows) = (entry.conflict, evidence.record.rows)
       let operation = Int(entry.loser) - 1
       return DiscardedChange(

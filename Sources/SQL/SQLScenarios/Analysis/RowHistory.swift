@@ -2,6 +2,7 @@
 
 import Checking
 import Histories
+import Recordings
 import Relational
 import ScenarioFile
 import Simulation
@@ -38,14 +39,18 @@ struct RowHistory {
 
   /// Nil if the journal does not lead to the region's final rows, as after a change of the schema or the loss of a disk.
   init?(
-    of region: (id: Region.ID, registers: [Key: Datum]), _ journal: RowChanges, _ rows: RowDirectory
+    of region: (id: Region.ID, registers: [Key: Datum]), _ journal: RowChanges,
+    _ rows: RowDirectory, _ holders: RowHolders
   ) {
     guard rows.schemaKey == nil else { return nil }
     self.rows = rows
-    let own = journal.enumerated().filter { $1.region == region.id }
+    let own = journal.enumerated().filter {
+      $1.kind != .put && $1.kind != .delete
+        || $1.region == holders.holder(of: $1.key, for: region.id)
+    }
     var undone: Set<Int> = []
     for (_, change) in own {
-      if change.kind == .wipe { return nil }
+      if change.kind == .wipe, change.region == region.id { return nil }
       if case .undo(let position) = change.kind { undone.insert(Int(position)) }
     }
     var registers: [Key: Datum] = [:]
@@ -100,7 +105,7 @@ struct RowHistory {
         for change in passed.reversed() { registers[change.key] = change.before }
       }
       position = target
-      tables.update(passed.map(\.key), from: registers)
+      try tables.update(passed.map(\.key), from: registers)
       return try tables.query(invariant.sql, limit: limit, seed: seed)
     }
     func fails(at state: Int) throws -> Bool {

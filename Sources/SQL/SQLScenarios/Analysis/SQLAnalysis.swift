@@ -68,7 +68,10 @@ private final class SQLAnalysis: WorkloadAnalysis {
     _ writes: inout [KeyWrite], _ regions: RegionStates, byJournal: (inout [KeyWrite]) -> String?
   ) -> String? {
     if evidence.record.operations != nil { return ObservedOperations.limit }
-    guard evidence.record.observed != nil else { return byJournal(&writes) }
+    guard evidence.record.observed != nil else {
+      let unknown = byJournal(&writes)
+      return evidence.columnFates == nil ? unknown : nil
+    }
     evidence.traceObserved(&writes, of: recording.clients.writes, regions)
     return nil
   }

@@ -29,8 +29,9 @@ extension SQLChecks {
         + invariant.violation(result.rows, columns: result.columns)
       let region = evidence.regions[index]
       if invariant.isStated, let journal = recording.simulation?.rowChanges,
-        let failure = try? RowHistory(of: region, journal, evidence.record.rows)?.failure(
-          of: invariant, now: recording.load.upperBound.nanoseconds, seed: recording.seed)
+        let failure = try? RowHistory(of: region, journal, evidence.record.rows, evidence.holders)?
+          .failure(
+            of: invariant, now: recording.load.upperBound.nanoseconds, seed: recording.seed)
       {
         return anomaly(of: failure, invariant, in: region.id, conclusion)
       }

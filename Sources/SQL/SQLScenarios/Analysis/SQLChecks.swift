@@ -183,15 +183,19 @@ struct SQLChecks {
       let call = Int64(loss.row + 1)
       let entries = evidence.dropped.filter { $0.loser == call }
       let entry = entries.first(where: evidence.isLostToEarlierWrite) ?? entries.first
+      let merge = evidence.columnFates?.losses.first {
+        $0.loser.after.writer == call && evidence.isLostToEarlierWrite($0)
+      }
       let cause =
         evidence.destroyed.contains { $0.value == .integer(call) }
         ? "an operator's repair removed it from every region"
-        : entry != nil
+        : entry != nil || merge != nil
           ? "lost to a transaction that had committed before it began"
           : loss.takeover.map { "\(evidence.topology.name(of: $0.region)) was promoted without it" }
             ?? "no surviving region has its changes"
       return evidence.anomaly(
-        "lost-write", rows: entry.map { [$0.key] } ?? [], calls: [call, entry?.winner ?? 0],
+        "lost-write", rows: (entry?.key ?? merge?.loser.key).map { [$0] } ?? [],
+        calls: [call, entry?.winner ?? merge?.winner.after.writer ?? 0],
         "\(evidence.describe(call: call)) was acknowledged, but \(cause)")
     }
   }

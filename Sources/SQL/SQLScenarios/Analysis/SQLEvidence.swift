@@ -28,6 +28,9 @@ struct SQLEvidence: Sendable {
   let history: History
   let topology: Topology
   let options: SQLOptions
+  let holders: RowHolders
+  /// Nil unless the strategy records the authors of columns.
+  let columnFates: ColumnFates?
   /// The registers of each surviving region that has data.
   let regions: [(id: Region.ID, registers: [Key: Datum])]
   /// All in the order of time.
@@ -53,13 +56,22 @@ struct SQLEvidence: Sendable {
     let strategy = scenario.strategy.strategy
     (self.record, history, topology) = (record, recording.clients.history, scenario.topology)
     options = (strategy as? any SQLStrategy)?.sqlOptions ?? SQLOptions()
+    let holders = RowHolders(recording, strategy)
+    self.holders = holders
+    columnFates = (strategy as? any MergingStrategy).map { strategy in
+      ColumnFates(
+        record.mergedWrites,
+        finals: databases.flatMap { database in
+          strategy.authorship(in: scenario.topology) { Array(database.tables[$0.ordinal]) }
+        })
+    }
     regions =
       record.observed?.map { ($0.region, $0.registers) }
       ?? databases.filter {
         $0.region != strategy.witness && !$0.hasFailed
           && !recording.departedRegions.contains($0.region)
       }.map {
-        ($0.region, record.registers(of: $0))
+        ($0.region, holders.registers(of: $0.region, record))
       }
     regionsWithoutData = recording.regionsWithoutData
     halted =
@@ -85,6 +97,11 @@ struct SQLEvidence: Sendable {
   }
 
   private func findLostUpdates(_ versions: VersionTree) -> [(key: Key, calls: [Int64])] {
+    if let columnFates {
+      return columnFates.losses.filter {
+        $0.loser.before.exists && isAcknowledged($0.loser.after.writer)
+      }.map { ($0.loser.key, [$0.loser.after.writer, $0.winner.after.writer]) }
+    }
     // A write that rests on an older version than it replaces loses an update inside one region.
     let stale: [(key: Key, calls: [Int64])] = record.calls.indices.flatMap {
       row -> [(key: Key, calls: [Int64])] in
@@ -314,7 +331,14 @@ struct SQLEvidence: Sendable {
         + "\(describe(conflict.local)) and received \(other)\(describe(conflict.remote)) from \(label(conflict.remote.writer)). "
         + "\(reason(entry)). Result: \(describe(conflict.result))"
     }
-    if conflicts.isEmpty, stopped.isEmpty, halted.isEmpty, calls.count > 1,
+    let merges = (columnFates?.losses ?? []).filter {
+      keys.contains($0.loser.key) && calls.contains($0.loser.after.writer)
+    }
+    lines += merges.prefix(2).map {
+      "The merge dropped the change of \(record.rows.name(of: $0.loser.key)) by \(label($0.loser.after.writer)): \(reason($0, winner: label($0.winner.after.writer)))"
+    }
+    if !options.storesDuplicates, conflicts.isEmpty, stopped.isEmpty, halted.isEmpty,
+      calls.count > 1,
       name != "lost-update", !merged.contains(where: { calls.contains($0.conflict.remote.writer) })
     {
       lines.append("No conflict was detected between these transactions")

@@ -23,7 +23,8 @@ package struct SQLRecord: CallRecord {
   package let levels: [IsolationChoice]
   package let contention: Contention?
   private let traces: [TransactionTrace?]
-  private let registerTables: [Int]
+  let mergedWrites: [MergedWrite]
+  private let options: SQLOptions
 
   package var keyNames: [String] { (0..<Key(rows.count)).map(rows.name) + transactions.map(\.name) }
 
@@ -33,7 +34,8 @@ package struct SQLRecord: CallRecord {
     (levels, contention, traces) = (
       workload.isolationLevels, run.isolation == nil ? nil : run.contention, run.traces
     )
-    registerTables = run.options.registerTables
+    options = run.options
+    mergedWrites = run.mergedWrites
     chosen = zip(calls, workload.answers).map { call, answer in
       answer ?? (call.number < run.lastExecutions.count ? run.lastExecutions[Int(call.number)] : -1)
     }
@@ -84,26 +86,45 @@ extension Recording {
 }
 
 extension SQLRecord {
-  package func export(_ database: DatabaseContents, to path: String) throws {
-    try FinalTables(rows, registers: registers(of: database)).export(to: path)
+  package func export(
+    _ region: Region.ID, of recording: Recording, _ strategy: any Strategy, to path: String
+  ) throws {
+    try FinalTables(rows, registers: RowHolders(recording, strategy).registers(of: region, self))
+      .export(to: path)
   }
 
   /// The registers of a region that hold rows, and the version of its schema.
   package func registers(of database: DatabaseContents) -> [Key: Datum] {
     var registers = [Key: Datum](minimumCapacity: database.tables[0].count)
     var versions: [Key: Int64] = [:]
-    for table in registerTables {
+    let columns = options.registerColumns
+    for table in options.registerTables {
       for row in database.tables[table]
-      where rows.isRow(row[0]) || row[0] == rows.schemaKey.map(Int64.init) {
-        let key = Key(row[0])
+      where rows.isRow(row[columns.key]) || row[columns.key] == rows.schemaKey.map(Int64.init) {
+        let key = Key(row[columns.key])
         // Two shards have a row while its tablet moves.
-        if registerTables.count > 1 {
+        if options.registerTables.count > 1 {
           guard row[2] > versions[key] ?? .min else { continue }
           versions[key] = row[2]
         }
-        registers[key] = row[datum: 1]
+        registers[key] = row[datum: columns.value]
       }
     }
     return registers
+  }
+}
+
+extension RowHolders {
+  /// The final rows that a region stands for.
+  func registers(of region: Region.ID, _ record: SQLRecord) -> [Key: Datum] {
+    guard isPartitioned else {
+      return databases.first { $0.region == region }.map(record.registers) ?? [:]
+    }
+    return Dictionary(
+      uniqueKeysWithValues: databases.flatMap { database in
+        record.registers(of: database).lazy.filter {
+          holder(of: $0.key, for: region) == database.region
+        }.map { ($0, $1) }
+      })
   }
 }

@@ -394,7 +394,7 @@ package struct AsyncPrimary: Strategy {
   func firstPrimary(of home: Int) -> Region.ID { self.home == .one ? primary : Region.ID(home) }
 }
 
-extension AsyncPrimary: SQLStrategy {
+extension AsyncPrimary: AuditableStrategy {
   package static let optionRoles: [(OptionRole, Set<String>)] = [
     (
       .transactions,

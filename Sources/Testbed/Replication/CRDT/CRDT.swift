@@ -163,6 +163,7 @@ package struct CRDT: Strategy {
   /// How many keys share a timestamp.
   let fieldsPerRow: Int
   let counter: CounterKind
+  let deltaColumns: DeltaColumns
   let set: SetPolicy
   let tombstones: TombstonePolicy
   let compactsLog: Bool

@@ -82,8 +82,11 @@ extension CRDT {
       "counter", default: .plain,
       "counter type: plain (merges increments), bounded (escrow keeps it at or above 0), or "
         + "none (registers only)")
+    deltaColumns = DeltaColumns(&options)
     set = options.choice(
-      "set", default: .addWins, "whether the insert or the remove wins when they are concurrent")
+      "set", default: .addWins,
+      "whether the insert or the remove wins when they are concurrent. In SQL, an update counts as an insert"
+    )
     tombstones = TombstonePolicy(&options)
     compactsLog = options.flag(
       "compact-log", default: true,

@@ -18,6 +18,8 @@ extension CRDT {
     case transfer = 6
     /// An increment that had the right to be made.
     case boundedIncrement = 7
+    /// Changes the rows of a SQL transaction.
+    case transaction = 8
   }
 
   /// One operation that changes something, with its place in causal history.
@@ -28,7 +30,7 @@ extension CRDT {
     package let sequence: Int64
     package let kind: Kind
     package let key: Key
-    package let value: Datum
+    package var value: Datum
     package var timestamp: HybridClock.Timestamp
     /// All that the origin had delivered when it made this; of its own, all before this.
     package let seen: VersionVector
@@ -46,7 +48,9 @@ extension CRDT {
     var version: Version { CRDT.version(timestamp.wall, timestamp.logical, origin.index) }
 
     /// Its size on the wire.
-    func bytes(in topology: Topology) -> Int { 48 + 8 * (topology.count + detail.count) }
+    func bytes(in topology: Topology) -> Int {
+      48 + 8 * (topology.count + detail.count) + value.blobBytes
+    }
   }
 
   /// The order of last-writer-wins as a version: the origin breaks ties in the lowest bits.

@@ -76,6 +76,7 @@ extension CRDT {
 
     package mutating func handle(_ request: Request, _ node: inout Node<Message>) {
       guard rebuilding == nil else { return node.reply(to: request.id, .fail(.notServing)) }
+      guard !request.operation.isCall else { return runCall(request, &node) }
       switch request.operation {
       case .read(let key, let type):
         let (answer, version) = types.read(key, type, in: node.store)
@@ -207,6 +208,7 @@ extension CRDT {
     @discardableResult
     mutating func originate(
       _ kind: Kind, _ key: Key, _ value: Datum, detail: Row = [], remaining: Int64 = 0,
+      writes: [RowWrite] = [],
       _ node: inout Node<Message>
     ) -> Outcome {
       let sequence = included[region] + 1
@@ -217,6 +219,7 @@ extension CRDT {
         origin: region, sequence: sequence, kind: kind, key: key, value: value,
         timestamp: clock.stamp(reading, sequence: sequence), seen: included, detail: detail,
         remaining: remaining > 0 ? remaining : nil)
+      if !writes.isEmpty { types.sql.prepare(&entry, with: writes, in: node.store) }
       if let refusal = types.prepare(&entry, on: Rows(node.store)) {
         if refusal == .notServing { borrow(key, needing: 0 - entry.amount, &node) }
         return .fail(refusal)

@@ -103,7 +103,7 @@ package struct Certification: Strategy {
   }
 }
 
-extension Certification: SQLStrategy {
+extension Certification: AuditableStrategy {
   package static let optionRoles: [(OptionRole, Set<String>)] =
     Raft.optionRoles + [
       (.transactions, ["certify", "certify-foreign-keys", "skip-unchanged-rows"]),

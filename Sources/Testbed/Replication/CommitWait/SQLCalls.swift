@@ -13,7 +13,7 @@
 import Histories
 import Simulation
 
-extension CommitWait: SQLStrategy {
+extension CommitWait: AuditableStrategy {
   package static let optionRoles: [(OptionRole, Set<String>)] =
     Raft.optionRoles + [
       (.transactions, ["clock", "clock-uncertainty", "commit-wait", "leaders", "shards"]),

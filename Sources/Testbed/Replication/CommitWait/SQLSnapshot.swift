@@ -6,7 +6,7 @@ import Simulation
 
 extension CommitWait {
   /// A read-only view of the registers.
-  final class SQLSnapshot: SQLStore {
+  final class SQLSnapshot: RegisterView {
     private let shards: [ShardStore]
     private let timestamp: Int64
 
@@ -30,14 +30,6 @@ extension CommitWait {
       shards.compactMap { SnapshotView([Key(key[0]): $0], at: timestamp).get(table, key) }
         .max { Objects.version(of: $0) < Objects.version(of: $1) }
     }
-
-    func rows(_ table: Table, prefix: Row, from: Datum, limit: Int, backwards: Bool) -> [Row] {
-      preconditionFailure("the SQL engine reads registers by key")
-    }
-    func put(_ table: Table, _ key: Row, _ columns: Row) {
-      preconditionFailure("a snapshot is read-only")
-    }
-    func delete(_ table: Table, _ key: Row) { preconditionFailure("a snapshot is read-only") }
   }
 
   /// The writes to a shard's registers by timestamp, so that a snapshot finds the newer rows without a scan.

@@ -46,8 +46,7 @@ struct ConflictPolicy: Sendable {
   private var rules: [Conflict.Rule] = []
   let insertMatch: InsertMatch
   let granularity: Granularity
-  /// As `table.column`.
-  let deltaColumns: [String]
+  let deltaColumns: DeltaColumns
   let clock: Clock
   /// How long a region remembers a deleted row, or nil for ever.
   let tombstoneLifetime: Duration?
@@ -66,10 +65,7 @@ struct ConflictPolicy: Sendable {
     granularity = options.choice(
       "granularity", default: .row,
       "whether a conflict is resolved for the whole row, or for each column")
-    deltaColumns = options.names(
-      "delta-columns",
-      "numeric columns, as table.column, whose changes are added up instead of overwritten"
-    ).map(\.name)
+    deltaColumns = DeltaColumns(&options)
     clock = options.choice(
       "clock", default: .hybrid,
       """

@@ -147,7 +147,7 @@ package struct MultiWriter: LinkedStrategy {
   }
 }
 
-extension MultiWriter: SQLStrategy {
+extension MultiWriter: AuditableStrategy {
   package static let optionRoles: [(OptionRole, Set<String>)] = [
     (
       .transactions,
@@ -194,15 +194,7 @@ extension MultiWriter: SQLStrategy {
       return offenders.isEmpty ? nil : "this product refuses a table with \(what): \(names)"
     }
     return refused
-      + policy.deltaColumns.compactMap { name in
-        guard let (table, column) = tables.column(named: name) else {
-          return "delta-columns: " + unknownName(name, "column", among: tables.columnNames)
-        }
-        let declared = tables[table].columns[column]
-        let isNumber = declared.affinity != .text && !declared.isGenerated
-        return isNumber && !tables[table].key.contains(column)
-          ? nil : "delta-columns: \(name) must be a number that is neither a key nor generated"
-      }
+      + policy.deltaColumns.validationErrors(for: tables)
   }
 }
 

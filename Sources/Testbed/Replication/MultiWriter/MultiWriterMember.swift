@@ -57,8 +57,7 @@ extension MultiWriter {
       sessions = sql?.sessions
       sql?.refresh()
       if let tables = sql?.tables {
-        let columns = plan.policy.deltaColumns.compactMap(tables.column)
-        deltas = tables.indices.map { table in columns.filter { $0.table == table }.map(\.column) }
+        deltas = plan.policy.deltaColumns.positions(in: tables)
         hasReplicaTriggers = tables.contains(where: \.hasReplicaTriggers)
       }
       for row in node.store.rows(Tables.positions) { subscriptions[Int(row[0])].applied = row[1] }

@@ -74,7 +74,7 @@ extension QuorumMessage {
     case .leaves(let leaves): leaves.cells.count
     // A key that the run has not written has its initial record.
     case .found(_, let cells): max(1, cells.count)
-    case .promise, .accept: 1
+    case .promise, .accept, .rows: 1
     case .query, .stored, .prepare, .accepted, .hashes, .alike, .ring, .stream: 0
     }
   }
@@ -96,8 +96,8 @@ extension ChainMessage {
 extension CRDT.Message {
   package var records: Int? {
     switch content {
-    case .update(let entry): entry.isRecord ? 1 : 0
-    case .answer(let entries, _, _, _): entries.count(where: \.isRecord)
+    case .update(let entry): entry.records
+    case .answer(let entries, _, _, _): entries.reduce(0) { $0 + $1.records }
     case .state(let snapshot), .delta(let snapshot, _): snapshot.items.count
     case .whole(let snapshot, _): snapshot?.items.count ?? 0
     case .ask, .acknowledge, .lend, .rebuild: 0
@@ -106,6 +106,12 @@ extension CRDT.Message {
 }
 
 extension CRDT.Entry {
-  /// Whether it brings a value with it.
-  fileprivate var isRecord: Bool { kind != .remove && kind != .transfer }
+  /// The number of values or rows that it carries.
+  fileprivate var records: Int {
+    switch kind {
+    case .remove, .transfer: 0
+    case .transaction: value.unpacked?.values.count ?? 0
+    default: 1
+    }
+  }
 }

@@ -16,6 +16,8 @@ import Simulation
 enum CellType: Int64, Sendable, Codable {
   case register = 0
   case element = 1
+  /// A register in the reply to a search of a SQL table. It is never stored in this form.
+  case row = 2
 }
 
 /// Which cell.
@@ -113,13 +115,13 @@ package struct CellList: Sendable, CustomStringConvertible, Hashable, Codable {
   }
 
   var list: [Cell] { chunks.isEmpty ? unchunked : chunks.flatMap(\.cells) }
-  var bytes: Int { 40 * count }
+  var bytes: Int { unchunked.reduce(40 * count) { $0 + $1.value.blobBytes } }
 
   package var description: String {
     if count == 0 { return "nothing" }
     // A whole set takes longer to write down than to send.
     return (unchunked + chunks.lazy.flatMap(\.cells).prefix(16)).prefix(16).map { cell in
-      let element = cell.name.type == .element ? "/\(cell.name.element)" : ""
+      let element = cell.name.type != .register ? "/\(cell.name.element)" : ""
       return "\(cell.name.key)\(element)=\(cell.value)@\(cell.version.major)"
     }.joined(separator: " ") + (count > 16 ? " +\(count - 16)" : "")
   }

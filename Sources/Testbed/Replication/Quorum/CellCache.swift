@@ -27,29 +27,74 @@ final class CellCache: TableCache {
   @exclusivity(unchecked) private var sets: [IntegerKey: ChunkedSet] = [:]
   private var answers: [Key: LastAnswer] = [:]
 
+  /// The registers that each search of a SQL table returns. Nil before the first search.
+  private var searches: (placement: Placement, keys: [Key: Set<Key>])?
+
   /// All cells of a set.
   func cells(of key: Key, _ table: CellTable, in store: any Store) -> CellList {
+    cells(of: IntegerKey(Int64(key))) {
+      table.cells(.element, key, nil, in: store)
+    } one: {
+      table.appendCells(of: CellName(type: .element, key: key, element: $0), to: &$1, in: store)
+    }
+  }
+
+  /// All rows of a search.
+  func rows(of search: Key, _ placement: Placement, _ table: CellTable, in store: any Store)
+    -> CellList
+  {
+    if searches == nil {
+      searches = (placement, [:])
+      for cell in table.all(in: store) { noteRegister(cell.name.key, cell.value) }
+    }
+    func load(_ key: Key) -> [Cell] {
+      table.cells(.register, key, 0, in: store).map { $0.found(by: search) }
+    }
+    return cells(of: Self.set(ofSearch: search)) {
+      (searches?.keys[search] ?? []).sorted().flatMap(load)
+    } one: {
+      $1 += load(Key($0.integer ?? 0))
+    }
+  }
+
+  private static func set(ofSearch search: Key) -> IntegerKey {
+    IntegerKey(1 << 32 + Int64(search))
+  }
+
+  private func cells(of key: IntegerKey, all: () -> [Cell], one: (Datum, inout [Cell]) -> Void)
+    -> CellList
+  {
     let chunks: [CellChunk]
-    if let set = sets[IntegerKey(Int64(key))], set.cells.count > 0 {
+    if let set = sets[key], set.cells.count > 0 {
       if set.changed.isEmpty { return set.cells }
-      chunks = CellChunk.reloading(set.changed.sorted()[...], in: set.cells.chunks) {
-        table.appendCells(of: CellName(type: .element, key: key, element: $0), to: &$1, in: store)
-      }
+      chunks = CellChunk.reloading(set.changed.sorted()[...], in: set.cells.chunks, one)
     } else {
-      let cells = table.cells(.element, key, nil, in: store)
+      let cells = all()
       guard cells.count >= 32 else { return CellList(cells) }
       chunks = CellChunk.leaves(of: cells)
     }
     let cells = CellList(chunks: CellChunk.roots(over: chunks))
-    sets[IntegerKey(Int64(key))] = ChunkedSet(cells: cells)
+    sets[key] = ChunkedSet(cells: cells)
     return cells
   }
 
-  func update(_: Table, _ row: Row, _: Row?, in store: any Store) {
-    guard row[0] == CellType.element.rawValue,
-      let place = sets.index(forKey: IntegerKey(row[1]))
-    else { return }
-    if !sets.values[place].noteChange(of: row[datum: 2]) { sets.remove(at: place) }
+  func update(_: Table, _ row: Row, _ columns: Row?, in store: any Store) {
+    if row[0] == CellType.element.rawValue {
+      return noteChange(of: row[datum: 2], in: IntegerKey(row[1]))
+    }
+    guard searches != nil else { return }
+    if let columns { noteRegister(Key(row[1]), columns[datum: 0]) } else { sets = [:] }
+  }
+
+  private func noteRegister(_ key: Key, _ value: Datum) {
+    guard let search = searches?.placement.search(finding: key, value) else { return }
+    searches?.keys[search, default: []].insert(key)
+    noteChange(of: .integer(Int64(key)), in: Self.set(ofSearch: search))
+  }
+
+  private func noteChange(of element: Datum, in set: IntegerKey) {
+    guard let place = sets.index(forKey: set) else { return }
+    if !sets.values[place].noteChange(of: element) { sets.remove(at: place) }
   }
 
   /// The elements that a read of a set has found, in ascending order.

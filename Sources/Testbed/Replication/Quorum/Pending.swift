@@ -91,10 +91,10 @@ struct Pending: Sendable, Hashable {
   }
 
   /// What the client hears, once: when enough regions have stored the cells.
-  mutating func answerIfStored() -> (Request.ID, Outcome)? {
+  mutating func answerIfStored() -> (Request, Outcome)? {
     guard !answered, (isRepair ? plan.read : plan.write).isMet(by: heard) else { return nil }
     answered = true
-    return (request.id, outcome)
+    return (request, outcome)
   }
 
   /// An update goes on until all homes have it; what a read writes back need reach no more than a quorum.

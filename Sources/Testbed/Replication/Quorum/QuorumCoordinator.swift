@@ -13,6 +13,8 @@ extension QuorumReplica {
     let (type, key, element, value): (CellType, Key, Datum?, Datum?)
     switch request.operation {
     case .read(let name, .set): (type, key, element, value) = (.element, name, nil, nil)
+    // Only a coordinator asks for a list: the rows of a SQL table.
+    case .read(let name, .list): (type, key, element, value) = (.row, name, nil, nil)
     case .read(let name, _): (type, key, element, value) = (.register, name, 0, nil)
     case .write(let name, let new): (type, key, element, value) = (.register, name, 0, new)
     case .insert(let name, let new): (type, key, element, value) = (.element, name, new, 1)
@@ -116,7 +118,7 @@ extension QuorumReplica {
     let short =
       strategy.blocksOnRepair ? read.gathering.cells { !read.plan.read.isMet(by: $0) } : []
     guard !short.isEmpty else {
-      return node.reply(to: read.request.id, answer(to: read, node.store))
+      return respond(to: read.request, answer(to: read, node.store), &node)
     }
     node.tally(.readRepairs)
     node.reach(Quorum.Mark.repairs)
@@ -138,7 +140,7 @@ extension QuorumReplica {
     // If r > w, a home that replied can lack a cell that a write quorum already has.
     repair(operation, where: operation.plan.write.isMet, &node)
     if short.isEmpty {
-      node.reply(to: operation.request.id, answer(to: operation, node.store))
+      respond(to: operation.request, answer(to: operation, node.store), &node)
     } else {
       node.tally(.readRepairs)
       node.reach(Quorum.Mark.repairs)
@@ -159,7 +161,7 @@ extension QuorumReplica {
     }
     pending.values[place].hear(sender)
     if let (request, outcome) = pending.values[place].answerIfStored() {
-      node.reply(to: request, outcome)
+      respond(to: request, outcome, &node)
     }
     if pending.values[place].isOver { pending.remove(at: place) }
   }
@@ -173,6 +175,7 @@ extension QuorumReplica {
         strategy.conflicts == .siblings || strategy.hasConsensus
         ? nil : cells.first?.version
       return .ok(.value(cells.first?.value), version)
+    case .row: return .ok(result(ofSearch: operation), nil)
     case .element:
       let cache = store.cache(CellCache.self, of: tables.cells.table)
       return .ok(.values(cache.elements(of: operation.question.key, operation.gathering)), nil)
@@ -247,7 +250,7 @@ extension QuorumReplica {
   private mutating func giveUp(_ operation: Pending, _ node: inout Node<QuorumMessage>) {
     if operation.isUpdate {
       if !operation.answered {
-        node.reply(to: operation.request.id, strategy.outcomeOfTimeout)
+        respond(to: operation.request, strategy.outcomeOfTimeout, &node)
       }
       guard strategy.handsOffHints else { return }
       for home in operation.plan.homes where operation.heard & home.bit == 0 && home != region {
@@ -256,7 +259,7 @@ extension QuorumReplica {
     } else if operation.answered {
       repair(operation, &node)
     } else {
-      node.reply(to: operation.request.id, .fail(.notServing))
+      respond(to: operation.request, .fail(.notServing), &node)
     }
   }
 }

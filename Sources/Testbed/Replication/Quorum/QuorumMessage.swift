@@ -15,6 +15,8 @@ package struct QuorumMessage: Payload {
     case found(id: Int64, CellList)
     case store(id: Int64, CellList, standingIn: Region.ID?)
     case stored(id: Int64)
+    /// The reply to a search of a SQL table.
+    case rows(id: Int64, CellList)
     // Consensus. What is large and rare is boxed, or every message would be as large.
     case prepare(id: Int64, Key, ballot: Version)
     indirect case promise(id: Int64, Promise)
@@ -51,6 +53,7 @@ package struct QuorumMessage: Payload {
       "query key \(question.key)" + Self.text(home)
     case .found(_, let cells): "found \(cells)"
     case .store(_, let cells, let home): "store \(cells)" + Self.text(home)
+    case .rows(_, let cells): "found \(cells.count) rows"
     case .stored: "stored"
     // A read asks without a ballot, and is promised nothing.
     case .prepare(_, let key, .initial): "look at key \(key)"
@@ -78,8 +81,10 @@ package struct QuorumMessage: Payload {
     case .query, .prepare: 64
     case .stored, .alike, .accepted: 48
     case .found(_, let cells), .store(_, let cells, _), .streamed(_, let cells): 48 + cells.bytes
-    case .accept: 96
-    case .promise(_, let promise): promise.newest == nil ? 64 : 104
+    // A real replica returns only the matching rows, so the reply counts as one row.
+    case .rows: 160
+    case .accept(_, let cell): 96 + cell.value.blobBytes
+    case .promise(_, let promise): promise.newest.map { 104 + $0.value.blobBytes } ?? 64
     case .hashes(let comparison): 32 + 12 * comparison.places.count
     case .leaves(let leaves): 48 + 4 * leaves.places.count + leaves.cells.bytes
     case .ring(let orders, _): 64 + 8 * orders.count

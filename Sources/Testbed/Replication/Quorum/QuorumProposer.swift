@@ -185,7 +185,7 @@ extension QuorumReplica {
   private mutating func answer(
     _ id: Int64, _ proposal: Proposal, _ outcome: Outcome, _ node: inout Node<QuorumMessage>
   ) {
-    node.reply(to: proposal.request.id, outcome)
+    respond(to: proposal.request, outcome, &node)
     // Who chose it may have crashed before the others heard of it.
     if let newest = proposal.newest, strategy.repairsReads {
       for home in proposal.plan.homes where proposal.granted & ~proposal.knowing & home.bit != 0 {
@@ -306,8 +306,8 @@ extension QuorumReplica {
     guard let proposal = proposals[id] else { return }
     if node.now >= proposal.giveUpAt {
       let isUnknown = proposal.ownOutcome != nil
-      node.reply(
-        to: proposal.request.id, isUnknown ? strategy.outcomeOfTimeout : .fail(.notServing))
+      respond(
+        to: proposal.request, isUnknown ? strategy.outcomeOfTimeout : .fail(.notServing), &node)
       finish(id, &node)
       return
     }

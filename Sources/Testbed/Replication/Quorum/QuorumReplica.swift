@@ -34,6 +34,7 @@ package struct QuorumReplica: Replica, Hashable {
   /// Operations that need consensus, by number, and the order of those on one key.
   var proposals: [Int64: Proposal] = [:]
   var queues: [Key: [Int64]] = [:]
+  var calls: CoordinatedCalls = CoordinatedCalls()
 
   /// A client and what it looked at.
   struct Context: Hashable {
@@ -88,6 +89,16 @@ package struct QuorumReplica: Replica, Hashable {
       return
     }
     guard request.operation.isReadOnly || isNew(request.id, node.store) else { return }
+    if request.operation.isCall || request.operation.isFinalSQLRead && node.store.engine != nil {
+      beginCall(request, &node)
+    } else {
+      submit(request, &node)
+    }
+    resumeCalls(&node)
+  }
+
+  /// Starts an operation on one key.
+  mutating func submit(_ request: Request, _ node: inout Node<QuorumMessage>) {
     if strategy.decides(request.operation) {
       propose(request, &node)
     } else {
@@ -100,11 +111,13 @@ package struct QuorumReplica: Replica, Hashable {
   ) {
     suspects &= ~sender.bit
     if isFenced(sender), message.isOfCoordinator { return }
+    defer { resumeCalls(&node) }
     switch message.content {
     case .query(let id, let question, let home):
       let cells = lookUp(question, standingIn: home, node.store)
-      node.send(.init(.found(id: id, cells)), to: sender)
-    case .found(let id, let cells):
+      node.send(
+        .init(question.type == .row ? .rows(id: id, cells) : .found(id: id, cells)), to: sender)
+    case .found(let id, let cells), .rows(let id, let cells):
       found(id, cells, from: sender, &node)
     case .store(let id, let cells, let home):
       keep(cells.list, standingIn: home, &node)
@@ -143,6 +156,7 @@ package struct QuorumReplica: Replica, Hashable {
   }
 
   package mutating func wake(_ timer: TimerID, _ node: inout Node<QuorumMessage>) {
+    defer { resumeCalls(&node) }
     switch timer.number {
     case Timer.handOff: handOff(&node)
     case Timer.antiEntropy: compareWithNext(&node)
@@ -171,6 +185,7 @@ package struct QuorumReplica: Replica, Hashable {
   func lookUp(
     _ question: QuorumMessage.Question, standingIn home: Region.ID?, _ store: any Store
   ) -> CellList {
+    if question.type == .row { return rows(of: question.key, standingIn: home, store) }
     let own =
       question.element == nil
       ? store.cache(CellCache.self, of: tables.cells.table)
@@ -186,6 +201,7 @@ package struct QuorumReplica: Replica, Hashable {
   mutating func keep(
     _ cells: [Cell], standingIn home: Region.ID?, _ node: inout Node<QuorumMessage>
   ) {
+    let cells = cells.first?.name.type == .row ? cells.map(\.register) : cells
     if let home, home != region {
       keepHint(cells, for: home, &node)
       return

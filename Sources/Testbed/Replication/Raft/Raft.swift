@@ -330,7 +330,7 @@ extension Raft: EnvironmentOptions {
 }
 
 // The log carries the calls, and every region runs their statements.
-extension Raft: SQLStrategy {
+extension Raft: AuditableStrategy {
   package static let optionRoles: [(OptionRole, Set<String>)] = [
     (
       .transactions,

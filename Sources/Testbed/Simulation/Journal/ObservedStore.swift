@@ -10,6 +10,7 @@ package final class ObservedStore: DurableStore, SQLStore {
   private let base: any DurableStore
   private let region: Region.ID
   private let journal: RowJournal?
+  private let registerColumn: Int
   /// By table.
   @exclusivity(unchecked) private var caches: [(any TableCache)?] = []
   /// The journal positions of changes that are not synced, and how many of them each unsynced commit ends after.
@@ -24,6 +25,7 @@ package final class ObservedStore: DurableStore, SQLStore {
     let observed = base as? ObservedStore
     (self.base, self.sql) = (observed?.base ?? base, observed?.sql ?? sql)
     (self.region, self.journal) = (region, journal)
+    registerColumn = self.sql?.options.registerColumns.key ?? 0
   }
 
   /// The cache of a table. Nil if the database has failed, since it has no rows then.
@@ -40,16 +42,16 @@ package final class ObservedStore: DurableStore, SQLStore {
 
   package func put(_ table: Table, _ key: Row, _ columns: Row) {
     base.put(table, key, columns)
-    if table.ordinal == 0 { sql?.noteRegister(key[0], columns[datum: 0]) }
+    if table.ordinal == 0 { sql?.noteRegister(key[registerColumn], columns[datum: 0]) }
     if table.ordinal < caches.count { updateCache(table, key, columns) }
     log(
       .put, table, key,
-      table.ordinal == 0 ? sql?.journaled(columns, at: key[0]) ?? columns : columns)
+      table.ordinal == 0 ? sql?.journaled(columns, at: key[registerColumn]) ?? columns : columns)
   }
 
   package func delete(_ table: Table, _ key: Row) {
     base.delete(table, key)
-    if table.ordinal == 0 { sql?.noteRegister(key[0], nil) }
+    if table.ordinal == 0 { sql?.noteRegister(key[registerColumn], nil) }
     if table.ordinal < caches.count { updateCache(table, key, nil) }
     log(.delete, table, key, [])
   }

@@ -121,3 +121,8 @@ package struct Execution: Sendable {
 
   package init(_ progress: Progress = .ended) { self.progress = progress }
 }
+
+extension Datum {
+  /// The size of a packed value in a message. Other values are part of the message's fixed size.
+  package var blobBytes: Int { if case .blob(let bytes) = self { bytes.count } else { 0 } }
+}

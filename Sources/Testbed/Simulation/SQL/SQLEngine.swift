@@ -10,9 +10,15 @@ package protocol SQLStore: Store {
   var overriddenRegisters: [Key] { get }
 }
 
+extension Store {
+  /// Nil unless the workload is SQL.
+  package var engine: (any SQLEngine)? { (self as? any SQLStore)?.sql }
+}
+
 /// Runs SQL on the rows in a region's store. It never changes the store: the strategy stores the writes that it returns.
 package protocol SQLEngine: AnyObject {
   var tables: [SQLTable] { get }
+  var options: SQLOptions { get }
   /// Nil unless transactions run statement by statement.
   var sessions: (any SQLSessions)? { get }
 
@@ -32,6 +38,11 @@ package protocol SQLEngine: AnyObject {
   func accesses(of call: Call, _ execution: Execution) -> [DataAccess]
   /// Whether storing some registers would violate a UNIQUE or EXCLUDE constraint or, if they are checked, a foreign key.
   func violatesConstraints(_ registers: [(key: Key, value: Datum)], foreignKeys: Bool) -> Bool
+
+  /// A row before any transaction.
+  func initialRow(_ key: Key) -> RowImage
+  /// Adds a write to the run's record, for the analysis.
+  func record(_ write: MergedWrite)
 
   // MARK: Applying another region's row changes
 
@@ -104,15 +115,23 @@ package struct ApplyFailure: Error, Sendable {
 
 /// A strategy that can run SQL workloads.
 package protocol SQLStrategy: Strategy {
-  /// What each option affects. An audit reports an option that is missing here as a gap.
-  static var optionRoles: [(OptionRole, Set<String>)] { get }
-  /// The option under whose value a read does not wait for the client's earlier writes, if there is one.
-  var staleReadOption: String? { get }
   var sqlOptions: SQLOptions { get }
   /// The reasons why it cannot run a schema with its options.
   func validationErrors(for tables: [SQLTable]) -> [String]
   /// The parts of a schema that it runs, although the real product would not.
   func warnings(for tables: [SQLTable]) -> [String]
+}
+
+/// A strategy that models SQL products closely enough for `audit`.
+package protocol AuditableStrategy: SQLStrategy {
+  /// What each option affects. An audit reports an option that is missing here as a gap.
+  static var optionRoles: [(OptionRole, Set<String>)] { get }
+  /// The option under whose value a read does not wait for the client's earlier writes, if there is one.
+  var staleReadOption: String? { get }
+}
+
+extension AuditableStrategy {
+  package var staleReadOption: String? { nil }
 }
 
 package enum OptionRole: Sendable {
@@ -125,7 +144,6 @@ package enum OptionRole: Sendable {
 }
 
 extension SQLStrategy {
-  package var staleReadOption: String? { nil }
   package var sqlOptions: SQLOptions { SQLOptions() }
   package func validationErrors(for tables: [SQLTable]) -> [String] { [] }
 
@@ -182,6 +200,10 @@ package struct SQLOptions: Sendable {
   package var pinsSequenceValues: Bool = false
   /// The ordinals of the strategy's tables of registers. If several have a row, the highest version is current.
   package var registerTables: [Int] = [0]
+  /// The positions of a register's key and value in a whole row of those tables.
+  package var registerColumns: (key: Int, value: Int) = (0, 1)
+  /// Whether a region stores a replicated row that breaks a UNIQUE constraint.
+  package var storesDuplicates: Bool = false
   /// Whether every region that executes a call draws the same random numbers.
   package var sharesRandomness = true
   package var firesTriggersOnApply = false

@@ -18,7 +18,9 @@ extension CRDT {
     let clock: HybridClock.Timestamp?
 
     func bytes(in topology: Topology) -> Int {
-      items.reduce(16 + 8 * topology.count) { $0 + 8 * $1.row.count }
+      items.reduce(16 + 8 * topology.count) {
+        $0 + 8 * $1.row.count + $1.row[datum: $1.row.count - 1].blobBytes
+      }
     }
   }
 

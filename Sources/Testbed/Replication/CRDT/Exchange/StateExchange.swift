@@ -67,7 +67,9 @@ extension CRDT.Member {
   /// All rows.
   func snapshot(in store: any Store) -> CRDT.Snapshot {
     let items = types.tables.flatMap { table in
-      store.rows(table).map { CRDT.Snapshot.Item(table: table.ordinal, row: $0) }
+      store.rows(table).filter { !types.sql.isDerived($0, in: table) }.map {
+        CRDT.Snapshot.Item(table: table.ordinal, row: $0)
+      }
     }
     return CRDT.Snapshot(items: items, includes: included, clock: clock.latest)
   }

@@ -10,6 +10,7 @@ extension CRDT {
     let counter: any ReplicatedType
     let set: any ReplicatedType
     let list: any ReplicatedType
+    let sql: MergedTables
     /// The counter again if it has escrow.
     let escrow: BoundedCounter?
     /// All tables of replicated rows, from ordinal 0, and the type of each.
@@ -30,7 +31,9 @@ extension CRDT {
       let third = second + counter.tables.count
       set = ObservedSet(third, options.set, forgetsRemoves: options.exchange == .operation)
       list = flaw.list(ReplicatedList(third + 1))
-      let all = [register, counter, set, list]
+      sql = MergedTables(
+        third + 1 + list.tables.count, registers: register.tables[0], options, regions: regions)
+      let all = [register, counter, set, list, sql]
       tables = all.flatMap(\.tables)
       owners = all.flatMap { type in type.tables.map { _ in type } }
     }
@@ -41,6 +44,7 @@ extension CRDT {
       case .increment, .boundedIncrement, .transfer: counter
       case .insert, .remove: set
       case .append: list
+      case .transaction: sql
       }
     }
 
@@ -83,7 +87,7 @@ extension CRDT {
           conflicts += 1
         }
       }
-      return conflicts
+      return conflicts + sql.deriveJoined(rows, after: mine)
     }
 
     func collect(_ obsolete: Obsolescence, in store: any Store) {

@@ -1,0 +1,31 @@
+// In a ring with fewer replicas than regions, no region has all rows. Queries on a region's data take the others from their homes.
+
+import Histories
+import Simulation
+
+/// Says whose copy of a row counts for a region.
+package struct RowHolders: Sendable {
+  package let databases: [DatabaseContents]
+  private let departed: [Region.ID]
+  /// Nil if every region has every row.
+  private let ring: (any RingStrategy)?
+
+  package init(_ recording: Recording, _ strategy: any Strategy) {
+    databases = recording.simulation?.databases ?? []
+    departed = recording.departedRegions
+    let members = Set(databases.map(\.region) + recording.lostRegions).subtracting(departed)
+    let ring = strategy as? any RingStrategy
+    self.ring = ring?.homes(of: 0, without: departed).count == members.count ? nil : ring
+  }
+
+  package var isPartitioned: Bool { ring != nil }
+
+  /// The region itself, or else the row's first surviving home.
+  package func holder(of key: Key, for region: Region.ID) -> Region.ID {
+    guard let homes = ring?.homes(of: key, without: departed), !homes.contains(region) else {
+      return region
+    }
+    return homes.first { home in databases.contains { $0.region == home && !$0.hasFailed } }
+      ?? region
+  }
+}

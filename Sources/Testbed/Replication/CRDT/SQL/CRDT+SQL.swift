@@ -1,0 +1,57 @@
+// Runs SQL transactions on CRDTs. A transaction commits on its region's rows, under that region's constraints. Other regions merge its
+// changes without checking any constraint, and fire no trigger.
+
+import Histories
+import Simulation
+
+extension CRDT: MergingStrategy {
+  package var sqlOptions: SQLOptions {
+    var options = SQLOptions()
+    options.sequences = .interleaved
+    options.mergesRows = true
+    options.storesDuplicates = true
+    return options
+  }
+
+  package func validationErrors(for tables: [SQLTable]) -> [String] {
+    let rules = [
+      (register != .lww, "register: multi-value cannot run SQL, because a column has one value"),
+      (
+        counter == .bounded,
+        "counter: bounded cannot run SQL; give each region a row with its own share instead"
+      ),
+      (counter == .none && !deltaColumns.isEmpty, "delta-columns: needs counter: plain"),
+      (
+        !tombstones.areSafe,
+        "tombstones: a duration cannot run SQL, because deleted rows are never forgotten"
+      ),
+      (flaw != .none, "flaw: \(flaw.rawValue) cannot run SQL"),
+    ]
+    return rules.filter(\.0).map(\.1) + deltaColumns.validationErrors(for: tables)
+  }
+
+  package func authorship(in topology: Topology, rows: (Table) -> [Row]) -> [(
+    key: Key, authors: RowAuthorship
+  )] {
+    rows(Types(self, regions: topology.count).sql.table).map {
+      (Key($0[0]), MergedRow(packed: $0[datum: 1]).authorship(set))
+    }
+  }
+}
+
+extension CRDT.Member {
+  mutating func runCall(_ request: Request, _ node: inout Node<CRDT.Message>) {
+    guard let store = node.store as? any SQLStore, let sql = store.sql,
+      let call = Call(node.stamped(request.operation))
+    else { return node.reply(to: request.id, .fail(.unsupported)) }
+    guard call.isReadOnly || context.isNew(request.id, in: store) else { return }
+    let (execution, number) = sql.execute(call, on: store)
+    guard execution.failure == nil else {
+      return node.reply(to: request.id, .fail(.conditionFailed))
+    }
+    if let first = execution.writes.first {
+      originate(.transaction, first.key, .null, writes: execution.writes, &node)
+    }
+    node.reply(to: request.id, .ok(.value(.integer(Int64(number))), nil))
+  }
+}

@@ -1,0 +1,36 @@
+// The option `delta-columns` of the strategies that merge SQL rows.
+
+import Simulation
+import Support
+
+/// The numeric columns whose changes are added up.
+struct DeltaColumns: Sendable {
+  private let names: [String]
+
+  init(_ options: inout Options) {
+    names = options.names(
+      "delta-columns",
+      "numeric columns, as table.column, whose changes are added up instead of overwritten"
+    ).map(\.name)
+  }
+
+  var isEmpty: Bool { names.isEmpty }
+
+  /// The positions of the columns in each table.
+  func positions(in tables: [SQLTable]) -> [[Int]] {
+    let all = names.compactMap(tables.column)
+    return tables.indices.map { table in all.filter { $0.table == table }.map(\.column).distinct }
+  }
+
+  func validationErrors(for tables: [SQLTable]) -> [String] {
+    names.compactMap { name in
+      guard let (table, column) = tables.column(named: name) else {
+        return "delta-columns: " + unknownName(name, "column", among: tables.columnNames)
+      }
+      let declared = tables[table].columns[column]
+      let isNumber = declared.affinity != .text && !declared.isGenerated
+      return isNumber && !tables[table].key.contains(column)
+        ? nil : "delta-columns: \(name) must be a number that is neither a key nor generated"
+    }
+  }
+}

@@ -1,0 +1,56 @@
+// Reads all rows of a SQL table from read quorums, for a search by another column than the primary key.
+//
+// There is one search for each range of the ring. Replicas return its rows like the elements of a set, so the coordinator compares and
+// repairs them as it does a set, and only looks at the rows on which the replicas differ.
+
+import Histories
+import Simulation
+
+extension Placement {
+  /// The keys of a table's searches. Each key lies in the range that it searches.
+  func searches(of table: Int) -> Range<Key> { Key(table * period)..<Key((table + 1) * period) }
+
+  /// The search that returns a register. Nil unless it holds a row.
+  func search(finding key: Key, _ value: Datum) -> Key? {
+    RowImage(packed: value).map { Key($0.table * period + range(of: key)) }
+  }
+}
+
+extension Cell {
+  /// A register as a result of a search.
+  func found(by search: Key) -> Cell {
+    var cell = self
+    cell.name = CellName(type: .row, key: search, element: .integer(Int64(name.key)))
+    return cell
+  }
+
+  /// The register that a result of a search stands for.
+  var register: Cell {
+    var cell = self
+    cell.name = .register(Key(name.element.integer ?? 0))
+    return cell
+  }
+}
+
+extension QuorumReplica {
+  /// This region's reply to a search. A stand-in adds its hints for the home.
+  func rows(of search: Key, standingIn home: Region.ID?, _ store: any Store) -> CellList {
+    let own = store.cache(CellCache.self, of: tables.cells.table).rows(
+      of: search, strategy.placement, tables.cells, in: store)
+    guard let home else { return own }
+    let hints = store.rows(tables.hints.table, prefix: [Int64(home.raw)]).map(tables.hints.cell)
+    return CellList(
+      own.list
+        + hints.filter { strategy.placement.search(finding: $0.name.key, $0.value) == search }.map {
+          $0.found(by: search)
+        })
+  }
+
+  /// Each row's key and value in turn. If this region has replied itself, it needs only the rows on which the replies differ.
+  func result(ofSearch search: Pending) -> Answer {
+    let cells =
+      search.responded & region.bit == 0
+      ? search.gathering.cells { _ in true } : search.gathering.cells
+    return .values(cells.flatMap { [$0.name.element, $0.value] })
+  }
+}
