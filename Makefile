@@ -94,6 +94,7 @@ install: $(MANUAL)/splitbrain
 $(MANUAL)/%: generate-manual
 	rm -rf $@ && mkdir -p $@
 	.build/release/generate-manual .build/release/$* --multi-page --output-directory $@
+	sed -i 's/^[[:space:]]*$$/.Pp/' $@/*.1
 	cd $@ && for page in *.*.1; do mv $$page $$(echo $${page%.1} | tr . -).1; done
 $(MANUAL)/splitbrain: build
 $(MANUAL)/splitbrain-live: live

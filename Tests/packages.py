@@ -140,6 +140,17 @@ class Wheel(Installed, unittest.TestCase):
         output(sys.executable, "-m", "venv", cls.prefix)
         output(cls.prefix / "bin/python", "-m", "pip", "install", "--no-index", cls.package)
 
+    def test_python_runs_the_module(self) -> None:
+        self.assertEqual(
+            output(self.prefix / "bin/python", "-m", "splitbrain", "--version"),
+            output(self.prefix / "bin/splitbrain", "--version"),
+        )
+
+    def test_the_description_has_no_relative_link(self) -> None:
+        metadata = next(self.prefix.glob(self.licenses)).with_name("METADATA").read_text("utf-8")
+        self.assertIn("License-Expression: ", metadata)
+        self.assertNotRegex(metadata, r"\]\((?!https?:)")
+
     def test_auditwheel_finds_the_same_tag(self) -> None:
         report = output(sys.executable, "-m", "auditwheel", "show", self.package)
         found = re.search(r'platform\s+tag:\s+"(\w+)"', report)[1]

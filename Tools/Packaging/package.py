@@ -6,6 +6,7 @@ import gzip
 import hashlib
 import io
 import platform
+import re
 import stat
 import tarfile
 import tempfile
@@ -29,9 +30,19 @@ Metadata-Version: 2.4
 Name: splitbrain
 Version: {version}
 Summary: Tests what a multi-region data design does when its regions disagree
+License-Expression: Apache-2.0
 {license_files}Description-Content-Type: text/markdown
 
 {readme}"""
+# `python -m splitbrain` runs the program that the same wheel has installed.
+MAIN = """\
+import os
+import sys
+from importlib.metadata import files
+
+program = next(file.locate() for file in files("splitbrain") if file.name == "splitbrain")
+os.execv(program, [program, *sys.argv[1:]])
+"""
 WHEEL = "Wheel-Version: 1.0\nGenerator: splitbrain\nRoot-Is-Purelib: false\nTag: {tag}\n"
 
 
@@ -45,6 +56,12 @@ def within(folder: str, files: Files) -> Files:
 
 def read(folder: Path) -> Files:
     return {file.name: file.read_bytes() for file in sorted(folder.iterdir())}
+
+
+def without_relative_links(markdown: str) -> str:
+    """A package has no manual, so a link keeps only its text, and a picture is left out."""
+    link = r"\[([^\]]*)\]\((?!https?:)[^)]*\)"
+    return re.sub(link, r"\1", re.sub("!" + link + r"\n*", "", markdown))
 
 
 def completions(folder: Path) -> Files:
@@ -117,10 +134,10 @@ def main() -> None:
     metadata = METADATA.format(
         version=version,
         license_files="".join(f"License-File: {path}\n" for path in notices),
-        readme=(licenses.ROOT / "README.md").read_text("utf-8"),
+        readme=without_relative_links((licenses.ROOT / "README.md").read_text("utf-8")),
     )
     about = {"METADATA": metadata.encode(), "WHEEL": WHEEL.format(tag=tag).encode()}
-    contents = within(f"{name}.data/scripts", tools)
+    contents = within(f"{name}.data/scripts", tools) | {"splitbrain/__main__.py": MAIN.encode()}
     contents |= within(f"{name}.dist-info", within("licenses", notices) | about)
     write_wheel(wheel, contents, f"{name}.dist-info/RECORD")
 
