@@ -214,7 +214,7 @@ let tests: [Target] = [
     name: "RelationalTests",
     dependencies: [
       "Analysis", "Auditing", "Checking", "Experiments", "Histories", "Recordings", "Relational",
-      "Running", "SQLScenarios", "SQLSyntax", "SQLTypes",
+      "Reports", "Running", "SQLScenarios", "SQLSyntax", "SQLTypes",
       "ScenarioFile", "Scenarios", "Simulation", "Storage", "TestSupport",
     ]),
   .testTarget(name: "ReportsTests", dependencies: ["Splitbrain", "TestSupport"]),

@@ -209,6 +209,7 @@ def slide(driver, tool, folder):
         expected = [2 if 5 <= seconds < 15 else 0, primaries, 1 if 18 <= seconds < 20 else 0]
         found = [shown(".map .partitioned"), shown(".map rect.primary"), shown(".map rect.down")]
         expect(found == expected, f"slider at {seconds} s: partitioned links, primaries, down regions {found}")
+        expect(shown(".differing p") == 1, f"slider at {seconds} s: one snapshot of the rows")
     slider.send_keys(Keys.HOME)
     expect(now() == 0 and shown(".states li") == 0, "slider: Home goes to the start")
     driver.find_element(By.CSS_SELECTOR, "[data-step='1']").click()

@@ -17,6 +17,9 @@ screenshot() { # NAME HEIGHT
 "$tool" decide shop.yaml --html decision.html >/dev/null
 screenshot decision 1500
 
+"$tool" run balance --html balance.html >/dev/null
+screenshot balance 990
+
 "$tool" run quickstart --html run.html >/dev/null
 screenshot run 1990
 

@@ -148,6 +148,8 @@ import Testing
     let text = try ProposedScenario(AuditSchema(SchemaSource(text: ddl))).draft.text(
       name: "blog", schemaPath: nil)
     #expect(
-      try Scenario.load(text.utf8, file: "blog.yaml").map(\.variant) == ["pglogical", "raft"])
+      try Scenario.load(text.utf8, file: "blog.yaml").map(\.variant) == [
+        "primary", "crdt", "quorum", "pglogical", "raft",
+      ])
   }
 }

@@ -21,8 +21,10 @@ import Testing
     #expect(page.contains(sentence) && !page.contains("ran as expected"))
     for command in ["sweep s.yaml --out r.db", "run s.yaml"] {
       let output = try workspace.run("splitbrain \(command) --seeds 2 --html grid.html").output
-      #expect(output.contains("bank, which 2 runs broke: the accounts hold"))
-      #expect(output.contains("merging broke an invariant.\n"))
+      #expect(
+        output.contains("merging violated bank in 2 of 2 runs, for example: the accounts hold"))
+      #expect(
+        output.hasPrefix("single satisfied bank") && !output.contains(/[Aa]s expected|not tested/))
       let rows = try workspace.run(#"grep '<div class="seeds">' grid.html"#).output
       #expect(
         rows.matches(of: /<([ia]) class="(\w+)"/).map { "\($0.1) \($0.2)" } == [

@@ -23,7 +23,7 @@ import Testing
     #expect(throws: OverBudget.self) { try Runner.run(siblings, seed: 1, options) }
   }
 
-  @Test func shrinkRoundsTimesEvenWithoutRunsToSpare() throws {
+  @Test func shrinkRoundsTimesWithinItsLimitOfRuns() throws {
     let text = """
       regions: [a, b, c]
       strategy: {kind: async-primary, failover: automatic, fencing: false}
@@ -34,8 +34,8 @@ import Testing
       """
     var shrinker = try #require(
       try Shrinker(load(text)[0], seed: 1, check: "no-lost-writes", threads: 1))
-    shrinker.shrink(runs: 0)
-    #expect(shrinker.best.document.contains("{at: 1s, for: 6s, isolate: a}"))
-    #expect(shrinker.best.document.contains("{at: 2s, client: a/0"))
+    shrinker.shrink(runs: 30)
+    #expect(shrinker.runs <= 30 && !shrinker.isSmallest)
+    #expect(!shrinker.best.document.contains(/\d{3}/), "\(shrinker.best.document)")
   }
 }

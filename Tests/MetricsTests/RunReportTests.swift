@@ -21,17 +21,17 @@ import Testing
   @Test(.slow) func runShowsRequirementsAndKeepsItsExitStatus() throws {
     let runs = try scenarios(Self.designs).map { try Runner.run($0, seed: 1).run }
     #expect(runs.allSatisfy { $0.verdict == .holds })
-    let story = Story(replay: "x", width: 100).text(runs.map { ($0, nil) })
+    let story = RunReport(runs.map { ($0, nil) }, replay: "x").text(width: 100)
     #expect(story.contains("requirements: 0 of 2 met\n    rto <= 10s: not met (never)"))
     #expect(story.contains("requirements: 2 of 2 met"))
     #expect(story.contains("rto <= 10s: unknown (the run has no faults. Add failures:"))
-    #expect(story.contains(/failed\s+2\s+requirements/))
+    #expect(story.contains("2 requirements not met"))
     let table = story.split(separator: "\n").map { $0.split(separator: /\s{2,}/) }
     #expect(table.contains(["chain", "crdt", "calm"]))
     #expect(table.contains(["RTO", "never", "0 s", "no fault"]))
     let metrics = table.compactMap(\.first)
     #expect(
-      ["lost writes", "discarded writes", "conflicts", "RPO"].allSatisfy { metrics.contains($0) })
+      ["lost writes", "discarded writes", "RPO"].allSatisfy { metrics.contains($0) })
 
     #expect(TextReport(replay: "x").text(runs[0]).contains("survive region: not met"))
     #expect(
@@ -46,8 +46,8 @@ import Testing
     let run = try run(
       "regions: [a]\nstrategy: {kind: raft}\nduration: 20s\nfaults: [{at: 1s, for: 16s, crash: a}]")
     #expect(
-      Story(replay: "x").text([(run, nil)]).contains(
-        /had no violations, with 20\.00 % availability/))
+      RunReport([(run, nil)], replay: "x").text().contains(
+        /acknowledged writes, with 20\.00 % availability/))
   }
 
   @Test func conflictsAreEvidenceOfConcurrency() throws {

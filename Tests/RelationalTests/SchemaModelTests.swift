@@ -60,7 +60,7 @@ import Testing
       """
     ).draft.text(name: "shop", schemaPath: nil)
     #expect(text.contains("dialect: postgresql"))
-    let variants = try #require(text.firstRange(of: "# Active-active"))
+    let variants = try #require(text.firstRange(of: "# One primary"))
     let run = try simulate(text[..<variants.lowerBound] + "strategy: {kind: async-primary}")
     let committed = run.sql?.transactions.filter { $0.committed > 0 }.map(\.name)
     #expect(committed?.count == 6, "\(committed ?? [])")

@@ -141,24 +141,26 @@ import Testing
     #expect(
       options.fields.map(\.name) == [
         "exchange", "delivery", "resync", "clock", "clock-resolution", "register",
-        "conditional-writes", "transactions", "conflict-unit", "fields-per-row", "counter", "set",
+        "conditional-writes", "transactions", "conflict-unit", "fields-per-row", "counter",
+        "delta-columns", "set",
         "tombstones",
         "compact-log", "anti-entropy", "batch", "lag", "flaw",
       ])
     let schema = strategy.schema(in: topology)
     #expect(
       schema.tables.map(\.name) == [
-        "registers", "counters", "dots", "nodes", "context", "requests", "disks",
+        "registers", "counters", "dots", "nodes", "merged_rows", "context", "requests", "disks",
         "operations",
       ])
-    #expect(schema.tables[7].columns[5..<8] == ["seen_0", "seen_1", "seen_2"])
+    #expect(schema.tables[8].columns[5..<8] == ["seen_0", "seen_1", "seen_2"])
     #expect(
       schema.views.map(\.name) == ["updates", "updates_seen", "items", "elements", "list_elements"])
     let other = CRDTHarness.strategy(
       [("register", "multi-value"), ("exchange", "state"), ("counter", "bounded")], in: topology)
     #expect(
       other.schema(in: topology).tables.map(\.name) == [
-        "siblings", "counters", "transfers", "dots", "nodes", "context", "requests", "disks",
+        "siblings", "counters", "transfers", "dots", "nodes", "merged_rows", "context", "requests",
+        "disks",
       ])
   }
 

@@ -18,20 +18,20 @@ import Testing
     let scenario = try scenarios(Self.unfenced, settings)[0]
     let run = try run(scenario)
     #expect(run.verdict == .holds)
-    return HTMLReport(replay: "again").text(
-      [(run, nil)], series: try HTMLReport.series(of: [(run, scenario)]))
+    return RunReport([(run, nil)], replay: "again").html(
+      RunFigures(series: try RunFigures.series(of: [(run, scenario)])))
   }
 
   @Test func lostWritesAreRed() throws {
     let page = try page([])
-    #expect(page.contains("class=\"lead violated\"") && page.contains("badge bad\">lost writes,"))
-    #expect(!page.contains("badge good\">as expected"))
+    #expect(page.contains("class=\"lead violated\"") && page.contains(": lost writes</h2>"))
+    #expect(!page.contains("lead holds") && !page.contains(/[Aa]s expected/))
     #expect(page.contains("<rect class=\"split\"") && page.contains("<i class=\"split\" style"))
   }
 
   @Test func aRunWithoutHarmIsGreen() throws {
     let page = try page(["strategy={kind: raft}"])
-    #expect(page.contains("class=\"lead holds\"") && page.contains("badge good\">as expected"))
+    #expect(page.contains("class=\"lead holds\"") && page.contains(": passed</h2>"))
   }
 
   @Test func eachSeedThatLostWritesLeadsToItsTimeline() throws {
@@ -69,6 +69,6 @@ import Testing
         faults: [{at: 3s, for: 3s, crash: c}]
         """)[0])
     #expect(!run.tellsLostWrites)
-    #expect(!Story(replay: "again").text([(run, nil)]).contains("lost 1 acknowledged"))
+    #expect(!RunReport([(run, nil)], replay: "again").text().contains(/lost (1|none) of/))
   }
 }

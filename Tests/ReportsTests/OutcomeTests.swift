@@ -30,13 +30,13 @@ import Testing
     junit.add(run)
     let escaped = name.replacing("<", with: "&lt;")
     let reports: [(text: String, part: String)] = [
-      (Story(replay: "again").text([(run, nil)]), "async-primary: \(outcome)\n"),
+      (RunReport([(run, nil)], replay: "again").text(), "async-primary: \(outcome)\n"),
       (TextReport(replay: "again").text(run), "  \(outcome)\n"),
-      (HTMLReport(replay: "again").text([(run, nil)]), ">\(outcome)</span>"),
+      (RunReport([(run, nil)], replay: "again").html(), ": \(outcome)</h2>"),
       (JSONReport.object(run).line, "\"requirementsVerdict\":\"\(status)\""),
       (sweep.json(planned: 1).line, "\"requirementsVerdict\":\"\(status)\""),
       (sweep.text(replay: "again"), "replay: again --seed 1"),
-      (sweep.markdown(source), "**\(outcome)**"), (sweep.csv, name),
+      (sweep.markdown(source), "| \(outcome) |"), (sweep.csv, name),
       (sweep.metrics, "requirement=\"\(name)\",verdict=\"\(status)\"} 1"),
       (sweep.html(source), "requirement \(escaped)"),
       (sweep.evidence(source, date: ""), ">\(outcome)</span>"),
@@ -59,11 +59,12 @@ import Testing
   @Test func aPageOpensWithItsVerdictRequirementsAndTimeline() throws {
     let scenario = try scenarios(Self.small, ["faults=[{at: 1s, for: 500ms, crash: a}]"])[0]
     let run = try run(scenario)
-    let page = HTMLReport(replay: "again")
-      .text([(run, nil)], series: try HTMLReport.series(of: [(run, scenario)]))
+    let page = RunReport([(run, nil)], replay: "again").html(
+      RunFigures(series: try RunFigures.series(of: [(run, scenario)])))
     let parts = [
-      "holds\">As expected, and all requirements are met.", "<h2>Requirements", "<h2>Timeline",
-      "class=\"injected\" style=\"left:50%;right:25%;", "<i class=\"down\" style", "<h2>Main",
+      "holds\">async-primary lost none of", "<h2>Data over time", "<h2>Requirements",
+      "<h2>Timeline",
+      "class=\"injected\" style=\"left:50%;right:25%;", "<i class=\"down\" style", "<h2>Metrics",
     ]
     let positions = parts.compactMap { page.firstRange(of: $0)?.lowerBound }
     #expect(positions.count == parts.count && positions == positions.sorted())

@@ -245,14 +245,14 @@ import Testing
       "\"$tool\" run \(path) --seeds 20000 --jobs 1 & pid=$!; sleep \(SampleSize.of(quick: 4, full: 2)); kill -\(signal) $pid; wait $pid; echo $?"
     )
     #expect(result.output.hasSuffix("\n\(status)\n"), "\(result)")
-    #expect(result.output.contains("as expected in all "))
+    #expect(result.output.contains("No promise or expectation failed in "))
     #expect(result.errors.contains("of 20000 runs finished"))
   }
 
   @Test func noRunAtAllIsNotAsExpected() throws {
     let report = SweepReport()
     #expect(report.verdict == .unknown)
-    #expect(report.text(replay: "x").contains("no run finished, so nothing was checked"))
+    #expect(report.text(replay: "x").contains("No run finished, so nothing was checked"))
     #expect(report.json(planned: 0).line.contains(#""runs":0,"#))
     #expect(report.json(planned: 0).line.contains(#""outcome":"unknown""#))
     #expect(PresetTable().verdict == .unknown)

@@ -127,7 +127,7 @@ import Testing
       duration: 20s
       faults: [{at: 10s, promote: b, takes: 10m}]
       """)
-    #expect(Story(replay: "x").text([(run, nil)]).contains("but the load ended before"))
+    #expect(RunReport([(run, nil)], replay: "x").text().contains(/but\s+the\s+load\s+ended/))
   }
 
   // MARK: What clients asked
@@ -186,7 +186,7 @@ import Testing
     let run = try run(text)
     #expect(run.measures.unasked > 0.5)
     #expect((run.measures.amount(of: .servedRequests) ?? 0) < 500_000_000)
-    #expect(Story(replay: "x").text([(run, nil)]).contains("overloaded: "))
+    #expect(RunReport([(run, nil)], replay: "x").text().contains("overloaded: "))
     let scenario = try Scenario.load(Array(text.utf8), file: "f.yaml", catalog: .standard)[0]
     let sample = Sample(run)
     for requirement in scenario.requirements {

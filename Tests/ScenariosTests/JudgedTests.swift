@@ -151,7 +151,7 @@ import Testing
     #expect(TextReport(replay: "x").text(run).contains(line))
     var report = SweepReport()
     report.add(run)
-    #expect(report.text(replay: "x").contains(line))
+    #expect(report.text(replay: "x", TextStyle(showsDetails: true)).contains(line))
     #expect(JSONReport.object(run).line.contains(#""promisedNotJudged":["linearizable","#))
   }
 

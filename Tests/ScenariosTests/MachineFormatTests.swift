@@ -174,13 +174,13 @@ import Testing
     let made = try Made()
     let text = made.report.markdown(made.source)
     #expect(
-      text.hasPrefix(
-        "## a\\|b\n\n2 of 4 runs were not as expected. 4 of 4 runs missed a requirement.\n"))
+      text.hasPrefix("# a\\|b: 4 runs\n\n- one, two ")
+        && text.contains("2 of 4 runs failed. 4 of 4 runs missed a requirement."))
     let rows = text.split(separator: "\n").filter {
       $0.hasPrefix("| one, two |") || $0.hasPrefix("| sets |")
     }
-    #expect(rows[0].hasPrefix("| one, two | **NOT as expected, 1 requirement not met** |"))
-    #expect(rows[1].hasPrefix("| sets | **1 requirement not met** |"))
+    #expect(rows[0].hasPrefix("| one, two | failed, 1 requirement not met |"))
+    #expect(rows[1].hasPrefix("| sets | 1 requirement not met |"))
     #expect(text.contains("splitbrain run t.yaml --variant one, two --seed 1\n```"))
   }
 

@@ -60,8 +60,9 @@ import Testing
     var options = RunOptions()
     options.store = .memory
     try file.add(RunRecord(try Runner.run(scenarios[0], seed: 1, options).run))
-    let report = try ResultsReport(try ResultsFile(path: file.path)).text()
-    let first = "no run reached:\n  ·  an election ends without a leader\n"
+    let report = try ResultsReport(try ResultsFile(path: file.path)).document().text(
+      TextStyle(showsDetails: true))
+    let first = "no run reached:\n  an election ends without a leader\n"
     #expect(report.contains(first), "\(report)")
   }
 }

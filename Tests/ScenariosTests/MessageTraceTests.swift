@@ -19,7 +19,7 @@ import Testing
   /// The run of a bug of the catalogue, and its messages.
   private func run(_ bug: String) throws -> (run: Run, messages: RunMessages) {
     let (run, scenario) = try found(bug)
-    let rows = HTMLReport.rowsDrawn(run)
+    let rows = RunFigures.rowsDrawn(run)
     return (run, try #require(try RunMessages(of: scenario, run, around: rows)))
   }
 
@@ -34,7 +34,7 @@ import Testing
     options.store = .memory
     for seed in 1...20 {
       let run = try Runner.run(scenario, seed: UInt64(seed), options).run
-      if !HTMLReport.rowsDrawn(run).isEmpty { return (run, scenario) }
+      if !RunFigures.rowsDrawn(run).isEmpty { return (run, scenario) }
     }
     throw CocoaError(.featureUnsupported)
   }
@@ -89,7 +89,7 @@ import Testing
   /// A read that does not write back what it found: the picture has its queries, what they found, and no store.
   @Test(.slow) func theMissingWriteBackIsToBeSeen() throws {
     let (run, messages) = try run("B28")
-    let rows = HTMLReport.rowsDrawn(run)
+    let rows = RunFigures.rowsDrawn(run)
     let reads = rows.filter { run.history.functions[$0] == .read && !run.history.finals[$0] }
     #expect(!reads.isEmpty)
     for read in reads {

@@ -31,7 +31,7 @@ import Testing
 
   @Test func aPageHoldsEveryOperationAndNeedsNoNetwork() throws {
     let runs = try Self.runs("linearizable: holds")
-    let page = HTMLReport(replay: "splitbrain run t.yaml").text(runs.map { ($0, nil) })
+    let page = RunReport(runs.map { ($0, nil) }, replay: "splitbrain run t.yaml").html()
     #expect(page.contains("<title>&lt;&amp;&quot;&gt;, seed 1</title>"))
     #expect(page.replacing("http://www.w3.org/2000/svg", with: "").ranges(of: "http").isEmpty)
     for run in runs {
@@ -55,8 +55,8 @@ import Testing
     let runs = try Scenario.load(Array(yaml.utf8), file: "t.yaml").map {
       (run: try Runner.run($0, seed: 1, .forSearching).run, scenario: $0)
     }
-    return HTMLReport(replay: "splitbrain run t.yaml")
-      .text(runs.map { ($0.run, nil) }, series: try HTMLReport.series(of: runs))
+    return RunReport(runs.map { ($0.run, nil) }, replay: "splitbrain run t.yaml").html(
+      RunFigures(series: try RunFigures.series(of: runs)))
   }
 
   @Test func hostileNamesStayText() throws {
@@ -86,9 +86,11 @@ import Testing
       duration: 4s
       faults: [{at: 1s, for: 1s, isolate: a}, {at: 2s, for: 1s, clock-step: b, by: -300ms}]
       """)
-    let charts = page.split(separator: "<figure>").filter { $0.contains("<svg class=\"plot") }
+    let charts = page.split(separator: "<figure>").filter { $0.contains("<svg class=\"plot") }.drop
+    { !$0.contains("Rows on which") }
     let captions = [
-      "Throughput", "Errors and timeouts", "Availability", "Lost writes", "Write latency",
+      "Rows on which the regions differ", "Throughput", "Errors and timeouts", "Availability",
+      "Lost writes", "Write latency",
       "Read latency", "Replication lag", "Clients per region", "Clock offsets",
     ]
     #expect(charts.count == captions.count)

@@ -129,7 +129,7 @@ import Testing
     try FileManager.default.setAttributes([.posixPermissions: permissions], ofItemAtPath: path)
     let before = try bytes(path)
     let report = try CommandLineTests.run("results", path, "--since", path)
-    #expect(report.status == 0 && report.output.hasPrefix("kept: 6 of 6 runs"), "\(report.errors)")
+    #expect(report.status == 0 && report.output.contains("kept: 6 of 6 runs"), "\(report.errors)")
     let sql = """
       SELECT rto, rpo, availability IS NULL AS missing, (SELECT count(*) FROM figures) AS figures
       FROM runs WHERE variant = 'failover' AND seed = 1

@@ -112,8 +112,8 @@ import Testing
     let breaks = try file.breaks()
     // It breaks before anything is cut off.
     #expect(breaks.contains { $0.way.check == "linearizable" && $0.way.cause == "no fault" })
-    let text = try ResultsReport(file, since: file).text()
-    #expect(text.contains("known  linearizable: ") && !text.contains("new "), "\(text)")
+    let text = try ResultsReport(file, since: file).document().text(TextStyle(showsDetails: true))
+    #expect(text.contains("known linearizable: ") && !text.contains("new "), "\(text)")
     var written = ""
     for format in QueryTable.Format.allCases {
       var table = QueryTable(format) { written += $0 }

@@ -24,7 +24,7 @@ import Testing
       """
     let scenario = try Scenario.load(Array(text.utf8), file: "t.yaml")[0]
     let run = try Runner.run(scenario, seed: 1, .forSearching).run
-    return (run, try HTMLReport.series(of: [(run, scenario)])[0])
+    return (run, try RunFigures.series(of: [(run, scenario)])[0])
   }
 
   /// Returns the values of the intervals that lie within a period, in seconds.

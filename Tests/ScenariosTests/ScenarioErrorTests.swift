@@ -173,7 +173,9 @@ func with(_ more: String) -> String { "regions: [us, eu, asia]\nstrategy: {kind:
     Case(
       "regions: [a]\nstrategy: {kind: quorum, mode: fast}",
       "2:26: 'mode' is an option of dummy and is not valid here; known: kind, durability, promises"),
-    Case("regions: [a]\nstrategy: raft", "2:11: expected a map of options, found 'raft'"),
+    Case(
+      "regions: [a]\nstrategy: raft",
+      "2:11: strategy: expected a map of options, such as {kind: raft}"),
     Case(
       "regions: [a]\nstrategy: {kind: dummy, mode: fst, replicas: 99, primary: b, x: 1}",
       "2:31: 'fst' is not a value of mode; did you mean 'fast'?",

@@ -25,7 +25,7 @@ import Testing
   private static let twoDesigns = runs(of: "Tests/Fixtures/two-designs.yaml")
 
   private func lines(_ runs: [(run: Run, remedy: Remedy?)], width: Int = 100) -> [Substring] {
-    Story(replay: "splitbrain run quickstart", width: width).text(runs)
+    RunReport(runs, replay: "splitbrain run quickstart").text(width: width)
       .split(separator: "\n", omittingEmptySubsequences: false).dropLast()
   }
 
@@ -36,13 +36,14 @@ import Testing
     let lines = lines(Self.quickstart)
     let lost = runs[0].measures.lostAcknowledgedWrites
     let discarded = try #require(runs[1].measures.discardedWrites)
-    #expect(lines[1] == "  failover without fencing lost \(lost) acknowledged writes.")
-    #expect(
-      lines[2] == "  CRDT discarded \(discarded) conflicting writes and violated linearizable.")
-    #expect(lines[3].hasPrefix("  quorum lost no writes and had no violations, with "))
+    let writes = runs.map { "\($0.measures.acknowledgedWrites) acknowledged writes" }
+    #expect(lines[0] == "failover without fencing lost \(lost) of \(writes[0]).")
+    #expect(lines[1] == "CRDT discarded \(discarded) of \(writes[1]) in conflicts.")
+    #expect(lines[2].hasPrefix("quorum lost none of \(writes[2]), with "))
     let rows = lines.map { $0.split(separator: /\s{2,}/) }.filter { $0.count == 4 }.map { $0[0] }
     for metric: Substring in [
-      "throughput", "availability", "RTO", "RPO", "lost writes", "discarded writes", "write p99",
+      "throughput at this load", "availability", "RTO", "RPO", "lost writes", "discarded writes",
+      "write p99",
     ] {
       #expect(rows.contains(metric))
     }
@@ -74,7 +75,7 @@ import Testing
     var sweep = SweepReport()
     sweep.add(run)
     let texts = [
-      Story(replay: "again").text([(run, nil)]), TextReport(replay: "again").text(run),
+      RunReport([(run, nil)], replay: "again").text(), TextReport(replay: "again").text(run),
       sweep.text(replay: "again"),
     ]
     for text in texts {

@@ -59,7 +59,8 @@ import Testing
     let losses = try file.breaks().filter { $0.way.check == "no-lost-writes" }
     #expect(losses.map(\.way.isOutsideFaultModel) == [false, true])
     #expect(losses.map(\.runs) == [1, 2] && losses.map(\.seed) == [3, 1])
-    let parts = try ResultsReport(file).text().split(separator: "Violations outside")
+    let parts = try ResultsReport(file).document().text(TextStyle(showsDetails: true)).split(
+      separator: "Violations outside")
     try #require(parts.count == 2)
     #expect(parts[0].contains("Violations inside") && parts[0].contains(":3' --seed 3"))
     #expect(!parts[0].contains("seed 1") && parts[1].contains("seed 1"))
@@ -67,9 +68,10 @@ import Testing
 
   @Test func aFindingThatMovesInsideTheFaultModelIsNew() throws {
     let old = try results(Self.forced)
-    let text = try ResultsReport(old).text()
+    let text = try ResultsReport(old).document().text(TextStyle(showsDetails: true))
     #expect(text.contains("No violations inside") && !text.contains("replay: "), "\(text)")
-    let since = try ResultsReport(results(Self.forced, Self.crash), since: old).text()
+    let since = try ResultsReport(results(Self.forced, Self.crash), since: old).document().text(
+      TextStyle(showsDetails: true))
     #expect(since.contains(/new +no-lost-writes.*seed 2/), "\(since)")
     #expect(since.contains(/known +no-lost-writes.*seed 1/), "\(since)")
   }
@@ -83,7 +85,7 @@ import Testing
     // A promise that a broken assumption does not waive is a finding inside the fault model.
     let losses = try file.breaks().filter { $0.way.check == "no-lost-writes" }
     #expect(losses.count == 1 && !losses[0].way.isOutsideFaultModel && losses[0].seed == 2)
-    let text = try ResultsReport(file).text()
+    let text = try ResultsReport(file).document().text(TextStyle(showsDetails: true))
     #expect(!text.contains("seed 1\n  replay") && text.ranges(of: "replay: ").count == 1)
   }
 

@@ -123,7 +123,8 @@ extension LiveComparison {
     lines += (tableRows.isEmpty ? [] : [""]) + wrapped("  " + timing)
     lines += wrapped("  " + Self.notReplayable) + ["", ""]
     let report =
-      details ? TextReport(replay: "").text(real.run) : Story(replay: "").text([(real.run, nil)])
+      details
+      ? TextReport(replay: "").text(real.run) : RunReport([(real.run, nil)], replay: "").text()
     return lines.joined(separator: "\n") + report
   }
 
@@ -176,10 +177,10 @@ extension LiveComparison {
 
   /// One page for the variants of a scenario.
   package static func page(_ all: [LiveComparison], command: String) -> String {
-    HTMLReport(replay: command).text(
+    RunReport.html(
       ofRealRuns: all.map { ($0.real.run, $0.series) },
       lead: all.map { $0.headline + "." }.joined(separator: " "),
-      opening: all.map(\.markup).joined(), reproducibility: notReplayable)
+      opening: all.map(\.markup).joined(), command: command, reproducibility: notReplayable)
   }
 
   private var markup: Markup {

@@ -8,7 +8,7 @@ struct ExplainCommand: ParsableCommand {
     commandName: "explain", abstract: "Explain a name from a report or a scenario file.",
     discussion: """
       Knows scenario sections and keys, strategies, workloads, faults, metrics, consistency \
-      models, anomalies, presets and traffic providers.
+      models, anomalies, presets, built-in scenarios and traffic providers.
 
       Examples:
         splitbrain explain rto
@@ -31,7 +31,7 @@ struct ExplainCommand: ParsableCommand {
     else {
       let hint =
         nearest(name, among: listing.names).map { "did you mean '\($0)'?" }
-        ?? "see `splitbrain help list` for the lists of names, and docs/glossary.md for terms"
+        ?? "see `splitbrain help list` for the lists of names"
       throw ValidationError("'\(name)' is not a known name; \(hint)")
     }
     Terminal.out(text)

@@ -27,7 +27,7 @@ struct ExploreCommand: ParsableCommand {
 
   @Argument(
     help: "A scenario file, or the name of a built-in scenario.",
-    completion: .file(extensions: ["yaml", "yml"]))
+    completion: .scenario)
   var scenario: String
   @Option(
     help: "The seed of the client programs and random schedules. Default: the scenario's seed.")

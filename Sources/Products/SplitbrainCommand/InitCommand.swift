@@ -8,7 +8,9 @@ struct InitCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "init", abstract: "Write a commented scenario file to start from.",
     discussion: """
-      The starter template runs one strategy through a network partition. The decision template \
+      The starter template runs one strategy through a network partition. The templates \
+      balance, cart and usernames test a rule on SQL tables under a primary, a CRDT and a quorum. \
+      The decision template \
       compares active-passive and active-active designs. It has clients, routing, costs and \
       requirements. With --from-schema, the scenario has generated rows and transactions for your \
       own tables, or with --log those of your application. An existing file is never overwritten.
@@ -16,12 +18,15 @@ struct InitCommand: ParsableCommand {
       Examples:
         splitbrain init
         splitbrain run scenario.yaml
+        splitbrain init money.yaml --template balance
         splitbrain init decision.yaml --template decision
         splitbrain decide decision.yaml --html decision.html
         splitbrain init shop.yaml --from-schema schema.sql
       """)
 
-  enum Template: String, ExpressibleByArgument, CaseIterable { case starter, decision }
+  enum Template: String, ExpressibleByArgument, CaseIterable {
+    case starter, balance, cart, usernames, decision
+  }
 
   @Argument(help: "The file to write.") var name = "scenario.yaml"
   @Option(help: "The kind of scenario to write.") var template = Template.starter
@@ -63,6 +68,8 @@ struct InitCommand: ParsableCommand {
         )
       case (nil, .starter):
         (StarterScenario.text(name: title, strategy: Quorum.name), ReplayLine.text(path, []))
+      case (nil, .balance), (nil, .cart), (nil, .usernames):
+        (try shipped(named: title), ReplayLine.text(path, ["--html", "report.html"]))
       case (nil, .decision):
         (
           DecisionTemplate.text(name: title),
@@ -74,7 +81,27 @@ struct InitCommand: ParsableCommand {
         "the scenario would exceed the limit of \(Limits.fileBytes / 1_000_000) MB. Use a part of the log"
       )
     }
-    try WholeFile.write(text, to: path)
-    Terminal.out("Wrote \(path). Next:\n  \(next)\n")
+    try WholeFile.write("# yaml-language-server: $schema=\(Self.schemaFile)\n" + text, to: path)
+    let schema = URL(fileURLWithPath: path).deletingLastPathComponent().appendingPathComponent(
+      Self.schemaFile
+    ).path
+    let hasSchema = FileManager.default.fileExists(atPath: schema)
+    if !hasSchema { try WholeFile.write(ScenarioSchema(ScenarioInput.catalog).text, to: schema) }
+    Terminal.out(
+      "Wrote \(path)\(hasSchema ? "" : ", and \(Self.schemaFile) for your editor"). Next:\n  \(next)\n"
+    )
+  }
+
+  private static let schemaFile: String = "splitbrain.schema.json"
+
+  /// A template that is also a built-in scenario, under another name.
+  private func shipped(named name: String) throws -> String {
+    guard ScenarioInput.catalog.tableWorkload != nil,
+      let file = ShippedScenario.named("templates/\(template.rawValue)")
+    else {
+      throw ValidationError("the template \(template.rawValue) needs the package trait SQL")
+    }
+    return String(decoding: file.bytes, as: UTF8.self).replacing(
+      "\nname: \(file.name)\n", with: "\nname: \(Setting.word(name).flow)\n")
   }
 }

@@ -32,6 +32,9 @@ struct ListCommand: ParsableCommand {
     completion: .directory)
   var directory: String?
 
+  @Flag(help: "Describe every built-in scenario, instead of listing most by name.") var details:
+    Bool = false
+
   func validate() throws {
     guard Kind(rawValue: kind) == nil else { return }
     throw ValidationError(unknownName(kind, "list", among: Kind.allCases.map(\.rawValue)))
@@ -58,18 +61,31 @@ struct ListCommand: ParsableCommand {
         + ["Networks, for network: {preset: NAME}\n", listing.networks]
       Terminal.out(parts.joined(separator: "\n"))
     case .scenarios:
-      let entries = try scenarios().map { listing.entry($0.scenarios[0], name: $0.path) }
-      Terminal.out(entries.joined(separator: "\n"))
+      let named =
+        details || directory != nil
+        ? [] : ShippedScenario.all.filter { $0.group != "templates" && $0.name != "quickstart" }
+      let entries = try scenarios(without: Set(named.map(\.path))).map {
+        listing.entry($0.scenarios[0], name: $0.path)
+      }
+      let groups = named.map(\.group).distinct.sorted().map { group in
+        listing.names(
+          named.filter { $0.group == group }.map(\.name),
+          under: "Built-in \(group.isEmpty ? "examples" : group)")
+      }
+      Terminal.out(
+        (entries + groups + (named.isEmpty ? [] : ["Add --details for descriptions.\n"])).joined(
+          separator: "\n"))
     }
   }
 
-  private func scenarios() throws -> [FolderSweep.Entry] {
+  private func scenarios(without omitted: Set<String>) throws -> [FolderSweep.Entry] {
     let files = try FolderSweep.entries(in: directory ?? "scenarios")
     guard let directory else {
       // In a checkout, the files are the built-in scenarios. They are listed once.
-      let paths = Set(files.map(\.path))
+      let paths = omitted.union(files.map(\.path))
       let others = ShippedScenario.all.filter { !paths.contains($0.path) }
-      return files + (try FolderSweep.entries(of: others.sorted { $0.group < $1.group }))
+      return files.filter { !omitted.contains($0.path) }
+        + (try FolderSweep.entries(of: others.sorted { $0.group < $1.group }))
     }
     if files.isEmpty {
       throw ValidationError("found no scenarios in \(directory). `splitbrain init` writes one")

@@ -27,6 +27,7 @@ struct MergeCommand: ParsableCommand {
   var parts: [String]
   @Option(name: .shortAndLong, help: "The merged file. Runs that it already has are retained.")
   var out: String
+  @OptionGroup var depth: DetailOptions
   @OptionGroup var output: ReportOptions
 
   func run() throws {
@@ -55,7 +56,8 @@ struct MergeCommand: ParsableCommand {
       if isNew { try? FileManager.default.removeItem(atPath: out) }
       throw error
     }
-    try ResultsCommand.show(all, as: output.format, color: output.colors.color)
+    try ResultsCommand.show(
+      all, as: output.format, color: output.colors.color, details: depth.details)
   }
 
   /// Opens a part. Returns nil for the empty file of a shard that was killed before it stored anything.

@@ -10,6 +10,8 @@ struct Progress {
   var total: Int
   /// What is counted.
   var noun = "runs"
+  /// Whether the work usually ends long before `total`, so that no time can be estimated.
+  var isTotalALimit: Bool = false
   private let began = Sweep.wallClock()
   private let isTerminal = isatty(STDERR_FILENO) == 1
   private let bar = RunBar(clock: Sweep.wallClock) { Terminal.status($0) }
@@ -44,7 +46,7 @@ struct Progress {
     told = now
     let line = (what ?? self.what) + text(now - began)
     guard isTerminal else { return Terminal.error(line) }
-    let status = "\(RunBar.bar(Double(done) / Double(total))) \(line)"
+    let status = isTotalALimit ? line : "\(RunBar.bar(Double(done) / Double(total))) \(line)"
     Terminal.status(String(status.prefix((Terminal.width ?? 80) - 1)))
   }
 
@@ -54,12 +56,13 @@ struct Progress {
     if isTerminal, total > 1 { Terminal.status("") }
   }
 
-  /// "37 of 200 runs, 12.3/s, 13 s left, 2 not as expected".
+  /// "37 of 200 runs, 12.3/s, 13 s left, 2 failed".
   private func text(_ seconds: Double) -> String {
+    guard !isTotalALimit else { return "\(done) \(noun) so far, of at most \(total)" }
     let rate = Double(done) / max(1e-3, seconds)
     let left = Int((Double(total - done) / max(1e-6, rate)).rounded())
     let time = left < 120 ? "\(left) s" : "\(left / 60) min \(left % 60) s"
     return "\(done) of \(total) \(noun), \(fixed(rate, rate < 10 ? 1 : 0))/s, \(time) left"
-      + (failures > 0 ? ", \(failures) not as expected" : "")
+      + (failures > 0 ? ", \(failures) failed" : "")
   }
 }

@@ -95,21 +95,27 @@ struct ReportWriter {
     try write(files.evidence, report.evidence(source, date: date))
     try write(files.trace, try trace(of: shown.map(\.run)))
     try Repository.write(report.annotations(source), to: files.sarif)
-    try write(files.markdown, Repository.summary(before: files.markdown) + report.markdown(source))
+    try write(files.markdown, Repository.summary(before: files.markdown) + markdown(report, shown))
     try write(files.csv, report.csv)
     try write(files.metrics, report.metrics)
+  }
+
+  func markdown(_ report: SweepReport, _ shown: [(run: Run, remedy: Remedy?)]) -> String {
+    source.seeds == 1
+      ? RunReport(shown, replay: source.replay, about: source.about).markdown
+      : report.markdown(source)
   }
 
   private func page(of shown: [(run: Run, remedy: Remedy?)]) throws -> String {
     let messages = try shown.map { told in
       try source.scenario(told.run.variant).flatMap {
-        try RunMessages(of: $0, told.run, around: HTMLReport.rowsDrawn(told.run))
+        try RunMessages(of: $0, told.run, around: RunFigures.rowsDrawn(told.run))
       }
     }
-    let series = try HTMLReport.series(
+    let series = try RunFigures.series(
       of: shown.compactMap { run, _ in source.scenario(run.variant).map { (run, $0) } })
-    return HTMLReport(replay: source.replay).text(
-      shown, messages: messages, series: series, about: source.about)
+    return RunReport(shown, replay: source.replay, about: source.about).html(
+      RunFigures(series: series, messages: messages))
   }
 
   private func trace(of runs: [Run]) throws -> String {

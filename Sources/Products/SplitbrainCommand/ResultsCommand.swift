@@ -13,7 +13,7 @@ struct ResultsCommand: ParsableCommand {
       splitbrain results q.db --sql "SELECT variant, max(rto) FROM runs GROUP BY 1"
       splitbrain results --schema
 
-      Exit status: 0 if all runs are as expected, 1 if a run failed, 2 if a run is inconclusive or \
+      Exit status: 0 if no check failed, 1 if a run failed, 2 if a run is inconclusive or \
       missing.
       """)
 
@@ -38,6 +38,7 @@ struct ResultsCommand: ParsableCommand {
       "Given the number of shards, print the incomplete ones for sbatch --array, such as 3,5."
   )
   var missing: Int?
+  @OptionGroup var depth: DetailOptions
   @OptionGroup var colors: ColorOptions
 
   enum Format: String, ExpressibleByArgument, CaseIterable { case text, csv, json, markdown }
@@ -96,7 +97,7 @@ struct ResultsCommand: ParsableCommand {
     try ResultsCommand.show(
       results, as: ReportFormat(rawValue: format.rawValue) ?? .text,
       since: try since.map(ResultsInput.open),
-      color: colors.color)
+      color: colors.color, details: depth.details)
   }
 
   private func printReplay(of seed: UInt64, in results: ResultsFile) throws {
@@ -118,26 +119,30 @@ struct ResultsCommand: ParsableCommand {
 
   static func writePage(of results: ResultsFile, to path: String) throws {
     results.replayPath = SweptScenario(of: results).path
-    let page = try ResultsReport(results).html(
-      command: ReplayLine.text("results", results.path, ["--html", "results.html"]),
-      metrics: ScenarioInput.catalog.figures)
+    let page = try ResultsReport(results).document(metrics: ScenarioInput.catalog.figures).html
     try WholeFile.write(page, to: path)
   }
 
   /// Prints what all runs came to, and throws its status.
   static func show(
     _ file: ResultsFile, as format: ReportFormat, since before: ResultsFile? = nil,
-    color: ColorChoice
+    color: ColorChoice, details: Bool
   )
     throws
   {
     let swept = SweptScenario(of: file)
     file.replayPath = swept.path
-    let (report, text) = try ResultsInput.carryOut(on: file.path) {
+    let report = try ResultsInput.carryOut(on: file.path) {
       let report = try ResultsReport(file, since: before)
-      return (report, try format == .json ? report.json().text : report.text())
+      let document = try report.document(
+        metrics: details || format == .markdown ? ScenarioInput.catalog.figures : nil)
+      let json = try format == .json ? report.json().text : ""
+      format.print(color, json: json, markdown: document.markdown) {
+        document.text(
+          TextStyle(width: $0.width ?? 80, isColored: $0.isColored, showsDetails: details))
+      }
+      return report
     }
-    format.print(color, json: text) { $0.highlighted(text, report.highlights) }
     for change in swept.changes { Terminal.error("warning: \(change)") }
     for complaint in report.complaints { Terminal.error(complaint) }
     if !report.complaints.isEmpty { throw Status.ourBug }

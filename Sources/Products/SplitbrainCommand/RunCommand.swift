@@ -24,7 +24,7 @@ struct RunCommand: ParsableCommand {
 
   @Argument(
     help: "A scenario file, or the name of a built-in scenario.",
-    completion: .file(extensions: ["yaml", "yml"]))
+    completion: .scenario)
   var scenario: String
   @Option(help: "The seed. Default: the scenario's seed.") var seed: UInt64?
   @Option(help: "Number of seeds, starting at --seed.") var seeds: Int?
@@ -213,6 +213,8 @@ struct RunCommand: ParsableCommand {
     switch format {
     case .text: conclude(report, shown, manySeeds: manySeeds)
     case .json: Terminal.out(report.json(planned: jobList.count).line + "\n")
+    case .whole(let format) where format.name == "markdown":
+      if !Terminal.isInterrupted { Terminal.document(pages.markdown(report, shown)) }
     case .whole(let format):
       if !Terminal.isInterrupted { Terminal.document(format.text(report, source)) }
     case .own:
@@ -233,10 +235,14 @@ struct RunCommand: ParsableCommand {
   ) {
     if quiet, report.verdict == .holds, report.requirementsVerdict == .holds { return }
     if manySeeds {
-      Terminal.tell(report.text(replay: replay), colors.color, highlighting: report.highlights)
+      Terminal.out(colors.color) {
+        report.text(
+          replay: replay,
+          TextStyle(width: Terminal.width ?? 80, isColored: $0, showsDetails: details))
+      }
     } else if !details {
       return Terminal.out(colors.color) {
-        Story(replay: replay, colours: $0, width: Terminal.width ?? 100).text(shown)
+        RunReport(shown, replay: replay).text(width: Terminal.width ?? 80, isColored: $0)
       }
     } else {
       Terminal.out(SideBySide.text(shown.map(\.run), width: Terminal.width))

@@ -24,7 +24,7 @@ struct RunbookCommand: ParsableCommand {
 
   @Argument(
     help: "A scenario file, or the name of a built-in scenario.",
-    completion: .file(extensions: ["yaml", "yml"]))
+    completion: .scenario)
   var scenario: String
   @Option(help: "The first seed. Default: the scenario's seed.") var seed: UInt64?
   @Option(help: "Number of seeds.") var seeds = 20

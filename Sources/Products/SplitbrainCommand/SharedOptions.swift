@@ -63,3 +63,8 @@ struct ReportOptions: ParsableArguments {
     format.print(colors.color, json: json(), markdown: markdown(), text: text)
   }
 }
+
+struct DetailOptions: ParsableArguments {
+  @Flag(help: "Also print the metrics over the seeds, and the guarantees that were not tested.")
+  var details: Bool = false
+}

@@ -24,7 +24,7 @@ struct ShrinkCommand: ParsableCommand {
 
   @Argument(
     help: "A scenario file, or the name of a built-in scenario.",
-    completion: .file(extensions: ["yaml", "yml"]))
+    completion: .scenario)
   var scenario: String
   @OptionGroup var broken: BrokenRunOptions
   @Option(help: "Output format.") var format: OutputFormat = .text
@@ -46,6 +46,7 @@ struct ShrinkCommand: ParsableCommand {
     }
     shrinker.simplifiesStrategy = simplifyStrategy
     var progress = Progress(total: runs)
+    progress.isTotalALimit = true
     shrinker.shrink(runs: runs, isInterrupted: { Terminal.isInterrupted }) { small, count in
       progress.advance(by: count, isFailure: false, "\(small.size): ")
     }

@@ -28,7 +28,7 @@ struct SweepCommand: ParsableCommand {
 
   @Argument(
     help: "A scenario file, or the name of a built-in scenario.",
-    completion: .file(extensions: ["yaml", "yml"]))
+    completion: .scenario)
   var scenario: String
   @Option(help: "The first seed. Default: the scenario's seed.") var seed: UInt64?
   @Option(
@@ -57,6 +57,7 @@ struct SweepCommand: ParsableCommand {
   @Option(
     help: "Write the HTML report of `results --html` to this file.",
     completion: .file(extensions: ["html"])) var html: String?
+  @OptionGroup var depth: DetailOptions
   @OptionGroup var output: ReportOptions
   @OptionGroup var worlds: WorldOptions
 
@@ -96,7 +97,8 @@ struct SweepCommand: ParsableCommand {
     try carryOut(campaign, file)
     if let html { try ResultsCommand.writePage(of: file, to: html) }
     guard let part else {
-      return try ResultsCommand.show(file, as: output.format, color: output.colors.color)
+      return try ResultsCommand.show(
+        file, as: output.format, color: output.colors.color, details: depth.details)
     }
     if output.format == .json {
       let json = ResultsReport.json(of: part, in: file, seedsRun: campaign.seedsLeft)

@@ -17,7 +17,7 @@ struct ValidateCommand: ParsableCommand {
 
   @Argument(
     help: "A scenario file, or the name of a built-in scenario.",
-    completion: .file(extensions: ["yaml", "yml"]))
+    completion: .scenario)
   var scenario: String
   @OptionGroup var overrides: OverrideOptions
   @Option(help: "Apply --set to this variant only, and print only its warnings.")

@@ -99,6 +99,8 @@ public struct Run: Sendable {
   package var preset: PresetUse?
   /// Whether its strategy should have at most one primary at a time.
   package var hasOnePrimary: Bool = false
+  /// The checks whose result the scenario's `expect:` states.
+  package var statedChecks: Set<String> = []
   /// The facts that the evidence for its requirements rests on.
   package var evidence = RunEvidence()
 

@@ -73,6 +73,11 @@ extension Run {
       hasOnePrimary: (0..<64).allSatisfy {
         scenario.strategy.strategy.shard(of: $0, in: scenario.topology) == 0
       },
+      statedChecks: Set(
+        checks.filter {
+          $0.basis == .expected
+            && ($0.subject == .figure || scenario.source["expect"]?[$0.name] != nil)
+        }.map(\.name)),
       evidence: judge.evidence(from: checks))
   }
 }

@@ -9,6 +9,7 @@ import Workloads
 /// A workload that knows more about a run than its history does.
 package protocol AnalyzedWorkload: Workload {
   func analysis(of recording: Recording, _ scenario: Scenario) -> (any WorkloadAnalysis)?
+  func dataReader(for recording: Recording, _ scenario: Scenario) -> (any DataReader)?
 }
 
 /// A workload's own verdicts, metrics and fates of writes for one run. Nil leaves a result to the history.

@@ -5,7 +5,7 @@ import Simulation
 
 /// Says whose copy of a row counts for a region.
 package struct RowHolders: Sendable {
-  package let databases: [DatabaseContents]
+  package var databases: [DatabaseContents]
   private let departed: [Region.ID]
   /// Nil if every region has every row.
   private let ring: (any RingStrategy)?
@@ -19,6 +19,14 @@ package struct RowHolders: Sendable {
   }
 
   package var isPartitioned: Bool { ring != nil }
+
+  /// Whether some keys have no surviving home.
+  package var lacksRows: Bool {
+    guard let ring else { return false }
+    return (0..<Key(Topology.most)).contains { key in
+      !databases.map(\.region).contains(where: ring.homes(of: key, without: departed).contains)
+    }
+  }
 
   /// The region itself, or else the row's first surviving home.
   package func holder(of key: Key, for region: Region.ID) -> Region.ID {

@@ -33,6 +33,8 @@ package struct SimulationDetails: Sendable {
   package var succession = Succession()
   /// The final databases of the regions that did not fail permanently.
   package var databases: [DatabaseContents] = []
+  /// With `RunOptions.samplesData`, the same at some times during the load.
+  package var snapshots: [(at: Instant, databases: [DatabaseContents])] = []
   /// The largest error of a wall clock reading.
   package var clockError = Duration.zero
   /// How many damaged disks were replaced by empty ones.

@@ -52,6 +52,7 @@ extension RunExecution {
         (store as? CachedStore)?.finalRows() ?? schema.tables.map { FlatRows($0, in: store) }
       return DatabaseContents(tables, hasFailed: store.failure != nil, of: region)
     }
+    details.snapshots = sampler?.snapshots ?? []
     details.digest = world.digest
     details.events = world.events
     details.duration = world.now - .zero

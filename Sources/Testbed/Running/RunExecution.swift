@@ -45,6 +45,7 @@ struct RunExecution: ~Copyable {
   private(set) var end = Instant.zero
   /// What had been used when the load began, when the first fault did, and when the load stopped.
   private(set) var readings: [MeterReading] = []
+  private(set) var sampler: DataSampler?
   /// In a load test, further times after the start at which the meters are read.
   var meterTimes: [Duration] = []
   private(set) var unfinished: [String] = []
@@ -164,6 +165,7 @@ struct RunExecution: ~Copyable {
     start = world.now
     clients.record.countTime(from: start)
     end = start + scenario.duration
+    if options.samplesData, purpose.isMeasurement { sampler = DataSampler(scenario, schema) }
     driver.standbyOperator = StandbyOperator(scenario, until: end, seed: seed, &world)
     switch purpose {
     case .faultFree(let until), .idle(let until): end = min(end, until)
@@ -263,6 +265,11 @@ struct RunExecution: ~Copyable {
       if branch.endsFaults { world.healEverything() }
     }
     // Stopping in between does not change the order of events.
+    while let next = sampler?.next, start + next <= instant {
+      world.run(until: max(world.now, start + next))
+      let survivors = world.survivors.map { ($0, stores[$0.index]) }
+      sampler?.sample(survivors, at: world.now, events: world.events)
+    }
     let isMeasured = purpose.isMeasurement
     let step = isMeasured ? max(scenario.duration / 500, .milliseconds(1)) : .milliseconds(250)
     let isWatched = !isMeasured || options.progress != nil || options.mostWork != nil

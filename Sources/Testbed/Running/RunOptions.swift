@@ -34,6 +34,8 @@ public struct RunOptions: Sendable {
   package var predictsLiveRun = false
   /// A run whose load needs more than this `work` is abandoned with `OverBudget`.
   package var mostWork: Int?
+  /// Whether the recording has snapshots of the regions' data during the load.
+  package var samplesData: Bool = false
   /// Keep the load as a script; not together with `branch`.
   package var recordsTurns = false
   /// Keep what the protocol has been through.

@@ -128,6 +128,13 @@ public struct Scenario: Sendable {
     warnings += (tableWorkload?.warnings(under: strategy.strategy) ?? []).map {
       Escape.terminal($0)
     }
+    if tableWorkload != nil, let name = presetUse?.name,
+      !(strategy.strategy is any AuditableStrategy)
+    {
+      warnings.append(
+        "the preset \(name) models keys and values. SQL runs by the rules of \(strategy.name), which the product need not follow"
+      )
+    }
     warnings += invariants.compactMap(\.warning)
     return warnings + (capacity?.warnings ?? []) + weightWarnings + (traffic?.rareCaches ?? [])
   }

@@ -26,6 +26,13 @@ package struct ShippedScenario: Sendable {
   /// The file's contents.
   package var bytes: [UInt8] { Array(text.utf8) }
 
+  /// Its first variant. Nil if the catalog lacks a part of it.
+  package func scenario(in catalog: Catalog) -> Scenario? {
+    try? Scenario.decode(
+      bytes, file: path, catalog: catalog, overrides: [], to: nil, strategies: []
+    ).first
+  }
+
   /// Returns the scenario with this name, `group/name` or path, or with this `name:` in its file.
   ///
   /// - Parameter bytes: If given, the contents that it must have.

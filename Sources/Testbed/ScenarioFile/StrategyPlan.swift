@@ -32,6 +32,13 @@ package struct StrategyPlan: Sendable {
   init?(
     _ setting: Setting, _ catalog: Catalog, topology: Topology, _ problems: Problems
   ) {
+    if let word = setting.scalarText, word.first?.isLetter == true {
+      problems.report(
+        setting.mark,
+        "strategy: expected a map of options, such as {\(EmbeddedPreset.named(word) == nil ? "kind" : "preset"): \(word)}"
+      )
+      return nil
+    }
     var own = Options(setting, topology: topology, problems: problems)
     let kind = own.setting("kind", "strategy", "the replication strategy")
     durability = Self.durability(setting, &own)

@@ -18,6 +18,10 @@ package struct WorkloadPlan: Sendable {
   init?(
     _ setting: Setting, _ catalog: Catalog, topology: Topology, _ problems: Problems
   ) {
+    if let word = setting.scalarText, word.first?.isLetter == true {
+      problems.report(setting.mark, "workload: expected a map of options, such as {kind: \(word)}")
+      return nil
+    }
     var own = Options(setting, topology: topology, problems: problems)
     let kind = own.text("kind", default: RegisterWorkload.name, "the kind of workload")
     let names = catalog.workloads.map { $0.name }

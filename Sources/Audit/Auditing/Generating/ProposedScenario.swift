@@ -57,15 +57,35 @@ package struct ProposedScenario {
         if case .text(let text) = value { Escape.json(text) } else { value.literal }
       }
       let name: String = Self.parameter(column, table)
+      // Two updates that write the same constant would show no harm.
+      let source =
+        Self.distinctValues(for: column, table) ?? "{choice: [\(choices.joined(separator: ", "))]}"
       add(
         "update \(table.name)", weight: 5,
-        keys + ["\(name): {choice: [\(choices.joined(separator: ", "))]}"],
+        keys + ["\(name): \(source)"],
         "UPDATE \(table.sqlName) SET \(table.sqlName(of: column)) = :\(name) WHERE \(selection)"
       )
     }
+    // The generated rows of other tables would block every delete of a parent.
+    let isBlocked = schema.tables.flatMap(\.foreignKeys).contains {
+      $0.parent == index && !["CASCADE", "SET NULL"].contains($0.onDelete)
+    }
+    guard !isBlocked else { return }
     add(
       "delete from \(table.name)", weight: 1, keys,
       "DELETE FROM \(table.sqlName) WHERE \(selection)")
+  }
+
+  /// A parameter that rarely repeats. Nil if the column's type or constraints may not allow that.
+  private static func distinctValues(for column: Int, _ table: AuditTable) -> String? {
+    let own = table.columns[column]
+    let type = table.types.isEmpty ? nil : table.types[column]
+    guard !table.isReference(column), !table.columns(in: table.checks.outline).contains(column),
+      !own.isBoolean, !own.isTemporal,
+      (type?.precision ?? 8) - (type?.scale ?? 0) >= 8
+    else { return nil }
+    if own.isNumber { return "{range: [1, 30000]}" }
+    return type?.kind.isString ?? (own.affinity == .text) ? "{format: \"v{}\"}" : nil
   }
 
   private mutating func addInsert(_ row: SampleRow, _ index: Int) {

@@ -42,7 +42,7 @@ package struct ScenarioDraft {
       data.map { "# The initial rows of every region: a file, or the SQL itself.\n  data: \($0)" },
     ]
     return """
-      # A Splitbrain scenario for your schema. Run it with `splitbrain compare FILE`.
+      # A Splitbrain scenario for your schema. Run it with `splitbrain run FILE`.
       # \(origin)
       name: \(Escape.json(name))
       about: One region is partitioned from the other two for 5 seconds.
@@ -70,8 +70,11 @@ package struct ScenarioDraft {
       # What `splitbrain decide FILE` demands of a design. Change these to your own targets.
       requirements: {consistency: [no-lost-updates]}
 
-      # Active-active with last-writer-wins, and consensus.
+      # One primary, CRDTs, quorums, PostgreSQL with last-writer-wins, and consensus.
       variants:
+        - {name: primary, strategy: {kind: async-primary, failover: automatic}}
+        - {name: crdt, strategy: {kind: crdt}}
+        - {name: quorum, strategy: {kind: quorum}}
         - {name: pglogical, strategy: {preset: pglogical}}
         - {name: raft, strategy: {kind: raft}}
 

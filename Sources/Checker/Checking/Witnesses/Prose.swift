@@ -75,6 +75,8 @@ extension History {
       case .generate: "generated ID \(answer(row)) from \(name)"
       case .enqueue: "enqueued \(value) in \(name)"
       case .dequeue: "dequeued \(answer(row)) from \(name)"
+      case .transfer:
+        "transferred \(value) from account \(name) to \(self.name(of: Key(truncatingIfNeeded: extras[row])))"
       default: "executed \(functions[row].name) on \(name)"
       }
     switch completions[row] {

@@ -32,8 +32,9 @@ package final class FinalTables {
     run.rows = rows
     database = rows.schema(in: registers)
     cache = try Self.load(registers, run, now: now)
-    duplicates = try rejectedRows()
+    let rejected = try rejectedRows()
     try acceptDuplicates(registers)
+    duplicates = rejected.filter { row in !cache.rejected.contains { $0.key == row.keys[0] } }
   }
 
   private static func load(_ registers: [Key: Datum], _ run: SQLRun, now: Int64) throws -> RowCache
@@ -170,6 +171,25 @@ package final class FinalTables {
           return Violation(description: "\(row.name) violates CHECK (\(text))", keys: [row.key])
         }
       }
+    }
+  }
+
+  /// The rows that a merge has given a value outside its type, or a generated column that cannot be computed.
+  package func invalidRows() -> [Violation] {
+    var found = cache.rejected.map {
+      (key: $0.key, reason: "a generated column has no valid value")
+    }
+    for key in 0..<Key(run.rows.count) where cache.row(key).writer > 0 {
+      let row = cache.row(key)
+      for (column, datum) in zip(database.model?.tables[row.table].columns ?? [], row.values)
+      where datum.adding(0, minus: 0) != nil
+        && (try? column.type.fitted(column.type.value(of: datum))) == nil
+      {
+        found.append((key, "\(column.name)=\(datum.literal) is out of range"))
+      }
+    }
+    return found.map {
+      Violation(description: "\(run.rows.name(of: $0)) is invalid: \($1)", keys: [$0])
     }
   }
 

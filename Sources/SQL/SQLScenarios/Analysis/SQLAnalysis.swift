@@ -12,6 +12,10 @@ extension SQLWorkload: AnalyzedWorkload {
   package func analysis(of recording: Recording, _ scenario: Scenario) -> (any WorkloadAnalysis)? {
     SQLAnalysis(recording, scenario)
   }
+
+  package func dataReader(for recording: Recording, _ scenario: Scenario) -> (any DataReader)? {
+    recording.sql.map { TableReader($0, recording, scenario.invariants) }
+  }
 }
 
 private final class SQLAnalysis: WorkloadAnalysis {

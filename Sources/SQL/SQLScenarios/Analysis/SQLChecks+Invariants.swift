@@ -10,11 +10,13 @@ import Simulation
 extension SQLChecks {
   func verdict(on invariant: Invariant) -> Verdict {
     var offending: [(database: Int, result: FinalTables.QueryResult)] = []
-    var unknown: String?
+    var unknown = missingRows
+    var results: [[[String]]] = []
     for (index, database) in databases.enumerated() {
       do {
         let result = try database.tables.query(
           invariant.sql, limit: Invariant.mostRows, seed: recording.seed)
+        results.append(result.rows)
         let found = invariant.check(result.rows)
         unknown = unknown ?? found.unknown
         if found.validity == .violated { offending.append((index, result)) }
@@ -22,7 +24,7 @@ extension SQLChecks {
     }
     return verdict(
       invariant.name, offending, judged: evidence.regions.count, unknown: unknown,
-      summary: "in \(evidence.regions.count) databases"
+      summary: invariant.summary(of: results, databases: evidence.regions.count)
     ) { index, result in
       let conclusion =
         "in \(databases[index].regions), "

@@ -61,7 +61,9 @@ struct SQLChecks {
       }
     case .checkConstraints:
       try constraints(guarantee, "failed-check", tables.map(\.checks.count), "CHECK constraints") {
-        try $0.checkViolations()
+        let invalid = evidence.options.mergesRows ? $0.invalidRows() : []
+        // A CHECK cannot be evaluated on such a row.
+        return invalid.isEmpty ? try $0.checkViolations() : invalid
       }
     case .noStoppedLinks: links
     case .noLostUpdates: lostUpdates
@@ -77,6 +79,11 @@ struct SQLChecks {
     Verdict(
       checker: name, judged: judged, anomalies: findings.prefix(Self.mostExamples).map(anomaly),
       anomalyCount: findings.count, unknown: unknown, summary: summary)
+  }
+
+  /// Why the final tables are not the whole data, if they are not.
+  var missingRows: String? {
+    evidence.holders.lacksRows ? "every replica of some rows has failed permanently" : nil
   }
 
   private var convergence: Verdict {
@@ -125,7 +132,7 @@ struct SQLChecks {
       try find(database.tables).map { (database.regions, $0) }
     }
     return verdict(
-      guarantee.rawValue, found, judged: databases.count,
+      guarantee.rawValue, found, judged: databases.count, unknown: missingRows,
       summary: "\(noun) checked in each region: \(counts.reduce(0, +))"
     ) { regions, violation in
       evidence.anomaly(anomaly, rows: violation.keys, "in \(regions), \(violation.description)")

@@ -169,21 +169,8 @@ struct SQLEvidence: Sendable {
     return record.transactions[call.transaction].describe(call.arguments)
   }
 
-  /// The columns outside the key, or only those that differ from another version.
   func describe(_ row: RowImage, unlike other: RowImage? = nil) -> String {
-    guard row.exists else { return "no row" }
-    let table: SQLTable = record.rows.versions.table(of: row)
-    let own = table.columns.indices.filter { !table.key.contains($0) }
-    let differing = other.flatMap { other in
-      other.exists && other.layout == row.layout
-        ? table.columns.indices.filter { row.values[$0] != other.values[$0] } : nil
-    }
-    let shown = differing?.isEmpty == false ? differing ?? [] : own.isEmpty ? table.key : own
-    let values = shown.map { column in
-      let text = row.values[column].literal
-      return "\(table.columns[column].name)=\(text.count > 60 ? text.prefix(57) + "..." : text)"
-    }
-    return "(\(values.joined(separator: ", ")))"
+    record.rows.describe(row, unlike: other)
   }
 
   func describe(_ write: RowWrite) -> String {

@@ -38,10 +38,12 @@ extension Judge {
     return scenario.invariants.map { invariant in
       var anomalies: [Anomaly] = []
       var unknown: String?
+      var results: [[[String]]] = []
       for (region, database) in databases {
         do {
           let rows = try database.query(
             invariant.sql, limit: Invariant.mostRows, seed: recording.seed)
+          results.append(rows)
           let result = invariant.check(rows)
           unknown = unknown ?? result.unknown
           guard result.validity == .violated else { continue }
@@ -51,7 +53,7 @@ extension Judge {
       }
       return Verdict(
         checker: invariant.name, judged: databases.count, anomalies: anomalies, unknown: unknown,
-        summary: "in \(databases.count) databases")
+        summary: invariant.summary(of: results, databases: databases.count))
     }
   }
 }

@@ -10,7 +10,6 @@ import Storage
 
 /// The views of all regions, beside each other.
 package struct RegionViews {
-  private static let names = ["items", "elements", "list_elements"]
   private let strategy: any Strategy
   private let topology: Topology
   private let history: History
@@ -39,7 +38,7 @@ package struct RegionViews {
     var views: [(view: String, regions: [[Datum: [Row]]])] = []
     let name = type(of: strategy).name
     for view in schema.views.map(\.name)
-    where RegionViews.names.contains(view) {
+    where Schema.dataViews.contains(view) {
       let regions = try databases.map { try Self.rows(of: view, in: $0, of: name) }
       views.append(
         (view, regions.allSatisfy { $0 == regions[0] } ? [] : regions.map(Self.byKey)))
@@ -53,7 +52,7 @@ package struct RegionViews {
   private static func databases(_ contents: [DatabaseContents], _ schema: Schema) throws
     -> [SQLiteStore]
   {
-    let shown = schema.tables(behind: names)
+    let shown = schema.tables(behind: Schema.dataViews)
     let tables = contents.map { database in
       schema.tables.map { shown.contains($0) ? database.tables[$0.ordinal] : FlatRows(of: $0) }
     }

@@ -27,6 +27,8 @@ package struct RunSeries: Sendable {
   /// For each region, the number of clients whose latest request went there, at the end of each interval.
   package let clients: [[Int]]
   package let faults: FaultEffects
+  /// Nil without snapshots, or if the strategy's views cannot be read.
+  package let data: DataSeries?
 
   /// - Parameters:
   ///   - measures: The metrics of the same run.
@@ -68,6 +70,7 @@ package struct RunSeries: Sendable {
     (readP99, writeP99) = (latency.reads, latency.writes)
     replicationLag = ReplicationLag(recording, regions: scenario.topology.count, grid).largest
     faults = FaultEffects(recording, of: scenario)
+    data = try? DataSeries(recording, of: scenario)
   }
 
   /// Before its first request, a client counts for the region of that request.

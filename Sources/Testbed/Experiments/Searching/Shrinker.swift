@@ -73,6 +73,7 @@ package struct Shrinker {
   private let threads: Int
   private var options = RunOptions.forSearching
   private var tried: Set<String> = []
+  private var mostRuns: Int = .max
   /// How many seeds each change is tried with: few as long as that is enough.
   private var seeds = 4
   private static let mostSeeds = 64
@@ -121,7 +122,10 @@ package struct Shrinker {
     runs most: Int, isInterrupted: () -> Bool = { false },
     told: (Small, _ runs: Int) -> Void = { _, _ in }
   ) {
+    // Some runs are left for making the result readable.
+    mostRuns = most - max(most / 10, min(most / 3, 50))
     defer {
+      mostRuns = most
       if !isInterrupted() { roundTimes(isInterrupted) }
       if !isInterrupted() { spellOutStatements() }
     }
@@ -130,7 +134,7 @@ package struct Shrinker {
       for pass in ShrinkPass.allCases {
         var rest = pass.candidates(best, keeping: kept)[...]
         while let candidate = rest.popFirst() {
-          guard runs < most, !isInterrupted() else { return }
+          guard runs < mostRuns, !isInterrupted() else { return }
           let before = runs
           if let small = attempt(
             candidate(), seeds: pass.isWorthAllSeeds(best) ? Shrinker.mostSeeds : seeds)
@@ -143,6 +147,7 @@ package struct Shrinker {
           told(best, runs - before)
         }
       }
+      guard runs < mostRuns else { return }
       guard best.size == size else { continue }
       isSmallest = seeds >= Shrinker.mostSeeds
       seeds *= 4
@@ -200,7 +205,7 @@ package struct Shrinker {
 
   /// Runs a scenario; nil if it is none, does not show it, or is no smaller.
   private mutating func attempt(_ tree: Setting, seeds: Int, orLarger: Bool = false) -> Small? {
-    guard tried.insert(tree.document).inserted,
+    guard runs < mostRuns, tried.insert(tree.document).inserted,
       let scenario = try? first.scenario.changed(to: tree),
       // An outage without `for` is shorter to write, but it is a permanent failure.
       scenario.faults.count(where: \.isPermanent)
@@ -213,7 +218,7 @@ package struct Shrinker {
     let seeds = [best.seed] + (1..<UInt64(seeds)).filter { $0 != best.seed }
     let mustBeAsExpected = best.isAsExpected
     var found: Small?
-    Sweep(seeds.map { Job(scenario: scenario, seed: $0) }, options).run(
+    Sweep(seeds.prefix(mostRuns - runs).map { Job(scenario: scenario, seed: $0) }, options).run(
       threads: threads, isInterrupted: { found != nil },
       keeping: { result -> Small? in
         let isAsExpected = result.run.verdict == .holds

@@ -1,7 +1,7 @@
 // The option `delta-columns` of the strategies that merge SQL rows.
 
+import Histories
 import Simulation
-import Support
 
 /// The numeric columns whose changes are added up.
 struct DeltaColumns: Sendable {
@@ -30,7 +30,8 @@ struct DeltaColumns: Sendable {
       let declared = tables[table].columns[column]
       let isNumber = declared.affinity != .text && !declared.isGenerated
       return isNumber && !tables[table].key.contains(column)
-        ? nil : "delta-columns: \(name) must be a number that is neither a key nor generated"
+        ? nil
+        : "delta-columns: \(name) must be a number that is neither a key nor generated. A numeric needs a precision of at most 15 digits"
     }
   }
 }

@@ -7,6 +7,7 @@
 //   message                        receiver                                              answer
 //   query(id, cells asked for)     looks them up                                         found
 //   found(id, cells)               coordinator: enough? answers, repairs the stale       -
+//   rows(id, cells)                the same for a search of a SQL table (SQL/)           -
 //   store(id, cells)               keeps what is newer than its own                      stored
 //   stored(id)                     coordinator: enough? answers; forgets the hint        -
 //   query, store (standing in)     a stand-in for a home that is down: keeps hints       found, stored

@@ -68,6 +68,12 @@ package struct Listing {
     return text(Entry(name: name, kind: "", paragraphs: about), heading: name)
   }
 
+  /// Lists scenarios by their names alone, under the name of their folder.
+  package func names(_ names: [String], under heading: String) -> String {
+    text(
+      Entry(name: heading, kind: "", paragraphs: [names.joined(separator: ", ")]), heading: heading)
+  }
+
   private func described(_ kind: String) -> [Entry] { entries.filter { $0.kind == kind } }
 
   private func list(_ entries: [Entry]) -> String {
@@ -88,6 +94,7 @@ package struct Listing {
     if let anomaly = AnomalyGuide.named(name) { found.append(entry(anomaly)) }
     if let preset = presetEntry(name) { found.append(preset) }
     if found.isEmpty { found = keyEntries(name) }
+    if found.isEmpty { found = scenarioEntries(name) }
     guard !found.isEmpty else { return nil }
     return found.map { text($0, heading: "\($0.name) (\($0.kind))") }.joined(separator: "\n")
   }
@@ -97,7 +104,8 @@ package struct Listing {
       Entry(name: $0.rawValue, kind: "check of a run", paragraphs: [$0.definition])
     }
     return [
-      sectionEntries, metricEntries, checks, modelEntries, strategyEntries, workloadEntries,
+      sectionEntries, metricEntries, checks, Self.terms, modelEntries, strategyEntries,
+      workloadEntries,
       faultEntries, networkEntries, Provider.all.map(entry),
       Guarantee.ofSQL.map {
         Entry(
@@ -224,6 +232,28 @@ package struct Listing {
         "Model: \(scenario.about)", "Strategy: \(file.strategy?.flow ?? scenario.strategy.text)",
         "Run it: \(ReplayLine.text(name, []))",
       ], example: "strategy: {preset: \(name)}")
+  }
+
+  private static let terms: [Entry] = [
+    Entry(
+      name: "as expected", kind: "result",
+      paragraphs: [
+        "An entry of the scenario's expect: was met. That can be a predicted violation, so it does not mean that the data is right."
+      ])
+  ]
+
+  private func scenarioEntries(_ name: String) -> [Entry] {
+    guard let file = ShippedScenario.named(name),
+      let scenario = file.scenario(in: catalog)
+    else { return [] }
+    let copy =
+      file.group == "templates"
+      ? ["Copy it: \(ReplayLine.text(typed: ["init", "--template", file.name]))"] : []
+    return [
+      Entry(
+        name: name, kind: "built-in scenario",
+        paragraphs: [scenario.about, "Run it: \(ReplayLine.text(name, []))"] + copy)
+    ]
   }
 
   private var networkEntries: [Entry] {

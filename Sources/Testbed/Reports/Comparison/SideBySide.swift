@@ -7,33 +7,43 @@ import ScenarioFile
 
 /// Runs of one scenario and seed beside each other.
 package enum SideBySide {
-  /// Returns a table of the runs' metrics; empty for a single run.
-  ///
-  /// Each design is a column if they all fit side by side, and a row otherwise.
-  /// - Parameters:
-  ///   - width: The number of columns available; nil if lines may have any length.
-  ///   - isBrief: Whether to show metrics only, without outcomes and violations.
+  /// Returns the table with outcomes and violations; empty for a single run.
   package static func text(_ runs: [Run], width: Int? = nil, isBrief: Bool = false) -> String {
     guard runs.count > 1 else { return "" }
-    let shown = metrics.filter { metric in
-      metric.isAlwaysShown || runs.contains { $0.measures.amount(of: metric.measure) ?? 0 > 0 }
+    return TextTable.lines(
+      rows(runs, width: width ?? 80, isBrief: isBrief), width: width.map { $0 - 2 }
+    ).map { $0.isEmpty ? "\n" : "  \($0)\n" }.joined()
+  }
+
+  /// Each design is a column if they all fit side by side, and a row otherwise. A brief table has only metrics.
+  static func rows(_ runs: [Run], width: Int, isBrief: Bool) -> [[String]] {
+    let added = (runs.first?.measures.added ?? []).map {
+      (title: $0.measure.name, measure: $0.measure, isAlwaysShown: true)
+    }
+    let shown = (metrics + added).filter { metric in
+      runs.contains { run in
+        if metric.measure == .retainedLog { return run.measures.amount(of: .linkStops) ?? 0 > 0 }
+        return metric.isAlwaysShown
+          ? !["-", "no fault"].contains(cell(metric.measure, run))
+          : run.measures.amount(of: metric.measure) ?? 0 > 0
+      }
     }
     let head = [""] + (isBrief ? [] : ["outcome", "violated", "stale reads"]) + shown.map(\.title)
     let rows = runs.map { run in
       [run.designName] + (isBrief ? [] : outcome(run)) + shown.map { cell($0.measure, run) }
     }
-    let asColumns = TextTable.lines(head.indices.map { row in ([head] + rows).map { $0[row] } })
-    let fits = asColumns.allSatisfy { $0.count + 2 <= width ?? 80 }
-    let lines = fits ? asColumns : TextTable.lines([head] + rows, width: width.map { $0 - 2 })
-    return lines.map { $0.isEmpty ? "\n" : "  \($0)\n" }.joined()
+    let columns = head.indices.map { row in ([head] + rows).map { $0[row] } }
+    return TextTable.lines(columns).allSatisfy { $0.count + 2 <= width } ? columns : [head] + rows
   }
 
   /// The metrics. One that is not always shown appears if any design has more than 0 of it.
   private static let metrics: [(title: String, measure: Measure, isAlwaysShown: Bool)] = [
-    ("throughput", .throughput, true), ("availability", .availability, true), ("RTO", .rto, true),
+    ("throughput at this load", .throughput, true), ("availability", .availability, true),
+    ("RTO", .rto, true),
     ("RPO", .rpo, true), ("lost writes", .lostAcknowledgedWrites, true),
     ("discarded writes", .discardedWrites, false), ("lost updates", .lostUpdates, false),
-    ("conflicts", .conflicts, false), ("read p99", .readP99, true), ("write p99", .writeP99, true),
+    ("read p99", .readP99, true), ("write p99", .writeP99, true),
+    ("retained log (bytes)", .retainedLog, false),
   ]
 
   /// A metric's value, or why it has none.

@@ -43,13 +43,16 @@ package struct Document {
     case code([String])
     /// Numbered instructions, each with its lines to paste.
     case steps([(text: String, code: [String])])
+    /// The same content as lines of text, which are not cut or indented, and as markup for the page.
+    case figure([String], Markup)
     /// A chart, or anything else that only the page has.
     case html(Markup)
 
     package var isEmpty: Bool {
       switch self {
       case .paragraph(let text), .note(let text): text.isEmpty
-      case .list(let items), .lines(let items), .code(let items): items.isEmpty
+      case .list(let items), .lines(let items), .code(let items), .figure(let items, _):
+        items.isEmpty
       case .steps(let steps): steps.isEmpty
       case .table(_, let rows): rows.isEmpty
       case .replays(let replays): replays.isEmpty
@@ -77,7 +80,9 @@ package struct Document {
   }
 
   package let title: String
-  /// The answer, in one sentence.
+  /// A sentence for each design. They stand before the headline.
+  package var findings: [Cell] = []
+  /// The answer, in one sentence. It can be empty if there are findings.
   package let headline: String
   package let verdict: Validity
   /// The user's description of the input, or empty.
@@ -87,6 +92,8 @@ package struct Document {
   package let scope: String
   /// The command that reproduces the report, or empty.
   package var command: String = ""
+  /// The command with which the text in a terminal ends.
+  package var replay: String?
   /// The most lines in a terminal without `--details`.
   package var summaryLines: Int = 40
   /// Why the command gives the same result.

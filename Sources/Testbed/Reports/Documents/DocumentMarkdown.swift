@@ -4,7 +4,7 @@ import Support
 
 extension Document {
   package var markdown: String {
-    let answer = ["**\(Escape.markdown(headline))**"]
+    let answer = headline.isEmpty ? [] : ["**\(Escape.markdown(headline))**"]
     let context = about.isEmpty ? [] : [["## Context"], [Markdown.prose(about)]]
     let (lead, rest) = (sections.prefix { $0.title.isEmpty }, sections.drop { $0.title.isEmpty })
     let ending = [
@@ -12,7 +12,8 @@ extension Document {
       command.isEmpty ? [] : Markdown.fenced([command], "sh"),
     ]
     let parts: [[[String]]] = [
-      [[Markdown.title(title)], answer], lead.flatMap(\.markdown), context,
+      [[Markdown.title(title)], Markdown.list(findings.map(\.text)), answer],
+      lead.flatMap(\.markdown), context,
       rest.flatMap(\.markdown),
       ending,
     ]
@@ -38,7 +39,7 @@ extension Document.Block {
     case .replays(let replays): [replays.map { "- Replay: " + Markdown.code($0.command) }]
     case .group(let title, let blocks):
       [["### " + Escape.markdown(title)]] + blocks.flatMap(\.markdown)
-    case .lines(let lines), .code(let lines): [Markdown.fenced(lines, "")]
+    case .lines(let lines), .code(let lines), .figure(let lines, _): [Markdown.fenced(lines, "")]
     case .steps(let steps):
       steps.enumerated().flatMap {
         [["**\($0 + 1).** " + Escape.markdown($1.text)]] + Self.code($1.code).markdown

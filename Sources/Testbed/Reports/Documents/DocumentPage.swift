@@ -9,7 +9,7 @@ extension Document {
       sections.filter { $0.prominence == .main }, sections.filter { $0.prominence != .main }
     )
     return Page(
-      title: title, lead: headline, verdict: verdict,
+      title: title, findings: findings, lead: headline, verdict: verdict,
       body: open.map(\.markup).joined()
         + .section("Details", (folded + [context]).map(\.markup).joined()),
       command: command,
@@ -20,6 +20,11 @@ extension Document {
 }
 
 extension Document.Section {
+  /// Sections that only the page has, by their titles.
+  static func figures(_ all: KeyValuePairs<String, Markup>) -> [Self] {
+    all.map { Self($0, .main, [.html($1)]) }
+  }
+
   package var markup: Markup {
     let body = blocks.map(\.markup).joined()
     if title.isEmpty { return body }
@@ -45,7 +50,7 @@ extension Document.Block {
       let items: [Markup] = steps.map { "<li>\($0.text)\(Self.code($0.code).markup)</li>" }
       return "<ol>\(items)</ol>"
     case .lines(let lines), .code(let lines): return "<pre>\(lines.joined(separator: "\n"))</pre>"
-    case .html(let markup): return markup
+    case .html(let markup), .figure(_, let markup): return markup
     }
   }
 }

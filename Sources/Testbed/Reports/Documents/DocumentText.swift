@@ -61,10 +61,17 @@ package struct TextStyle {
 extension Document {
   /// Returns the text, which ends in a newline. Without details, it stops at the first item that does not fit.
   package func text(_ style: TextStyle) -> String {
-    let answer = style.wrapped(headline, indent: "").map { style.bold(style.painted($0, verdict)) }
+    let answer = (findings + [Cell(headline, verdict)]).filter { !$0.text.isEmpty }.flatMap {
+      sentence in
+      style.wrapped(sentence.text, indent: "").map {
+        style.bold(style.painted($0, sentence.verdict))
+      }
+    }
     let shown = sections.filter { style.showsDetails || $0.prominence != .detail }
     let more = style.showsDetails ? "" : " Add --details for the rest."
-    let footer = [""] + style.wrapped("\(scope).\(more)", indent: "")
+    let footer =
+      [""] + style.wrapped("\(scope).\(more)", indent: "")
+      + (replay.map { ["  replay: \($0)"] } ?? [])
     var lines = answer
     for item in shown.flatMap({ $0.items(style) }) {
       let room = style.showsDetails ? .max : summaryLines - footer.count - lines.count
@@ -128,6 +135,7 @@ extension Document.Block {
         style.wrapped("\($0 + 1). \($1.text)", indent: indent)
           + Self.code($1.code).items(style, indent: indent + "    ").joined()
       }
+    case .figure(let lines, _): return [lines]
     case .html: return []
     }
   }

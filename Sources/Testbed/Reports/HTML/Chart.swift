@@ -59,6 +59,8 @@ struct Chart {
   var note = ""
   /// Whether it takes the whole width of the page, for many lines.
   var isLarge: Bool = false
+  /// Whether each line has its name beside it, as well as in the legend.
+  var namesLines: Bool = true
 
   // The edges of the plot area within the view box.
   private let left = 72.0
@@ -93,6 +95,7 @@ struct Chart {
   /// Writes a tick's value briefly: 2e-6, 0.5, 20, 1.5k, 2M.
   static func number(_ value: Double) -> String {
     guard value.isFinite else { return "never" }
+    if abs(value) >= 1e15 { return "\(value)" }
     if abs(value) >= 1e6 { return number(value / 1e6) + "M" }
     if abs(value) >= 1e3 { return number(value / 1e3) + "k" }
     if value != 0, abs(value) < 0.999e-4 {
@@ -123,7 +126,7 @@ struct Chart {
       LabelLayout.samples(
         along: line.points.map { point in point.y.map { (across(point.x), down($0)) } })
     }
-    guard lines.count > 1 else { return [] }
+    guard namesLines, lines.count > 1 else { return [] }
     return lines.indices.compactMap { index in
       let (name, others) = (lines[index].name.cut(to: 36), paths[..<index] + paths[(index + 1)...])
       guard !name.isEmpty,

@@ -30,6 +30,19 @@ struct ChartScale {
     isLogarithmic = false
   }
 
+  /// Round steps from the least to the greatest of some values.
+  init(around values: [Double]) {
+    let low = values.min() ?? 0
+    let high = values.max() ?? 0
+    let step = ChartScale(fromZeroTo: max(high > low ? high - low : 5, abs(high) * 1e-9)).ticks[1]
+    let margin = high > low ? 0.0 : 1
+    ticks = stride(
+      from: (low / step).rounded(.down) - margin, through: (high / step).rounded(.up) + margin,
+      by: 1
+    ).map { $0 * step }
+    isLogarithmic = false
+  }
+
   /// A scale with the given ticks, in ascending order.
   ///
   /// The last tick can be infinite, and the first tick of a logarithmic scale can be 0. Those two are set apart at the ends

@@ -9,6 +9,8 @@ struct Page {
   let title: String
   /// A description of the scenario, or empty.
   var about = ""
+  /// A sentence for each design, above the conclusion.
+  var findings: [Document.Cell] = []
   /// The conclusion, in a sentence or two.
   let lead: String
   /// Colours the conclusion.
@@ -42,7 +44,7 @@ struct Page {
       <body>
       <header>
       <h1>\(title)</h1>
-      <p class="lead\(verdict.map { " " + $0.rawValue } ?? "")">\(lead)</p>
+      \(opening)
       \(Markup.paragraph(about))
       </header>
       <main>
@@ -56,6 +58,14 @@ struct Page {
 
       """
     return document.text
+  }
+
+  private var opening: Markup {
+    let sentences = (findings + [Document.Cell(lead, verdict)]).filter { !$0.text.isEmpty }.map {
+      cell -> Markup in
+      "<p class=\"lead\(cell.verdict.map { " " + $0.rawValue } ?? "")\">\(cell.text)</p>"
+    }
+    return findings.isEmpty ? sentences.joined() : "<div class=\"findings\">\(sentences)</div>"
   }
 
   /// Returns a file in Assets/.

@@ -111,9 +111,27 @@ struct RegionMap {
       <svg class="map" viewBox="\(-half) \(top) \(2 * half) \(height)" role="img" \
       aria-label="Regions and links of \(run.designName)">
       \(pairs.map { line($0.0, $0.1, style(ofLink: $0)) })\(faults)\(roundTrips)\(centres.indices.map(node))</svg>
-      <ul class="states">\(states)</ul></figure>
+      <ul class="states">\(states)</ul><div class="differing">\(differingRows)</div></figure>
 
       """
+  }
+
+  /// For each snapshot, a few rows on which the regions differ.
+  private var differingRows: [Markup] {
+    let samples = series.data?.samples ?? []
+    // The final state gets the last moment of the slider.
+    let starts = samples.map { min($0.seconds, end * 0.999) } + [end]
+    return samples.enumerated().map { index, sample in
+      let time = index == samples.count - 1 ? "In the end" : "At \(timeText(sample.seconds))"
+      let count =
+        sample.differingRows == 0
+        ? "agree on every row" : "differ on \(Phrase.count(sample.differingRows, "row"))"
+      let table = Markup.table(
+        ["row"] + sample.regions.map(run.topology.name),
+        text: sample.examples.map { [$0[0].cut(to: 24)] + $0.dropFirst().map { $0.cut(to: 60) } })
+      return
+        "<div\(during([(starts[index], starts[index + 1])]))><p>\(time), the regions \(count).</p>\(table)</div>"
+    }
   }
 
   /// Returns the attributes that show an element only in some periods. A period that reaches the end of the load stays open.

@@ -133,7 +133,7 @@ struct RunCharts {
     return Self.groups(of: shapes).map { group in
       let (run, first) = faulted[group[0]]
       let offsets = first.faults.clockOffsets.joined().map { $0.offset.seconds * 1_000 }
-      let axis = Self.signed("offset (ms)", offsets)
+      let axis = Chart.Axis(label: "offset (ms)", scale: ChartScale(around: offsets + [0, 0.01]))
       let series = first.faults.clockOffsets.enumerated().map { region, corners in
         Chart.Series(
           name: run.topology.regions[region], colour: designs.count + region,
@@ -203,16 +203,6 @@ struct RunCharts {
   {
     let most = max(least, series.flatMap(\.points).compactMap(\.y).max() ?? 0)
     return Chart.Axis(label: label, scale: ChartScale(fromZeroTo: most > 0 ? most : 1))
-  }
-
-  /// Returns an axis for values of either sign, with a tick at zero.
-  private static func signed(_ label: String, _ values: [Double]) -> Chart.Axis {
-    let (low, high) = (min(0, values.min() ?? 0), max(0.01, values.max() ?? 0))
-    let step = ChartScale(fromZeroTo: high - low).ticks[1]
-    let ticks = (Int((low / step).rounded(.down))...Int((high / step).rounded(.up))).map {
-      Double($0) * step
-    }
-    return Chart.Axis(label: label, scale: ChartScale(ticks: ticks, isLogarithmic: false))
   }
 
   /// Groups the indices of equal values, in the order of first appearance.

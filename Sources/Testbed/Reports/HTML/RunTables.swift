@@ -10,31 +10,6 @@ import Simulation
 struct RunTables {
   let runs: [Run]
 
-  /// The main metrics of each design.
-  var summary: Markup {
-    let standard: [(title: String, measure: Measure)] = [
-      ("throughput", .throughput), ("availability", .availability), ("RTO", .rto), ("RPO", .rpo),
-      ("lost writes", .lostAcknowledgedWrites), ("discarded writes", .discardedWrites),
-      ("stale reads", .staleReads), ("read p99", .readP99), ("write p99", .writeP99),
-      ("monthly cost", .cost),
-    ]
-    let added = (runs.first?.measures.added ?? []).map {
-      (title: $0.measure.name, measure: $0.measure)
-    }
-    let columns = (standard + added).filter { column in
-      runs.contains { $0.measures.amount(of: column.measure) != nil }
-    }
-    let rows = runs.enumerated().map { index, run -> [Markup] in
-      let link: Markup = "<a href=\"#run-\(index)\">\(run.designName)</a>"
-      let cells = columns.map { Markup(text: SideBySide.cell($0.measure, run)) }
-      return [link, RunOutcome(run).badge(separator: "<br>")] + cells
-    }
-    return .numbers(
-      .table(
-        ["design", "outcome"] + columns.map(\.title),
-        tooltips: ["", ""] + columns.map(\.measure.definition), rows: rows))
-  }
-
   /// A row for each requirement, and a column for each design.
   var requirements: Markup {
     let results = runs.map(\.requirementResults)
@@ -151,18 +126,6 @@ struct RunTables {
   }
 
   // MARK: One design
-
-  static func checks(of run: Run) -> Markup {
-    .table(
-      ["check", "verdict", "basis", "details"],
-      rows: run.checks.map { check -> [Markup] in
-        let expectation = check.expectation.isEmpty ? "" : " (\(check.expectation))"
-        return [
-          "\(check.name)", .badge(check.verdict.validity.rawValue, check.verdict.validity),
-          "\(check.basis.rawValue)\(expectation)", "\(check.verdict.explanation)",
-        ]
-      })
-  }
 
   static func metrics(of run: Run) -> Markup {
     let measures = run.measures

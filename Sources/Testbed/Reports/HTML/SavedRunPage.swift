@@ -53,7 +53,7 @@ struct SavedRunPage {
     case .violated: "\(unmet ?? "")The run failed\(reason)"
     case .unknown: "\(unmet ?? "")The run is inconclusive\(reason)"
     case .holds:
-      (unmet ?? "The run went as expected. ")
+      (unmet ?? "No check failed. ")
         + (violated.isEmpty ? "No violations." : "Violated: \(violated).")
     }
   }

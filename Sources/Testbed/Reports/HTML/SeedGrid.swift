@@ -32,7 +32,7 @@ struct SeedGrid {
     }
 
     fileprivate var text: String {
-      "seed \(seed): " + (outcome == .violated ? "failed" : outcome.outcomeText)
+      "seed \(seed): " + (outcome == .holds ? "no check failed" : outcome.outcomeText)
         + (lostWrites > 0 ? ", lost \(Phrase.count(lostWrites, "acknowledged write"))" : "")
         + (discardedWrites > 0 ? ", discarded \(Phrase.count(discardedWrites, "write"))" : "")
         + (violated.isEmpty ? "" : ", violated \(Phrase.list(violated, most: 3))")

@@ -271,8 +271,8 @@ extension Validity {
   /// What came of something that was promised or expected, for people.
   var outcomeText: String {
     switch self {
-    case .holds: "as expected"
-    case .violated: "NOT as expected"
+    case .holds: "passed"
+    case .violated: "failed"
     case .unknown: "inconclusive"
     }
   }

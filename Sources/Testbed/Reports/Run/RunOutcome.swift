@@ -19,7 +19,7 @@ struct RunOutcome {
     case lostWrites = "lost writes"
     case brokenRule = "broken invariant"
     case twoPrimaries = "two primaries"
-    case discardedWrites = "conflicts"
+    case discardedWrites = "discarded writes"
     case violations
 
     var tone: Validity { self == .lostWrites || self == .brokenRule ? .violated : .unknown }
@@ -33,9 +33,11 @@ struct RunOutcome {
   /// Selects the colour. Only a run without harm is green.
   var tone: Validity { max(worst, harm?.tone ?? .holds) }
 
-  /// "as expected", "1 requirement not met" or "NOT as expected, 2 requirements unknown".
+  /// "passed", "lost writes", "1 requirement not met" or "failed, 2 requirements unknown".
   var text: String {
-    guard requirements != .holds else { return checks.outcomeText }
+    guard requirements != .holds else {
+      return (checks == .holds ? harm?.rawValue : nil) ?? checks.outcomeText
+    }
     let unmet =
       missed.isEmpty
       ? "\(Phrase.count(unknown.count, "requirement")) unknown"
@@ -52,13 +54,7 @@ struct RunOutcome {
     return clauses.isEmpty ? nil : "\(subject) \(clauses.joined(separator: ", and "))."
   }
 
-  var badge: Markup { badge(separator: " ") }
-
-  /// - Parameter separator: What stands between the harm and the outcome.
-  func badge(separator: Markup) -> Markup {
-    guard worst == .holds, let harm else { return .badge(text, tone) }
-    return .badge(harm.rawValue + ",", tone) + separator + .badge(text, tone)
-  }
+  var badge: Markup { .badge(text, tone) }
 }
 
 extension RunOutcome {

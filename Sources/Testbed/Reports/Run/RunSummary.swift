@@ -21,25 +21,54 @@ extension Run {
     return violated.sorted { rank($0) < rank($1) }
   }
 
-  /// Returns the findings and the number of failed requirements.
-  func summarySentence(subject: String) -> String {
-    let failed = requirementResults.count { $0.verdict == .violated }
-    return findingSentence(subject: subject)
-      + (failed == 0 ? "" : " It failed \(Phrase.count(failed, "requirement")).")
+  /// Such as "crdt violated total: the accounts hold 796 of 800; it discarded 12 of 90 acknowledged writes in conflicts."
+  var dataSentence: String {
+    let writes = Phrase.list(findings) + serviceClause
+    let late = faults.first(where: \.isLate).map {
+      ", but the load ended before \($0.kind) took effect"
+    }
+    return
+      "\(designName) \(ruleClause.map { $0 + "; it " } ?? "")\(writes)\(late ?? "")\(constraintClause)."
+      + lostDiskSentence + resumedLinkSentence
   }
 
-  /// Returns a sentence such as "CRDT discarded 51 conflicting writes and violated linearizable."
-  func findingSentence(subject: String) -> String {
-    let late = faults.first(where: \.isLate)
-    let rest = Phrase.list(findings)
-    let opening = brokenRule.map {
-      "violated \($0.name): \($0.finding)"
-        + (rest.isEmpty
-          ? (serviceClause.isEmpty ? "" : ". It had no other violation") : ". It also \(rest)")
+  private var ruleClause: String? {
+    if let rule = brokenRule {
+      return "violated \(rule.name): \(rule.finding)"
     }
-    return "\(subject) \(opening ?? rest)\(serviceClause)"
-      + (late.map { ", but the load ended before \($0.kind) took effect" } ?? "") + "."
-      + lostDiskSentence + resumedLinkSentence
+    let rules = checks.filter {
+      $0.subject == .guarantee && $0.verdict.validity == .holds && BrokenRule.isRule($0.name)
+    }
+    guard let first = rules.first else { return nil }
+    let value = first.verdict.explanation.split(separator: " databases, ", maxSplits: 1).dropFirst()
+      .first
+    return "satisfied \(Phrase.list(rules.map(\.name), most: 3)) in the end"
+      + (value.map { ": " + String($0).oneLine.cut(to: 160) } ?? "")
+  }
+
+  /// A transaction that mostly fails has tested little, and the design can be the cause.
+  private var constraintClause: String {
+    for count in sql?.transactions ?? [] {
+      let failed = count.failures.filter { $0.reason.contains("constraint") }.reduce(0) {
+        $0 + $1.count
+      }
+      let all = count.failures.reduce(count.committed + count.unknown) { $0 + $1.count }
+      if failed > 2, 3 * failed > all {
+        return
+          "; \(grouped(failed)) of \(grouped(all)) calls of \(count.name) failed on a constraint"
+      }
+    }
+    return ""
+  }
+
+  /// The entries of `expect:` that were met. Nil if there are none.
+  var expectedSummary: String? {
+    let met = checks.filter { statedChecks.contains($0.name) && $0.outcome == .holds }.sorted {
+      $0.verdict.validity > $1.verdict.validity
+    }.map {
+      "\($0.name) \($0.subject == .guarantee ? $0.verdict.validity.rawValue : $0.expectation)"
+    }
+    return met.isEmpty ? nil : "As expected: " + Phrase.list(met, most: 2)
   }
 
   /// A link that is still stopped is a violation, but one that has resumed would go unmentioned.
@@ -76,28 +105,42 @@ extension Run {
       failed.isEmpty ? nil : "\(Phrase.list(failed)) failed",
       held.isEmpty ? nil : "\(Phrase.list(held)) held, but the scenario expects a violation",
     ]
-    return "NOT as expected: " + reasons.compactMap { $0 }.joined(separator: ", and ")
+    let isStated = wrong.contains { statedChecks.contains($0.name) }
+    return (isStated ? "NOT as expected: " : "")
+      + reasons.compactMap { $0 }.joined(separator: ", and ")
   }
 
   private var findings: [String] {
     let lost = knownLostWrites
-    let (updates, discarded) = (measures.lostUpdates ?? 0, measures.discardedWrites ?? 0)
+    let discarded = measures.discardedWrites ?? 0
+    let all = Phrase.count(measures.acknowledgedWrites, "acknowledged write")
     var findings: [String] = []
-    if lost > 0 { findings.append("lost \(Phrase.count(lost, "acknowledged write"))") }
-    if updates > 0 { findings.append("lost \(Phrase.count(updates, "update"))") }
+    if lost > 0 { findings.append("lost \(grouped(lost)) of \(all)") }
     if discarded > 0 {
-      findings.append("discarded \(Phrase.count(discarded, "conflicting write"))")
+      findings.append("discarded \(grouped(discarded))\(lost > 0 ? "" : " of " + all) in conflicts")
     }
-    // Lost writes violate many guarantees at once, so their number says more than the list.
-    guard lost == 0 || sql != nil else { return findings }
-    let rule = brokenRule?.name
-    let violated = violatedGuarantees.map(\.name).filter { $0 != rule }
-    if !violated.isEmpty { return findings + ["violated \(Phrase.list(violated, most: 3))"] }
-    guard rule == nil else { return findings }
-    guard checks.contains(where: { $0.subject == .guarantee && $0.verdict.validity == .holds })
-    else { return findings + ["was not checked"] }
-    if findings.isEmpty, tellsLostWrites { findings = ["lost no writes"] }
-    return findings + ["had no violations"]
+    // Lost updates are mostly among those writes.
+    if let updates = measures.lostUpdates, updates > 0, findings.isEmpty {
+      findings.append("lost \(Phrase.count(updates, "update"))")
+    }
+    // Lost data violates many guarantees at once, so its amount says more than their list.
+    let violated = findings.isEmpty && brokenRule == nil ? violatedGuarantees.map(\.name) : []
+    if findings.isEmpty {
+      findings = [
+        tellsLostWrites
+          ? "lost none of \(all)"
+          : "has \(all)\(measures.acknowledgedWrites > 0 ? " whose fate is unknown" : "")"
+      ]
+    }
+    if let others = brokenRule?.others, !others.isEmpty {
+      findings.append("also violated \(Phrase.list(others, most: 2))")
+    }
+    if sql?.stoppedLinks.isEmpty == false { findings.append("stopped replicating") }
+    if !checks.contains(where: { $0.subject == .guarantee && $0.verdict.validity != .unknown }) {
+      findings.append("was not checked")
+    }
+    return violated.isEmpty
+      ? findings : ["\(Phrase.list(findings)), but violated \(Phrase.list(violated, most: 3))"]
   }
 
   /// A design that refuses requests loses nothing, so its downtime belongs beside that result.

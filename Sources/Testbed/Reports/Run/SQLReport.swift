@@ -23,7 +23,7 @@ package struct SQLReport {
         return (
           "serial",
           run.isSimulated
-            ? "Assumes serial execution: each region runs one transaction at a time."
+            ? "Assumes that a region runs all statements of a transaction in one step."
             : "The servers ran at read committed."
         )
       }
@@ -71,7 +71,7 @@ package struct SQLReport {
         "\(grouped(groups.count { $0 == group })) \(group)"
       }
       lines.append(
-        "  Discarded row changes, counted in each region: \(Phrase.list(counts, most: 4))")
+        "  Discarded row changes: \(Phrase.list(counts, most: 4))")
     }
     return lines.map { Escape.terminal($0) }
   }
@@ -155,16 +155,11 @@ package struct SQLReport {
     let rest =
       discarded.count > rows.count
       ? "These are the first \(grouped(rows.count)). `run --out` writes all as CSV." : ""
-    return Markup.paragraph(isolation?.text ?? "")
-      + .table(
-        ["Transaction", "Outcomes"], text: transactions.map { [$0.name, outcomes($0)] })
-      + .subsection(
-        "Stopped links",
-        .table(
-          ["From", "To", "Transaction", "Row", "Reason"],
-          text: links.map { [$0.from, $0.to, $0.transaction, $0.row, $0.reason] }))
-      + .subsection(
-        "Different schemas", .table(["Difference"], text: schemaDifferences.map { [$0] }))
+    return Markup.subsection(
+      "Stopped links",
+      .table(
+        ["From", "To", "Transaction", "Row", "Reason"],
+        text: links.map { [$0.from, $0.to, $0.transaction, $0.row, $0.reason] }))
       + .details(
         "Discarded row changes (\(grouped(discarded.count)))",
         .table(

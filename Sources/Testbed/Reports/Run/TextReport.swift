@@ -19,7 +19,7 @@ public struct TextReport {
 
   /// Returns the report of a run, ending in a newline.
   public func text(_ run: Run) -> String {
-    var lines = [heading(run), "", "  " + run.summarySentence(subject: run.designName), ""]
+    var lines = [paint(run.dataSentence, RunOutcome(run).tone), "", heading(run), ""]
     if let use = run.preset { lines += ([use.line] + use.preset.notes).map { "  " + $0 } + [""] }
     lines += checks(run) + witnesses(run)
     if run.sql != nil { lines += SQLReport(run).lines(listsAll: true) + [""] }
@@ -48,7 +48,7 @@ public struct TextReport {
 
   private func checks(_ run: Run) -> [String] {
     let width = run.checks.map(\.name.count).max() ?? 0
-    let statusWidth = run.checks.map { TextReport.status($0).count }.max() ?? 0
+    let statusWidth = run.checks.map { TextReport.status($0, in: run).count }.max() ?? 0
     return run.checks.map { check in
       // What is violated as expected must not look like what holds.
       let isBroken = check.outcome == .holds && check.verdict.validity == .violated
@@ -60,19 +60,20 @@ public struct TextReport {
         case (.unknown, _): "?"
         }
       let explanation = check.verdict.explanation
-      let status = TextReport.status(check)
+      let status = TextReport.status(check, in: run)
       return "  \(paint(sign, isBroken ? .unknown : check.outcome)) \(padded(check.name, width))  "
         + (explanation.isEmpty ? status : "\(padded(status, statusWidth))  \(explanation)")
     } + [TextReport.unjudged(run).map { "  · \($0)" }].compactMap { $0 } + [""]
   }
 
   /// "violated, as expected": what came out, and what was to.
-  private static func status(_ check: Check) -> String {
+  private static func status(_ check: Check, in run: Run) -> String {
     let validity = check.verdict.validity.rawValue
     return switch check.basis {
     case .promised: "\(validity) (promised)"
     case .observed: "\(validity) (not promised)"
-    case .expected where check.expectation == validity: "\(validity), as expected"
+    case .expected where check.expectation == validity:
+      validity + (run.statedChecks.contains(check.name) ? ", as expected" : " (required)")
     case .expected: "\(validity) (expected \(check.expectation))"
     }
   }

@@ -5,6 +5,7 @@ import Analysis
 import Checking
 import Experiments
 import Histories
+import ScenarioFile
 
 extension SweepReport {
   /// The runs of a file of results, added up there.
@@ -40,12 +41,15 @@ extension SweepReport.Group {
       """
       SELECT count(*), total(operations), total(lost_acknowledged_writes),
         total(lost_acknowledged_writes > 0), count(lost_acknowledged_writes), total(availability),
-        total(overloaded), total(throughput)
+        total(overloaded), total(throughput), total(discarded_writes)
       FROM runs WHERE variant = ?
       """, [.text(design.variant)])[0]
     func number(_ text: String) -> Int { Int(Double(text) ?? 0) }
     (runs, operations) = (number(total[0]), number(total[1]))
-    (lost, runsWithLosses, tellsLosses) = (number(total[2]), number(total[3]), number(total[4]) > 0)
+    (lost, runsWithLosses, runsWithKnownLosses) = (
+      number(total[2]), number(total[3]), number(total[4])
+    )
+    discarded = number(total[8])
     (availability, overloaded) = (Double(total[5]) ?? 0, number(total[6]))
     throughput = Double(total[7]) ?? 0
     // Drawn runs have several workloads, and what one cannot judge another may.
@@ -118,8 +122,6 @@ package struct ResultsReport {
     missing.isEmpty ? report.verdict : max(report.verdict, .unknown)
   }
 
-  package var highlights: [String: Validity] { report.highlights }
-
   package var complaints: [String] { report.complaints }
 
   /// What to type for a run of the sweep; nil if the file cannot tell.
@@ -147,26 +149,40 @@ package struct ResultsReport {
     return missing.isEmpty ? [] : ["The sweep is incomplete, with \(absent) missing."]
   }
 
-  package func text() throws -> String {
+  /// With `metrics`, the report also has the single runs and the distribution of each metric.
+  package func document(metrics: [Measure]? = nil) throws -> Document {
     let plan = file.plan
     let replay = try file.firstBad().flatMap { try Self.replay(file, $0.variant, $0.seed) }
-    var lines = incompleteness
-    lines += [
-      "\(plan.scenario): \(grouped(count)) of \(grouped(plan.runs)) runs, seeds \(plan.firstSeed) to \(plan.last)",
-      "", report.text(firstBad: replay),
+    let seeds = try metrics.map(seedSections)
+    let hasCosts = seeds?.designs.contains { $0.spreads[.cost]?.median != nil } == true
+    var notes: [Document.Block] = [
+      .paragraph(missing.isEmpty ? "" : "Missing: seeds \(Self.text(missing))."),
+      .list(Array(complaints.prefix(20))),
+      .note("A sweep does not check requirements. Use splitbrain decide for that."),
+      .note(
+        hasCosts
+          ? "A results file does not record items without a price, so costs are lower bounds." : ""),
     ]
     if plan.isSwarm {
-      lines += [
-        "Faults were drawn at random, so of expect: only the guarantees that must hold",
-        "were enforced. To get a replay command that lists the faults of a seed, run:",
-        "  " + ReplayLine.text("results", file.path, ["--replay", "SEED"]), "",
+      notes += [
+        .paragraph(
+          "Faults were drawn at random, so of expect: only the guarantees that must hold were enforced. To get a replay command that lists the faults of a seed, run:"
+        ),
+        .code([ReplayLine.text("results", file.path, ["--replay", "SEED"])]),
       ]
     }
-    lines += try breaks(besides: replay) + neverReached()
-    if !missing.isEmpty {
-      lines += ["  missing: seeds \(Self.text(missing))", ""]
-    }
-    return lines.joined(separator: "\n")
+    var document = report.document(
+      scope:
+        "\(grouped(count)) of \(grouped(plan.runs)) runs, seeds \(plan.firstSeed) to \(plan.last)",
+      warnings: incompleteness, seeds: seeds,
+      more: try violations(besides: replay) + [
+        neverReached(), Document.Section("Scope", .main, notes),
+      ])
+    let settings = plan.settings.split(separator: "\n").joined(separator: ", ")
+    document.about = "Sweep of \(plan.file)" + (settings.isEmpty ? "." : ", with \(settings).")
+    document.command = ReplayLine.text("results", file.path, ["--html", "results.html"])
+    document.replay = replay
+    return document
   }
 
   /// "3, 7 to 12 and 40 more".
@@ -179,44 +195,45 @@ package struct ResultsReport {
   }
 
   /// The coverage marks that no run has reached, by strategy.
-  private func neverReached() throws -> [String] {
+  private func neverReached() throws -> Document.Section {
     let rows = try file.plan.designs.flatMap { design in
       let reached = try file.rows(
         "SELECT DISTINCT name FROM events WHERE variant = ? AND kind = 'mark'",
         [.text(design.variant)])
-      return design.marks.filter { !reached.contains([$0]) }.map { ["  ·", $0, design.variant] }
+      return design.marks.filter { !reached.contains([$0]) }.map {
+        design.variant.isEmpty ? $0 : "\(design.variant): \($0)"
+      }
     }
-    return rows.isEmpty || count == 0
-      ? [] : ["Coverage marks that no run reached:"] + TextTable.lines(rows) + [""]
+    return Document.Section(
+      "Coverage marks that no run reached", file.plan.isSwarm ? .summary : .detail,
+      [.list(count == 0 ? [] : rows)])
   }
 
   /// Lists the findings. A sweep with drawn faults has two lists: inside and outside the strategy's fault model.
   ///
   /// - Parameter shownReplay: The replay command that the report already has.
-  private func breaks(besides shownReplay: String?) throws -> [String] {
-    let legend = "(✗ unexpected, · expected or not promised)"
+  private func violations(besides shownReplay: String?) throws -> [Document.Section] {
+    let legend = "(✗ fails the sweep)"
     let all = try file.breaks()
-    let inside = table(of: all, outsideFaultModel: false)
+    var inside = try blocks(of: all, outsideFaultModel: false)
     guard file.plan.isSwarm else {
-      return inside.isEmpty ? [] : ["Violations \(legend):"] + inside + [""]
+      return [Document.Section("Violations \(legend)", .main, inside)]
     }
-    let outside = table(of: all, outsideFaultModel: true)
-    guard !inside.isEmpty || !outside.isEmpty else { return [] }
-    var lines =
-      inside.isEmpty
-      ? ["No violations inside the strategy's fault model."]
-      : ["Violations inside the fault model \(legend):"] + inside
+    let outside = try blocks(of: all, outsideFaultModel: true)
+    if inside.isEmpty, !outside.isEmpty {
+      inside = [.paragraph("No violations inside the strategy's fault model.")]
+    }
     if let first = all.first, !first.way.isOutsideFaultModel,
       let replay = try Self.replay(file, first.way.variant, first.seed), replay != shownReplay
     {
-      lines.append("  replay: \(replay)")
+      inside.append(.code(["replay: \(replay)"]))
     }
-    if !outside.isEmpty {
-      lines += [
-        "", "Violations outside the fault model (a fault broke the strategy's assumptions):",
-      ]
-    }
-    return lines + outside + [""]
+    return [
+      Document.Section("Violations inside the fault model \(legend)", .main, inside),
+      Document.Section(
+        "Violations outside the fault model (a fault broke the strategy's assumptions)", .main,
+        outside),
+    ]
   }
 
   /// Whether the older file has a finding too. Nil without an older file.
@@ -229,32 +246,28 @@ package struct ResultsReport {
   }
 
   /// Returns a line for each finding on one side of the fault model, and for each that is gone since the older file.
-  private func table(
-    of findings: [(way: Break, runs: Int, seed: UInt64)], outsideFaultModel: Bool
-  ) -> [String] {
-    let all = findings.filter { $0.way.isOutsideFaultModel == outsideFaultModel }
-    let total = Dictionary(uniqueKeysWithValues: report.groups.map { ($0.variant ?? "", $0.runs) })
-    func row(_ sign: String, _ state: String, _ way: Break, _ runs: Int, _ seed: String) -> [String]
-    {
-      [
-        "  " + sign, state, "\(way.check): \(way.anomaly)",
-        way.circumstances,
-        "\(grouped(runs)) of \(grouped(total[way.variant] ?? 0)) runs", seed, way.variant,
-      ]
+  private func blocks(of findings: [(way: Break, runs: Int, seed: UInt64)], outsideFaultModel: Bool)
+    throws -> [Document.Block]
+  {
+    func name(_ way: Break) -> String {
+      "\(way.check): \(way.anomaly)" + (way.cause.isEmpty ? "" : " " + way.circumstances)
     }
-    var rows = all.prefix(20).map { way, runs, seed in
-      row(
-        way.isExpected ? "·" : "✗", state(of: way) ?? "", way,
-        runs, "seed \(seed)")
-    }
-    let gone = gone(from: findings.map(\.way)).filter {
-      $0.isOutsideFaultModel == outsideFaultModel
-    }
-    rows += gone.map { row("✓", "gone", $0, 0, "") }.sorted { $0.joined() < $1.joined() }
-    guard !rows.isEmpty else { return [] }
-    let more = all.count > 20 ? ["      and \(all.count - 20) more"] : []
-    // A column of nothing would only push the others away.
-    if before == nil { rows = rows.map { [$0[0]] + $0[2...] } }
-    return TextTable.lines(rows) + more
+    let gone = gone(from: findings.map(\.way))
+    return try report.groups.map { group in
+      func belongs(_ way: Break) -> Bool {
+        way.isOutsideFaultModel == outsideFaultModel && way.variant == group.variant ?? ""
+      }
+      let all = findings.filter { belongs($0.way) }
+      let shown = all.prefix(20)
+      var lines = shown.map { way, runs, seed in
+        "\(way.isExpected ? "" : "✗ ")\(state(of: way).map { $0 + " " } ?? "")\(name(way)), \(grouped(runs)) of \(grouped(group.runs)) runs, seed \(seed)"
+      }
+      if all.count > shown.count { lines.append("and \(all.count - shown.count) more") }
+      lines += gone.filter(belongs).map { "✓ gone \(name($0))" }.sorted()
+      let replays = try shown.compactMap {
+        try Self.replay(file, $0.way.variant, $0.seed, selectsVariant: true)
+      }
+      return Document.Block.group(group.title, [.list(lines), .html(.replay(replays.distinct))])
+    }.filter { !$0.isEmpty }
   }
 }

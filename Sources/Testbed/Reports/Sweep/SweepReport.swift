@@ -61,8 +61,9 @@ package struct SweepReport {
     var operations = 0
     var lost = 0
     var runsWithLosses = 0
-    /// Whether any run could tell of lost writes.
-    var tellsLosses = false
+    var discarded: Int = 0
+    /// The number of runs whose lost writes are known.
+    var runsWithKnownLosses: Int = 0
     var availability = 0.0
     /// The sum over the runs, like `availability`.
     var throughput: Double = 0
@@ -73,22 +74,22 @@ package struct SweepReport {
     /// By seed, the events of the first of those runs that failed or did harm.
     var timelines: [UInt64: [RunRecord.Event]] = [:]
 
-    /// The colour of what happened to the data, whether or not it was expected.
-    var harmTone: Validity {
-      lost > 0 || brokenRule != nil
-        ? .violated
-        : rows.contains { $0.subject == .guarantee && $0.violated > 0 } ? .unknown : .holds
-    }
-
-    var tone: Validity { max(fullOutcome.worst, harmTone) }
-
-    /// The checks and requirements of all its runs.
+    /// The checks and requirements of all its runs, and the worst that happened to the data.
     var fullOutcome: RunOutcome {
-      RunOutcome(outcome, requirements: requirements.map { ($0.text, $0.verdict) })
+      var all = RunOutcome(
+        rows.map(\.outcome).reduce(outcome, max),
+        requirements: requirements.map { ($0.text, $0.verdict) })
+      all.harm =
+        if lost > 0 { .lostWrites } else if brokenRule != nil { .brokenRule } else if discarded > 0
+        { .discardedWrites } else {
+          rows.contains { $0.subject == .guarantee && $0.violated > 0 } ? .violations : nil
+        }
+      return all
     }
 
     /// The caveats, and a line for each requirement.
-    var notes: [String] { caveats + requirements.map { "requirement \($0.text): \($0.summary)" } }
+    var notes: [String] { caveats + [unjudged].compactMap(\.self) + requirementNotes }
+    var requirementNotes: [String] { requirements.map { "requirement \($0.text): \($0.summary)" } }
 
     /// What one must know to believe figures and verdicts, a sentence each.
     var caveats: [String] {
@@ -101,17 +102,7 @@ package struct SweepReport {
           "the strategy's assumptions did not hold in \(grouped($0.violated)) of \(grouped(runs)) runs, "
             + "so fewer guarantees apply. First case: \($0.violation)"
         },
-        unjudged,
       ].compactMap { $0 }
-    }
-
-    /// A sentence on the checks that failed, or else on the design's lost writes and violations.
-    var summarySentence: String {
-      [
-        checkSentence, ruleSentence, fullOutcome.requirementSentence(subject: "It"),
-        evidenceSentence,
-      ]
-      .compactMap { $0 }.joined(separator: " ")
     }
 
     var brokenRule: BrokenRule? {
@@ -121,47 +112,6 @@ package struct SweepReport {
         })
     }
 
-    private var ruleSentence: String? {
-      guard let rule = brokenRule, let row = rows.first(where: { $0.name == rule.name }) else {
-        return nil
-      }
-      return
-        "Example of \(rule.name), which \(Phrase.count(row.violated, "run")) broke: \(rule.finding)."
-    }
-
-    /// Counts the drawn runs that prove little, such as those with a fault that had no effect. They do not fail a sweep.
-    private var evidenceSentence: String? {
-      let row = rows.first { $0.name == "evidence" && $0.unknown > 0 && $0.badSeed == nil }
-      return row.map { "\(grouped($0.unknown)) of \(Phrase.count(runs, "run")) lacked evidence." }
-    }
-
-    private var checkSentence: String {
-      let failed = rows.filter { $0.badSeed != nil }.map { row in
-        guard row.bad > 0 else { return "\(row.name) was never checked" }
-        return "\(row.name) \(row.outcome == .unknown ? "was inconclusive" : "failed") in "
-          + "\(grouped(row.bad)) of \(Phrase.count(runs, "run"))"
-      }
-      guard failed.isEmpty else { return "\(title): \(Phrase.list(failed, most: 3))." }
-      guard lost == 0 else {
-        return "\(title) lost \(Phrase.count(lost, "acknowledged write")) in "
-          + "\(grouped(runsWithLosses)) of \(Phrase.count(runs, "run"))."
-      }
-      let guarantees = rows.filter { $0.subject == .guarantee }
-      let violated = guarantees.filter { $0.violated > 0 }.map(\.name)
-      guard violated.isEmpty else { return "\(title) violated \(Phrase.list(violated, most: 3))." }
-      return title
-        + (guarantees.contains { $0.holds > 0 } ? " had no violations." : " was not checked.")
-    }
-
-    /// What all of its runs did together.
-    var total: String {
-      "\(grouped(operations)) operations; throughput "
-        + Measure.throughput.text(throughput / Double(max(1, runs))) + " and availability "
-        + percentText(availability / Double(max(1, runs))) + (runs > 1 ? " on average" : "")
-        + (tellsLosses
-          ? "; \(grouped(lost)) acknowledged writes lost in \(Phrase.count(runsWithLosses, "run"))"
-          : "")
-    }
   }
 
   /// What a fault did, over all runs.
@@ -235,7 +185,8 @@ package struct SweepReport {
     groups[place].unjudged = TextReport.unjudged(run)
     groups[place].operations += run.measures.ok + run.measures.fail + run.measures.info
     groups[place].lost += run.knownLostWrites
-    if run.tellsLostWrites { groups[place].tellsLosses = true }
+    if run.tellsLostWrites { groups[place].runsWithKnownLosses += 1 }
+    groups[place].discarded += run.measures.discardedWrites ?? 0
     groups[place].runsWithLosses += run.knownLostWrites > 0 ? 1 : 0
     groups[place].availability += run.measures.availability
     groups[place].throughput += run.measures.operationsPerSecond
@@ -264,73 +215,14 @@ package struct SweepReport {
     for check in run.checks { groups[place].add(check, seed: run.seed) }
   }
 
-  /// The table, and how to replay the first run that did not come out as it should.
-  package func text(replay: String) -> String {
-    text(firstBad: seedToReplay.map { "\(replay) --seed \($0)" })
-  }
-
-  /// - Parameter replay: All that is to be typed for that run, if there is one.
-  func text(firstBad replay: String?) -> String {
-    var lines = runs == 0 ? [] : [lead] + groups.map { "  " + $0.summarySentence } + [""]
-    for group in groups {
-      lines.append(
-        "\(group.title)  strategy \(group.strategy), \(Phrase.count(group.runs, "seed"))")
-      if let preset = group.preset { lines.append("    " + preset.line) }
-      let width = group.rows.map(\.name.count).max() ?? 0
-      lines.append(
-        "    " + padded("check", width) + "     holds  violated   unknown  expectation")
-      for row in group.rows {
-        let sign = row.basis == .observed ? "·" : row.badSeed == nil ? "✓" : "✗"
-        let bad = row.badSeed.map { ", failed on seed \($0)" } ?? ""
-        lines.append(
-          "  \(sign) \(padded(row.name, width))  \(column(row.holds))  \(column(row.violated))  "
-            + "\(column(row.unknown))  \(row.demand)\(bad)")
-      }
-      lines += group.notes.map { "  · \($0)" }
-      lines += ["    \(group.total)", ""]
-      lines += RunbookReport.lines(group.runbook)
-    }
-    lines.append("  \(conclusion)")
-    let isBroken = groups.contains {
-      $0.rows.contains {
-        $0.subject == .guarantee && $0.outcome == .violated && $0.violated > 0
-          && $0.expectation != Validity.violated.rawValue
-      }
-    }
-    if isBroken { lines.append(ReplayLine.further) }
-    if let replay { lines.append("  replay: \(replay)") }
-    return lines.joined(separator: "\n") + "\n"
-  }
-
-  /// The lines to colour in a terminal.
-  package var highlights: [String: Validity] {
-    let tone = groups.map(\.harmTone).reduce(max(verdict, requirementsVerdict), max)
-    return Dictionary(
-      [(lead, tone), (conclusion, tone)] + groups.map { ($0.summarySentence, $0.tone) }
-    ) { first, _ in first }
-  }
-
-  private var everyRun: String { runs == 1 ? "the only run" : "all \(grouped(runs)) runs" }
-
-  /// What came out, in a few words.
-  var conclusion: String {
-    switch verdict {
-    case _ where runs == 0: "no run finished, so nothing was checked"
-    case .holds where requirementsVerdict != .holds:
-      requirementsVerdict == .violated ? "requirements not met" : "requirements unknown"
-    case .holds: "as expected in \(everyRun)"
-    case .violated: "NOT as expected"
-    case .unknown: "inconclusive in some runs"
-    }
-  }
-
-  /// The sentence that matters: how many runs came out as they should.
+  /// How many runs failed a check or missed a requirement.
   var lead: String {
-    let wrong = [(count(.violated), "not as expected"), (count(.unknown), "inconclusive")]
-      .filter { $0.0 > 0 }
-      .map {
-        "\(grouped($0.0)) of \(Phrase.count(runs, "run")) \($0.0 == 1 ? "was" : "were") \($0.1)."
-      }
+    guard runs > 0 else { return "No run finished, so nothing was checked." }
+    let wrong = [
+      (count(.violated), "failed"),
+      (count(.unknown), count(.unknown) == 1 ? "was inconclusive" : "were inconclusive"),
+    ]
+    .filter { $0.0 > 0 }.map { "\(grouped($0)) of \(Phrase.count(runs, "run")) \($1)." }
     let unmet = [
       (Validity.violated, "missed a requirement"), (.unknown, "had an unknown requirement"),
     ]
@@ -338,10 +230,8 @@ package struct SweepReport {
       requirementOutcomes[verdict].map { "\(grouped($0)) of \(Phrase.count(runs, "run")) \(text)." }
     }
     guard wrong.isEmpty, unmet.isEmpty else { return (wrong + unmet).joined(separator: " ") }
-    let broken = groups.filter { $0.brokenRule != nil }.map(\.title)
-    if verdict == .holds, !broken.isEmpty { return "\(Phrase.list(broken)) broke an invariant." }
     return verdict == .holds
-      ? "As expected in \(everyRun)."
+      ? "No promise or expectation failed in \(Phrase.count(runs, "run"))."
       : "Inconclusive: some guarantees were not checked in any run."
   }
 
@@ -369,11 +259,6 @@ package struct SweepReport {
 
   /// How many runs came out so.
   func count(_ outcome: Validity) -> Int { outcomes[outcome] ?? 0 }
-
-  private func column(_ count: Int) -> String {
-    let text = count == 0 ? "-" : grouped(count)
-    return aligned(text, 8)
-  }
 }
 
 extension SweepReport.Group {

@@ -27,6 +27,7 @@ package struct Invariant: Sendable, Hashable {
   /// False for a query that an audit has generated for two known transactions.
   package private(set) var isStated: Bool = true
   private var rule: Rule = .noRows
+  private var message: String?
 
   package init(name: String, sql: String, mark: Mark) {
     self.name = name
@@ -60,6 +61,13 @@ package struct Invariant: Sendable, Hashable {
       "expect", Self.expectKind,
       "whether the query returns rows, or a comparison of its one value, such as \"== 300\" or true (default: none)"
     )
+    message = options.text(
+      "message", default: nil,
+      "how reports state the result. {} stands for the value, or else for the number of rows")
+    if message?.contains("{}") == false {
+      options.reject(
+        "message", "message: needs {} for the value, as in \"{} names were given twice\"")
+    }
     options.finish()
     if sql.isEmpty { options.reject("sql", "sql is missing; an invariant needs a SQL query") }
     guard let text = expect.map({ $0.scalarText ?? $0.flow }), text != "none" else { return }
@@ -136,8 +144,42 @@ package struct Invariant: Sendable, Hashable {
     }
   }
 
+  /// The limit of `value(of:)`, for a chart.
+  package var limit: Double? {
+    switch rule {
+    case .noRows: 0
+    case .someRows: 1
+    case .value(_, let limit): Self.double(limit)
+    case .unclear: nil
+    }
+  }
+
+  /// The query's one value, or the number of its rows.
+  package func value(of rows: [[String]]) -> Double? {
+    rule == .noRows || rule == .someRows
+      ? Double(rows.count) : rows.count == 1 ? rows[0].first.flatMap(Self.double) : nil
+  }
+
+  /// Describes the results of all regions, for an invariant that holds.
+  package func summary(of results: [[[String]]], databases: Int) -> String {
+    let texts = results.map { stated($0) ?? "the query returns " + Self.text(of: $0) }.distinct
+    return "in \(databases) databases" + (texts.count == 1 ? ", " + texts[0] : "")
+  }
+
+  /// The result in the scenario's own words.
+  private func stated(_ rows: [[String]]) -> String? {
+    guard let message, value(of: rows) != nil else { return nil }
+    let count = (rows.count >= Self.mostRows ? "at least " : "") + grouped(rows.count)
+    return message.replacing("{}", with: rule == .noRows || rule == .someRows ? count : rows[0][0])
+  }
+
+  private static func double(_ text: String) -> Double? {
+    number(text).flatMap { Double($0.description) }
+  }
+
   /// Such as "the query returns (sum=317), not 300".
   package func violation(_ rows: [[String]], columns: [String] = []) -> String {
+    if let stated = stated(rows) { return stated }
     let found = "the query returns " + Self.text(of: rows, columns: columns)
     guard case .value(let comparison, let limit) = rule else { return found }
     return "\(found), not \(comparison == .equal ? limit : expectation)"

@@ -12,6 +12,9 @@ package struct DataTable: Sendable, Equatable {
 }
 
 extension Schema {
+  /// The views that show the clients' data.
+  package static let dataViews: [String] = ["items", "elements", "list_elements"]
+
   /// The tables that some views name. All tables if one of those views selects from another view.
   package func tables(behind names: [String]) -> [Table] {
     let words = Set(
@@ -23,7 +26,7 @@ extension Schema {
   /// The tables that the standard views select from directly.
   package var dataTables: [DataTable] {
     var found: [DataTable] = []
-    for view in views where ["items", "elements", "list_elements"].contains(view.name) {
+    for view in views where Self.dataViews.contains(view.name) {
       for select in SimpleSelect.all(in: view.select) {
         guard let table = tables.first(where: { $0.name.lowercased() == select.table }),
           let key = select.columns(ofResult: 0, in: table).first

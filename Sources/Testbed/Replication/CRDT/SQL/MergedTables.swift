@@ -51,9 +51,12 @@ extension CRDT {
           .init(wall: replaced.major, logical: replaced.minor / Int64(Topology.most) + 1))
       }
       for (write, (row, operation)) in zip(writes, changes) {
+        let assigned = operation.assigned.filter {
+          !sql.tables[write.after.table].columns[$0.key].isGenerated
+        }
         sql.record(
           MergedWrite(
-            write, origin: entry.origin, version: entry.version, assigned: operation.assigned,
+            write, origin: entry.origin, version: entry.version, assigned: assigned,
             seen: row.authorship(policy)))
       }
     }

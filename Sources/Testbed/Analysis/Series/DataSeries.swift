@@ -1,0 +1,93 @@
+// The data of a run over time: each invariant's value in each region, and the rows on which the regions differ.
+
+import Histories
+import Recordings
+import ScenarioFile
+import Simulation
+import Workloads
+
+/// What the snapshots of a run show.
+package struct DataSeries: Sendable {
+  /// An invariant, or the workload's own value.
+  package struct Quantity: Sendable {
+    package let name: String
+    package let limit: (text: String, value: Double)?
+  }
+
+  package struct Sample: Sendable {
+    /// Since the first operation.
+    package let seconds: Double
+    /// The regions that have data.
+    package let regions: [Region.ID]
+    /// For each of them, the value of each quantity.
+    package let values: [[Double?]]
+    package let differingRows: Int
+    /// A few of those rows: a name, and then a text for each region.
+    package let examples: [[String]]
+  }
+
+  private static let mostExamples: Int = 3
+
+  package private(set) var quantities: [Quantity]
+  /// The last one has the final data, after the faults have healed. It stands at the end of the load.
+  package private(set) var samples: [Sample] = []
+  private let invariants: [Invariant]
+  private let own: DataQuantity?
+
+  /// Nil for a recording without snapshots.
+  init?(_ recording: Recording, of scenario: Scenario) throws {
+    guard let simulation = recording.simulation, !simulation.snapshots.isEmpty else { return nil }
+    let workload = scenario.workload.workload
+    let tables = (workload as? any AnalyzedWorkload)?.dataReader(for: recording, scenario)
+    invariants = scenario.invariants
+    own = tables == nil ? (workload as? any ValuedWorkload)?.dataQuantity ?? .count : nil
+    quantities = invariants.map { invariant in
+      Quantity(name: invariant.name, limit: invariant.limit.map { (invariant.expectation, $0) })
+    }
+    if let own {
+      quantities.append(Quantity(name: own.name, limit: own.limit.map { ($0, Double($1)) }))
+    }
+
+    var reader = tables ?? ViewReader(recording, scenario)
+    var holders = RowHolders(recording, scenario.strategy.strategy)
+    let snapshots = stride(from: 0, to: simulation.snapshots.count, by: reader.stride).map {
+      simulation.snapshots[$0]
+    }
+    for (at, databases) in snapshots + [(recording.load.upperBound, simulation.databases)] {
+      holders.databases = databases.filter {
+        !$0.hasFailed && $0.region != scenario.strategy.strategy.witness
+          && !recording.departedRegions.contains($0.region)
+      }
+      samples.append(try sample(holders, at: (at - recording.load.lowerBound).seconds, &reader))
+    }
+  }
+
+  private func sample(_ holders: RowHolders, at seconds: Double, _ reader: inout any DataReader)
+    throws -> Sample
+  {
+    let regions = holders.databases.map(\.region)
+    let states = try holders.databases.map { try reader.read($0, among: holders) }
+    let rows = Set(states.flatMap(\.data.keys)).sorted().map { key in
+      (
+        key: key,
+        data: regions.map {
+          regions.firstIndex(of: holders.holder(of: key, for: $0)).flatMap { states[$0].data[key] }
+        }
+      )
+    }
+    let differing = rows.filter { row in row.data.contains { $0 != row.data[0] } }
+    // A row that every region has shows more than one that has not arrived yet.
+    let examples =
+      differing.filter { !$0.data.contains(nil) } + differing.filter { $0.data.contains(nil) }
+    let values = states.enumerated().map { region, state -> [Double?] in
+      let stated = zip(invariants, state.results).map { $1.flatMap($0.value) }
+      guard let own else { return stated }
+      let value = own.compute(rows.flatMap { $0.data[region] ?? [] })
+      return stated + [value.map { Double($0) }]
+    }
+    return Sample(
+      seconds: seconds, regions: regions, values: values, differingRows: differing.count,
+      examples: examples.prefix(Self.mostExamples).map(reader.describe).map { [$0.name] + $0.texts }
+    )
+  }
+}

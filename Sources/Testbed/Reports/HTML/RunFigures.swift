@@ -1,0 +1,102 @@
+// The parts of a run's report that only its page has: charts over time, the map, and drawings of operations and messages.
+
+import Analysis
+import Checking
+import Experiments
+import Histories
+import Running
+import ScenarioFile
+import Simulation
+
+/// The figures of the runs of one seed.
+package struct RunFigures {
+  static let assets: [String] =
+    TimelineChart.assets + RegionMap.assets + RunCharts.assets + OperationsChart.assets
+
+  private let series: [RunSeries]
+  private let messages: [RunMessages?]
+
+  /// - Parameters:
+  ///   - series: For each run, its time series. Without them the page has no map and no charts over time.
+  ///   - messages: For each run, the messages around its anomalies.
+  package init(series: [RunSeries] = [], messages: [RunMessages?] = []) {
+    self.series = series
+    self.messages = messages
+  }
+
+  /// Repeats each run to compute its time series, so that runs without a page do not have to retain their recordings.
+  package static func series(of runs: [(run: Run, scenario: Scenario)]) throws -> [RunSeries] {
+    let steps = runs.map { run, scenario in
+      TimeGrid.step(for: scenario.duration, operations: run.history.count)
+    }
+    var options = RunOptions.forSearching
+    options.samplesData = true
+    return try runs.map { run, scenario in
+      let recording = try SimulatedRun(scenario, seed: run.seed, options).recording
+      return RunSeries(recording, of: scenario, run.measures, step: steps.max() ?? .seconds(1))
+    }
+  }
+
+  /// Returns the history rows of the operations in the page's counterexamples.
+  package static func rowsDrawn(_ run: Run) -> [Int] {
+    Array(Set(counterexamples(run).flatMap(\.rows))).sorted()
+  }
+
+  /// The sections before the table of metrics.
+  func opening(_ runs: [Run]) -> [Document.Section] {
+    let designs = zip(runs, series).map { (run: $0, series: $1) }
+    return Document.Section.figures([
+      "Data over time": DataCharts(designs).markup,
+      "Requirements": RunTables(runs: runs).requirements,
+      "Timeline": TimelineChart(designs)?.figure ?? "", "Regions": RegionMap.withSlider(designs),
+    ])
+  }
+
+  /// The sections after it.
+  func metrics(_ runs: [Run]) -> [Document.Section] {
+    let tables = RunTables(runs: runs)
+    return Document.Section.figures([
+      "Metrics over time": RunCharts(zip(runs, series).map { (run: $0, series: $1) })?.markup ?? "",
+      "Latency and availability": tables.percentiles + tables.phases + tables.locations,
+      "Cost": tables.costs,
+    ])
+  }
+
+  /// The end of one design's section.
+  func details(of run: Run, index: Int) -> Markup {
+    [
+      SQLReport(run).markup, OperationsChart(run).figure,
+      drawings(run, index < messages.count ? messages[index] : nil).joined(),
+      .details("All metrics", RunTables.metrics(of: run)),
+      .details("Routing, runbook and capacity", operations(run)),
+    ].joined()
+  }
+
+  private func operations(_ run: Run) -> Markup {
+    let lines = TrafficReport.lines(run) + RunbookReport.lines(run) + CapacityReport.lines(run)
+    return lines.allSatisfy(\.isEmpty)
+      ? "" : "<pre class=\"wrapped\">\(lines.joined(separator: "\n"))</pre>"
+  }
+
+  private static func counterexamples(_ run: Run) -> [Counterexample] {
+    Counterexample.all(
+      in: (run.sql == nil ? run.checks : run.violatedGuarantees).map { ($0.name, $0.verdict) })
+  }
+
+  private func drawings(_ run: Run, _ messages: RunMessages?) -> [Markup] {
+    Self.counterexamples(run).map { example in
+      var figures = example.figure
+      if example.anomaly.isSelfContained {
+        figures =
+          .list(example.anomaly.explanation.map { Markup(text: $0) })
+          + InterleavingTable(example.anomaly.interleaving).markup
+      }
+      if let messages {
+        figures += .drawing(
+          SpaceTimeDiagram(run, messages, of: example.rows).markup,
+          caption: "The messages behind these operations. Time runs downwards and is not to scale.")
+      }
+      return .details("Counterexample for \(example.title)", figures)
+    }
+  }
+}

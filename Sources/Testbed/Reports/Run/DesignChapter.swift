@@ -1,0 +1,136 @@
+// The section of a run's report on one design: its events, its transactions, what it violated, and a fix for lost writes.
+
+import Analysis
+import Checking
+import Experiments
+import Histories
+import ScenarioFile
+import Simulation
+import Support
+
+struct DesignChapter {
+  var showsTimeline: Bool = true
+  /// Whether a violation that fails no check gets its counterexample too.
+  var showsExample: Bool = true
+  private let run: Run
+  private let remedy: Remedy?
+  private let width: Int
+
+  init(_ run: Run, remedy: Remedy?, width: Int) {
+    self.run = run
+    self.remedy = remedy
+    self.width = width
+  }
+
+  func section(_ figures: Markup) -> Document.Section {
+    var blocks: [Document.Block] =
+      run.preset.map { [.paragraph($0.line)] + $0.preset.notes.map(Document.Block.note) } ?? []
+    if showsTimeline { blocks.append(timeline) }
+    blocks.append(
+      .list(
+        (SQLReport(run).lines(listsAll: false) + run.requirementLines).map {
+          String($0.trimmingPrefix("  "))
+        }))
+    blocks.append(.paragraph(overload))
+    let wrong = run.checks.filter { $0.basis != .observed && $0.outcome != .holds }
+    blocks += wrong.flatMap(failure)
+    if wrong.allSatisfy({ $0.verdict.anomalies.isEmpty }) { blocks += violations }
+    let unfinished =
+      run.unfinished.isEmpty ? [] : ["Did not quiesce: " + run.unfinished.joined(separator: "; ")]
+    blocks += ([run.expectedSummary ?? ""] + unfinished + run.complaints + (remedy.map(fix) ?? []))
+      .map(Document.Block.paragraph)
+    if blocks.allSatisfy(\.isEmpty) { blocks = [.paragraph("No check found a violation.")] }
+    let strategy = run.designName == run.strategy ? "" : " (\(run.strategy))"
+    return Document.Section(
+      "\(run.designName)\(strategy): \(RunOutcome(run).text)", .main, blocks + [.html(figures)])
+  }
+
+  private var timeline: Document.Block {
+    let timeline = Timeline(run)
+    let events = timeline.events.map { event -> Markup in
+      "<li><span class=\"time\">\(timeline.time(of: event))</span> \(event.text)</li>\n"
+    }
+    func list(_ items: ArraySlice<Markup>) -> Markup {
+      items.isEmpty ? "" : "<ol class=\"events\">\(items.joined())</ol>"
+    }
+    let rest = events.dropFirst(12)
+    return .figure(
+      timeline.lines().flatMap { TextTable.wrapped($0, width: width, indent: 11) },
+      list(events.prefix(12)) + .details(Phrase.count(rest.count, "more event"), list(rest)))
+  }
+
+  private var overload: String {
+    guard Measures.isOverloaded(run.measures.unasked) else { return "" }
+    return
+      "Overloaded: \(percentText(run.measures.unasked)) of the requests had no free client or no response, and the metrics exclude them. "
+      + (run.measures["lock-waits"] ?? 0 > 0
+        ? "Statements waited for locks, which can be the cause."
+        : "Add clients or capacity, or lower the rate.")
+  }
+
+  /// A check that failed or is inconclusive, with its counterexample.
+  private func failure(_ check: Check) -> [Document.Block] {
+    let wanted = check.expectation.isEmpty ? "" : " (expected \(check.expectation))"
+    let reason = check.verdict.explanation.trimmingPrefix("invariant: ")
+    let anomaly = check.verdict.anomalies.first
+    // The last sentence of a self-contained counterexample is in the heading already.
+    return [
+      .paragraph(
+        "\(check.outcome == .violated ? "✗" : "?") \(check.name): \(check.verdict.validity.rawValue)\(wanted): \(reason)"
+      )
+    ]
+      + explanation(of: anomaly, dropping: anomaly?.isSelfContained == true ? 1 : 0)
+  }
+
+  /// One event often violates several guarantees, so at most one counterexample is shown.
+  private var violations: [Document.Block] {
+    let names = run.violatedGuarantees.map(\.name)
+    guard !names.isEmpty else { return [] }
+    let list = Document.Block.paragraph(
+      "Violated: \(Phrase.list(names, most: showsExample ? .max : 3))")
+    guard showsExample, let shown = run.firstCounterexample else {
+      // The line on the expectations names those that the scenario predicts.
+      return names.count <= 2 && names.allSatisfy(run.statedChecks.contains) ? [] : [list]
+    }
+    return [list, .paragraph("Counterexample to \(shown.name):")] + explanation(of: shown.anomaly)
+  }
+
+  /// A long explanation loses its middle.
+  private func explanation(of anomaly: Anomaly?, dropping last: Int = 0) -> [Document.Block] {
+    let lines = TextTable.ends(of: anomaly?.explanation.dropLast(last) ?? [], first: 5, last: 4) {
+      "... \($0) more lines (see --details)"
+    }
+    let table = InterleavingTable(anomaly?.interleaving ?? [])
+    return [
+      .figure(
+        lines.flatMap { TextTable.wrapped("      " + $0, width: width) },
+        .list(lines.map { Markup(text: $0) })),
+      .figure(table.lines(width: width, indent: 6), table.markup),
+    ]
+  }
+
+  /// The arguments to add to the replay command, and their cost.
+  private func fix(_ remedy: Remedy) -> [String] {
+    // Other variants may not know these options, and the file may expect the loss.
+    let variant = run.variant.map { ["--variant", $0] } ?? []
+    let expects = remedy.run.verdict == .holds ? [] : ["expect={}"]
+    let metrics = [("availability", Measure.availability), ("write p99", .writeP99)].compactMap {
+      title, measure in
+      remedy.run.measures.amount(of: measure).map { "\(title) \(measure.text($0))" }
+    }
+    let rule = remedy.run.brokenRule.map { ["but \($0.name) is still violated"] } ?? []
+    return [
+      "Fix: " + ReplayLine.joined(variant + (remedy.changes + expects).flatMap { ["--set", $0] }),
+      "With the fix: " + (["no lost writes"] + metrics + rule).joined(separator: ", ") + ".",
+    ]
+  }
+}
+
+extension Run {
+  /// The operations that show the first violated guarantee that has any.
+  var firstCounterexample: (name: String, anomaly: Anomaly)? {
+    violatedGuarantees.lazy.compactMap { check in
+      check.verdict.anomalies.first.flatMap { $0.rows.isEmpty ? nil : (check.name, $0) }
+    }.first
+  }
+}

@@ -1,0 +1,45 @@
+// Copies the regions' data at evenly spaced times, for the page of a run.
+
+import Histories
+import Recordings
+import ScenarioFile
+import Simulation
+
+/// The snapshots of one run. It skips a time if the copies would outgrow the run's own work.
+struct DataSampler {
+  private static let mostSnapshots: Int = 40
+  /// All snapshots together have at most this many rows, plus one for every two events and the size of the last snapshot.
+  private static let leastBudget: Int = 20_000
+
+  private(set) var snapshots: [(at: Instant, databases: [DatabaseContents])] = []
+  private let schema: Schema
+  private let tables: [Table]
+  private let step: Duration
+  private var steps: Int = 0
+  private var copiedRows: Int = 0
+
+  init(_ scenario: Scenario, _ schema: Schema) {
+    self.schema = schema
+    // An invariant on a built-in workload can read any table of the strategy.
+    let needsAll = !scenario.invariants.isEmpty && scenario.tableWorkload == nil
+    tables = needsAll ? schema.tables : schema.tables(behind: Schema.dataViews)
+    step = scenario.duration / Self.mostSnapshots
+  }
+
+  /// The time of the next snapshot since the start of the load.
+  var next: Duration? { steps < Self.mostSnapshots ? step * steps : nil }
+
+  mutating func sample(
+    _ stores: [(region: Region.ID, store: any DurableStore)], at now: Instant, events: Int
+  ) {
+    steps += 1
+    guard copiedRows <= Self.leastBudget * steps / Self.mostSnapshots + events / 2 else { return }
+    let databases = stores.filter { $0.store.failure == nil }.map { region, store in
+      DatabaseContents(
+        schema.tables.map { tables.contains($0) ? FlatRows($0, in: store) : FlatRows(of: $0) },
+        hasFailed: false, of: region)
+    }
+    copiedRows += databases.flatMap(\.tables).reduce(0) { $0 + $1.count }
+    snapshots.append((now, databases))
+  }
+}
