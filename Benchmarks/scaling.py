@@ -1,9 +1,10 @@
-"""Measures how the cost of a run grows with its duration, for every pair of strategy and workload.
+"""Measures how the cost of a run grows with its duration and with its request rate.
 
 usage: scaling.py TOOL [SECONDS]
 
-Each pair runs for SECONDS (30) and for ten times as long, at 30 operations a second.
-The options whose cost grows fastest follow, with a partition, and then two long runs.
+Each pair of strategy and workload runs for SECONDS (30) and for ten times as long, at 30
+operations a second. The options whose cost grows fastest follow, with a partition, and two long
+runs. Each strategy then serves the same number of requests at two rates.
 """
 
 import os
@@ -43,6 +44,16 @@ network: {{preset: aws}}
 strategy: {{kind: async-primary}}
 workload: {workload}
 duration: 1h
+"""
+RATES = (500, 5_000)
+REQUESTS = 50_000
+BUSY_RUN = """regions: [us-east-1, eu-west-1, ap-southeast-1]
+network: {{preset: aws, ordered: true}}
+strategy: {{kind: {strategy}}}
+workload:
+  {{kind: register, keys: 100000, mix: {{read: 1, write: 1}}, clients-per-region: 1500,
+   sessions: false, rate: {rate}/s, timeout: 5s}}
+duration: {seconds}s
 """
 
 
@@ -97,6 +108,16 @@ def growth(
     return long.seconds / short.seconds, long.megabytes / short.megabytes, long
 
 
+def compare_rates(tool: Path) -> None:
+    print(f"{REQUESTS:,} requests at {RATES[1]:,}/s against {RATES[0]:,}/s")
+    for strategy in names(tool, "strategies"):
+        slow, fast = (
+            measure(tool, BUSY_RUN.format(strategy=strategy, rate=rate, seconds=REQUESTS // rate))
+            for rate in RATES
+        )
+        print(f"  {strategy}: {fast.seconds / slow.seconds:.2f} times the CPU ({fast})")
+
+
 def main() -> None:
     if not 2 <= len(sys.argv) <= 3:
         sys.exit(__doc__)
@@ -122,6 +143,7 @@ def main() -> None:
         print(f"  {strategy}; {workload}: {found[0]:.1f} times ({found[2]})")
     for title, workload in LONG_RUNS.items():
         print(f"{title}: {measure(tool, LONG_RUN.format(workload=workload))}")
+    compare_rates(tool)
 
 
 if __name__ == "__main__":

@@ -7,7 +7,7 @@ import Testing
 
 @Suite struct MaxRateTests {
   private func search(
-    _ text: String, _ overrides: [String] = [], seeds: [UInt64] = [2], mostRequests: Int = 500_000
+    _ text: String, _ overrides: [String] = [], seeds: [UInt64] = [2], mostRequests: Int = 40_000
   ) throws -> MaxRate {
     var effort = MaxRate.Effort()
     effort.requests = min(SampleSize.of(quick: 600, full: effort.requests), mostRequests * 6 / 10)
@@ -36,9 +36,10 @@ import Testing
     let result = try search(Self.server, ["machine.cpu=\(cpu)"])
     #expect(isNear(result.allRegions, capacity), "\(result.allRegions.perSecond ?? 0)")
     #expect(result.afterWorstLoss?.perSecond == 0)
-    let pressure = try #require(result.allRegions.failedTrial?.load?.pressure)
-    #expect(pressure.bottleneck == .cpu(region: "a"))
-    #expect(abs(pressure.cpuPerRequest * capacity - 1) < 0.12, "\(pressure.cpuPerRequest)")
+    let pressure = try #require(result.allRegions.load?.pressure)
+    #expect(result.allRegions.bottleneck == .cpu(region: "a"))
+    #expect(
+      abs(pressure.cpuPerRequest[.read].seconds * capacity - 1) < 0.12, "\(pressure.cpuPerRequest)")
   }
 
   @Test(.slow) func abortsAreExplained() throws {
@@ -50,10 +51,10 @@ import Testing
       workload: {kind: register, keys: 100, distribution: zipf}
       requirements: {p99: 1s}
       """)
-    #expect(result.allRegions.failedTrial?.load?.pressure.bottleneck == .aborts)
+    #expect(result.allRegions.bottleneck == .aborts)
     let report = MaxRateReport(name: "t", [result], seeds: [2])
     #expect(report.text().contains("limited by contention"))
-    #expect(report.html(command: "").contains("<text class=\"name\""))
+    #expect(report.document().html.contains("<text class=\"name\""))
   }
 
   /// A row that is locked for a round trip R takes 1/R writes. R is 40 ms with the near replica, and 200 ms without it.
@@ -136,24 +137,67 @@ import Testing
     #expect(report.text().split(separator: "\n").allSatisfy { $0.count <= 80 })
     #expect(report.csv.contains("async-primary,a,0,false,true,,"), "\(report.csv)")
     #expect(report.json.line.contains(#""afterWorstLoss":{"lostRegion":"a","perSecond":0,"#))
-    let page = report.html(command: "")
-    #expect(page.contains(">no load</span>") && !page.contains("<b>"))
+    let page = report.document().html
+    #expect(page.contains("no load") && !page.contains("<b>"))
   }
 
-  @Test func aSearchThatTheSimulatorStopsGivesALowerBound() throws {
+  @Test func aRateThatIsTooHighToSimulateIsExtrapolated() throws {
     let result = try search(Self.server, ["machine.cpu=1us"], mostRequests: 1_000)
-    #expect(result.allRegions.perSecond == 500 && result.allRegions.isLowerBound)
-    #expect(MaxRateReport(name: "t", [result], seeds: [2]).text().contains("at least 500/s"))
+    #expect(result.allRegions.confirmedPerSecond == 1_000 && isNear(result.allRegions, 1e6))
+    #expect(MaxRateReport(name: "t", [result], seeds: [2]).text().contains("up to 950,000/s"))
+    #expect(result.allRegions.trials.count { $0.load != nil } <= 3)
   }
 
-  @Test func theLibraryNeedsALatencyRequirementThatCanBeMeasured() throws {
+  @Test func withoutACPULimitTheSimulatorGivesALowerBound() throws {
+    let result = try search(Self.server, ["machine.cpu=0s"], mostRequests: 1_000)
+    #expect(MaxRateReport(name: "t", [result], seeds: [2]).text().contains("at least 1,000/s"))
+  }
+
+  /// Van Renesse and Schneider, "Chain Replication for Supporting High Throughput and Availability", OSDI 2004, figure 4b.
+  @Test(.slow, arguments: [(0, 201.0, 201.0), (15, 134, 86), (45, 46, 40)])
+  func theChainReplicationPaper(updates: Int, chain: Double, primary: Double) throws {
+    for (kind, published) in [("chain", chain), ("async-primary, acknowledge: all", primary)] {
+      let design = try scenarios(
+        """
+        regions: [a, b, c]
+        network: {latency: 1ms, ordered: true}
+        machine: {read: 5ms, write: 50ms, apply: 20ms, message: 0s, sync: 0s, largest-batch: 1}
+        strategy: {kind: \(kind)}
+        workload: {kind: register, keys: 10000, mix: {read: \(100 - updates), write: \(updates)}, timeout: 60s}
+        requirements: {p99: 30s}
+        """)[0]
+      let rate = try MaxRate(of: design, seeds: [1]).allRegions
+      #expect(abs((rate.perSecond ?? 0) / published - 1) <= 0.15, "\(kind): \(rate.reason)")
+    }
+  }
+
+  /// Each of two writers makes half of the writes, and one core applies them in 10 ms each.
+  @Test(.slow) func aLogicalLinkAppliesOnOneCore() throws {
+    let result = try search(
+      """
+      regions: [a, b]
+      machine: {cores: 64, write: 10ms, apply: 10ms}
+      strategy: {kind: multi-writer}
+      workload: {kind: register, keys: 1000, mix: {write: 1}}
+      """)
+    #expect(isNear(result.allRegions, 200), "\(result.allRegions.reason)")
+    #expect(
+      MaxRateReport(name: "t", [result], seeds: [2]).text().contains(/link from (a to b|b to a)/))
+  }
+
+  @Test func theLatencyLimitIsTheScenariosOrOneSecond() throws {
     let slow = try scenarios(Self.server, ["machine.cpu=200ms"])[0]
     let rate = try MaxRate(of: slow.setting("requirements", to: ["p50": "100ms"]), seeds: 1...1)
     #expect(rate.allRegions.perSecond == 0 && rate.allRegions.reason.contains("p50"))
     #expect(try search(Self.server, ["requirements={write-p99: 1s}"]).allRegions.perSecond == nil)
-    let error = #expect(throws: ScenarioError.self) {
-      try MaxRate(of: scenarios(Self.server, ["requirements={rpo: 1s}"])[0], seeds: [1])
-    }
-    #expect(error?.description.contains(":5:1: the highest rate needs a latency") == true)
+    let unlimited = try search(Self.server, ["requirements={rpo: 1s}"])
+    #expect(isNear(unlimited.allRegions, 100))
+    #expect(MaxRateReport(name: "t", [unlimited], seeds: [2]).text().contains("p99 <= 1.00 s"))
+  }
+}
+
+extension MaxRateReport {
+  fileprivate func text(width: Int = 80) -> String {
+    document().text(TextStyle(width: width, showsDetails: true))
   }
 }

@@ -104,7 +104,7 @@ import Testing
       Comparison(try scenarios(text), seeds: 1),
       along: Axis("workload.rate=5/s,100/s", count: 2, isLinear: false))
     curve.comparison.run(.forDecisions, threads: 1)
-    let report = CurveReport(curve, file: "t.yaml").text
+    let report = CurveReport(curve, file: "t.yaml").document().text(TextStyle(showsDetails: true))
     #expect(report.contains("at every value") == passes, "\(report)")
     #expect(report.contains("Clients are added"))
   }

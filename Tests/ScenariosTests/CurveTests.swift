@@ -108,7 +108,7 @@ import Testing
       duration: 5s
       requirements: {throughput: 100/s}
       """, "workload.rate=50/s,200/s,400/s", points: 3)
-    let text = CurveReport(curve, file: "later.yaml").text
+    let text = CurveReport(curve, file: "later.yaml").document().text(TextStyle(showsDetails: true))
     #expect(text.hasPrefix("async-primary fails at workload.rate=50/s (throughput >= "), "\(text)")
     #expect(text.contains(" It passes at 200/s and 400/s."), "\(text)")
   }
@@ -132,13 +132,14 @@ import Testing
       #expect(abs((point.spread(.readP99).median ?? 0) / (0.02 * factor) - 1) < 0.2)
     }
     let report = CurveReport(curve, file: "further.yaml", figures: [.readP99])
-    #expect(report.text.contains("read-p99  quorum,       quorum,\n"), "\(report.text)")
-    #expect(report.text.contains("at every value"))
+    let text = report.document().text(TextStyle(showsDetails: true))
+    #expect(text.contains("read-p99  quorum, strategy.r=1  quorum, strategy.r=3\n"), "\(text)")
+    #expect(text.contains("at every value"))
     let rows = report.csv.split(separator: "\n")
     #expect(
       rows.count == 7 && rows[1].hasPrefix("\"quorum, strategy.r=1\",network.scale,1,read-p99,s,2,")
     )
-    let page = report.html(command: "splitbrain curve further.yaml")
+    let page = report.document().html
     #expect(
       page.contains("<figcaption>Read p99 latency against network.scale</figcaption>")
         && page.components(separatedBy: "<circle").count == 7)

@@ -62,7 +62,7 @@ import Testing
     try file.add(RunRecord(try Runner.run(scenarios[0], seed: 1, options).run))
     let report = try ResultsReport(try ResultsFile(path: file.path)).document().text(
       TextStyle(showsDetails: true))
-    let first = "no run reached:\n  an election ends without a leader\n"
+    let first = "no run reached\n  an election ends without a leader\n"
     #expect(report.contains(first), "\(report)")
   }
 }

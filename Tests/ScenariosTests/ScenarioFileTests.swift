@@ -45,7 +45,7 @@ func loadOne(_ text: String, set overrides: [String] = []) throws -> Scenario {
     #expect(scenario.duration == .seconds(60))
     #expect(scenario.settle == .seconds(60))
     #expect(scenario.machine.durability == .beforeSync)
-    #expect(scenario.machine.cpu == .microseconds(20))
+    #expect(scenario.machine.processor.requestTime == .microseconds(20))
 
     let strategy = try #require(scenario.strategy.strategy as? DummyStrategy)
     #expect(scenario.strategy.name == "dummy")

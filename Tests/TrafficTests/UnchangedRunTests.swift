@@ -69,8 +69,8 @@ private struct Gossip: Strategy {
 
 @Suite struct UnchangedRunTests {
   @Test(arguments: [
-    ("closed", "think: 50ms", "e32a67a7c984a861addb032c64fb55a1"),
-    ("open", "rate: 60/s", "e533159adf7dbd375db4702f68f417a6"),
+    ("closed", "think: 50ms", "64e71f2fdb46f2e8da2305f58a4b2785"),
+    ("open", "rate: 60/s", "3eaedb4e8f033483300a46376bee825a"),
   ])
   func withoutPlaces(_ name: String, _ load: String, _ digest: String) throws {
     let text = """

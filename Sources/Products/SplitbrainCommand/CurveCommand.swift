@@ -17,7 +17,7 @@ struct CurveCommand: ParsableCommand {
       section is ignored, because it describes the unchanged scenario.
 
       --max-rate finds the highest request rate at which each design meets the scenario's latency \
-      requirements, with all regions and after the worst loss of one. The scenario's own rate, \
+      requirements (default: a p99 of 1 s), with all regions and after the worst loss of one. The scenario's own rate, \
       number of clients and duration are not used. It uses one seed by default, \
       and otherwise reports the lowest rate over the seeds.
 
@@ -118,27 +118,24 @@ struct CurveCommand: ParsableCommand {
     if maxRate { return try findMaxRates(of: base) }
     var curve = try curve(base)
     try options.carryOut(&curve.comparison, .forDecisions, isTable: false)
-    var report = CurveReport(curve, file: options.scenario, figures: try measures())
-    report.width = Terminal.width
-    if let html {
-      try WholeFile.write(report.html(command: command, about: base.about), to: html)
-    }
-    if let csv { try WholeFile.write(report.csv, to: csv) }
-    options.print(
-      report.text, highlighting: report.highlights, json: report.json, markdown: report.markdown)
+    let report = CurveReport(curve, file: options.scenario, figures: try measures())
+    try write(
+      report.document(command: command, about: base.about), csv: report.csv, json: report.json)
   }
 
   private func findMaxRates(of base: Comparison) throws {
     let report = MaxRateReport(name: base.name, try maxRates(of: base), seeds: base.seeds)
-    if let html {
-      let command = options.command("curve", ["--max-rate"])
-      try WholeFile.write(report.html(command: command, about: base.about), to: html)
+    let command = options.command("curve", ["--max-rate"])
+    try write(
+      report.document(command: command, about: base.about), csv: report.csv, json: report.json)
+  }
+
+  private func write(_ document: Document, csv table: String, json: JSON) throws {
+    if let html { try WholeFile.write(document.html, to: html) }
+    if let csv { try WholeFile.write(table, to: csv) }
+    options.output.print(json: json.text, markdown: document.markdown) {
+      document.text(TextStyle(width: $0.width ?? 80, isColored: $0.isColored, showsDetails: true))
     }
-    if let csv { try WholeFile.write(report.csv, to: csv) }
-    let width = min(Terminal.width ?? 80, 80)
-    options.print(
-      report.text(width: width), highlighting: MaxRateReport.highlights, json: report.json,
-      markdown: report.markdown)
   }
 
   private func maxRates(of base: Comparison) throws -> [MaxRate] {
@@ -146,7 +143,6 @@ struct CurveCommand: ParsableCommand {
     progress.noun = "searches"
     do {
       defer { progress.end() }
-      try MaxRate.validate(base.candidates, file: options.scenario)
       var effort: MaxRate.Effort = MaxRate.Effort()
       effort.drawsCurve = html != nil
       return try MaxRate.search(

@@ -75,10 +75,15 @@ package struct MeterReading: Sendable {
   /// The bytes that each link has carried.
   package let bytes: [Int]
   /// The CPU time that each region's server has used.
-  package let cpu: [Duration]
+  package let cpu: [CPUTime]
+  /// The CPU time of each link's apply worker. Empty if the servers have one core.
+  package let applying: [Duration]
 
-  package init(at: Instant, bytes: [Int], cpu: [Duration]) {
-    (self.at, self.bytes, self.cpu) = (at, bytes, cpu)
+  package init(at: Instant, bytes: [Int], cpu: [CPUTime], applying: [Duration]) {
+    self.at = at
+    self.bytes = bytes
+    self.cpu = cpu
+    self.applying = applying
   }
 }
 

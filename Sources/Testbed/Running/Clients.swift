@@ -97,7 +97,14 @@ final class Clients {
         seed: seed)
     }
     record.name(scenario.topology.regions)
+    _ = reserve(workers.count)
     for worker in workers { _ = add(.worker, at: worker.home, living: worker.place) }
+  }
+
+  /// Makes room for more clients, and returns the number that the first of them will have.
+  func reserve(_ count: Int) -> Int {
+    clients.reserveCapacity(clients.count + count)
+    return clients.count
   }
 
   /// Gives the number of a new client.

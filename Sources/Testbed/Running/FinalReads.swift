@@ -11,15 +11,17 @@ struct FinalReads {
   private static let pause = Duration.milliseconds(500)
 
   private let clients: Clients
-  /// What each reader is to read, from its start.
-  private var intents: [Int: Intent] = [:]
+  /// Each round's first reader, and what the readers of each region read, in order.
+  private var rounds: [(first: Int, reads: [Intent])] = []
   /// The readers of this round that have no answer.
-  private var waiting: Set<Int> = []
+  private var waiting: Set<IntegerKey> = []
 
   /// How many reads of this round have no answer.
   var unanswered: Int { waiting.count }
   /// The keys of those reads.
-  var unreadableKeys: Set<Key> { Set(waiting.flatMap { clients.lastRequest(of: $0)?.keys ?? [] }) }
+  var unreadableKeys: Set<Key> {
+    Set(waiting.flatMap { clients.lastRequest(of: Int($0.value))?.keys ?? [] })
+  }
 
   init(_ clients: Clients) { self.clients = clients }
 
@@ -32,7 +34,8 @@ struct FinalReads {
     _ reads: [Intent], in regions: [Region.ID], isFinal: Bool, cpu: Duration,
     _ world: inout some ClientHost & ~Copyable
   ) -> Duration {
-    waiting = []
+    waiting = Set(minimumCapacity: reads.count * regions.count)
+    rounds.append((clients.reserve(reads.count * regions.count), reads))
     // Every region reads each key, and a read takes up to four messages at a server.
     // Servers without a CPU limit still get batches, because each open read slows the simulation.
     let perKey = (cpu == .zero ? 100_000 : cpu.nanoseconds) * 4 * Int64(regions.count)
@@ -41,10 +44,9 @@ struct FinalReads {
     let group = min(batch, 128)
     let interval = Duration(nanoseconds: Self.pause.nanoseconds * Int64(group) / Int64(batch))
     for region in regions {
-      for (number, intent) in reads.enumerated() {
+      for number in reads.indices {
         let reader = clients.add(.reader(isFinal: isFinal), at: region)
-        intents[reader] = intent
-        waiting.insert(reader)
+        waiting.insert(IntegerKey(reader))
         if number < group {
           wake(reader, &world)
         } else {
@@ -56,12 +58,13 @@ struct FinalReads {
   }
 
   func wake(_ reader: Int, _ world: inout some ClientHost & ~Copyable) {
-    if let intent = intents[reader] { clients.begin(intent, for: reader, &world) }
+    guard let round = rounds.last(where: { $0.first <= reader }) else { return }
+    clients.begin(round.reads[(reader - round.first) % round.reads.count], for: reader, &world)
   }
 
   mutating func ended(_ ending: Clients.Ending, _ world: inout some ClientHost & ~Copyable) {
     if ending.completion == .ok {
-      waiting.remove(ending.client)
+      waiting.remove(IntegerKey(ending.client))
     } else if clients.failures(of: ending.client) <= Self.mostRetries {
       clients.wake(ending.client, to: .retry, after: Self.pause, &world)
     }

@@ -8,7 +8,7 @@ extension SimulatedRun {
   /// Returns the recording of an open-loop load, up to the end of the scenario's duration.
   ///
   /// - Parameter delay: The time before requests start to arrive. Faults happen on schedule, so a failover can finish in this time.
-  /// - Parameter seconds: For how long they arrive. The last meter readings but one enclose the middle of that time.
+  /// - Parameter seconds: For how long they arrive. The last four meter readings are at 0, 20 and 80 % of that time, and at the end.
   /// - Throws: `StrategyError` if the strategy's schema is invalid.
   package static func load(
     of scenario: Scenario, seed: UInt64, startingAfter delay: Duration, seconds: Double
@@ -20,7 +20,7 @@ extension SimulatedRun {
     var execution = try RunExecution(scenario, seed: seed, .forSearching)
     execution.world.checksInvariants = false
     execution.driver.load.arrivalDelay = delay
-    execution.meterTimes = [0.2, 0.8].map { delay + .microseconds(Int64($0 * seconds * 1e6)) }
+    execution.meterTimes = [0, 0.2, 0.8].map { delay + .microseconds(Int64($0 * seconds * 1e6)) }
     // An update takes two turns of one client. If a large pool took turns, few clients would get to their write.
     execution.driver.load.reusesClients = true
     notice.watch(execution.world.workMark)

@@ -298,7 +298,7 @@ struct RunExecution: ~Copyable {
     readings.append(
       MeterReading(
         at: world.now, bytes: world.network.links.map(\.bytes),
-        cpu: scenario.topology.ids.map { world.cpuTime(of: $0) }))
+        cpu: world.cpuTimes, applying: world.applyTimes))
   }
 
   private mutating func wait(atMost bound: Duration, until done: (RunDriver) -> Bool) {
@@ -381,7 +381,7 @@ struct RunExecution: ~Copyable {
       driver.load.finalReads(strategy.supports),
       in: driver.load.regions.filter(world.survivors.contains).filter { !departed.contains($0) },
       isFinal: isFinal,
-      cpu: scenario.machine.cpu, &world)
+      cpu: scenario.machine.processor.slowestStep, &world)
     wait(atMost: starting + (hasLostRegion ? .seconds(30) : patience)) {
       $0.finalReads.unanswered == 0
     }

@@ -2,13 +2,43 @@
 
 import Simulation
 
+extension Processor {
+  /// Reads the CPU keys of a `machine`. Those that are missing keep their values in `base`, scaled by `cpu`.
+  init(_ options: inout Options, base: Processor = .standard) {
+    let range: ClosedRange<Duration> = .zero...(.seconds(10))
+    let cpu = options.duration(
+      "cpu", default: base.requestTime, in: range,
+      "CPU time of a request on a server with one core; it scales the costs that are not set")
+    self = options.has("cpu") ? base.scaled(toRequestTime: cpu) : base
+    cores = options.integer("cores", default: cores, in: 1...1_024, "CPU cores of each server")
+    for cause in CPUCause.allCases {
+      let work =
+        switch cause {
+        case .read: "a read, where it is served"
+        case .write: "a write, where it is served"
+        case .apply: "storing another server's write"
+        case .send: "shipping one write to one other server"
+        case .message: "each end of a message between servers; a busy server batches messages"
+        }
+      costs[cause] = options.duration(
+        cause.name, default: costs[cause], in: range, "CPU time for \(work)")
+    }
+  }
+}
+
+extension Setting {
+  /// Whether this `machine` section says how fast the CPU is.
+  var setsProcessor: Bool {
+    (["cpu", "cores"] + CPUCause.allCases.map(\.name)).contains { self[$0] != nil }
+  }
+}
+
 extension Machine {
   /// Reads a scenario's `machine`.
-  init(_ options: inout Options) {
+  init(_ options: inout Options, base: Processor = .standard) {
+    let processor = Processor(&options, base: base)
     self.init(
-      cpu: options.duration(
-        "cpu", default: .microseconds(20), in: .zero...(.seconds(10)),
-        "CPU time for one message, request or timer"),
+      cpu: processor.requestTime,
       sync: options.duration(
         "sync", default: .microseconds(500), in: .zero...(.seconds(10)),
         "duration of one disk sync"),
@@ -21,6 +51,7 @@ extension Machine {
       largestBatch: options.integer(
         "largest-batch", default: 1_000, in: 1...1_000_000,
         "maximum number of inputs in one transaction and sync (group commit)"))
+    self.processor = processor
     if options.has("flush-every"), durability == .afterSync {
       options.reject("flush-every", "flush-every has no effect without durability: before-sync")
     }

@@ -27,6 +27,9 @@ package struct Preset: Sendable {
   /// How the product is billed, unless `cost:` says otherwise.
   let pricing: CostPlan.Pricing
 
+  /// The CPU costs, unless `machine:` says otherwise.
+  let processor: Processor
+
   package let vendor: Vendor
 
   /// Whether a vendor runs or licenses the product, so that its internals are not the user's to configure.
@@ -73,6 +76,11 @@ package struct Preset: Sendable {
     var section = Options(
       billing ?? Setting(.map([])), topology: options.topology, problems: options.problems)
     pricing = CostPlan.Pricing(product: &section)
+    let machine = options.setting("machine", "cpu costs", "the product's measured CPU costs")
+    section = Options(
+      machine ?? Setting(.map([])), topology: options.topology, problems: options.problems)
+    processor = Processor(&section)
+    section.finish()
     let statements: Setting? = options.setting(
       "vendor", "vendor", "the vendor's statements about behavior that is not simulated")
     section = Options(

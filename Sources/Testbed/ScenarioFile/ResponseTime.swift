@@ -68,7 +68,8 @@ struct ResponseTime {
     let (read, write) = coordination(from: region)
     let roamShare = Double(scenario.workload.load.roam.partsPerBillion) / 1e9
     let roaming = roamShare * roundTrip(from: region, toNearest: 1)
-    return location.roundTrip + roaming + service + machine.cpu.seconds + readShare * read
+    return location.roundTrip + roaming + service + machine.processor.requestTime.seconds
+      + readShare * read
       + (1 - readShare) * (write + sync)
   }
 

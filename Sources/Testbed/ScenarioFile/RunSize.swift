@@ -40,7 +40,7 @@ package struct RunSize {
         impatient += Double(location.clients) / (think.seconds + load.timeout.seconds)
       }
       // Saturated servers slow the clients down, until the clients time out.
-      return min(offered, max(regions / scenario.machine.cpu.seconds, impatient))
+      return min(offered, max(regions / scenario.machine.processor.slowestStep.seconds, impatient))
     }
   }
 

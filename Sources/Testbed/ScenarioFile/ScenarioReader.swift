@@ -104,9 +104,13 @@ package struct ScenarioReader {
     let workload = WorkloadPlan(
       sections.workload ?? Setting(.map([])), catalog, topology: topology, problems)
     let strategy = readStrategy(sections.strategy, of: tree, topology)
-    let machine = readMachine(
-      section(sections.machine, topology), strategy,
-      scalesOut: presetUse?.preset.vendor.scalesOut == true && workload?.load.rate != nil)
+    var machine = readMachine(section(sections.machine, topology), strategy, presetUse?.preset)
+    // A product that scales out is not limited by one server for each region.
+    if presetUse?.preset.vendor.scalesOut == true, workload?.load.rate != nil,
+      sections.machine?.setsProcessor != true
+    {
+      machine.processor.costs = CPUTime()
+    }
     let instances = cost?.compute?.instancesByNode(in: topology)
     var traffic = workload.flatMap {
       readTraffic(sections, network, $0.load, strategy?.strategy.witness)
@@ -180,13 +184,11 @@ package struct ScenarioReader {
     return StrategyPlan(resolved, catalog, topology: topology, problems)
   }
 
-  private func readMachine(_ section: Options, _ strategy: StrategyPlan?, scalesOut: Bool)
+  private func readMachine(_ section: Options, _ strategy: StrategyPlan?, _ preset: Preset?)
     -> Machine
   {
     var options = section
-    var machine = Machine(&options)
-    // A product that scales out is not limited by one server for each region.
-    if scalesOut, !options.has("cpu") { machine.cpu = .zero }
+    var machine = Machine(&options, base: preset?.processor ?? .standard)
     if let durability = strategy?.durability {
       if options.has("durability"), machine.durability != durability.value {
         problems.report(

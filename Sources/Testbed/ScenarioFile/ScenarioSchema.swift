@@ -349,6 +349,7 @@ package struct ScenarioSchema {
       return .list(
         of: SchemaText.words(catalog.guarantees.map(\.rawValue)).titled("model name"), from: 1)
     case "pricing": return object(fields { _ = CostPlan.Pricing(product: &$0) })
+    case "cpu costs": return object(fields { _ = Processor(&$0) })
     case "vendor": return object(fields { _ = Vendor(&$0) })
     case "vendor zone": return object(fields { _ = Vendor.Zone(&$0) })
     case "vendor failover": return object(fields { _ = Vendor.Failover(&$0) })

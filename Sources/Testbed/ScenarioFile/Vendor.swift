@@ -153,7 +153,7 @@ package struct Vendor: Sendable {
 extension Scenario {
   /// Why one simulated server does not stand for a region of the product; nil if it does.
   package var unmodelledCapacity: String? {
-    guard let preset = presetUse?.preset, source["machine"]?["cpu"] == nil,
+    guard let preset = presetUse?.preset, source["machine"]?.setsProcessor != true,
       preset.vendor.scalesOut || preset.isManaged
     else { return nil }
     return "the capacity of \(preset.product) is not modelled. Set machine.cpu to the time that "

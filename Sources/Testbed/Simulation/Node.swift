@@ -17,6 +17,7 @@ public struct Node<Message: Payload> {
   /// the disk.
   public internal(set) var disksReplaced = 0
 
+  private let otherRegions: [Region.ID]
   @usableFromInline var trueNow = Instant.zero
   @usableFromInline var clock: Clock
   @usableFromInline var clockReadings = 0
@@ -66,6 +67,7 @@ public struct Node<Message: Payload> {
   ) {
     self.region = region
     self.topology = topology
+    otherRegions = topology.ids.filter { $0 != region }
     self.store = store
     self.random = random
     self.clock = clock
@@ -92,7 +94,7 @@ public struct Node<Message: Payload> {
   }
 
   /// Every other region.
-  public var peers: [Region.ID] { topology.ids.filter { $0 != region } }
+  public var peers: [Region.ID] { otherRegions }
 
   /// Sends a message to one region. A message to the node's own region has no latency or cost, but a direct call is
   /// preferable.

@@ -12,10 +12,14 @@ public protocol Payload: Sendable, Hashable, Codable {
   /// The number of records whose contents the message carries. Each adds the workload's `record` to the message's size.
   /// If it is nil, a bill cannot price that traffic.
   var records: Int? { get }
+  /// What the message asks of its receiver, which decides its CPU time. If it is nil, a message whose handling changes the
+  /// store counts as `records` applied writes, or as one.
+  var work: MessageWork? { get }
 }
 
 extension Payload {
   public var records: Int? { nil }
+  public var work: MessageWork? { nil }
 }
 
 /// A client's request as a replica gets it.
@@ -30,6 +34,12 @@ public struct Request: Sendable, Hashable, Codable {
     @inlinable public init(number: Int64, client: UInt32) {
       self.number = number
       self.client = client
+    }
+
+    // swift-format-ignore: NoLeadingUnderscores
+    /// `Dictionary` and `Set` call this instead of the much slower `hash(into:)`.
+    public func _rawHashValue(seed: Int) -> Int {
+      IntegerKey(number ^ Int64(client) << 32)._rawHashValue(seed: seed)
     }
   }
   /// The identifier by which a response refers to its request.

@@ -35,6 +35,7 @@ public struct Topology: Sendable, Hashable {
   package init(_ regions: [String], regionOfZone: (String) -> String?) {
     precondition(regions.count <= Topology.most, "at most \(Topology.most) regions")
     self.regions = regions
+    ids = regions.indices.map { Region.ID($0) }
     parents = regions.map { regionOfZone($0) ?? $0 }
   }
 
@@ -43,7 +44,7 @@ public struct Topology: Sendable, Hashable {
   /// The smallest number of regions that is more than half.
   public var majority: Int { regions.count / 2 + 1 }
   /// Every region's number, ascending.
-  public var ids: [Region.ID] { regions.indices.map { Region.ID($0) } }
+  public let ids: [Region.ID]
 
   /// A region's name.
   public func name(of region: Region.ID) -> String { regions[region.index] }

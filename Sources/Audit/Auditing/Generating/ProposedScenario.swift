@@ -84,7 +84,11 @@ package struct ProposedScenario {
       !own.isBoolean, !own.isTemporal,
       (type?.precision ?? 8) - (type?.scale ?? 0) >= 8
     else { return nil }
-    if own.isNumber { return "{range: [1, 30000]}" }
+    if type.map({ $0.kind.range != nil || [.numeric, .real, .double].contains($0.kind) })
+      ?? own.isNumber
+    {
+      return "{range: [1, 30000]}"
+    }
     return type?.kind.isString ?? (own.affinity == .text) ? "{format: \"v{}\"}" : nil
   }
 

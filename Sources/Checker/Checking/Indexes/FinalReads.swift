@@ -12,11 +12,13 @@ struct FinalReads {
   static func areMarked(in history: History) -> Bool { history.finals.contains(true) }
 
   init(_ history: History, _ rows: ArraySlice<Int32>, areMarked: Bool) {
-    let reads = rows.map(Int.init).filter {
-      history.functions[$0] == .read && history.completions[$0] == .ok
+    var reads = rows.map(Int.init)
+    reads.removeAll {
+      history.functions[$0] != .read || history.completions[$0] != .ok
+        || areMarked && !history.finals[$0]
     }
     if areMarked {
-      self.rows = reads.filter { history.finals[$0] }
+      self.rows = reads
       return
     }
     let updates = rows.lazy.map(Int.init).filter {

@@ -34,6 +34,7 @@ package struct Groups: Sendable {
     let width = Int(high) - Int(low) + 1
     var labels: [Int32] = []
     guard width <= 4 * all.count + 1024 else {
+      labels.reserveCapacity(all.count)
       for label in all.sorted() where label != labels.last { labels.append(label) }
       return (labels, all.map { Int32(firstIndex(in: labels, notBelow: $0)) })
     }

@@ -128,6 +128,7 @@ private struct ToldRegister {
     _ history: History, _ confirmed: inout Int,
     _ older: inout [(before: Int, after: Int, read: Int)]
   ) {
+    guard writes.count > 1 else { return }
     var seenBy = [Int?](repeating: nil, count: writes.count)
     for (write, read) in reads
     where seenBy[write] == nil && history.calls[read] > history.returns[writes[write].row] {

@@ -165,7 +165,7 @@ struct ValueEnds {
   /// `newest` is the highest of their versions; nil if one is not told.
   typealias Writes = (end: LatestEnd, write: Int, newest: Version?)
 
-  private var ends: [ValueID: Writes] = [:]
+  private var ends: [IntegerKey: Writes] = [:]
 
   init(_ history: History, _ rows: ArraySlice<Int32>, seenBy reads: [Int]) {
     var seen = ValueIndex()
@@ -175,8 +175,8 @@ struct ValueEnds {
     for row in rows.lazy.map(Int.init) where history.completions[row] != .fail {
       guard let value = history.writtenValue(of: row), seen.contains(value) else { continue }
       let end = LatestEnd(of: row, in: history)
-      guard var known = ends[value] else {
-        ends[value] = (end, row, history.version(of: row))
+      guard var known = ends[IntegerKey(value.code)] else {
+        ends[IntegerKey(value.code)] = (end, row, history.version(of: row))
         continue
       }
       if end.time > known.end.time { known.write = row }
@@ -184,9 +184,9 @@ struct ValueEnds {
       known.newest = known.newest.flatMap { newest in
         history.version(of: row).map { max($0, newest) }
       }
-      ends[value] = known
+      ends[IntegerKey(value.code)] = known
     }
   }
 
-  subscript(value: ValueID) -> Writes? { ends[value] }
+  subscript(value: ValueID) -> Writes? { ends[IntegerKey(value.code)] }
 }

@@ -62,7 +62,11 @@ extension Judge {
     let served = (0..<history.count).count {
       recording.clients.isServed($0) && window.contains(history.returns[$0])
     }
-    let busiest = zip(meters[1].cpu, meters[0].cpu).map { ($0 - $1).seconds }.max() ?? 0
+    let servers = zip(meters[1].cpu, meters[0].cpu).map {
+      ($0.total - $1.total) / scenario.machine.processor.cores
+    }
+    let busiest =
+      (servers + zip(meters[1].applying, meters[0].applying).map { $0 - $1 }).max()?.seconds ?? 0
     return served < 200 ? nil : busiest / Double(served) * rate
   }
 

@@ -9,6 +9,8 @@ import Simulation
 package enum Bottleneck: Sendable, Equatable {
   case cpu(region: String)
   case link(from: String, to: String)
+  /// The one core that applies the writes of a logical link.
+  case applyWorker(from: String, to: String)
   case appTier
   /// Concurrent writes of a key abort.
   case aborts
@@ -21,6 +23,7 @@ package enum Bottleneck: Sendable, Equatable {
     switch self {
     case .cpu(let region): "CPU in \(region)"
     case .link(let from, let to): "link \(from) to \(to)"
+    case .applyWorker(let from, let to): "apply worker, link \(from) to \(to)"
     case .appTier: "app tier"
     case .aborts: "aborts"
     case .hotKey: "hot key"
@@ -31,30 +34,40 @@ package enum Bottleneck: Sendable, Equatable {
 
 /// The use of resources in the middle of a load test.
 package struct LoadPressure: Sendable {
-  /// The busiest server, the share of the time that it worked, and its CPU seconds for each request of the load.
+  /// The busiest server, the share of the time that it worked, and its CPU time for each request of the load.
   package let busiestRegion: String
   package let utilization: Double
-  package let cpuPerRequest: Double
+  package let cpuPerRequest: CPUTime
+  package let ceiling: RateCeiling
   /// The share of the requests that aborted.
   package let aborted: Double
   /// The share of the requests that are for the most popular key.
   package let hottestKeyShare: Double
   package let bottleneck: Bottleneck
+  /// Whether there is no bandwidth limit, no app tier, and no sign of contention.
+  package let hasOnlyCPULimits: Bool
 
   /// From this utilization on, queues dominate latency.
   private static let saturation: Double = 0.8
 
-  init(_ recording: Recording, of scenario: Scenario, rows: ArraySlice<Int>) {
+  /// - Parameter requests: The number of requests, with those of the warm-up.
+  init(_ recording: Recording, of scenario: Scenario, rows: ArraySlice<Int>, requests: Int) {
     let (topology, history) = (scenario.topology, recording.clients.history)
     let meters: [MeterReading] = Array((recording.simulation?.meters ?? []).dropLast().suffix(2))
     let seconds: Double = max(1e-9, (meters[1].at - meters[0].at).seconds)
-    let busy: [Double] = zip(meters[1].cpu, meters[0].cpu).map { ($0 - $1).seconds }
+    let busy: [Double] = zip(meters[1].cpu, meters[0].cpu).map {
+      ($0.total - $1.total).seconds / Double(scenario.machine.processor.cores)
+    }
     let busiest: Int = busy.indices.max { busy[$0] < busy[$1] } ?? 0
     (busiestRegion, utilization) = (topology.regions[busiest], min(1, busy[busiest] / seconds))
     let sent: Int = rows.count {
       (meters[0].at.nanoseconds..<meters[1].at.nanoseconds).contains(history.calls[$0])
     }
-    cpuPerRequest = busy[busiest] / Double(max(1, sent))
+    cpuPerRequest = CPUTime {
+      (meters[1].cpu[busiest][$0] - meters[0].cpu[busiest][$0]) / max(1, sent)
+    }
+    ceiling = RateCeiling(
+      Array((recording.simulation?.meters ?? []).suffix(4)), requests: requests, scenario)
 
     let aborts: Int = recording.clients.writes.count {
       $0.refusal == .aborted && $0.row >= rows[rows.startIndex]
@@ -82,6 +95,8 @@ package struct LoadPressure: Sendable {
     } else if let link = fullLink {
       bottleneck = .link(
         from: topology.regions[link / topology.count], to: topology.regions[link % topology.count])
+    } else if Double(sent) / seconds >= Self.saturation * ceiling.perSecond {
+      bottleneck = ceiling.bottleneck
     } else if utilization >= Self.saturation {
       bottleneck = .cpu(region: busiestRegion)
     } else if hottestKeyShare >= 0.01, hot?.p99 ?? 0 > 1.3 * usual {
@@ -89,5 +104,9 @@ package struct LoadPressure: Sendable {
     } else {
       bottleneck = scenario.capacity == nil ? .delays : .appTier
     }
+    let isUnlimited = scenario.capacity == nil && links.allSatisfy { $0.bandwidth == 0 }
+    let isContended =
+      aborts > 0 || counts.count > 1 && hot?.p50 ?? 0 > usual && hottest?.value ?? 0 > 100
+    hasOnlyCPULimits = isUnlimited && !isContended
   }
 }

@@ -46,7 +46,7 @@ package struct SteadyLoad: Sendable {
     let third = (end - start) / 3 + 1
 
     served = Double(rows.count(where: clients.isServed)) / Double(rows.count)
-    pressure = LoadPressure(recording, of: scenario, rows: rows)
+    pressure = LoadPressure(recording, of: scenario, rows: rows, requests: sent.count)
     lackedClients = rows.contains { history.calls[$0] != clients.intended[$0] }
     all = LatencyFigures(clients, rows)?.service
     reads = LatencyFigures(clients, rows.filter(history.isReadOnly))?.service

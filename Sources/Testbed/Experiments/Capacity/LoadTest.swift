@@ -69,9 +69,10 @@ struct LoadTest {
     }
     let routingDelay = scenario.traffic?.routing.failoverDelay ?? .zero
     let outage = lostRegion.map { ["{at: \(Self.failureTime), outage: \"\($0)\"}"] } ?? []
+    // With all regions, the wait lets the design elect its leaders.
     let delay =
-      outage.isEmpty
-      ? .zero : Self.failureTime + (person?.median ?? .zero) + routingDelay + failover
+      max(failover, scenario.strategy.strategy.shippingLag ?? .zero)
+      + (outage.isEmpty ? .zero : Self.failureTime + (person?.median ?? .zero) + routingDelay)
     let offered = rate / (1 - lostClients)
     let requests = (offered * seconds).rounded(.up)
     // Arrivals are random, so the last one can be several standard deviations late.
@@ -84,7 +85,7 @@ struct LoadTest {
       "workload.operations=\(Int(requests))", "workload.sample-factor=1",
     ]
     // By Little's law, rate × timeout requests are in flight if all of them time out.
-    let clients = 1.2 * offered * scenario.workload.load.timeout.seconds + 300
+    let clients = 1.2 * offered * min(seconds, scenario.workload.load.timeout.seconds) + 300
     let loaded = try scenario.changed(
       to: tree, by: overrides + (reaction ?? []) + pool.overrides(clients: clients))
     let recording = try SimulatedRun.load(

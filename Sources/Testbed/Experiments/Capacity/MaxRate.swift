@@ -16,16 +16,19 @@ public struct MaxRate: Sendable {
     /// The region that has failed permanently; nil with all regions.
     public let lostRegion: String?
     /// Requests per second, to within 5 %. It is 0 if the design sustains no load, and nil if the rate is unknown.
-    public let perSecond: Double?
+    public internal(set) var perSecond: Double?
+    /// Set if `perSecond` is too high to simulate, and is the limit of the CPUs. It is then the highest rate that a run confirmed.
+    public internal(set) var confirmedPerSecond: Double?
     /// Whether the design may sustain more, for example because the simulator's limits stopped the search.
     public internal(set) var isLowerBound = false
     /// The requirement that fails at the next higher rate, or the reason why there is no rate.
-    public let reason: String
+    public internal(set) var reason: String
     /// The share of the clients that are lost with the region. The other clients send the whole rate.
     package let lostClients: Double
     /// All runs of the search, in order.
     package let trials: [Trial]
-    /// The run in which the design failed at the next higher rate.
+    package internal(set) var bottleneck: Bottleneck?
+    /// The trial in which the design failed at the next higher rate.
     package internal(set) var failedTrial: Trial?
     /// The longest run at the highest rate.
     package internal(set) var load: SteadyLoad?
@@ -33,11 +36,12 @@ public struct MaxRate: Sendable {
     package internal(set) var undetectedLagGrowth = 0.0
   }
 
-  /// One run of a search.
+  /// One rate of a search. It has no `load` if it failed without a run.
   package struct Trial: Sendable {
     package let rate: Double
     package let seed: UInt64
     package internal(set) var load: SteadyLoad?
+    var bottleneck: Bottleneck?
     var failure: Failure?
   }
 
@@ -60,7 +64,7 @@ public struct MaxRate: Sendable {
     /// The requests in a short run at a moderate rate. With 4,000, the rate's sampling error is about 1.6 %.
     package var requests = 4_000
     /// The most requests in any run.
-    package var mostRequests = 500_000
+    package var mostRequests = 40_000
     /// Whether to run some lower rates too, for a chart of latency against throughput.
     package var drawsCurve: Bool = false
 
@@ -72,6 +76,8 @@ public struct MaxRate: Sendable {
   public let allRegions: Estimate
   /// The highest rate after the failover, for the permanent loss of each region.
   public let afterLoss: [Estimate]
+  /// Empty unless the search draws a curve.
+  package let byRegionCount: [RegionScaling]
 
   /// The lowest known rate in `afterLoss`; nil if none is known.
   public var afterWorstLoss: Estimate? {
@@ -100,22 +106,7 @@ extension MaxRate {
     designs.reduce(0) { $0 + 1 + regionsToFail(in: $1.scenario).count }
   }
 
-  /// Throws unless every design has a latency requirement.
-  package static func validate(_ designs: [Candidate], file: String) throws(ScenarioError) {
-    let names = SteadyLoad.metrics.map(\.name).joined(separator: ", ")
-    let lacking = designs.filter(\.scenario.latencyLimits.isEmpty)
-    let problems = lacking.map { design -> Problem in
-      let mark = design.scenario.source.mark(of: "requirements").flatMap { $0.line > 0 ? $0 : nil }
-      return Problem(
-        mark: mark ?? Mark(line: 1, column: 1),
-        message: (lacking.count == designs.count ? "" : "\(design.name): ")
-          + "the highest rate needs a latency requirement, such as requirements: {p99: 500ms}; "
-          + "known: \(names)")
-    }
-    if !problems.isEmpty { throw ScenarioError(file: file, problems: problems) }
-  }
-
-  /// Finds the highest rates of validated designs. Each rate is the lowest over the seeds, of which there must be at least one.
+  /// Finds the highest rates of designs. Each rate is the lowest over the seeds, of which there must be at least one.
   ///
   /// - Parameter progress: Called after each search.
   /// - Throws: `CancellationError` if interrupted, or a bug in a strategy or in Splitbrain.
@@ -137,7 +128,12 @@ extension MaxRate {
             let guess = task.healthy?.estimate.perSecond.flatMap { $0 > 0 ? $0 : nil }
             let estimate = try search.run(seeds: seeds, near: guess)
             return SearchResult(
-              design: task.design, estimate: estimate, primaries: search.primaries)
+              design: task.design, estimate: estimate, primaries: search.primaries,
+              scaling: effort.drawsCurve && task.lostRegion == nil && estimate.perSecond ?? 0 > 0
+                ? RegionScaling.all(
+                  of: test.scenario,
+                  rate: (estimate.confirmedPerSecond ?? estimate.perSecond ?? 0) / 8, seed: seeds[0]
+                ) : [])
           }
         },
         each: { _, result in
@@ -158,7 +154,8 @@ extension MaxRate {
     return healthy.map { result in
       MaxRate(
         design: designs[result.design], allRegions: result.estimate,
-        afterLoss: losses.filter { $0.design == result.design }.map(\.estimate))
+        afterLoss: losses.filter { $0.design == result.design }.map(\.estimate),
+        byRegionCount: result.scaling)
     }
   }
 }
@@ -174,17 +171,19 @@ private struct SearchResult: Sendable {
   let design: Int
   let estimate: MaxRate.Estimate
   let primaries: [Region.ID]
+  let scaling: [RegionScaling]
 }
 
 extension Scenario {
-  /// The requirements on latency.
+  /// The requirements on latency. Without any, the limit is a p99 of one second.
   package var latencyLimits: [(measure: Measure, seconds: Double)] {
-    requirements.compactMap { requirement in
+    let own = requirements.compactMap { requirement -> (measure: Measure, seconds: Double)? in
       guard requirement.failure == nil, case .figure(let measure, let limit) = requirement.subject,
         SteadyLoad.metrics.contains(measure)
       else { return nil }
       return (measure, limit)
     }
+    return own.isEmpty ? [(.p99, 1)] : own
   }
 
   /// Whether an app tier has an autoscaler. The runs of a search are too short for it to add replicas.

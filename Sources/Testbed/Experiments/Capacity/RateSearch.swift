@@ -1,7 +1,8 @@
-// Searches for the highest request rate of one design in one state, by bracketing and bisection on a fixed grid of rates.
+// Searches for the highest request rate of one design in one state, on a fixed grid of rates.
 //
-// Short runs with the first seed find the rate. A longer run then checks it for a slowly growing queue, and each other seed checks it
-// with a short run. A check that fails continues the search downwards.
+// A light run measures the CPU time of a request, which gives a ceiling (RateCeiling.swift). One run just below the ceiling usually
+// confirms it. If that run fails, the search bisects. A longer run then checks the rate for a slowly growing queue, and each other
+// seed checks it with a short run. A check that fails continues the search downwards.
 
 import Analysis
 import Histories
@@ -9,8 +10,9 @@ import ScenarioFile
 import Simulation
 
 struct RateSearch {
-  /// The rates that are tried, from 1/s to 975,000/s. Neighbours differ by at most 5 %.
-  static let rates: [Double] = [1, 10, 100, 1_000, 10_000, 100_000].flatMap { (decade: Int) in
+  /// The rates that are tried, from 1/s to 97,500,000/s. Neighbours differ by at most 5 %.
+  static let rates: [Double] = [1, 10, 100, 1_000, 10_000, 100_000, 1_000_000, 10_000_000].flatMap {
+    (decade: Int) in
     let steps = [
       stride(from: 100, to: 200, by: 5), stride(from: 200, to: 500, by: 10),
       stride(from: 500, to: 1_000, by: 25),
@@ -19,6 +21,10 @@ struct RateSearch {
   }
   /// Half a decade of `rates`.
   private static let longestStride = 35
+  /// The search rises at most about 30 times at once, because runs far above a design's limit are slow.
+  private static let longestJump: Int = 100
+  /// The share of the ceiling above which no rate is tried. A queue needs some idle time.
+  private static let mostUtilization: Double = 0.97
   private static let longestRun = 200.0
   /// A delay that grows by more than this many seconds in a second shows overload.
   private static let mostGrowth = 0.02
@@ -30,6 +36,8 @@ struct RateSearch {
   private var failover = Duration.zero
   /// The p99 latency and the largest replication lag at the lowest rate, in seconds.
   private var idle = (latency: 0.0, lag: 0.0)
+  /// As measured by the last run that passed.
+  private var ceiling: RateCeiling?
   private var trials: [MaxRate.Trial] = []
   /// The primaries at the lowest rate.
   private(set) var primaries: [Region.ID] = []
@@ -48,22 +56,22 @@ struct RateSearch {
     }
     if let result = try measureIdle(seed: seeds[0]) { return result }
 
-    let start = Self.rates.firstIndex { $0 >= guess ?? 100 } ?? 0
+    let start = Self.step(atMost: min(guess ?? .infinity, 500, highestByCPU / 2, highestAffordable))
     var step = try highestPassingStep(
-      from: start, stride: guess == nil ? Self.longestStride : 1, below: Self.rates.count,
-      seed: seeds[0], isLong: false)
+      from: start, below: Self.rates.count, seed: seeds[0], isLong: false)
     for (seed, isLong) in [(seeds[0], true)] + seeds.dropFirst().map({ ($0, false) })
     where step >= 0 {
       step = try highestPassingStep(
-        from: step, stride: 1, below: step + 1, seed: seed, isLong: isLong)
+        from: step, below: step + 1, seed: seed, isLong: isLong)
     }
-    for share in effort.drawsCurve && step >= 0 ? [0.1, 0.3, 0.5, 0.7, 0.85] : [] {
+    let highest = step >= 0 ? highestByCPU : 0
+    for share in effort.drawsCurve && step >= 0 ? [0.3, 0.6, 0.85] : [] {
       let rate: Double = Self.rates.last { $0 <= share * Self.rates[step] } ?? Self.rates[step]
       if !trials.contains(where: { $0.rate == rate }) {
         _ = try passes(rate, seed: seeds[0], isLong: false)
       }
     }
-    return estimate(atStep: step)
+    return estimate(atStep: step, highestByCPU: highest)
   }
 
   /// Runs the lowest rate, to find the time that the failover needs and the delays without queueing.
@@ -86,32 +94,51 @@ struct RateSearch {
       guard let load, served >= 0.9 else { continue }
       // This run served 90 % of its requests from second 20 on, so the failover had ended by second 30.
       failover = wait + .seconds(30)
+      ceiling = load.pressure.ceiling
       idle = (load[.p99] ?? 0, load.longestLag)
       return nil
     }
     return estimate(0, "\(percentText(served)) of the requests are answered at 1/s")
   }
 
+  private static func step(atMost rate: Double) -> Int { rates.lastIndex { $0 <= rate } ?? 0 }
+
+  private var highestByCPU: Double { Self.mostUtilization * (ceiling?.perSecond ?? .infinity) }
+  private var shortestRun: Double { min(max(1, 5 * idle.latency), Self.longestRun) }
+  private var highestAffordable: Double { Double(effort.mostRequests) / shortestRun }
+
   /// Returns the index of the highest rate that passes, or -1 if none does.
   private mutating func highestPassingStep(
-    from start: Int, stride: Int, below ceiling: Int, seed: UInt64, isLong: Bool
+    from start: Int, below limit: Int, seed: UInt64, isLong: Bool
   ) throws -> Int {
-    var (passing, failing, step, stride) = (-1, ceiling, start, stride)
+    var passing = -1
+    var failing = limit
+    var step = start
+    var stride = 1
     while failing - passing > 1 {
       guard !isStopped() else { throw CancellationError() }
-      if try passes(Self.rates[step], seed: seed, isLong: isLong) {
+      if passing >= 0, Self.rates[step] > highestByCPU, let ceiling {
+        let percent = fixed(100 * Self.rates[step] / ceiling.perSecond, 0)
+        trials.append(
+          MaxRate.Trial(
+            rate: Self.rates[step], seed: seed, bottleneck: ceiling.bottleneck,
+            failure: .design("\(ceiling.bottleneck.text) would be \(percent) % busy")))
+        failing = step
+      } else if try passes(Self.rates[step], seed: seed, isLong: isLong) {
         passing = step
       } else {
         failing = step
+        // The ceiling says nothing about a design that fails with idle servers.
+        let isIdle = trials.last?.bottleneck != trials.last?.load?.pressure.ceiling.bottleneck
+        if isIdle, limit == Self.rates.count { stride = 2 * Self.longestStride }
       }
-      if passing < 0 {
-        step = max(0, failing - stride)
-      } else if failing == Self.rates.count {
-        step = min(passing + stride, failing - 1)
+      if failing == Self.rates.count {
+        let highest = Self.step(atMost: min(highestByCPU, highestAffordable))
+        step = max(passing + 1, min(highest, passing + Self.longestJump))
       } else {
-        step = (passing + failing) / 2
+        step = max(passing < 0 ? 0 : (passing + failing) / 2, failing - stride)
+        stride = min(2 * stride, Self.longestStride)
       }
-      stride = min(2 * stride, Self.longestStride)
     }
     return passing
   }
@@ -128,15 +155,16 @@ struct RateSearch {
   private var lagNoise: Double { 2 * idle.lag + 0.1 }
 
   private mutating func passes(_ rate: Double, seed: UInt64, isLong: Bool) throws -> Bool {
-    let short = min(max(Double(effort.requests) / rate, 2, 10 * idle.latency), Self.longestRun)
+    let short = min(max(Double(effort.requests) / rate, shortestRun), Self.longestRun)
     let affordable = Double(effort.mostRequests) / rate
     // In 20 times the latency limit, an overload of 5 % builds a queue as long as the limit.
     let long = min(max(20 * loosestLimit, 100 * idle.lag), affordable / 2, Self.longestRun)
-    if isLong, long <= short, trials.contains(where: { $0.rate == rate && $0.failure == nil }) {
+    if isLong, long <= 1.5 * short, trials.contains(where: { $0.rate == rate && $0.failure == nil })
+    {
       return true
     }
     var trial = MaxRate.Trial(rate: rate, seed: seed)
-    if short > affordable {
+    if rate > highestAffordable {
       trial.failure = .limit("a run would need more than \(grouped(effort.mostRequests)) requests")
     } else {
       do {
@@ -144,7 +172,9 @@ struct RateSearch {
         trial.load = try test.run(
           rate: rate, seconds: seconds, failover: failover, drain: drain, seed: seed
         ).load
-        trial.failure = failure(of: trial.load)
+        trial.failure = failure(of: trial.load, at: rate)
+        trial.bottleneck = trial.load?.pressure.bottleneck
+        if trial.failure == nil { ceiling = trial.load?.pressure.ceiling }
       } catch let error as ScenarioError {
         trial.failure = .limit(error.problems[0].message)
       }
@@ -153,7 +183,7 @@ struct RateSearch {
     return trial.failure == nil
   }
 
-  private func failure(of load: SteadyLoad?) -> MaxRate.Failure? {
+  private func failure(of load: SteadyLoad?, at rate: Double) -> MaxRate.Failure? {
     guard let load else { return .limit("too few requests were sent") }
     if Measures.isOverloaded(1 - load.served) {
       return .design("\(percentText(load.served)) of the requests are answered")
@@ -168,6 +198,9 @@ struct RateSearch {
     if load.lagRise > max(Self.mostGrowth * load.span, lagNoise) {
       return .design(
         "replication lag keeps growing, by \(timeText(load.lagRise / load.span)) a second")
+    }
+    if rate > load.pressure.ceiling.perSecond {
+      return .design("\(load.pressure.ceiling.bottleneck.text) is overloaded")
     }
     if let unmeasured = limits.first(where: { load[$0.measure] == nil }) {
       return .limit("the workload has no requests that \(unmeasured.measure.name) measures")
@@ -184,7 +217,7 @@ struct RateSearch {
       trials: trials)
   }
 
-  private func estimate(atStep step: Int) -> MaxRate.Estimate {
+  private func estimate(atStep step: Int, highestByCPU: Double) -> MaxRate.Estimate {
     let next = Self.rates.dropFirst(step + 1).first
     let failed = trials.last { $0.rate == next && $0.failure != nil }
     let failure = failed?.failure ?? .limit("no higher rate is tried")
@@ -195,6 +228,17 @@ struct RateSearch {
       .compactMap(\.load).max { $0.span < $1.span }
     result.failedTrial = failure.isLimit ? nil : failed
     result.isLowerBound = failure.isLimit || test.scenario.autoscales
+    result.bottleneck = result.failedTrial?.bottleneck
+    // Other limits than the CPU's would have to be simulated.
+    if failure.isLimit, highestByCPU.isFinite, let pressure = result.load?.pressure,
+      pressure.hasOnlyCPULimits
+    {
+      result.confirmedPerSecond = result.perSecond
+      result.perSecond = Self.rates[max(step, Self.step(atMost: highestByCPU))]
+      result.isLowerBound = false
+      result.bottleneck = pressure.ceiling.bottleneck
+      result.reason = "extrapolated from the CPU time of a run at \(MaxRate.text(Self.rates[step]))"
+    }
     let span = trials.filter { $0.rate >= Self.rates[step] && $0.failure == nil }
       .compactMap { $0.load?.span }.max()
     if let span, idle.lag > 0 { result.undetectedLagGrowth = lagNoise / span }

@@ -247,10 +247,12 @@ package struct ChainMember: Replica, Hashable {
   private mutating func settle(_ number: Int64, _ node: inout Node<ChainMessage>) {
     let number = min(number, applied)
     guard number > settled else { return }
-    for row in node.store.rows(Chain.updates, from: settled + 1) where row[0] <= number {
-      node.store.delete(Chain.updates, [row[0], row[1]])
+    for update in (settled + 1)...number {
+      for row in node.store.rows(Chain.updates, prefix: [update]) {
+        node.store.delete(Chain.updates, [row[0], row[1]])
+      }
+      clients[update] = nil
     }
-    for known in (settled + 1)...number { clients[known] = nil }
     settled = number
     passed = max(passed, number)
     node.store.put(Chain.meta, [1], [settled])

@@ -183,6 +183,12 @@ extension CommitWait.Member {
   ///
   /// - Parameter progress: How many entries all shards have applied here.
   mutating func serve(_ progress: Int64, _ node: inout Node<Message>) {
+    var moves = 0
+    for shard in shards.indices {
+      asked.resume(through: shards[shard].newest, on: shard)
+      moves += shards[shard].moves.count
+    }
+    asked.resumeAll(ifMovesDiffer: moves)
     for (id, triedAt) in asked.answerable where triedAt != progress {
       guard let open = asked[id] else { continue }
       switch open.stage {
@@ -209,13 +215,15 @@ extension CommitWait.Member {
     }
     guard found.isKnown else { return }
     if plan.needsItsOwnEntry {
-      guard found.consulted.isSubset(of: open.passed),
-        let settled = settled(keys, found.homes, timestamp, limit)
+      guard found.consulted.isSubset(of: open.passed) else { return asked.park(id) }
+      guard let settled = settled(keys, found.homes, timestamp, limit)
       else { return }
       asked[open.request.id]?.stage = .reading(at: settled, limit: limit)
       // The logs of its other shards must come as far.
       if settled > timestamp { send(open.request.id, &node) }
       answer(open, at: settled, &node)
+    } else if let shard = found.consulted.sorted().first(where: { shards[$0].newest < timestamp }) {
+      asked.park(id, until: timestamp, on: shard)
     } else {
       answer(open, at: timestamp, &node)
     }

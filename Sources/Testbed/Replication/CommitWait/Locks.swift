@@ -28,11 +28,14 @@ extension CommitWait {
     let intended: Set<Key>
     /// A tablet as a whole, for its move.
     fileprivate let moving: (tablet: Int, of: Tablets)?
+    /// A bit for each key, modulo 61. Claims without a common bit cannot conflict.
+    fileprivate let keyBits: UInt64
 
     init(_ id: Request.ID, _ age: Age, _ steps: [Operation]) {
       self.id = id
       self.age = age
       moving = nil
+      keyBits = steps.flatMap(\.keys).reduce(0) { $0 | 1 << ($1.magnitude % 61) }
       written = Set(steps.filter { !$0.isReadOnly && !$0.isIntentionLock }.flatMap(\.keys))
       intended = Set(steps.filter(\.isIntentionLock).flatMap(\.keys))
       read = Set(steps.filter(\.isReadOnly).flatMap(\.keys))
@@ -42,6 +45,7 @@ extension CommitWait {
       self.id = id
       self.age = age
       moving = (tablet, tablets)
+      keyBits = ~0
       written = []
       intended = []
       read = []
@@ -75,7 +79,9 @@ extension CommitWait {
     mutating func request(_ claim: Claim) -> Bool {
       let place = waiting.firstIndex { claim.age < $0.age } ?? waiting.count
       let isFree =
-        !held.contains { $0.conflicts(with: claim) }
+        !held.indices.contains {
+          held[$0].keyBits & claim.keyBits != 0 && held[$0].conflicts(with: claim)
+        }
         && !waiting[..<place].contains { $0.conflicts(with: claim) }
       if isFree { held.append(claim) } else { waiting.insert(claim, at: place) }
       return isFree
@@ -86,16 +92,22 @@ extension CommitWait {
 
     /// It holds and wants nothing any more; who holds what it waited for because of that.
     mutating func release(_ id: Request.ID) -> [Request.ID] {
-      held.removeAll { $0.id == id }
+      while let place = held.indices.first(where: { held[$0].id == id }) { held.remove(at: place) }
       waiting.removeAll { $0.id == id }
       return grant()
+    }
+
+    /// The holders that may conflict with a waiting claim.
+    private var contested: [Claim] {
+      let wanted = waiting.reduce(0) { $0 | $1.keyBits }
+      return held.indices.filter { held[$0].keyBits & wanted != 0 }.map { held[$0] }
     }
 
     /// Holders that somebody older waits for, oldest first.
     var wounded: [Request.ID] {
       guard !waiting.isEmpty else { return [] }
       let waiters = ClaimIndex(waiting)
-      let victims = held.filter { holder in
+      let victims = contested.filter { holder in
         guard let oldest = waiters.oldest(conflictingWith: holder) else { return false }
         return oldest < holder.age
       }
@@ -107,7 +119,7 @@ extension CommitWait {
       guard !waiting.isEmpty else { return [] }
       var granted: [Request.ID] = []
       var blocked: [Claim] = []
-      var earlier = ClaimIndex(held)
+      var earlier = ClaimIndex(contested)
       for claim in waiting {
         if earlier.oldest(conflictingWith: claim) == nil {
           held.append(claim)

@@ -12,6 +12,10 @@ extension CommitWait {
     /// progress at which it was last tried.
     private(set) var answerable: [(id: Request.ID, triedAt: Int64?)] = []
 
+    /// By shard, the reads that wait until its log reaches a timestamp. The earliest is last.
+    private var parked: [[(timestamp: Int64, id: Request.ID)]] = []
+    private var knownMoves: Int = 0
+
     var isEmpty: Bool { all.isEmpty }
     var count: Int { all.count }
 
@@ -32,6 +36,35 @@ extension CommitWait {
         }
         if !isAnswerable, isListed { answerable.remove(at: place) }
       }
+    }
+
+    /// Takes a read off the answerable list until it is changed.
+    mutating func park(_ id: Request.ID) {
+      let place = place(of: id)
+      if place < answerable.count, answerable[place].id == id { answerable.remove(at: place) }
+    }
+
+    /// Takes a read off the answerable list until it is changed, or a shard's log reaches a timestamp.
+    mutating func park(_ id: Request.ID, until timestamp: Int64, on shard: Int) {
+      park(id)
+      while parked.count <= shard { parked.append([]) }
+      let place = parked[shard].firstIndex { $0.timestamp <= timestamp } ?? parked[shard].count
+      parked[shard].insert((timestamp, id), at: place)
+    }
+
+    /// Lists the reads again that waited for a shard's log to reach this timestamp.
+    mutating func resume(through timestamp: Int64, on shard: Int) {
+      while shard < parked.count, let next = parked[shard].last, next.timestamp <= timestamp {
+        parked[shard].removeLast()
+        self[next.id]?.lookedAt = -1
+      }
+    }
+
+    /// Lists all reads again after a tablet has moved, because they may need another shard.
+    mutating func resumeAll(ifMovesDiffer moves: Int) {
+      guard moves != knownMoves else { return }
+      knownMoves = moves
+      for id in inOrder { self[id]?.lookedAt = -1 }
     }
 
     /// Where a request is in the list, or would be: numbers are unique.

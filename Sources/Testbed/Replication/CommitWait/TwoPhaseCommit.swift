@@ -224,8 +224,11 @@ extension CommitWait.Member {
   }
 
   mutating func concludeThosePast(_ shard: Int, _ node: inout Node<Message>) {
-    for work in shards[shard].leadership?.oldestFirst ?? [] {
-      if case .waiting = work.phase { conclude(work.id, at: shard, &node) }
+    let waiting = shards[shard].leadership?.works.values.compactMap { work -> Request.ID? in
+      if case .waiting = work.phase { work.id } else { nil }
+    }
+    for id in (waiting ?? []).sorted(by: { $0.number < $1.number }) {
+      conclude(id, at: shard, &node)
     }
     tick(shard, &node)
   }

@@ -199,5 +199,10 @@ extension Raft {
       }
       return entries
     }
+
+    func entry(at index: Int64, _ store: any Store) -> Entry? {
+      let rows = store.rows(Tables.log, prefix: [index])
+      return rows.isEmpty ? nil : Entry(rows: rows[...])
+    }
   }
 }

@@ -248,20 +248,32 @@ extension Raft.Member {
 
   /// The last entry that a majority of the members has.
   private var heldByMajority: Int64 {
-    let held = topology.ids.filter { members.contains($0) }.map { region in
-      if region == me { return log.last }
-      let progress = leaderState.progress[region.index]
-      return progress.rebuild == nil || isOfTwo ? progress.matched : 0
+    reachedByMajority { region in
+      if region == me.index { return log.last }
+      return leaderState.progress[region].rebuild == nil || isOfTwo
+        ? leaderState.progress[region].matched : 0
+    } ?? 0
+  }
+
+  /// The greatest value that a majority of the members has reached. Nil without members.
+  private func reachedByMajority(_ value: (_ region: Int) -> Int64) -> Int64? {
+    let members = members
+    let regions = (0..<topology.count).lazy.filter { members.contains(Region.ID($0)) }
+    var best: Int64?
+    for region in regions {
+      let own = value(region)
+      if own >= best ?? .min, regions.count(where: { value($0) >= own }) * 2 > members.count {
+        best = own
+      }
     }
-    return held.isEmpty ? 0 : held.sorted(by: >)[held.count / 2]
+    return best
   }
 
   /// A moment at which this region was certainly the leader: a majority answered what it sent then.
   func confirmedAt(_ now: Instant) -> Instant {
-    let stamps = topology.ids.filter { members.contains($0) }.map {
-      $0 == me ? now : leaderState.progress[$0.index].stamp ?? Raft.longAgo
-    }
-    return stamps.isEmpty ? now : stamps.sorted(by: >)[stamps.count / 2]
+    reachedByMajority { region in
+      (region == me.index ? now : leaderState.progress[region].stamp ?? Raft.longAgo).nanoseconds
+    }.map(Instant.init) ?? now
   }
 
   var unfinishedReign: String? {
@@ -367,22 +379,19 @@ extension Raft.Member {
   mutating func carryOutCommitted(_ node: inout Node<Message>) {
     guard applied < commit else { return }
     while applied < commit {
-      let entries = log.entries(from: applied + 1, limit: plan.batch, node.store)
-      // Nothing to read where there must be something: the store has failed.
-      guard !entries.isEmpty else { return }
-      for entry in entries where applied < commit {
-        switch entry.content {
-        case .request where isWitness: break
-        case .request(let request): carryOut(request, entry.place, &node)
-        case .writeSet(let writeSet): certify(writeSet, entry.place, &node)
-        case .record(let record):
-          plan.machine?.carryOut(record, on: node.store)
-          carriedOut.append(record)
-        case .configuration: node.reach(Raft.Mark.changesMembers)
-        case .nothing: break
-        }
-        applied = entry.place.index
+      // The entry is missing only if the store has failed.
+      guard let entry = log.entry(at: applied + 1, node.store) else { return }
+      switch entry.content {
+      case .request where isWitness: break
+      case .request(let request): carryOut(request, entry.place, &node)
+      case .writeSet(let writeSet): certify(writeSet, entry.place, &node)
+      case .record(let record):
+        plan.machine?.carryOut(record, on: node.store)
+        carriedOut.append(record)
+      case .configuration: node.reach(Raft.Mark.changesMembers)
+      case .nothing: break
       }
+      applied = entry.place.index
     }
     remember(.applied, applied, node)
     serveReadsAhead(&node)

@@ -118,7 +118,10 @@ extension Raft.Member {
 
   /// Every heartbeat: asks again after an election timeout, and gives up after `request-timeout`.
   mutating func retry(_ now: Instant, _ node: inout Node<Message>) {
-    for id in openRequests {
+    let overdue = pending.filter {
+      now - $0.value.since > plan.requestTimeout || now - $0.value.sentAt > plan.electionTimeout
+    }
+    for id in overdue.keys.sorted(by: { $0.number < $1.number }) {
       guard let open = pending[id] else { continue }
       if now - open.since > plan.requestTimeout {
         pending[id] = nil
@@ -215,15 +218,11 @@ extension Raft.Member {
     let confirmed = confirmedAt(now)
     let isLeased =
       plan.reads == .lease && leaderState.hasLease && now - confirmed < plan.electionTimeout
-    let waiting = leaderState.reads
-    leaderState.reads = []
-    for read in waiting {
-      if commit >= read.index, isLeased || confirmed >= read.askedAt {
-        grant(read, &node)
-      } else {
-        leaderState.reads.append(read)
-      }
-    }
+    // Both the index and the time only grow along the list.
+    let safe = Array(
+      leaderState.reads.prefix { commit >= $0.index && (isLeased || confirmed >= $0.askedAt) })
+    if !safe.isEmpty { leaderState.reads.removeFirst(safe.count) }
+    for read in safe { grant(read, &node) }
     if !leaderState.reads.isEmpty, confirmed >= leaderState.readRound {
       askWhetherItLeads(now, &node)
     }

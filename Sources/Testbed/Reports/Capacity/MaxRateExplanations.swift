@@ -3,6 +3,7 @@
 import Analysis
 import Experiments
 import Histories
+import Simulation
 
 extension MaxRateReport {
   /// Why a design stops far below its servers' capacity, and why the loss of a region changes its rate.
@@ -18,13 +19,13 @@ extension MaxRateReport {
     }
     return sentence(
       isFaster: true,
-      "A design can be faster after the loss of a region, because its busiest server exchanges "
-        + "messages with one replica less.")
+      "A design can be faster after the loss of a region, because its busiest server ships "
+        + "its writes to one replica less.")
       + sentence(
         isFaster: false,
         "A design is slower after a loss if the survivors take over the lost region's requests, or "
           + "keep retrying it.")
-      + results.compactMap(\.contention)
+      + results.compactMap(\.contention) + results.compactMap(\.serialLink)
   }
 }
 
@@ -33,12 +34,18 @@ extension MaxRate {
   fileprivate var changeInCPU: (name: String, isFaster: Bool, cpu: String)? {
     guard let worst = afterWorstLoss, case .cpu = worst.bottleneck,
       case .cpu = allRegions.bottleneck,
-      let before = allRegions.load?.pressure.cpuPerRequest,
-      let after = worst.load?.pressure.cpuPerRequest,
+      let before = allRegions.load?.pressure.cpuPerRequest.total.seconds,
+      let after = worst.load?.pressure.cpuPerRequest.total.seconds,
       let ratio = worst.perSecond.flatMap({ rate in allRegions.perSecond.map { rate / $0 } }),
       ratio > 1.1 && after < before || ratio < 0.9 && after > before
     else { return nil }
     return (design.name, ratio > 1, "from \(timeText(before)) to \(timeText(after))")
+  }
+
+  fileprivate var serialLink: String? {
+    guard case .applyWorker(let from, let to) = allRegions.bottleneck else { return nil }
+    return
+      "\(design.name) is limited by the link from \(from) to \(to), which applies its writes on one core. More cores would not help."
   }
 
   /// Says that conflicts on keys limit the design, and not its servers.

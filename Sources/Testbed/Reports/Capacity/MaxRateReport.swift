@@ -1,4 +1,4 @@
-// The report of `curve --max-rate` as text, CSV and JSON.
+// The report of `curve --max-rate` as a document, CSV and JSON.
 
 import Analysis
 import Checking
@@ -17,37 +17,65 @@ package struct MaxRateReport {
     (self.name, self.results, self.seeds) = (name, results, seeds)
   }
 
-  // MARK: Text
+  // MARK: The document
 
-  /// Returns the whole text, ending in a newline.
-  package func text(width: Int = 80) -> String {
-    let details = results.map { result in
-      ComparisonTable.prose(["\(result.design.name) (\(result.requirementText))"], width: width)
-        + result.estimates.flatMap {
-          TextTable.wrapped("  \($0.state): \($0.rateText) (\($0.reason))", width: width)
-        }
-    }
-    let tables = self.tables.map { title, rows in
-      [title] + TextTable.lines(rows, width: width - 2).map { $0.isEmpty ? "" : "  \($0)" }
-    }
-    let title = "\(name): highest request rate, \(Phrase.seeds(seeds))"
-    return ComparisonTable.paragraphs(
+  /// - Parameter command: The command that reproduces the report, or empty.
+  package func document(command: String = "", about: String = "") -> Document {
+    let remarks = results.count > 1 ? summary.filter { $0 != lead } : []
+    var sections = [Document.Section("", .main, [.list(remarks)])] + figures
+    sections += tables.map { Document.Section($0.title, .main, [.table($0.rows)]) }
+    sections.append(Document.Section("Explanations", .main, [.list(explanations)]))
+    sections += results.map(section)
+    sections.append(Document.Section("Method and limits", .summary, [.list(notes)]))
+    return Document(
+      title: "\(name): highest request rate", headline: lead,
+      verdict: results.allSatisfy(\.fallsShort) ? .unknown : .holds, about: about,
+      sections: sections,
+      scope: "\(name): highest request rate, \(Phrase.seeds(seeds))", command: command)
+  }
+
+  private func section(_ result: MaxRate) -> Document.Section {
+    Document.Section(
+      "\(result.design.name) (\(result.requirementText))", .summary,
       [
-        ComparisonTable.prose(summary, width: width), ComparisonTable.prose([title], width: width),
-      ] + tables + [ComparisonTable.prose(explanations, width: width)] + details
-        + [ComparisonTable.prose(notes, width: width)])
+        .list(
+          result.estimates.map { "\($0.state): \($0.rateText) (\($0.reason))" } + [
+            result.machineText
+          ]),
+        .html(latencyCharts(of: result)),
+      ])
   }
 
-  /// The same for a pull request.
-  package var markdown: String {
-    ComparisonTable.paragraphs(
-      [[Markdown.title("\(name): highest request rate")], Markdown.list(summary)]
-        + tables.flatMap { [[$0.title + ":"], Markdown.table($0.rows)] }
-        + [Markdown.list(explanations), ["Method:"], Markdown.list(notes)])
+  /// The busiest server's CPU time for each request of the whole load, at the highest rate.
+  private var cpuRows: [[String]] {
+    let rows = results.compactMap { result -> [String]? in
+      guard let time = result.allRegions.load?.pressure.cpuPerRequest, time.total > .zero else {
+        return nil
+      }
+      let shares = CPUCause.allCases.map {
+        "\(fixed(100 * time[$0].seconds / time.total.seconds, 0)) %"
+      }
+      return [result.design.name, timeText(time.total.seconds)] + shares
+    }
+    return [["design", "total"] + CPUCause.allCases.map(\.name)] + rows
   }
 
-  /// The cells to colour in a terminal.
-  package static let highlights: [String: Validity] = ["no load": .violated, "unknown": .unknown]
+  var lead: String {
+    guard results.count > 1 else { return results.map(\.sentence).joined() }
+    func best(_ estimate: (MaxRate) -> MaxRate.Estimate?) -> String? {
+      let rates = results.map { estimate($0)?.perSecond ?? 0 }
+      let leaders = zip(results, rates).filter { $1 > 0 && $1 == rates.max() }.map(\.0)
+      return leaders.first.flatMap(estimate).map {
+        "\($0.rateText), by \(Phrase.list(leaders.map(\.design.name)))"
+      }
+    }
+    guard let healthy = best({ $0.allRegions }) else {
+      return "No design was shown to sustain any load."
+    }
+    return "The highest rate with all regions is \(healthy). "
+      + (best { $0.afterWorstLoss }.map { "After the worst loss of a region it is \($0)." }
+        ?? "No design was shown to sustain a load after the worst loss of a region.")
+  }
 
   /// A sentence for each design. Of many designs, it names the fastest and those that fall short.
   var summary: [String] {
@@ -68,6 +96,7 @@ package struct MaxRateReport {
               + ($0.afterWorstLoss?.cells ?? ["unknown", "-", "-", "-"])
           }
       ),
+      ("CPU time of the busiest server for each request, with all regions", cpuRows),
     ]
   }
 
@@ -83,18 +112,10 @@ package struct MaxRateReport {
       return MaxRate.text(load)
         + (scale == 1 ? "" : " (workload.rate times cost.scale \(grouped(scale)))")
     }
-    let cpus = results.map { timeText($0.design.scenario.machine.cpu.seconds) }.distinct
-    let coarse = results.compactMap { result -> String? in
-      guard let growth = result.estimates.map(\.undetectedLagGrowth).max(), growth > 0.1 else {
-        return nil
-      }
-      return "\(result.design.name): the runs are short compared with its replication lag. They "
-        + "would miss a lag that grows by less than \(timeText(growth)) a second."
-    }
+    let growth = results.flatMap(\.estimates).map(\.undetectedLagGrowth).max() ?? 0
     let notes: [String?] = [
       loads.isEmpty ? nil : "The scenario's load is \(Phrase.list(loads.distinct)).",
-      "Rates are real requests per second, for servers that need \(Phrase.list(cpus, conjunction: "or")) "
-        + "of CPU time for a message (machine.cpu). The resolution is 5 %."
+      "Rates are real requests per second. The resolution is 5 %."
         + (seeds.count > 1 ? " Each rate is the lowest over the seeds." : ""),
       "A design sustains a rate if it meets its latency requirements, answers 99 % of the requests, "
         + "and neither latency nor replication lag keeps growing. Other requirements are not checked.",
@@ -106,8 +127,16 @@ package struct MaxRateReport {
         "The runs are too short for the autoscaler of \($0). Set capacity.replicas to its maximum "
           + "to test the full app tier."
       },
+      names { $0.estimates.contains { $0.confirmedPerSecond != nil } }.map {
+        "Rates of \($0) with \"up to\" are too high to simulate. They are the limits of the CPUs. Locks, disks or "
+          + "flow control may set a lower limit above the rate that was run, and the latencies are of that run."
+      },
+      names { $0.estimates.contains { $0.undetectedLagGrowth > 0.1 } }.map {
+        "The runs are short compared with the replication lag of \($0). Unless a CPU causes it, they can miss a lag that "
+          + "grows by less than \(timeText(growth)) a second."
+      },
     ]
-    return notes.compactMap { $0 } + coarse
+    return notes.compactMap { $0 }
   }
 
   // MARK: CSV and JSON
@@ -166,6 +195,14 @@ extension MaxRate {
     return rate < 100 ? (rate * 1e4).rounded() / 1e4 : rate.rounded()
   }
 
+  fileprivate var machineText: String {
+    let processor = design.scenario.machine.processor
+    let costs = CPUCause.allCases.map { "\($0.name) \(timeText(processor.costs[$0].seconds))" }
+      .joined(
+        separator: ", ")
+    return "machine: \(processor.cores) \(processor.cores == 1 ? "core" : "cores"), \(costs)"
+  }
+
   /// "p99 <= 500 ms".
   var requirementText: String {
     Phrase.list(
@@ -211,11 +248,9 @@ extension MaxRate.Estimate {
 
   var rateText: String {
     guard let perSecond else { return "unknown" }
+    if confirmedPerSecond != nil { return "up to " + MaxRate.text(perSecond) }
     return perSecond == 0 ? "no load" : (isLowerBound ? "at least " : "") + MaxRate.text(perSecond)
   }
-
-  /// What limits the next higher rate.
-  var bottleneck: Bottleneck? { failedTrial?.load?.pressure.bottleneck }
 
   fileprivate var cells: [String] {
     [rateText] + [Measure.p50, .p99].map { load?[$0].map(timeText) ?? "-" }
@@ -224,7 +259,8 @@ extension MaxRate.Estimate {
 
   /// Whether the design sustains some load, but certainly not the remaining clients' part of this one.
   fileprivate func isShort(of load: Double) -> Bool {
-    !isLowerBound && failedTrial.map { $0.rate <= load * (1 - lostClients) } == true
+    let limit = confirmedPerSecond == nil ? failedTrial?.rate : perSecond.map { 1.05 * $0 }
+    return !isLowerBound && limit.map { $0 <= load * (1 - lostClients) } == true
   }
 }
 
@@ -237,7 +273,7 @@ extension MaxRate.Estimate: JSONObject {
       "The highest request rate. 0 if the design sustains no load, and null if it is unknown."
     ) { $0.perSecond }
     json("isLowerBound") { $0.isLowerBound }
-    json("failsAt", "The next higher rate, if a run failed at it.") { $0.failedTrial?.rate }
+    json("failsAt", "The next higher rate, if the design fails at it.") { $0.failedTrial?.rate }
     json("reason") { $0.reason }
     json("lostClients", "The share of the clients that are lost with the region.") {
       $0.lostClients
@@ -245,5 +281,13 @@ extension MaxRate.Estimate: JSONObject {
     json("p50Seconds?") { $0.load?[.p50] }
     json("p99Seconds?") { $0.load?[.p99] }
     json("bottleneck?") { $0.bottleneck?.text }
+    json(
+      "confirmedPerSecond?",
+      "If perSecond is extrapolated from CPU time, the highest rate that a run confirmed."
+    ) { $0.confirmedPerSecond }
+    for cause in CPUCause.allCases {
+      json("\(cause.name)CPUSeconds?", "The busiest server's time of this kind, for each request.")
+      { $0.load?.pressure.cpuPerRequest[cause].seconds }
+    }
   }
 }

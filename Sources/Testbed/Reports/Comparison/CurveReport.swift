@@ -1,4 +1,4 @@
-// Figures over a setting as text, CSV and JSON: a table a figure, a column a design, and how far each design gets.
+// Metrics over a setting as a document, CSV and JSON, with a table for each metric and a column for each design.
 
 import Analysis
 import Checking
@@ -12,8 +12,6 @@ package struct CurveReport {
   let file: String
   /// The figures that were asked for; none: those of `usual`, and of one's own, that are not the same everywhere.
   private let wanted: [Measure]
-  /// How many characters a line has room for; nil: as many as it needs.
-  package var width: Int?
 
   /// What a curve shows unless told otherwise.
   package static let usual: [Measure] = [
@@ -49,43 +47,45 @@ package struct CurveReport {
       + Phrase.seeds(curve.comparison.seeds)
   }
 
-  // MARK: Text
+  // MARK: The document
 
-  /// The whole text, ending in a newline.
-  package var text: String {
-    let answer = reaches.flatMap { reach in
-      [reach.text] + (reach.replay.map { ["  replay: \($0)"] } ?? [])
-    }
-    let head = answer + ["", "\(curve.comparison.name): \(scope)"]
-    let tables = figures.map { measure in
-      let names = ComparisonTable.headings(measure.name, lines.map(\.name), width: 16)
-      return TextTable.lines(names + rows(measure), width: width.map { $0 - 2 }).map { "  \($0)" }
+  /// - Parameter command: The command that reproduces the report, or empty.
+  package func document(command: String = "", about: String = "") -> Document {
+    let verdicts = lines.map { line -> Validity in
+      if case .upTo(_, let broken, _) = line.reach { broken.verdict } else { .holds }
     }
     let method =
       "Values are medians. With 6 or more seeds, --csv and --html add confidence intervals."
-    return ComparisonTable.paragraphs(
-      [ComparisonTable.prose(head, width: width)] + tables
-        + [ComparisonTable.prose(notes + [method], width: width)])
-  }
-
-  /// The lines of `text` to colour in a terminal.
-  package var highlights: [String: Validity] {
-    let colours = zip(lines, reaches).flatMap { line, reach -> [(String, Validity)] in
-      let verdict: Validity =
-        if case .upTo(_, let broken, _) = line.reach { broken.verdict } else { .holds }
-      return ComparisonTable.prose([reach.text], width: width).map {
-        (String($0.drop { $0 == " " }), verdict)
-      }
+    var sections = Document.Section.figures(["Metrics": charts])
+    sections += figures.map {
+      Document.Section(
+        MetricText.heading($0), .summary, [.table([[$0.name] + lines.map(\.name)] + rows($0))])
     }
-    return Dictionary(colours, uniquingKeysWith: max)
+    sections += [
+      Document.Section(
+        "Notes", .main, [.list(notes + [method]), .html(.definitions(of: figures))]),
+      Document.Section("The first failures", .summary, [.replays(reaches.compactMap(\.replay))]),
+    ]
+    var document = Document(
+      title: "\(curve.comparison.name): \(curve.axis.path)", headline: lead,
+      verdict: verdicts.min() ?? .unknown,
+      about: about, sections: sections, scope: "\(curve.comparison.name): \(scope)",
+      command: command)
+    document.findings = zip(reaches, verdicts).map { Document.Cell($0.text, $1) }
+    return document
   }
 
-  /// The same for a pull request.
-  package var markdown: String {
-    let tables = figures.map { Markdown.table([[$0.name] + lines.map(\.name)] + rows($0)) }
-    return ComparisonTable.paragraphs(
-      [[Markdown.title("\(curve.comparison.name): \(scope)")], Markdown.list(reaches.map(\.text))]
-        + tables + [Markdown.list(["Values are medians."] + notes)])
+  private var lead: String {
+    if lines.count == 1 { return "" }
+    let passing = lines.filter { if case .all = $0.reach { true } else { false } }.map(\.name)
+    let goal = curve.comparison.hasRequirements ? "the requirements" : "their guarantees"
+    let range = "at every tested value of \(scope)"
+    if passing.count == lines.count {
+      return "All \(lines.count) designs satisfy \(goal) \(range)."
+    }
+    return passing.isEmpty
+      ? "None of the \(lines.count) designs satisfy \(goal) \(range)."
+      : "Designs that satisfy \(goal) \(range): \(Phrase.list(passing))."
   }
 
   /// Facts that the tables and charts do not show.
@@ -94,7 +94,7 @@ package struct CurveReport {
       "Only each strategy's own guarantees were checked. Add requirements: to the scenario to "
       + "check your limits."
     return (figures.isEmpty ? ["No metric changes with \(curve.axis.path)."] : []) + spreads + alike
-      + poolNote
+      + poolNote + saturationNote
       + (curve.comparison.hasRequirements ? [] : [promises])
   }
 
@@ -140,6 +140,22 @@ package struct CurveReport {
     return same.isEmpty ? [] : ["Constant for all designs: \(same.joined(separator: ", "))."]
   }
 
+  /// Warns that a saturated design has no steady state.
+  private var saturationNote: [String] {
+    let designs = curve.comparison.candidates.filter { $0.scenario.workload.load.rate != nil }
+    let variesLoad = ["workload.rate", "machine", "network.bandwidth", "capacity"].contains {
+      curve.axis.path.hasPrefix($0)
+    }
+    let isOverloaded = designs.contains {
+      $0.samples.contains { Measures.isOverloaded($0.unasked) }
+    }
+    guard isOverloaded || variesLoad && !designs.isEmpty else { return [] }
+    return [
+      "Past saturation, queues grow until a run ends, so latency, throughput and availability depend on its duration. "
+        + "--max-rate finds the rate that a design sustains."
+    ]
+  }
+
   /// States that the client pool does not limit a rate.
   private var poolNote: [String] {
     let isEnlarged = curve.comparison.candidates.contains {
@@ -153,7 +169,7 @@ package struct CurveReport {
   }
 
   /// For each design, the values at which it meets its promises and the requirements, and the run that fails first.
-  var reaches: [(text: String, replay: String?)] {
+  var reaches: [(text: String, replay: Replay?)] {
     let passes =
       curve.comparison.hasRequirements ? "meets the requirements" : "satisfies its guarantees"
     let values = curve.axis.values
@@ -170,7 +186,7 @@ package struct CurveReport {
         } ?? "\(line.name) \(fails) at \(curve.axis.path)=\(values[place])"
       text += " (\(why))."
       if !again.isEmpty { text += " It passes at \(Phrase.list(again.map { values[$0] }))." }
-      return (text, broken.replays(file: file).first?.command)
+      return (text, broken.replays(file: file).first)
     }
   }
 

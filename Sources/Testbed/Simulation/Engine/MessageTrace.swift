@@ -136,6 +136,12 @@ package struct MessageTrace: Sendable {
     if let cause { messages[cause].received.append(now) }
   }
 
+  /// What arrives at this moment gets in with a later event.
+  mutating func postpone(to event: Event, at arrival: Instant) {
+    if let cause { messages[cause].received.removeLast() }
+    expect(event, at: arrival, bringing: cause)
+  }
+
   /// What arrives at this moment does not get in.
   mutating func lose(_ loss: TracedMessage.Loss) { lose(cause, loss) }
 

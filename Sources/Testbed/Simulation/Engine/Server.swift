@@ -1,44 +1,10 @@
 // A node is a server with a queue. It takes the inputs that wait as one batch, runs them through
-// its replica inside one transaction, pays CPU time for each and one disk sync if the batch wrote,
+// its replica inside one transaction, pays their CPU time and one disk sync if the batch wrote,
 // and only then releases its outputs. Group commit, saturation and queueing come out as on a real
 // server; a crash inside the window loses what a real crash would: nothing was released, and the
 // transaction is there or gone, never half.
 
 import Histories
-
-/// What the machines are like.
-package struct Machine: Sendable, Hashable {
-  /// CPU time for one input (message, request or timer).
-  package var cpu: Duration
-  /// One sync of the disk.
-  package var sync: Duration
-  /// When outputs may leave.
-  package var durability: Durability
-  /// With `before-sync`: how often the disk is synced in the background.
-  package var flushEvery: Duration
-  /// The most inputs that one batch takes.
-  package var largestBatch: Int
-
-  /// When a batch's outputs may leave its server.
-  package enum Durability: String, Sendable, Hashable, CaseIterable {
-    /// Once what it wrote is on disk: the law.
-    case afterSync = "after-sync"
-    /// At once; the disk follows within `flushEvery`. As Redis with `appendfsync everysec` or MySQL
-    /// with `innodb_flush_log_at_trx_commit = 2`: a crash loses acknowledged writes.
-    case beforeSync = "before-sync"
-  }
-
-  package init(
-    cpu: Duration, sync: Duration, durability: Durability = .afterSync,
-    flushEvery: Duration = .seconds(1), largestBatch: Int = 1_000
-  ) {
-    self.cpu = cpu
-    self.sync = sync
-    self.durability = durability
-    self.flushEvery = flushEvery
-    self.largestBatch = largestBatch
-  }
-}
 
 struct Server: ~Copyable {
   var isUp = false
@@ -57,7 +23,7 @@ struct Server: ~Copyable {
   var outstanding = 0
   var crashes = 0
   /// The CPU time of all its batches.
-  var cpuTime: Duration = .zero
+  var cpuTime: CPUTime = CPUTime()
   /// With so many inputs waiting it is asked whether that can ever end.
   var mostWaiting = Server.flood
   /// More messages of other regions than wait where a design is merely slow: each client asks one thing at a time.
@@ -146,6 +112,7 @@ extension World {
   mutating func start(_ region: Int) {
     servers[region].incarnation += 1
     servers[region].isUp = true
+    runningServers |= 1 << region
     closeConnections(of: region)
     cluster.boot(region, &self)
     accept(Input(.start, payload: 0), at: region)
@@ -239,17 +206,11 @@ extension World {
     faults.defects.append("\(topology.regions[region]): the database failed: \(failure)")
   }
 
-  /// The CPU time that a region's server has used.
-  package func cpuTime(of region: Region.ID) -> Duration { servers[region.index].cpuTime }
-
   /// A batch has been computed and committed: true if its outputs may leave at once.
-  @usableFromInline mutating func endBatch(_ region: Int, inputs: Int, wrote: Bool, isPrimary: Bool)
-    -> Bool
-  {
+  @usableFromInline mutating func endBatch(_ region: Int, wrote: Bool, isPrimary: Bool) -> Bool {
     noteRest()
     note(isPrimary: isPrimary, at: region)
-    var takes = machine.cpu * inputs
-    servers[region].cpuTime = servers[region].cpuTime + takes
+    var takes = closeBatch(at: region)
     let hasDiskFault = !faults.disks.isEmpty && faults.disks[region]?.faults.isEmpty == false
     if wrote, machine.durability == .afterSync {
       takes = takes + machine.sync
@@ -262,7 +223,7 @@ extension World {
         at: (now + machine.flushEvery).nanoseconds)
     }
     // A disk that fails stops the server, which can not be in the middle of its batch.
-    guard takes > .zero || hasDiskFault else {
+    guard takes > .zero || hasDiskFault || !servers[region].inbox.isEmpty else {
       if wrote, machine.durability == .afterSync { stores[region].synced() }
       return true
     }
@@ -311,7 +272,11 @@ extension World {
     }
     let incarnation = servers[region].incarnation
     let crashes = servers[region].crashes + 1
+    let cpuTime = servers[region].cpuTime
     servers[region] = Server()
+    servers[region].cpuTime = cpuTime
+    runningServers &= ~(1 << region)
+    stopApplyWorkers(at: region)
     servers[region].incarnation = incarnation + 1
     servers[region].crashes = crashes
     cluster.crash(region)

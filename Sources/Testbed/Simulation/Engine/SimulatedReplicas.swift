@@ -23,17 +23,27 @@ extension ReplicaHost {
     for place in 0..<inputs {
       let input = place == 0 ? first : world.nextInput(region)
       let payload = Int(truncatingIfNeeded: input.payload)
+      let sent = node.outgoing.count
+      var served: CPUCause?
       switch input.kind {
       case .message:
         guard let message = messages.take(payload) else { continue }
+        let declared = message.work
+        let rows = declared == nil ? world.changedRows(at: region) : 0
         take { $0.receive(message, from: Region.ID(Int(input.peer)), &$1) }
+        let work =
+          declared ?? .apply(world.changedRows(at: region) > rows ? message.records ?? 1 : 0)
+        world.charge(receiving: work, from: input.peer, at: region)
         inspect(&seen, &world) { "message \(message.label) from \($0.regions[Int(input.peer)])" }
       case .request:
         guard let request = world.requests.take(payload) else { continue }
         take { $0.handle(request, &$1) }
+        served = world.cause(of: request)
         inspect(&seen, &world) { _ in "\(request.operation) of client \(request.id.client)" }
       case .timer:
+        let timers = node.timers.count
         take { $0.wake(TimerID(input.payload), &$1) }
+        if node.timers.count > timers { world.charge(1, .message, to: region) }
         inspect(&seen, &world) { _ in "timer \(input.payload)" }
       case .start:
         take { $0.start(&$1) }
@@ -47,6 +57,12 @@ extension ReplicaHost {
         if command == .failOver, !node.succession.isEmpty { world.wasForced = true }
         inspect(&seen, &world) { _ in "the command \(command)" }
       }
+      for place in sent..<node.outgoing.count {
+        let work =
+          node.outgoing[place].message.work ?? .apply(node.outgoing[place].message.records ?? 0)
+        if world.charge(sending: work, to: node.outgoing[place].to, at: region) { served = nil }
+      }
+      if let served { world.charge(1, served, to: region) }
     }
     if node.isForced { world.wasForced = true }
     let wrote = store.commit()
@@ -205,7 +221,7 @@ extension ReplicaHost {
         world.blame(region, on: "its last batch", "violates an invariant: \(broken)")
       }
     }
-    if world.endBatch(region, inputs: inputs, wrote: wrote, isPrimary: isPrimary(region)) {
+    if world.endBatch(region, wrote: wrote, isPrimary: isPrimary(region)) {
       hosts[region].release(region, &messages, &world)
     }
   }

@@ -104,6 +104,11 @@ public struct World: ~Copyable {
   @usableFromInline var requests = Slab<Request>()
   var answers = Slab<(request: Request.ID, outcome: Outcome)>()
   var servers: UniqueArray<Server>
+  /// The servers that are up, a bit each.
+  var runningServers: UInt64 = 0
+  var batch: BatchWork = BatchWork()
+  /// By link between regions. Empty if servers have one core, which then is the limit anyway.
+  var applyWorkers: [ApplyWorker] = []
   /// How many unsynced commits survive a crash, and what debris the others leave: by region.
   var crashRandom: [Random]
   var debrisRandom: [Random]
@@ -144,6 +149,9 @@ public struct World: ~Copyable {
     servers = UniqueArray(count: topology.count) { Server() }
     crashRandom = topology.regions.map { Random(seed: seed, stream: "crash/\($0)") }
     debrisRandom = topology.regions.map { Random(seed: seed, stream: "debris/\($0)") }
+    if machine.processor.cores > 1 {
+      applyWorkers = Array(repeating: ApplyWorker(), count: topology.count * topology.count)
+    }
     isMonitored = cluster.environment?.needsMonitoring ?? false
     self.network.tcp = network.tcp ?? cluster.environment?.tcp
     if self.network.tcp != nil {
@@ -340,7 +348,14 @@ public struct World: ~Copyable {
       if (retainsMessagesFrom & ~succession.primaries) &>> event.peer & 1 == 1 { retain(event) }
       observeDelivery?(
         label(of: event), Region.ID(Int(event.peer)), Region.ID(region), self)
+      if !applyWorkers.isEmpty, waitsForApplyWorker(event, on: link) { return }
       accept(Input(.message, peer: event.peer, payload: event.payload), at: region, work)
+    case .queuedMessage:
+      guard event.token == servers[region].incarnation else {
+        messageTrace?.lose(.crashed)
+        return cluster.discard(Int(event.payload))
+      }
+      accept(Input(.message, peer: event.peer, payload: event.payload), at: region)
     case .request:
       arrive(request: Int(event.payload), over: uplink(from: event.peer, to: region), at: region)
     case .reply:
@@ -392,6 +407,7 @@ public struct World: ~Copyable {
     case .reply: what = "\(place) -> client \(event.token): answer"
     case .timer: what = "\(place): timer \(event.payload)"
     case .release: what = "\(place): batch on disk"
+    case .queuedMessage: what = "\(place): apply worker takes \(label(of: event))"
     case .flush: what = "\(place): background flush"
     case .alarm: what = "client \(event.token): alarm \(event.payload)"
     case .fault: what = "fault action \(event.payload)"

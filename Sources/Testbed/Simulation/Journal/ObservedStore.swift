@@ -11,6 +11,8 @@ package final class ObservedStore: DurableStore, SQLStore {
   private let region: Region.ID
   private let journal: RowJournal?
   private let registerColumn: Int
+  /// How many rows were written or deleted.
+  @exclusivity(unchecked) private(set) var changedRows: Int = 0
   /// By table.
   @exclusivity(unchecked) private var caches: [(any TableCache)?] = []
   /// The journal positions of changes that are not synced, and how many of them each unsynced commit ends after.
@@ -63,6 +65,7 @@ package final class ObservedStore: DurableStore, SQLStore {
   }
 
   private func log(_ kind: RowChange.Kind, _ table: Table, _ key: Row, _ columns: Row) {
+    changedRows &+= 1
     guard let journal, journal.positions.indices.contains(table.ordinal),
       journal.positions[table.ordinal] >= 0
     else { return }

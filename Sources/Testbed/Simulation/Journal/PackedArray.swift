@@ -44,6 +44,12 @@ package struct PackedArray<Element: Packable>: RandomAccessCollection, MutableCo
     set {
       guard position < packedCount else { return recent[position - packedCount] = newValue }
       let (block, offset) = position.quotientAndRemainder(dividingBy: Self.blockSize)
+      if case .plain(var elements) = blocks[block] {
+        // The block gives up its reference, so that the elements are not copied.
+        blocks[block] = .plain([])
+        elements[offset] = newValue
+        return blocks[block] = .plain(elements)
+      }
       var elements = Array(self[position - offset..<position - offset + Self.blockSize])
       elements[offset] = newValue
       blocks[block] = Self.block(of: elements[...])

@@ -13,6 +13,13 @@ extension RegisterHistory {
   func judgeSuccessions(
     _ clusters: [Zone], _ place: ZonePlaces, _ blocks: Blocks, _ findings: inout Findings
   ) {
+    // For a few operations, comparing all pairs is faster than indexing their processes.
+    guard
+      rows.count > 12
+        || rows.contains(where: { row in
+          rows.contains { history.returns[Int(row)] == history.calls[Int($0)] }
+        })
+    else { return }
     func cluster(of row: Int) -> Int? {
       if history.functions[row] == .read {
         guard history.completions[row] == .ok, let write = writeRead(by: row) else { return nil }

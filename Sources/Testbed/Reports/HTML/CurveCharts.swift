@@ -1,48 +1,14 @@
-// The curve page: one chart for each metric over a setting, with one line for each design.
+// The charts of a curve: one for each metric over a setting, with one line for each design.
 
 import Experiments
 import ScenarioFile
 
 extension CurveReport {
-  /// Returns the whole page.
-  ///
-  /// - Parameter command: The command that reproduces the page, or empty.
-  package func html(command: String, about: String = "") -> String {
-    let results = reaches.map { reach -> Markup in
-      "\(reach.text)\(Markup.replay([reach.replay].compactMap { $0 }))"
-    }
+  var charts: Markup {
     let key =
       "Lines are medians (\(Phrase.seeds(curve.comparison.seeds))). With 6 or more seeds, "
       + "whiskers are 95 % confidence intervals. The tested values are evenly spaced on the x axis."
-    let tables = figures.map { measure -> Markup in
-      let cells = rows(measure).map { $0.map { Markup(text: $0) } }
-      let table = Markup.table([curve.axis.path] + lines.map(\.name), rows: cells)
-      return .details(MetricText.heading(measure), "<div class=\"data\">\(table)</div>")
-    }
-    let charts: Markup =
-      figures.isEmpty ? "" : .paragraph(key) + .figures(figures.map { chart($0).figure })
-    let sections: [Markup] = [
-      .section("Summary", .list(results + notes.map { Markup(text: $0) })),
-      .section("Metrics", charts),
-      .section("Full results", tables.joined() + .definitions(of: figures)),
-    ]
-    return Page(
-      title: "\(curve.comparison.name): \(curve.axis.path)", about: about, lead: lead,
-      body: sections.joined(), command: command, assets: ["designs.css"]
-    ).text
-  }
-
-  private var lead: String {
-    if lines.count == 1 { return reaches[0].text }
-    let passing = lines.filter { if case .all = $0.reach { true } else { false } }.map(\.name)
-    let goal = curve.comparison.hasRequirements ? "the requirements" : "their guarantees"
-    let range = "at every tested value of \(scope)"
-    if passing.count == lines.count {
-      return "All \(lines.count) designs satisfy \(goal) \(range)."
-    }
-    return passing.isEmpty
-      ? "None of the \(lines.count) designs satisfy \(goal) \(range)."
-      : "Designs that satisfy \(goal) \(range): \(Phrase.list(passing))."
+    return figures.isEmpty ? "" : .paragraph(key) + .figures(figures.map { chart($0).figure })
   }
 
   /// The values of the setting need not be numbers, so the x axis counts them. Only as many as fit have a label.

@@ -1,4 +1,4 @@
-// The page of `curve --max-rate`: latency against throughput, the highest rates, and then each design in each state.
+// The charts of `curve --max-rate`.
 
 import Analysis
 import Experiments
@@ -6,10 +6,7 @@ import Histories
 import ScenarioFile
 
 extension MaxRateReport {
-  /// Returns the whole page.
-  ///
-  /// - Parameter command: The command that reproduces the page, or empty.
-  package func html(command: String, about: String = "") -> String {
+  var figures: [Document.Section] {
     let curves: Markup =
       curve("With all regions") { $0.allRegions }
       + curve("After the worst loss of a region") { $0.afterWorstLoss }
@@ -17,39 +14,38 @@ extension MaxRateReport {
       chart("With all regions", results.map(\.allRegions)),
       chart("After the worst loss of one region", results.map(\.afterWorstLoss)),
     ])
-    let numbers: [Markup] = tables.map { title, rows in
-      .subsection(
-        title, "<div class=\"data\">\(Markup.table(rows[0], text: Array(rows.dropFirst())))</div>")
-    }
-    let remarks: [String] = (results.count > 1 ? summary.filter { $0 != lead } : []) + explanations
-    let sections: [Markup] =
-      [
-        .section("Latency against throughput", curves),
-        .section(
-          "Highest request rate", bars + numbers.joined() + .list(remarks.map { Markup(text: $0) })),
-      ] + results.map(section)
-      + [.section("Method and limits", .list(notes.map { Markup(text: $0) }))]
-    return Page(
-      title: "\(name): highest request rate", about: about, lead: lead, body: sections.joined(),
-      command: command, assets: ["designs.css"]
-    ).text
+    let scaling = [true, false].map(scalingChart).filter { !$0.isEmpty }
+    return Document.Section.figures([
+      "Latency against throughput": curves, "Highest request rate": bars,
+      "Adding regions": scaling.isEmpty ? "" : .figures(scaling),
+    ])
   }
 
-  var lead: String {
-    guard results.count > 1 else { return results.map(\.sentence).joined() }
-    func best(_ estimate: (MaxRate) -> MaxRate.Estimate?) -> String? {
-      let rates = results.map { estimate($0)?.perSecond ?? 0 }
-      let leaders = zip(results, rates).filter { $1 > 0 && $1 == rates.max() }.map(\.0)
-      return leaders.first.flatMap(estimate).map {
-        "\($0.rateText), by \(Phrase.list(leaders.map(\.design.name)))"
+  private func scalingChart(ofReads: Bool) -> Markup {
+    let series = results.enumerated().map { index, result -> Chart.Series in
+      let points = result.byRegionCount.filter { $0.isOfReads == ofReads }.map {
+        Chart.Point(
+          x: Double($0.regions), y: $0.perSecond,
+          tooltip: "\(result.design.name) with \($0.regions): \(MaxRate.text($0.perSecond))")
       }
-    }
-    guard let healthy = best({ $0.allRegions }) else {
-      return "No design was shown to sustain any load."
-    }
-    return "The highest rate with all regions is \(healthy). "
-      + (best { $0.afterWorstLoss }.map { "After the worst loss of a region it is \($0)." }
-        ?? "No design was shown to sustain a load after the worst loss of a region.")
+      return Chart.Series(
+        name: result.design.name, colour: index, points: points, hasDots: true, isDashed: index >= 8
+      )
+    }.filter { $0.points.count > 1 }
+    let points = series.flatMap(\.points)
+    guard let most = points.compactMap(\.y).max() else { return "" }
+    return Chart(
+      caption: "\(ofReads ? "Read" : "Write") throughput against the number of regions",
+      x: Chart.Axis(
+        label: "regions",
+        scale: ChartScale(ticks: Set(points.map(\.x)).sorted(), isLogarithmic: false),
+        format: { fixed($0, 0) }),
+      y: Chart.Axis(
+        label: "\(ofReads ? "reads" : "writes") per second", scale: ChartScale(fromZeroTo: most)),
+      series: series,
+      note:
+        "The rate at which the busiest CPU saturates, from one light run. Locks can set a lower limit."
+    ).figure
   }
 
   private func chart(_ caption: String, _ estimates: [MaxRate.Estimate?]) -> Markup {
@@ -73,21 +69,11 @@ extension MaxRateReport {
     ).figure
   }
 
-  private func section(_ result: MaxRate) -> Markup {
-    let rows = result.estimates.map { estimate -> [Markup] in
-      let rate: Markup =
-        estimate.perSecond ?? 0 > 0
-        ? .unbroken(estimate.rateText)
-        : .badge(estimate.rateText, estimate.perSecond == nil ? .unknown : .violated)
-      return ["\(estimate.state)", rate, "\(estimate.reason)"]
-    }
-    let charts = result.design.scenario.latencyLimits.map {
-      latencyChart(result, $0.measure, limit: $0.seconds)
-    }
-    return .section(
-      result.design.name,
-      .paragraph("Required: \(result.requirementText).")
-        + .table(["State", "Highest rate", "Limited by"], rows: rows) + .figures(charts))
+  func latencyCharts(of result: MaxRate) -> Markup {
+    .figures(
+      result.design.scenario.latencyLimits.map {
+        latencyChart(result, $0.measure, limit: $0.seconds)
+      })
   }
 
   /// A line for each design, up to its highest rate.
@@ -109,7 +95,7 @@ extension MaxRateReport {
       x: Chart.Axis(label: "requests per second", scale: ChartScale(fromZeroTo: most)),
       y: Chart.Axis(metric: .p99, covering: points.compactMap(\.y), allowsLogarithm: false),
       series: series,
-      note: "Each line ends at the design's highest rate.", isLarge: true
+      note: "Each line ends at the highest rate that the design sustained in a run.", isLarge: true
     ).figure
   }
 

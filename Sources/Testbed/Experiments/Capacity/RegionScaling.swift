@@ -1,0 +1,41 @@
+// Measures what adding regions does to the throughput of reads and of writes. One light run gives each limit.
+
+import Analysis
+import Histories
+import ScenarioFile
+import Simulation
+
+/// The CPU's limit on a design with only its first regions.
+package struct RegionScaling: Sendable {
+  package let regions: Int
+  /// Whether all requests are reads. Otherwise all are writes.
+  package let isOfReads: Bool
+  package let perSecond: Double
+
+  private static let requests: Double = 3_000
+
+  /// Leaves out the numbers of regions and the mixes that the design does not accept or does not serve.
+  ///
+  /// - Parameter rate: A load that is light for the design.
+  static func all(of scenario: Scenario, rate: Double, seed: UInt64) -> [RegionScaling] {
+    let names = scenario.topology.regions.map { Setting.word($0) }
+    let rate = min(max(rate, 5), requests)
+    return (1...min(names.count, 9)).flatMap { count -> [RegionScaling] in
+      let tree = scenario.unscaledSource.without([
+        "faults", "script", "expect", "requirements", "failures",
+      ])
+      .with("regions", Setting(list: Array(names.prefix(count))))
+      return ["read", "write"].compactMap { kind -> RegionScaling? in
+        guard let smaller = try? scenario.changed(to: tree, by: ["workload.mix={\(kind): 1}"]),
+          let test = try? LoadTest(smaller, losing: nil, primaries: []),
+          let load = try? test.run(
+            rate: rate, seconds: requests / rate, failover: .seconds(30), drain: 10, seed: seed
+          ).load,
+          load.served >= 0.99, load.pressure.ceiling.perSecond.isFinite
+        else { return nil }
+        return RegionScaling(
+          regions: count, isOfReads: kind == "read", perSecond: load.pressure.ceiling.perSecond)
+      }
+    }
+  }
+}

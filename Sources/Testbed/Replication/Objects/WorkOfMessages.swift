@@ -1,0 +1,82 @@
+// What each strategy's messages ask of their receivers, for the CPU model. A transaction counts as one write, as its request
+// does. A piece of a snapshot is copied in bulk, and also counts as one.
+
+import Histories
+import Simulation
+
+extension AsyncPrimary.Envelope {
+  package var work: MessageWork? {
+    switch message {
+    case .append(let append): .apply(append.entries.count)
+    case .reapply(_, let orphans): .apply(orphans.count)
+    case .state, .copy: .apply(1)
+    case .forward(let request): .request(isReadOnly: request.operation.isReadOnly)
+    case .answer: .response
+    default: .apply(0)
+    }
+  }
+}
+
+extension Raft.Message {
+  /// As in etcd, the member that a client asks serves the request. The leader only stores and replicates a proposal.
+  package var work: MessageWork? {
+    switch self {
+    case .append(let append): .apply(append.entries.count)
+    case .propose, .certify, .installSnapshot: .apply(1)
+    default: .apply(0)
+    }
+  }
+}
+
+extension CommitWait.Message {
+  package var work: MessageWork? {
+    switch content {
+    case .raft(_, let message): message.work
+    case .begin, .resolve, .handOver: .apply(1)
+    case .vote, .wound, .outcome, .askSafe, .depart: .apply(0)
+    }
+  }
+}
+
+extension QuorumMessage {
+  package var work: MessageWork? {
+    switch content {
+    case .query, .prepare: .read
+    case .store, .accept, .leaves, .streamed: .apply(1)
+    case .found, .stored, .rows, .promise, .accepted, .hashes, .alike, .ring, .stream: .apply(0)
+    }
+  }
+}
+
+extension ChainMessage {
+  package var work: MessageWork? {
+    switch self {
+    case .ask(let request): .request(isReadOnly: request.operation.isReadOnly)
+    case .answer: .response
+    case .update, .install: .apply(1)
+    case .inEpoch(_, let message): message.work
+    case .passed, .settled, .heartbeat, .heard, .freeze, .frozen, .appoint: .apply(0)
+    }
+  }
+}
+
+extension CRDT.Message {
+  package var work: MessageWork? {
+    switch content {
+    case .update, .state, .whole: .apply(1)
+    case .answer(let entries, _, _, _): .apply(entries.count)
+    case .delta(let snapshot, _): .apply(snapshot.items.count)
+    case .ask, .acknowledge, .lend, .rebuild: .apply(0)
+    }
+  }
+}
+
+extension MultiWriter.Message {
+  package var work: MessageWork? {
+    switch content {
+    case .transactions(let transactions, _, _): .applySerially(transactions.count)
+    case .copy: .apply(1)
+    case .applied, .request, .invalidated: .apply(0)
+    }
+  }
+}

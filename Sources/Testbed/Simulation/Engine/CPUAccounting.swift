@@ -1,0 +1,126 @@
+// Charges CPU time, by one rule for every strategy:
+//
+// - A request costs `read` or `write` where it is served.
+// - A replicated write costs its sender `send` for each peer that is up, and each receiver `apply`.
+// - A message costs `message` at each end. The messages of one batch to or from one peer count as one, as on a real server,
+//   which writes and reads all that a connection has buffered. An idle server has batches of one input, and waits for nothing.
+// - A timer that sets another timer costs one `message`. Any other timer costs only what it sends.
+//
+// The cores share the work of a batch evenly. docs/curves.md compares the model with real servers.
+
+import Histories
+
+/// The work of the batch that a server is computing.
+struct BatchWork {
+  /// The messages that a batch receives, or those that it sends.
+  struct Messages {
+    /// How many messages can share one cost. Without a limit, a strategy that floods its peers would never fill their queues.
+    private static let mostShared: Int = 16
+
+    private var peers: UInt64 = 0
+    private var count: Int = 0
+
+    mutating func add(peers: UInt64) {
+      self.peers |= peers
+      count += peers.nonzeroBitCount
+    }
+
+    var charged: Int { max(peers.nonzeroBitCount, count / Self.mostShared) }
+  }
+
+  var total: Duration = .zero
+  /// The longest piece of work, which only one core can do.
+  var longest: Duration = .zero
+  var received: Messages = Messages()
+  var sent: Messages = Messages()
+}
+
+/// The worker that applies the writes of one link in order.
+struct ApplyWorker {
+  var idleAt: Instant = .zero
+  /// The CPU time of all writes that it was given.
+  var used: Duration = .zero
+}
+
+extension World {
+  /// By link between regions, the CPU time of its apply worker. Empty if the servers have one core.
+  package var applyTimes: [Duration] { applyWorkers.map(\.used) }
+  /// The CPU time that each region's server has used.
+  package var cpuTimes: [CPUTime] { servers.indices.map { servers[$0].cpuTime } }
+
+  /// How many rows a region has written or deleted.
+  @usableFromInline func changedRows(at region: Int) -> Int {
+    unsafeDowncast(stores[region] as AnyObject, to: ObservedStore.self).changedRows
+  }
+
+  @usableFromInline func cause(of request: Request) -> CPUCause {
+    request.operation.isReadOnly ? .read : .write
+  }
+
+  @usableFromInline mutating func charge(_ count: Int, _ cause: CPUCause, to region: Int) {
+    guard count > 0 else { return }
+    let cost = machine.processor.costs[cause]
+    batch.total = batch.total + cost * count
+    batch.longest = max(batch.longest, cost)
+    servers[region].cpuTime[cause] = servers[region].cpuTime[cause] + cost * count
+  }
+
+  @usableFromInline mutating func charge(
+    receiving work: MessageWork, from peer: UInt8, at region: Int
+  ) {
+    switch work {
+    case .apply(let writes), .applySerially(let writes): charge(writes, .apply, to: region)
+    case .read: charge(1, .read, to: region)
+    case .request(let isReadOnly): return charge(1, isReadOnly ? .read : .write, to: region)
+    case .response: return
+    }
+    batch.received.add(peers: 1 &<< UInt64(peer))
+  }
+
+  /// Returns whether the message forwards a request.
+  @usableFromInline mutating func charge(
+    sending work: MessageWork, to peers: UInt64, at region: Int
+  ) -> Bool {
+    switch work {
+    case .apply(let writes), .applySerially(let writes):
+      charge(writes * (peers & runningServers).nonzeroBitCount, .send, to: region)
+    case .read: break
+    case .request: return true
+    case .response: return false
+    }
+    batch.sent.add(peers: peers)
+    return false
+  }
+
+  /// Returns how long the cores need for the batch, and begins the next one.
+  mutating func closeBatch(at region: Int) -> Duration {
+    charge(batch.received.charged + batch.sent.charged, .message, to: region)
+    defer { batch = BatchWork() }
+    return max(batch.total / machine.processor.cores, batch.longest)
+  }
+
+  /// Gives an arriving message to its link's apply worker. Returns true if it has to wait, and then delivers it later.
+  @inline(never) mutating func waitsForApplyWorker(_ event: Event, on link: Link.ID) -> Bool {
+    guard case .applySerially(let writes) = cluster.payload(Int(event.payload))?.work else {
+      return false
+    }
+    let start = max(now, applyWorkers[link.index].idleAt)
+    let time = machine.processor.costs[.apply] * max(0, writes)
+    applyWorkers[link.index].idleAt = start + time
+    applyWorkers[link.index].used = applyWorkers[link.index].used + time
+    guard start > now else { return false }
+    var later = event
+    later.kind = .queuedMessage
+    later.token = servers[Int(event.node)].incarnation
+    queue.schedule(later, at: start.nanoseconds)
+    messageTrace?.postpone(to: later, at: start)
+    return true
+  }
+
+  /// A crash empties the queues of a region's apply workers.
+  mutating func stopApplyWorkers(at region: Int) {
+    for link in stride(from: region, to: applyWorkers.count, by: topology.count) {
+      applyWorkers[link].idleAt = now
+    }
+  }
+}
