@@ -74,11 +74,11 @@ import Testing
       contentsOf: root.appendingPathComponent("scenarios/benchmarks/ycsb-a.yaml"), encoding: .utf8)
     func measure(cpu: String) throws -> Run {
       let changed = text.replacing("rate: 100/s", with: "rate: \(rate)/s")
-        .replacing("cpu: 1ms", with: "cpu: \(cpu)")
+        .replacing(/\{read: \d+us.*\}/, with: "{cpu: \(cpu)}")
       let scenario = try #require(try scenarios(changed).first { $0.variant == variant })
       return try Runner.run(scenario, seed: 1, wallClock: { 0 }).run
     }
-    let (slow, fast) = (try measure(cpu: "1ms"), try measure(cpu: "100us"))
+    let (slow, fast) = (try measure(cpu: "6ms"), try measure(cpu: "100us"))
     #expect(slow["throughput"] < 0.85 * fast["throughput"])
     #expect(fast["response-p99"] == fast["p99"])
     #expect(slow.verdict(of: "quiesced") == .holds)

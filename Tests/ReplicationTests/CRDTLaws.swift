@@ -114,7 +114,8 @@ struct LawHistory {
   private mutating func update(_ region: Int, _ random: inout Random) {
     let state = regions[region]
     let key = Key(random.below(3))
-    let kind = random.pick(CRDT.Kind.allCases)
+    // SQL transactions need a schema, and LeaderlessSQLTests draws them.
+    let kind = random.pick(CRDT.Kind.allCases.filter { $0 != .transaction })
     var value = Int64(random.chance(.percent(50)) ? random.below(3) : entries.count)
     if kind == .boundedIncrement { value = Int64(random.below(9)) - 4 }
     var detail: Row = []

@@ -7,7 +7,7 @@ import Testing
 
 @Suite struct MaxRateTests {
   private func search(
-    _ text: String, _ overrides: [String] = [], seeds: [UInt64] = [2], mostRequests: Int = 40_000
+    _ text: String, _ overrides: [String] = [], seeds: [UInt64] = [2], mostRequests: Int = 20_000
   ) throws -> MaxRate {
     var effort = MaxRate.Effort()
     effort.requests = min(SampleSize.of(quick: 600, full: effort.requests), mostRequests * 6 / 10)

@@ -53,7 +53,10 @@ import Testing
       ])
     #expect(
       try members(["$defs", "machine", "properties"]).keys.sorted()
-        == ["cpu", "durability", "flush-every", "largest-batch", "sync"])
+        == [
+          "apply", "cores", "cpu", "durability", "flush-every", "largest-batch", "message", "read",
+          "send", "sync", "write",
+        ])
     let expected = try members(["$defs", "expect", "properties"]).keys
     #expect(expected.sorted() == Expectation.names(in: .standard).sorted())
   }

@@ -34,7 +34,7 @@ import Testing
   }
 
   @Test(.slow) func areListed() throws {
-    let lines = try tool("list scenarios").output.split(separator: "\n")
+    let lines = try tool("list scenarios --details").output.split(separator: "\n")
     #expect(Set(lines.filter { $0.first != " " }) == Set(ShippedScenario.all.map { $0.name[...] }))
   }
 

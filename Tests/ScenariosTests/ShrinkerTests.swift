@@ -78,7 +78,7 @@ import Testing
   }
 
   @Test(.slow) func anOpenLoopLoadShrinksAndReplays() throws {
-    let shrinker = try shrunk(Self.lagging(pace: "rate: 20/s"), runs: 200)
+    let shrinker = try shrunk(Self.lagging(pace: "rate: 20/s"), runs: 300)
     let first = shrinker.first
     let scripted = try first.scenario.changed(to: first.scenario.scripted(first.turns, seed: 1))
     #expect(scripted.script?.allSatisfy { $0.arrival != nil } == true)

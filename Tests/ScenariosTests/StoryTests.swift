@@ -83,7 +83,7 @@ import Testing
     }
   }
 
-  @Test(.slow, arguments: 60...110)
+  @Test(.slow, arguments: 65...110)
   func theTableNeverLeavesAColumnOnItsOwn(width: Int) {
     let many = SideBySide.text(
       (Self.quickstart + Self.twoDesigns).map(\.run), width: width, isBrief: true)

@@ -35,7 +35,7 @@ invariants:
   - name: unique names
     sql: SELECT name FROM users GROUP BY name HAVING count(*) > 1
     expect: none           # no rows; {} is then the number of rows
-    message: "{} names were given twice"
+    message: "it gave {} of the names twice"
 
 # A violation fails the run, unless the variant's `expect:` predicts it.
 variants:

@@ -23,7 +23,7 @@ package enum Bottleneck: Sendable, Equatable {
     switch self {
     case .cpu(let region): "CPU in \(region)"
     case .link(let from, let to): "link \(from) to \(to)"
-    case .applyWorker(let from, let to): "apply worker, link \(from) to \(to)"
+    case .applyWorker(let from, let to): "apply on link \(from) to \(to)"
     case .appTier: "app tier"
     case .aborts: "aborts"
     case .hotKey: "hot key"

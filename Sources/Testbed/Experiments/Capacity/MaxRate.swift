@@ -64,7 +64,7 @@ public struct MaxRate: Sendable {
     /// The requests in a short run at a moderate rate. With 4,000, the rate's sampling error is about 1.6 %.
     package var requests = 4_000
     /// The most requests in any run.
-    package var mostRequests = 40_000
+    package var mostRequests = 20_000
     /// Whether to run some lower rates too, for a chart of latency against throughput.
     package var drawsCurve: Bool = false
 

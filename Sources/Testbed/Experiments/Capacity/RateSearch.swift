@@ -98,7 +98,7 @@ struct RateSearch {
       idle = (load[.p99] ?? 0, load.longestLag)
       return nil
     }
-    return estimate(0, "\(percentText(served)) of the requests are answered at 1/s")
+    return estimate(0, "\(percentText(served)) of the requests are answered in time at 1/s")
   }
 
   private static func step(atMost rate: Double) -> Int { rates.lastIndex { $0 <= rate } ?? 0 }
@@ -122,7 +122,7 @@ struct RateSearch {
         trials.append(
           MaxRate.Trial(
             rate: Self.rates[step], seed: seed, bottleneck: ceiling.bottleneck,
-            failure: .design("\(ceiling.bottleneck.text) would be \(percent) % busy")))
+            failure: .design("\(ceiling.bottleneck.text) would be at least \(percent) % busy")))
         failing = step
       } else if try passes(Self.rates[step], seed: seed, isLong: isLong) {
         passing = step

@@ -166,8 +166,8 @@ package struct AsyncPrimary: Strategy {
   package let fencing: Bool
   package let heartbeat: Duration
   package let batch: Int
-  /// How many log rows may be on their way to a follower: 16 batches.
-  var window: Int64 { Int64(batch) * 16 }
+  /// How many entries a follower may lack and still count as caught up.
+  var toleratedBacklog: Int64 { Int64(batch) * 16 }
   package let retain: Int
   /// Whether a commit holds its row locks while it waits for standbys.
   package let locksRows: Bool

@@ -135,9 +135,10 @@ extension AsyncPrimary {
     /// Drops the entries up to a position.
     mutating func compact(through position: Int64, _ store: any Store) {
       guard position > base else { return }
-      for row in store.rows(Tables.log, prefix: [home], from: base) {
-        if row[1] > position { break }
-        store.delete(Tables.log, [home, row[1], row[2]])
+      for old in base...position {
+        for row in store.rows(Tables.log, prefix: [home, old]) {
+          store.delete(Tables.log, [home, old, row[2]])
+        }
       }
       base = position
       cache = EntryCache()

@@ -50,7 +50,7 @@ extension AsyncPrimary.Group {
     // Nobody waits for a batch that is to end the reign.
     shipAll(&node)
     // Whoever is far behind catches up first, while clients are served.
-    guard log.last - ask.last.position <= plan.window else { return false }
+    guard log.last - ask.last.position <= plan.toleratedBacklog else { return false }
     leaderState.yieldsUntil = now + plan.heartbeat * 3
     return false
   }

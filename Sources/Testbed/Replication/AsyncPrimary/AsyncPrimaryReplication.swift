@@ -35,7 +35,7 @@ extension AsyncPrimary.Group {
     while true {
       let follower = leaderState.followers[peer.index]
       guard !follower.isProbing, follower.next <= shippable(to: peer),
-        follower.next - 1 - follower.matched < plan.window
+        follower.next - 1 - follower.matched < FlowControl.window(batch: plan.batch)
       else { return }
       guard follower.next > log.base else {
         probe(peer, &node)

@@ -66,7 +66,7 @@ extension AsyncPrimary.Group {
     let current = leaderState.synchronous.chosen
     let spare = responding.filter {
       !current.contains($0)
-        && progress[$0.index].matched >= max(leaderState.opening, log.last - plan.window)
+        && progress[$0.index].matched >= max(leaderState.opening, log.last - plan.toleratedBacklog)
     }.sorted { (progress[$0.index].matched, $1) > (progress[$1.index].matched, $0) }
     let silent = plan.fallback == nil ? current.filter { !responding.contains($0) } : []
     return Array((current.filter(responding.contains) + spare + silent).prefix(plan.copies))

@@ -8,8 +8,6 @@ package struct ChainMember: Replica, Hashable {
   @Constant var plan: Chain
   @Constant var me: Region.ID
   @Constant var regions: Int
-  /// Enough for a fast head and a far successor.
-  private static let widest: Int64 = 2_000
 
   /// The last update applied here, and the last known to be settled.
   private(set) var applied: Int64 = 0
@@ -18,7 +16,7 @@ package struct ChainMember: Replica, Hashable {
   private var passed: Int64 = 0
   private var sent: Int64 = 0
   /// The most updates that the successor may have to confirm: one while it says nothing.
-  private var window = ChainMember.widest
+  private var window = FlowControl.window
   /// How far it had settled, passed on and sent when the timer went off last.
   private var before = Reach()
 
@@ -192,7 +190,7 @@ package struct ChainMember: Replica, Hashable {
       if wasSettled { send(.settled(number: settled), to: sender, &node) }
     case .passed(let number):
       passed = max(passed, number)
-      window = ChainMember.widest
+      window = FlowControl.window
       push(&node)
     case .settled(let number):
       settle(number, &node)
@@ -215,7 +213,7 @@ package struct ChainMember: Replica, Hashable {
     view = install.view
     view.save(in: node.store)
     (clients, early, asked) = ([:], [:], [])
-    (passed, sent, window) = (applied, applied, Self.widest)
+    (passed, sent, window) = (applied, applied, FlowControl.window)
     if isHead { take(ChainUpdate(number: applied + 1, changes: []), &node) }
   }
 

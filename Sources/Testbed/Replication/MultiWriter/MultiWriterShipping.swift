@@ -139,9 +139,8 @@ extension MultiWriter {
 extension MultiWriter.Member {
   private static let tick = TimerID(0)
   private static let release = TimerID(1)
-  /// The most transactions in one message, and the most that may be unacknowledged.
+  /// The most transactions in one message.
   private static let batch = 100
-  private static let window: Int64 = 10_000
 
   /// With `lag`, delays the newest transaction.
   mutating func holdBack(_ node: inout Node<Message>) {
@@ -158,7 +157,8 @@ extension MultiWriter.Member {
       let state = outbox.peers[peer]
       if state.needsNotice || hasToAsk(peer) { setTimer(&node) }
       guard state.hasSlot, !state.isBlocked, !state.isProbed else { continue }
-      while outbox.peers[peer].sent < min(outbox.shippable, state.acknowledged + Self.window) {
+      while outbox.peers[peer].sent < min(outbox.shippable, state.acknowledged + FlowControl.window)
+      {
         node.send(outbox.nextMessage(for: peer, most: Self.batch, at: now), to: Region.ID(peer))
       }
     }

@@ -91,9 +91,9 @@ extension Raft.Member {
     log.append(Raft.Entry(place: place, content: content), node.store)
   }
 
-  /// Sends a region what it lacks, as far as the window allows: 16 batches under way.
+  /// Sends a region what it lacks, as far as the window allows.
   mutating func push(to peer: Region.ID, _ node: inout Node<Message>) {
-    let window = Int64(plan.batch) * 16
+    let window = FlowControl.window(batch: plan.batch)
     while true {
       let progress = leaderState.progress[peer.index]
       guard progress.mode == .replicate, progress.next <= log.last,

@@ -37,7 +37,7 @@ extension MaxRate {
       let before = allRegions.load?.pressure.cpuPerRequest.total.seconds,
       let after = worst.load?.pressure.cpuPerRequest.total.seconds,
       let ratio = worst.perSecond.flatMap({ rate in allRegions.perSecond.map { rate / $0 } }),
-      ratio > 1.1 && after < before || ratio < 0.9 && after > before
+      ratio > 1.05 && after < before || ratio < 0.9 && after > before
     else { return nil }
     return (design.name, ratio > 1, "from \(timeText(before)) to \(timeText(after))")
   }

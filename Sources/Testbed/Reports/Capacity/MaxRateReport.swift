@@ -87,13 +87,16 @@ package struct MaxRateReport {
   var tables: [(title: String, rows: [[String]])] {
     let head: [String] = ["design", "highest", "p50", "p99", "bottleneck"]
     return [
-      ("With all regions", [head] + results.map { [$0.design.name] + $0.allRegions.cells }),
+      (
+        "With all regions",
+        [head] + results.map { [$0.design.name] + $0.allRegions.cells([.p50, .p99]) }
+      ),
       (
         "After the worst loss of a region",
-        [["design", "without"] + head.dropFirst()]
+        [["design", "without", "highest", "p99", "bottleneck"]]
           + results.map {
             [$0.design.name, $0.afterWorstLoss?.lostRegion ?? "-"]
-              + ($0.afterWorstLoss?.cells ?? ["unknown", "-", "-", "-"])
+              + ($0.afterWorstLoss?.cells([.p99]) ?? ["unknown", "-", "-"])
           }
       ),
       ("CPU time of the busiest server for each request, with all regions", cpuRows),
@@ -252,8 +255,8 @@ extension MaxRate.Estimate {
     return perSecond == 0 ? "no load" : (isLowerBound ? "at least " : "") + MaxRate.text(perSecond)
   }
 
-  fileprivate var cells: [String] {
-    [rateText] + [Measure.p50, .p99].map { load?[$0].map(timeText) ?? "-" }
+  fileprivate func cells(_ latencies: [Measure]) -> [String] {
+    [rateText] + latencies.map { load?[$0].map(timeText) ?? "-" }
       + [bottleneck?.text ?? "-"]
   }
 

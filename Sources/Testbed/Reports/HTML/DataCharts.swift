@@ -46,7 +46,9 @@ struct DataCharts {
     return charts.map { run, limit, lines in
       var chart = Chart(
         caption: "\(run.designName): \(name)", x: time.axis,
-        y: Chart.Axis(label: name.cut(to: 28), scale: scale), series: lines, bands: time.bands,
+        y: Chart.Axis(
+          label: limit?.text.hasSuffix("rows") == true ? "rows found" : "value", scale: scale),
+        series: lines, bands: time.bands,
         limits: limit.map {
           [Chart.Limit(label: "must be \($0.text)".replacing("== ", with: ""), value: $0.value)]
         } ?? [])

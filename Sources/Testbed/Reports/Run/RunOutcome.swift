@@ -18,7 +18,6 @@ struct RunOutcome {
   enum Harm: String {
     case lostWrites = "lost writes"
     case brokenRule = "broken invariant"
-    case twoPrimaries = "two primaries"
     case discardedWrites = "discarded writes"
     case violations
 
@@ -70,8 +69,6 @@ extension RunOutcome {
       harm = .lostWrites
     } else if run.brokenRule != nil {
       harm = .brokenRule
-    } else if !run.splitBrains.isEmpty {
-      harm = .twoPrimaries
     } else if run.measures.discardedWrites ?? 0 > 0 {
       harm = .discardedWrites
     } else if !run.violatedGuarantees.isEmpty {
