@@ -106,4 +106,17 @@ import Testing
       try compare(twin, options.joined(separator: ", "), faults: fault, gap: 1_000, &random)
     }
   }
+
+  @Test func aCoordinatorWithAStaleCopyDiscardsNothing() throws {
+    let add = "sql: \"UPDATE t SET x = x + 1 WHERE id = 0\""
+    let result = try LeaderlessScript(
+      strategy: "quorum, hinted-handoff: false",
+      workload: LeaderlessScript.tables(
+        "CREATE TABLE t (id integer PRIMARY KEY, x integer)", data: "INSERT INTO t VALUES (0, 0)",
+        dialect: "sqlite"),
+      steps: [(2_000, "b", add), (4_000, "a", add), (5_000, "a", add), (6_000, "c", add)],
+      faults: "{at: 2900ms, for: 3s, crash: c}"
+    ).run(query: "SELECT x FROM t")
+    #expect(result.run.lost + result.run["discarded-writes"] == 0)
+  }
 }

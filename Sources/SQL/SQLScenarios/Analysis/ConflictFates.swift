@@ -8,7 +8,21 @@ import Simulation
 extension SQLEvidence {
   func correct(_ writes: inout [KeyWrite], of requests: WriteRequests) {
     if let columnFates { return correct(&writes, of: requests, by: columnFates) }
-    guard !discarded.isEmpty || !merged.isEmpty else { return }
+    guard !discarded.isEmpty || !merged.isEmpty else {
+      // A quorum's coordinator can write a row that it read from other regions, while its own copy is older.
+      let suspects = writes.indices.filter { writes[$0].fate == .discarded }
+      guard !suspects.isEmpty else { return }
+      let versions = VersionTree(record, isAcknowledged: isAcknowledged)
+      for place in suspects {
+        let key = writes[place].key
+        let call = Int64(requests[writes[place].request].row + 1)
+        let isKept = regions.indices.allSatisfy {
+          versions.descends(row(key, in: $0).writer, from: call, at: key)
+        }
+        if isKept, !regions.isEmpty { writes[place].fate = .survived }
+      }
+      return
+    }
     let fates = Dictionary(
       dropped.map { entry -> (KeyAndValue, WriteFate) in
         (entry.change, isLostToEarlierWrite(entry) ? .lostToEarlierWrite : .discarded)
