@@ -8,7 +8,7 @@ import Storage
 
 /// Knows how a workload's data is stored.
 package protocol DataReader {
-  /// Only every so many snapshots are read, because a query costs more than their size shows.
+  /// The interval between the snapshots that are read. It is above 1 if the queries are too slow to run on each.
   var stride: Int { get }
   /// Returns a region's data by key, and the rows of each invariant whose query ran.
   mutating func read(_ database: DatabaseContents, among holders: RowHolders) throws -> (

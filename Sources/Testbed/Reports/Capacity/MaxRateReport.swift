@@ -27,9 +27,10 @@ package struct MaxRateReport {
     sections.append(Document.Section("Explanations", .main, [.list(explanations)]))
     sections += results.map(section)
     sections.append(Document.Section("Method and limits", .summary, [.list(notes)]))
+    let isExtrapolated = results.flatMap(\.estimates).contains { $0.confirmedPerSecond != nil }
     return Document(
       title: "\(name): highest request rate", headline: lead,
-      verdict: results.allSatisfy(\.fallsShort) ? .unknown : .holds, about: about,
+      verdict: isExtrapolated || results.allSatisfy(\.fallsShort) ? .unknown : .holds, about: about,
       sections: sections,
       scope: "\(name): highest request rate, \(Phrase.seeds(seeds))", command: command)
   }
