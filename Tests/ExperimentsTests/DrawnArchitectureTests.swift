@@ -63,6 +63,7 @@ private struct Architecture {
     let small = try decide(design.text)
     #expect(small.verdict == real.verdict, "\(design)")
     #expect(small.flaws.isEmpty == real.flaws.isEmpty, "\(design)")
+    #expect(small.findings.map(\.verdict) == real.findings.map(\.verdict), "\(design)")
   }
 
   @Test(.slow, arguments: seeds)

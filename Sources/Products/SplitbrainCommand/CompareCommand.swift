@@ -17,7 +17,9 @@ struct CandidateOptions: ParsableArguments {
   @Option(help: "The first seed (default: the scenario's seed).") var seed: UInt64?
   @Option(
     name: .customLong("seeds"),
-    help: "Number of seeds for each design (default: 10). Confidence intervals need at least 6.")
+    help:
+      "Number of seeds for each design (default: 10, of which decide omits some in clear cells of a design that loses). Confidence intervals need at least 6."
+  )
   var givenSeeds: Int?
   var seeds: Int { givenSeeds ?? 10 }
   @OptionGroup var cores: CoreOptions

@@ -28,7 +28,7 @@ struct FinalReads {
   /// Begins a round. Readers of an earlier one may still try: they are not waited for.
   ///
   /// Reads start in batches that the servers can handle, or they would time out in the queue and be retried forever.
-  /// - Parameter cpu: A server's time for one message.
+  /// - Parameter cpu: The time of a server, or of a link, for one message.
   /// - Returns: How long it takes until the last batch starts.
   mutating func begin(
     _ reads: [Intent], in regions: [Region.ID], isFinal: Bool, cpu: Duration,
@@ -42,7 +42,8 @@ struct FinalReads {
     let batch = max(1, Int(Self.pause.nanoseconds / max(perKey, 1)))
     // A replica may look at all its open reads for each input, so a large batch starts in groups.
     let group = min(batch, 128)
-    let interval = Duration(nanoseconds: Self.pause.nanoseconds * Int64(group) / Int64(batch))
+    let interval = Duration(
+      nanoseconds: max(Self.pause.nanoseconds, perKey) * Int64(group) / Int64(batch))
     for region in regions {
       for number in reads.indices {
         let reader = clients.add(.reader(isFinal: isFinal), at: region)

@@ -410,7 +410,7 @@ struct RunExecution: ~Copyable {
       driver.load.finalReads(strategy.supports),
       in: driver.load.regions.filter(world.survivors.contains).filter { !departed.contains($0) },
       isFinal: isFinal,
-      cpu: scenario.machine.processor.slowestStep, &world)
+      cpu: max(scenario.machine.processor.slowestStep, world.slowestTransmission), &world)
     wait(atMost: starting + (hasLostRegion ? .seconds(30) : patience)) {
       $0.finalReads.unanswered == 0
     }

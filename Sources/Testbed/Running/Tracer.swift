@@ -45,12 +45,9 @@ struct Tracer {
     unusedKeys = Array(repeating: [], count: plan.keys.shardCount)
     // Tracers take at most about a fifth of a server or a link, and many incidents get fewer tracers each.
     let perTick = scenario.topology.count * plan.keys.shardCount
-    let bits = Int64(8 * (100 + (scenario.workload.load.recordBytes ?? 0)))
-    let transmission = world.network.links.lazy.map(\.bandwidth).filter { $0 > 0 }.min()
-      .map { Duration.microseconds(bits * 1_000_000 / $0) }
     shortestGap = max(
       .milliseconds(2), plan.keys.shortestGap,
-      max(scenario.machine.processor.slowestStep * 2, transmission ?? .zero) * perTick * 5,
+      max(scenario.machine.processor.slowestStep * 2, world.slowestTransmission) * perTick * 5,
       min(.microseconds(125) * anchors.count * perTick, .milliseconds(100)))
     world.setAlarm(RunDriver.tracerAlarm, 0, at: world.now)
   }
@@ -159,5 +156,15 @@ struct Tracer {
       let intent = Intent(function: .write, key: 0, procedure: Procedure(.single(operation)))
       clients.begin(intent, for: client, at: region, &world)
     }
+  }
+}
+
+extension World {
+  /// The time that the narrowest link needs for a message with one record; zero without a `bandwidth`.
+  var slowestTransmission: Duration {
+    let bits = Int64(8 * (100 + recordBytes))
+    return network.links.lazy.map(\.bandwidth).filter { $0 > 0 }.min().map {
+      .microseconds(bits * 1_000_000 / $0)
+    } ?? .zero
   }
 }

@@ -31,6 +31,8 @@ struct DatabaseLoad {
   private(set) var underFailure: [ResourceLoad] = []
   /// How long the failure lasts, in seconds. It is infinite for a permanent one.
   private(set) var failureSeconds: Double = .infinity
+  /// Whether a period had too few requests to show the load.
+  private var isUnmeasured: Bool = false
   private let scenario: Scenario
   private let recording: Recording
 
@@ -42,6 +44,7 @@ struct DatabaseLoad {
       scenario.cell?.faults != .contention
     else { return }
     let usual = Demand(recording, of: scenario, during: meters[0].at...meters[1].at)
+    isUnmeasured = usual == nil && scenario.cell?.failure == nil
     if let usual {
       normal = servers(usual, limitedBy: nil) + links(usual, hasFailed: false) + vendorNodes(usual)
       // The runs of normal operation decide a close case, because they have more requests.
@@ -49,23 +52,29 @@ struct DatabaseLoad {
         normal[index].limit += 1 / Double(usual.served).squareRoot()
       }
     }
+    let windows = recording.faultTimes.map(\.window).sorted { $0.lowerBound < $1.lowerBound }
     let isPermanent = !recording.lostRegions.isEmpty
-    guard let last = recording.faultTimes.map(\.window).max(by: { $0.lowerBound < $1.lowerBound }),
-      isPermanent || recording.faultTimes.count == 1
-    else { return }
-    let end =
-      isPermanent ? recording.load.upperBound : min(last.upperBound, recording.load.upperBound)
-    let length = (end - last.lowerBound).seconds
-    let wait = recovery.flatMap { $0.isFinite ? $0 : nil } ?? length * 0.75
-    // Requests that waited for the recovery are served soon after it.
-    let start = last.lowerBound + .milliseconds(Int64((wait + (length - wait) / 5) * 1_000))
-    guard start < end, let demand = Demand(recording, of: scenario, during: start...end) else {
-      return
-    }
-    if !isPermanent { failureSeconds = length }
-    underFailure = links(demand, hasFailed: true) + vendorNodes(demand)
-    if scenario.unmodelledCapacity == nil {
-      underFailure += servers(demand, limitedBy: isPermanent ? nil : usual)
+    if !isPermanent { failureSeconds = 0 }
+    for window in windows.suffix(isPermanent ? 1 : windows.count) {
+      let end =
+        isPermanent ? recording.load.upperBound : min(window.upperBound, recording.load.upperBound)
+      let length = (end - window.lowerBound).seconds
+      let wait = recovery.flatMap { $0.isFinite ? $0 : nil } ?? length * 0.75
+      // Requests that waited for the recovery are served soon after it.
+      let start = window.lowerBound + .milliseconds(Int64((wait + (length - wait) / 5) * 1_000))
+      guard start < end, let demand = Demand(recording, of: scenario, during: start...end) else {
+        // Even the load of all regions cannot saturate a resource that is this idle.
+        let hasRoom =
+          usual != nil && normal.allSatisfy { $0.utilisation * Double(scenario.topology.count) < 1 }
+        isUnmeasured = isUnmeasured || isPermanent && !hasRoom
+        continue
+      }
+      var loads = links(demand, hasFailed: true) + vendorNodes(demand)
+      if scenario.unmodelledCapacity == nil {
+        loads += servers(demand, limitedBy: isPermanent ? nil : usual)
+      }
+      if loads.saturated() != nil { failureSeconds = max(failureSeconds, length) }
+      underFailure += loads
     }
   }
 
@@ -150,7 +159,11 @@ struct DatabaseLoad {
 
   /// Why it is unknown whether the database carries its load; nil if that is known.
   var doubt: String? {
-    (normal + underFailure).saturated(among: [.assumed]).map {
+    // A run at the real load shows a queue by itself.
+    if isUnmeasured, scenario.isLoadSampled, scenario.workload.load.rate != nil {
+      return "too few requests were served to check the database's capacity. Raise duration"
+    }
+    return (normal + underFailure).saturated(among: [.assumed]).map {
       let needed = ($0.utilisation * (scenario.cost?.databaseSize ?? 1) * 1.1).rounded(.up)
       return
         "a vCPU is assumed to serve \(Int(BillLines.operationsPerVCPU)) requests a second. Set "
