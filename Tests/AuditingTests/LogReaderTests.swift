@@ -36,6 +36,33 @@ import Testing
     #expect(try committed(text.replacing("\n", with: "\r\n")) == Self.expected)
   }
 
+  @Test(arguments: ["[%x] [%p] ", "%x %p ", "[%x] %p ", "%x [%p] ", "[%p] [%x] "])
+  func aTransactionIDIsNoConnection(prefix: String) throws {
+    let lines = [
+      (7, 0, "BEGIN"), (7, 0, "DELETE FROM a"), (8, 0, "DELETE FROM b"), (7, 741, "COMMIT"),
+    ]
+    let text = lines.map { process, transaction, sql in
+      "2026-03-01 09:00:00.123 UTC "
+        + prefix.replacing("%x", with: "\(transaction)").replacing("%p", with: "\(process)")
+        + "LOG:  statement: \(sql)\n"
+    }
+    #expect(try committed(text.joined()) == [["DELETE FROM b"], ["DELETE FROM a"]])
+  }
+
+  @Test func downloadsAndExportsOfAWS() throws {
+    let messages = ["BEGIN", Self.expected[0][0].replacing("\n", with: "\n\t"), "COMMIT"]
+      .enumerated().map {
+        "2026-03-01 09:00:0\($0) UTC:10.0.0.1(5):app@shop:[7]:LOG:  statement: \($1)"
+      }
+    let download =
+      "{\n  \"LogFileData\": \(Escape.json(messages.map { $0 + "\n" }.joined())),\n  \"Marker\": \"9:1\"\n}\n"
+    let rows = messages.map {
+      "2026-03-01 09:00:00.000,\"\($0.replacing("\"", with: "\"\""))\",shop.0\n"
+    }
+    let exports = [rows, rows.reversed()].map { "@timestamp,@message,@logStream\n" + $0.joined() }
+    for text in [download] + exports { #expect(try committed(text) == Self.expected) }
+  }
+
   @Test func csvlogAndJsonlog() throws {
     let (message, detail) = (
       "execute <unnamed>: INSERT INTO t VALUES ($1, $2)",

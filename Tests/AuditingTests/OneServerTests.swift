@@ -49,7 +49,7 @@ import Testing
       try result(holds) { ($0.singleWriter, $0.serializable) = ([], ["all"]) }.verdict == .notReady)
   }
 
-  @Test func aPlanAddsTheLeastThatIsNeeded() throws {
+  @Test func aPlanListsTheRacesWithoutTheirRemedies() throws {
     let folder = Folder()
     var options = AuditOptions()
     options.presets = ["pglogical"]
@@ -61,8 +61,9 @@ import Testing
       for: SchemaSource(text: Shop.schema), options, catalog: .standard)
     #expect(verification.verdict == .readyUnderAssumptions)
     #expect(
-      plan.assumptions.lockReads == ["update items"]
-        && plan.assumptions.serializable == ["insert holds"])
+      (plan.assumptions.lockReads + plan.assumptions.serializable).isEmpty)
+    #expect(
+      verification.pairs.flatMap(\.trials).compactMap(\.protection) == [.lockReads, .serializable])
     #expect(
       try AuditPlan(path: folder.write("plan.yaml", plan.text)).assumptions == plan.assumptions)
   }

@@ -71,7 +71,7 @@ import Testing
     try AuditPlan(path: folder.write("plan.yaml", plan.text)).apply(to: &source, &own)
     let again = try Audit(source, own, catalog: .standard)
     #expect(
-      plan.text.contains("version: 2") && again.validity == .holds
+      plan.text.contains("version: 3") && again.validity == .holds
         && counts(again) == counts(verification))
     #expect(
       AuditReport(again, file: "s.sql").text.hasPrefix(
@@ -95,7 +95,7 @@ import Testing
     )
     assumptions.atHome = ["update tractors"] + (isRight ? ["insert samples"] : [])
     let rules = try WriteRules(assumptions, auditor.schema)
-    let routing = Routing(auditor, assumptions, rules, auditor.homes(rules.homes, replay))
+    let routing = try #require(try auditor.routing(assumptions, auditor.bench(for: [])))
     let outcomes = auditor.wholeLog(try auditor.bench(for: []), rules, replay, routing).map(
       \.outcome)
     #expect(outcomes == [isRight ? .preserved : .writeDiscarded])
@@ -109,7 +109,7 @@ import Testing
     let auditor = try Auditor(SchemaSource(text: schema), options(text), catalog: .standard)
     let replay = try #require(auditor.replay)
     let rules = try WriteRules(AuditAssumptions(), auditor.schema)
-    let routing = Routing(auditor, AuditAssumptions(), rules, auditor.homes(rules.homes, replay))
+    let routing = try #require(try auditor.routing(AuditAssumptions(), auditor.bench(for: [])))
     let whole = auditor.wholeLog(try auditor.bench(for: []), rules, replay, routing)
     #expect(whole.map(\.outcome) == [.notTested])
     #expect(whole.first?.worst.evidence.last?.contains("a region refused") == true)

@@ -4,6 +4,7 @@ preset:
   pricing: {database: self-hosted}
   audit:
     database: postgres
+    refuses: [search-path]
     warns:
       [no-key, narrow-sequence, counter, partitions, inheritance, materialized-view, foreign-table,
        temporary-table, large-object, rule, row-security, event-trigger, notify,

@@ -1,5 +1,6 @@
 // What users state about how their application writes.
 
+import SQLExecution
 import Simulation
 import Support
 
@@ -17,6 +18,7 @@ public struct AuditAssumptions: Sendable, Equatable {
   public var lastWriterWins: [String] = []
 
   /// How rows get their home. `TABLE` makes each row a home, and `TABLE.COLUMN -> PARENT` gives a row the home of its parent.
+  /// `TABLE <- OWNER.COLUMN` gives it the home of the row that refers to it.
   public var homes: [String] = []
   /// These transaction types run in the home region of the rows that they write. If there are none, all types that write such rows do.
   public var atHome: [String] = []
@@ -31,6 +33,13 @@ public struct AuditAssumptions: Sendable, Equatable {
   public var repeatableRead: [String] = []
   /// These transaction types run at serializable.
   public var serializable: [String] = []
+
+  /// No two transactions write the same value into one of these columns, each given as `table.column`.
+  public var neverRepeats: [String] = []
+  /// An update that assigns one of these columns gives it the value that it has.
+  public var neverChanges: [String] = []
+  /// The races that these transaction types already have on one server are listed, and do not count.
+  public var acceptedRaces: [String] = []
 
   /// Creates an empty set of assumptions.
   public init() {}
@@ -49,7 +58,8 @@ public struct AuditAssumptions: Sendable, Equatable {
   static var routingLists: [(name: String, path: WritableKeyPath<AuditAssumptions, [String]>)] {
     [
       ("home", \.homes), ("at-home", \.atHome), ("at-single-writer", \.atSingleWriter),
-      ("response-reads", \.responseReads),
+      ("response-reads", \.responseReads), ("never-repeats", \.neverRepeats),
+      ("never-changes", \.neverChanges), ("accept-races", \.acceptedRaces),
     ]
   }
 
@@ -72,6 +82,9 @@ struct WriteRules {
   private(set) var homes: [Int: HomeRule] = [:]
   /// Whether routes name types. A row can then be written away from its home.
   let routesTypes: Bool
+  private(set) var columns: Set<ColumnAssumption> = []
+  /// The columns of those assumptions that the schema lacks. A migration may have dropped them.
+  private(set) var unknownColumns: [String] = []
 
   init(_ assumptions: AuditAssumptions, _ schema: AuditSchema) throws(AuditError) {
     func tables(_ names: [String], _ option: String) throws(AuditError) -> Set<Int> {
@@ -88,6 +101,17 @@ struct WriteRules {
     insertOnly = try tables(assumptions.insertOnly, "insert-only")
     noDeletes = try tables(assumptions.noDeletes, "no-deletes")
     lastWriterWins = try tables(assumptions.lastWriterWins, "last-writer-wins")
+    for (kind, names) in [
+      (ColumnAssumption.Kind.neverRepeats, assumptions.neverRepeats),
+      (.neverChanges, assumptions.neverChanges),
+    ] {
+      for name in names {
+        let found = name.contains(".") ? Self.columns(named: name, in: schema) : [:]
+        columns.formUnion(
+          found.map { ColumnAssumption(kind: kind, column: ColumnPlace(table: $0, column: $1)) })
+        if found.isEmpty { unknownColumns.append(name) }
+      }
+    }
     for name in assumptions.homeColumns {
       let found: [Int: Int] = Self.columns(named: name, in: schema)
       guard !found.isEmpty else {
@@ -105,7 +129,7 @@ struct WriteRules {
       else { continue }
       throw AuditError("home: \(text) closes a cycle, so those rows have no home")
     }
-    for parent in homes.values.compactMap(\.reference?.parent).sorted() where homes[parent] == nil {
+    for parent in homes.values.compactMap(\.source).sorted() where homes[parent] == nil {
       homes[parent] = try HomeRule.read(schema.tables[parent].name, in: schema).rule
     }
   }
@@ -139,6 +163,15 @@ struct WriteRules {
     if let option = race.accesses.lazy.compactMap(prohibition).first { return option }
     guard race.accesses.count == 2 else { return nil }
     if race.accesses.allSatisfy({ singleWriter.contains($0.table) }) { return "single-writer" }
+    let equal = schema.keys[test.table].first { $0.columns == test.columns }?.equalColumns ?? []
+    if race.race.family == .duplicateInserts,
+      columns.contains(where: {
+        $0.kind == .neverRepeats && $0.column.table == test.table
+          && equal.contains($0.column.column)
+      })
+    {
+      return "never-repeats"
+    }
     return !routesTypes && homes.confine(race, in: test, schema) ? "home-column" : nil
   }
 }

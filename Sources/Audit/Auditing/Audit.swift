@@ -81,6 +81,7 @@ public struct Audit: Sendable {
   /// The checksum of each variant, and the number of its transactions.
   var variants: [(id: String, count: Int)] = []
   var conflicts: [Conflict] = []
+  var typeNames: TypeGroups?
 
   /// The checksums of the variants in a case of a pair.
   package func variantIDs(of trial: AuditTrial) -> [String] {

@@ -10,7 +10,7 @@ public struct AuditTrial: Sendable {
     case known
     /// No logged transaction makes the writes of this case.
     case unreachable
-    /// A discarded write that the user accepts.
+    /// A discarded write, or a race on one server, that the user accepts.
     case accepted
     /// An assumption rules out the writes of this case.
     case ruledOut = "ruled out"
@@ -49,8 +49,6 @@ public struct AuditTrial: Sendable {
   package internal(set) var original: (rows: [String], transactions: [String])?
   /// With a log, the pairs of variants that can make its writes in different regions.
   var variants: [[Int]] = []
-  /// For a test of the schema, its position and that of the case.
-  var origin: [Int] = []
   /// For logged transactions, the evidence that has their values. `EvidenceRenderer` makes the texts from it.
   var logged: LoggedEvidence?
   /// The first line of each logged transaction.
@@ -106,6 +104,8 @@ public struct AuditFinding: Sendable {
 
 /// Something that an audit could not test, and that could change its verdict.
 public struct AuditGap: Sendable {
+  static let lastResort: String = "test it on real servers, and then accept it with --baseline"
+
   /// An identifier that is stable between audits.
   public let id: String
   /// The part of the input that was not tested.
@@ -116,10 +116,15 @@ public struct AuditGap: Sendable {
   public let position: (path: String, line: Int)
   /// Whether the gap is already in the baseline.
   public internal(set) var isKnown: Bool = false
+  /// What its owner can do, unless the reason says that.
+  package internal(set) var remedy: String?
   /// The tables for which a single writer would close it.
   let tables: [Int]
   /// The variants for which the single writer would, unless it is a case of a test.
   var variants: [Int] = []
+
+  /// The reason and the remedy.
+  package var explanation: String { reason + (remedy.map { "; " + $0 } ?? "") }
 }
 
 /// A part of the schema that needs care with a product, although no test fails because of it.

@@ -1,5 +1,6 @@
 // The tests of an audit: one for each constraint, each with pairs of concurrent transactions.
 
+import SQLExecution
 import SQLSyntax
 
 /// The test of one constraint, trigger, table or assumption.
@@ -25,12 +26,17 @@ package struct AuditTest: Sendable {
   var columns: [Int] = []
   /// Never empty.
   var cases: [AuditCase]
+  /// For a trigger of PostgreSQL, what it reads and writes.
+  var usage: Usage?
 }
 
 /// A kind of write to a table.
 struct Access: Hashable, Sendable {
   let table: Int
   let kind: Syntax.Write.Kind
+
+  /// Such as `insert orders`.
+  func name(in schema: AuditSchema) -> String { "\(kind.rawValue) \(schema.tables[table].name)" }
 }
 
 /// One way in which two regions could break a constraint.

@@ -12,6 +12,8 @@ struct LinePrefix {
   /// Whether `connection` is the first of two numbers in brackets, which could also be a line number.
   private(set) var isAmbiguous: Bool = false
   private(set) var time: LogTime?
+  /// The numbers that can be the process ID, those in brackets first. It is empty if the prefix names the connection.
+  private(set) var unnamedNumbers: [String] = []
 
   init(time: String?) { self.time = time.flatMap { LogTime(in: Array($0.utf8)[...]) } }
 
@@ -24,7 +26,10 @@ struct LinePrefix {
         let digits: ArraySlice<UInt8> = bytes[(index + 1)...].prefix(while: \.isDigit)
         let rest: ArraySlice<UInt8> = bytes[digits.endIndex...]
         guard !digits.isEmpty else { break }
-        if rest.first == 93 { bracketed = bracketed ?? digits.text }
+        if rest.first == 93 {
+          bracketed = bracketed ?? digits.text
+          unnamedNumbers.append(digits.text)
+        }
         if rest.first == 45 {
           pair = pair ?? (digits.text, Int(rest.dropFirst().prefix(while: \.isDigit).text))
         }
@@ -45,6 +50,10 @@ struct LinePrefix {
     if database == nil, let at = bytes.lastIndex(of: 64) {
       database = Self.word(in: bytes[(at + 1)...])
     }
+    unnamedNumbers =
+      connection ?? process != nil
+      ? []
+      : unnamedNumbers + bytes.split(separator: 32).filter { $0.allSatisfy(\.isDigit) }.map(\.text)
     connection = connection ?? process ?? bracketed
     guard let (first, second) = pair else { return }
     // `[%p-%l]` has both. After a process ID, `[%l-1]` has the line number.

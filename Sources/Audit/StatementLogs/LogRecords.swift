@@ -22,7 +22,10 @@ struct LogRecord {
   var message: String {
     // With log_error_verbosity = verbose, the SQLSTATE comes first.
     let hasCode: Bool = bytes.dropFirst(5).starts(with: [58, 32]) && bytes.first?.isDigit == true
-    return bytes.dropFirst(hasCode ? 7 : 0).text
+    let own = bytes.dropFirst(hasCode ? 7 : 0)
+    // A server logs in the encoding of its database. Any other than UTF-8 is read as LATIN1.
+    return String(validating: own, as: UTF8.self)
+      ?? String(decoding: own.map(UInt16.init), as: UTF16.self)
   }
 }
 
@@ -47,6 +50,8 @@ struct LogRecords {
   /// The streams that the server writes to.
   private var streams: Set<ArraySlice<UInt8>> = []
   private var hasStatement: Bool = false
+  /// Whether the first number of a prefix was ever 0. It is then `%x`, and the process ID is the next one.
+  private var startsWithTransactionID: Bool = false
 
   /// The bytes of the severity in `LOG:  `.
   static func marker(in line: ArraySlice<UInt8>) -> Range<Int>? {
@@ -73,7 +78,14 @@ struct LogRecords {
     }
     guard pending.count >= 2 * Self.window else { return [] }
     defer { pending.removeFirst(Self.window) }
-    return Array(pending.prefix(Self.window))
+    return pending.prefix(Self.window).map(identified)
+  }
+
+  private func identified(_ record: LogRecord) -> LogRecord {
+    guard startsWithTransactionID, record.prefix.unnamedNumbers.count > 1 else { return record }
+    var own = record
+    own.prefix.connection = record.prefix.unnamedNumbers[1]
+    return own
   }
 
   /// Returns the last records, and enters the other lines in the ledger.
@@ -85,7 +97,7 @@ struct LogRecords {
         isOfOthers ? .irrelevant("output of other programs") : line == cut ? LogSource.cut : fate,
         line: line, size: 1)
     }
-    return pending
+    return pending.map(identified)
   }
 
   private mutating func add(_ fields: [Envelope.Field: String], of entry: LogSource.Entry) {
@@ -138,6 +150,7 @@ struct LogRecords {
     let indent: Int = text.first == 9 ? 1 : text.starts(with: repeatElement(32, count: 8)) ? 8 : 0
     if indent == 0, let marker = Self.marker(in: text) {
       var prefix: LinePrefix = LinePrefix(text[..<marker.lowerBound])
+      if prefix.unnamedNumbers.first == "0" { startsWithTransactionID = true }
       if let piece {
         prefix.connection = prefix.connection ?? stream.text
         prefix.number = prefix.number ?? piece.message

@@ -40,6 +40,8 @@ struct LogSource {
   /// Whether the entries are the elements of a JSON array.
   private var isInList: Bool = false
   private var hasText: Bool = false
+  /// The position of `@message` in a CSV export of CloudWatch Logs Insights.
+  private var messageColumn: Int?
 
   init(_ bytes: ByteView) { self.bytes = bytes }
 
@@ -48,7 +50,7 @@ struct LogSource {
     guard position < bytes.count else { return nil }
     let first: Int = line
     count += 1
-    if !hasText, let contents = try json() ?? csv() {
+    if !hasText, let contents = try insightsRow() ?? json() ?? csv() {
       return contents.map { Entry(content: $0.content, line: $0.line ?? first, number: count) }
     }
     var end: Int = position
@@ -101,7 +103,9 @@ struct LogSource {
     do {
       let object: DataValue = try DataValue.json(text)
       guard let list = Envelope.lists.lazy.compactMap({ object[$0]?.elements }).first else {
-        return Self.contents(of: object).map { ($0, first) }
+        // A download is a whole file in one string, whose own lines are counted.
+        let isFile = object["LogFileData"] != nil
+        return Self.contents(of: object).enumerated().map { ($1, isFile ? first + $0 : first) }
       }
       var (offset, line): (Int, Int) = (0, first)
       return list.flatMap { entry -> [Found] in
@@ -144,11 +148,34 @@ struct LogSource {
     if entry["stream"] != nil, text.utf8.last != 10, (16384...16390).contains(text.utf8.count) {
       return [.part(Array(text.utf8))]
     }
-    return text.utf8.dropLast(text.utf8.last == 10 ? 1 : 0)
+    return lines(of: text)
+  }
+
+  private static func lines(of text: String) -> [Content] {
+    text.utf8.dropLast(text.utf8.last == 10 ? 1 : 0)
       .split(separator: 10, omittingEmptySubsequences: false).map { .line(Array($0)) }
   }
 
-  // MARK: csvlog
+  // MARK: CSV
+
+  /// Reads the header or a row of an export of CloudWatch Logs Insights.
+  private mutating func insightsRow() -> [Found]? {
+    guard
+      messageColumn != nil
+        || count == 1 && bytes[0..<min(5, bytes.count)].contains(UInt8(ascii: "@"))
+    else { return nil }
+    let record = CSVRecords.verbatimRecord(in: bytes, at: position)
+    guard let column = messageColumn else {
+      messageColumn = record?.cells.firstIndex { $0?.hasSuffix("@message") == true }
+      guard let record, messageColumn != nil else { return nil }
+      advance(to: record.end)
+      return []
+    }
+    advance(to: record?.end ?? bytes.count)
+    guard let cells = record?.cells else { return [(.other(Self.cut), nil)] }
+    guard column < cells.count || cells == [nil] else { return [(.other(Self.foreign), nil)] }
+    return Self.lines(of: cells[min(column, cells.count - 1)] ?? "").map { ($0, nil) }
+  }
 
   /// Reads a row that starts with a time, its zone, and a comma before a quoted or empty field.
   private mutating func csv() -> [Found]? {

@@ -92,6 +92,7 @@ struct Envelope {
         .level: "errorLevel", .message: "message", .detail: "detail", .statement: "statement",
         .time: "timestamp", .process: "processId",
       ]),
+    Envelope([.text: "LogFileData"]),  // aws rds download-db-log-file-portion
     Envelope([.text: "textPayload"]),  // Cloud SQL
     Envelope([.text: "log"]),  // Docker's log files, and Fluent Bit
     Envelope([.text: "MESSAGE"]),  // journalctl -o json

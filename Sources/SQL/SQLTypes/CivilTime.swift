@@ -108,8 +108,10 @@ struct CivilTime {
   ///
   /// - Returns: Days for a date, and otherwise microseconds.
   static func parse(_ text: String, as kind: SQLType.Kind) throws -> Int64 {
-    let infinities: [String: Int64] = ["infinity": .max, "+infinity": .max, "-infinity": .min]
-    if kind != .time, let value = infinities[text.lowercased()] { return value }
+    let named: [String: Int64] = [
+      "epoch": 0, "infinity": .max, "+infinity": .max, "-infinity": .min,
+    ]
+    if kind != .time, let value = named[text.lowercased()] { return value }
     var scanner = TextScanner(text.lowercased())
     let words = ["now", "today", "tomorrow", "yesterday", "epoch", "infinity", "allballs"]
     func failure() -> SQLFailure {

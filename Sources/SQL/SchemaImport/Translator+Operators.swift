@@ -39,7 +39,7 @@ extension Translator {
       return SQL(.exists(try subquery(query, isScalar: false).syntax), [], .boolean)
     case .unparsed(let failure): throw failure
     case .collate: throw Unsupported("A collation in an expression is not translated.")
-    case .defaultValue, .parameter, .star, .row, .element, .slice, .arrayOf, .replacing,
+    case .defaultValue, .parameter, .star, .row, .field, .element, .slice, .arrayOf, .replacing,
       .subqueryColumn:
       throw Unsupported("The expression has no SQLite equivalent.")
     }

@@ -7,6 +7,7 @@ import Support
 package enum SchemaFeature: String, Sendable, CaseIterable {
   case noKey = "no-key"
   case engine, cascade
+  case searchPath = "search-path"
   case narrowSequence = "narrow-sequence"
   case counter, partitions, inheritance
   case materializedView = "materialized-view"
@@ -30,6 +31,8 @@ package enum SchemaFeature: String, Sendable, CaseIterable {
     case .engine: "Only InnoDB tables replicate safely. Change the engine to InnoDB."
     case .cascade:
       "With several primaries, the product does not support foreign keys that change or delete children. Let the application do their work."
+    case .searchPath:
+      "The apply worker has an empty search_path, so the function fails there, and the link stops. Write each name with its schema, or define the function with SET search_path = public."
     case .narrowSequence:
       "Interleaved keys use up a range faster with each region. Change these columns to bigint."
     case .counter:

@@ -27,7 +27,7 @@ extension AuditReport {
         Annotation(
           rule: "audit/not-tested", level: .warning, file: gap.position.path,
           mark: Mark(line: gap.position.line, column: 1),
-          message: "\(gap.subject): \(gap.reason)",
+          message: "\(gap.subject): \(gap.explanation)",
           definition: "A part that the audit could not test.")
       }
   }
@@ -50,7 +50,9 @@ extension AuditReport {
         + remedies(for: cause).flatMap { [Escape.markdown($0), ""] }
       lines += list(cause.subjects.map { "\(Self.name(of: $0[0].finding)): \(outcomes(of: $0))" })
     }
-    let gaps: [String] = audit.gaps.filter { !$0.isKnown }.map { "\($0.subject): \($0.reason)" }
+    let gaps: [String] = audit.gaps.filter { !$0.isKnown }.map {
+      "\($0.subject): \($0.explanation)"
+    }
     return (lines + (gaps.isEmpty ? [] : ["### Not tested", ""] + list(gaps))).joined(
       separator: "\n") + "\n"
   }

@@ -34,7 +34,8 @@ extension AuditReport {
   func document(isPage: Bool, _ style: TextStyle) -> Document {
     let causes: [Cause] = causes
     let (local, regional): ([Cause], [Cause]) = (
-      causes.filter { $0.race == .oneServer }, causes.filter { $0.race != .oneServer }
+      self.causes { $0.race == .oneServer && $0.status != .known },
+      causes.filter { $0.race != .oneServer }
     )
     let opening: [Document.Section] =
       isPage
@@ -166,7 +167,7 @@ extension AuditReport {
   }
 
   private func gaps(_ style: TextStyle) -> Document.Section {
-    let all: [[AuditGap]] = audit.gaps.grouped(by: \.reason)
+    let all: [[AuditGap]] = audit.gaps.grouped(by: \.explanation)
     let most: (reasons: Int, places: Int) =
       style.showsDetails ? (.max, 20) : (all.count > 4 ? 3 : 4, all.count > 2 ? 1 : 3)
     let groups: [Document.Block] = all.prefix(most.reasons).map { gaps in
@@ -175,12 +176,14 @@ extension AuditReport {
           .oneLine.cut(to: 300)
       }
       return .group(
-        gaps[0].reason.oneLine.cut(to: 240),
+        gaps[0].reason.oneLine.cut(to: 400) + (gaps[0].remedy.map { "; " + $0 } ?? ""),
         [.lines(Self.shortened(places.distinct, most: most.places))])
     }
     let rest: Int = all.count - groups.count
     return .init(
-      "Not tested", .main, groups + [.paragraph(rest > 0 ? "There are \(rest) more reasons." : "")])
+      audit.pairs.contains { $0.outcome == .notTested }
+        ? "Possible conflicts, and what was not tested" : "Not tested", .main,
+      groups + [.paragraph(rest > 0 ? "There are \(rest) more reasons." : "")])
   }
 
   // MARK: Evidence

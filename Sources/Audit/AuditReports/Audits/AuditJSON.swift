@@ -67,6 +67,7 @@ extension AuditReport {
         json("id") { $0.id }
         json("subject") { $0.subject }
         json("reason") { $0.reason }
+        json("remedy", "What you can do, unless the reason says that.") { $0.remedy }
         json("file") { $0.position.path }
         json("line") { $0.position.line }
         json("isKnown") { $0.isKnown }
@@ -119,7 +120,7 @@ extension AuditReport {
     json("statements") { $0.statements }
     json("lines", "The first line of each transaction in the log.") { $0.lines }
     json("route") { $0.route }
-    json.list("variants", \.variants, "The type's own id and statements are those of the first.") {
+    json.list("variants", \.variants, "The type's own statements are those of the first.") {
       json in
       json("id") { $0.id }
       json("statements") { $0.statements }

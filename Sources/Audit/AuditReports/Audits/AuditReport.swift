@@ -132,7 +132,9 @@ package struct AuditReport: AuditPresentation {
           "Of the transactions that write, \(grouped(log.writingReplayed)) of \(grouped(log.writing)) were understood."
         )
       }
-      let local: Int = audit.pairs.filter(\.occursOnOneServer).map(\.types).distinct.count
+      let local: Int = audit.pairs.filter { $0.occursOnOneServer && $0.worst.isBlocking }.map(
+        \.types
+      ).distinct.count
       if hazardous > 0 {
         lines.append(
           "Active-active introduces \(hazardous - local) of those pairs. The application already has \(local) on one server."
@@ -222,7 +224,8 @@ package struct AuditReport: AuditPresentation {
   }
 
   static let setApartTitles: [(status: AuditTrial.Status, title: String)] = [
-    (.accepted, "Discarded writes that you accept"), (.known, "Hazards that the baseline has too"),
+    (.accepted, "Discarded writes and races that you accept"),
+    (.known, "Hazards that the baseline has too"),
     (.unreachable, "Hazards of the schema that no logged transaction reaches"),
   ]
 

@@ -47,12 +47,12 @@ extension MigrationReport {
         Document.Section(
           "What breaks", .main, shortened(breaks.map(block), to: audit.tables.count > 1 ? 3 : 1)),
         Document.Section(
-          "Hazards that stay after the migration", .main, shortened(remaining, to: 3)),
-        Document.Section(
           "Not tested", .main, shortened(audit.gaps.map { .paragraph(Self.line(of: $0)) }, to: 5)),
       ],
       procedureSections,
       [
+        Document.Section(
+          "Hazards that stay after the migration", .main, shortened(remaining, to: 3)),
         Document.Section(
           "The ways that were run", lacking.isEmpty ? .detail : .main,
           [ways, .list(others.map(Self.line).distinct)]),
@@ -83,6 +83,7 @@ extension MigrationReport {
 
   private static func line(of gap: AuditGap) -> String {
     "\(place(gap.position)): \(gap.subject.cut(to: 100)): \(gap.reason.cut(to: 300))"
+      + (gap.remedy.map { "; " + $0 } ?? "")
   }
 
   /// The procedure has the statement, if there is one.

@@ -46,6 +46,7 @@ extension MigrationReport {
         finding("preset") { $0.preset }
         finding("race") { $0.worst.race.rawValue }
         finding("outcome") { $0.outcome }
+        finding("status") { $0.worst.status }
         finding("transactions") { $0.worst.transactions }
         finding("remedy") { json.subject.remedy(for: $0) }
         finding("scenario", AuditReport.aboutScenario) { $0.worst.scenario }
@@ -79,6 +80,8 @@ extension MigrationReport {
   private static func gap(_ json: JSONFields<AuditGap>) {
     json("subject") { $0.subject }
     json("reason") { $0.reason }
+    json("remedy", "What you can do, unless the reason says that.") { $0.remedy }
+    json("isKnown") { $0.isKnown }
     json("file") { $0.position.path }
     json("line") { $0.position.line }
   }

@@ -55,6 +55,7 @@ package struct MigrationReport: AuditPresentation {
         isSafe && !keyed.isEmpty,
         "This holds only if two regions never insert the same key into \(Phrase.list(keyed, conjunction: "or"))."
       ),
+      (audit.verdict != .safe && audit.validity == .holds, "The baseline has the same."),
       (audit.assumesUTC, "This holds only if every session's time zone is UTC."),
     ]
     return ([verdict] + conditions.filter(\.applies).map(\.text)).joined(separator: " ")
@@ -71,10 +72,11 @@ package struct MigrationReport: AuditPresentation {
     }
     switch audit.verdict {
     case .notSafe:
-      let worst =
-        audit.lasting.contains { $0.outcome != .replicationStops }
-        ? MigrationAudit.Severity.silentDivergence : .stoppedLink
-      return "Not safe: \(worst.phrase) after the migration, because the new schema has \(added)."
+      let rollout =
+        audit.gaps.isEmpty
+        ? "The rollout itself has none" : "Parts of the rollout could not be tested"
+      return
+        "Not safe after the migration: the new schema has \(added) under concurrent writes. \(rollout)."
     case .incomplete:
       return
         "Incomplete: \(Phrase.count(audit.gaps.count, "part")) could not be tested, so it is not known whether the migration is safe."
@@ -138,7 +140,9 @@ package struct MigrationReport: AuditPresentation {
         mark: Mark(line: position.line, column: 1), message: message, definition: definition)
     }
     let advice: [String] = procedures.map { Self.title(of: $0) + "." }
-    let rollout: [Annotation] = breaks.map {
+    let rollout: [Annotation] = breaks.filter {
+      $0.contains { audit.knownHazards?.contains($0.hazard.id) != true }
+    }.map {
       annotation(
         "rollout", .error, $0[0].hazard.statement.position,
         (["Not safe: \($0[0].hazard.severity.phrase)."] + Self.results(of: $0) + advice).joined(
@@ -146,14 +150,14 @@ package struct MigrationReport: AuditPresentation {
         "A statement that is not safe in the stated rollout.")
     }
     return rollout
-      + lasting.map {
+      + lasting.filter { $0.flatMap(\.trials).contains { $0.status == .open } }.map {
         annotation(
-          "lasting", .error, $0[0].position, Self.sentence(of: $0),
+          "lasting", .warning, $0[0].position, Self.sentence(of: $0),
           "A hazard that the migration adds to the schema.")
       }
-      + audit.gaps.map {
+      + audit.gaps.filter { !$0.isKnown }.map {
         annotation(
-          "not-tested", .warning, $0.position, "\($0.subject.cut(to: 120)): \($0.reason)",
+          "not-tested", .warning, $0.position, "\($0.subject.cut(to: 120)): \($0.explanation)",
           "A part that the audit could not test.")
       }
   }

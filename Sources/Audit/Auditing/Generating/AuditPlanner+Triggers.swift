@@ -31,7 +31,8 @@ extension AuditPlanner {
       kind: .trigger, table: index, subject: "TRIGGER \(trigger.name)",
       offset: schema.offset(of: index, trigger: trigger.name),
       columns: schema.tables[index].columns(in: trigger.outline),
-      cases: found.isEmpty ? [untested] : found)
+      cases: found.isEmpty ? [untested] : found,
+      usage: schema.runnable?.model.tables[index].usage(ofTrigger: trigger.name))
   }
 
   private func cases(of trigger: AuditTrigger, _ event: Syntax.Write.Kind, _ index: Int)
@@ -78,12 +79,17 @@ extension AuditPlanner {
       return isGuard && guarded == nil || (writes || !isGuard) && firing == nil
     }
     let cases: [AuditCase] = [guarded, firing].compactMap(\.self)
-    guard cases.isEmpty else { return cases }
     if let failure, !anyCommits { throw failure }
-    throw Untestable(
-      isGuard
-        ? "no two writes were found that the trigger accepts alone and rejects together"
-        : "no write was found for which the trigger has an effect")
+    guard !isGuard || guarded != nil else {
+      let reason = Untestable(
+        "no two writes were found that the trigger accepts alone and rejects together")
+      guard !cases.isEmpty else { throw reason }
+      return cases + [makeCase(.guarded, on: index, event, event) { _ in throw reason }]
+    }
+    guard !cases.isEmpty else {
+      throw Untestable("no write was found for which the trigger has an effect")
+    }
+    return cases
   }
 
   /// Proposes pairs of transactions until `body` returns false.

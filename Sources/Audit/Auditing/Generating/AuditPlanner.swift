@@ -220,13 +220,13 @@ struct AuditPlanner {
 
   private func test(of exclusion: AuditTable.Exclusion, in index: Int) -> AuditTest {
     let table: AuditTable = schema.tables[index]
-    var request: RowRequest = RowRequest(
+    var request = RowRequest(
       table: index, number: 3, filled: Set(exclusion.columns),
-      conditions: [exclusion.predicate].compactMap(\.self))
-    let race: AuditCase = makeCase(.overlap, on: index, .insert, .insert) { fixture in
-      let one: SampleRow = try fixture.prepare(request)
+      conditions: [exclusion.predicate].compactMap(\.self) + exclusion.orderedBounds)
+    let race = makeCase(.overlap, on: index, .insert, .insert) { fixture in
+      let one = try fixture.prepare(request)
       (request.number, request.fixed) = (4, one.only(exclusion.columns))
-      let inserts: [String] = [one, try fixture.prepare(request)].map(table.insertion(of:))
+      let inserts = [one, try fixture.prepare(request)].map(table.insertion(of:))
       guard (try? fixture.attempt(inserts)) == nil else {
         throw Untestable("no two rows were found that exclude each other")
       }

@@ -26,7 +26,7 @@ extension AuditDesign {
       .updateAndDelete where trial.outcome == .writeDiscarded:
       return
         "Write each row in one region (--home-column or --single-writer), or insert a row for each change. If the later "
-        + "write may win, say so with --last-writer-wins."
+        + "write may win, say so with --last-writer-wins. That needs rows under 2 kB."
     case .updates, .updateAndDelete:
       return
         "Write each row in one region (--home-column or --single-writer), or insert a row for each change. The regions do "

@@ -33,6 +33,13 @@ extension Auditor {
     AuditGap(
       id: Array((formerly ?? subject).utf8).checksum, subject: subject, reason: reason,
       position: position,
+      remedy: reason.contains("; ")
+        ? nil
+        : !tables.isEmpty
+          ? "give its tables a single writer, as --write-plan does"
+          : position.0 == options.log
+            ? "record the application again without it, or check it yourself and accept it with --baseline"
+            : AuditGap.lastResort,
       tables: tables,
       variants: variants
         ?? types.indices.filter { !types[$0].writtenTables.isDisjoint(with: tables) })
@@ -82,21 +89,12 @@ extension Auditor {
           "the log writes rows of only one home; record a second one",
           at: (path, 1), tables: tables, variants: variants))
     }
-    for (variant, type) in types.enumerated() where routing.routes[variant] == .atHome {
-      guard let table = homes.tableWrittenAcross(by: type) else { continue }
-      add(
-        gap(
-          "\(groups?.name(ofVariant: variant) ?? ""): its rows of \(schema.tables[table].name)",
-          "its condition names no home and no unique key, so it can write rows of several homes",
-          at: (path, type.entries[0].transaction.line),
-          tables: [table], variants: [variant]))
-    }
     for (variant, type) in types.enumerated()
     where type.writes && routing.routes[variant] != .singleWriter && type.dependsOnOpaqueValue {
       add(
         gap(
           "\(groups?.name(ofVariant: variant) ?? ""): its conditions",
-          formerly: "\(type.name): its conditions",
+          formerly: "\(groups?.features.variantNames[variant] ?? ""): its conditions",
           "they depend on the content of a value that cannot be computed",
           at: (path, type.entries[0].transaction.line),
           tables: type.writtenTables.sorted(), variants: [variant]))
@@ -117,11 +115,9 @@ extension Auditor {
           ledger.addIrrelevant(.tests, because: "no logged transaction makes their writes")
         case _ where trial.outcome == .notTested:
           let reason: String = trial.evidence.joined(separator: " ")
-          let former: String? =
-            finding.kind == nil ? Self.subject(finding.types.map { types[$0].name }) : nil
           ledger.add(
             gap(
-              subject, formerly: former, reason, at: finding.position, tables: trial.tables,
+              subject, reason, at: finding.position, tables: trial.tables,
               variants: []), to: .tests)
         default: ledger.addTested(.tests)
         }

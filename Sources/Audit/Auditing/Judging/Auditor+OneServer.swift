@@ -8,15 +8,19 @@ extension Auditor {
     _ rules: WriteRules, _ routing: Routing
   ) {
     guard let replay else { return }
-    let protections: [Set<Protection>] = types.indices.map { variant in
-      Set(
-        Protection.allCases.filter {
-          isNamed(variant, in: assumptions.types(with: $0))
-        })
+    let protected = Protection.allCases.map {
+      (protection: $0, variants: variants(named: assumptions.types(with: $0)))
     }
+    let protections = types.indices.map { variant in
+      Set(protected.filter { $0.variants.contains(variant) }.map(\.protection))
+    }
+    let accepted = variants(named: assumptions.acceptedRaces)
     for (index, pair) in pairs.enumerated() {
       options.progress("interleaving pairs", Double(index) / Double(pairs.count))
       guard let design = bench.designs.first(where: { $0.name == pair.preset }),
+        routing.collisions(pair.types, at: nil).contains(where: {
+          [.updates, .skew, .duplicateInserts].contains($0.race) && $0.assumptions.isEmpty
+        }),
         let race = oneServer?.race(
           of: pair.types.map { routing.local[$0] }, pair.types.map { protections[$0] },
           tolerated: rules.lastWriterWins)
@@ -31,6 +35,7 @@ extension Auditor {
       trial.logged = evidence(of: race.candidate, race.candidate.collisions[0])
       trial.logged?.interleaving = race.schedule.interleaving.rows
       (trial.protection, trial.variants) = (race.remedy, [pair.types])
+      if accepted.isSuperset(of: pair.types) { trial.status = .accepted }
       if race.schedule.isReplayable {
         trial.logged?.writeScenario = design.scenario(
           race.loaded, race.schedule, name: pair.id,

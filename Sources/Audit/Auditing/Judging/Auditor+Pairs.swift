@@ -6,173 +6,178 @@ extension Auditor {
   /// The name of the invariant that a replay of two transactions violates.
   static let serialOrder: String = "serial order"
 
+  /// Two variants under one design.
   private struct Search {
     let types: [Int]
-    /// The option under which both types run in one region.
-    var exclusion: String?
-    var isAtHome: Bool = false
-    /// For each design, the colliding transactions, and the collisions that were not tried.
-    var results: [(found: [PairSearch.Attempt], untested: [Collision])] = []
+    let design: Int
+    /// What `ConflictRule` says, and the examples of that.
+    let possible: [Collision]
+    let examples: [PairSearch.Attempt]
   }
 
-  /// Keys from a shared sequence collide in every candidate, and would hide other hazards. So those pairs also get the hazards
+  /// Keys from a shared sequence collide in every example, and would hide other hazards. So those pairs also get the hazards
   /// that remain with interleaved sequences.
-  func pairs(
-    _ settings: [String], _ bench: Bench, _ rules: WriteRules, _ replay: LogReplay,
-    _ routing: Routing
-  ) -> [AuditFinding] {
-    let other: Bench? = try? self.bench(for: settings + [AuditDesign.interleaving])
-    var all: [AuditFinding] = pairs(bench, rules, replay, routing, stopsAtCountedKeys: other != nil)
-    { _ in true }
-    let hidden: [Int] = all.indices.filter { all[$0].trials.contains { $0.race == .countedKeys } }
-    guard !hidden.isEmpty, let other else { return all }
-    let chosen: Set<[Int]> = Set(hidden.map { all[$0].types })
-    for later in pairs(
-      other, rules, replay, routing, stopsAtCountedKeys: false, isChosen: chosen.contains)
-    {
-      guard
-        let index = hidden.first(where: {
-          (all[$0].types, all[$0].preset) == (later.types, later.preset)
-        })
-      else { continue }
-      let counted: AuditTrial = AuditFinding.worst(
-        of: all[index].trials.filter { $0.race == .countedKeys })
-      all[index].trials = [counted] + later.trials.filter { $0.outcome != .preserved }
-      all[index].remedy = bench.designs.first {
-        $0.name == later.preset && all[index].outcome.isHazard
-      }?.remedy(for: all[index].worst)
+  func pairs(_ settings: [String], _ bench: Bench, _ rules: WriteRules, _ routing: Routing)
+    -> [AuditFinding]
+  {
+    let writers = types.indices.filter { types[$0].writes }
+    let chosen = writers.flatMap { first in writers.filter { $0 >= first }.map { [first, $0] } }
+    var all = trials(of: chosen, bench, rules, routing)
+    let hidden = chosen.indices.filter {
+      all[$0].joined().contains { $0.race == .countedKeys && $0.outcome.isHazard }
     }
-    return all
+    if let other = try? self.bench(for: settings + [AuditDesign.interleaving]) {
+      for (index, later) in zip(
+        hidden, trials(of: hidden.map { chosen[$0] }, other, rules, routing))
+      {
+        all[index] = zip(all[index], later).map {
+          $0.filter { $0.race == .countedKeys }.prefix(1) + $1
+        }
+      }
+    }
+    return zip(chosen, all).flatMap { pair, own in
+      zip(own, bench.designs).map { finding(pair, $0, $1, routing) }
+    }
   }
 
-  private func pairs(
-    _ bench: Bench, _ rules: WriteRules, _ replay: LogReplay, _ routing: Routing,
-    stopsAtCountedKeys: Bool, isChosen: ([Int]) -> Bool
-  ) -> [AuditFinding] {
-    let writers: [Int] = types.indices.filter { types[$0].writes }
-    var searches: [Search] = writers.flatMap { first in
-      writers.filter { $0 >= first }.map { Search(types: [first, $0]) }
-    }.filter { isChosen($0.types) }
-    for (index, search) in searches.enumerated() {
-      options.progress("pairing transactions", Double(index) / Double(searches.count))
-      guard let pairSearch, !routing.both(search.types, are: .singleWriter) else {
-        searches[index].exclusion = "single-writer"
-        continue
-      }
-      searches[index].isAtHome = routing.both(search.types, are: .atHome)
-      searches[index].results = bench.designs.map { design in
-        pairSearch.search(
-          routing.checked[search.types[0]], routing.checked[search.types[1]], design.numbering,
+  /// Returns the cases of each pair under each design.
+  private func trials(of pairs: [[Int]], _ bench: Bench, _ rules: WriteRules, _ routing: Routing)
+    -> [[[AuditTrial]]]
+  {
+    let searches = pairs.enumerated().map { index, pair in
+      options.progress("pairing transactions", Double(index) / Double(pairs.count))
+      return bench.designs.enumerated().map { number, design in
+        let possible = routing.collisions(pair).filter {
+          $0.race != .countedKeys || design.numbering == .shared
+        }
+        let examples = pairSearch?.examples(
+          of: possible, pair.map { routing.checked[$0] }, design.numbering,
           tolerated: rules.lastWriterWins,
-          homes: routing.both(search.types, are: .atHome) ? routing.homes : nil,
-          stopsAtCountedKeys: stopsAtCountedKeys && design.numbering == .shared)
+          homes: routing.both(pair, are: .atHome) ? routing.homes : nil)
+        return Search(types: pair, design: number, possible: possible, examples: examples ?? [])
       }
     }
-    // One hazard for each list of races says enough. The other attempts are run only if that is none.
-    func races(_ attempt: PairSearch.Attempt) -> [AuditCase.Race] {
-      attempt.collisions.map(\.race).distinct
+    // One hazard for each list of races says enough. The other examples are run only if the first is none.
+    func alike(_ search: Search) -> [[PairSearch.Attempt]] {
+      search.examples.grouped { $0.collisions.map(\.race).distinct }
     }
-    let alike: [[PairSearch.Attempt]] = searches.flatMap(\.results).flatMap { result in
-      result.found.map(races).distinct.map { own in result.found.filter { races($0) == own } }
-    }
-    run(alike.map(\.[0].experiment), on: bench, stage: "testing pairs")
-    let settled: Set<ObjectIdentifier> = Set(
-      alike.filter { same in
-        let isSkew: Bool = same[0].collisions.allSatisfy { $0.race == .skew && !$0.isDoubtful }
-        return rules.lastWriterWins.isEmpty
-          && bench.results[same[0].experiment]?.observations.allSatisfy {
-            $0.outcome.isHazard || isSkew && $0.committed == 2
-          } == true
-      }.flatMap { $0.dropFirst().map(ObjectIdentifier.init) })
-    for index in searches.indices {
-      searches[index].results = searches[index].results.map {
-        ($0.found.filter { !settled.contains(ObjectIdentifier($0)) }, $0.untested)
+    func needed(_ search: Search) -> [PairSearch.Attempt] {
+      alike(search).flatMap {
+        $0.count == 1 || trial(of: $0[0], search, bench, rules).isBlocking ? [$0[0]] : $0
       }
     }
-    run(
-      searches.flatMap(\.results).flatMap(\.found).map(\.experiment), on: bench,
-      stage: "testing pairs")
-    return searches.flatMap { search in
-      bench.designs.indices.map { finding(search, $0, bench, rules, replay) }
+    run(searches.joined().flatMap(alike).map(\.[0].experiment), on: bench, stage: "testing pairs")
+    run(searches.joined().flatMap(needed).map(\.experiment), on: bench, stage: "testing pairs")
+    return searches.map { $0.map { trials(of: $0, needed($0), bench, rules, routing) } }
+  }
+
+  /// The outcomes of the examples. Without a hazard among them, each collision that the product is not seen to handle stays possible.
+  private func trials(
+    of search: Search, _ examples: [PairSearch.Attempt], _ bench: Bench, _ rules: WriteRules,
+    _ routing: Routing
+  ) -> [AuditTrial] {
+    let design = bench.designs[search.design]
+    let all = examples.map { trial(of: $0, search, bench, rules) }
+    let shown = all.grouped { "\($0.race) \($0.outcome) \($0.status) \($0.tables)" }.map(\.[0])
+    // With a replicated sequence, one region runs both transactions, one after the other.
+    guard !shown.contains(where: \.isBlocking), design.options.sequences != .replicated else {
+      return shown
     }
+    let handled = zip(examples, all).filter { example, trial in
+      let isRefused = bench.results[example.experiment]?.observations[search.design].committed == 1
+      return trial.status == .accepted
+        || trial.outcome == .preserved && (isRefused || design.options.mergesRows)
+    }.flatMap(\.0.collisions).filter { $0.race != .skew }
+    return shown
+      + search.possible.compactMap { collision in
+        let isTolerated =
+          collision.race == .updates && rules.lastWriterWins.contains(collision.table)
+        let reason =
+          isTolerated && replay?.tablesWithLargeRows.contains(collision.table) == true
+          ? "\(schema.tables[collision.table].name) has rows above 2 kB. An update does not send a large value that it leaves unchanged, so last-writer-wins can diverge; write each row in one region"
+          : handled.contains(where: collision.matches)
+            ? nil : possibility(collision, search.types, routing)
+        return reason.map {
+          AuditTrial(
+            race: collision.race, outcome: .notTested, evidence: [$0], tables: collision.tables)
+        }
+      }
+  }
+
+  /// Describes a collision without an example, and its remedy.
+  private func possibility(_ collision: Collision, _ pair: [Int], _ routing: Routing) -> String {
+    let table = schema.tables[collision.table]
+    let start =
+      "possible: \(collision.phrase), in \(table.name)"
+      + (collision.columns.isEmpty ? "" : " (\(table.names(collision.columns)))")
+    guard collision.assumptions.isEmpty else {
+      return "\(start); if it is true, state "
+        + collision.assumptions.map { "--\($0.kind.rawValue) \(schema.name(of: $0.column))" }
+        .joined(separator: " ")
+    }
+    if options.data == nil,
+      let idle = pair.first(where: { types[$0].entries.allSatisfy(\.changes.isEmpty) })
+    {
+      return
+        "\(start). No logged transaction of \(groups?.name(ofVariant: idle) ?? "") changes a row; add --data with the rows from before the log"
+    }
+    return routing.both(pair, are: .atHome)
+      ? "\(start), by a condition or a key that names no home of its own; run both in the single writer"
+      : "\(start); run both at the home of their rows, or in the single writer"
+  }
+
+  private func label(_ pair: [Int], _ design: AuditDesign) -> (id: String, subject: String) {
+    let named = pair.map { groups?.typeOf[$0] ?? $0 }.sorted()
+    return (
+      Self.identifier("pair", "\(named[0] + 1)", "\(named[1] + 1)", design.name),
+      Self.subject(named.map { groups?.types[$0].name ?? "" })
+    )
   }
 
   private func finding(
-    _ search: Search, _ index: Int, _ bench: Bench, _ rules: WriteRules, _ replay: LogReplay
+    _ pair: [Int], _ found: [AuditTrial], _ design: AuditDesign, _ routing: Routing
   ) -> AuditFinding {
-    let (design, own): (AuditDesign, [TypeProfile]) = (
-      bench.designs[index], search.types.map { types[$0] }
-    )
-    let named: [Int] = search.types.map { groups?.typeOf[$0] ?? $0 }.sorted()
-    let id: String = Self.identifier("pair", "\(named[0] + 1)", "\(named[1] + 1)", design.name)
-    let subject: String = Self.subject(named.map { groups?.types[$0].name ?? "" })
-    let written: [Int] = own[0].writtenTables.union(own[1].writtenTables).sorted()
-    var trials: [AuditTrial] = []
-    if let option = search.exclusion {
-      trials = [
+    let isPinned = routing.both(pair, are: .singleWriter)
+    let reason =
+      isPinned
+      ? "ruled out by single-writer"
+      : design.options.sequences == .replicated
+        ? "one region runs both transactions"
+        : routing.both(pair, are: .atHome)
+          ? "their statements can conflict only within a home" : "their statements cannot conflict"
+    let written = Set(pair.flatMap { types[$0].accesses }.map(\.table)).sorted()
+    var trials =
+      found.isEmpty
+      ? [
         AuditTrial(
-          race: .inserts, outcome: .preserved, status: .ruledOut,
-          evidence: ["ruled out by \(option)"], tables: written)
-      ]
-    } else {
-      trials = search.results[index].found.compactMap { attempt in
-        guard let (loaded, observations) = bench.results[attempt.experiment] else { return nil }
-        let candidate: Candidate = attempt.candidate
-        var trial: AuditTrial = trial(of: candidate, observations[index], design, rules)
-        guard trial.outcome.isHazard else { return trial }
-        let invariant: (String, String)? =
-          trial.outcome != observations[index].outcome
-          ? (Self.serialOrder, candidate.bothCommitted(replay.statements)) : nil
-        trial.logged?.writeScenario = design.scenario(
-          loaded, name: id, about: "\(subject): \(trial.race.rawValue).", invariant: invariant)
-        return trial
-      }
-      var seen: Set<String> = []
-      trials.removeAll {
-        !seen.insert("\($0.race) \($0.outcome) \($0.status) \($0.tables)").inserted
-      }
-      trials += search.results[index].untested.map { collision in
-        let idle: String? = search.types.first { types[$0].entries.allSatisfy(\.changes.isEmpty) }
-          .flatMap { groups?.name(ofVariant: $0) }
-        let reason: String =
-          idle.map {
-            "no logged transaction of \($0) changes a row\(options.data == nil ? "; add --data with the rows from before the log" : "")"
-          }
-          ?? (collision.race == .skew && search.isAtHome
-            ? "each transaction searches rows of all homes, and writes such rows; run both in the single writer"
-            : nil)
-          ?? (collision.race == .skew && own.contains(where: \.hasHiddenLimit)
-            ? "a write tests an aggregate, and the log never reaches its limit; record a write that reaches it"
-            : nil)
-          ?? "no two transactions were found that meet in \(schema.tables[collision.table].name) and can run on the same rows"
-        return AuditTrial(
-          race: collision.race, outcome: .notTested, evidence: [reason], tables: collision.tables)
-      }
-    }
-    if trials.isEmpty {
-      trials = [
-        AuditTrial(
-          race: .inserts, outcome: .preserved, evidence: ["the transactions do not collide"],
-          tables: written)
-      ]
-    }
-    for index in trials.indices { trials[index].variants = [search.types] }
-    let worst: AuditTrial = AuditFinding.worst(of: trials)
+          race: .inserts, outcome: .preserved, status: isPinned ? .ruledOut : .open,
+          evidence: [reason], tables: written)
+      ] : found
+    for index in trials.indices { trials[index].variants = [pair] }
+    let worst = AuditFinding.worst(of: trials)
+    let table = worst.tables.last ?? 0
+    let (id, subject) = label(pair, design)
     return AuditFinding(
-      id: id, table: schema.tables[worst.tables[worst.tables.count - 1]].name, subject: subject,
-      preset: design.name, trials: trials,
-      position: lines.position(of: schema.offset(of: worst.tables[worst.tables.count - 1])),
-      remedy: worst.outcome.isHazard ? design.remedy(for: worst) : nil, kind: nil,
-      types: search.types)
+      id: id, table: schema.tables[table].name, subject: subject, preset: design.name,
+      trials: trials,
+      position: lines.position(of: schema.offset(of: table)),
+      remedy: worst.outcome.isHazard ? design.remedy(for: worst) : nil, kind: nil, types: pair)
   }
 
   static func subject(_ names: [String]) -> String {
     "\"\(names[0])\" against " + (names[0] == names[1] ? "itself" : "\"\(names[1])\"")
   }
 
+  /// The outcome of one example.
   private func trial(
-    of candidate: Candidate, _ observation: Observation, _ design: AuditDesign, _ rules: WriteRules
+    of example: PairSearch.Attempt, _ search: Search, _ bench: Bench, _ rules: WriteRules
   ) -> AuditTrial {
+    guard let (loaded, observations) = bench.results[example.experiment], let replay else {
+      preconditionFailure("the example was not run")
+    }
+    let candidate = example.candidate
+    let observation = observations[search.design]
+    let design = bench.designs[search.design]
     let skew: Collision? = candidate.collisions.first { $0.race == .skew }
     // The collision that can cause the outcome.
     let likely: [AuditCase.Race] =
@@ -192,11 +197,9 @@ extension Auditor {
         + cause.tables)
     record(observation, in: &trial, rules)
     trial.evidence = []
-    // With a replicated sequence, one region runs both transactions, one after the other.
-    let bothCommit: Bool = observation.committed == 2 && design.options.sequences != .replicated
+    let bothCommit = observation.committed == 2 && design.options.sequences != .replicated
     let isHarmless: Bool = trial.outcome == .preserved || trial.status == .accepted
-    let isMerged: Bool =
-      trial.outcome == .preserved && design.options.mergesRows && candidate.collisions.count > 1
+    let isMerged = design.options.mergesRows && !search.possible.contains { $0.race == .skew }
     func conclude(_ collision: Collision, _ outcome: AuditOutcome, _ sentence: String) {
       cause = collision
       trial = AuditTrial(
@@ -222,6 +225,14 @@ extension Auditor {
     }
     trial.logged = evidence(of: candidate, cause)
     trial.logged?.observations = observation.evidence
+    guard trial.outcome.isHazard else { return trial }
+    let (id, subject) = label(search.types, design)
+    let isOfRun = trial.outcome == observation.outcome
+    let about = "\(subject): \(trial.race.rawValue)."
+    trial.logged?.writeScenario = design.scenario(
+      loaded, name: id, about: about,
+      invariant: isOfRun
+        ? nil : (Self.serialOrder, candidate.bothCommitted(replay.statements)))
     return trial
   }
 

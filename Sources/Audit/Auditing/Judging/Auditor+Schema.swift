@@ -29,14 +29,14 @@ extension Auditor {
         all.append(finding)
       }
     }
-    for (position, test) in tests.enumerated() {
+    for test in tests {
       let writers: [[[Int]]?] = test.cases.map { race in
         routing.map { variants(making: race, in: test, $0) } ?? []
       }
       add(test) { design, id in
         test.cases.enumerated().map { index, race in
           var trial: AuditTrial = trial(of: race, in: test, design, id, bench, rules)
-          (trial.variants, trial.origin) = (writers[index] ?? [], [position, index])
+          trial.variants = writers[index] ?? []
           if writers[index] == nil, trial.status == .open, trial.outcome > .preserved {
             trial.status = .unreachable
           }
@@ -115,19 +115,21 @@ extension Auditor {
   /// The variants that make the writes of a case, and can do so in different regions. Returns nil if no logged transaction does.
   private func variants(making race: AuditCase, in test: AuditTest, _ routing: Routing) -> [[Int]]?
   {
-    let sides: [[Int]] = race.accesses.enumerated().map { side, access in
+    let sides = race.accesses.enumerated().map { side, access in
       types.indices.filter { index in
-        let type: TypeProfile = routing.checked[index]
-        guard type.writtenTables.contains(access.table) else { return false }
-        let makesAccess: Bool = type.accesses.contains(access)
-        switch race.race {
-        case .orphan where side == 1: return type.mayRepeat(test.columns, in: test.table)
-        case .sameKey, .duplicateInserts, .duplicateUpdates, .overlap:
-          return makesAccess && type.mayRepeat(test.columns, in: test.table, by: access.kind)
-        case .increments, .columns:
-          return makesAccess
-            && test.columns.contains { type.mayRepeat([$0], in: test.table, by: .update) }
-        default: return makesAccess
+        if race.race == .orphan, side == 1 {
+          return types[index].accesses.contains { $0.table == access.table }
+        }
+        guard race.accesses.count == 2 else {
+          return types[index].footprint.accesses.contains(access)
+        }
+        guard types[index].accesses.contains(access),
+          [.duplicateUpdates, .increments, .columns].contains(race.race)
+        else { return types[index].accesses.contains(access) }
+        let conditions = schema.keys[test.table].filter { $0.columns == test.columns }.flatMap(
+          \.conditionColumns)
+        return types[index].updatedColumns.contains {
+          $0.table == test.table && (test.columns + conditions).contains($0.column)
         }
       }
     }
@@ -135,11 +137,17 @@ extension Auditor {
     let isRefused: [Bool] = race.accesses.map { replay?.refusedWrites.contains($0) == true }
     guard zip(sides, isRefused).allSatisfy({ !$0.isEmpty || $1 }) else { return nil }
     guard sides.count == 2 else { return sides.joined().map { [$0] } }
-    let sharesHome: Bool = routing.homes.confines(race, in: test)
-    let apart: [[Int]] = sides[0].flatMap { one in sides[1].map { [one, $0].sorted() } }.distinct
-      .filter {
-        !routing.both($0, are: .singleWriter) && !(sharesHome && routing.both($0, are: .atHome))
-      }
+    let own = Collision(race: race.race, table: test.table, columns: test.columns)
+    let isSpecific = [.updates, .duplicateInserts, .orphan].contains(race.race.family)
+    let apart = sides[0].flatMap { one in sides[1].map { [one, $0].sorted() } }.distinct.filter {
+      pair in
+      // A footprint lacks the triggers that fire on apply.
+      !isSpecific && schema.tables[test.table].hasReplicaTriggers
+        && !routing.both(pair, are: .singleWriter)
+        || routing.collisions(pair).contains {
+          $0.assumptions.isEmpty && (!isSpecific || $0.matches(own))
+        }
+    }
     return apart.isEmpty && !isRefused.contains(true) ? nil : apart
   }
 
@@ -184,6 +192,15 @@ extension Auditor {
           )
         }
       }
+    }
+    for stated in rules.columns.sorted(by: {
+      ($0.column, $0.kind.rawValue) < ($1.column, $1.kind.rawValue)
+    }) {
+      guard let line = replay?.columns.contradiction(of: stated) else { continue }
+      let verb = stated.kind == .neverRepeats ? "repeats" : "changes"
+      add(
+        stated.column.table, stated.kind.rawValue,
+        "line \(line) of the log \(verb) a value of \(schema.name(of: stated.column))")
     }
     // With a log, the writes of triggers and cascades are among those of its transactions.
     guard routing == nil else { return all }

@@ -1,56 +1,65 @@
 // What an audit says of each type of transaction: its pairs, and where it may run.
 
+import SQLExecution
 import Support
 
 extension Auditor {
-  /// Whether a list names a variant, or its type.
-  func isNamed(_ variant: Int, in names: [String]) -> Bool {
-    guard !names.isEmpty, let type = groups.map({ $0.types[$0.typeOf[variant]] }) else {
-      return false
-    }
-    let own: [String] = [type.name, type.id, "all", types[variant].id]
-    // A variant's name can equal that of another type, which then takes precedence.
-    return names.contains { name in
-      own.contains(name)
-        || name == types[variant].name && groups?.types.contains { $0.name == name } == false
+  func variants(named names: [String], beside rivals: [String] = []) -> Set<Int> {
+    groups?.variants(named: names, beside: rivals) ?? []
+  }
+
+  /// The UUID columns whose values come from clients in several regions.
+  func declaredKeys(_ routing: Routing) -> [ColumnPlace] {
+    Set(
+      types.indices.filter { routing.routes[$0] != .singleWriter }.flatMap {
+        types[$0].freshColumns
+      }
+    ).sorted().filter {
+      replay?.columns.isDeclaredNew($0) == true && !schema.tables[$0.table].isRandom($0.column)
     }
   }
 
-  /// A plan outlives the log that it was made from, so a type that is missing is no error.
-  func unknownTypes(in assumptions: AuditAssumptions) -> [AuditWarning] {
-    let stated: [String] =
-      Protection.allCases.flatMap(assumptions.types) + assumptions.atHome
-      + assumptions.atSingleWriter + assumptions.responseReads
-    let names: [String] = stated.distinct.filter { name in
-      !types.indices.contains { isNamed($0, in: [name]) }
-    }
-    guard replay != nil, !names.isEmpty else { return [] }
-    return [
+  /// A plan outlives the log and the schema that it was made from, so a missing type or column is no error.
+  func warnings(_ assumptions: AuditAssumptions, _ rules: WriteRules, _ routing: Routing?)
+    -> [AuditWarning]
+  {
+    func warning(_ rule: String, _ subjects: [String], _ advice: String) -> AuditWarning {
       AuditWarning(
-        rule: "unknown-type", presets: options.presets, subjects: names,
-        advice: "An assumption names a transaction type that this log lacks. Check its spelling.")
-    ]
-  }
-
-  var earlierChecks: [AuditWarning] {
-    let names: [String] = types.indices.filter {
-      pairSearch?.racingEarlier.contains(types[$0].id) == true
-    }.compactMap { groups?.name(ofVariant: $0) }
-    let advice: String =
-      "These query a row before the transaction that writes. If that is a check, it can be outdated on one server too. Move it inside."
-    return names.isEmpty
-      ? []
-      : [
-        AuditWarning(
-          rule: "earlier-check", presets: options.presets, subjects: names.distinct, advice: advice)
+        rule: rule, presets: options.presets, subjects: subjects.distinct, advice: advice)
+    }
+    let lists =
+      Protection.allCases.map(assumptions.types) + [
+        assumptions.atHome, assumptions.atSingleWriter, assumptions.responseReads,
+        assumptions.acceptedRaces,
       ]
+    let racing = types.indices.filter { pairSearch?.racingEarlier.contains(types[$0].id) == true }
+    let keys = (routing.map(declaredKeys) ?? []).map(schema.name).filter {
+      !assumptions.neverRepeats.contains($0)
+    }
+    return [
+      warning(
+        "earlier-check", racing.compactMap { groups?.name(ofVariant: $0) },
+        "These query a row before the transaction that writes. If that is a check, it can be outdated on one server too. Move it inside."
+      ),
+      warning(
+        "unknown-type", lists.joined().filter { groups != nil && groups?.named[$0] == nil },
+        "An assumption names a type that this log lacks. It applies to other types whose names start alike. Check its spelling, or write the plan again."
+      ),
+      warning(
+        "unknown-column", rules.unknownColumns,
+        "An assumption names no TABLE.COLUMN of the schema, and has no effect."),
+      warning(
+        "new-keys", keys,
+        "The audit assumes that no two transactions insert the same UUID as a primary key."),
+    ].filter { !$0.subjects.isEmpty }
   }
 
   /// Completes an audit whose pairs are still those of variants.
   func summarize(
     _ audit: inout Audit, _ replay: LogReplay, _ routing: Routing, _ groups: TypeGroups
   ) {
-    audit.conflicts = conflicts(in: audit)
+    audit.conflicts = conflicts(in: audit, routing)
+    audit.typeNames = groups
     audit.pairs = merged(audit.pairs, groups)
     audit.variants = types.map { ($0.id, $0.entries.count(where: \.isUnderstood)) }
     let routes: [Route] = routing.routes(despite: audit.conflicts)
@@ -76,20 +85,25 @@ extension Auditor {
     }
   }
 
-  private func conflicts(in audit: Audit) -> [Conflict] {
-    let ofCases: [Conflict] = (audit.findings + audit.pairs).flatMap(\.trials).filter {
+  private func conflicts(in audit: Audit, _ routing: Routing) -> [Conflict] {
+    let open = (audit.findings + audit.pairs).flatMap(\.trials).filter {
       $0.counts && $0.outcome > .preserved && $0.race != .oneServer
-    }.flatMap { trial in
-      trial.variants.map {
-        Conflict(
-          variants: $0, table: trial.tables.last ?? 0, race: trial.race,
-          isGap: !trial.outcome.isHazard, origin: trial.origin)
-      }
     }
-    let others: [Conflict] = audit.gaps.flatMap { gap in
+    let ofCases = open.flatMap { trial in trial.variants.map { (variants: $0, trial: trial) } }
+      .grouped(by: \.variants).flatMap { same in
+        let possible = same[0].variants.count == 2 ? routing.collisions(same[0].variants) : []
+        let shown = same.map { Collision(race: $0.trial.race, table: $0.trial.tables.last ?? 0) }
+        let isGap = !same.contains(where: \.trial.outcome.isHazard)
+        return (possible.isEmpty ? shown : possible).map {
+          Conflict(variants: same[0].variants, collision: $0, isGap: isGap)
+        }
+      }
+    let others = audit.gaps.flatMap { gap in
       gap.variants.map { variant in
-        let table: Int = gap.tables.first(where: types[variant].writtenTables.contains) ?? 0
-        return Conflict(variants: [variant], table: table, race: .contradiction, isGap: true)
+        let table = gap.tables.first(where: types[variant].writtenTables.contains) ?? 0
+        return Conflict(
+          variants: [variant], collision: Collision(race: .contradiction, table: table), isGap: true
+        )
       }
     }
     return (ofCases + others).distinct

@@ -122,13 +122,26 @@ final class Auditor {
     return homes
   }
 
+  /// Returns nil without a log.
+  func routing(_ assumptions: AuditAssumptions, _ bench: Bench) throws(AuditError) -> Routing? {
+    let rules = try WriteRules(assumptions, schema)
+    return replay.map {
+      Routing(
+        self, assumptions,
+        ConflictRule(
+          replay: $0, rules: rules,
+          sharesSequences: bench.designs.contains { $0.numbering == .shared },
+          mergesRows: bench.designs.contains(where: \.options.mergesRows)))
+    }
+  }
+
   /// - Parameter depth: By default the whole log is run if routes name types.
   func audit(_ settings: [String], _ assumptions: AuditAssumptions, _ depth: Depth? = nil)
     throws(AuditError) -> Audit
   {
     let bench: Bench = try bench(for: settings)
     let rules: WriteRules = try WriteRules(assumptions, schema)
-    let routing: Routing? = replay.map { Routing(self, assumptions, rules, homes(rules.homes, $0)) }
+    let routing = try routing(assumptions, bench)
     var own: AuditOptions = options
     (own.settings, own.assumptions) = (settings, assumptions)
     var audit: Audit = Audit(own, schema, bench.designs)
@@ -136,7 +149,7 @@ final class Auditor {
     audit.writableEverywhere = schema.tables.indices.filter { !rules.singleWriter.contains($0) }.map
     { schema.tables[$0].name }
     if let replay, let routing {
-      audit.pairs = pairs(settings, bench, rules, replay, routing)
+      audit.pairs = pairs(settings, bench, rules, routing)
       if depth != .regions {
         addOneServerRaces(to: &audit.pairs, assumptions, bench, rules, routing)
       }
@@ -150,8 +163,8 @@ final class Auditor {
     audit.ledger = ledger(of: audit, rules, routing)
     if let replay, let routing, let groups { summarize(&audit, replay, routing, groups) }
     audit.warnings =
-      ProductRules(schema).warnings(for: bench.designs, rules) + earlierChecks
-      + unknownTypes(in: assumptions)
+      ProductRules(schema).warnings(for: bench.designs, rules)
+      + warnings(assumptions, rules, routing)
     audit.complaints =
       (bench.results.values.map(\.observations) + bench.replays.values).joined().flatMap(
         \.complaints

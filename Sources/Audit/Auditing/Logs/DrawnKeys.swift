@@ -6,7 +6,7 @@ import StatementLogs
 
 /// The results of `SELECT nextval(...)` that no insert has used yet.
 struct DrawnKeys {
-  typealias Key = (statement: LoggedStatement, draw: LogReplay.Draw, connection: Int)
+  typealias Key = (statement: LoggedStatement, draws: [LogReplay.Draw], connection: Int)
 
   private var unused: [Int64: [Key]] = [:]
 
@@ -14,11 +14,13 @@ struct DrawnKeys {
   mutating func add(
     _ transaction: LoggedTransaction, _ draws: [LogReplay.Draw], _ statements: LogStatements
   ) -> Bool {
-    guard transaction.statements.count == 1, draws.count == 1,
+    guard transaction.statements.count == 1, !draws.isEmpty,
       statements[transaction.statements[0].template].onlyDraws
     else { return false }
-    unused[draws[0].value, default: []].append(
-      (transaction.statements[0], draws[0], transaction.connection))
+    for draw in draws {
+      unused[draw.value, default: []].append(
+        (transaction.statements[0], draws, transaction.connection))
+    }
     return true
   }
 
@@ -30,14 +32,17 @@ struct DrawnKeys {
       where statement.template.slots[slot].use == .inserted && statements.root(of: place) == place
         && statements.schema.identifying[place.table].contains(place.column)
       {
-        guard let value = statement.values[slot].flatMap({ Int64($0) }),
-          var keys = unused.removeValue(forKey: value)
-        else { continue }
-        found.append(
-          keys.remove(at: keys.lastIndex { $0.connection == transaction.connection } ?? 0))
-        if !keys.isEmpty { unused[value] = keys }
+        // One slot can hold an array of keys.
+        for value in (statement.values[slot] ?? "").split(whereSeparator: "{,}".contains)
+          .compactMap({ Int64($0) })
+        {
+          guard var keys = unused.removeValue(forKey: value) else { continue }
+          found.append(
+            keys.remove(at: keys.lastIndex { $0.connection == transaction.connection } ?? 0))
+          if !keys.isEmpty { unused[value] = keys }
+        }
       }
     }
-    return found
+    return found.grouped(by: \.statement.position).map(\.[0])
   }
 }

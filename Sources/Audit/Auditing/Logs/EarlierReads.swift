@@ -85,7 +85,7 @@ struct EarlierReads {
       // A query for the children of a parent is not a check that the new row is missing.
       let seeksNewRow: Bool =
         asked.allSatisfy(inserted.contains)
-        && (asked.count > 1 || asked.contains { entry.inserts(into: $0.root.table) })
+        && (asked.count > 1 || asked.contains { !entry.insertedRows(of: $0.root.table).isEmpty })
       // Under autocommit, a request can have several writes after its check.
       let isAdjacent: Bool =
         isRecent
@@ -129,11 +129,5 @@ struct EarlierReads {
       }
     }
     return (rows.count, keys)
-  }
-}
-
-extension LogReplay.Entry {
-  fileprivate func inserts(into table: Int) -> Bool {
-    changes.contains { $0.table == table && $0.before == nil }
   }
 }

@@ -44,7 +44,13 @@ public struct LogCoverage: Sendable {
 /// A log after its replay.
 final class LogReplay {
   /// A value that a statement took from a sequence.
-  typealias Draw = (statement: Int, sequence: SequenceModel, value: Int64)
+  struct Draw {
+    var statement: Int
+    let sequence: SequenceModel
+    let value: Int64
+    /// Whether the application has asked for it, as with `SELECT nextval(...)`.
+    var isQueried: Bool = false
+  }
 
   /// A committed transaction that was run. It has only the statements that took effect.
   struct Entry {
@@ -63,6 +69,10 @@ final class LogReplay {
     var checks: [Bool] = []
 
     var time: Int64 { transaction.start }
+
+    func insertedRows(of table: Int) -> [[SQLValue]] {
+      changes.filter { $0.table == table && $0.before == nil }.compactMap(\.after)
+    }
   }
 
   let statements: LogStatements
@@ -77,8 +87,11 @@ final class LogReplay {
   private(set) var refusedWrites: Set<Access> = []
   /// The queries of the transactions that only read, whether they committed or not.
   private(set) var reads: [(statement: LoggedStatement, connection: Int)] = []
-  /// The shapes of each kind of transaction that wrote, and that the application then rolled back by itself.
-  private(set) var abandoned: Set<Set<String>> = []
+  /// The inserts that failed, were rolled back or have `ON CONFLICT`, each with the version of the rows that it met.
+  private(set) var doubtfulInserts: [(statement: LoggedStatement, version: Int, line: Int)] = []
+  /// The shape of the last statement of each transaction that wrote, and that the application then rolled back.
+  private(set) var rolledBackAfter: Set<String> = []
+  private(set) lazy var columns: ColumnEvidence = ColumnEvidence(self)
   /// The furthest value that each sequence has reached in the log.
   private(set) var finalSequences: [String: Int64] = [:]
 
@@ -150,6 +163,19 @@ final class LogReplay {
     entries.lazy.compactMap { self.trace(of: $0) }.flatMap {
       $0.steps.filter(\.hasGuessed).map(\.shape)
     })
+
+  /// The tables with a row that is large enough for PostgreSQL to store a value out of line.
+  private(set) lazy var tablesWithLargeRows: Set<Int> = writtenTables.filter { table in
+    let logged = entries.flatMap(\.changes).filter { $0.table == table }.compactMap(\.after)
+    return (logged + rows.rows(of: table, where: [], are: [], at: startsEmpty ? 0 : 1)).contains {
+      row in
+      statements.schema.tables[table].types.indices.reduce(0) {
+        $0
+          + (statements.text(of: row[$1], in: ColumnPlace(table: table, column: $1))?.utf8.count
+            ?? 0)
+      } > 2_000
+    }
+  }
 
   /// The tables that the log writes.
   private(set) lazy var writtenTables: Set<Int> = Set(entries.lazy.flatMap(\.changes).map(\.table))
@@ -261,12 +287,17 @@ final class LogReplay {
         let session: SQLSession = snapshot.openSession()
         session.deferForeignKeys()
         snapshot.draw = { [unowned self] sequence in
-          draws[next.transaction, default: []].append((next.statement, sequence, advance(sequence)))
+          draws[next.transaction, default: []].append(
+            Draw(statement: next.statement, sequence: sequence, value: advance(sequence)))
           return snapshot.sequences[sequence.name]
         }
         _ = try? statements.run(
           transactions[next.transaction].statements[next.statement], in: session)
       }
+      doubtfulInserts += transaction.statements.filter {
+        $0.template.verb == "insert"
+          && ($0.isUndone || !transaction.isCommitted || $0.template.names.contains("conflict"))
+      }.map { ($0, rows.version, transaction.line) }
       var own: [Draw] = draws.removeValue(forKey: index) ?? []
       let onlyReads: Bool = !transaction.statements.contains { statements[$0.template].mayWrite }
       defer {
@@ -290,17 +321,16 @@ final class LogReplay {
         if onlyReads {
           covering.insert(shapes(of: transaction.statements))
         } else if !transaction.statements.contains(where: \.isUndone) {
-          abandoned.insert(shapes(of: transaction.statements))
+          rolledBackAfter.formUnion(shapes(of: transaction.statements.suffix(1)))
         }
       }
       guard transaction.isCommitted else { continue }
       // The query that drew a key counts as a part of the transaction that inserts it.
       let keys: [DrawnKeys.Key] = drawnKeys.take(for: transaction, statements)
-      if !keys.isEmpty {
-        transaction.statements.insert(contentsOf: keys.map(\.statement), at: 0)
-        own =
-          keys.enumerated().map { ($0, $1.draw.sequence, $1.draw.value) }
-          + own.map { ($0 + keys.count, $1, $2) }
+      transaction.statements.insert(contentsOf: keys.map(\.statement), at: 0)
+      for place in own.indices { own[place].statement += keys.count }
+      own += keys.enumerated().flatMap { place, key in
+        key.draws.map { Draw(statement: place, sequence: $0.sequence, value: $0.value) }
       }
       for place in transaction.statements.indices {
         for name in statements.takeRestarts(from: &transaction.statements[place]) {
@@ -311,7 +341,7 @@ final class LogReplay {
     }
     snapshot.draw = nil
     finalSequences = snapshot.sequences
-    for (_, sequence, value) in entries.lazy.flatMap(\.draws) {
+    for (sequence, value) in entries.lazy.flatMap(\.draws).map({ ($0.sequence, $0.value) }) {
       let last: Int64 = finalSequences[sequence.name] ?? value
       finalSequences[sequence.name] = sequence.increment > 0 ? max(last, value) : min(last, value)
     }
@@ -334,16 +364,16 @@ final class LogReplay {
     }
     let (session, isWhole): (SQLSession, Bool) = (snapshot.openSession(), logged.doubt == nil)
     var (position, skipped, gap): (Int, [Int], LineFate?) = (0, [], nil)
-    snapshot.seed = UInt64(logged.line) << 24
+    snapshot.seed = UInt64(logged.end) << 24
     snapshot.draw = { [unowned self] sequence in
       let place: Int? = unused.firstIndex {
         $0.statement == position && $0.sequence.name == sequence.name
       }
       draws.append(
-        (
-          position - skipped.count, sequence,
-          place.map { unused.remove(at: $0).value } ?? advance(sequence)
-        ))
+        Draw(
+          statement: position - skipped.count, sequence: sequence,
+          value: place.map { unused.remove(at: $0).value } ?? advance(sequence),
+          isQueried: statements[current.template].onlyDraws))
       return draws.last?.value
     }
     func refuse(_ error: any Error, _ all: [LoggedStatement]) {

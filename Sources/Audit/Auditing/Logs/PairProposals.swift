@@ -55,31 +55,11 @@ struct PairProposals {
       (alike + near).map(asLogged) + copies + (near + unlike + alike.prefix(2)).flatMap(adapted))
   }
 
-  /// Transactions of different homes.
-  func across(_ homes: Homes) -> [PairProposal] {
-    let own: [[Set<Home>]] = [first, second].map {
-      $0.samples.map { homes.of($0.changes, at: $0.entry.version) }
-    }
-    let near: [Pair] = pairs.sorted { $0.distance < $1.distance }
-    let apart: [Pair] = Array(
-      near.filter { own[0][$0.one].isDisjoint(with: own[1][$0.other]) }.prefix(3))
-    let moves: [PairProposal] =
-      (near.first.map { [($0.one, $0.other)] } ?? first.samples.indices.prefix(1).map { ($0, $0) })
-      .flatMap { left, right in
-        guard second.samples.indices.contains(right) else { return [PairProposal]() }
-        let (one, other): (Trace, Trace) = (first.samples[left], second.samples[right])
-        return moved(other, homes).map {
-          PairProposal(sides: [side(first, one), (second, other, $0)], version: one.entry.version)
-        }
-      }
-    return Self.distinct(apart.map(asLogged) + moves + apart.prefix(2).flatMap(adapted))
-  }
-
   private static func distinct(_ all: [PairProposal]) -> [PairProposal] {
     var seen: Set<[[String?]]> = []
     return all.filter { proposal in
       let samples: [String?] =
-        ["\(proposal.version)"] + proposal.sides.map { "\($0.sample.entry.transaction.line)" }
+        ["\(proposal.version)"] + proposal.sides.map { "\($0.sample.entry.transaction.end)" }
       return seen.insert([samples] + proposal.sides.flatMap { $0.statements.map(\.values) })
         .inserted
     }
@@ -111,7 +91,7 @@ struct PairProposals {
     var random: Set<String> = []
     for statement in trace.entry.transaction.statements {
       for (slot, place) in statements[statement.template].columns.enumerated() {
-        guard let place, let value = statement.values[slot], value.looksRandom,
+        guard let place, let value = statement.values[slot], value.utf8.count >= 16,
           type.freshColumns.contains(place),
           statement.template.slots[slot].use != .compared,
           statements.schema.identifying[place.table].contains(place.column)
@@ -119,24 +99,8 @@ struct PairProposals {
         random.insert(value)
       }
     }
-    return replacing(trace) { _, value in random.contains(value) ? value.varied : nil }
-  }
-
-  /// The statements of a transaction for other homes.
-  private func moved(_ trace: Trace, _ homes: Homes) -> [[LoggedStatement]] {
-    guard let change = trace.changes.first(where: { homes.rules[$0.table] != nil }),
-      let own = homes.of([change], among: trace.changes, at: trace.entry.version).min(
-        by: Home.precedes)
-    else { return [] }
-    let places: [ColumnPlace] = homes.places(of: change.table)
-    return homes.logged.filter { $0.root == own.root && $0 != own }.prefix(3).map { other in
-      replacing(trace) { root, value in
-        places.indices.first {
-          root == statements.root(of: places[$0])
-            && value == statements.text(of: own.key[$0], in: places[$0])
-        }
-        .flatMap { statements.text(of: other.key[$0], in: places[$0]) }
-      }
+    return replacing(trace) { _, value in
+      random.contains(value) ? value.dropLast() + (value.last == "5" ? "6" : "5") : nil
     }
   }
 

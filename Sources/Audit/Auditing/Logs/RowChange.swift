@@ -34,3 +34,8 @@ struct RowChange {
     return all.filter { $0.before != nil || $0.after != nil }
   }
 }
+
+extension [SQLValue] {
+  /// The values of some columns of a row.
+  subscript(columns: [Int]) -> [SQLValue] { columns.map { self[$0] } }
+}

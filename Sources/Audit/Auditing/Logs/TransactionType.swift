@@ -1,4 +1,4 @@
-// Gathers the variants of one feature into a type, and gives it a short name.
+// Gathers the features with the same label or the same writes into a type, and finds the types that a plan names.
 
 import SQLExecution
 import StatementLogs
@@ -27,134 +27,128 @@ public struct TransactionType: Sendable {
   /// Where transactions of this type may run; nil if they only read.
   public internal(set) var route: Route?
 
-  /// The checksum of its most frequent variant.
-  public var id: String { variants[0].id }
+  /// A checksum of its label, or else of the tables that it writes. Its queries and the names of its columns do not count.
+  public let id: String
   /// The statements of the most frequent variant.
   public var statements: [String] { variants[0].statements }
 }
 
 /// The types of a log, the most frequent first.
 struct TypeGroups {
-  /// What the variants of a feature have in common.
-  private struct Start: Hashable {
-    let label: String?
-    /// The first write, or the tables of a type that only reads.
-    let action: String
-    /// For an update, the columns that it assigns.
-    let columns: [String]
-    /// The first table from which it deletes, after another write.
-    var deleted: Set<Int> = []
-  }
-
   private(set) var types: [TransactionType] = []
   /// The variants of each type.
   let members: [[Int]]
   /// The type of each variant.
   private(set) var typeOf: [Int]
+  let features: Features
+  /// The variants that each name and ID stands for.
+  private(set) var named: [String: [Int]]
+  /// The names that each type could have in another log.
+  private var aliases: [Set<String>] = []
 
   init(_ variants: [TypeProfile], _ statements: LogStatements) {
-    let starts: [Start] = variants.map { Self.start(of: $0, statements) }
-    let alike: [Start: [Int]] = Dictionary(grouping: variants.indices) { starts[$0] }
-    // A variant can leave out some writes. If it could be a part of several features, it is one of its own.
-    let leaders: [Int] = variants.indices.map { index in
-      let tables: [Set<Int>] = alike[starts[index], default: []].map { variants[$0].writtenTables }
-      let widest: [Set<Int>] = tables.distinct.filter { own in
-        own.isSuperset(of: variants[index].writtenTables)
-          && !tables.contains(where: own.isStrictSubset)
-      }
-      let wanted: Set<Int> = widest.count == 1 ? widest[0] : variants[index].writtenTables
-      return alike[starts[index]]?.first { variants[$0].writtenTables == wanted } ?? index
+    let features = Features(variants, statements)
+    func identity(_ own: [Int]) -> String {
+      let start = features.starts[own[0]]
+      guard variants[own[0]].writes else { return "\(start.label ?? ""): \(start.action)" }
+      return start.label
+        ?? Set(own.flatMap { Self.description(of: variants[$0], statements.schema) }).sorted()
+        .joined(separator: ";")
     }
-    func count(_ members: [Int]) -> Int { members.map { variants[$0].entries.count }.reduce(0, +) }
-    members = Dictionary(grouping: variants.indices) { leaders[$0] }.values.sorted {
+    func count(_ own: [Int]) -> Int { own.map { variants[$0].entries.count }.reduce(0, +) }
+    members = features.members.grouped(by: identity).map { $0.joined().sorted() }.sorted {
       (count($1), $0[0]) < (count($0), $1[0])
     }
-    typeOf = leaders
-    let names: [String] = Self.distinguished(
-      members.map { Self.names(of: variants[$0[0]], starts[$0[0]], statements.schema) })
-    for (index, own) in members.enumerated() {
-      for variant in own { typeOf[variant] = index }
-      let profiles: [TypeProfile] = own.map { variants[$0] }
+    self.features = features
+    named = features.named.merging(["all": Array(variants.indices)]) { $1 }
+    typeOf = Array(variants.indices)
+    let ids = members.map { Array(identity($0).utf8).checksum }
+    let choices = zip(members, ids).map { own, id in
+      let all = Self.names(
+        of: own.map { variants[$0] }, features.starts[own[0]], id: id, statements)
+      // A name of an earlier release must not come to mean other transactions.
+      return all.indices.map {
+        all[$0...].first { features.named[$0]?.allSatisfy(own.contains) != false } ?? id
+      }
+    }
+    for (index, name) in Features.distinguished(choices).enumerated() {
+      let own = members[index].map { variants[$0] }
+      for variant in members[index] { typeOf[variant] = index }
+      for key in [name, ids[index]] { named[key] = members[index] }
+      aliases.append(
+        own[0].writes
+          ? Set(
+            choices[index] + [Self.stem(of: name)]
+              + members[index].map { features.starts[$0].action }) : [])
       types.append(
         TransactionType(
-          name: names[index],
-          variants: profiles.map {
-            .init(id: $0.id, statements: $0.shapes, count: $0.entries.count)
-          },
-          lines: profiles.flatMap(\.entries).map(\.transaction.line).sorted(),
-          writes: profiles[0].writes))
+          name: name,
+          variants: own.map { .init(id: $0.id, statements: $0.shapes, count: $0.entries.count) },
+          lines: own.flatMap(\.entries).map(\.transaction.line).sorted(), writes: own[0].writes,
+          id: ids[index]))
     }
   }
 
   func name(ofVariant variant: Int) -> String { types[typeOf[variant]].name }
 
-  private static func start(of variant: TypeProfile, _ statements: LogStatements) -> Start {
-    func deciding(_ entry: LogReplay.Entry) -> LoggedStatement {
-      entry.transaction.statements.first {
-        statements[$0.template].prepared?.usage.writes.isEmpty == false
-      } ?? entry.transaction.statements[0]
-    }
-    let labels: [String?: [LogReplay.Entry]] = Dictionary(grouping: variant.entries) {
-      deciding($0).label
-    }
-    let label: String? = labels.max {
-      ($0.value.count, $1.key ?? "") < ($1.value.count, $0.key ?? "")
-    }?.key
-    guard let write = variant.statedWrites.first else {
-      let own: [ResolvedTemplate] = variant.entries[0].transaction.statements.map {
-        statements[$0.template]
-      }
-      let verb: String =
-        own.contains(where: \.mayWrite) ? deciding(variant.entries[0]).template.verb : "read"
-      let table: Int? = own.lazy.flatMap(\.tables).first ?? variant.writtenTables.min()
-      return Start(
-        label: label,
-        action: "\(verb) \(table.map { statements.schema.tables[$0].name } ?? "no table")",
-        columns: [])
-    }
-    let assigned: [String] = deciding(variant.entries[0]).template.slots.filter {
-      $0.use == .assigned
-    }.compactMap(\.column)
-    return Start(
-      label: label, action: "\(write.kind.rawValue) \(statements.schema.tables[write.table].name)",
-      columns: write.kind == .update ? assigned.distinct : [],
-      deleted: write.kind == .delete
-        ? [] : Set(variant.statedWrites.filter { $0.kind == .delete }.prefix(1).map(\.table)))
+  /// The variants that some names stand for. A name that the log lacks, such as `update cards (title)` after a renaming, stands for
+  /// the types whose names start alike.
+  ///
+  /// - Parameter rivals: The variants that these name exactly are not found in that way.
+  func variants(named names: [String], beside rivals: [String] = []) -> Set<Int> {
+    Set(
+      names.flatMap { name in
+        named[name] ?? [name, Self.stem(of: name)].lazy.map { alias in
+          types.indices.filter { aliases[$0].contains(alias) }.flatMap { members[$0] }.filter {
+            variant in !rivals.contains { named[$0]?.contains(variant) == true }
+          }
+        }.first { !$0.isEmpty } ?? []
+      })
   }
 
-  /// Returns names with more and more detail.
-  private static func names(of variant: TypeProfile, _ start: Start, _ schema: AuditSchema)
-    -> [String]
-  {
-    let base: String = start.label.map { "\($0): \(start.action)" } ?? start.action
-    let table: Int = variant.statedWrites.first?.table ?? -1
-    let updated: [String] = variant.updatedColumns.filter { $0.table == table }.sorted().map {
-      schema.tables[$0.table].columns[$0.column].name
+  private static func stem(of name: String) -> String {
+    String(
+      name[
+        ..<([" (", " +", " #", ": "].compactMap { name.firstRange(of: $0)?.lowerBound }.min()
+          ?? name.endIndex)])
+  }
+
+  /// Its writes, and the references and unique keys that its updates assign.
+  private static func description(of variant: TypeProfile, _ schema: AuditSchema) -> [String] {
+    variant.statedWrites.flatMap { write in
+      let assigned = write.kind == .update ? variant.footprint.assigned(in: write.table) : []
+      let parents = schema.tables[write.table].foreignKeys.filter {
+        !assigned.isDisjoint(with: $0.columns)
+      }.map { " (\(schema.tables[$0.parent].name))" }
+      let key = assigned.isDisjoint(with: schema.identifying[write.table]) ? [] : [" (key)"]
+      return ([""] + key + parents).map { write.name(in: schema) + $0 }
     }
-    // Times change with everything else. An ORM can assign every column, so the changed ones come first.
-    let changed: [String] = updated.filter { name in
-      !["_time", "_unix", "_at", "_date"].contains(where: name.hasSuffix)
+  }
+
+  /// Returns names with more and more detail. The main write is the first that changes a row, or the delete of that row's ancestor.
+  private static func names(
+    of own: [TypeProfile], _ start: Features.Start, id: String, _ statements: LogStatements
+  ) -> [String] {
+    let changed = Set(own.flatMap(\.entries).flatMap(\.changes).map(\.table))
+    let writes = own.flatMap(\.statedWrites).distinct
+    var main = writes.first { changed.contains($0.table) } ?? writes.first
+    for write in writes where write.kind == .delete && changed.contains(write.table) {
+      if statements.references.contains(where: {
+        $0.table == main?.table && $0.parent == write.table
+      }) {
+        main = write
+      }
     }
-    let columns: [String] = start.columns.filter(changed.contains) + start.columns
-    let others: [String] = variant.statedWrites.map(\.table).distinct.dropFirst().map {
-      " + " + schema.tables[$0].name
+    let action = main?.name(in: statements.schema) ?? start.action
+    // A label alone is the name of the type that writes.
+    let base = start.label.map { main == nil ? "\($0): \(action)" : $0 } ?? action
+    let others = writes.map(\.table).distinct.filter { $0 != main?.table }.map {
+      " + " + statements.schema.tables[$0].name
     }
-    let detailed: String = base + (columns.first.map { " (\($0))" } ?? "")
+    let detail = description(of: own[0], statements.schema).first { $0.hasPrefix(action + " (") }
+      .map { String($0.dropFirst(action.count)) }
     return [
-      start.label ?? base, base, detailed, detailed + (others.first ?? ""),
-      detailed + (others.last ?? ""), "\(detailed) #\(variant.id.prefix(6))",
-    ]
-  }
-
-  /// Returns the first of each type's names that no other type has.
-  private static func distinguished(_ choices: [[String]]) -> [String] {
-    var names: [String] = choices.map { $0[0] }
-    for detail in (choices.first ?? []).indices.dropFirst() {
-      for same in Dictionary(grouping: names.indices, by: { names[$0] }).values where same.count > 1
-      {
-        for index in same { names[index] = choices[index][detail] }
-      }
-    }
-    return names
+      "", others.first, others.last, (detail ?? "") + (others.last ?? ""), " #\(id.prefix(6))",
+    ].map { base + ($0 ?? "") }
   }
 }

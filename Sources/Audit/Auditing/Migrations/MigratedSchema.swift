@@ -127,7 +127,9 @@ struct MigratedSchema: Sendable {
       after.tables[$0].declared.constraints
     }
     .filter { after.original.isMigrated(at: $0.offset) }.compactMap(\.reference?.table.text)
-    var all = (tables.compactMap(\.before) + newParents.compactMap(before.table(named:))).distinct
+    var all =
+      (tables.filter { !changesOnlyIndexes(of: $0) }.compactMap(\.before)
+      + newParents.compactMap(before.table(named:))).distinct
     let omitted = before.omissions.compactMap(before.omittedTrigger)
     var next = 0
     while next < all.count {
@@ -141,6 +143,22 @@ struct MigratedSchema: Sendable {
       next += 1
     }
     guarded = all
+  }
+
+  /// Whether the migration only adds, drops or renames indexes of a table that accept every row.
+  private func changesOnlyIndexes(of table: Table) -> Bool {
+    guard let index = table.before else { return false }
+    return initial.needs(of: [index], names: []).flatMap { changes[$0] ?? [] }.allSatisfy {
+      switch statements[$0].definition {
+      case .createIndex(_, let own, _): !own.isUnique && !own.expressions.contains(where: \.canFail)
+      case .renameIndex: true
+      case .drop("index", let names, _, _, _):
+        !before.tables.flatMap(\.declared.constraints).contains {
+          $0.isUnique && names.map(\.last).contains($0.name ?? "")
+        }
+      default: false
+      }
+    }
   }
 
   /// Both states of a table, unless the migration creates or drops it.

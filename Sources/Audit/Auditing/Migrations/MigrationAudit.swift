@@ -115,6 +115,8 @@ public struct MigrationAudit: Sendable {
   package internal(set) var notes: [String] = []
   package internal(set) var coverage: LogCoverage?
   package internal(set) var complaints: [String] = []
+  /// The IDs of the stated rollout's hazards that the baseline has too; nil without a baseline.
+  package internal(set) var knownHazards: Set<String>?
   let schema: MigratedSchema?
 
   package var gaps: [AuditGap] { ledger.gaps }
@@ -128,10 +130,18 @@ public struct MigrationAudit: Sendable {
 
   /// Whether the migration is safe in the stated rollout.
   public var verdict: Verdict {
-    validity == .holds ? .safe : validity == .violated ? .notSafe : .incomplete
+    worst != nil || !lasting.isEmpty ? .notSafe : gaps.isEmpty ? .safe : .incomplete
   }
 
-  package var validity: Validity { ledger.validity(hasHazard: worst != nil || !lasting.isEmpty) }
+  /// The result for CI, in which only the hazards and gaps that the baseline lacks count.
+  package var validity: Validity {
+    let isNew =
+      products.flatMap { $0.stated?.hazards ?? [] }.contains {
+        knownHazards?.contains($0.id) != true
+      }
+      || lasting.flatMap(\.trials).contains { $0.isBlocking && $0.status == .open }
+    return ledger.validity(hasHazard: isNew, withBaseline: true)
+  }
 
   /// Returns the steps of the stated rollout if it is safe, or else of the least disruptive way that is. Nil if no way is safe.
   public func procedure(under preset: String) -> [ProcedureStep]? {
@@ -143,6 +153,7 @@ public struct MigrationAudit: Sendable {
     _ schema: SchemaSource, migration: SchemaSource, _ options: AuditOptions = AuditOptions(),
     catalog: Catalog
   ) throws(AuditError) {
+    let baseline = try options.baseline.map(Baseline.init)
     var script = try MigrationScript(migration.withRows())
     self.schema = try MigratedSchema(AuditSchema(schema, reading: .postgreSQL), &script)
     rollout = options.rollout ?? .regionByRegion
@@ -153,5 +164,6 @@ public struct MigrationAudit: Sendable {
     }
     try MigrationAuditor(script, migrated, options, catalog: catalog).complete(&self)
     (notes, complaints) = (notes.distinct, complaints.distinct)
+    baseline?.mark(&self)
   }
 }

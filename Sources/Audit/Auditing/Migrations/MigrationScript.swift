@@ -161,7 +161,7 @@ extension AuditGap {
   init(_ subject: String, _ reason: String, at position: (path: String, line: Int)) {
     self.init(
       id: Array((subject + reason).utf8).checksum, subject: subject.oneLine, reason: reason,
-      position: position, tables: [])
+      position: position, remedy: reason.contains("; ") ? nil : Self.lastResort, tables: [])
   }
 }
 

@@ -6,8 +6,8 @@ import Support
 
 /// Changes after which an application is ready. Users can edit its file.
 public struct AuditPlan: Sendable {
-  /// Version 2 adds routes. A plan without any is written as version 1.
-  private static let version: Int = 2
+  /// Version 2 adds routes, and version 3 owners and assumptions on columns. A plan without any of them is written as version 1.
+  private static let version: Int = 3
 
   /// The presets for which the plan was made.
   public var presets: [String] = []
@@ -109,6 +109,7 @@ public struct AuditPlan: Sendable {
       assumptions[keyPath: path].isEmpty ? [] : list(name, assumptions[keyPath: path])
     }
     let others: [String] = AuditAssumptions.lists.dropLast(AuditAssumptions.routingLists.count)
+      .filter { Protection(rawValue: $0.name) == nil || !assumptions[keyPath: $0.path].isEmpty }
       .flatMap { list($0.name, assumptions[keyPath: $0.path]) }
     var lines: [String] =
       comment("version").dropFirst() + ["version: \(routes.isEmpty ? 1 : Self.version)"]

@@ -2,9 +2,7 @@
 // a log, or restricts tables. It never accepts discarded writes.
 //
 // With a log, types that a hazard or a gap connects share a route. They run at home if a root table or column gives each of their
-// transactions one home, and another audit finds nothing between two homes. Rows take their homes from their nearest parents.
-// `response-reads` is proposed only where a route depends on it, the queries read none of the type's own tables, and the log never
-// rolls back after them.
+// transactions one home, and those homes confine the conflicts. Rows take their homes from their nearest parents.
 //
 // Without a log, each table with a hazard or a gap gets a single writer. The search repeats that with up to three home columns, and
 // chooses the plan with the most tables that are writable everywhere.
@@ -138,6 +136,11 @@ extension AuditPlan {
       ],
       "at-home": ["Send these transactions to the home region of their rows."],
       "at-single-writer": ["Send these to one region, the same for all."],
+      "never-repeats": ["No two transactions may write the same value into one of these columns."],
+      "never-changes": ["Updates assign these columns, but must never change them."],
+      "accept-races": [
+        "The races that one server has today are in the report. They do not fail this plan."
+      ],
       "response-reads": [
         "In these, the queries after the last write must only build the response."
       ],
@@ -196,24 +199,25 @@ private struct PlanSearch {
     }
   }
 
-  /// Sends the types with a conflict to the single writer, and protects those with a race on one server.
+  /// Sends the types with a conflict to the single writer. If assumptions on columns rule out all that remain, it adds those.
   private mutating func route(_ audit: Audit) {
     guard let groups = auditor.groups else { return }
-    for conflict in audit.conflicts where conflict.race != .loneWrite {
+    let conflicts = audit.conflicts.filter { $0.collision.race != .loneWrite }
+    let certain = conflicts.filter(\.collision.assumptions.isEmpty)
+    for conflict in certain {
       for type in conflict.variants.map({ groups.typeOf[$0] }) {
         plan.add(
           groups.types[type].name, to: "at-single-writer",
           because: auditor.describe(conflict, for: type))
       }
     }
-    for pair in audit.pairs {
-      for trial in pair.trials where trial.isBlocking && trial.race == .oneServer {
-        for (type, other) in zip(pair.types, pair.types.reversed()) {
-          plan.add(
-            groups.types[type].name, to: (trial.protection ?? .serializable).rawValue,
-            because: "against \(groups.types[other].name)")
-        }
-      }
+    for assumption in certain.isEmpty ? conflicts.flatMap(\.collision.assumptions) : [] {
+      plan.add(
+        schema.name(of: assumption.column), to: assumption.kind.rawValue,
+        because: "assumed; check it")
+    }
+    if audit.blockingTrials.contains(where: { $0.race == .oneServer }) {
+      plan.add("all", to: "accept-races", because: nil)
     }
   }
 
@@ -269,8 +273,10 @@ private struct PlanSearch {
       plan.assumptions = wanted
     }
     plan.assumptions.singleWriter.sort()
-    for name in plan.assumptions.serializable {
-      remove(name, from: Protection.repeatableRead.rawValue)
+    for key in try auditor.routing(plan.assumptions, auditor.bench(for: plan.settings)).map(
+      auditor.declaredKeys) ?? []
+    {
+      plan.add(schema.name(of: key), to: "never-repeats", because: "a UUID as the primary key")
     }
     // Without a type at home, the rules for homes would send types there.
     for name in plan.assumptions.atSingleWriter { remove(name, from: "at-home") }

@@ -2,26 +2,22 @@
 
 import Support
 
-/// Solves the conflicts of an audit, and checks each solution by another audit.
+/// Solves the conflicts of an audit, with as few assumptions as the best routes need.
 struct RouteSearch {
-  /// The limit on audits. Types that still have a conflict then go to the single writer.
-  private static let mostRounds: Int = 6
-
   private let auditor: Auditor
   private let groups: TypeGroups
   private let solver: RouteSolver
   private let start: AuditPlan
   private var conflicts: [Conflict] = []
-  /// Those that remained under some homes.
-  private var acrossHomes: Set<Conflict> = []
+  private let bench: Auditor.Bench
+  private(set) var obstacles: [RoutingObstacle] = []
 
   /// Returns nil without a log, or if the plan has homes already.
   init?(_ auditor: Auditor, extending plan: AuditPlan) throws(AuditError) {
-    let rules: WriteRules = try WriteRules(plan.assumptions, auditor.schema)
-    guard let replay = auditor.replay, let groups = auditor.groups, rules.homes.isEmpty else {
-      return nil
-    }
-    let routing: Routing = Routing(auditor, plan.assumptions, rules, auditor.homes([:], replay))
+    bench = try auditor.bench(for: plan.settings)
+    guard let replay = auditor.replay, let groups = auditor.groups,
+      let routing = try auditor.routing(plan.assumptions, bench), routing.homes.rules.isEmpty
+    else { return nil }
     let pinned: [Int] = auditor.types.indices.filter { routing.routes[$0] == .singleWriter }.map {
       groups.typeOf[$0]
     }
@@ -29,35 +25,57 @@ struct RouteSearch {
     solver = RouteSolver(auditor, replay, groups, pinned: Set(pinned))
   }
 
-  var obstacles: [RoutingObstacle] { solver.obstacles(among: conflicts) }
-
-  private func conflicts(of plan: AuditPlan) throws(AuditError) -> [Conflict] {
-    try auditor.audit(plan.settings, plan.assumptions, .regions).conflicts
+  /// `PlanSearch` then adds the assumptions on columns that the routes need.
+  mutating func run() throws(AuditError) -> AuditPlan {
+    let all = try auditor.audit(start.settings, start.assumptions, .regions).conflicts
+    func attempt(assumesColumns: Bool, responding: [Int]) throws(AuditError) -> (
+      conflicts: [Conflict], routing: Routing, freed: Int
+    )? {
+      try auditor.routing(assuming(responding, in: start).assumptions, bench).map { routing in
+        let open = all.filter { conflict in
+          guard conflict.collision.race == .skew else {
+            return !assumesColumns || conflict.collision.assumptions.isEmpty
+          }
+          return routing.collisions(conflict.variants).contains {
+            $0.race == .skew && (!assumesColumns || $0.assumptions.isEmpty)
+          }
+        }
+        return (open, routing, solver.freed(by: solver.solve(open, routing)))
+      }
+    }
+    var responding = groups.members.indices.filter(endsByFetchingRows)
+    guard var best = try attempt(assumesColumns: true, responding: responding) else { return start }
+    // The user must check each assumption, so only those stay that free a transaction.
+    for removed in [responding] + responding.map({ [$0] })
+    where removed.contains(where: responding.contains) {
+      let rest = responding.filter { !removed.contains($0) }
+      guard let other = try attempt(assumesColumns: true, responding: rest),
+        other.freed >= best.freed
+      else { continue }
+      best = other
+      responding = rest
+    }
+    if let other = try attempt(assumesColumns: false, responding: responding),
+      other.freed >= best.freed
+    {
+      best = other
+    }
+    conflicts = best.conflicts
+    obstacles = solver.obstacles(among: conflicts, best.routing)
+    return assuming(responding, in: routed(solver.solve(conflicts, best.routing)))
   }
 
-  mutating func run() throws(AuditError) -> AuditPlan {
-    let responding: [Int] = groups.members.indices.filter { type in
-      let own: [TypeProfile] = groups.members[type].map { auditor.types[$0] }.filter {
-        $0.withoutFinalQueries !== $0
-      }
-      return !own.isEmpty && own.allSatisfy(\.seemsToReadItsResponse)
+  /// Whether `response-reads` is worth proposing. A count, a single column or a query that a rollback follows may well be a check.
+  private func endsByFetchingRows(_ type: Int) -> Bool {
+    let queries = groups.members[type].map { auditor.types[$0] }.flatMap {
+      $0.entries.flatMap($0.finalQueries)
     }
-    conflicts = try conflicts(of: assuming(responding, in: start))
-    var plan: AuditPlan = start
-    for round in 0..<Self.mostRounds {
-      auditor.options.progress("choosing routes", Double(round) / Double(Self.mostRounds))
-      let solution: RouteSolver.Solution = solver.solve(conflicts)
-      plan = routed(solution)
-      let remaining: [Conflict] = try conflicts(of: assuming(responding, in: plan))
-      guard !remaining.isEmpty else { break }
-      for conflict in remaining { solver.refute(conflict, in: solution) }
-      acrossHomes.formUnion(remaining)
-      conflicts = (remaining + conflicts).distinct
+    guard let replay = auditor.replay, !queries.isEmpty else { return false }
+    return queries.map { replay.statements[$0.template] }.allSatisfy {
+      $0.prepared?.fields.count ?? 0 > 1 && !$0.calls("count", "sum", "min", "max")
+        && !replay.rolledBackAfter.contains($0.shape)
+        && solver.tables(of: type).isDisjoint(with: $0.tables)
     }
-    // The user must check each such assumption, so only those stay that a route depends on.
-    let needed: Set<Int> =
-      responding.isEmpty ? [] : Set(try conflicts(of: plan).flatMap(solver.types))
-    return assuming(responding.filter(needed.contains), in: plan)
   }
 
   private func assuming(_ responding: [Int], in plan: AuditPlan) -> AuditPlan {
@@ -65,7 +83,7 @@ struct RouteSearch {
     for type in responding {
       changed.add(
         groups.types[type].name, to: "response-reads",
-        because: "assumed, because the log never rolls back after them; check it")
+        because: "assumed; check it")
     }
     return changed
   }
@@ -103,12 +121,12 @@ struct RouteSearch {
     return plan
   }
 
-  /// A conflict between two homes explains the most, and then one of a unique value.
+  /// A conflict of a unique value explains the most, and then one with another type.
   private func reason(for type: Int) -> Conflict? {
     func rank(_ conflict: Conflict) -> Int {
-      let isUnique: Bool = [.duplicateInserts, .duplicateUpdates, .overlap].contains(conflict.race)
-      return acrossHomes.contains(conflict)
-        ? 0 : conflict.isGap ? 4 : isUnique ? 1 : Set(solver.types(in: conflict)).count > 1 ? 2 : 3
+      (conflict.isGap ? 3 : 0)
+        + (conflict.collision.race == .duplicateInserts
+          ? 0 : Set(solver.types(in: conflict)).count > 1 ? 1 : 2)
     }
     return conflicts.filter { solver.types(in: $0).contains(type) }.min { rank($0) < rank($1) }
   }
@@ -127,7 +145,7 @@ extension Auditor {
       groups?.name(ofVariant: $0)
     }
     return
-      "\(conflict.isGap ? "not tested" : conflict.race.rawValue), in \(schema.tables[conflict.table].name)"
+      "\(conflict.collision.race == .contradiction ? "not tested" : conflict.collision.phrase), in \(schema.tables[conflict.collision.table].name)"
       + (other.map { ", with \($0)" } ?? "")
   }
 }

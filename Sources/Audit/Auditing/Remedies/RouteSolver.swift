@@ -16,14 +16,14 @@ package struct RoutingObstacle: Sendable {
 /// Knows the ways in which a log's rows could get their homes. Used by one thread.
 final class RouteSolver {
   struct Solution {
-    /// For each type, its route, and for one at home, its layout.
+    /// The route of each type.
     var routes: [Route]
-    var layouts: [Int: Int] = [:]
     /// The rule of each table that a type at home writes, which can be to have none.
     var rules: [Int: HomeRule?] = [:]
   }
 
   private let auditor: Auditor
+  private let replay: LogReplay
   private let groups: TypeGroups
   /// The types that the user has sent to the single writer.
   private let pinned: Set<Int>
@@ -32,6 +32,7 @@ final class RouteSolver {
 
   init(_ auditor: Auditor, _ replay: LogReplay, _ groups: TypeGroups, pinned: Set<Int>) {
     (self.auditor, self.groups, self.pinned) = (auditor, groups, pinned)
+    self.replay = replay
     let schema: AuditSchema = auditor.schema
     let roots: [[Int: HomeRule]] = schema.tables.indices.filter { schema.tables[$0].hasPrimaryKey }
       .map { [$0: .root] }
@@ -40,24 +41,38 @@ final class RouteSolver {
     ).map {
       WriteRules.columns(named: $0, in: schema).mapValues(HomeRule.column)
     }
-    let all: [(homes: Homes, fitting: Set<Int>)] = (roots + columns).compactMap { start in
-      let homes: Homes = Homes(Self.descending(from: start, replay), replay)
-      let fitting: [Int] = groups.members.indices.filter { type in
-        !tables(of: type).isDisjoint(with: homes.rules.keys)
-          && groups.members[type].allSatisfy {
-            homes.tableWrittenAcross(by: auditor.types[$0]) == nil
-              && auditor.types[$0].entries.allSatisfy { homes.obstacle(to: $0) == nil }
-          }
-      }
-      return fitting.isEmpty || homes.logged.count < 2 ? nil : (homes, Set(fitting))
+    func ranked(_ all: [[Int: HomeRule]]) -> [(homes: Homes, fitting: Set<Int>)] {
+      all.compactMap { rules in
+        let homes = Homes(rules, replay)
+        let fitting = groups.members.indices.filter { type in
+          !tables(of: type).isDisjoint(with: rules.keys)
+            && groups.members[type].allSatisfy {
+              auditor.types[$0].entries.allSatisfy { homes.obstacle(to: $0) == nil }
+            }
+        }
+        return fitting.isEmpty || homes.logged.count < 2
+          ? nil : (homes: homes, fitting: Set(fitting))
+      }.sorted { weight(of: $0.fitting) > weight(of: $1.fitting) }
     }
-    let ranked: [(homes: Homes, fitting: Set<Int>)] = all.sorted {
-      weight(of: $0.fitting) > weight(of: $1.fitting)
+    let trees = roots.map { Self.descending(from: $0, replay) }
+    // A row may belong to the one that refers to it, if one transaction writes both, or if no other can refer to it.
+    let owning = replay.statements.references.filter { key in
+      schema.keys[key.table].contains { $0.columns == key.columns }
+        || auditor.types.contains {
+          $0.footprint.newRows[key.parent] != nil && $0.writtenTables.contains(key.table)
+        }
+    }
+    let extended = trees.compactMap { rules in
+      let owned = owning.filter { rules[$0.table] != nil && rules[$0.parent] == nil }.map {
+        ($0.parent, HomeRule.owner($0))
+      }
+      return owned.isEmpty
+        ? nil : Self.descending(from: rules.merging(owned) { first, _ in first }, replay)
     }
     // The values of all home columns are the same homes, so only one is used.
     layouts =
-      ranked.filter { $0.homes.rules.values.contains(.root) }
-      + ranked.filter { !$0.homes.rules.values.contains(.root) }.prefix(1)
+      ranked(trees) + ranked(columns.map { Self.descending(from: $0, replay) }).prefix(1)
+      + ranked(extended)
   }
 
   /// Gives each descendant the home of its nearest parent. A reference that cannot be NULL is preferred.
@@ -90,14 +105,15 @@ final class RouteSolver {
   }
   func types(in conflict: Conflict) -> [Int] { conflict.variants.map { groups.typeOf[$0] } }
 
-  /// Notes that an audit has found a conflict between two homes of a layout.
-  func refute(_ conflict: Conflict, in solution: Solution) {
-    for type in types(in: conflict) {
-      if let layout = solution.layouts[type] { layouts[layout].fitting.remove(type) }
-    }
+  /// The number of logged writes that need no single writer.
+  func freed(by solution: Solution) -> Int {
+    weight(
+      of: groups.types.indices.filter {
+        groups.types[$0].writes && solution.routes[$0] != .singleWriter
+      })
   }
 
-  func solve(_ conflicts: [Conflict]) -> Solution {
+  func solve(_ conflicts: [Conflict], _ routing: Routing) -> Solution {
     var leaders: [Int] = Array(groups.types.indices)
     func leader(of type: Int) -> Int { leaders[type] == type ? type : leader(of: leaders[type]) }
     for conflict in conflicts {
@@ -112,49 +128,40 @@ final class RouteSolver {
       routes: groups.types.indices.map { pinned.contains($0) ? .singleWriter : .anywhere })
     for (types, conflicts) in parts.sorted(by: { weight(of: $0.types) > weight(of: $1.types) }) {
       for type in types { solution.routes[type] = .singleWriter }
-      for (index, layout) in layouts.enumerated()
+      for layout in layouts
       where layout.fitting.isSuperset(of: types) && pinned.isDisjoint(with: types) {
-        let needed: [Int] = types.flatMap(tables).flatMap(layout.homes.rules.ancestry)
+        let needed = Set(types.flatMap(tables).flatMap(layout.homes.rules.ancestry))
+        let homes = auditor.homes(layout.homes.rules.filter { needed.contains($0.key) }, replay)
+        func isConfined(_ conflict: Conflict) -> Bool {
+          conflict.variants.count == 2
+            && !routing.collisions(conflict.variants, at: homes).contains {
+              $0.matches(conflict.collision)
+                && ($0.assumptions.isEmpty || !conflict.collision.assumptions.isEmpty)
+            }
+        }
         guard
-          needed.allSatisfy({ table in
-            solution.rules[table].map { $0 == layout.homes.rules[table] } ?? true
-          }),
-          conflicts.allSatisfy({ mayConfine($0, layout.homes) })
+          needed.allSatisfy({ solution.rules[$0, default: homes.rules[$0]] == homes.rules[$0] }),
+          conflicts.allSatisfy(isConfined)
         else { continue }
-        for table in needed { solution.rules[table] = .some(layout.homes.rules[table]) }
-        for type in types { (solution.routes[type], solution.layouts[type]) = (.atHome, index) }
+        for table in needed { solution.rules[table] = .some(homes.rules[table]) }
+        for type in types { solution.routes[type] = .atHome }
         break
       }
     }
     return solution
   }
 
-  /// Only another audit can tell for a conflict of a pair.
-  private func mayConfine(_ conflict: Conflict, _ homes: Homes) -> Bool {
-    guard conflict.variants.count == 2 else { return false }
-    guard !conflict.origin.isEmpty else { return true }
-    let test: AuditTest = auditor.tests[conflict.origin[0]]
-    return homes.confines(test.cases[conflict.origin[1]], in: test)
-  }
-
   // MARK: Obstacles
 
   /// Removes the conflicts of one subject at a time, each time those that free the most.
-  func obstacles(among all: [Conflict]) -> [RoutingObstacle] {
-    func free(_ conflicts: [Conflict]) -> Int {
-      let routes: [Route] = solve(conflicts).routes
-      return weight(
-        of: routes.indices.filter { groups.types[$0].writes && routes[$0] != .singleWriter })
-    }
+  func obstacles(among all: [Conflict], _ routing: Routing) -> [RoutingObstacle] {
+    func free(_ conflicts: [Conflict]) -> Int { freed(by: solve(conflicts, routing)) }
     func key(_ conflict: Conflict) -> [Int] {
-      [
-        conflict.table,
-        [.sameKey, .duplicateInserts, .duplicateUpdates].contains(conflict.race) ? 1 : 0,
-      ]
+      [conflict.collision.table, conflict.collision.race == .duplicateInserts ? 1 : 0]
     }
     var (conflicts, found, subjects): ([Conflict], [RoutingObstacle], [String]) = (all, [], [])
     while found.count < 3, subjects.count < 3 {
-      let (before, routes): (Int, [Route]) = (free(conflicts), solve(conflicts).routes)
+      let (before, routes): (Int, [Route]) = (free(conflicts), solve(conflicts, routing).routes)
       let costly: [Conflict] = conflicts.filter { routes[types(in: $0)[0]] == .singleWriter }
       // If none frees a transaction by itself, the one that concerns the most is named together with the next.
       let gains: [(key: [Int], freed: Int, concerned: Int)] = costly.map(key).distinct.map { own in
@@ -178,13 +185,16 @@ final class RouteSolver {
   }
 
   private func subject(of conflicts: [Conflict], areOfKeys: Bool) -> String {
-    let table: String = auditor.schema.tables[conflicts[0].table].name
-    let constraints: [String] = conflicts.compactMap(\.origin.first).distinct.map {
-      auditor.tests[$0].subject
-    }
+    let table: String = auditor.schema.tables[conflicts[0].collision.table].name
+    let constraints = auditor.tests.filter { test in
+      [.primaryKey, .unique, .exclusion].contains(test.kind)
+        && conflicts.contains {
+          $0.collision.table == test.table && $0.collision.columns == test.columns
+        }
+    }.map(\.subject)
     guard !areOfKeys || constraints.isEmpty else {
       return "\(table): \(constraints.joined(separator: ", "))"
     }
-    return (conflicts.allSatisfy(\.isGap) ? "the untested writes of " : "the rows of ") + table
+    return (conflicts.allSatisfy(\.isGap) ? "the possible conflicts in " : "the rows of ") + table
   }
 }

@@ -31,19 +31,13 @@ final class Homes {
   private(set) lazy var logged: [Home] = entries.flatMap {
     of($0.changes, at: $0.version).sorted(by: Home.precedes)
   }.distinct.filter { !$0.isMissing }
-  private var searchedAcross: [ObjectIdentifier: Set<Int>] = [:]
+  private var confined: [ObjectIdentifier: [TableSearch: Bool]] = [:]
+  /// For each table whose rows have an owner, the homes of all rows that ever refer to each key.
+  private var owned: [Int: [[SQLValue]: Set<Home?>]] = [:]
   private var entries: [LogReplay.Entry] { rules.isEmpty ? [] : replay.entries }
 
   init(_ rules: [Int: HomeRule], _ replay: LogReplay) {
     (self.rules, self.replay) = (rules, replay)
-  }
-
-  /// The columns whose values are the key of a table's homes.
-  func places(of table: Int) -> [ColumnPlace] {
-    let top: Int = rules.ancestry(of: table).last ?? table
-    return (rules[top]?.columns(in: schema.tables[top]) ?? []).map {
-      ColumnPlace(table: top, column: $0)
-    }
   }
 
   /// The homes of changed rows.
@@ -97,57 +91,61 @@ final class Homes {
     }
   }
 
-  /// The tables in which a type can find rows of other homes, whether or not the log has such rows.
-  func tablesSearchedAcross(by type: TypeProfile) -> Set<Int> {
-    if let known = searchedAcross[ObjectIdentifier(type)] { return known }
-    var tables: Set<Int> = Set(
-      type.searches.filter { !decide($0.columns, in: $0.table) }.map(\.table))
-    for sample in type.samples where !sample.changes.isEmpty {
-      let own: Set<Home> = of(sample.changes, at: sample.entry.version)
-      var finder: Finder = Finder(homes: self, changes: [], version: sample.entry.version)
-      for (table, row) in sample.visited where !tables.contains(table) {
-        if let home = finder.home(of: row, in: table), !own.contains(home) { tables.insert(table) }
-      }
+  /// Whether a search finds only rows of its transaction's home. It must ask for a key that decides the home, and each logged key
+  /// must be of that home.
+  func confines(_ search: TableSearch, of type: TypeProfile) -> Bool {
+    if search.purpose == .arbiter {
+      return decide(search.keyColumns, in: search.table)
+        || type.footprint.newRows[search.table].map {
+          !$0.counted.union($0.random).isDisjoint(with: search.keyColumns)
+        } == true
     }
-    searchedAcross[ObjectIdentifier(type)] = tables
-    return tables
+    if let known = confined[ObjectIdentifier(type)]?[search] { return known }
+    let namesHome =
+      decide(search.keyColumns, in: search.table)
+      || rules[search.table] != nil && schema.uniqueKey(of: search) != nil
+    // The route itself promises that the rows which a client changes by their key are at home.
+    let isPromised = search.purpose == .target && search.routine == nil
+    let result =
+      rules.followsFiringRow(search, schema)
+      || namesHome
+        && type.keys.uses[search]?.grouped(by: \.entry).allSatisfy { uses in
+          let entry = type.keys.entries[uses[0].entry]
+          let own = of(entry.changes, at: entry.version)
+          var finder = Finder(homes: self, changes: entry.changes, version: entry.version)
+          return uses.flatMap { finder.soughtHomes(of: $0, search) }.allSatisfy {
+            $0.map(own.contains) ?? isPromised
+          }
+        } == true
+    confined[ObjectIdentifier(type), default: [:]][search] = result
+    return result
   }
 
-  /// A table with homes whose rows a type updates or deletes by a condition that names no home.
-  func tableWrittenAcross(by type: TypeProfile) -> Int? {
-    type.searches.filter {
-      $0.isOfWrite && rules[$0.table] != nil && !decide($0.columns, in: $0.table)
-    }.map(\.table).min()
+  /// Whether a variant writes only rows of its own home in a table, also in the branches that the log does not take.
+  func confinesWrites(of type: TypeProfile, to table: Int) -> Bool {
+    type.footprint.newRows[table]?.isLogged != false
+      && type.footprint.changes[table, default: []].allSatisfy { change in
+        change.cascade.map(staysAtHome) ?? change.write.search.map { confines($0, of: type) }
+          ?? false
+      }
   }
 
-  /// Whether two types can have a collision only within a home.
-  func confines(_ collision: Collision, _ first: TypeProfile, _ second: TypeProfile) -> Bool {
-    switch collision.race {
-    case .updates: rules[collision.table] != nil
-    case .skew:
-      tablesSearchedAcross(by: first).isDisjoint(with: second.writtenTables)
-        || tablesSearchedAcross(by: second).isDisjoint(with: first.writtenTables)
-    case .orphan: collision.reference.map(staysAtHome) ?? false
-    case .duplicateInserts:
-      schema.tables[collision.table].distinctColumns.allSatisfy { columns in
-        decide(columns, in: collision.table)
-          || [first, second].contains { !$0.mayRepeat(columns, in: collision.table) }
+  /// The home of the rows that refer to a key; nil unless they all have the same.
+  private func home(ofOwner key: Reference, _ values: [SQLValue]) -> Home? {
+    if owned[key.parent] == nil, let start = entries.first?.version {
+      let initial = replay.rows.rows(of: key.table, where: [], are: [], at: start).map {
+        RowChange(table: key.table, before: nil, after: $0)
       }
-    default: false
-    }
-  }
-
-  /// Whether transactions at home can make the writes of a case only within a home.
-  func confines(_ race: AuditCase, in test: AuditTest) -> Bool {
-    guard !rules.confine(race, in: test, schema) else { return true }
-    switch race.race {
-    case .orphan:
-      return schema.declaredReferences(of: test.table).contains {
-        $0.columns == test.columns && $0.parent == race.accesses[0].table && staysAtHome($0)
+      var all: [[SQLValue]: Set<Home?>] = [:]
+      for (changes, version) in [(initial, start)] + entries.map({ ($0.changes, $0.version) }) {
+        var finder = Finder(homes: self, changes: changes, version: version)
+        for row in changes.filter({ $0.table == key.table }).compactMap(\.after) {
+          all[row[key.columns], default: []].insert(finder.home(of: row, in: key.table))
+        }
       }
-    case .sameKey, .duplicateInserts, .duplicateUpdates: return decide(test.columns, in: test.table)
-    default: return false
+      owned[key.parent] = all
     }
+    return owned[key.parent]?[values].flatMap { $0.count == 1 ? $0.first ?? nil : nil }
   }
 
   /// The roots for which the log writes a single home, so that it cannot show a race between two.
@@ -163,17 +161,13 @@ final class Homes {
   }
 
   /// Whether two transactions have different homes, and keep to them as the logged ones do.
-  func allowsApart(_ changes: [[RowChange]], _ collisions: [Collision], at versions: [Int]) -> Bool
-  {
-    let own: [Set<Home>] = zip(changes, versions).map { of($0, at: $1) }
-    // Two new tenants can have the same key from a sequence, and still have different homes.
-    let areNew: Bool = collisions.contains { collision in
-      collision.race == .countedKeys && rules[collision.table]?.reference == nil
-        && rules[collision.table]?.columns(in: schema.tables[collision.table]).contains(
-          where: schema.tables[collision.table].isCounted) == true
-    }
-    return (own[0].isDisjoint(with: own[1]) || areNew) && own.allSatisfy { $0.count <= 1 }
-      && zip(changes, versions).allSatisfy { crossings(of: $0, at: $1).isSubset(of: crossing) }
+  func allowsApart(_ candidate: Candidate) -> Bool {
+    // Keys from a sequence collide whatever the homes are.
+    guard !candidate.collisions.contains(where: { $0.race == .countedKeys }) else { return true }
+    let sides = zip(candidate.traces.map(\.changes), candidate.versions)
+    let own = sides.map { of($0, at: $1) }
+    return own[0].isDisjoint(with: own[1]) && own.allSatisfy { $0.count <= 1 }
+      && sides.allSatisfy { crossings(of: $0, at: $1).isSubset(of: crossing) }
   }
 
   /// Follows references through the stored rows, and through those that one transaction adds.
@@ -187,11 +181,37 @@ final class Homes {
       (self.homes, self.changes, self.version) = (homes, changes, version)
     }
 
+    /// The home of each key of a search, or nil for a key whose row is missing.
+    mutating func soughtHomes(of use: SearchKeys.Use, _ search: TableSearch) -> [Home?] {
+      func rows(_ columns: [Int]) -> [[SQLValue]]? {
+        let all = homes.schema.tables[search.table].types.indices
+        return use.keys(columns)?.map { key in
+          all.map { columns.firstIndex(of: $0).map { key[$0] } ?? .null }
+        }
+      }
+      if let rule = homes.rules[search.table],
+        let sought = rows(rule.columns(in: homes.schema.tables[search.table]))
+      {
+        return sought.map { home(of: $0, in: search.table).flatMap { $0.isMissing ? nil : $0 } }
+      }
+      for key in homes.replay.keptReferences
+      where key.table == search.table && homes.staysAtHome(key) {
+        if let sought = rows(key.columns) { return sought.map { home(ofParent: key, $0) } }
+      }
+      guard let key = homes.schema.uniqueKey(of: search) else { return [nil] }
+      let itself = Reference(
+        table: search.table, columns: key, parent: search.table, parentColumns: key,
+        isDeclared: false)
+      return (rows(key) ?? []).map { home(ofParent: itself, $0) }
+    }
+
     /// Returns nil if the table has no rule.
     mutating func home(of row: [SQLValue], in table: Int) -> Home? {
       switch homes.rules[table] {
       case nil: nil
       case .column(let column): Home(root: nil, key: [row[column]])
+      case .owner(let key):
+        homes.home(ofOwner: key, row[key.parentColumns]) ?? Home(root: nil, key: [.null])
       case .root: Home(root: table, key: homes.schema.tables[table].key.map { row[$0] })
       case .parent(let reference): home(ofParent: reference, row) ?? Home(root: nil, key: [.null])
       }

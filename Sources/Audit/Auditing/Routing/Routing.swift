@@ -33,15 +33,12 @@ public struct WritingTransactions: Sendable {
 /// Two variants, or one twice, that must not run in different regions, or for which that is unknown.
 struct Conflict: Hashable, Sendable {
   let variants: [Int]
-  let table: Int
-  let race: AuditCase.Race
+  let collision: Collision
   let isGap: Bool
-  /// For a test of the schema, its position and that of its case.
-  var origin: [Int] = []
 }
 
 /// The routes that the assumptions state.
-struct Routing {
+final class Routing {
   let homes: Homes
   /// For each variant, its route, and its transactions as one server and as two regions run them.
   let routes: [Route]
@@ -49,24 +46,30 @@ struct Routing {
   let checked: [TypeProfile]
   /// The tables that only the single writer writes.
   let confined: Set<Int>
+  private let rule: ConflictRule
+  private var known: [ObjectIdentifier?: [[Int]: [Collision]]] = [:]
 
-  init(_ auditor: Auditor, _ assumptions: AuditAssumptions, _ rules: WriteRules, _ homes: Homes) {
-    let variants: [TypeProfile] = auditor.types
+  init(_ auditor: Auditor, _ assumptions: AuditAssumptions, _ rule: ConflictRule) {
+    let variants = auditor.types
+    let rules = rule.rules
+    let homes = auditor.homes(rules.homes, rule.replay)
+    let routed = assumptions.atHome + assumptions.atSingleWriter
+    let pinned = auditor.variants(named: assumptions.atSingleWriter, beside: routed)
+    let homed = auditor.variants(named: assumptions.atHome, beside: routed)
+    let responding = auditor.variants(named: assumptions.responseReads, beside: routed)
+    self.rule = rule
     let routes: [Route] = variants.enumerated().map { index, variant in
-      if auditor.isNamed(index, in: assumptions.atSingleWriter)
-        || !variant.writtenTables.isDisjoint(with: rules.singleWriter)
-      {
+      if pinned.contains(index) || !variant.writtenTables.isDisjoint(with: rules.singleWriter) {
         return .singleWriter
       }
-      let isHomed: Bool =
+      let isHomed =
         assumptions.atHome.isEmpty
-        ? variant.writtenTables.contains { homes.rules[$0] != nil }
-        : auditor.isNamed(index, in: assumptions.atHome)
+        ? variant.accesses.contains { homes.rules[$0.table] != nil } : homed.contains(index)
       return isHomed ? .atHome : .anywhere
     }
     (self.homes, self.routes) = (homes, routes)
     local = variants.enumerated().map {
-      auditor.isNamed($0, in: assumptions.responseReads) ? $1.withoutFinalQueries : $1
+      responding.contains($0) ? $1.withoutFinalQueries : $1
     }
     checked = local.map(\.withEarlierReads)
     let free: [Int] = variants.indices.filter { routes[$0] != .singleWriter }.flatMap {
@@ -78,6 +81,21 @@ struct Routing {
   }
 
   func both(_ pair: [Int], are route: Route) -> Bool { pair.allSatisfy { routes[$0] == route } }
+
+  /// The ways in which two variants can conflict on their routes.
+  func collisions(_ pair: [Int]) -> [Collision] {
+    both(pair, are: .singleWriter)
+      ? [] : collisions(pair, at: both(pair, are: .atHome) ? homes : nil)
+  }
+
+  /// The same if both ran at some homes, or anywhere.
+  func collisions(_ pair: [Int], at homes: Homes?) -> [Collision] {
+    let key = homes.map(ObjectIdentifier.init)
+    if let found = known[key]?[pair] { return found }
+    let found = rule.collisions(checked[pair[0]], checked[pair[1]], at: homes)
+    known[key, default: [:]][pair] = found
+    return found
+  }
 
   /// The routes that are safe. A variant with a hazard needs the single writer, whatever the assumptions say.
   func routes(despite conflicts: [Conflict]) -> [Route] {

@@ -72,7 +72,8 @@ package final class AuditSchema: Sendable {
   let triggers: [AuditTrigger]
   /// For each table, the columns that foreign keys refer to.
   let referenced: [Set<Int>]
-  /// For each table, the columns of its primary key, unique indexes and EXCLUDE constraints.
+  /// For each table, its keys, and all their columns.
+  let keys: [[DistinctKey]]
   let identifying: [Set<Int>]
   private let engine: Engine
   private let positions: [String: Int]
@@ -147,11 +148,8 @@ package final class AuditSchema: Sendable {
     var referenced: [Set<Int>] = tables.map { _ in [] }
     for key in tables.flatMap(\.foreignKeys) { referenced[key.parent].formUnion(key.parentColumns) }
     self.referenced = referenced
-    identifying = tables.map { table in
-      Set(
-        table.uniques.flatMap(table.columns(of:)) + table.exclusions.flatMap(\.columns)
-          + (table.hasPrimaryKey ? table.key : []))
-    }
+    keys = tables.map(DistinctKey.all)
+    identifying = keys.map { Set($0.flatMap(\.columns)) }
   }
 
   private static func dialect(of source: SchemaSource, _ reading: Reading) -> SQLDialect {
@@ -201,6 +199,10 @@ package final class AuditSchema: Sendable {
   package func table(named name: String) -> Int? {
     positions[dialect.fold(name)]
       ?? (name.hasPrefix("public.") ? table(named: String(name.dropFirst(7))) : nil)
+  }
+
+  func name(of place: ColumnPlace) -> String {
+    "\(tables[place.table].name).\(tables[place.table].columns[place.column].name)"
   }
 
   /// The tables that some options of a strategy name, as in `delta-columns=[cards.credit]`.
@@ -300,7 +302,7 @@ extension AuditTable {
     unique.hasExpression ? columns(in: unique.terms.map(clause).outline) : stored(unique.columns)
   }
 
-  private func stored(_ columns: [Int]) -> [Int] {
+  func stored(_ columns: [Int]) -> [Int] {
     var (all, next): ([Int], Int) = (columns, 0)
     while next < all.count {
       let column: Int = all[next]

@@ -17,7 +17,10 @@ typealias SampleRow = [Int: Datum]
   struct Exclusion: Sendable {
     let subject: String
     let columns: [Int]
+    let equalColumns: [Int]
     let predicate: Clause?
+    /// The conditions under which terms such as `tsrange(starts, ends)` are not empty.
+    let orderedBounds: [Clause]
   }
 
   private(set) var layout: SQLTable
@@ -86,7 +89,17 @@ typealias SampleRow = [Int: Datum]
           Exclusion(
             subject: "EXCLUDE \(printer.body(of: constraint))",
             columns: declared.columns(in: constraint.terms.map(\.expression)),
-            predicate: condition.map(clause))
+            equalColumns: constraint.terms.filter { $0.operator == "=" }.compactMap {
+              $0.expression.columnName.flatMap(declared.column)
+            },
+            predicate: condition.map(clause),
+            orderedBounds: constraint.terms.map(\.expression).compactMap { term in
+              guard case .call(let call) = term.kind, call.name.hasSuffix("range"),
+                term.operands.count > 1
+              else { return nil }
+              let less = Syntax.Expression(.operation("<"), Array(term.operands.prefix(2)))
+              return Clause(text(less), less)
+            })
         )
       } else if constraint.kind == .unique
         || constraint.kind == .primaryKey && !layout.hasPrimaryKey
@@ -136,6 +149,8 @@ typealias SampleRow = [Int: Datum]
   func checks(of column: Int) -> [Clause] {
     checks.filter { $0.outline.columns.contains { declared.column($0) == column } }
   }
+
+  var distinctColumns: [[Int]] { DistinctKey.all(of: self).map(\.columns) }
 
   func isReference(_ column: Int) -> Bool {
     layout.foreignKeys.contains { $0.columns.contains(column) }

@@ -69,7 +69,8 @@ struct SchemaDefinitions: Sendable {
         "CREATE TYPE \(name.sqlPath) AS ENUM (\(labels.map(\.sqlString).joined(separator: ", ")))")
     }
     for caveat in declared.caveats where caveat.kind == "type" {
-      addAsWritten(caveat.name, at: caveat.failure.offset ?? 0)
+      addAsWritten(
+        caveat.name, at: caveat.failure.offset ?? 0, uses: caveat.attributes.map(\.type.name))
     }
     for case (let name, .domain(let column, let checks)) in types {
       let conditions: [Syntax.Expression] = checks.compactMap(\.condition)

@@ -128,7 +128,7 @@
       var serializable: [String] = []
       @Option(
         help: ArgumentHelp(
-          "Each row of TABLE is a home, or 'TABLE.COLUMN -> PARENT' takes its parent's.",
+          "Each row of TABLE is a home, or takes one by 'TABLE.COLUMN -> PARENT' or 'TABLE <- OWNER.COLUMN'.",
           valueName: "rule"))
       var home: [String] = []
       @Option(
@@ -143,6 +143,19 @@
           "The queries after the last write of this transaction type decide nothing.",
           valueName: "type"))
       var responseReads: [String] = []
+      @Option(
+        help: ArgumentHelp(
+          "No two transactions write the same value into TABLE.COLUMN.", valueName: "column"))
+      var neverRepeats: [String] = []
+      @Option(
+        help: ArgumentHelp("Updates assign TABLE.COLUMN, but never change it.", valueName: "column")
+      )
+      var neverChanges: [String] = []
+      @Option(
+        help: ArgumentHelp(
+          "List the races that this type has on one server, and do not count them.",
+          valueName: "type"))
+      var acceptRaces: [String] = []
     }
 
     mutating func validate() throws {
@@ -164,8 +177,8 @@
       if migration.isEmpty, writePlan == nil, rollout != nil {
         throw ValidationError("--rollout needs --migration or --write-plan")
       }
-      if !migration.isEmpty, writePlan ?? baseline != nil {
-        throw ValidationError("--migration cannot be combined with --write-plan or --baseline")
+      if !migration.isEmpty, writePlan != nil {
+        throw ValidationError("--migration cannot be combined with --write-plan")
       }
       if (schema + migration + [log.log, baseline].compactMap(\.self)).count(where: { $0 == "-" })
         > 1
@@ -205,6 +218,9 @@
       (options.assumptions.atSingleWriter, options.assumptions.responseReads) = (
         assumptions.atSingleWriter, assumptions.responseReads
       )
+      options.assumptions.neverRepeats = assumptions.neverRepeats
+      options.assumptions.neverChanges = assumptions.neverChanges
+      options.assumptions.acceptedRaces = assumptions.acceptRaces
       options.rollout = rollout
       options.regions = regions?.split { $0 == "," || $0 == " " }.map(String.init) ?? []
       return options

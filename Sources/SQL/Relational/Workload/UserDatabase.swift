@@ -241,6 +241,12 @@ package final class UserDatabase: Sendable {
         ).statement.execute(connection)
       } catch let error as SQLiteError {
         let (message, isOwnText) = (sandbox.message(error), text.dialect == .sqlite)
+        // `.schema` prints the tables that SQLite creates by itself.
+        if ["sqlite_sequence", "sqlite_stat1", "sqlite_stat4"].contains(where: {
+          message.hasSuffix("internal use: " + $0)
+        }) {
+          continue
+        }
         let isUnsupported =
           !isOwnText || error.code == SQLITE_AUTH || message.hasPrefix("no such function")
           || message.hasPrefix("no such collation") || message.contains("reserved for internal use")

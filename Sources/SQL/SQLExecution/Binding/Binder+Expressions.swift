@@ -71,6 +71,7 @@ extension Binder {
     case .choice(let hasSubject): return try choice(operands, hasSubject: hasSubject)
     case .array: return try array(operands, of: nil)
     case .row: return try row(operands)
+    case .field(let name): return try field(name, of: bind(operands[0]))
     case .element, .slice: return try part(operands)
     case .member: return try membership(operands[0], in: operands.dropFirst())
     case .quantified(let symbol, let isAll, let query):
@@ -118,6 +119,7 @@ extension Binder {
   {
     let source = bound.type
     if source == target { return bound }
+    if let packed = try composite(bound, as: target) { return packed }
     return try SQLFailure.locating(at: bound.offset) {
       var result = bound
       let isNull = source.kind == .unknown && bound.constant?.isNull == true
@@ -208,7 +210,10 @@ extension Binder {
     // `nextval` and its kin take the name of a sequence.
     if name.name == "regclass", case .string = operand.kind { return try bind(operand) }
     let type = try schema.type(named: name)
-    if schema.declared.types[name.name] != nil { usage.objects.insert(name.name) }
+    if schema.declared.types[name.name] != nil || schema.attributes(of: type.element ?? type) != nil
+    {
+      usage.objects.insert(name.name)
+    }
     if case .array = operand.kind, let element = type.element {
       return try coerce(array(operand.operands, of: element), to: type, in: .explicit)
     }
@@ -290,7 +295,10 @@ extension Binder {
   }
 
   func apply(_ name: String, _ given: [BoundExpression]) throws -> BoundExpression {
-    if given.contains(where: \.type.kind.isOpaque) { return opaqueCall(name, given) }
+    if let result = try applyToComposites(name, given) { return result }
+    if given.contains(where: \.type.kind.isOpaque) {
+      return opaqueCall(name, given)
+    }
     let (overload, arguments) = try resolve(name, given)
     let (traits, body, kinds) = (overload.builtin.traits, overload.builtin.body, overload.arguments)
     let (type, isStrict) = (SQLType(overload.result), !traits.contains(.takesNull))

@@ -119,6 +119,7 @@ extension Binder {
       try all.map { SQLType.Field($0.name, try schema.rowOrType(named: $0.type)) }
     }
     let (parameters, outputs) = (try fields(function.parameters), try fields(function.outputs))
+    routine = text.offset
     (isProcedural, singleRowDepth, parameterCount) = (true, 0, parameters.count)
     (variables, returnsSet) = (Procedure.statusVariables + parameters, function.returnsSet)
     if outputs.isEmpty {

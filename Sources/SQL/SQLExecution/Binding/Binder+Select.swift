@@ -172,6 +172,7 @@ extension Binder {
     switch expression.kind {
     case .column(let parts): return parts.last
     case .call(let call): return call.name
+    case .field(let name): return name
     case .cast, .element, .slice: return name(of: expression.operands[0])
     case .choice: return expression.operands.last.flatMap(name) ?? "case"
     case .exists: return "exists"

@@ -195,7 +195,16 @@ extension Binder {
       let isByKey = key.count == model.key.count
       if !isByKey { scannedTables.append(table) }
       let used = isByKey ? key : Array(usable.prefix(2))
-      return .table(table, slot: slot, model.lookup(by: used.map(\.column)), used, isByKey: isByKey)
+      let search = TableSearch(
+        table: table, purpose: targetSlots.contains(slot) ? .target : .query,
+        keyColumns: usable.map(\.column), triggerFields: usable.map(\.triggerField),
+        routine: routine, slot: slot)
+      usage.searches.append(search)
+      return .table(
+        table, slot: slot, model.lookup(by: used.map(\.column)), used, isByKey: isByKey,
+        report: { frame in
+          try frame.session.observeSearch?(search, usable.map { try $0.values(frame) })
+        })
     case .fullJoin(let left, let right, let condition):
       return .fullJoin(
         node(.join(left, right, isOuter: true, condition), [], pending: pending),

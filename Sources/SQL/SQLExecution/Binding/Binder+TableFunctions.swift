@@ -36,16 +36,9 @@ extension Binder {
     -> BoundQuery
   {
     if let function = schema.declared.functions[name] {
-      let value: BoundExpression = try bind(call, allowsSet: true)
-      let single: BoundQuery = sideBySide([
-        (function.outputs.first?.name ?? alias?.name ?? name, value)
-      ])
-      guard case .record(let fields) = value.type.kind else { return single }
-      return BoundQuery(fields: fields) { frame in
-        try single.run(frame).map {
-          TableRow($0.values[0].isNull ? fields.map { _ in .null } : $0.values[0].list)
-        }
-      }
+      return try columns(
+        ofResult: bind(call, allowsSet: true),
+        named: function.outputs.first?.name ?? alias?.name ?? name)
     }
     guard Self.tableFunctions.contains(name) else {
       let calls: [Syntax.Expression] =
@@ -54,6 +47,9 @@ extension Binder {
       let column: String =
         name.hasPrefix("jsonb_array_elements")
         ? "value" : calls.count == 1 ? alias?.name ?? name : name
+      if calls.count == 1 {
+        return try columns(ofResult: bind(calls[0], allowsSet: true), named: column)
+      }
       return sideBySide(try calls.map { (column, try bind($0, allowsSet: true)) })
     }
     let arguments: [BoundExpression] = try call.operands.map { try bind($0) }
@@ -61,6 +57,15 @@ extension Binder {
     if let alias, !alias.types.isEmpty { return try records(values, alias) }
     guard !arguments[0].isVolatile else { throw SQLFailure.unsupported("a volatile argument") }
     return sideBySide([("key", try apply("jsonb_object_keys", arguments)), ("value", values)])
+  }
+
+  /// A row or a composite value gives one column for each field.
+  private func columns(ofResult value: BoundExpression, named name: String) throws -> BoundQuery {
+    let single = sideBySide([(name, value)])
+    guard let (fields, unpack) = try unpacking(value.type) else { return single }
+    return BoundQuery(fields: fields) {
+      try single.run($0).map { TableRow(try unpack($0.values[0])) }
+    }
   }
 
   private func sideBySide(_ named: [(String, BoundExpression)]) -> BoundQuery {

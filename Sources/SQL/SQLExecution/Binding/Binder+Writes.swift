@@ -7,7 +7,8 @@ extension Binder {
   func write(_ syntax: Syntax.Write) throws -> BoundQuery {
     let table = try schema.table(named: syntax.table)
     usage.add(table: table)
-    usage.writes.append((table, syntax.kind))
+    let position = usage.tableWrites.count
+    usage.tableWrites.append(TableWrite(table: table, kind: syntax.kind))
     if syntax.kind != .insert || syntax.conflict != nil { usage.searchedTables.insert(table) }
     let insertion = syntax.kind == .insert ? try insertion(syntax, into: table) : nil
     let target = add(table: table, alias: syntax.alias)
@@ -17,12 +18,14 @@ extension Binder {
       plan.insertion = insertion
     } else {
       let own = Input.table(table, slot: target.slot)
+      targetSlots.insert(target.slot)
       plan.scan = try scan(
         syntax.from.map { .join(own, try source($0), isOuter: false, nil) } ?? own,
         where: syntax.condition)
       plan.scan?.lockedSlots = [target.slot]
       plan.assignments = try assignments(syntax, table)
     }
+    try describe(syntax, plan, at: position)
     if !isProcedural, syntax.returning.contains(where: { $0.expression.usesRowVersions }) {
       let versions = ["old", "new"].map {
         Relation(name: $0, slot: newSlot(), fields: target.fields)
@@ -103,9 +106,13 @@ extension Binder {
     column: Int, value: BoundExpression
   )] {
     try zip(positions(of: syntax.assignments.map(\.column), in: table), syntax.assignments)
-      .map { ($0, try value($1.value, for: schema.tables[table].columns[$0])) }.sorted {
-        $0.0 < $1.0
-      }
+      .map { column, assignment in
+        let place = ColumnPlace(table: table, column: column)
+        let onlyAdds =
+          !usage.columns.contains(place) && assignment.value.adds(to: assignment.column.last)
+        defer { if onlyAdds { usage.columns.remove(place) } }
+        return (column, try value(assignment.value, for: schema.tables[table].columns[column]))
+      }.sorted { $0.0 < $1.0 }
   }
 
   // MARK: Inserts
@@ -184,7 +191,6 @@ extension Binder {
       throw SQLFailure(
         "ON CONFLICT DO UPDATE cannot use an exclusion constraint", at: syntax.offset)
     }
-    usage.writes.append((table, .update))
     try within(scope.parent) {
       add(target)
       add(Relation(name: "excluded", slot: conflict.excludedSlot, fields: target.fields))
@@ -220,6 +226,15 @@ extension Binder {
 }
 
 extension Syntax.Expression {
+  fileprivate func adds(to column: String) -> Bool {
+    guard case .operation(let symbol) = kind, ["+", "-"].contains(symbol), operands.count == 2,
+      operands[0].columnName == column
+    else { return false }
+    let amount = Outline([operands[1]])
+    return !amount.searches && !amount.columns.contains(column)
+      && !operands[1].nodes.contains { if case .call = $0.kind { true } else { false } }
+  }
+
   fileprivate var usesRowVersions: Bool {
     nodes.contains { node in
       switch node.kind {

@@ -42,6 +42,11 @@ final class Binder {
   var variables: [SQLType.Field] = []
   /// Whether variables are written without a colon.
   var isProcedural = false
+  /// The byte of the schema that defines the function or the trigger, and the trigger's table.
+  var routine: Int?
+  var triggerTable: Int?
+  /// The slots of the tables that are updated or deleted from.
+  var targetSlots: Set<Int> = []
   /// The values of the variables that are the same in each call of a trigger, by position.
   var constants: [Int: SQLValue] = [:]
   /// The number of a function's parameters, and the type of its `RETURN`.
@@ -107,13 +112,14 @@ final class Binder {
   func statement(_ query: Syntax.Query) throws -> BoundStatement {
     planFailure = nil
     let (outerDepth, earlierReads, earlierWrites): (Int?, Int, Int) = (
-      singleRowDepth, currentReads, usage.writes.count
+      singleRowDepth, currentReads, usage.tableWrites.count
     )
     defer { singleRowDepth = outerDepth }
     singleRowDepth = Self.hasSingleRow(query) ? queryDepth + 1 : nil
     let bound = try resolvingLiterals(in: bind(query))
     guard
-      singleRowDepth != nil || currentReads == earlierReads || usage.writes.count == earlierWrites
+      singleRowDepth != nil || currentReads == earlierReads
+        || usage.tableWrites.count == earlierWrites
     else {
       throw SQLFailure.unsupported(
         "a write that calls a function that reads tables and is not STABLE", at: query.offset)
@@ -194,6 +200,11 @@ final class Binder {
       return reference(to: index, of: relation, at: offset)
     }
     if let variable { return variable }
+    if isProcedural, parts.count == 2, let whole = self.variable([parts[0]]),
+      schema.attributes(of: whole.type) != nil
+    {
+      return try field(parts[1], of: whole)
+    }
     if let relation = try relation(named: parts, at: offset) {
       let columns = relation.fields.indices.map { reference(to: $0, of: relation, at: offset) }
       return BoundExpression(SQLType(.record(relation.fields))) { frame in
@@ -234,8 +245,12 @@ final class Binder {
     guard let (index, field, type) = findVariable(parts) else { return nil }
     if let value = constants[index] { return BoundExpression(constant: value, type) }
     guard let field else { return BoundExpression(type) { $0.variables[index] } }
-    return BoundExpression(type) {
+    var bound = BoundExpression(type) {
       $0.variables[index].isNull ? .null : $0.variables[index].list[field]
     }
+    if let triggerTable, ["new", "old"].contains(parts[0]) {
+      bound.triggerField = ColumnPlace(table: triggerTable, column: field)
+    }
+    return bound
   }
 }

@@ -16,6 +16,8 @@ struct BoundExpression: Sendable {
   private(set) var constant: SQLValue?
   /// Set if it is a plain column.
   private(set) var column: (slot: Int, index: Int)?
+  /// Set if it is a field of `NEW` or `OLD`.
+  var triggerField: ColumnPlace?
   /// The slots whose rows it depends on.
   var slots: [Int] = []
   var isVolatile = false
@@ -52,6 +54,7 @@ struct Equality: Sendable {
   let column: Int
   /// The slots that the values depend on.
   let dependencies: [Int]
+  let triggerField: ColumnPlace?
   let values: @Sendable (Frame) throws -> [SQLValue]
 
   /// Returns nil unless the expression is a column that a store can search.
@@ -66,6 +69,7 @@ struct Equality: Sendable {
     guard let column = expression.column, expression.type.hasCanonicalText,
       expression.type.kind.isInterchangeable(with: kind), !sources.contains(where: \.isVolatile)
     else { return nil }
+    triggerField = sources.count == 1 ? sources[0].triggerField : nil
     (slot, self.column, dependencies, self.values) = (
       column.slot, column.index, sources.flatMap(\.slots), values
     )

@@ -20,9 +20,12 @@ package struct Usage: Sendable {
   package private(set) var tables: [Int] = []
   /// The tables in which it looks for rows. A plain insert looks for none.
   package internal(set) var searchedTables: Set<Int> = []
-  /// The columns whose values it reads.
+  /// The columns whose values it reads, other than to add to them as in `SET n = n + 1`.
   package internal(set) var columns: Set<ColumnPlace> = []
-  package internal(set) var writes: [(table: Int, kind: Syntax.Write.Kind)] = []
+  package internal(set) var searches: [TableSearch] = []
+  package internal(set) var tableWrites: [TableWrite] = []
+  /// The fields of `NEW` that a trigger assigns.
+  package internal(set) var assignedFields: Set<Int> = []
   /// The sequences that it advances or sets. A name that is computed is an empty one.
   package internal(set) var sequences: Set<String> = []
   /// The built-in functions and aggregates that it calls.
@@ -35,7 +38,10 @@ package struct Usage: Sendable {
   package internal(set) var hasOpaqueCall: Bool = false
 
   /// Whether it changes no row and no sequence.
-  package var isReadOnly: Bool { writes.isEmpty && sequences.isEmpty }
+  package var isReadOnly: Bool { tableWrites.isEmpty && sequences.isEmpty }
+  package var writes: [(table: Int, kind: Syntax.Write.Kind)] {
+    tableWrites.map { ($0.table, $0.kind) }
+  }
 
   mutating func add(table: Int) { if !tables.contains(table) { tables.append(table) } }
 
@@ -43,7 +49,8 @@ package struct Usage: Sendable {
     for table in other.tables { add(table: table) }
     searchedTables.formUnion(other.searchedTables)
     columns.formUnion(other.columns)
-    writes += other.writes
+    searches += other.searches
+    tableWrites += other.tableWrites
     sequences.formUnion(other.sequences)
     builtins.formUnion(other.builtins)
     objects.formUnion(other.objects)

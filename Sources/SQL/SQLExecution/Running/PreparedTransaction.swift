@@ -114,7 +114,7 @@ package struct PreparedTransaction: Sendable {
     case .truncate(let names, let cascades):
       let plan = try TruncatePlan(names, cascades: cascades, binder.schema)
       for table in plan.tables { binder.usage.add(table: table) }
-      binder.usage.writes += plan.tables.map { ($0, .delete) }
+      binder.usage.tableWrites += plan.tables.map { TableWrite(table: $0, kind: .delete) }
       binder.scannedTables += plan.tables
       return .truncate(plan)
     case .setConstraints(let names, _):

@@ -84,6 +84,8 @@ package final class SQLSession {
   var (isLoadingDump, mutesTriggers): (Bool, Bool) = (false, false)
   /// Whether a condition on an opaque value counts as true. Otherwise it is not supported.
   package var guesses: Bool = false
+  /// Is called before each search, with the values of each of its key columns.
+  package var observeSearch: ((TableSearch, [[SQLValue]]) throws -> Void)?
   /// Whether a result has depended on such a guess.
   package var hasGuessed: Bool = false
   /// Is asked before each trigger fires, with the names of its table and itself.

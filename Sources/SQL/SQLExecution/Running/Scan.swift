@@ -5,8 +5,10 @@ import SQLTypes
 /// A FROM clause with its WHERE clause.
 struct Scan: Sendable {
   indirect enum Node: Sendable {
-    /// Each term of the lookup has one equality.
-    case table(Int, slot: Int, RowLookup, [Equality], isByKey: Bool)
+    /// Each term of the lookup has one equality. `report` tells the session's observer of the search.
+    case table(
+      Int, slot: Int, RowLookup, [Equality], isByKey: Bool, report: @Sendable (Frame) throws -> Void
+    )
     case query(BoundQuery, slot: Int, isLateral: Bool)
     /// An outer join has the slots of its right side, with their numbers of columns.
     case join(Node, Node, BoundExpression?, padding: [(slot: Int, width: Int)]?)
@@ -117,8 +119,9 @@ struct Scan: Sendable {
     case .query(let query, let slot, let isLateral):
       try visit(
         isLateral ? query.run(frame) : frame.cached(slot) { try query.run(frame) }, in: slot)
-    case .table(let table, let slot, let lookup, let equalities, let isByKey):
+    case .table(let table, let slot, let lookup, let equalities, let isByKey, let report):
       let (session, snapshot): (SQLSession, Snapshot) = (frame.session, frame.snapshot)
+      if session.observeSearch != nil { try report(frame) }
       let isLocked: Bool = session.concurrency != nil && lockedSlots.contains(slot)
       for key in try keys(equalities, frame) {
         if isByKey, !isLocked { session.noteRead(of: table, key: key, at: snapshot.version) }

@@ -30,6 +30,8 @@ struct TriggerProcedure: Sendable {
       ("tg_argv", .array(.text), .list(trigger.arguments.map { .text($0) })),
     ]
     binder.isProcedural = true
+    binder.routine = trigger.name.offset
+    binder.triggerTable = binder.schema.tables.firstIndex { $0 === table }
     binder.variables =
       Procedure.statusVariables + special.map { SQLType.Field($0.name, SQLType($0.kind)) }
     let values: [SQLValue] = Procedure.statusValues + special.map(\.value)

@@ -136,8 +136,6 @@ package final class RowSnapshot: SQLStorage {
   package var draw: ((SequenceModel) -> Int64?)?
   /// If it is not nil, it collects the stored rows that statements and constraints have looked at.
   package var visited: [(table: Int, row: [SQLValue])]?
-  /// If it is not nil, it collects the searches, each with whether it has found a row.
-  package var searches: [(table: Int, lookup: RowLookup, hasFound: Bool)]?
   /// Whether its sessions guess the conditions on opaque values.
   package var guesses: Bool = false
   package var version: Int
@@ -163,7 +161,6 @@ package final class RowSnapshot: SQLStorage {
       rows += database.rows(of: table, matching: lookup, values, at: added.version).filter(
         later.contains)
     }
-    searches?.append((table, lookup, !rows.isEmpty))
     visited?.append(contentsOf: rows.map { (table, $0) })
     return rows
   }

@@ -129,7 +129,7 @@ package final class TableModel: @unchecked Sendable {
   /// Nil unless it is partitioned.
   package internal(set) var partitioning: PartitioningModel?
   /// The foreign keys that refer to it.
-  var references: [ForeignKeyModel] = []
+  package internal(set) var references: [ForeignKeyModel] = []
   /// The triggers that fire for local writes, and for replicated ones. Each list is in the order of their names.
   var triggers: [TriggerModel] = []
   var replicaTriggers: [TriggerModel] = []
@@ -146,6 +146,14 @@ package final class TableModel: @unchecked Sendable {
   package var hasTriggers: Bool { !triggers.isEmpty }
   /// What the triggers of local writes use.
   package var triggerUsages: [Usage] { triggers.map(\.usage) }
+  /// What the triggers use that a local write can fire.
+  package func triggerUsages(of write: TableWrite) -> [Usage] {
+    triggers.filter {
+      $0.syntax.events.contains(write.kind)
+        && (write.kind != .update || $0.columns.isEmpty || !generated.isEmpty
+          || !write.columns.isDisjoint(with: $0.columns))
+    }.map(\.usage)
+  }
   package func usage(ofTrigger name: String) -> Usage? {
     (triggers + replicaTriggers).first { $0.syntax.name.last == name }?.usage
   }

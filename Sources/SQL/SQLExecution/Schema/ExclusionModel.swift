@@ -11,6 +11,8 @@ package struct ExclusionModel: Sendable {
   /// Each compares one term of the rows in the slots 0 and 1.
   let operators: [BoundExpression]
 
+  package var equalColumns: [Int] { candidates.columns }
+
   package var violation: SQLFailure {
     SQLFailure(
       "conflicting key value violates exclusion constraint \"\(timing.name)\"",

@@ -53,6 +53,11 @@ package enum SQLFile {
     bytes = UTF16Text.decoded(bytes) ?? bytes
     if bytes.starts(with: [0xef, 0xbb, 0xbf]) { bytes.removeFirst(3) }
     if !bytes.contains(10) { bytes = bytes.map { $0 == 13 ? 10 : $0 } }
+    if String(decoding: bytes.prefix(2_000), as: UTF8.self).contains("client_encoding = 'LATIN1'"),
+      String(validating: bytes, as: UTF8.self) == nil
+    {
+      bytes = Array(String(decoding: bytes.map(UInt16.init), as: UTF16.self).utf8)
+    }
     if skipsRows { bytes = withoutRows(bytes) }
     guard !bytes.contains(0), let text = String(validating: bytes, as: UTF8.self) else {
       throw SQLError("the file is not SQL text in UTF-8 or UTF-16; save it as UTF-8")

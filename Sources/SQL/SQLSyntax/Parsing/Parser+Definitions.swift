@@ -98,7 +98,12 @@ extension SQLParser {
     throws -> Syntax.Definition
   {
     let name = try qualifiedName()
-    let caveat = Caveat(kind, name.text, .unsupported(feature, at: tokens[0].offset), effect)
+    var caveat = Caveat(kind, name.text, .unsupported(feature, at: tokens[0].offset), effect)
+    if kind == "type", accept("as") {
+      var rest = self
+      caveat.attributes =
+        (try? rest.parenthesized { try $0.list { (try $0.identifier(), try $0.typeName()) } }) ?? []
+    }
     skip { $0.keyword == (kind == "rule" ? "to" : "on") }
     let table = accept(anyOf: "to", "on") == nil ? nil : try? qualifiedName()
     skipRest()

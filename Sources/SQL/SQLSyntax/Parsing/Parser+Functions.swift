@@ -19,6 +19,13 @@ extension SQLParser {
         }
       } else if let word = accept(anyOf: "immutable", "stable") {
         function.volatility = word == "stable" ? .stable : .immutable
+      } else if accept("set", "search_path") {
+        accept(anyOf: "=", "to")
+        let schemas = (try? list { $0.advance().text }) ?? []
+        function.setsSearchPath = schemas.contains("public") || schemas == ["from"]
+        if !schemas.allSatisfy(["", "public", "pg_catalog", "pg_temp", "$user", "from"].contains) {
+          function.failure = .unsupported("a function with this search path")
+        }
       } else if accept("set") {
         function.failure = .unsupported("a function with SET")
       } else if accept("language") {

@@ -106,6 +106,9 @@ extension SQLParser {
         let last = accept(":") ? [try expression()] : []
         try expect("]")
         result = Expression(last.isEmpty ? .element : .slice, [result, first] + last, at: start)
+      } else if dialect == .postgres, keyword == ".", peek(1).isName {
+        advance()
+        result = Expression(.field(advance().text), [result], at: start)
       } else if dialect == .postgres, accept("overlaps") {
         let periods: [Expression] = [result, try primary()]
         for period in periods {

@@ -11,7 +11,8 @@ extension SQLParser {
   ]
   /// The values that other settings always have.
   private static let fixedSettings: [String: [String]] = [
-    "client_encoding": ["utf8", "utf-8"], "datestyle": ["iso"], "intervalstyle": ["postgres"],
+    "client_encoding": ["utf8", "utf-8", "latin1", "sql_ascii"], "datestyle": ["iso"],
+    "intervalstyle": ["postgres"],
     "standard_conforming_strings": ["on"],
     "timezone": ["utc"],
   ]
@@ -48,6 +49,9 @@ extension SQLParser {
     case "reset" where ["lock_timeout", "statement_timeout"].contains(keyword(1)):
       advance()
       return .setTimeout(advance().text, value: "default")
+    case "reset" where keyword(2) == "authorization":
+      skipRest()
+      return .ignored
     case "copy": return try copy()
     case "truncate" where dialect == .postgres: return try truncate()
     case "create", "alter", "drop", "rename":
@@ -131,7 +135,11 @@ extension SQLParser {
     }
     if keyword == "transaction" { return .setTransaction(try transactionModes()) }
     accept(anyOf: "local", "session")
-    if accept("authorization", "default") { return .ignored }
+    // Rights are not modeled.
+    if accept("authorization") {
+      skipRest()
+      return .ignored
+    }
     let start = offset
     if keyword == "characteristics" {
       throw SQLFailure.unsupported(

@@ -65,6 +65,7 @@ extension SQLPrinter {
       return "\(subject) \(words) \(text(operands[1], above: .comparison))"
     case .isNull(let isNull): return subject + (isNull ? " IS NULL" : " IS NOT NULL")
     case .isTruth(let truth): return subject + (truth ? " IS TRUE" : " IS FALSE")
+    case .field(let name): return "(\(text(operands[0]))).\(name.sqlName)"
     case .collate(let name): return operand(operands[0]) + collation(name)
     case .cast(let target): return "CAST(\(text(operands[0])) AS \(type(target)))"
     case .choice(let hasSubject):

@@ -18,6 +18,8 @@ extension Syntax {
     package var name: String
     package let failure: SQLFailure
     package let effect: Effect
+    /// The attributes of a composite type.
+    package var attributes: [(name: String, type: TypeName)] = []
 
     package init(
       _ kind: String, _ name: String, _ failure: SQLFailure, _ effect: Effect = .behavior

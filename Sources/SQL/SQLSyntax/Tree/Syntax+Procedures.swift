@@ -56,6 +56,8 @@ extension Syntax {
     package var returnsSet: Bool = false
     package var volatility: Volatility = .volatile
     package var isStrict: Bool = false
+    /// Whether `SET search_path` lets its body find the objects of `public`.
+    package var setsSearchPath: Bool = false
     /// Whether another function has its name.
     package var isOverloaded: Bool = false
     /// Why it cannot be called.

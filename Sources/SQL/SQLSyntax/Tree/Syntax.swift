@@ -66,6 +66,8 @@ package enum Syntax {
       case exists(Query)
       case arrayOf(Query)
       case collate(String)
+      /// `(value).name`.
+      case field(String)
       /// A part of DDL that could not be parsed. The operands are the names in it.
       case unparsed(SQLFailure)
     }

@@ -1,0 +1,139 @@
+// Facts about the values of a column that no statement shows. The user states them, and a log can only contradict them.
+
+import SQLExecution
+import SQLSyntax
+import SQLTypes
+import StatementLogs
+import Support
+
+/// One such fact.
+struct ColumnAssumption: Hashable, Sendable {
+  enum Kind: String, Sendable {
+    /// No two transactions write the same value.
+    case neverRepeats = "never-repeats"
+    /// An update that assigns the column gives it the value that it has.
+    case neverChanges = "never-changes"
+  }
+
+  let kind: Kind
+  let column: ColumnPlace
+}
+
+/// What a log says about such facts.
+final class ColumnEvidence {
+  private unowned let replay: LogReplay
+  private var statements: LogStatements { replay.statements }
+  private var contradictions: [ColumnAssumption: Int?] = [:]
+  private var plausible: [ColumnPlace: Bool] = [:]
+
+  /// The columns that an update assigns beside one that it changes, as an ORM does which saves whole rows.
+  private lazy var rewritten: Set<ColumnPlace> = Set(replay.entries.flatMap(rewrittenColumns))
+
+  init(_ replay: LogReplay) { self.replay = replay }
+
+  /// The line of a logged transaction that contradicts an assumption. An insert that failed or was skipped counts too.
+  func contradiction(of assumption: ColumnAssumption) -> Int? {
+    if let known = contradictions[assumption] { return known }
+    let place = assumption.column
+    func exists(_ value: SQLValue?, at version: Int) -> Bool {
+      guard let value, !value.isNull, assumption.kind == .neverRepeats else { return false }
+      return !replay.rows.rows(of: place.table, where: [place.column], are: [value], at: version)
+        .isEmpty
+    }
+    let committed = replay.entries.first { entry in
+      entry.changes.contains {
+        $0.table == place.table && $0.changes([place.column])
+          && (assumption.kind == .neverChanges && $0.access.kind == .update
+            || exists($0.after?[place.column], at: entry.version))
+      }
+    }
+    let line =
+      committed?.transaction.line
+      ?? replay.doubtfulInserts.first { insert in
+        values(in: insert.statement, .inserted, place).contains {
+          exists(try? statements.type(of: place).kind.value(from: $0), at: insert.version)
+        }
+      }?.line
+    contradictions[assumption] = .some(line)
+    return line
+  }
+
+  /// Whether the schema declares new UUIDs: as a whole primary key, or by the column's default. The user need not state that.
+  func isDeclaredNew(_ place: ColumnPlace) -> Bool {
+    let table = statements.schema.tables[place.table]
+    return statements.type(of: place).kind == .uuid
+      && (table.key == [place.column] || table.isRandom(place.column))
+      && isWorthProposing(ColumnAssumption(kind: .neverRepeats, column: place))
+  }
+
+  /// Whether a report should suggest an assumption. It takes effect only when it is stated.
+  func isWorthProposing(_ assumption: ColumnAssumption) -> Bool {
+    let place = assumption.column
+    guard assumption.kind == .neverRepeats else {
+      return rewritten.contains(place) && contradiction(of: assumption) == nil
+    }
+    if let known = plausible[place] { return known }
+    let texts = replay.entries.lazy.flatMap(\.changes).filter {
+      $0.table == place.table && $0.changes([place.column])
+    }
+    .compactMap { [statements] in statements.text(of: $0.after?[place.column] ?? .null, in: place) }
+    plausible[place] =
+      statements.root(of: place) == place
+      && statements.schema.identifying[place.table].contains(place.column)
+      && (statements.type(of: place).kind == .uuid
+        || !texts.isEmpty && texts.allSatisfy(\.resemblesToken))
+      && contradiction(of: assumption) == nil && !isExpectedToExist(place)
+    return plausible[place] == true
+  }
+
+  /// Whether the application looks for a value before it inserts it, or names its column in `ON CONFLICT`.
+  private func isExpectedToExist(_ place: ColumnPlace) -> Bool {
+    replay.entries.contains { entry in
+      var sought: Set<String> = []
+      return entry.transaction.statements.contains { statement in
+        let inserted = values(in: statement, .inserted, place)
+        sought.formUnion(values(in: statement, .compared, place))
+        guard !inserted.isEmpty else { return false }
+        let isArbiter = statements[statement.template].prepared?.usage.searches.contains {
+          $0.purpose == .arbiter && $0.keyColumns.contains(place.column)
+        }
+        return !sought.isDisjoint(with: inserted)
+          || isArbiter == true && !statement.template.shape.contains("on conflict do")
+      }
+    }
+  }
+
+  private func rewrittenColumns(in entry: LogReplay.Entry) -> [ColumnPlace] {
+    let writes = entry.transaction.statements.flatMap {
+      statements[$0.template].prepared?.usage.tableWrites ?? []
+    }
+    return writes.filter { $0.search?.purpose == .target && !$0.isInRoutine }.flatMap { write in
+      let changesOne = entry.changes.contains {
+        $0.table == write.table && $0.changes(Array(write.columns))
+      }
+      return changesOne ? write.columns.map { ColumnPlace(table: write.table, column: $0) } : []
+    }
+  }
+
+  private func values(
+    in statement: LoggedStatement, _ use: StatementTemplate.Slot.Use, _ place: ColumnPlace
+  ) -> [String] {
+    statements[statement.template].columns.enumerated().compactMap {
+      $1 == place && statement.template.slots[$0].use == use ? statement.values[$0] : nil
+    }
+  }
+}
+
+extension String {
+  /// Whether it has the form of a generated key, such as a UUID, `Zqn2VFABZMj3RYup` or a number of 17 digits.
+  fileprivate var resemblesToken: Bool {
+    let bytes = Array(utf8)
+    func isDigit(_ byte: UInt8) -> Bool { byte &- 48 < 10 }
+    if bytes.allSatisfy(isDigit) { return bytes.count >= 17 }
+    let switches = zip(bytes, bytes.dropFirst()).count {
+      isDigit($0) != isDigit($1) && $0 > 47 && $1 > 47 || $0 > 96 && $1 &- 65 < 26
+    }
+    return (try? SQLType.Kind.uuid.value(from: self)) != nil
+      || bytes.count >= 16 && switches >= 4 && bytes.allSatisfy { $0 > 32 && $0 != 64 && $0 < 123 }
+  }
+}

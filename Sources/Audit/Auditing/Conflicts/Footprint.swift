@@ -1,0 +1,174 @@
+// What a variant can read and write, from its bound statements and the triggers and cascades that they can reach.
+
+import SQLExecution
+import SQLSyntax
+import SQLTypes
+import StatementLogs
+import Support
+
+/// The searches and the writes of one variant, by table. A branch counts whether or not the log takes it.
+struct Footprint {
+  struct Read: Hashable {
+    let search: TableSearch
+    /// The stored columns of the table that its statement reads.
+    let columns: Set<Int>
+  }
+
+  /// An update or a delete of rows that existed before the transaction.
+  struct Change: Hashable {
+    var write: TableWrite
+    /// The foreign key whose action makes it.
+    var cascade: Reference?
+  }
+
+  /// What is known of all rows that the variant inserts into a table.
+  struct NewRows {
+    /// The columns from a sequence, those that the server draws at random, and those that stay NULL.
+    var counted: Set<Int> = []
+    var random: Set<Int> = []
+    var null: Set<Int> = []
+    /// The references to parents that the same transaction inserts.
+    var newParents: [Reference] = []
+    /// Whether the log has rows of each of the inserts.
+    var isLogged: Bool = false
+  }
+
+  /// A search for rows that the transaction has just inserted is left out, because no other region has them.
+  private(set) var reads: [Int: [Read]] = [:]
+  private(set) var changes: [Int: [Change]] = [:]
+  private(set) var newRows: [Int: NewRows] = [:]
+  private(set) var accesses: Set<Access> = []
+  /// Whether it only deletes, and returns no row. Two such deletes of a row end as one does.
+  private(set) var onlyDeletes: Bool = true
+
+  /// - Parameter entries: The logged transactions, also with their earlier queries.
+  init(_ entries: [LogReplay.Entry], _ keys: SearchKeys, _ replay: LogReplay) {
+    var writes: [Change] = []
+    var seen: Set<ObjectIdentifier> = []
+    func add(_ usage: Usage) {
+      writes += usage.tableWrites.map { Change(write: $0) }.filter { !writes.contains($0) }
+      for search in usage.searches {
+        let columns = replay.statements.schema.tables[search.table].stored(
+          usage.columns.filter { $0.table == search.table }.map(\.column) + search.keyColumns)
+        reads[search.table, default: []].append(Read(search: search, columns: Set(columns)))
+      }
+    }
+    for statement in entries.lazy.flatMap(\.transaction.statements)
+    where seen.insert(ObjectIdentifier(statement.template)).inserted {
+      guard let prepared = try? replay.statements.prepare(statement) else { continue }
+      add(prepared.usage)
+      onlyDeletes = onlyDeletes && prepared.fields.isEmpty
+    }
+    var complete: [Change] = []
+    while var next = writes.dropFirst(complete.count).first {
+      let table = replay.statements.model.tables[next.write.table]
+      let triggers = table.triggerUsages(of: next.write)
+      triggers.forEach(add)
+      next.write.columns.formUnion(triggers.flatMap(\.assignedFields))
+      writes += Self.cascades(of: next.write, in: table).filter { !writes.contains($0) }
+      complete.append(next)
+    }
+    accesses = Set(writes.map { Access(table: $0.write.table, kind: $0.write.kind) })
+    onlyDeletes = onlyDeletes && accesses.allSatisfy { $0.kind == .delete }
+    // An upsert can meet an existing row, so its row does not count as new.
+    let upserted = reads.keys.filter {
+      reads[$0]?.contains { $0.search.purpose == .arbiter } == true
+    }
+    let created = Set(accesses.filter { $0.kind == .insert }.map(\.table)).subtracting(upserted)
+    func isShared(_ search: TableSearch?) -> Bool {
+      search.map { !keys.findsOnlyNewRows($0, of: created) } ?? true
+    }
+    reads = reads.mapValues { $0.distinct.filter { isShared($0.search) } }
+    for (table, own) in Dictionary(grouping: complete, by: \.write.table) {
+      let shared = own.filter { $0.write.kind != .insert && isShared($0.write.search) }
+      if !shared.isEmpty { changes[table] = shared }
+      guard accesses.contains(Access(table: table, kind: .insert)) else { continue }
+      newRows[table] = NewRows(
+        own.filter { !shared.contains($0) }.map(\.write), created: created, entries, replay)
+    }
+  }
+
+  /// The columns of existing rows that it assigns.
+  func assigned(in table: Int) -> Set<Int> {
+    Set(changes[table, default: []].flatMap(\.write.columns))
+  }
+
+  func deletes(from table: Int) -> Bool {
+    changes[table]?.contains { $0.write.kind == .delete } == true
+  }
+
+  private static func cascades(of write: TableWrite, in table: TableModel) -> [Change] {
+    table.references.compactMap { key in
+      let action = write.kind == .delete ? key.onDelete : key.onUpdate
+      guard
+        write.kind == .delete
+          || write.kind == .update && !write.columns.isDisjoint(with: key.parentColumns),
+        action != .noAction, action != .restrict
+      else { return nil }
+      var child = TableWrite(table: key.child, kind: action == .cascade ? write.kind : .update)
+      if child.kind == .update { child.columns = Set(key.columns) }
+      return Change(
+        write: child,
+        cascade: Reference(
+          table: key.child, columns: key.columns, parent: key.parent,
+          parentColumns: key.parentColumns, isDeclared: true))
+    }
+  }
+}
+
+extension Footprint.NewRows {
+  /// - Parameters:
+  ///   - writes: The inserts into one table, and the updates of their rows.
+  ///   - created: The tables whose inserts always add a row.
+  fileprivate init(
+    _ writes: [TableWrite], created: Set<Int>, _ entries: [LogReplay.Entry], _ replay: LogReplay
+  ) {
+    let index = writes[0].table
+    let table = replay.statements.schema.tables[index]
+    let logged = entries.map { (entry: $0, rows: $0.insertedRows(of: index)) }.filter {
+      !$0.rows.isEmpty
+    }
+    isLogged = !logged.isEmpty && (writes.count == 1 || !writes.contains(where: \.isInRoutine))
+    let computed = Set(
+      writes.flatMap(replay.statements.model.tables[index].triggerUsages(of:)).flatMap(
+        \.assignedFields)
+        + writes.filter(\.isInRoutine).flatMap(\.columns))
+    for column in table.types.indices {
+      let isGiven = writes.contains { $0.columns.contains(column) }
+      let origins =
+        isGiven
+        ? []
+        : Set(
+          writes.filter { $0.kind == .insert }.map { $0.generated[column] ?? table.origins[column] }
+        )
+      if origins == [.random], table.types[column].kind.range == nil { random.insert(column) }
+      let isDrawn =
+        isLogged && !table.isReference(column)
+        && logged.allSatisfy { entry, rows in
+          // A number that equals the row's drawn key needs a draw of its own.
+          rows.allSatisfy { row in
+            entry.draws.count { row[column] == .integer($0.value) && $0.isQueried }
+              > (table.key == [column] || table.isCounted(column) || table.key.count > 1
+                || row[table.key[0]] != row[column] ? 0 : 1)
+          }
+        }
+      if origins == [.sequence] || isDrawn { counted.insert(column) }
+      let isOmitted =
+        origins == [.other] && table.columns[column].defaultValue == nil
+        && !table.columns[column].isGenerated && table.types[column].domain == nil
+      if isOmitted
+        || isLogged && !computed.contains(column)
+          && logged.allSatisfy({ $0.rows.allSatisfy(\.[column].isNull) })
+      {
+        null.insert(column)
+      }
+    }
+    newParents = replay.statements.references.filter { key in
+      isLogged && key.table == index && created.contains(key.parent)
+        && logged.allSatisfy { entry, rows in
+          let parents = Set(entry.insertedRows(of: key.parent).map { $0[key.parentColumns] })
+          return rows.allSatisfy { parents.contains($0[key.columns]) }
+        }
+    }
+  }
+}
