@@ -74,6 +74,20 @@ import Testing
     #expect(try audit(unique + "ALTER TABLE totals ADD UNIQUE (n);").validity == .violated)
   }
 
+  @Test(arguments: [2, 3]) func onlyAnEarlierPlanImpliesAssumptions(version: Int) throws {
+    var (source, options) = try inputs()
+    options.log = try folder.write(
+      "log",
+      log(
+        transactions: (1...2).map { ["UPDATE cards SET title = 't', code = NULL WHERE id = \($0)"] }
+      ))
+    try AuditPlan(path: folder.write("plan.yaml", "version: \(version)\nhome: [cards]\n")).apply(
+      to: &source, &options)
+    let result = try Audit(source, options, catalog: .standard)
+    #expect(result.validity == (version == 2 ? .holds : .unknown))
+    #expect(result.options.assumptions.neverChanges == (version == 2 ? ["cards.code"] : []))
+  }
+
   @Test func aDumpInLatin1WithOwnersIsRead() throws {
     let head = "SET client_encoding = 'LATIN1';\nSET SESSION AUTHORIZATION 'app';\n"
     let schema =

@@ -54,7 +54,7 @@ public struct AuditAssumptions: Sendable, Equatable {
     ] + routingLists
   }
 
-  /// The lists that a plan of version 1 lacks.
+  /// The lists that a plan leaves out if they are empty.
   static var routingLists: [(name: String, path: WritableKeyPath<AuditAssumptions, [String]>)] {
     [
       ("home", \.homes), ("at-home", \.atHome), ("at-single-writer", \.atSingleWriter),

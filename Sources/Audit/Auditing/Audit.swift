@@ -13,6 +13,8 @@ public struct AuditOptions: Sendable {
   public var settings: [String] = []
   /// How the application writes.
   public var assumptions: AuditAssumptions = AuditAssumptions()
+  /// Whether a plan before version 3 applies.
+  var impliesColumns: Bool = false
   /// The path of a PostgreSQL statement log.
   public var log: String?
   /// The path of a dump of the rows before the log.
@@ -124,8 +126,7 @@ public struct Audit: Sendable {
     throws(AuditError)
   {
     let baseline: Baseline? = try options.baseline.map(Baseline.init)
-    self = try Auditor(source, options, catalog: catalog).audit(
-      options.settings, options.assumptions)
+    self = try Auditor(source, options, catalog: catalog).auditWithImpliedColumns()
     baseline?.mark(&self)
   }
 }

@@ -167,7 +167,8 @@ extension AuditReport {
   }
 
   private func gaps(_ style: TextStyle) -> Document.Section {
-    let all: [[AuditGap]] = audit.gaps.grouped(by: \.explanation)
+    let all: [[AuditGap]] = audit.gaps.filter { !$0.isKnown || style.showsDetails }.grouped(
+      by: \.explanation)
     let most: (reasons: Int, places: Int) =
       style.showsDetails ? (.max, 20) : (all.count > 4 ? 3 : 4, all.count > 2 ? 1 : 3)
     let groups: [Document.Block] = all.prefix(most.reasons).map { gaps in

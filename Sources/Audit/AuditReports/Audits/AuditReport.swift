@@ -143,7 +143,10 @@ package struct AuditReport: AuditPresentation {
       lines += log.notes
     }
     if audit.verdict == .notReady, !audit.gaps.isEmpty {
-      lines.append("Also, \(Phrase.count(audit.gaps.count, "part")) could not be tested.")
+      let new =
+        audit.options.baseline == nil
+        ? "" : " The baseline lacks \(audit.gaps.count { !$0.isKnown }) of them."
+      lines.append("Also, \(Phrase.count(audit.gaps.count, "part")) could not be tested.\(new)")
     }
     if !audit.options.assumptions.isEmpty, audit.coverage == nil {
       lines.append(Self.writableTables(in: audit))

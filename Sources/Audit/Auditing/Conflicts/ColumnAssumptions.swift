@@ -61,7 +61,7 @@ final class ColumnEvidence {
   /// Whether the schema declares new UUIDs: as a whole primary key, or by the column's default. The user need not state that.
   func isDeclaredNew(_ place: ColumnPlace) -> Bool {
     let table = statements.schema.tables[place.table]
-    return statements.type(of: place).kind == .uuid
+    return place.column < table.types.count && statements.type(of: place).kind == .uuid
       && (table.key == [place.column] || table.isRandom(place.column))
       && isWorthProposing(ColumnAssumption(kind: .neverRepeats, column: place))
   }
@@ -82,24 +82,49 @@ final class ColumnEvidence {
       && statements.schema.identifying[place.table].contains(place.column)
       && (statements.type(of: place).kind == .uuid
         || !texts.isEmpty && texts.allSatisfy(\.resemblesToken))
-      && contradiction(of: assumption) == nil && !isExpectedToExist(place)
+      && contradiction(of: assumption) == nil
+      && !replay.entries.contains { expects(place, in: $0) || derives(place, in: $0) }
     return plausible[place] == true
   }
 
-  /// Whether the application looks for a value before it inserts it, or names its column in `ON CONFLICT`.
-  private func isExpectedToExist(_ place: ColumnPlace) -> Bool {
-    replay.entries.contains { entry in
-      var sought: Set<String> = []
-      return entry.transaction.statements.contains { statement in
-        let inserted = values(in: statement, .inserted, place)
-        sought.formUnion(values(in: statement, .compared, place))
-        guard !inserted.isEmpty else { return false }
-        let isArbiter = statements[statement.template].prepared?.usage.searches.contains {
-          $0.purpose == .arbiter && $0.keyColumns.contains(place.column)
+  /// Whether a transaction looks for a value before it inserts it, by a query or by `ON CONFLICT`.
+  private func expects(_ place: ColumnPlace, in entry: LogReplay.Entry) -> Bool {
+    var sought: Set<String> = []
+    return entry.transaction.statements.contains { statement in
+      guard let usage = statements[statement.template].prepared?.usage,
+        usage.tables.contains(place.table)
+      else { return false }
+      sought.formUnion(values(in: statement, .compared, place))
+      guard
+        usage.tableWrites.contains(where: {
+          $0.kind == .insert && $0.table == place.table && $0.columns.contains(place.column)
+        })
+      else { return false }
+      return statement.values.contains { $0.map(sought.contains) == true }
+        || usage.searches.contains {
+          $0.table == place.table && $0.keyColumns.contains(place.column)
         }
-        return !sought.isDisjoint(with: inserted)
-          || isArbiter == true && !statement.template.shape.contains("on conflict do")
-      }
+    }
+  }
+
+  /// Whether a transaction inserts a value that it has neither sent nor drawn, such as `md5(name)::uuid` or another row's key.
+  private func derives(_ place: ColumnPlace, in entry: LogReplay.Entry) -> Bool {
+    func plain(_ text: String) -> [UInt8] {
+      text.utf8.filter { $0 != UInt8(ascii: "-") }.map { $0 | 32 }
+    }
+    guard
+      let value = entry.insertedRows(of: place.table).first.flatMap({
+        statements.text(of: $0[place.column], in: place)
+      }),
+      !statements.schema.tables[place.table].isRandom(place.column)
+    else { return false }
+    return !entry.transaction.statements.contains { statement in
+      statements[statement.template].calls(
+        "gen_random_uuid", "uuid_generate_v4", "uuidv4", "uuidv7")
+        || zip(statement.template.slots, statement.values).contains {
+          $0.use != .compared
+            && ($1 == value || plain($1 ?? "").firstRange(of: plain(value)) != nil)
+        }
     }
   }
 

@@ -34,9 +34,14 @@ struct ConflictRule {
     for table in first.writtenTables.intersection(second.writtenTables).sorted() {
       let isAtHome =
         homes.map { homes in both.allSatisfy { homes.confinesWrites(of: $0, to: table) } } == true
-      if both.allSatisfy({ $0.footprint.changes[table] != nil }),
-        !both.allSatisfy(\.footprint.onlyDeletes), !isAtHome || homes?.rules[table] == nil
-      {
+      let shareRows =
+        both.allSatisfy { $0.footprint.changes[table] != nil }
+        && !both.allSatisfy(\.footprint.onlyDeletes)
+      // When a TRUNCATE arrives, it also removes the rows that its origin never saw.
+      let truncates = both.contains {
+        $0.footprint.changes[table]?.contains(where: \.isTruncation) == true
+      }
+      if truncates || shareRows && (!isAtHome || homes?.rules[table] == nil) {
         add(Collision(race: .updates, table: table), unless: nil)
       }
       for key in replay.statements.schema.keys[table] {
@@ -47,8 +52,11 @@ struct ConflictRule {
             || homes?.decide(key.equalColumns.filter { !counted.joined().contains($0) }, in: table)
               != true
         else { continue }
-        // A sequence can reach a value that the other variant chooses by itself.
-        let trustsSequence = rows.count < 2 || !counted[0].isDisjoint(with: counted[1])
+        // A sequence can reach a value that the other variant chooses by itself, or takes from another sequence.
+        let trustsSequence =
+          rows.count < 2
+          || !counted[0].isDisjoint(with: counted[1])
+            && (!first.sequences.isDisjoint(with: second.sequences) || !rows.allSatisfy(\.isLogged))
         add(
           Collision(race: .duplicateInserts, table: table, columns: key.columns),
           unless: any(
@@ -70,14 +78,12 @@ struct ConflictRule {
         let keepsParents =
           remover.footprint.deletes(from: key.parent)
           ? nil : keeps(key.parentColumns, in: key.parent, remover.footprint)
-        let addsChildren =
-          writer.footprint.newRows[key.table].map {
-            $0.null.isDisjoint(with: key.columns) && !$0.newParents.contains(key)
-          } == true
         add(
           Collision(race: .orphan, table: key.table, columns: key.columns, reference: key),
           unless: any([
-            keepsParents, addsChildren ? nil : keeps(key.columns, in: key.table, writer.footprint),
+            keepsParents,
+            writer.footprint.addsChildren(by: key)
+              ? nil : keeps(key.columns, in: key.table, writer.footprint),
           ]))
       }
     }

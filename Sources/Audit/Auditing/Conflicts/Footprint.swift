@@ -19,6 +19,10 @@ struct Footprint {
     var write: TableWrite
     /// The foreign key whose action makes it.
     var cascade: Reference?
+    /// The columns that a trigger or a function assigns.
+    var computed: Set<Int> = []
+
+    var isTruncation: Bool { write.kind == .delete && write.search == nil && cascade == nil }
   }
 
   /// What is known of all rows that the variant inserts into a table.
@@ -38,7 +42,7 @@ struct Footprint {
   private(set) var changes: [Int: [Change]] = [:]
   private(set) var newRows: [Int: NewRows] = [:]
   private(set) var accesses: Set<Access> = []
-  /// Whether it only deletes, and returns no row. Two such deletes of a row end as one does.
+  /// Whether it only deletes rows whose keys never come back, and returns none. Two such deletes of a row end as one does.
   private(set) var onlyDeletes: Bool = true
 
   /// - Parameter entries: The logged transactions, also with their earlier queries.
@@ -53,7 +57,7 @@ struct Footprint {
         reads[search.table, default: []].append(Read(search: search, columns: Set(columns)))
       }
     }
-    for statement in entries.lazy.flatMap(\.transaction.statements)
+    for statement in entries.lazy.flatMap({ $0.transaction.statements + $0.undoneQueries })
     where seen.insert(ObjectIdentifier(statement.template)).inserted {
       guard let prepared = try? replay.statements.prepare(statement) else { continue }
       add(prepared.usage)
@@ -64,12 +68,18 @@ struct Footprint {
       let table = replay.statements.model.tables[next.write.table]
       let triggers = table.triggerUsages(of: next.write)
       triggers.forEach(add)
-      next.write.columns.formUnion(triggers.flatMap(\.assignedFields))
+      next.computed = Set(triggers.flatMap(\.assignedFields)).union(
+        next.write.isInRoutine ? next.write.columns : [])
+      next.write.columns.formUnion(next.computed)
       writes += Self.cascades(of: next.write, in: table).filter { !writes.contains($0) }
       complete.append(next)
     }
     accesses = Set(writes.map { Access(table: $0.write.table, kind: $0.write.kind) })
-    onlyDeletes = onlyDeletes && accesses.allSatisfy { $0.kind == .delete }
+    onlyDeletes =
+      onlyDeletes
+      && accesses.allSatisfy {
+        $0.kind == .delete && !replay.tablesWithReusableKeys.contains($0.table)
+      }
     // An upsert can meet an existing row, so its row does not count as new.
     let upserted = reads.keys.filter {
       reads[$0]?.contains { $0.search.purpose == .arbiter } == true
@@ -84,13 +94,19 @@ struct Footprint {
       if !shared.isEmpty { changes[table] = shared }
       guard accesses.contains(Access(table: table, kind: .insert)) else { continue }
       newRows[table] = NewRows(
-        own.filter { !shared.contains($0) }.map(\.write), created: created, entries, replay)
+        own.filter { !shared.contains($0) }, created: created, entries, replay)
     }
   }
 
   /// The columns of existing rows that it assigns.
   func assigned(in table: Int) -> Set<Int> {
     Set(changes[table, default: []].flatMap(\.write.columns))
+  }
+
+  /// Whether it inserts rows that refer to a parent which another transaction can have.
+  func addsChildren(by key: Reference) -> Bool {
+    newRows[key.table].map { $0.null.isDisjoint(with: key.columns) && !$0.newParents.contains(key) }
+      == true
   }
 
   func deletes(from table: Int) -> Bool {
@@ -118,30 +134,32 @@ struct Footprint {
 
 extension Footprint.NewRows {
   /// - Parameters:
-  ///   - writes: The inserts into one table, and the updates of their rows.
+  ///   - changes: The inserts into one table, and the updates of their rows.
   ///   - created: The tables whose inserts always add a row.
   fileprivate init(
-    _ writes: [TableWrite], created: Set<Int>, _ entries: [LogReplay.Entry], _ replay: LogReplay
+    _ changes: [Footprint.Change], created: Set<Int>, _ entries: [LogReplay.Entry],
+    _ replay: LogReplay
   ) {
+    let writes = changes.map(\.write)
     let index = writes[0].table
     let table = replay.statements.schema.tables[index]
     let logged = entries.map { (entry: $0, rows: $0.insertedRows(of: index)) }.filter {
       !$0.rows.isEmpty
     }
     isLogged = !logged.isEmpty && (writes.count == 1 || !writes.contains(where: \.isInRoutine))
-    let computed = Set(
-      writes.flatMap(replay.statements.model.tables[index].triggerUsages(of:)).flatMap(
-        \.assignedFields)
-        + writes.filter(\.isInRoutine).flatMap(\.columns))
+    let computed =
+      changes.flatMap(\.computed) + table.types.indices.filter { table.columns[$0].isGenerated }
     for column in table.types.indices {
       let isGiven = writes.contains { $0.columns.contains(column) }
       let origins =
         isGiven
         ? []
         : Set(
-          writes.filter { $0.kind == .insert }.map { $0.generated[column] ?? table.origins[column] }
+          writes.filter { $0.kind == .insert }.map {
+            $0.generated[column] ?? table.generator(of: column)
+          }
         )
-      if origins == [.random], table.types[column].kind.range == nil { random.insert(column) }
+      if origins == [.random] { random.insert(column) }
       let isDrawn =
         isLogged && !table.isReference(column)
         && logged.allSatisfy { entry, rows in
@@ -155,7 +173,7 @@ extension Footprint.NewRows {
       if origins == [.sequence] || isDrawn { counted.insert(column) }
       let isOmitted =
         origins == [.other] && table.columns[column].defaultValue == nil
-        && !table.columns[column].isGenerated && table.types[column].domain == nil
+        && !computed.contains(column) && table.types[column].domain == nil
       if isOmitted
         || isLogged && !computed.contains(column)
           && logged.allSatisfy({ $0.rows.allSatisfy(\.[column].isNull) })

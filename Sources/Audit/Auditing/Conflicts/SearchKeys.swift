@@ -92,7 +92,7 @@ final class SearchKeys {
                 of: owner.parent, where: owner.parentColumns, are: key, at: entry.version
               ).isEmpty
           }
-          if isNew == true { use.newIn.insert(owner.parent) }
+          if isNew == true, !use.values.values.contains([]) { use.newIn.insert(owner.parent) }
         }
         all[search, default: []].append(use)
         guard needsRows else { throw Observed() }

@@ -77,6 +77,19 @@ extension Auditor {
           "the log", "it has no committed write; record the application while it writes",
           at: (path, 1)))
     }
+    if let entry = replay?.entries.first(where: {
+      $0.transaction.statements.contains { replay?.statements[$0.template].calls("setval") == true }
+    }),
+      types.indices.contains(where: {
+        routing.routes[$0] != .singleWriter && !types[$0].sequences.isEmpty
+      })
+    {
+      add(
+        gap(
+          "setval",
+          "it can undo the interleaving of a sequence; if only a test's set-up calls it, record the log after that",
+          at: (path, entry.transaction.line)))
+    }
     for root in homes.lonelyRoots {
       let tables: [Int] = homes.rules.keys.filter { homes.root(of: $0) == root }.sorted()
       let variants: [Int] = types.indices.filter {

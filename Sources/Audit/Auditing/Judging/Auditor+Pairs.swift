@@ -115,6 +115,9 @@ extension Auditor {
         + collision.assumptions.map { "--\($0.kind.rawValue) \(schema.name(of: $0.column))" }
         .joined(separator: " ")
     }
+    if collision.race == .countedKeys {
+      return "\(start); use UUID keys, or --set \(AuditDesign.interleaving)"
+    }
     if options.data == nil,
       let idle = pair.first(where: { types[$0].entries.allSatisfy(\.changes.isEmpty) })
     {

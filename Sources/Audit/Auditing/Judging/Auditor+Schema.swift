@@ -118,7 +118,12 @@ extension Auditor {
     let sides = race.accesses.enumerated().map { side, access in
       types.indices.filter { index in
         if race.race == .orphan, side == 1 {
+          let own = types[index].footprint
           return types[index].accesses.contains { $0.table == access.table }
+            && (!own.assigned(in: test.table).isDisjoint(with: test.columns)
+              || schema.declaredReferences(of: test.table).contains {
+                $0.columns == test.columns && own.addsChildren(by: $0)
+              })
         }
         guard race.accesses.count == 2 else {
           return types[index].footprint.accesses.contains(access)
@@ -138,7 +143,7 @@ extension Auditor {
     guard zip(sides, isRefused).allSatisfy({ !$0.isEmpty || $1 }) else { return nil }
     guard sides.count == 2 else { return sides.joined().map { [$0] } }
     let own = Collision(race: race.race, table: test.table, columns: test.columns)
-    let isSpecific = [.updates, .duplicateInserts, .orphan].contains(race.race.family)
+    let isSpecific = [.updates, .duplicateInserts, .countedKeys, .orphan].contains(race.race.family)
     let apart = sides[0].flatMap { one in sides[1].map { [one, $0].sorted() } }.distinct.filter {
       pair in
       // A footprint lacks the triggers that fire on apply.

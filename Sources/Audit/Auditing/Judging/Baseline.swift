@@ -99,6 +99,9 @@ struct Baseline {
         cases[key, default: []] += pair.list("cases").map { (pair.text("preset"), $0) }
       }
     }
+    // Releases before 0.5.0 did not report possible conflicts. One between statements that they had is not new.
+    let unchanged = Set(
+      report["assumptions"]?["never-repeats"] == nil ? earlier.flatMap(\.keys) : [])
     for (index, pair) in audit.pairs.enumerated() {
       let known = cases[pair.types, default: []].filter { $0.preset == pair.preset }.map(\.trial)
       for (place, trial) in pair.trials.enumerated()
@@ -106,7 +109,9 @@ struct Baseline {
         let alike = known.filter {
           $0.race == trial.race || ![.countedKeys, .oneServer].contains($0.race)
         }
-        if alike.contains(where: { $0.outcome >= trial.outcome }) {
+        let isOld =
+          trial.outcome == .notTested && unchanged.isSuperset(of: audit.variantIDs(of: trial))
+        if isOld || alike.contains(where: { $0.outcome >= trial.outcome }) {
           audit.pairs[index].trials[place].status = .known
         }
       }

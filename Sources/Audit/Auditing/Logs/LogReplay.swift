@@ -65,6 +65,8 @@ final class LogReplay {
     let isUnderstood: Bool
     /// The `reads` before it that came after the previous write of its connection.
     let recentReads: Range<Int>
+    /// The queries before a `ROLLBACK TO`, whose results the application has seen.
+    let undoneQueries: [LoggedStatement]
     /// For each query that was put before its own statements, whether the log shows that they belong together.
     var checks: [Bool] = []
 
@@ -174,6 +176,16 @@ final class LogReplay {
           + (statements.text(of: row[$1], in: ColumnPlace(table: table, column: $1))?.utf8.count
             ?? 0)
       } > 2_000
+    }
+  }
+
+  /// The tables into which the log inserts keys that the application chooses, and can choose again after a delete.
+  private(set) lazy var tablesWithReusableKeys: Set<Int> = Set(
+    entries.flatMap(\.changes).filter { $0.before == nil }.map(\.table)
+  ).filter { index in
+    !statements.schema.tables[index].key.contains {
+      statements.schema.tables[index].isCounted($0)
+        || columns.isDeclaredNew(ColumnPlace(table: index, column: $0))
     }
   }
 
@@ -429,7 +441,10 @@ final class LogReplay {
           changes: RowChange.net(session.changes, statements.model),
           isTested: isWhole && !isCleanup,
           isUnderstood: gap == nil,
-          recentReads: (readsAtWrite[logged.connection] ?? 0)..<reads.count))
+          recentReads: (readsAtWrite[logged.connection] ?? 0)..<reads.count,
+          undoneQueries: logged.statements.filter {
+            $0.isUndone && !statements[$0.template].mayWrite
+          }))
     }
     if writes { readsAtWrite[logged.connection] = reads.count }
     if !session.changes.isEmpty { rows.commit(session.changes) }

@@ -132,12 +132,17 @@ struct TypeGroups {
     let changed = Set(own.flatMap(\.entries).flatMap(\.changes).map(\.table))
     let writes = own.flatMap(\.statedWrites).distinct
     var main = writes.first { changed.contains($0.table) } ?? writes.first
-    for write in writes where write.kind == .delete && changed.contains(write.table) {
-      if statements.references.contains(where: {
-        $0.table == main?.table && $0.parent == write.table
-      }) {
-        main = write
-      }
+    let references = statements.references.filter { key in writes.contains { $0.table == key.table }
+    }
+    let deletes = writes.filter { $0.kind == .delete && changed.contains($0.table) }
+    if main?.kind == .delete
+      || references.contains(where: {
+        $0.table == main?.table && deletes.map(\.table).contains($0.parent)
+      })
+    {
+      // ORMs delete a parent last.
+      func children(_ write: Access) -> Int { references.count { $0.parent == write.table } }
+      main = deletes.reversed().max { children($0) < children($1) } ?? main
     }
     let action = main?.name(in: statements.schema) ?? start.action
     // A label alone is the name of the type that writes.
@@ -145,8 +150,9 @@ struct TypeGroups {
     let others = writes.map(\.table).distinct.filter { $0 != main?.table }.map {
       " + " + statements.schema.tables[$0].name
     }
-    let detail = description(of: own[0], statements.schema).first { $0.hasPrefix(action + " (") }
-      .map { String($0.dropFirst(action.count)) }
+    let detail = own[0].updatedColumns.filter { $0.table == main?.table }.min().map {
+      " (\(statements.schema.tables[$0.table].columns[$0.column].name))"
+    }
     return [
       "", others.first, others.last, (detail ?? "") + (others.last ?? ""), " #\(id.prefix(6))",
     ].map { base + ($0 ?? "") }

@@ -6,7 +6,7 @@ import Support
 
 /// Changes after which an application is ready. Users can edit its file.
 public struct AuditPlan: Sendable {
-  /// Version 2 adds routes, and version 3 owners and assumptions on columns. A plan without any of them is written as version 1.
+  /// Version 2 adds routes, and version 3 owners and assumptions on columns.
   private static let version: Int = 3
 
   /// The presets for which the plan was made.
@@ -19,6 +19,8 @@ public struct AuditPlan: Sendable {
   public var assumptions: AuditAssumptions = AuditAssumptions()
   /// How the team rolls out migrations. Nil if the plan does not say.
   public var rollout: MigrationRollout?
+  /// Whether its file has a version before 3. Such a plan was made under assumptions on columns that it could not state.
+  var impliesColumns: Bool = false
   /// The comment for an entry, by its key and its value.
   var reasons: [[String]: String] = [:]
   /// Lines of comment above a key.
@@ -36,8 +38,9 @@ public struct AuditPlan: Sendable {
     let problems: Problems = Problems(source: bytes)
     if let tree = SettingParser.parse(bytes, problems) {
       var options: Options = Options(tree, topology: Topology([]), problems: problems)
-      _ = options.integer(
+      let version = options.integer(
         "version", default: Self.version, in: 1...Self.version, "the version of the format")
+      impliesColumns = version < 3
       func list(_ key: String) -> [String] {
         guard let setting = options.setting(key, "list of words", ""), !setting.isNull else {
           return []
@@ -87,6 +90,7 @@ public struct AuditPlan: Sendable {
     }
     if options.presets.isEmpty { options.presets = presets }
     options.rollout = options.rollout ?? rollout
+    options.impliesColumns = impliesColumns
     options.settings = (settings + options.settings).distinct
     for (_, path) in AuditAssumptions.lists {
       options.assumptions[keyPath: path] =
@@ -112,11 +116,33 @@ public struct AuditPlan: Sendable {
       .filter { Protection(rawValue: $0.name) == nil || !assumptions[keyPath: $0.path].isEmpty }
       .flatMap { list($0.name, assumptions[keyPath: $0.path]) }
     var lines: [String] =
-      comment("version").dropFirst() + ["version: \(routes.isEmpty ? 1 : Self.version)"]
+      comment("version").dropFirst() + ["version: \(impliesColumns ? 2 : Self.version)"]
     lines += list("presets", presets) + list("set", settings)
     lines += rollout.map { ["", "rollout: \($0.rawValue)"] } ?? []
     lines += comment("ddl") + ["ddl: \(ddl.isEmpty ? "\"\"" : YAMLText.block(ddl, indent: 2))"]
     lines += routes + (remarks["anywhere"] == nil ? [] : comment("anywhere")) + others
     return lines.joined(separator: "\n") + "\n"
+  }
+}
+
+extension Auditor {
+  /// Audits under its options. A plan before version 3 also gets the assumptions on columns that it needs.
+  func auditWithImpliedColumns() throws(AuditError) -> Audit {
+    var result = try audit(options.settings, options.assumptions)
+    let implied = result.conflicts.flatMap(\.collision.assumptions).distinct.map {
+      (key: $0.kind.rawValue, column: schema.name(of: $0.column))
+    }
+    guard options.impliesColumns, !implied.isEmpty else { return result }
+    var plan = AuditPlan()
+    plan.assumptions = options.assumptions
+    for (key, column) in implied { plan.add(column, to: key, because: nil) }
+    result = try audit(options.settings, plan.assumptions)
+    let advice =
+      "The plan is of an earlier version, and rests on assumptions that it does not state. Check them, and add them with --write-plan."
+    result.warnings.append(
+      AuditWarning(
+        rule: "implied-assumptions", presets: options.presets,
+        subjects: implied.map { "\($0) \($1)" }, advice: advice))
+    return result
   }
 }

@@ -38,6 +38,7 @@ extension AuditPlan {
     let baseline: Baseline? = try options.baseline.map(Baseline.init)
     var plan: AuditPlan = start ?? AuditPlan()
     plan.rollout = options.rollout ?? plan.rollout
+    plan.impliesColumns = false
     func inputs(_ plan: AuditPlan) -> (source: SchemaSource, options: AuditOptions) {
       var (changed, own): (SchemaSource, AuditOptions) = (source, options)
       plan.apply(to: &changed, &own)

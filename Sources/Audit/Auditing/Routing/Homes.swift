@@ -24,9 +24,10 @@ final class Homes {
   private let replay: LogReplay
   private var schema: AuditSchema { replay.statements.schema }
 
-  /// The references through which a logged transaction refers to a row of another home than its own.
+  /// The references through which an initial row, or one that the log writes, refers to another home than its own.
   private lazy var crossing: Set<Reference> = Set(
-    entries.flatMap { crossings(of: $0.changes, at: $0.version) })
+    entries.flatMap { crossings(of: $0.changes, at: $0.version) }
+      + replay.keptReferences.filter(crossesAtFirst))
   /// The homes that the log writes, in its order.
   private(set) lazy var logged: [Home] = entries.flatMap {
     of($0.changes, at: $0.version).sorted(by: Home.precedes)
@@ -67,13 +68,22 @@ final class Homes {
       replay.keptReferences.filter { reference in
         tables.contains(reference.table) && rules[reference.parent] != nil
           && changes.contains { change in
-            guard change.table == reference.table, let after = change.after,
-              change.changes(reference.columns),
-              let home = finder.home(ofParent: reference, after)
-            else { return false }
-            return !own.contains(home)
+            change.table == reference.table
+              && [change.before, change.after].contains { row in
+                row.flatMap { finder.home(ofParent: reference, $0) }.map(own.contains) == false
+              }
           }
       })
+  }
+
+  private func crossesAtFirst(_ key: Reference) -> Bool {
+    guard let version = entries.first?.version, let rule = rules[key.table], rule != .parent(key),
+      rules[key.parent] != nil
+    else { return false }
+    var finder = Finder(homes: self, changes: [], version: version)
+    return replay.rows.rows(of: key.table, where: [], are: [], at: version).contains { row in
+      finder.home(ofParent: key, row).map { $0 != finder.home(of: row, in: key.table) } == true
+    }
   }
 
   /// Whether the log follows a reference only within a home.
@@ -101,31 +111,38 @@ final class Homes {
         } == true
     }
     if let known = confined[ObjectIdentifier(type)]?[search] { return known }
+    // The log does not show every value that a routine can compute.
+    let given = search.keyColumns.filter { !search.computedColumns.contains($0) }
     let namesHome =
-      decide(search.keyColumns, in: search.table)
-      || rules[search.table] != nil && schema.uniqueKey(of: search) != nil
+      decide(given, in: search.table)
+      || rules[search.table] != nil
+        && schema.uniqueKey(of: search)?.allSatisfy(given.contains) == true
+    let uses = type.keys.uses[search, default: []].filter { !$0.values.values.contains([]) }
     // The route itself promises that the rows which a client changes by their key are at home.
     let isPromised = search.purpose == .target && search.routine == nil
     let result =
       rules.followsFiringRow(search, schema)
       || namesHome
-        && type.keys.uses[search]?.grouped(by: \.entry).allSatisfy { uses in
+        && !uses.isEmpty
+        && uses.grouped(by: \.entry).allSatisfy { uses in
           let entry = type.keys.entries[uses[0].entry]
           let own = of(entry.changes, at: entry.version)
           var finder = Finder(homes: self, changes: entry.changes, version: entry.version)
           return uses.flatMap { finder.soughtHomes(of: $0, search) }.allSatisfy {
             $0.map(own.contains) ?? isPromised
           }
-        } == true
+        }
     confined[ObjectIdentifier(type), default: [:]][search] = result
     return result
   }
 
   /// Whether a variant writes only rows of its own home in a table, also in the branches that the log does not take.
   func confinesWrites(of type: TypeProfile, to table: Int) -> Bool {
-    type.footprint.newRows[table]?.isLogged != false
+    let deciding = rules[table]?.columns(in: schema.tables[table]) ?? []
+    return type.footprint.newRows[table]?.isLogged != false
       && type.footprint.changes[table, default: []].allSatisfy { change in
-        change.cascade.map(staysAtHome) ?? change.write.search.map { confines($0, of: type) }
+        guard change.computed.isDisjoint(with: deciding) else { return false }
+        return change.cascade.map(staysAtHome) ?? change.write.search.map { confines($0, of: type) }
           ?? false
       }
   }

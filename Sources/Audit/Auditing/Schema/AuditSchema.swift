@@ -148,7 +148,12 @@ package final class AuditSchema: Sendable {
     var referenced: [Set<Int>] = tables.map { _ in [] }
     for key in tables.flatMap(\.foreignKeys) { referenced[key.parent].formUnion(key.parentColumns) }
     self.referenced = referenced
-    keys = tables.map(DistinctKey.all)
+    let collations = omissions.filter { $0.kind == "collation" }
+    let inexact =
+      !collations.isEmpty && source.text.lowercased().contains("deterministic") ? collations : []
+    keys = tables.enumerated().map { index, table in
+      DistinctKey.all(of: table, collated: inexact.filter { $0.table == index }.map(\.name))
+    }
     identifying = keys.map { Set($0.flatMap(\.columns)) }
   }
 

@@ -183,6 +183,18 @@ typealias SampleRow = [Int: Datum]
     column < origins.count ? origins[column] : nil
   }
 
+  /// The origin of a default that gives a new value each time. A random code or `nextval(...) / 2` can repeat.
+  func generator(of column: Int) -> TableModel.ColumnModel.Origin {
+    let keepsValuesApart = (declared.columns[column].defaultValue?.nodes ?? []).allSatisfy {
+      switch $0.kind {
+      case .string, .cast, .operation("||"): true
+      case .call(let call): call.name == "nextval" || call.name.contains("uuid")
+      default: false
+      }
+    }
+    return keepsValuesApart || types[column].kind == .uuid ? origins[column] : .other
+  }
+
   func isRandom(_ column: Int) -> Bool { origin(of: column) == .random }
   func isCounted(_ column: Int) -> Bool { origin(of: column) == .sequence }
 

@@ -10,13 +10,17 @@ struct DistinctKey: Sendable {
   /// The columns of a partial index's condition.
   var conditionColumns: [Int] = []
 
-  static func all(of table: AuditTable) -> [DistinctKey] {
+  /// - Parameter collated: The columns whose collation can make different texts equal.
+  static func all(of table: AuditTable, collated: [String] = []) -> [DistinctKey] {
     func columns(of condition: Clause?) -> [Int] {
       condition.map { table.columns(in: $0.outline) } ?? []
     }
+    func exact(_ columns: [Int]) -> [Int] {
+      columns.filter { !collated.contains(table.columns[$0].name) }
+    }
     let uniques = table.uniques.map {
       DistinctKey(
-        columns: table.columns(of: $0), equalColumns: $0.columns,
+        columns: table.columns(of: $0), equalColumns: exact($0.columns),
         conditionColumns: columns(of: $0.predicate.map(table.clause)))
     }
     let exclusions = table.exclusions.map {
@@ -24,7 +28,8 @@ struct DistinctKey: Sendable {
         columns: table.stored($0.columns), equalColumns: $0.equalColumns,
         conditionColumns: columns(of: $0.predicate))
     }
-    return (table.hasPrimaryKey ? [DistinctKey(columns: table.key, equalColumns: table.key)] : [])
+    return
+      (table.hasPrimaryKey ? [DistinctKey(columns: table.key, equalColumns: exact(table.key))] : [])
       + uniques + exclusions
   }
 }

@@ -260,7 +260,18 @@ extension Binder {
       return opaqueCall(call.name, try operands.map { try bind($0) })
     case _ where Self.tableFunctions.contains(call.name):
       throw SQLFailure.unsupported("\(call.name) outside FROM")
-    case "coalesce" where !operands.isEmpty: return try firstPresent(operands)
+    case "coalesce" where !operands.isEmpty:
+      var bound = try firstPresent(operands)
+      // A trigger for several events names its row by `coalesce(NEW.id, OLD.id)`.
+      let fields = operands.map { operand -> ColumnPlace? in
+        if triggerTable != nil, case .column(let parts) = operand.kind {
+          variable(parts)?.triggerField
+        } else {
+          nil
+        }
+      }
+      bound.triggerField = Set(fields).count == 1 ? fields[0] : nil
+      return bound
     case "nullif" where operands.count == 2:
       return try nullIfEqual(bind(operands[0]), bind(operands[1]))
     case "greatest" where !operands.isEmpty, "least" where !operands.isEmpty:

@@ -82,7 +82,12 @@ extension Binder {
       select.having == nil,
       query.with.isEmpty, query.limit == nil
     else { return false }
-    return !select.items.flatMap(\.expression.nodes).contains {
+    var items = select.items.map(\.expression)
+    // The argument of a lone `unnest` is evaluated once.
+    if items.count == 1, case .call(let call) = items[0].kind, call.name == "unnest" {
+      items = items[0].operands
+    }
+    return !items.flatMap(\.nodes).contains {
       if case .call(let call) = $0.kind { Overload.returnsSet(call.name) } else { false }
     }
   }

@@ -198,6 +198,7 @@ extension Binder {
       let search = TableSearch(
         table: table, purpose: targetSlots.contains(slot) ? .target : .query,
         keyColumns: usable.map(\.column), triggerFields: usable.map(\.triggerField),
+        computedColumns: routine == nil ? [] : usable.filter(\.isComputed).map(\.column),
         routine: routine, slot: slot)
       usage.searches.append(search)
       return .table(

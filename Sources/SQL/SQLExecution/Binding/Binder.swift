@@ -45,6 +45,8 @@ final class Binder {
   /// The byte of the schema that defines the function or the trigger, and the trigger's table.
   var routine: Int?
   var triggerTable: Int?
+  /// The variables that the routine has assigned so far.
+  var assignedVariables: Set<Int> = []
   /// The slots of the tables that are updated or deleted from.
   var targetSlots: Set<Int> = []
   /// The values of the variables that are the same in each call of a trigger, by position.
@@ -244,7 +246,13 @@ final class Binder {
   func variable(_ parts: [String]) -> BoundExpression? {
     guard let (index, field, type) = findVariable(parts) else { return nil }
     if let value = constants[index] { return BoundExpression(constant: value, type) }
-    guard let field else { return BoundExpression(type) { $0.variables[index] } }
+    guard let field else {
+      var whole = BoundExpression(type) { $0.variables[index] }
+      whole.isArgument =
+        index < Procedure.statusVariables.count + parameterCount
+        && !assignedVariables.contains(index)
+      return whole
+    }
     var bound = BoundExpression(type) {
       $0.variables[index].isNull ? .null : $0.variables[index].list[field]
     }

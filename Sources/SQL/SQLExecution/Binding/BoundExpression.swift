@@ -18,6 +18,8 @@ struct BoundExpression: Sendable {
   private(set) var column: (slot: Int, index: Int)?
   /// Set if it is a field of `NEW` or `OLD`.
   var triggerField: ColumnPlace?
+  /// Whether it is a parameter of its function.
+  var isArgument: Bool = false
   /// The slots whose rows it depends on.
   var slots: [Int] = []
   var isVolatile = false
@@ -55,6 +57,8 @@ struct Equality: Sendable {
   /// The slots that the values depend on.
   let dependencies: [Int]
   let triggerField: ColumnPlace?
+  /// Whether its values are other than constants, columns, arguments and fields of a trigger's row.
+  let isComputed: Bool
   let values: @Sendable (Frame) throws -> [SQLValue]
 
   /// Returns nil unless the expression is a column that a store can search.
@@ -70,6 +74,9 @@ struct Equality: Sendable {
       expression.type.kind.isInterchangeable(with: kind), !sources.contains(where: \.isVolatile)
     else { return nil }
     triggerField = sources.count == 1 ? sources[0].triggerField : nil
+    isComputed = !sources.allSatisfy {
+      $0.isArgument || $0.triggerField != nil || $0.constant != nil || $0.column != nil
+    }
     (slot, self.column, dependencies, self.values) = (
       column.slot, column.index, sources.flatMap(\.slots), values
     )

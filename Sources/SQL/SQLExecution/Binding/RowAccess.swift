@@ -18,6 +18,8 @@ package struct TableSearch: Hashable, Sendable {
   package let keyColumns: [Int]
   /// For each of those whose value is a field of a trigger's `NEW` or `OLD`, that field.
   package var triggerFields: [ColumnPlace?] = []
+  /// The key columns whose values a function or a trigger computes, or keeps in a variable.
+  package var computedColumns: [Int] = []
   /// The byte of the schema that defines its function or trigger; nil in a client's own statement.
   package let routine: Int?
   /// It tells the searches of one statement or routine apart.

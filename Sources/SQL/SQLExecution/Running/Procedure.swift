@@ -320,6 +320,7 @@ enum Procedure {
     let evaluate = statement(try converted(value, to: type, binder))
     let width =
       if case .record(let fields) = binder.variables[index].type.kind { fields.count } else { 0 }
+    binder.assignedVariables.insert(index)
     if name.parts[0] == "new" {
       binder.usage.assignedFields.formUnion(field.map { [$0] } ?? Array(0..<width))
     }

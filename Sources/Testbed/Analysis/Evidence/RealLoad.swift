@@ -26,6 +26,12 @@ extension Judge {
       for measure in [Measure.rpoExposure, .replicationLag] where value(measure) ?? 0 > 0 {
         values[measure] = .infinity
       }
+      // A saturated run may acknowledge nothing, and so show no exposure.
+      if !recording.lostRegions.isEmpty, statedZoneLoss == nil,
+        !scenario.strategy.strategy.survivesDiskLoss(in: scenario.topology)
+      {
+        values[.rpoExposure] = .infinity
+      }
     }
     // A design has recovered when it carries its load.
     if databaseLoad.underFailure.saturated() != nil {
