@@ -26,6 +26,8 @@ final class FaultInjector: @unchecked Sendable {
   private(set) var plans: [FaultPlan] = []
   /// When each fault first acted.
   private(set) var starts: [Int: Instant] = [:]
+  /// When each fault was last undone. An order or a command ends when it starts.
+  private(set) var ends: [Int: Instant] = [:]
   private var ended: Set<Int> = []
   /// The fault of each operator's command that has not finished.
   private var pending: [Int] = []
@@ -78,6 +80,10 @@ final class FaultInjector: @unchecked Sendable {
   private func perform(_ timed: TimedAction, of fault: Int) throws {
     guard !isHealed, !ended.contains(fault) else { return }
     starts[fault] = starts[fault] ?? scheduler.now
+    switch timed.action {
+    case .install, .crash, .pause: ends[fault] = nil
+    default: ends[fault] = scheduler.now
+    }
     // `LiveProcedure` sends that order when its turn comes.
     if testbed.scenario.isOfProcedure(fault: fault) { return effects[fault] = 1 }
     if let link = timed.order?.link {
@@ -94,10 +100,9 @@ final class FaultInjector: @unchecked Sendable {
     case .crash(let target):
       let region = resolve(target)
       system.servers[region.index].crash(isPermanent: plans[fault].isPermanent)
+      // A replica can have connected again since the crash was announced.
       if testbed.plan.runsProgram {
-        // The changes that the lag or a partition holds back have not left the server.
-        let port = system.clientPort(of: region)
-        try testbed.proxy.closeConnections { $0.port == port }
+        try testbed.proxy.severConnections(to: system.clientPort(of: region))
       }
       down[region, default: []].append(fault)
       stops.append((fault, region, scheduler.now, nil))
@@ -188,12 +193,22 @@ final class FaultInjector: @unchecked Sendable {
   /// The same, but faults that have not started yet still occur.
   func healStartedFaults() throws {
     ended.formUnion(starts.keys)
+    for fault in ended where ends[fault] == nil && !plans[fault].isPermanent {
+      ends[fault] = scheduler.now
+    }
     try testbed.proxy.removeAllRules()
     for region in survivors {
       if isPaused(region) { system.servers[region.index].setPaused(false) }
       if isDown(region) { try system.servers[region.index].restart() }
       (down[region], paused[region]) = (nil, nil)
     }
+  }
+
+  /// Restarts a lost region's server behind a partition, so that reading it changes no other region.
+  func restartIsolated(_ region: Region.ID) throws {
+    try testbed.proxy.install(Cut(), on: links(around: region), tag: -1, fault: -1)
+    system.servers[region.index].setPaused(false)
+    try system.servers[region.index].restart()
   }
 
   // MARK: Roles

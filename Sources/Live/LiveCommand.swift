@@ -18,7 +18,7 @@ package struct LiveCommand: ParsableCommand {
     commandName: "splitbrain-live",
     abstract: "Run a scenario or your own program on real PostgreSQL or etcd servers.",
     version: ToolVersion.text,
-    subcommands: [LiveRunCommand.self, ExecCommand.self, FaultCommand.self])
+    subcommands: [LiveRunCommand.self, ExecCommand.self, FaultCommand.self, WaitCommand.self])
 
   /// The environment with which the tool was started.
   static let environment: [String: String] = ProcessInfo.processInfo.environment

@@ -73,6 +73,14 @@ extension LiveSystem {
   func record(of workload: SQLWorkload, _ survivors: [Region.ID]) throws -> SQLRecord? { nil }
 }
 
+/// A system against which a user's program can run.
+protocol PostgresSystem: LiveSystem {
+  var cluster: PostgresCluster { get }
+
+  /// Waits until each server has the commits so far of the servers that it can reach. Throws if one cannot catch up.
+  func awaitReplication() throws
+}
+
 /// A client's connection. One thread uses it at a time, and it closes when it is released.
 protocol Session: AnyObject, Sendable {
   /// False if the server has closed the connection.

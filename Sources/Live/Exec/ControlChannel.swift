@@ -1,18 +1,24 @@
-// The Unix socket on which `exec` takes the requests of `fault`. Only its owner can open it.
+// The Unix socket on which `exec` takes the requests of `fault` and `wait`. Only its owner can open it.
 //
-// A connection carries one request. The reply is a byte with the exit status, and then a message.
+// A connection carries one request as JSON. The reply is a byte with the exit status, and then a message.
 
 import ArgumentParser
 import Foundation
+import SplitbrainCommand
 
 enum ControlChannel {
+  enum Request: Codable {
+    case fault(String, atCommit: String?)
+    case heal, wait
+  }
+
   typealias Reply = (status: ExitCode, message: String)
 
   /// The environment variable with the socket's path.
   static let variable: String = "SPLITBRAIN_CONTROL"
 
   /// Answers each request on a thread of its own, until the process ends.
-  static func listen(at path: String, answer: @escaping @Sendable (String) -> Reply) throws {
+  static func listen(at path: String, answer: @escaping @Sendable (Request) -> Reply) throws {
     let mask = umask(0o177)
     defer { umask(mask) }
     let listener = try open(path, "listen") {
@@ -25,7 +31,9 @@ enum ControlChannel {
         guard client >= 0 else { continue }
         Thread.detachNewThread {
           let socket = FileHandle(fileDescriptor: client, closeOnDealloc: true)
-          let reply = answer(String(decoding: (try? socket.readToEnd()) ?? Data(), as: UTF8.self))
+          let request = try? JSONDecoder().decode(Request.self, from: socket.readToEnd() ?? Data())
+          let reply: Reply =
+            request.map(answer) ?? (.failure, "`exec` is from another version of splitbrain-live")
           try? socket.write(contentsOf: [UInt8(reply.status.rawValue)] + Array(reply.message.utf8))
           shutdown(client, Int32(SHUT_WR))
         }
@@ -33,14 +41,30 @@ enum ControlChannel {
     }
   }
 
-  static func send(_ request: String, to path: String) throws -> Reply {
+  /// Sends a subcommand's request. If that fails, prints the reason and throws the exit status.
+  static func perform(_ request: Request, command: String) throws {
+    guard let path = LiveCommand.environment[variable] else {
+      throw ValidationError(
+        "\(variable) is not set. Call `\(command)` from a program that `splitbrain-live exec` runs")
+    }
+    let reply: Reply
+    do { reply = try send(request, to: path) } catch {
+      if let interruption = CommandSupport.interruption { throw interruption }
+      reply = (.failure, "\(error)")
+    }
+    guard reply.status != .success else { return }
+    CommandSupport.error("splitbrain-live \(command): \(reply.message)")
+    throw reply.status
+  }
+
+  private static func send(_ request: Request, to path: String) throws -> Reply {
     let socket = try open(path, "reach `splitbrain-live exec`") { connect($0, $1, $2) == 0 }
-    try socket.write(contentsOf: Data(request.utf8))
+    try socket.write(contentsOf: JSONEncoder().encode(request))
     shutdown(socket.fileDescriptor, Int32(SHUT_WR))
     var slot = pollfd(fd: socket.fileDescriptor, events: Int16(POLLIN), revents: 0)
     try Deadline(in: .longest).require("a reply") { poll(&slot, 1, 100) > 0 }
     guard let reply = try? socket.readToEnd(), let status = reply.first else {
-      throw LiveError.failed("the run ended before the fault was in effect")
+      throw LiveError.failed("the run ended before the request was done")
     }
     return (ExitCode(Int32(status)), String(decoding: reply.dropFirst(), as: UTF8.self))
   }

@@ -13,15 +13,15 @@ struct ExecCommand: ParsableCommand {
     discussion: """
       The scenario needs only regions and a PostgreSQL preset. The program gets DATABASE_URL, which \
       follows the primary, a URL for each region such as DATABASE_URL_EU_WEST_1, and the PG* \
-      variables. It can call `splitbrain-live fault`. Without a program, the variables are printed, \
+      variables. It can call `splitbrain-live fault` and `wait`. Without a program, the variables are printed, \
       and the servers run until Ctrl-C. The report goes to stderr.
 
       Example:
         splitbrain-live exec regions.yaml --setup './manage.py migrate' -- pytest
 
-      Exit status: 0 if the program succeeded, nothing was lost, discarded, stopped or diverged, and all foreign keys hold. \
-      1 otherwise, or if that is unknown. 65 if the scenario is refused, 69 if a server or libpq is \
-      not installed, 70 if a server fails.
+      Exit status: 0 if the program succeeded, nothing was lost, discarded, stopped or diverged, and all constraints hold. \
+      1 otherwise, or if that is unknown. 64 if the program is not found, 65 if the scenario is refused, 69 if a server or libpq is \
+      not installed, 70 if a server fails. SIGTERM ends the program, prints the report, and exits with 143.
       """)
 
   @Argument(
@@ -32,6 +32,8 @@ struct ExecCommand: ParsableCommand {
       "A shell command that runs before replication starts: on the primary, or once in each region if all write."
   )
   var setup: String?
+  @Option(help: "A shell command that runs like --setup, but before it and as a superuser.")
+  var adminSetup: String?
   @Option(
     help: "Write the report, and the input for `splitbrain audit`, to this folder.",
     completion: .directory)
@@ -56,15 +58,15 @@ struct ExecCommand: ParsableCommand {
     let plan = try ExecPlan(path: scenario, settings: overrides.settings, variant: variant)
     try CommandSupport.checkOutputs(
       out: out, html: out.map { $0 + "/report.html" }, inputs: [scenario])
-    let database = ApplicationDatabase(setup: setup, isDumped: out != nil)
+    let database = ApplicationDatabase(adminSetup: adminSetup, setup: setup, isDumped: out != nil)
     let testbed = try plan.makeTestbed(for: database)
     defer {
       testbed.workspace.close()
       testbed.proxy.shutDown()
     }
-    let run = try ExecRun(plan, testbed, Programs(given: binDir))
+    let run = try ExecRun(plan, testbed, Programs(given: binDir), command: program)
     var inspection = try Inspection(before: run)
-    let status = try run.play(program)
+    let status = try run.play()
     try inspection.finish(commandStatus: status)
     let files = out == nil ? [:] : try inspection.files(of: database)
     CommandSupport.error(String(inspection.report.text(width: width, details: details).dropLast()))
@@ -76,6 +78,7 @@ struct ExecCommand: ParsableCommand {
           Array(text.utf8), to: "\(out)/\(name)", backup: isReused ? .never : .always)
       }
     }
+    if run.wasTerminated { throw ExitCode(128 + SIGTERM) }
     if inspection.report.verdict != .holds { throw ExitCode.failure }
   }
 

@@ -1,7 +1,7 @@
 // The command line of `splitbrain-live fault`.
 
 import ArgumentParser
-import SplitbrainCommand
+import Foundation
 
 struct FaultCommand: ParsableCommand {
   static let configuration: CommandConfiguration = CommandConfiguration(
@@ -15,26 +15,27 @@ struct FaultCommand: ParsableCommand {
         splitbrain-live fault 'isolate: eu-west-1'
         splitbrain-live fault 'crash: primary, for: 2s'
         splitbrain-live fault 'promote: eu-west-1'
+        splitbrain-live fault 'crash: primary' --at-commit 'INSERT INTO orders'
         splitbrain-live fault heal
 
       Exit status: 1 if the fault could not take effect, 64 outside `exec`, 65 if it is invalid.
       """)
 
   @Argument(help: "`heal`, or an entry of a scenario's faults without `at`.") var fault: String
+  @Option(
+    help: ArgumentHelp(
+      """
+      Return at once, and begin the fault at the next transaction with this text in a statement. The \
+      server commits it, and its client gets no answer. The run does not pass if none commits.
+      """, valueName: "text"))
+  var atCommit: String?
 
   func run() throws {
-    guard let path = LiveCommand.environment[ControlChannel.variable] else {
-      throw ValidationError(
-        "\(ControlChannel.variable) is not set. Call `fault` from a program that `splitbrain-live exec` runs"
-      )
+    let text = fault.trimmingCharacters(in: .whitespacesAndNewlines)
+    if let atCommit, text == "heal" || atCommit.allSatisfy(\.isWhitespace) {
+      throw ValidationError("--at-commit needs a part of a statement, and a fault other than heal")
     }
-    let reply: ControlChannel.Reply
-    do { reply = try ControlChannel.send(fault, to: path) } catch {
-      if let interruption = CommandSupport.interruption { throw interruption }
-      reply = (.failure, "\(error)")
-    }
-    guard reply.status != .success else { return }
-    CommandSupport.error("splitbrain-live fault: \(reply.message)")
-    throw reply.status
+    try ControlChannel.perform(
+      text == "heal" ? .heal : .fault(text, atCommit: atCommit), command: "fault")
   }
 }

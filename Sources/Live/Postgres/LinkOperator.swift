@@ -94,7 +94,7 @@ struct LinkOperator: Sendable {
         SELECT concat_ws('.', nullif(nspname, 'public'), relname), pg_get_replica_identity_index(c.oid) IS NOT NULL, relkind = 'p',
           EXISTS (SELECT FROM pg_constraint WHERE confrelid = c.oid AND conrelid <> c.oid)
         FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace
-        WHERE relkind IN ('r', 'p') AND relpersistence = 'p' AND relowner = '\(UserRole.name)'::regrole
+        WHERE relkind IN ('r', 'p') AND relpersistence = 'p' AND \(ApplicationDatabase.isProgramRelation())
         """
       ).map {
         LinkCommands.Table(
@@ -130,10 +130,11 @@ struct LinkOperator: Sendable {
       LinkCommands.emptyCommit + " FROM pg_stat_replication WHERE application_name LIKE '%catchup'")
   }
 
-  /// In pglogical 2.4.2, idle workers and the supervisor ignore the signal for which DROP DATABASE waits. They restart if ended.
+  /// In pglogical 2.4.2, idle workers and the supervisor ignore the signal for which DROP DATABASE waits. The workers restart if ended.
   func unblockDropOfDatabase(in region: Region.ID) throws {
     guard isPglogical, isUp(region), cluster.testbed.plan.runsProgram else { return }
-    try cluster.control(region).run(
+    // A session in the program's database would itself keep that from being dropped.
+    try cluster.connect(to: region, asUser: false, with: ["dbname": "postgres"]).run(
       """
       SELECT pg_terminate_backend(pid) FROM pg_stat_activity
       WHERE backend_type ~ '^pglogical (apply|supervisor)' AND backend_start < (

@@ -7,10 +7,12 @@ import Simulation
 struct LogLine {
   /// A `log_line_prefix` that also describes sessions. Its part after the last bar is a prefix that `audit` reads.
   static let sessionPrefix: String = "%n|%p|%e|%q@%u|%x|%v|%m [%p] vxid=%v %u@%d "
-  private static let programField: String = "@\(UserRole.name)|"
+  /// The user fields of the sessions that are not the program's.
+  private static let toolFields: [String] = [
+    "@postgres|", "@\(ApplicationDatabase.reader)|", "@[unknown]|",
+  ]
 
   struct Session {
-    let user: String
     /// 0 until the transaction writes.
     let transaction: UInt32
     let virtualTransaction: String
@@ -59,6 +61,10 @@ struct LogLine {
     }
   }
 
+  private static func isOfProgram(_ fields: UnsafeMutablePointer<CChar>) -> Bool {
+    fields.pointee == 0x40 && !toolFields.contains { strncmp(fields, $0, $0.utf8.count) == 0 }
+  }
+
   private init?(_ line: UnsafeMutablePointer<CChar>, isOfSession: Bool) {
     var rest = line
     func field(until separator: String = "|") -> UnsafeMutablePointer<CChar>? {
@@ -68,18 +74,18 @@ struct LogLine {
       return rest
     }
     guard let time = field(), let process = field(), let state = field(),
-      (strncmp(rest, Self.programField, Self.programField.utf8.count) == 0) == isOfSession
+      Self.isOfProgram(rest) == isOfSession
     else { return nil }
     // pglogical's workers also have the fields of a session.
     if rest.pointee == 0x40 {
-      guard let user = field(), let transaction = field(), let virtual = field(),
+      guard field() != nil, let transaction = field(), let virtual = field(),
         case let original = String(cString: rest), field(until: "@") != nil,
         let database = field(until: ":  "), let space = strrchr(database, 0x20)
       else { return nil }
       space.pointee = 0
       level = String(cString: space + 1)
       session = Session(
-        user: String(cString: user + 1), transaction: UInt32(clamping: atol(transaction)),
+        transaction: UInt32(clamping: atol(transaction)),
         virtualTransaction: String(cString: virtual), database: String(cString: database),
         original: original)
     } else {

@@ -8,7 +8,7 @@ import ScenarioFile
 import Simulation
 import Synchronization
 
-final class LogicalReplication: LiveSystem {
+final class LogicalReplication: PostgresSystem {
   let cluster: PostgresCluster
   private let isPglogical: Bool
   private let extensionVersion = Mutex("")
@@ -95,12 +95,9 @@ final class LogicalReplication: LiveSystem {
     let settings = try settings()
     for region in topology.ids { try cluster.start(region, settings: settings) }
     for region in topology.ids {
-      // The user's DDL must not own the extension's schema. pglogical looks into it at every DROP, with the rights of the session.
-      if isPglogical {
-        try cluster.control(region).run(
-          "CREATE SCHEMA pglogical; GRANT USAGE ON SCHEMA pglogical TO PUBLIC")
-      }
+      try reserveExtensionSchema(in: region)
       try cluster.createTables(in: region)
+      if isPglogical, cluster.testbed.plan.runsProgram { try recoverFromDropOfDatabase(in: region) }
     }
     let controls = try topology.ids.map(cluster.control)
     for (region, control) in zip(topology.ids, controls) { try publish(region, on: control) }
@@ -117,6 +114,25 @@ final class LogicalReplication: LiveSystem {
       }
     }
     if let stuck = try settle(topology.ids).first { throw LiveError.failed(stuck) }
+  }
+
+  /// The user's DDL must not own the extension's schema. pglogical looks into it at every DROP, with the rights of the session.
+  private func reserveExtensionSchema(in region: Region.ID) throws {
+    guard isPglogical else { return }
+    try cluster.control(region).runEach(
+      """
+      SELECT 'CREATE SCHEMA pglogical; GRANT USAGE ON SCHEMA pglogical TO PUBLIC'
+      WHERE NOT EXISTS (SELECT FROM pg_namespace WHERE nspname = 'pglogical' AND nspowner = current_user::regrole)
+      """)
+  }
+
+  /// A program's setup may have created its database again. That ends pglogical's supervisor, which starts only with the server.
+  private func recoverFromDropOfDatabase(in region: Region.ID) throws {
+    try reserveExtensionSchema(in: region)
+    let supervisor = "SELECT pid FROM pg_stat_activity WHERE backend_type = 'pglogical supervisor'"
+    guard try cluster.control(region).value(supervisor) == nil else { return }
+    try servers[region.index].stop(with: SIGINT)
+    try servers[region.index].start()
   }
 
   private func settings() throws -> [String] {
@@ -193,35 +209,64 @@ final class LogicalReplication: LiveSystem {
 
   // MARK: Quiescing
 
-  /// Each region writes a marker. A link is done when the marker arrives, or when it has failed since its receiver last changed.
   func settle(_ survivors: [Region.ID]) throws -> [String] {
-    var (controls, markers): ([Region.ID: PostgresConnection], [Region.ID: String]) = ([:], [:])
-    for region in survivors {
+    for region in survivors { try cluster.endClients(on: cluster.control(region)) }
+    let result = try sendMarkers(among: survivors) { _ in true }
+    errors.withLock { $0 = result.stopped }
+    return result.stuck
+  }
+
+  func awaitReplication() throws {
+    func running() -> [Region.ID] { topology.ids.filter { servers[$0.index].isResponsive } }
+    let regions = running()
+    do {
+      let result = try sendMarkers(among: regions) { try cluster.areConnected($0.from, $0.to) }
+      let reasons =
+        result.stuck
+        + result.stopped.map {
+          "the link from \(topology.name(of: $0.from)) to \(topology.name(of: $0.to)) is stopped: \($1)"
+        }
+      if !reasons.isEmpty { throw LiveError.failed(reasons.sorted().joined(separator: "\n")) }
+    } catch  where regions != running() {
+      // A fault has interrupted the wait.
+      try awaitReplication()
+    }
+  }
+
+  /// Each region writes a marker. A link is done when the marker arrives, or when it has failed since its receiver last changed.
+  private func sendMarkers(among regions: [Region.ID], isAwaited: (ReplicationLink) throws -> Bool)
+    throws -> (stopped: [ReplicationLink: String], stuck: [String])
+  {
+    var controls: [Region.ID: PostgresConnection] = [:]
+    var markers: [Region.ID: String] = [:]
+    for region in regions {
       let control = try cluster.control(region)
-      try cluster.endClients(on: control)
       controls[region] = control
       markers[region] = try control.value(
-        "INSERT INTO splitbrain.markers (origin) VALUES (\(region.index)) RETURNING id")
+        "INSERT INTO splitbrain.markers (origin) VALUES (\(region.index)) RETURNING id, \(PostgresCluster.markTransaction)"
+      )
     }
     let (existing, start): (Set<ReplicationLink>, Double) = (
       subscriptions.withLock { $0 }, Date().timeIntervalSince1970
     )
     var (pending, stopped) = (
-      links(among: survivors).filter(existing.contains), [ReplicationLink: String]()
+      links(among: regions).filter(existing.contains), [ReplicationLink: String]()
     )
     var nextRestart = Deadline(in: .seconds(1))
+    // Most markers arrive sooner than a long log can be read.
+    let grace = Deadline(in: .milliseconds(300))
     let patience = max(cluster.testbed.scenario.settle, .seconds(90))
     _ = try Deadline(in: patience).wait {
-      pending = try pending.filter {
+      pending = try pending.filter(isAwaited).filter {
         let marker = "origin = \($0.from.index) AND id = \(markers[$0.from] ?? "0")"
         return try controls[$0.to]?.value(
           "SELECT 1 FROM splitbrain.markers WHERE \(marker) AND \(isCopied($0))") == nil
       }
       stopped = [:]
-      for link in pending {
+      for link in pending where grace.hasPassed {
         let errors: [WorkerError] = WorkerError.all(of: link, in: servers[link.to.index])
         if hasOperations {
-          // The faults are healed, so only the first new errors can come from a connection.
+          // No fault is on the link, so only the first new errors can come from a connection.
           if errors.count(where: { $0.time > start }) >= 3 { stopped[link] = errors.last?.message }
         } else if let error = errors.last(where: \.isAboutChange), let control = controls[link.to],
           try error.time > lastChange(on: control)
@@ -237,10 +282,10 @@ final class LogicalReplication: LiveSystem {
       }
       return stopped.count == pending.count
     }
-    errors.withLock { [stopped] in $0 = stopped }
-    return pending.filter { stopped[$0] == nil }.map {
+    let stuck = pending.filter { stopped[$0] == nil }.map {
       "\(topology.name(of: $0.to)) has not applied everything from \(topology.name(of: $0.from))"
     }
+    return (stopped, stuck)
   }
 
   /// When a server's tables last changed, in seconds since 1970.

@@ -89,6 +89,19 @@ final class PostgresCluster: Sendable {
 
   func port(of region: Region.ID) -> Int { ports[region.index].number }
 
+  func isListening(_ region: Region.ID) -> Bool { ports[region.index].isListening }
+
+  func isStandby(_ region: Region.ID) -> Bool {
+    FileManager.default.fileExists(atPath: servers[region.index].dataFolder + "/standby.signal")
+  }
+
+  /// Whether both servers run, and no partition is between them.
+  func areConnected(_ first: Region.ID, _ second: Region.ID) throws -> Bool {
+    let route = Route.between(first, second, in: testbed.topology)
+    return try [first, second].allSatisfy { servers[$0.index].isResponsive }
+      && !testbed.proxy.isCut(route.out + route.back)
+  }
+
   /// - Parameters:
   ///   - port: The port of a server or of the proxy.
   ///   - application: The name of the session on the server.
@@ -222,7 +235,7 @@ final class PostgresCluster: Sendable {
   func endClients(on connection: PostgresConnection) throws {
     try Deadline().require("the clients' backends to exit") {
       try connection.run(
-        "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE usename = '\(UserRole.name)'"
+        "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE usename <> 'postgres' AND client_port IS NOT NULL"
       ).isEmpty
     }
   }

@@ -76,6 +76,11 @@ final class PostgresConnection: @unchecked Sendable {
     return rows
   }
 
+  /// Runs each statement that a query returns.
+  func runEach(_ query: String) throws {
+    for case let statement? in try run(query).joined() { try run(statement) }
+  }
+
   /// Runs exactly one statement, and returns the server's error message if it fails.
   func rejection(of sql: String) throws -> String? {
     do {

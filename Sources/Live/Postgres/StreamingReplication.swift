@@ -12,7 +12,7 @@ import ScenarioFile
 import Simulation
 import Synchronization
 
-final class StreamingReplication: LiveSystem {
+final class StreamingReplication: PostgresSystem {
   private struct Roles {
     /// For each region, the region that it follows. A primary follows itself.
     var upstreams: [Region.ID]
@@ -132,7 +132,7 @@ final class StreamingReplication: LiveSystem {
   private func switchOver(to region: Region.ID) throws {
     let old = newest
     guard old != region else { return }
-    guard try areConnected(region, old) else {
+    guard try cluster.areConnected(region, old) else {
       return try decline("the region cannot reach the primary")
     }
     if upstream(of: region) == region { try rebuild(region, from: old) }
@@ -150,7 +150,9 @@ final class StreamingReplication: LiveSystem {
   /// Waits until a standby has what its primary has written so far. A sender that is still starting would end with the shutdown,
   /// and send nothing. Returns false if a fault interrupts the wait.
   private func catchUp(_ standby: Region.ID, with primary: Region.ID) throws -> Bool {
-    func isPossible() throws -> Bool { try newest == primary && areConnected(standby, primary) }
+    func isPossible() throws -> Bool {
+      try newest == primary && cluster.areConnected(standby, primary)
+    }
     guard try isPossible() else { return false }
     let goal = try cluster.control(primary).value("SELECT pg_current_wal_flush_lsn()") ?? ""
     let hasEnded = try Deadline(in: .seconds(600)).wait {
@@ -159,12 +161,6 @@ final class StreamingReplication: LiveSystem {
           == "t"
     }
     return try hasEnded && isPossible()
-  }
-
-  private func areConnected(_ first: Region.ID, _ second: Region.ID) throws -> Bool {
-    let route = Route.between(first, second, in: testbed.topology)
-    return try [first, second].allSatisfy { servers[$0.index].isResponsive }
-      && !testbed.proxy.isCut(route.out + route.back)
   }
 
   /// Makes all standbys follow a primary, each as soon as it can.
@@ -189,7 +185,7 @@ final class StreamingReplication: LiveSystem {
     _ = try deadline.wait(every: .milliseconds(100)) {
       if newest != primary || upstream(of: standby) == standby { return true }
       if server.isLost || servers[primary.index].isLost { return true }
-      guard try areConnected(standby, primary) else { return false }
+      guard try cluster.areConnected(standby, primary) else { return false }
       let news = LogLine.all(in: server, from: logStart, sessions: false).map(\.text).joined()
       if news.contains("forked off current database system timeline")
         || news.contains("is not a child of")
@@ -224,6 +220,7 @@ final class StreamingReplication: LiveSystem {
     try cluster.saveJournal(of: region)
     try server.stop(with: SIGQUIT)
     Janitor.removeSharedMemory(of: server.dataFolder)
+    if testbed.plan.runsProgram { try cluster.saveWAL(of: region) }
     try FileManager.default.removeItem(atPath: server.dataFolder)
     try cluster.copy(primary, to: server.dataFolder)
     try makeStandby(region, of: primary)
@@ -231,6 +228,36 @@ final class StreamingReplication: LiveSystem {
   }
 
   // MARK: Quiescing
+
+  /// The primary commits a marker. Its timestamp identifies it, because a standby on another timeline can have the same ID and position.
+  func awaitReplication() throws {
+    var marker: (primary: Region.ID, query: String)?
+    func hasMarker(_ standby: Region.ID, of primary: Region.ID) throws -> Bool {
+      if marker?.primary != primary {
+        let control = try cluster.control(primary)
+        let id =
+          try control.value("SELECT pg_current_xact_id()::xid, \(PostgresCluster.markTransaction)")
+          ?? ""
+        let query = "SELECT pg_xact_commit_timestamp('\(id)')"
+        marker = (primary, "\(query) = '\(try control.value(query) ?? "")'")
+      }
+      return try cluster.control(standby).value(marker?.query ?? "") == "t"
+    }
+    var oldPrimary: Region.ID?
+    for region in testbed.topology.ids {
+      try Deadline(in: .seconds(180)).require("\(servers[region.index].name) to catch up") {
+        let primary = newest
+        guard region != primary, try cluster.areConnected(region, primary) else { return true }
+        if upstream(of: region) == region { oldPrimary = region }
+        // A fault can close the connections at any time.
+        return oldPrimary == region || (try? hasMarker(region, of: primary)) == true
+      }
+    }
+    if let oldPrimary {
+      throw LiveError.failed(
+        "\(servers[oldPrimary.index].name) is an old primary, and does not follow the new one")
+    }
+  }
 
   /// Every standby replays all that its primary has written, or all that it has received from a primary that is lost.
   func settle(_ survivors: [Region.ID]) throws -> [String] {

@@ -1,7 +1,8 @@
 // The role that owns the user's schema and runs all of the user's SQL.
 //
-// It logs in with its own password and is a member of no other role, so SET ROLE and RESET ROLE lead nowhere. No function of
-// Splitbrain is SECURITY DEFINER. Superusers search only `pg_catalog`, and read none of the user's tables.
+// It logs in with its own password and is a member of no other role, so SET ROLE and RESET ROLE lead nowhere. Under `exec` it has only
+// pg_read_all_stats, and what `--admin-setup` grants. No function of Splitbrain is SECURITY DEFINER.
+// Superusers search only `pg_catalog`, and read none of the user's tables.
 
 /// The SQL that creates and confines the role.
 enum UserRole {
@@ -42,7 +43,7 @@ enum UserRole {
     END $body$;
     CREATE EVENT TRIGGER splitbrain_check_ddl ON ddl_command_end EXECUTE FUNCTION splitbrain.check_ddl();
     REVOKE EXECUTE ON ALL FUNCTIONS IN SCHEMA pglogical FROM PUBLIC;
-    GRANT USAGE ON SCHEMA pglogical TO \(name);
+    GRANT USAGE ON SCHEMA pglogical TO PUBLIC;
     \(isReplicated ? "GRANT EXECUTE ON FUNCTION pglogical.replicate_ddl_command, pglogical.replication_set_add_table, pglogical.replication_set_remove_table TO \(name);" : "")
     """
   }
@@ -58,7 +59,7 @@ enum UserRole {
   static let codeRunByApplyWorkers: String = """
     SELECT pg_describe_object(d.classid, d.objid, d.objsubid) || ' calls ' || p.proname
     FROM pg_depend d JOIN pg_proc p ON d.refclassid = 'pg_proc'::regclass AND d.refobjid = p.oid
-    WHERE p.proowner = '\(name)'::regrole
+    WHERE p.proowner IN (SELECT oid FROM pg_roles WHERE NOT rolsuper)
       AND d.classid NOT IN ('pg_trigger'::regclass, 'pg_rewrite'::regclass, 'pg_proc'::regclass)
     UNION ALL
     SELECT pg_describe_object('pg_trigger'::regclass, oid, 0) || ' fires on replicas' FROM pg_trigger

@@ -5,6 +5,8 @@ import Synchronization
 
 /// A database server that listens on 127.0.0.1.
 final class Server: Sendable {
+  enum Interruption { case shutdown, crash, pause }
+
   private struct State {
     var command: [String] = []
     var id: pid_t?
@@ -12,6 +14,7 @@ final class Server: Sendable {
     var (isWanted, isCrashed, isLost, isPaused) = (false, false, false, false)
     /// The processes of the last crash, which must be gone before the next start.
     var killed: [pid_t] = []
+    var observer: @Sendable (Interruption) -> Void = { _ in }
   }
 
   /// The server's region.
@@ -35,6 +38,16 @@ final class Server: Sendable {
   }
   var isLost: Bool { state.withLock(\.isLost) }
 
+  /// Sets the function that is called just before each interruption.
+  func observe(_ observer: @escaping @Sendable (Interruption) -> Void) {
+    state.withLock { $0.observer = observer }
+  }
+
+  private func announce(_ interruption: Interruption) {
+    let observer = state.withLock { $0.observer }
+    observer(interruption)
+  }
+
   // MARK: The operator
 
   /// Starts the server, as soon as no fault has it down. Without a command, it repeats the last one.
@@ -47,6 +60,7 @@ final class Server: Sendable {
 
   /// Asks the server to shut down, and waits until it has.
   func stop(with signal: Int32) throws {
+    announce(.shutdown)
     state.withLock { state in
       state.isWanted = false
       if let id = state.id { kill(id, signal) }
@@ -76,6 +90,7 @@ final class Server: Sendable {
 
   /// Kills every process of the server. The operating system still stores what they had written.
   func crash(isPermanent: Bool) {
+    announce(.crash)
     state.withLock { state in
       (state.isCrashed, state.isLost) = (true, state.isLost || isPermanent)
       state.killed += state.id.take().map(ProcessTree.end) ?? []
@@ -90,6 +105,7 @@ final class Server: Sendable {
   }
 
   func setPaused(_ isPaused: Bool) {
+    if isPaused { announce(.pause) }
     state.withLock { state in
       state.isPaused = isPaused
       guard let id = state.id else { return }
@@ -120,6 +136,7 @@ func streamSocket(_ family: Int32) -> Int32 {
 final class ReservedPort: Sendable {
   let number: Int
   private let descriptor: Int32
+  private let address: sockaddr_in
 
   init() throws {
     let socket = streamSocket(AF_INET)
@@ -131,6 +148,7 @@ final class ReservedPort: Sendable {
       }
     }
     guard isBound else { throw LiveError.system("reserve a port") }
+    self.address = address
     number = Int(UInt16(bigEndian: address.sin_port))
     // Linux lets a server share the port with a socket that does not listen. Other systems do not.
     setsockopt(socket, SOL_SOCKET, SO_REUSEADDR, &yes, 4)
@@ -143,4 +161,15 @@ final class ReservedPort: Sendable {
   }
 
   deinit { close(descriptor) }
+
+  /// Whether a server accepts connections on the port.
+  var isListening: Bool {
+    let socket = streamSocket(AF_INET)
+    defer { close(socket) }
+    return withUnsafePointer(to: address) {
+      $0.withMemoryRebound(to: sockaddr.self, capacity: 1) {
+        connect(socket, $0, socklen_t(MemoryLayout<sockaddr_in>.size)) == 0
+      }
+    }
+  }
 }

@@ -30,7 +30,8 @@ final class Proxy: @unchecked Sendable {
     case timed
     /// Only links between regions have delays, by a clock that the run sets. A partition holds bytes.
     case lockstep
-    /// Links have their delays, and a partition holds bytes. Connections resume as soon as it heals.
+    /// Links have their delays, and a partition drops the packets of clients. It holds the bytes between servers, which resume as soon
+    /// as it heals.
     case holding
   }
 
@@ -62,7 +63,9 @@ final class Proxy: @unchecked Sendable {
   private var rules: [Rule] = []
   private var effects: [Int: Int] = [:]
   private var lateness: [Duration] = []
-  private var listeners: [(filter: PacketFilter, route: Route?)] = []
+  private var listeners: [Int: (channel: any Channel, filter: PacketFilter, route: Route?)] = [:]
+  /// The number of calls of `withoutLag` that have not returned.
+  private var lagSuspensions: Int = 0
   private var relays: [ObjectIdentifier: Relay] = [:]
 
   init(_ scenario: Scenario, seed: UInt64, clock: RunClock) {
@@ -83,11 +86,16 @@ final class Proxy: @unchecked Sendable {
     try listen(filtering: destination.route) { destination }
   }
 
-  /// Opens a port that chooses a destination for each connection. Nil refuses the connection.
-  func listen(filtering route: Route? = nil, choose: @escaping @Sendable () -> Destination?) throws
+  /// Opens a port that chooses a destination for each connection. Nil closes the connection.
+  ///
+  /// - Parameter port: The number of a `ReservedPort`, or 0 for any.
+  @discardableResult func listen(
+    on port: Int = 0, filtering route: Route?, choose: @escaping @Sendable () -> Destination?
+  ) throws
     -> Int
   {
     let listener = try ServerBootstrap(group: loop)
+      .serverChannelOption(.socketOption(.so_reuseaddr), value: port == 0 ? 0 : 1)
       .childChannelOption(.tcpOption(.tcp_nodelay), value: 1)
       .childChannelInitializer { channel in
         channel.eventLoop.makeCompletedFuture {
@@ -95,10 +103,15 @@ final class Proxy: @unchecked Sendable {
           let relay = try Relay(channel, to: destination, self)
           self.relays[ObjectIdentifier(relay)] = relay
         }
-      }.bind(host: "127.0.0.1", port: 0).wait()
-    try perform { self.listeners.append((PacketFilter(listener), route)) }
-    try change {}
-    return listener.localAddress?.port ?? 0
+      }.bind(host: "127.0.0.1", port: port).wait()
+    let number = listener.localAddress?.port ?? 0
+    try change { self.listeners[number] = (listener, PacketFilter(listener), route) }
+    return number
+  }
+
+  /// Makes a port refuse new connections.
+  func stopListening(on port: Int) throws {
+    try perform { self.listeners.removeValue(forKey: port)?.channel }?.close().wait()
   }
 
   // MARK: Faults
@@ -125,6 +138,13 @@ final class Proxy: @unchecked Sendable {
     }
   }
 
+  /// Ends the connections to a server that crashes. The bytes that the lag or a partition holds back have not left that server.
+  func severConnections(to port: Int) throws {
+    try perform {
+      for relay in self.relays.values where relay.destination.port == port { relay.sever() }
+    }
+  }
+
   /// The packets that each fault dropped, held or delayed.
   func faultEffects() throws -> [Int: Int] { try perform { self.effects } }
 
@@ -134,7 +154,9 @@ final class Proxy: @unchecked Sendable {
   private func change(_ body: @escaping @Sendable () -> Void) throws {
     try perform {
       body()
-      for (filter, route) in self.listeners { self.update(filter, for: route?.out ?? []) }
+      for (_, filter, route) in self.listeners.values {
+        self.update(filter, for: route?.out ?? [], isOfClient: route?.isOfClient == true)
+      }
       for relay in self.relays.values { relay.update() }
     }
   }
@@ -147,10 +169,19 @@ final class Proxy: @unchecked Sendable {
     return try perform { self.relays.values.compactMap(\.nextDelivery).min() }
   }
 
+  /// Delivers the streams of changes at once during some work.
+  func withoutLag(_ work: () throws -> Void) throws {
+    try change { self.lagSuspensions += 1 }
+    defer { try? change { self.lagSuspensions -= 1 } }
+    try work()
+  }
+
   /// How late each delivery was.
   func deliveryLateness() throws -> [Duration] { try perform { self.lateness } }
 
   // MARK: For relays, on the event loop
+
+  var skipsLag: Bool { mode == .direct || lagSuspensions > 0 }
 
   /// The fault that has partitioned one of some links.
   func cut(_ links: [Link.ID]) -> Int? {
@@ -158,8 +189,9 @@ final class Proxy: @unchecked Sendable {
   }
 
   /// Makes a socket drop what arrives over some links while they are partitioned.
-  func update(_ filter: PacketFilter, for links: [Link.ID]) {
-    filter.set(fault: mode == .timed ? cut(links) : nil) { self.count($1, for: $0) }
+  func update(_ filter: PacketFilter, for links: [Link.ID], isOfClient: Bool) {
+    let drops = mode == .timed || mode == .holding && isOfClient
+    filter.set(fault: drops ? cut(links) : nil) { self.count($1, for: $0) }
   }
 
   func delay(over links: [Link.ID], isOfClient: Bool) -> Duration {

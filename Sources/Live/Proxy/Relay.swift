@@ -10,10 +10,16 @@ import Simulation
 
 /// Used only on the proxy's event loop.
 final class Relay: @unchecked Sendable {
+  /// The proxy stops reading from a program or its server while it holds this many bytes for the other.
+  private static let window: Int = 1 << 20
+
   /// The bytes that travel in one direction.
   private final class Line: @unchecked Sendable {
     /// In the order of arrival. Nil bytes are the end of the stream.
-    var queue: ArraySlice<(due: Instant, bytes: ByteBuffer?, received: Date)> = []
+    var queue: CircularBuffer<(due: Instant, bytes: ByteBuffer?, progress: ClientTrace.Progress?)> =
+      []
+    /// The bytes that have been read, and that the receiver's socket has not taken yet.
+    var backlog: Int = 0
     /// On the socket that the bytes come from.
     var filter: PacketFilter?
     var receiver: (any Channel)?
@@ -45,6 +51,8 @@ final class Relay: @unchecked Sendable {
   private(set) var destination: Proxy.Destination
   private let (out, back) = (Line(), Line())
   private var isClosed = false
+  /// Whether the connection has ended, although the client has not noticed yet.
+  private var isSevered: Bool = false
   private var replication: ReplicationPhase = ReplicationPhase()
 
   private var isOfClient: Bool { destination.route?.isOfClient == true }
@@ -79,6 +87,20 @@ final class Relay: @unchecked Sendable {
   }
 
   private func receive(_ bytes: ByteBuffer?, going direction: Direction) {
+    guard !isClosed, !isSevered || direction == .out && bytes == nil else { return }
+    guard direction == .back, var answers = bytes,
+      let commit = destination.client?.noteResponses(in: answers)
+    else { return enqueue(bytes, going: direction) }
+    // The client gets no answer to this commit, and loses its connection once the faults are in effect.
+    isSevered = true
+    enqueue(answers.readSlice(length: commit.length), going: .back)
+    Thread.detachNewThread { [self] in
+      for action in commit.actions { action() }
+      proxy.loop.execute { self.enqueue(nil, going: .back) }
+    }
+  }
+
+  private func enqueue(_ bytes: ByteBuffer?, going direction: Direction) {
     guard !isClosed else { return }
     if destination.route == nil, direction == .out, let bytes {
       destination.route = destination.identify(String(buffer: bytes))
@@ -95,7 +117,9 @@ final class Relay: @unchecked Sendable {
     if direction == .back, let lag = destination.lag, let bytes, replication.isStreaming(bytes) {
       delay = delay + proxy.draw(lag)
     }
-    line.queue.append((max(now + delay, line.queue.last?.due ?? now), bytes, Date()))
+    let progress = direction == .back ? destination.client?.scanned : nil
+    line.queue.append((max(now + delay, line.queue.last?.due ?? now), bytes, progress))
+    changeBacklog(of: line, by: bytes?.readableBytes ?? 0)
     line.lastSent = now
     if let fault = line.heldBy { proxy.count(1, for: fault) }
     deliver(line)
@@ -104,7 +128,7 @@ final class Relay: @unchecked Sendable {
   /// Applies the proxy's present mode and partitions.
   func update() {
     for (line, links) in Direction.allCases.map(line) where !isClosed {
-      if let filter = line.filter { proxy.update(filter, for: links) }
+      if let filter = line.filter { proxy.update(filter, for: links, isOfClient: isOfClient) }
       let fault = proxy.cut(links)
       if let fault, line.heldBy == nil { proxy.count(line.queue.count, for: fault) }
       if fault == nil, line.heldBy != nil { line.released = proxy.clock.now }
@@ -116,10 +140,9 @@ final class Relay: @unchecked Sendable {
   private func deliver(_ line: Line) {
     line.timer.take()?.cancel()
     guard line.heldBy == nil, let receiver = line.receiver else { return }
-    while let (due, bytes, received) = line.queue.first {
+    while let (due, bytes, progress) = line.queue.first {
       let now = proxy.clock.now
-      // The end of a run does not wait for the lag.
-      guard due <= now || proxy.mode == .direct && destination.lag != nil else {
+      guard due <= now || proxy.skipsLag && destination.lag != nil else {
         guard proxy.mode != .lockstep else { return }
         line.timer = proxy.loop.scheduleTask(in: .nanoseconds((due - now).nanoseconds)) {
           self.deliver(line)
@@ -129,22 +152,50 @@ final class Relay: @unchecked Sendable {
       line.queue.removeFirst()
       guard let bytes else { return close() }
       proxy.note(lateness: now - max(due, line.released))
-      if line === out {
-        destination.client?.noteRequests(in: bytes)
-      } else if receiver.isActive {
-        destination.client?.noteResponses(in: bytes, receivedAt: received)
+      if line === out { destination.client?.noteRequests(in: bytes) }
+      receiver.writeAndFlush(bytes).whenSuccess { [self] in
+        changeBacklog(of: line, by: -bytes.readableBytes)
+        if let progress { noteDelivery(progress, to: receiver) }
       }
-      receiver.writeAndFlush(bytes, promise: nil)
     }
+  }
+
+  private func noteDelivery(_ progress: ClientTrace.Progress, to client: any Channel) {
+    // A client that gave up during a partition answers with a reset, which on loopback has arrived when the write returns.
+    if back.released != .zero, let options = client.syncOptions {
+      let error = try? options.getOption(
+        ChannelOptions.socketOption(NIOBSDSocket.Option(rawValue: SO_ERROR)))
+      if error == SocketOptionValue(ECONNRESET) { return close() }
+    }
+    destination.client?.delivered = progress
+  }
+
+  private func changeBacklog(of line: Line, by count: Int) {
+    let wasFull = line.backlog >= Self.window
+    line.backlog += count
+    guard destination.client != nil, wasFull != (line.backlog >= Self.window) else { return }
+    guard let sender = line === out ? back.receiver : out.receiver else { return }
+    _ = sender.setOption(ChannelOptions.autoRead, value: wasFull)
+  }
+
+  /// Drops the bytes in flight, and ends the connection. A client behind a partition notices only when that heals.
+  func sever() {
+    guard !isSevered else { return }
+    guard isOfClient, back.heldBy != nil else { return close() }
+    isSevered = true
+    for line in [out, back] { line.queue = [] }
+    enqueue(nil, going: .back)
   }
 
   func close() {
     isClosed = true
     for line in [out, back] {
       line.queue = []
-      if let filter = line.filter { proxy.update(filter, for: []) }
-      // The empty write completes after the earlier ones.
+      if let filter = line.filter { proxy.update(filter, for: [], isOfClient: isOfClient) }
       guard let channel = line.receiver else { continue }
+      // A peer that is blocked in a write would never read the rest.
+      _ = channel.setOption(ChannelOptions.autoRead, value: true)
+      // The empty write completes after the earlier ones.
       channel.writeAndFlush(ByteBuffer()).whenComplete { _ in channel.close(promise: nil) }
     }
     proxy.forget(self)

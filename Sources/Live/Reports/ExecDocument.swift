@@ -4,9 +4,13 @@ import Reports
 import Support
 
 extension ExecReport {
-  package var html: String { document(most: 500).html }
+  var html: String {
+    var page = document(most: 500, timeline: CommitTimeline(self))
+    page.assets = CommitTimeline.assets
+    return page.html
+  }
 
-  package func text(width: Int, details: Bool) -> String {
+  func text(width: Int, details: Bool) -> String {
     var style = TextStyle(width: width, showsDetails: true)
     style.cutsNames = !details
     return document(most: details ? .max : 8).text(style)
@@ -17,8 +21,13 @@ extension ExecReport {
       (lostCommits.count, "lost commit"), (conflicts.count, "conflict"),
       (stoppedLinks.count, "stopped link"), (divergedTables.count, "diverged table"),
       (Set(violatedForeignKeys.map { [$0.table, $0.constraint] }).count, "violated foreign key"),
+      (Set(violatedConstraints.map { [$0.table, $0.constraint] }).count, "violated constraint"),
+      (divergedSchema.count, "schema difference"),
+      (lostChanges.count { $0.cause == .schema }, "lost schema change"),
     ]
-    let found = counts.filter { $0.0 > 0 }.map { Phrase.count($0.0, $0.1) }
+    var found = counts.filter { $0.0 > 0 }.map { Phrase.count($0.0, $0.1) }
+    let tables = Set(lostChanges.filter { $0.cause != .schema }.map { [$0.database, $0.object] })
+    if !tables.isEmpty { found.append("lost changes in \(Phrase.count(tables.count, "table"))") }
     let replication: String =
       if !found.isEmpty {
         "Found \(Phrase.list(found))."
@@ -31,7 +40,7 @@ extension ExecReport {
   }
 
   /// - Parameter most: The most entries of each list, and statements of each transaction.
-  private func document(most: Int) -> Document {
+  private func document(most: Int, timeline: CommitTimeline? = nil) -> Document {
     func rest(_ count: Int) -> [String] {
       count > 0 ? ["\(count) more: see --details or report.json."] : []
     }
@@ -49,17 +58,39 @@ extension ExecReport {
         title, .main,
         items.prefix(most).map(block) + rest(items.count - most).map { .paragraph($0) })
     }
+    func differences(_ examples: [Example]) -> Document.Block {
+      code(examples.map { "Only in \(Phrase.list($0.regions)): \($0.text)" })
+    }
+    func title(_ commit: LostCommit) -> String {
+      "Acknowledged by \(commit.region) at \(timeText(commit.seconds)), in database \(commit.database)"
+    }
+    func folded(_ group: (name: String, items: [LostCommit])) -> Document.Block {
+      let commits = group.items.prefix(most).map { commit -> Markup in
+        "<p>\(title(commit))</p><pre class=\"wrapped\">\(commit.statements.joined(separator: "\n").cut(to: 10_000))</pre>"
+      }
+      return .html(
+        .details(
+          "\(Phrase.count(group.items.count, "commit")): \(group.name.cut(to: 400))",
+          (commits + rest(group.items.count - most).map(Markup.paragraph)).joined()))
+    }
     let scope =
       "\(preset) on \(system): \(Phrase.count(commits, "acknowledged commit")), "
       + "\(Phrase.count(comparedRegions.count, "region")) at the end"
     let sections: [Document.Section] = [
       Document.Section("", .main, [.html(.paragraph(scope + "."))] + notes.map { .paragraph($0) }),
       section("Unknown", unknown.map(\.reason).distinct) { .paragraph($0) },
-      section("Faults", faults) { .paragraph("At \(timeText($0.seconds)), \($0.text)") },
-      section("Lost commits", lostCommits) {
+      Document.Section("Commits", .main, timeline.map { [.html($0.figure), $0.table] } ?? []),
+      section("Faults", faults) { fault in
+        let aim = fault.atCommit.map { ", at the commit of '\($0.oneLine)'" } ?? ""
+        return .paragraph("At \(timeText(fault.seconds)), \(fault.text)\(aim)")
+      },
+      timeline == nil
+        ? section("Lost commits", lostCommits) { .group(title($0), [code($0.statements)]) }
+        : section("Lost commits", CommitTimeline.grouped(lostCommits, by: \.statements), folded),
+      section("Lost changes", lostChanges) {
         .group(
-          "Acknowledged by \($0.region) at \(timeText($0.seconds)), in database \($0.database)",
-          [code($0.statements)])
+          "\($0.object), in database \($0.database)",
+          [.paragraph($0.explanation), differences($0.examples)])
       },
       section("Conflicts", conflicts) {
         .group(
@@ -75,8 +106,14 @@ extension ExecReport {
           "\(table.table), in database \(table.database)",
           [
             .paragraph(Phrase.list(counts)),
-            code(table.examples.map { "Only in \(Phrase.list($0.regions)): \($0.row)" }),
+            differences(table.examples),
           ])
+      },
+      section("Schema differences", divergedSchema) {
+        .group($0.object, [differences($0.definitions)])
+      },
+      section("Violated constraints", violatedConstraints) {
+        .paragraph("\($0.table), \($0.constraint): \($0.rows) rows collide in \($0.region)")
       },
       section("Violated foreign keys", violatedForeignKeys) {
         .paragraph(
@@ -87,5 +124,16 @@ extension ExecReport {
     return Document(
       title: scenario, headline: headline, verdict: verdict, sections: sections,
       scope: scope)
+  }
+}
+
+extension ExecReport.LostChange {
+  fileprivate var explanation: String {
+    switch cause {
+    case .unlogged:
+      "The table is unlogged, and lost the \(Phrase.count(rows ?? 0, "row")) that it had in \(region)."
+    case .unreplicated: "\(region) is gone, and some changes to this table were never replicated."
+    case .schema: "\(region) is gone, and its DDL was not replicated."
+    }
   }
 }

@@ -4,62 +4,94 @@ import Checking
 import Reports
 
 /// What replication did to a program's writes.
-package struct ExecReport {
+struct ExecReport {
   /// A list of findings, named by its JSON key.
-  package enum Subject: String {
+  enum Subject: String {
     case lostCommits, conflicts, stoppedLinks, divergedTables, violatedForeignKeys, faults
+    case lostChanges, divergedSchema, violatedConstraints
   }
 
-  package typealias LostCommit = (
+  enum Outcome: String, CaseIterable { case acknowledged, unanswered, lost }
+
+  struct Commit {
+    let region: String
+    let seconds: Double
+    let outcome: Outcome
+    let requests: [String]
+  }
+
+  /// Data that is gone, although its commit may have replicated.
+  struct LostChange {
+    enum Cause: String { case unlogged, unreplicated, schema }
+
+    let region: String
+    let database: String
+    /// A table's name, or the kind and name of an object of the schema.
+    let object: String
+    let cause: Cause
+    /// The rows of an unlogged table.
+    let rows: Int?
+    let examples: [Example]
+  }
+
+  /// A row or a definition, and the regions that have it.
+  typealias Example = (text: String, regions: [String])
+  typealias DivergedObject = (object: String, definitions: [Example])
+  typealias LostCommit = (
     region: String, database: String, seconds: Double, statements: [String]
   )
   /// The statements are those of the transaction that arrived.
-  package typealias Conflict = (
+  typealias Conflict = (
     from: String, to: String, table: String, kind: String, resolution: String, detail: String,
     statements: [String]
   )
   /// `rows` has no count for a region that lacks the table. Each example names the regions with the most copies of a row.
-  package typealias DivergedTable = (
+  typealias DivergedTable = (
     database: String, table: String, rows: [(region: String, count: Int?)],
-    examples: [(row: String, regions: [String])]
+    examples: [Example]
   )
-  package typealias ViolatedForeignKey = (
-    region: String, table: String, constraint: String, rows: Int
-  )
+  typealias Violation = (region: String, table: String, constraint: String, rows: Int)
 
   let scenario: String
   let preset: String
   let system: String
   /// Nil without a program. 128 plus the signal if one ended it.
-  package var commandStatus: Int?
+  var commandStatus: Int?
   /// The acknowledged transactions that wrote.
-  package var commits: Int = 0
-  package var comparedRegions: [String] = []
-  package var faults: [(seconds: Double, text: String)] = []
-  package var lostCommits: [LostCommit] = []
-  package var conflicts: [Conflict] = []
-  package var stoppedLinks: [(from: String, to: String, error: String)] = []
-  package var divergedTables: [DivergedTable] = []
-  package var violatedForeignKeys: [ViolatedForeignKey] = []
+  var commits: Int = 0
+  var comparedRegions: [String] = []
+  var faults: [(seconds: Double, end: Double, text: String, atCommit: String?)] = []
+  var lostCommits: [LostCommit] = []
+  var conflicts: [Conflict] = []
+  var stoppedLinks: [(from: String, to: String, error: String)] = []
+  var divergedTables: [DivergedTable] = []
+  var violatedForeignKeys: [Violation] = []
+  var violatedConstraints: [Violation] = []
+  var lostChanges: [LostChange] = []
+  var divergedSchema: [DivergedObject] = []
+  /// The length of the run, and every commit that wrote. Only the page shows them.
+  var seconds: Double = 0
+  var history: [Commit] = []
   /// The reasons why a list may be incomplete.
-  package var unknown: [(subject: Subject, reason: String)] = []
-  package var notes: [String] = []
+  var unknown: [(subject: Subject, reason: String)] = []
+  var notes: [String] = []
 
-  package init(scenario: String, preset: String, system: String) {
+  init(scenario: String, preset: String, system: String) {
     self.scenario = scenario
     self.preset = preset
     self.system = system
   }
 
-  package var verdict: Validity {
+  var verdict: Validity {
     // Two deletes of one row discard nothing.
     let isClean =
       lostCommits.isEmpty && conflicts.allSatisfy { $0.kind == "delete_missing" }
       && stoppedLinks.isEmpty && divergedTables.isEmpty && violatedForeignKeys.isEmpty
+      && violatedConstraints.isEmpty && lostChanges.isEmpty && divergedSchema.isEmpty
     return !isClean || commandStatus ?? 0 != 0 ? .violated : unknown.isEmpty ? .holds : .unknown
   }
 
-  package var json: JSON {
+  var json: JSON {
     let reasons: [JSON] = unknown.map {
       .object([("subject", .string($0.subject.rawValue)), ("reason", .string($0.reason))])
     }
@@ -69,7 +101,12 @@ package struct ExecReport {
       ("verdict", .string(verdict.rawValue)),
       ("commandStatus", commandStatus.map(JSON.count) ?? .null),
       ("acknowledgedCommits", .count(commits)), ("comparedRegions", .strings(comparedRegions)),
-      list(.faults, faults) { [("seconds", .number($0.seconds)), ("fault", .string($0.text))] },
+      list(.faults, faults) {
+        [
+          ("seconds", .number($0.seconds)), ("fault", .string($0.text)),
+          ("atCommit", $0.atCommit.map(JSON.string) ?? .null),
+        ]
+      },
       list(.lostCommits, lostCommits) {
         [
           ("region", .string($0.region)), ("database", .string($0.database)),
@@ -87,23 +124,38 @@ package struct ExecReport {
         [("from", .string($0.from)), ("to", .string($0.to)), ("error", .string($0.error))]
       },
       list(.divergedTables, divergedTables) { table in
-        let examples: [JSON] = table.examples.map {
-          .object([("row", .string($0.row)), ("regions", .strings($0.regions))])
-        }
-        return [
+        [
           ("database", .string(table.database)), ("table", .string(table.table)),
           ("rows", .object(table.rows.map { ($0.region, $0.count.map(JSON.count) ?? .null) })),
-          ("examples", .array(examples)),
+          ("examples", Self.json(table.examples, key: "row")),
         ]
       },
-      list(.violatedForeignKeys, violatedForeignKeys) {
+      list(.violatedForeignKeys, violatedForeignKeys, members: Self.members),
+      list(.violatedConstraints, violatedConstraints, members: Self.members),
+      list(.lostChanges, lostChanges) {
         [
-          ("region", .string($0.region)), ("table", .string($0.table)),
-          ("constraint", .string($0.constraint)), ("rows", .count($0.rows)),
+          ("region", .string($0.region)), ("database", .string($0.database)),
+          ("object", .string($0.object)), ("cause", .string($0.cause.rawValue)),
+          ("rows", $0.rows.map(JSON.count) ?? .null),
+          ("examples", Self.json($0.examples, key: "text")),
         ]
+      },
+      list(.divergedSchema, divergedSchema) {
+        [("object", .string($0.object)), ("definitions", Self.json($0.definitions, key: "text"))]
       },
       ("unknown", .array(reasons)), ("notes", .strings(notes)),
     ])
+  }
+
+  private static func json(_ examples: [Example], key: String) -> JSON {
+    .array(examples.map { .object([(key, .string($0.text)), ("regions", .strings($0.regions))]) })
+  }
+
+  private static func members(of violation: Violation) -> [(String, JSON)] {
+    [
+      ("region", .string(violation.region)), ("table", .string(violation.table)),
+      ("constraint", .string(violation.constraint)), ("rows", .count(violation.rows)),
+    ]
   }
 
   /// A list that could not be observed is null, because an empty one would read as a pass.

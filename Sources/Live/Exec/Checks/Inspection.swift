@@ -11,6 +11,14 @@ struct Inspection {
   private let logOffsets: [Int]
   private let walStarts: [CommitOrder.Start]
   private let initialTables: TableComparison
+  private let initialSchemas: SchemaComparison
+  /// The tables whose rows have other keys in each region after the setup.
+  private let unalignedTables: Set<String>
+  private var orders: [CommitOrder] = []
+  /// The lost regions whose DDL a remaining region has run too.
+  private var migratedRegions: Set<Region.ID> = []
+  /// The indices of the lost commits in the log.
+  private var lost: Set<Int> = []
   private var log: ProgramLog = ProgramLog([], from: [], [])
   private(set) var report: ExecReport
 
@@ -28,8 +36,13 @@ struct Inspection {
     let plan = run.cluster.testbed.plan
     let writers = plan.product.isMultiWriter ? plan.scenario.topology.ids : []
     self.run = run
-    walStarts = try writers.map { try CommitOrder.start(on: run.cluster.control($0)) }
+    let starts = try (run.system.promotedPrimary.map { [$0] } ?? writers).map {
+      try CommitOrder.start(on: run.cluster.control($0))
+    }
+    walStarts = writers.isEmpty ? run.system.servers.map { _ in starts[0] } : starts
     initialTables = try TableComparison(writers, run.cluster)
+    initialSchemas = try SchemaComparison(writers, run.cluster)
+    unalignedTables = try initialTables.tablesWithDifferentKeys(run.cluster)
     logOffsets = run.system.servers.map(\.logSize)
     report = ExecReport(
       scenario: plan.scenario.title, preset: plan.product.rawValue, system: run.system.name)
@@ -39,26 +52,33 @@ struct Inspection {
     let stuck = try run.drain()
     log = ProgramLog(cluster.servers, from: logOffsets, run.traces)
     report.commandStatus = commandStatus
-    report.commits = log.commits.count(where: \.isAcknowledged)
+    report.seconds = seconds(at: run.end)
     report.comparedRegions = remaining.map(topology.name)
-    if run.traces.isEmpty { report.notes.append("No client connected to the regions.") }
+    if run.wasTerminated { report.notes.append("SIGTERM ended the program.") }
+    if run.traces.allSatisfy({ $0.process == 0 }) {
+      report.unknown.append(
+        (
+          .lostCommits,
+          "No client connected to the regions, so nothing was tested. The program must use DATABASE_URL or the PG* variables."
+        ))
+    }
     listFaults()
+    checkUnloggedTables()
     if let logical = run.system as? LogicalReplication {
       report.stoppedLinks = logical.stoppedLinks.map {
         (topology.name(of: $0.from), topology.name(of: $0.to), run.cluster.redacted($1))
       }.sorted { $0 < $1 }
-      try attempt([.lostCommits, .conflicts]) { try $0.checkWriters() }
-      try attempt([.violatedForeignKeys]) {
-        $0.report.violatedForeignKeys = try $0.remaining.flatMap($0.cluster.violatedForeignKeys)
-      }
-    } else {
-      try attempt([.lostCommits]) { try $0.checkPrimary() }
+      try attempt([.violatedForeignKeys, .violatedConstraints]) { try $0.checkConstraints() }
+      try attempt([.divergedSchema]) { try $0.compareSchemas() }
     }
     for reason in stuck {
       let subjects: [ExecReport.Subject] = [.conflicts, .stoppedLinks, .divergedTables]
       report.unknown += subjects.map { ($0, "Replication did not drain: \(reason).") }
     }
     if stuck.isEmpty { try attempt([.divergedTables]) { try $0.compareTables() } }
+    try attempt([.lostCommits, .lostChanges, .conflicts]) { try $0.checkCommits() }
+    report.commits = log.commits.count { $0.isAcknowledged && $0.transaction != 0 }
+    excuseUnalignedTables()
   }
 
   private mutating func attempt(
@@ -72,25 +92,108 @@ struct Inspection {
 
   private func seconds(at instant: Instant) -> Double { (instant - run.start).seconds }
 
+  /// The time of a commit's acknowledgement, or else of its start.
+  private func seconds(of commit: ProgramLog.Commit) -> Double {
+    let time = if case .received(let time) = commit.acknowledgement { time } else { commit.time }
+    return seconds(at: cluster.testbed.proxy.clock.instant(at: Date(timeIntervalSince1970: time)))
+  }
+
   private mutating func listFaults() {
-    report.faults = run.heals.map { (seconds(at: $0), "heal") }
+    report.faults = run.heals.map { (seconds(at: $0), seconds(at: $0), "heal", nil) }
     for (number, fault) in run.faults.plans.enumerated() {
       let text = run.requests[number] ?? fault.text
+      let aim = run.aimed.first { $0.number == number }.map { cluster.redacted($0.text) }
       if let reason = run.faults.failures[number] {
-        // The program has been told of its own request's failure.
+        // The program has been told of the failure only if it waited for the fault.
         let line = cluster.redacted("The fault '\(text)' failed: \(reason).")
-        if run.requests[number] == nil {
+        if run.requests[number] == nil || aim != nil {
           report.unknown.append((.faults, line))
         } else {
           report.notes.append(line)
         }
       } else if let start = run.faults.starts[number] {
-        report.faults.append((seconds(at: start), text))
+        report.faults.append(
+          (
+            seconds(at: start), seconds(at: min(run.faults.ends[number] ?? run.end, run.end)), text,
+            aim
+          ))
       } else {
         report.notes.append("Not tested: the run ended before the fault \(text).")
       }
     }
+    for aim in run.aimed where aim.number.flatMap({ run.faults.starts[$0] }) == nil {
+      let reason =
+        "The fault '\(aim.fault)' never fired. It waited for a commit with the text '\(aim.text)' in a statement."
+      report.unknown.append((.faults, cluster.redacted(reason)))
+    }
     report.faults.sort { $0.seconds < $1.seconds }
+  }
+
+  private mutating func checkUnloggedTables() {
+    for region in run.faults.survivors {
+      run.unlogged.read(in: region)
+      if !holders.contains(region) { run.unlogged.noteLoss(in: region) }
+    }
+    report.lostChanges = run.unlogged.findings.losses
+    report.unknown += run.unlogged.findings.failures.map { (.lostChanges, cluster.redacted($0)) }
+  }
+
+  private mutating func checkConstraints() throws {
+    for (violation, parent) in try remaining.flatMap(cluster.violatedConstraints) {
+      switch parent {
+      case nil: report.violatedConstraints.append(violation)
+      case let table? where unalignedTables.contains(table):
+        blameSetup(for: .violatedForeignKeys, in: table)
+      default: report.violatedForeignKeys.append(violation)
+      }
+    }
+  }
+
+  /// A change to one of the setup's rows finds no row in a region that has another key for it.
+  private mutating func excuseUnalignedTables() {
+    for table in unalignedTables.sorted() {
+      let others = report.conflicts.filter {
+        !($0.kind.hasSuffix("_missing") && $0.table.unquoted == table.unquoted)
+      }
+      guard others.count < report.conflicts.count else { continue }
+      report.conflicts = others
+      report.divergedTables.removeAll { $0.table == table }
+      blameSetup(for: .conflicts, in: table)
+      blameSetup(for: .divergedTables, in: table)
+    }
+  }
+
+  private mutating func blameSetup(for subject: ExecReport.Subject, in table: String) {
+    let reason =
+      "The setup gave the rows of \(table) different keys in each region, so their use cannot be checked. Give them fixed keys, or insert them in the program."
+    if !report.unknown.contains(where: { $0 == (subject, reason) }) {
+      report.unknown.append((subject, reason))
+    }
+  }
+
+  private mutating func checkCommits() throws {
+    let allWrite = cluster.testbed.plan.product.isMultiWriter
+    // Apply workers commit asynchronously.
+    for region in run.faults.survivors where allWrite {
+      try cluster.control(region).run("CHECKPOINT")
+    }
+    orders = try zip(topology.ids, walStarts).map { try CommitOrder(of: $0, from: $1, cluster) }
+    log.keepWrites(orders, unloggedTables: run.unlogged.findings.names)
+    if allWrite { try attempt([.conflicts]) { try $0.listConflicts() } }
+    for region in topology.ids where !remaining.contains(region) && !cluster.isStandby(region) {
+      try attempt([.lostChanges]) { try $0.compareLostRegion(region) }
+    }
+    if allWrite { checkWriters() } else { try checkPrimary() }
+  }
+
+  private mutating func compareLostRegion(_ region: Region.ID) throws {
+    guard let holder = holders.first else { throw LiveError.failed("no region is left to compare") }
+    let server = try LostRegion(region, beside: holder, run, log, orders)
+    report.lostChanges += server.lostRows(since: initialTables, conflicts: report.conflicts)
+    guard cluster.testbed.plan.product.isMultiWriter else { return }
+    let definitions = try server.lostDefinitions(since: initialSchemas)
+    report.lostChanges += definitions
+    if definitions.isEmpty { migratedRegions.insert(region) }
   }
 
   private mutating func checkPrimary() throws {
@@ -103,14 +206,16 @@ struct Inspection {
     listLost(among: try log.commits(missingFrom: holders, cluster))
   }
 
-  private mutating func checkWriters() throws {
-    // Apply workers commit asynchronously.
-    for region in run.faults.survivors { try cluster.control(region).run("CHECKPOINT") }
-    let orders = try zip(cluster.servers, walStarts).map {
-      try CommitOrder(of: $0, from: $1, cluster)
+  private mutating func checkWriters() {
+    func isGone(_ index: Int) -> Bool {
+      let commit = log.commits[index]
+      let isMigrated =
+        migratedRegions.contains(commit.region) && commit.database == ApplicationDatabase.name
+      return !(isMigrated && commit.record?.changesOnlySchema == true)
     }
-    let (lost, unsent) = log.commits(missingFrom: holders, orders)
-    listLost(among: lost)
+    let missing = log.commits(missingFrom: holders, orders)
+    let unsent = missing.unsent.filter(isGone).map { log.commits[$0] }
+    listLost(among: missing.lost.filter(isGone))
     if let first = unsent.first {
       let reason =
         "\(topology.name(of: first.region)) is gone, and \(unsent.count) of its commits changed no row elsewhere. "
@@ -118,6 +223,18 @@ struct Inspection {
       report.unknown.append(
         (.lostCommits, reason + cluster.redacted(first.statements.joined(separator: "; "))))
     }
+    for database in Set(log.commits.map(\.database)).subtracting([
+      ApplicationDatabase.name, "postgres",
+    ]).sorted() {
+      report.unknown.append(
+        (
+          .divergedTables,
+          "The program wrote to the database \(database), but this preset replicates only \(ApplicationDatabase.name)."
+        ))
+    }
+  }
+
+  private mutating func listConflicts() throws {
     for from in topology.ids {
       for to in topology.ids where to != from {
         report.conflicts += try log.conflicts(
@@ -133,25 +250,17 @@ struct Inspection {
           "Several regions wrote, and PostgreSQL logs conflicts only from version 18 on."
         ))
     }
-    for database in Set(log.commits.map(\.database)).subtracting([
-      ApplicationDatabase.name, "postgres",
-    ]).sorted() {
-      report.unknown.append(
-        (
-          .divergedTables,
-          "The program wrote to the database \(database), but this preset replicates only \(ApplicationDatabase.name)."
-        ))
-    }
   }
 
-  private mutating func listLost(among missing: [ProgramLog.Commit]) {
-    for commit in missing {
+  private mutating func listLost(among missing: [Int]) {
+    for index in missing {
+      let commit = log.commits[index]
       let region = topology.name(of: commit.region)
       let statements = commit.statements.map(cluster.redacted)
       switch commit.acknowledgement {
-      case .received(let time):
-        let instant = cluster.testbed.proxy.clock.instant(at: Date(timeIntervalSince1970: time))
-        report.lostCommits.append((region, commit.database, seconds(at: instant), statements))
+      case .received:
+        lost.insert(index)
+        report.lostCommits.append((region, commit.database, seconds(of: commit), statements))
       case .unknown:
         report.unknown.append(
           (
@@ -161,6 +270,11 @@ struct Inspection {
       case .missed: break
       }
     }
+  }
+
+  private mutating func compareSchemas() throws {
+    guard remaining.count > 1 else { return }
+    report.divergedSchema = try SchemaComparison(remaining, cluster).diverged(since: initialSchemas)
   }
 
   private mutating func compareTables() throws {
@@ -208,6 +322,12 @@ struct Inspection {
       report.notes.append(
         "An audit replays the log on one server. For that, record a run in one region without faults."
       )
+    }
+    report.history = log.commits.enumerated().map { index, commit in
+      ExecReport.Commit(
+        region: topology.name(of: commit.region), seconds: seconds(of: commit),
+        outcome: lost.contains(index) ? .lost : commit.isAcknowledged ? .acknowledged : .unanswered,
+        requests: commit.requests.map(cluster.redacted))
     }
     return [
       "report.json": report.json.text + "\n", "report.html": report.html,

@@ -73,7 +73,7 @@ extension ProgramLog {
         let local = conflict.localTimestamp.map(CommitOrder.timestamp)
       {
         // A row that the program did not write is from the setup, or from a copy.
-        let seenAt = sender.applied[local]?.last?.here ?? .max
+        let seenAt = sender.applied[local]?.last?.position ?? .max
         guard written.contains(local), seenAt > conflict.position ?? 0 else { return nil }
       }
       let statements = conflict.position.flatMap { ids[$0] }.flatMap { sent[$0] }?.statements ?? []

@@ -11,6 +11,13 @@ struct TableComparison {
     let name: String
   }
 
+  struct Layout {
+    /// The table's file, as the WAL names it.
+    let file: String
+    /// The types of the columns, and the labels of enums, on which the text of a row depends.
+    let columns: String?
+  }
+
   struct Difference {
     /// The number of rows in each region that has the table.
     var counts: [Region.ID: Int] = [:]
@@ -20,6 +27,7 @@ struct TableComparison {
 
   private let regions: [Region.ID]
   private(set) var differences: [Table: Difference] = [:]
+  private(set) var layouts: [Region.ID: [Table: Layout]] = [:]
   /// Unlogged tables, which a standby cannot read, and materialized views, which each writer refreshes itself.
   private(set) var skipped: Set<String> = []
 
@@ -38,14 +46,18 @@ struct TableComparison {
         let connection = try cluster.reader(in: region, database: database)
         let rows = try connection.run(
           """
-          SELECT oid::regclass, relkind = 'm' OR relpersistence = 'u' FROM pg_class
-          WHERE relkind IN ('r', 'm') AND relpersistence <> 't' AND relowner = '\(UserRole.name)'::regrole
-          UNION SELECT 'pg_largeobject', false FROM pg_largeobject_metadata
+          SELECT c.oid::regclass, relkind = 'm' OR relpersistence = 'u', d.oid || '/' || relfilenode, (
+            SELECT string_agg(concat(attnum, format_type(atttypid, atttypmod), enumlabel), ',' ORDER BY attnum, enumsortorder)
+            FROM pg_attribute LEFT JOIN pg_enum ON enumtypid = atttypid WHERE attrelid = c.oid)
+          FROM pg_class c JOIN pg_database d ON datname = current_database()
+          WHERE relkind IN ('r', 'm') AND \(ApplicationDatabase.isProgramRelation()) OR c.oid = 'pg_largeobject'::regclass
           """)
         for row in rows {
           if row[1] == "t" {
             skipped.insert(row[0] ?? "")
           } else {
+            layouts[region, default: [:]][Table(database: database, name: row[0] ?? "")] = Layout(
+              file: row[2] ?? "", columns: row[3])
             tables[row[0] ?? "", default: [:]][region] =
               row[0] == "pg_largeobject"
               ? try cluster.connect(to: region, asUser: false, with: ["dbname": database])
@@ -74,7 +86,8 @@ struct TableComparison {
     let buckets = Set(
       digests.values.joined().filter { digest in digests.values.contains { !$0.contains(digest) } }
         .compactMap { $0[0] })
-    guard !buckets.isEmpty || connections.count < regions.count else { return nil }
+    let isMissing = connections.count < regions.count && table != "pg_largeobject"
+    guard !buckets.isEmpty || isMissing else { return nil }
     var difference = Difference(
       counts: digests.mapValues { $0.reduce(0) { $0 + (Int($1[1] ?? "") ?? 0) } })
     for (region, connection) in connections {
@@ -90,6 +103,33 @@ struct TableComparison {
     return difference
   }
 
+  /// Returns the tables in which the regions have different values of a primary key, or of a key that a foreign key references.
+  func tablesWithDifferentKeys(_ cluster: PostgresCluster) throws -> Set<String> {
+    let names = differences.filter {
+      $0.key.database == ApplicationDatabase.name && $0.value.counts.count == regions.count
+    }.map(\.key.name)
+    guard !names.isEmpty else { return [] }
+    let digests = try regions.map { region in
+      let reader = try cluster.reader(in: region, database: ApplicationDatabase.name)
+      let keys = try reader.run(
+        """
+        SELECT indrelid::regclass, string_agg(quote_ident(attname), ', ' ORDER BY attname)
+        FROM pg_index JOIN pg_attribute ON attrelid = indrelid AND attnum = ANY (indkey)
+        WHERE indisprimary OR indisreplident OR indexrelid IN (SELECT conindid FROM pg_constraint WHERE contype = 'f')
+        GROUP BY indrelid, indexrelid
+        """)
+      return Set(
+        try keys.filter { names.contains($0[0] ?? "") }.map { key in
+          key + [
+            try reader.value(
+              "SELECT sum(hashtextextended(ROW(\(key[1] ?? ""))::text, 0)) FROM ONLY \(key[0] ?? "")"
+            )
+          ]
+        })
+    }
+    return Set(digests.flatMap { $0.symmetricDifference(digests[0]) }.compactMap { $0[0] })
+  }
+
   /// Returns the tables with a difference that an earlier comparison did not have.
   func diverged(since earlier: TableComparison, _ cluster: PostgresCluster) -> [ExecReport
     .DivergedTable]
@@ -101,7 +141,7 @@ struct TableComparison {
         regions.contains { copies[$0] != before[row]?[$0] }
       }
       guard !rows.isEmpty || difference.counts.count < regions.count else { return nil }
-      let examples: [(row: String, regions: [String])] = rows.sorted { $0.key < $1.key }.prefix(6)
+      let examples: [ExecReport.Example] = rows.sorted { $0.key < $1.key }.prefix(6)
         .map { row, copies in
           (cluster.redacted(row), regions.filter { copies[$0] == copies.values.max() }.map(name))
         }
@@ -110,14 +150,5 @@ struct TableComparison {
       )
     }
     return all.sorted { ($0.database, $0.table) < ($1.database, $1.table) }
-  }
-}
-
-extension PostgresCluster {
-  /// The program's databases that take connections. An interrupted DROP DATABASE leaves a limit of -2.
-  func databases(in region: Region.ID) throws -> [String] {
-    try control(region).run(
-      "SELECT datname FROM pg_database WHERE datallowconn AND datconnlimit <> -2 AND datdba = '\(UserRole.name)'::regrole"
-    ).compactMap { $0[0] }
   }
 }
