@@ -85,11 +85,13 @@ struct ApplicationDatabase: Sendable {
     let plan = cluster.testbed.plan
     if let adminSetup {
       let password = UUID().uuidString
-      try cluster.control(region).run(
-        "CREATE ROLE \(Self.administrator) SUPERUSER LOGIN PASSWORD '\(password)'")
+      let session = try cluster.connect(to: region, asUser: false, with: ["dbname": "postgres"])
+      try session.run("CREATE ROLE \(Self.administrator) SUPERUSER LOGIN PASSWORD '\(password)'")
       try run(
         adminSetup, of: "--admin-setup", as: (Self.administrator, password), in: region, cluster)
-      try cluster.control(region).run("ALTER ROLE \(Self.administrator) NOLOGIN PASSWORD NULL")
+      try session.run("ALTER ROLE \(Self.administrator) NOLOGIN PASSWORD NULL")
+      // A dump of roles also sets the password of the tool's own.
+      try session.run("ALTER ROLE postgres PASSWORD '\(cluster.password)'")
     }
     if let setup {
       // Waits for the server, and leaves no connection that would stop the setup from dropping the database.

@@ -28,6 +28,8 @@ final class ExecRun: @unchecked Sendable {
   /// Whether SIGTERM has ended the program.
   private(set) var wasTerminated: Bool = false
   private(set) var traces: [ClientTrace] = []
+  /// The names of the prepared transactions that the program did not end.
+  private(set) var leftPrepared: [String] = []
   /// The text of each fault that the program requested, by its number, and when it healed them.
   private(set) var requests: [Int: String] = [:]
   private(set) var heals: [Instant] = []
@@ -35,6 +37,8 @@ final class ExecRun: @unchecked Sendable {
   private(set) var aimed: [(fault: String, text: String, number: Int?)] = []
 
   private var testbed: Testbed { cluster.testbed }
+
+  func seconds(at instant: Instant) -> Double { (instant - start).seconds }
 
   /// Starts the servers, runs the setup, and waits until they replicate.
   init(_ plan: ExecPlan, _ testbed: Testbed, _ programs: Programs, command: [String]) throws {
@@ -146,6 +150,7 @@ final class ExecRun: @unchecked Sendable {
     for region in faults.survivors {
       let control = try cluster.control(region)
       try cluster.endClients(on: control)
+      leftPrepared += try cluster.rollBackPrepared(in: region)
       try cluster.admitReader(in: region)
       // Flushes asynchronous commits.
       try control.run("CHECKPOINT")

@@ -28,6 +28,18 @@ extension PostgresCluster {
     }
   }
 
+  /// Rolls back the prepared transactions, whose locks would block replication and the checks. Returns their names.
+  @discardableResult func rollBackPrepared(in region: Region.ID) throws -> [String] {
+    guard !isStandby(region) else { return [] }
+    let query = "SELECT quote_literal(gid), database FROM pg_prepared_xacts ORDER BY 1"
+    return try control(region).run(query).map { row in
+      let name = row[0] ?? ""
+      try connect(to: region, asUser: false, with: ["dbname": row[1] ?? ""]).run(
+        "ROLLBACK PREPARED \(name)")
+      return name
+    }
+  }
+
   /// A command of pg_dump that leaves out the objects of the tool and of replication.
   func dumpCommand(of database: String, in region: Region.ID, to file: String) throws -> [String] {
     [

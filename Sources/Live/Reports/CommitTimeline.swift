@@ -61,12 +61,15 @@ struct CommitTimeline {
   }
 
   var table: Document.Block {
+    // A lost change is not traced to its commit.
+    let isIncomplete =
+      !report.lostChanges.isEmpty || report.unknown.contains { $0.subject == .lostCommits }
     let rows = Self.limited(groups, to: 100, "statements").map { name, commits in
       let lost = commits.count { $0.outcome == .lost }
       let unanswered = commits.count { $0.outcome == .unanswered }
       return [
         Document.Cell(name.cut(to: 400)), Document.Cell("\(commits.count - unanswered)"),
-        report.unknown.contains { $0.subject == .lostCommits } && lost == 0
+        isIncomplete && lost == 0
           ? Document.Cell("unknown") : Document.Cell("\(lost)", lost > 0 ? .violated : nil),
         Document.Cell("\(unanswered)"),
       ]

@@ -52,7 +52,7 @@ struct Inspection {
     let stuck = try run.drain()
     log = ProgramLog(cluster.servers, from: logOffsets, run.traces)
     report.commandStatus = commandStatus
-    report.seconds = seconds(at: run.end)
+    report.seconds = run.seconds(at: run.end)
     report.comparedRegions = remaining.map(topology.name)
     if run.wasTerminated { report.notes.append("SIGTERM ended the program.") }
     if run.traces.allSatisfy({ $0.process == 0 }) {
@@ -62,7 +62,13 @@ struct Inspection {
           "No client connected to the regions, so nothing was tested. The program must use DATABASE_URL or the PG* variables."
         ))
     }
-    listFaults()
+    if let first = run.leftPrepared.first {
+      let count = Phrase.count(run.leftPrepared.count, "prepared transaction")
+      report.notes.append(
+        "exec rolled back \(count) that the program left open. The first: \(cluster.redacted(first))."
+      )
+    }
+    report.listFaults(of: run)
     checkUnloggedTables()
     if let logical = run.system as? LogicalReplication {
       report.stoppedLinks = logical.stoppedLinks.map {
@@ -90,43 +96,11 @@ struct Inspection {
     }
   }
 
-  private func seconds(at instant: Instant) -> Double { (instant - run.start).seconds }
-
   /// The time of a commit's acknowledgement, or else of its start.
   private func seconds(of commit: ProgramLog.Commit) -> Double {
     let time = if case .received(let time) = commit.acknowledgement { time } else { commit.time }
-    return seconds(at: cluster.testbed.proxy.clock.instant(at: Date(timeIntervalSince1970: time)))
-  }
-
-  private mutating func listFaults() {
-    report.faults = run.heals.map { (seconds(at: $0), seconds(at: $0), "heal", nil) }
-    for (number, fault) in run.faults.plans.enumerated() {
-      let text = run.requests[number] ?? fault.text
-      let aim = run.aimed.first { $0.number == number }.map { cluster.redacted($0.text) }
-      if let reason = run.faults.failures[number] {
-        // The program has been told of the failure only if it waited for the fault.
-        let line = cluster.redacted("The fault '\(text)' failed: \(reason).")
-        if run.requests[number] == nil || aim != nil {
-          report.unknown.append((.faults, line))
-        } else {
-          report.notes.append(line)
-        }
-      } else if let start = run.faults.starts[number] {
-        report.faults.append(
-          (
-            seconds(at: start), seconds(at: min(run.faults.ends[number] ?? run.end, run.end)), text,
-            aim
-          ))
-      } else {
-        report.notes.append("Not tested: the run ended before the fault \(text).")
-      }
-    }
-    for aim in run.aimed where aim.number.flatMap({ run.faults.starts[$0] }) == nil {
-      let reason =
-        "The fault '\(aim.fault)' never fired. It waited for a commit with the text '\(aim.text)' in a statement."
-      report.unknown.append((.faults, cluster.redacted(reason)))
-    }
-    report.faults.sort { $0.seconds < $1.seconds }
+    return run.seconds(
+      at: cluster.testbed.proxy.clock.instant(at: Date(timeIntervalSince1970: time)))
   }
 
   private mutating func checkUnloggedTables() {
@@ -203,7 +177,17 @@ struct Inspection {
         "Split brain: \(topology.name(of: region)) is still a primary, and does not follow the new one. For a failover without a split brain, inject its outage before the promotion."
       )
     }
-    listLost(among: try log.commits(missingFrom: holders, cluster))
+    var missing = try log.commits(missingFrom: holders, cluster)
+    let doubtful = missing.filter {
+      log.commits[$0].database == ApplicationDatabase.name && log.commits[$0].hasOnlyHiddenDDL
+    }
+    // A primary with the same schema as its successor has lost no lasting DDL.
+    for (region, indices) in Dictionary(grouping: doubtful, by: { log.commits[$0].region })
+    where !holders.isEmpty && orders[region.index].discarded.isEmpty {
+      guard (try? SchemaComparison([region] + holders, cluster))?.areEqual == true else { continue }
+      missing.removeAll(where: Set(indices).contains)
+    }
+    listLost(among: missing)
   }
 
   private mutating func checkWriters() {

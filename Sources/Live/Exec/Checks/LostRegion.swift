@@ -39,6 +39,7 @@ struct LostRegion {
     self.log = log
     cluster = run.cluster
     try run.faults.restartIsolated(region)
+    try cluster.rollBackPrepared(in: region)
     try cluster.admitReader(in: region)
     comparison = try TableComparison([region, holder], cluster)
     lost = Side(order: orders[region.index], tables: comparison.layouts[region] ?? [:])
@@ -49,7 +50,13 @@ struct LostRegion {
   func lostRows(since initial: TableComparison, conflicts: [ExecReport.Conflict]) -> [ExecReport
     .LostChange]
   {
-    let logged = Set(log.commits.compactMap { $0.record?.timestamp })
+    // A commit that a later one has overtaken was never sent.
+    let lastSent =
+      lost.order.own.last { remaining.order.timestamps.contains($0.timestamp) }?.position ?? 0
+    let logged = Set(
+      log.commits.filter { $0.region != region || $0.record?.position ?? 0 > lastSent }.compactMap {
+        $0.record?.timestamp
+      })
     let disputed = Set(conflicts.map { $0.table.unquoted })
     return comparison.diverged(since: initial, cluster).filter { difference in
       let table = Table(database: difference.database, name: difference.table)

@@ -59,6 +59,13 @@ extension ProgramLog {
         .text
     }
 
+    /// Whether it changed only catalogs, and did so inside a routine. That routine may have used a temporary table.
+    var hasOnlyHiddenDDL: Bool {
+      record?.changes.map(\.kind) == [.schema]
+        && requests.flatMap(\.sqlStatements).map { $0.tokens[0].key }.allSatisfy(
+          Self.controlWords.union(["select", "call", "do"]).contains)
+    }
+
     /// A row lock, a temporary table, `nextval` and a savepoint that was rolled back give a transaction an ID too.
     fileprivate func hasWritten(unloggedTables: Set<String>) -> Bool {
       guard let record else { return !isTemporary && !SQLParser.onlyLocksRows(requests) }

@@ -50,6 +50,8 @@ struct SchemaComparison {
     return texts.map { Definition(object: object, text: $0) }
   }
 
+  var areEqual: Bool { Set(schemas.values).count == 1 }
+
   private func holders(of definition: Definition, among regions: [Region.ID]) -> [Region.ID] {
     regions.filter { schemas[$0]?.contains(definition) == true }
   }

@@ -34,11 +34,11 @@ struct TemporaryTables {
         ["into", "update", "delete"].contains(tokens[$0].key)
           && !["for", "key"].contains(tokens[$0 - 1].key)
       }
-      return write.map { effect(onTarget: tokens[($0 + 1)...]) } ?? .none
+      return write.map { effect(onTarget: tokens[($0 + 1)...], creates: verb == "select") } ?? .none
     case "create" where tokens.prefix(3).contains { $0.key == "index" }:
       return effect(onTarget: tokens.drop { $0.key != "on" }.dropFirst())
     case "create", "insert", "update", "delete", "merge", "copy", "alter":
-      return effect(onTarget: tokens.dropFirst())
+      return effect(onTarget: tokens.dropFirst(), creates: verb == "create")
     case "drop", "truncate":
       let effects = tokens.dropFirst().split { $0.key == "," }.map { effect(onTarget: $0) }
       if verb == "drop" { names.subtract(tokens.map(\.text)) }
@@ -50,13 +50,20 @@ struct TemporaryTables {
     }
   }
 
-  private mutating func effect(onTarget tokens: ArraySlice<Lexeme>) -> Effect {
-    let words = tokens.map(\.key).prefix(while: Self.modifiers.contains)
+  private mutating func effect(onTarget tokens: ArraySlice<Lexeme>, creates: Bool = false) -> Effect
+  {
+    var words = Array(tokens.map(\.key).prefix(while: Self.modifiers.contains))
+    // A table can be called `temp`.
+    if words.last == "temp", words.contains("table") || names.contains("temp") {
+      words.removeLast()
+    }
     let rest = tokens.dropFirst(words.count)
-    guard let name = rest.first, rest.dropFirst().first?.key != "." else { return .lasting }
-    // After TABLE, `temp` is a name.
-    let options = words.prefix { !["table", "view", "sequence"].contains($0) }
-    if name.isName, words.contains("pg_temp") || options.contains(where: { $0.hasPrefix("temp") }) {
+    guard let name = rest.first, name.isName, rest.dropFirst().first?.key != "." else {
+      return .lasting
+    }
+    if words.contains("pg_temp")
+      || !words.contains(".") && words.contains(where: { $0.hasPrefix("temp") }) && creates
+    {
       names.insert(name.text)
     }
     return names.contains(name.text) ? .temporary : .lasting
