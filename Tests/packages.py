@@ -2,7 +2,7 @@
 
     python3 Tests/packages.py DIST
 
-Needs auditwheel and PostgreSQL with pglogical, which `make test-dist` installs.
+Needs auditwheel, pytest, psycopg and PostgreSQL with pglogical, which `make test-dist` installs.
 """
 
 import json
@@ -11,6 +11,7 @@ import re
 import shutil
 import subprocess
 import sys
+import sysconfig
 import tempfile
 import unittest
 from pathlib import Path
@@ -145,6 +146,16 @@ class Wheel(Installed, unittest.TestCase):
             output(self.prefix / "bin/python", "-m", "splitbrain", "--version"),
             output(self.prefix / "bin/splitbrain", "--version"),
         )
+
+    def test_the_pytest_plugin_works_only_under_exec(self) -> None:
+        suite = shutil.copy(ROOT / "Tests/Live/programs/plugin_suite.py", self.folder)
+        libraries = f"PYTHONPATH={sysconfig.get_path('purelib')}"
+        pytest = ["/usr/bin/env", libraries, self.prefix / "bin/python", "-m", "pytest", suite]
+        self.assertIn(" 2 skipped ", self.run_tool(*pytest))
+        scenario = "{regions: [us, eu-west-1], strategy: {preset: postgres-streaming, lag: 300s}}"
+        (self.folder / "s.yaml").write_text(scenario)
+        report = self.run_tool("splitbrain-live", "exec", "s.yaml", "--", *pytest)
+        self.assertIn(" 2 passed ", report)
 
     def test_the_description_has_no_relative_link(self) -> None:
         metadata = next(self.prefix.glob(self.licenses)).with_name("METADATA").read_text("utf-8")

@@ -34,15 +34,7 @@ License-Expression: Apache-2.0
 {license_files}Description-Content-Type: text/markdown
 
 {readme}"""
-# `python -m splitbrain` runs the program that the same wheel has installed.
-MAIN = """\
-import os
-import sys
-from importlib.metadata import files
-
-program = next(file.locate() for file in files("splitbrain") if file.name == "splitbrain")
-os.execv(program, [program, *sys.argv[1:]])
-"""
+ENTRY_POINTS = b"[pytest11]\nsplitbrain = splitbrain.pytest_plugin\n"
 WHEEL = "Wheel-Version: 1.0\nGenerator: splitbrain\nRoot-Is-Purelib: false\nTag: {tag}\n"
 
 
@@ -55,7 +47,7 @@ def within(folder: str, files: Files) -> Files:
 
 
 def read(folder: Path) -> Files:
-    return {file.name: file.read_bytes() for file in sorted(folder.iterdir())}
+    return {file.name: file.read_bytes() for file in sorted(folder.iterdir()) if file.is_file()}
 
 
 def without_relative_links(markdown: str) -> str:
@@ -136,8 +128,13 @@ def main() -> None:
         license_files="".join(f"License-File: {path}\n" for path in notices),
         readme=without_relative_links((licenses.ROOT / "README.md").read_text("utf-8")),
     )
-    about = {"METADATA": metadata.encode(), "WHEEL": WHEEL.format(tag=tag).encode()}
-    contents = within(f"{name}.data/scripts", tools) | {"splitbrain/__main__.py": MAIN.encode()}
+    about = {
+        "METADATA": metadata.encode(),
+        "WHEEL": WHEEL.format(tag=tag).encode(),
+        "entry_points.txt": ENTRY_POINTS,
+    }
+    contents = within(f"{name}.data/scripts", tools)
+    contents |= within("splitbrain", read(programs.HERE / "splitbrain"))
     contents |= within(f"{name}.dist-info", within("licenses", notices) | about)
     write_wheel(wheel, contents, f"{name}.dist-info/RECORD")
 
