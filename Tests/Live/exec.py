@@ -1,15 +1,15 @@
 #!/usr/bin/env python3
-"""Tests `splitbrain-live exec` and `fault` with programs that know what they committed.
+"""Tests `splitbrain-live exec`, `fault` and `wait` with programs that know what they committed.
 
 usage: exec.py TOOL [BIN_DIR...]
 
 Needs Django, SQLAlchemy and psycopg, and `splitbrain` beside TOOL. `make test-live` provides them.
 """
 
+import itertools
 import json
 import os
 import re
-import shlex
 import signal
 import subprocess
 import sys
@@ -20,6 +20,8 @@ from typing import Any
 from smoke import HERE, TOOL, LiveTest, wait_until
 
 LISTS = ["lostCommits", "conflicts", "stoppedLinks", "divergedTables", "violatedForeignKeys"]
+NEWER_LISTS = ["lostChanges", "divergedSchema", "violatedConstraints"]
+EXAMPLE = HERE.parents[1] / "Examples/exec"
 TWO = "regions: [us, eu-west-1]\n"
 THREE = "regions: [us, eu-west-1, ap]\n"
 STREAMING = "strategy: {preset: postgres-streaming}\n"
@@ -52,10 +54,11 @@ class ExecTest(LiveTest):
         return subprocess.Popen(command, cwd=self.folder, env=self.environment, text=True, **pipes)
 
     def execute(
-        self, scenario: str, program: list[str], status: int, setup: str = SETUP
+        self, scenario: str, program: list[str], status: int, setup: str = SETUP, admin: str = ""
     ) -> dict[str, Any]:
         arguments = [self.write(scenario), "--setup", setup, "--out", "run", "--", "timeout", "180"]
-        self.out, self.errors = self.run_tool(*arguments, *program, status=status)
+        options = ["--admin-setup", admin] if admin else []
+        self.out, self.errors = self.run_tool(*options, *arguments, *program, status=status)
         return json.loads(self.read("report.json"))
 
     def read(self, name: str) -> str:
@@ -63,7 +66,7 @@ class ExecTest(LiveTest):
 
     def assert_counts(self, report: dict[str, Any], **counts: int) -> None:
         self.assertEqual((report["commandStatus"], report["unknown"]), (0, []), self.errors)
-        found = {name: len(report[name]) for name in LISTS if report[name]}
+        found = {name: len(report[name]) for name in LISTS + NEWER_LISTS if report[name]}
         self.assertEqual(found, counts, self.errors)
 
 
@@ -78,14 +81,48 @@ class Losses(ExecTest):
         )
 
     def test_the_example_shows_both_bugs(self) -> None:
-        example = HERE.parents[1] / "Examples/exec"
-        scenario = (example / "regions.yaml").read_text().replace("5s", "300s")
+        scenario = (EXAMPLE / "regions.yaml").read_text().replace("5s", "300s")
         report = self.execute(
-            scenario, ["sh", str(example / "shop.sh")], 1, f"psql -qf '{example}/schema.sql'"
+            scenario, ["sh", str(EXAMPLE / "shop.sh")], 1, f"psql -qf '{EXAMPLE}/schema.sql'"
         )
         self.assertEqual(self.out.count("Bug: "), 2)
         self.assert_counts(report, lostCommits=1)
         self.assertIn("VALUES ('book')", self.errors)
+
+    def test_drawn_programs_agree_with_their_own_record(self) -> None:
+        seeds = range(1, 13 if os.environ.get("SPLITBRAIN_SAMPLES") == "full" else 2)
+        presets = ["postgres-streaming", "postgres-streaming-sync", "postgres-logical", "pglogical"]
+        admin = "psql -qc 'CREATE EXTENSION pgrowlocks; ALTER ROLE postgres PASSWORD $$x$$'"
+        setup = f"psql -qf '{HERE}/programs/drawn.sql' -c 'SELECT $$pgrowlocks$$::regproc'"
+        for preset, seed in itertools.product(presets, seeds):
+            with self.subTest(preset=preset, seed=seed):
+                is_sync = preset.endswith("sync")
+                lag = "" if is_sync else f", lag: {['1ms', '300s', '30ms'][seed % 3]}"
+                scenario = (THREE if is_sync else TWO) + f"strategy: {{preset: {preset}{lag}}}"
+                # The program's own status makes that of exec the same in every run.
+                program = [*shell('"$@"; exit 3'), "sh", *python("drawn.py", preset, str(seed))]
+                report = self.execute(scenario, program, 1, setup, admin)
+                self.assertEqual((report["commandStatus"], report["unknown"]), (3, []), self.errors)
+                found = {
+                    "acknowledged": report["acknowledgedCommits"],
+                    "lost": [
+                        re.search(r"entry-\d+|$", str(each))[0] for each in report["lostCommits"]
+                    ],
+                    "tables": sorted(each["object"] for each in report["lostChanges"]),
+                }
+                self.assertEqual(found, json.loads(self.out), self.errors)
+                self.assertEqual([key for key in LISTS[1:] + NEWER_LISTS[1:] if report[key]], [])
+
+    def test_a_lost_writer_is_compared_with_the_remaining_one(self) -> None:
+        setup = SETUP + " -c 'CREATE TABLE stock AS SELECT 5 AS n'"
+        script = """us "UPDATE stock SET n = 4; CREATE INDEX own ON t (n);
+          INSERT INTO entries VALUES ('x')"
+        splitbrain-live wait; fault 'outage: us'
+        eu 'UPDATE stock SET n = 3; DELETE FROM entries; ALTER TABLE t ADD later int'"""
+        report = self.execute(TWO + PGLOGICAL, shell(script), 1, setup)
+        self.assert_counts(report, lostChanges=2)
+        objects = [change["object"] for change in report["lostChanges"]]
+        self.assertEqual(objects, ["public.stock", "index public.own"])
 
     def test_a_split_brain_under_load(self) -> None:
         steps = ["40", "isolate: primary", "30", "promote: eu-west-1", "90"]
@@ -127,11 +164,12 @@ class Losses(ExecTest):
         self.execute(TWO + PGLOGICAL, shell(script + "; exit 3"), 1)
         self.assertEqual(len(json.loads(self.read("report.json"))["lostCommits"]), int(self.out))
 
-    def test_a_commit_that_does_not_replicate_is_unknown_after_an_outage(self) -> None:
+    def test_a_commit_that_does_not_replicate_is_found_after_an_outage(self) -> None:
         script = """us 'SELECT FROM t FOR UPDATE'; us "SELECT lo_from_bytea(0, 'x')"
         us 'UPDATE t SET n = 9 WHERE id = 1'; await eu 'n = 9'; fault 'outage: us'"""
         report = self.execute(TWO + PGLOGICAL, shell(script), 1)
-        self.assertEqual((report["verdict"], report["lostCommits"]), ("unknown", None))
+        self.assertEqual((report["verdict"], report["lostCommits"]), ("violated", None))
+        self.assertEqual([each["object"] for each in report["lostChanges"]], ["pg_largeobject"])
         self.assertRegex(report["unknown"][0]["reason"], "1 of its commits.*lo_from_bytea")
 
     def test_only_commits_that_wrote_are_lost(self) -> None:
@@ -139,6 +177,7 @@ class Losses(ExecTest):
         sql 'CREATE TABLE d (n int UNIQUE DEFERRABLE INITIALLY DEFERRED)'
         sql 'INSERT INTO d VALUES (1), (1)' || true
         sql 'BEGIN; INSERT INTO d VALUES (2); ROLLBACK' -c 'SELECT 1' -c 'DELETE FROM d'
+        sql 'CREATE TEMP TABLE temp (n int)' -c 'CREATE INDEX ON temp (n)' -c 'DROP TABLE temp'
         echo 3 | sql 'COPY d FROM STDIN'
         sql BEGIN -c 'UPDATE d\nSET n = 4' -c COMMIT
         fault 'outage: us'; fault 'promote: eu-west-1'"""
@@ -151,7 +190,64 @@ class Losses(ExecTest):
         self.assertIn("Not tested: the run ended before the fault", self.errors)
 
 
+class Clients(ExecTest):
+    def test_clients_see_a_network(self) -> None:
+        report = self.execute(TWO + STREAMING, python("network.py"), 1)
+        self.assert_counts(report, lostCommits=1)
+        self.assertEqual(report["acknowledgedCommits"], 5)
+        self.assertIn("piped", str(report["lostCommits"]))
+
+    def test_the_example_charges_twice_without_its_fix(self) -> None:
+        scenario = (EXAMPLE / "regions.yaml").read_text()
+        setup = f"psql -qf '{EXAMPLE}/schema.sql'"
+        self.assert_counts(self.execute(scenario, ["sh", str(EXAMPLE / "retry.sh")], 0, setup))
+        self.assertEqual(self.out, "Charges for ada: 2\nCharges for bob: 1\n")
+        page = self.read("report.html")
+        self.assertIn(
+            " INSERT INTO charges VALUES (?, ?) 1 0 1 ", re.sub(r"(<.*?>|\s)+", " ", page)
+        )
+        marks = re.findall(r'title="(crash|1 unanswered|1 acknowledged)', page)
+        self.assertEqual(sorted(marks), ["1 acknowledged"] + ["1 unanswered"] * 2 + ["crash"] * 2)
+
+    def test_a_run_without_a_client_or_its_aimed_fault_is_unknown(self) -> None:
+        program = ["splitbrain-live", "fault", "crash: us", "--at-commit", "INSERT"]
+        report = self.execute("regions: [us]\n" + STREAMING, program, 1)
+        self.assertEqual(report["verdict"], "unknown")
+        self.assertRegex(str(report["unknown"]), "No client connected.*never fired")
+
+
 class Writers(ExecTest):
+    def test_a_suite_resets_dumps_and_migrates_its_database(self) -> None:
+        scenario = TWO + "strategy: {preset: pglogical, sequences: interleaved}"
+        setup = "dropdb app && createdb app && " + SETUP
+        script = """pg_dump --no-owner > dump.sql
+        us 'TRUNCATE t RESTART IDENTITY'; splitbrain-live wait
+        us 'INSERT INTO t (n) VALUES (1)'; eu 'INSERT INTO t (n) VALUES (2)'; splitbrain-live wait
+        eu "BEGIN; LOCK entries; PREPARE TRANSACTION 'open'"
+        for region in us eu; do $region 'ALTER TABLE t ADD note text'; done
+        fault 'outage: us'"""
+        self.assert_counts(self.execute(scenario, shell(script), 0, setup))
+        self.assertIn("rolled back 1 prepared transaction", self.errors)
+        dump = (self.folder / "dump.sql").read_text()
+        self.assertIn("COPY public.t ", dump)
+        self.assertNotIn("splitbrain", dump)
+
+    def test_deferrable_constraints_schemas_and_random_keys(self) -> None:
+        setup = """psql -qc 'CREATE TABLE plans (id uuid PRIMARY KEY);
+        INSERT INTO plans VALUES (gen_random_uuid());
+        CREATE TABLE t (id int PRIMARY KEY, seat int UNIQUE DEFERRABLE, free int UNIQUE DEFERRABLE,
+          plan uuid REFERENCES plans,
+          CONSTRAINT apart EXCLUDE USING gist (int4range(id, id + 5) WITH &&)
+            WHERE (seat > 0) DEFERRABLE)'"""
+        script = """fault 'isolate: us'; us 'INSERT INTO t SELECT 1, 7, NULL, id FROM plans'
+        eu 'INSERT INTO t VALUES (2, 7), (3, 0); ALTER TABLE t ALTER seat SET NOT NULL'"""
+        report = self.execute(TWO + LOGICAL, shell(script), 1, setup)
+        found = [(each["constraint"], each["rows"]) for each in report["violatedConstraints"]]
+        self.assertEqual(found, [("apart", 2), ("t_seat_key", 2)] * 2)
+        self.assertEqual([each["object"] for each in report["divergedSchema"]], ["table public.t"])
+        self.assertIsNone(report["violatedForeignKeys"])
+        self.assertIn("public.plans different keys", report["unknown"][0]["reason"])
+
     def test_only_concurrent_writes_conflict(self) -> None:
         script = """
         us 'UPDATE t SET n = 10 WHERE id = 1'; await eu 'n = 10'
@@ -169,8 +265,9 @@ class Writers(ExecTest):
     def test_a_unique_violation_stops_both_links(self) -> None:
         script = """fault 'isolate: us'
         us 'UPDATE t SET n = 9 WHERE id = 1'; eu 'UPDATE t SET n = 9 WHERE id = 2'"""
-        for preset, counts in [(PGLOGICAL, {}), (LOGICAL, {"conflicts": 2})]:
-            report = self.execute(TWO + preset, shell(script), 1)
+        wait = "; fault heal; splitbrain-live wait 2>&1 | grep -q 'us to eu-west-1 is stopped'"
+        for preset, rest, counts in [(PGLOGICAL, "", {}), (LOGICAL, wait, {"conflicts": 2})]:
+            report = self.execute(TWO + preset, shell(script + rest), 1)
             self.assert_counts(report, stoppedLinks=2, divergedTables=1, **counts)
             self.assertRegex(report["stoppedLinks"][0]["error"], "duplicate key|update_exists")
 
@@ -221,16 +318,17 @@ class Released(ExecTest):
 
 
 class Frameworks(ExecTest):
-    def test_django_reads_its_test_database_on_a_replica(self) -> None:
-        scenario = TWO + "strategy: {preset: postgres-streaming-sync, acknowledge: all, lag: null}"
-        self.assert_counts(self.execute(scenario, python("blog.py", "test", "blog"), 0, "true"))
+    def test_a_correct_django_suite_passes_with_lag(self) -> None:
+        scenario = TWO + "strategy: {preset: postgres-streaming, lag: 20s}"
+        program = python("blog.py", "test", "blog", "-k", "correct")
+        self.assert_counts(self.execute(scenario, program, 0, "true"))
+        self.assertIn("Ran 2 tests", self.errors)
         self.assertRegex(self.read("postgresql.log"), '@test_app LOG: .*INSERT INTO "auth_user"')
 
     def test_django_has_a_stale_read_with_lag(self) -> None:
         scenario = TWO + "strategy: {preset: postgres-streaming, lag: 300s}"
-        program = python("blog.py", "test", "blog", "--keepdb")
-        setup = shlex.join([*program, "-k", "migrations"])
-        report = self.execute(scenario, program, 1, setup)
+        program = python("blog.py", "test", "blog", "-k", "new_user")
+        report = self.execute(scenario, program, 1, "true")
         self.assertIn("stale read", self.errors)
         self.assertEqual([report[name] for name in ["commandStatus", *LISTS]], [1] + [[]] * 5)
 
@@ -260,6 +358,21 @@ class Guards(ExecTest):
         texts = [path.read_text() for path in (self.folder / "run").iterdir()]
         self.assertNotIn(password, "".join([self.errors, *texts]))
         self.assertIn("&lt;i&gt;postgresql", self.read("report.html"))
+
+    def test_the_roles_of_the_admin_setup_count_and_the_superuser_does_not_last(self) -> None:
+        admin = """echo "$DATABASE_URL" > admin; psql -qc "CREATE ROLE clerk LOGIN PASSWORD 'x';
+        CREATE SCHEMA AUTHORIZATION clerk CREATE TABLE notes (id int PRIMARY KEY)" """
+        script = """clerk() { PGUSER=clerk PGPASSWORD=x psql -XqAt -c "$1"; }
+        sql 'SELECT 1' "$(cat admin)" || echo refused
+        sql 'SET ROLE splitbrain_admin' || echo refused
+        sql 'TABLE clerk.notes' || echo refused
+        sql "SELECT count(*) FROM pg_stat_activity WHERE usename = 'postgres' AND query <> ''"
+        clerk 'INSERT INTO notes VALUES (1)'; splitbrain-live wait
+        sql 'SELECT count(sent_lsn) FROM pg_stat_replication'
+        fault 'isolate: us'; clerk 'INSERT INTO notes VALUES (2)'; fault 'outage: us'"""
+        report = self.execute(TWO + PGLOGICAL, shell(script), 1, admin=admin)
+        self.assert_counts(report, lostCommits=1)
+        self.assertEqual(self.out.split(), ["refused"] * 3 + ["0", "1"])
 
     def test_the_comparison_sees_hidden_rows_without_a_superuser(self) -> None:
         script = """psql -Xq <<'END'
@@ -297,6 +410,9 @@ class Guards(ExecTest):
         ]:
             errors = self.run_tool(self.write(scenario), *options, "--", "true", status=status)[1]
             self.assertIn(message, errors)
+        for name, message in [("pytets", "was not found"), ("./s.yaml", "is not an executable")]:
+            errors = self.run_tool("s.yaml", "--setup", "exit 3", "--", name, status=64)[1]
+            self.assertIn(f"'{name}' {message}", errors)
         outside = subprocess.run([TOOL, "fault", "heal"], env={}, capture_output=True)
         self.assertEqual(outside.returncode, 64)
 
@@ -310,6 +426,15 @@ class Guards(ExecTest):
             subprocess.run(shell(script), env=self.environment)
             tool.send_signal(signal.SIGINT)
             self.assertIn("Found 1 lost commit.", tool.communicate()[1])
+
+    def test_sigterm_ends_a_program_with_a_report(self) -> None:
+        script = """trap "sql 'CREATE TABLE x ()'; exit" TERM
+        sh -c 'echo ready; exec sleep 600' || true"""
+        with self.start(self.write(TWO + STREAMING), "--", *shell(script)) as tool:
+            self.assertEqual(tool.stdout.readline(), "ready\n")
+            tool.terminate()
+            self.assertIn("1 acknowledged commit", tool.communicate()[1])
+        self.assertEqual(tool.returncode, 143)
 
     def test_signals_leave_nothing_behind(self) -> None:
         for number, status in [(signal.SIGINT, 130), (signal.SIGKILL, -9)]:

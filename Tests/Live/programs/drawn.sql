@@ -1,0 +1,7 @@
+CREATE TABLE entries (name text PRIMARY KEY);
+INSERT INTO entries VALUES ('first');
+CREATE UNLOGGED TABLE jobs (name text);
+CREATE TABLE stock (sold integer);
+ALTER TABLE stock REPLICA IDENTITY FULL;
+INSERT INTO stock VALUES (0);
+CREATE FUNCTION enter(text) RETURNS text LANGUAGE sql AS 'INSERT INTO entries VALUES ($1) RETURNING name';
