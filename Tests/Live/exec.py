@@ -90,8 +90,10 @@ class Losses(ExecTest):
         self.assertIn("VALUES ('book')", self.errors)
 
     def test_drawn_programs_agree_with_their_own_record(self) -> None:
-        seeds = range(1, 13 if os.environ.get("SPLITBRAIN_SAMPLES") == "full" else 2)
-        presets = ["postgres-streaming", "postgres-streaming-sync", "postgres-logical", "pglogical"]
+        is_full = os.environ.get("SPLITBRAIN_SAMPLES") == "full"
+        seeds = range(1, 13 if is_full else 2)
+        presets = ["postgres-streaming", "postgres-logical"]
+        presets += ["postgres-streaming-sync", "pglogical"] if is_full else []
         admin = "psql -qc 'CREATE EXTENSION pgrowlocks; ALTER ROLE postgres PASSWORD $$x$$'"
         setup = f"psql -qf '{HERE}/programs/drawn.sql' -c 'SELECT $$pgrowlocks$$::regproc'"
         for preset, seed in itertools.product(presets, seeds):

@@ -163,7 +163,7 @@ struct Inspection {
   private mutating func compareLostRegion(_ region: Region.ID) throws {
     guard let holder = holders.first else { throw LiveError.failed("no region is left to compare") }
     let server = try LostRegion(region, beside: holder, run, log, orders)
-    report.lostChanges += server.lostRows(since: initialTables, conflicts: report.conflicts)
+    report.lostChanges += try server.lostRows(since: initialTables, conflicts: report.conflicts)
     guard cluster.testbed.plan.product.isMultiWriter else { return }
     let definitions = try server.lostDefinitions(since: initialSchemas)
     report.lostChanges += definitions

@@ -26,7 +26,6 @@ struct LostRegion {
   private let holder: Region.ID
   private let cluster: PostgresCluster
   private let log: ProgramLog
-  private let comparison: TableComparison
   private let lost: Side
   private let remaining: Side
 
@@ -41,14 +40,14 @@ struct LostRegion {
     try run.faults.restartIsolated(region)
     try cluster.rollBackPrepared(in: region)
     try cluster.admitReader(in: region)
-    comparison = try TableComparison([region, holder], cluster)
-    lost = Side(order: orders[region.index], tables: comparison.layouts[region] ?? [:])
-    remaining = Side(order: orders[holder.index], tables: comparison.layouts[holder] ?? [:])
+    let layouts = try TableComparison([region, holder], cluster) { _ in false }.layouts
+    lost = Side(order: orders[region.index], tables: layouts[region] ?? [:])
+    remaining = Side(order: orders[holder.index], tables: layouts[holder] ?? [:])
   }
 
   /// Returns the tables whose difference neither a missing commit nor a conflict explains.
-  func lostRows(since initial: TableComparison, conflicts: [ExecReport.Conflict]) -> [ExecReport
-    .LostChange]
+  func lostRows(since initial: TableComparison, conflicts: [ExecReport.Conflict]) throws
+    -> [ExecReport.LostChange]
   {
     // A commit that a later one has overtaken was never sent.
     let lastSent =
@@ -58,14 +57,14 @@ struct LostRegion {
         $0.record?.timestamp
       })
     let disputed = Set(conflicts.map { $0.table.unquoted })
-    return comparison.diverged(since: initial, cluster).filter { difference in
-      let table = Table(database: difference.database, name: difference.table)
+    let comparison = try TableComparison([region, holder], cluster) { table in
       // The comparison of schemas covers a table that only one server has.
       guard lost.tables[table] != nil, remaining.tables[table] != nil,
         !disputed.contains(table.name.unquoted)
       else { return false }
       return hasUnsentChange(table) || !isExpectedToDiffer(table, logged: logged)
-    }.map {
+    }
+    return comparison.diverged(since: initial, cluster).map {
       ExecReport.LostChange(
         region: cluster.servers[region.index].name, database: $0.database, object: $0.table,
         cause: .unreplicated, rows: nil, examples: $0.examples)

@@ -31,7 +31,10 @@ struct TableComparison {
   /// Unlogged tables, which a standby cannot read, and materialized views, which each writer refreshes itself.
   private(set) var skipped: Set<String> = []
 
-  init(_ regions: [Region.ID], _ cluster: PostgresCluster) throws {
+  /// - Parameter isCompared: Selects the tables whose rows are read. Every table gets its layout.
+  init(
+    _ regions: [Region.ID], _ cluster: PostgresCluster, isCompared: (Table) -> Bool = { _ in true }
+  ) throws {
     self.regions = regions
     guard regions.count > 1 else { return }
     var holders: [String: [Region.ID]] = [:]
@@ -65,7 +68,7 @@ struct TableComparison {
           }
         }
       }
-      for (name, connections) in tables {
+      for (name, connections) in tables where isCompared(Table(database: database, name: name)) {
         differences[Table(database: database, name: name)] = try compare(name, on: connections)
       }
     }

@@ -23,10 +23,15 @@ extension PostgresCluster {
       delete changes[member]
       return found
     }
-    $2 == "Btree" { next }
-    { id = after("tx:", " *[0-9]+") + 0; action = after("desc: ", "[A-Z_]+") }
+    /^rmgr: Btree/ { next }
+    {
+      id = substr($0, index($0, "tx:") + 3, 11) + 0
+      action = substr($0, index($0, "desc: ") + 6, 20)
+      action = match(action, /^[A-Z_]+/) ? substr(action, 1, RLENGTH) : ""
+    }
     $2 ~ /^Heap/ && action ~ /INSERT|UPDATE$|DELETE/ {
-      split(after("#0: rel ", "[0-9/]+"), path, "/")
+      file = substr($0, index($0, "#0: rel ") + 8)
+      split(substr(file, 1, index(file, " ") - 1), path, "/")
       file = path[2] "/" path[3]
       # Catalogs have low numbers. 2613 and 2995 hold large objects, 2619 and 2840 statistics, and 1214 the owners of objects.
       if (path[3] < 16384 && path[3] != 2613) {
