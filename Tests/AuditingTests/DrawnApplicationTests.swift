@@ -36,17 +36,10 @@ import Testing
           #expect(result.validity != .holds, "seed \(seed), homes: \(usesHomes)")
         } else {
           counts.sound += 1
-          if result.validity != .holds {
-            counts.falseAlarms += 1;
-            print(
-              "FA", seed, usesHomes, application, result.gaps.map(\.reason),
-              result.hazards.map(\.worst.race))
-          }
+          if result.validity != .holds { counts.falseAlarms += 1 }
         }
       }
-      guard planned.validity == .holds else {
-        print("NP", seed, planned.gaps.map(\.reason), planned.hazards.map(\.worst.race)); continue
-      }
+      guard planned.validity == .holds else { continue }
       counts.passingPlans += 1
       let regions = application.types.indices.map { region(of: $0, application, plan.assumptions) }
       #expect(
