@@ -168,8 +168,7 @@ package struct Sample: Sendable {
       places: measures.places.map(\.name), outages: measures.outages,
       hasFaults: !run.faults.isEmpty,
       // A failure blocks the few clients of a sample. The capacity of its resources is checked by itself.
-      unasked: run.evidence.cell?.failure != nil && !run.evidence.isAtRealLoad
-        ? 0 : measures.unasked,
+      unasked: run.evidence.cell?.failure == nil ? measures.unasked : 0,
       bill: run.bill,
       gap: checks.first { $0.name == "evidence" && $0.outcome == .unknown }?.verdict
         .explanation,
