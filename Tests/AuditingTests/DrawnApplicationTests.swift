@@ -7,7 +7,8 @@ import Testing
 @Suite struct DrawnApplicationTests {
   @Test(.slow) func aPassIsNeverWrong() throws {
     var counts = (broken: 0, sound: 0, falseAlarms: 0, passingPlans: 0)
-    let seeds = 1...SampleSize.of(quick: 25, full: 600)
+    // Seed 62 has the same statements under two labels, and the plan of 198 adds a primary key.
+    let seeds = Set(1...SampleSize.of(quick: 20, full: 600)).union([62, 198]).sorted()
     for seed in seeds {
       let application = DrawnApplication(seed)
       let folder = Folder()
@@ -41,7 +42,7 @@ import Testing
       }
       guard planned.validity == .holds else { continue }
       counts.passingPlans += 1
-      let regions = application.types.indices.map { region(of: $0, application, plan.assumptions) }
+      let regions = application.types.indices.map { region(of: $0, application, plan) }
       #expect(
         !application.breaks { regions[$0.type]($0.row) ?? -1 != regions[$1.type]($1.row) ?? -2 },
         "seed \(seed)\n\(plan.text)")
@@ -54,14 +55,17 @@ import Testing
   }
 
   /// The region that writes a row, if each home has its own; nil for any region.
-  private func region(of type: Int, _ application: DrawnApplication, _ plan: AuditAssumptions) -> (
+  private func region(of type: Int, _ application: DrawnApplication, _ plan: AuditPlan) -> (
     DrawnApplication.Row
   ) -> Int? {
     let table = "t\(application.types[type].table)"
-    if plan.atSingleWriter.contains("T\(type)") || plan.singleWriter.contains(table) {
+    let name = "T\(plan.text.contains("also as T\(type)") ? 1 - type : type)"
+    let stated = plan.assumptions
+    if stated.atSingleWriter.contains(name) || stated.singleWriter.contains(table) {
       return { _ in 0 }
     }
-    guard plan.atHome.contains("T\(type)") else { return { _ in nil } }
-    return plan.homes.contains(table) ? { 10 + $0.id } : { $0.owner }
+    guard stated.atHome.contains(name) else { return { _ in nil } }
+    guard stated.homes.contains(table) else { return { $0.owner } }
+    return plan.text.contains("\(table) ADD PRIMARY KEY (n)") ? { 10 + $0.number } : { 10 + $0.id }
   }
 }

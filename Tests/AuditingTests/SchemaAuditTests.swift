@@ -26,6 +26,22 @@ import Testing
     #expect(pairs.outcomes(.sameKey) == [.replicationStops])
   }
 
+  @Test(arguments: [
+    ("lpad(floor(random() * 10000)::text, 4, '0')", false),
+    ("left(gen_random_uuid()::text, 4)", false),
+    ("md5(random()::text)", true), ("'u_' || gen_random_uuid()", true),
+  ])
+  func aShortRandomCodeCanRepeat(value: String, differs: Bool) throws {
+    for columns in ["code text PRIMARY KEY", "id uuid PRIMARY KEY, code text UNIQUE"] {
+      let result = try audit("CREATE TABLE public.t (\(columns) DEFAULT \(value));") {
+        $0.presets = ["postgres-logical"]
+      }
+      #expect(
+        (result.outcomes(.sameKey) + result.outcomes(.duplicateInserts)).contains(.replicationStops)
+          != differs)
+    }
+  }
+
   @Test func anOrphanReplays() throws {
     let result = try audit(
       """

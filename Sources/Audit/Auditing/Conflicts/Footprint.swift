@@ -49,12 +49,21 @@ struct Footprint {
   init(_ entries: [LogReplay.Entry], _ keys: SearchKeys, _ replay: LogReplay) {
     var writes: [Change] = []
     var seen: Set<ObjectIdentifier> = []
+    let schema = replay.statements.schema
+    var queried: Set<Int> = []
     func add(_ usage: Usage) {
       writes += usage.tableWrites.map { Change(write: $0) }.filter { !writes.contains($0) }
       for search in usage.searches {
-        let columns = replay.statements.schema.tables[search.table].stored(
-          usage.columns.filter { $0.table == search.table }.map(\.column) + search.keyColumns)
+        let columns =
+          schema.tables[search.table].stored(
+            usage.columns.filter { $0.table == search.table }.map(\.column) + search.keyColumns)
+          + schema.readsOfPolicies(on: search.table).columns
         reads[search.table, default: []].append(Read(search: search, columns: Set(columns)))
+      }
+      // A row-level policy is not run, so it counts as a query of all rows of the tables that it names.
+      for table in usage.tables.sorted().flatMap({ schema.readsOfPolicies(on: $0).tables })
+      where queried.insert(table).inserted {
+        if let query = try? replay.statements.queryOfAllRows(in: table) { add(query.usage) }
       }
     }
     for statement in entries.lazy.flatMap({ $0.transaction.statements + $0.undoneQueries })

@@ -170,7 +170,7 @@ struct AuditPlanner {
     // A column with a generated default gets its value from there, as in a primary key.
     let own: [Int] = columns.filter { !table.isReference($0) }
     let (random, counted): ([Int], [Int]) = (
-      own.filter(table.isRandom), own.filter(table.isCounted)
+      own.filter(table.isLongAndRandom), own.filter(table.isCounted)
     )
     // An index that has the whole of a random key cannot collide either.
     let differing: [Int] =

@@ -177,7 +177,11 @@ extension Auditor {
   private func gap(of omission: AuditOmission, shared: Set<Int>) -> AuditGap? {
     let tables: [Int] = (omission.table.map { [$0] } ?? Array(schema.tables.indices)).filter(
       shared.contains)
-    guard omission.canHideHazard, !tables.isEmpty else { return nil }
+    // With a log, the queries of a row-level policy are a part of each footprint.
+    let isUntestedCheck =
+      replay == nil && omission.kind == "policy"
+      && tables.contains { !schema.readsOfPolicies(on: $0).tables.isEmpty }
+    guard omission.canHideHazard || isUntestedCheck, !tables.isEmpty else { return nil }
     let subject: String =
       (omission.table.map { schema.tables[$0].name + ": " } ?? "")
       + "\(omission.kind) \(omission.name)"

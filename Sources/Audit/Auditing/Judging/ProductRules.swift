@@ -44,7 +44,7 @@ struct ProductRules {
       add(.noKey, "no primary key or unique NOT NULL index")
     }
     if let engine = table.engine { add(.engine, "ENGINE=\(engine.name)") }
-    for subject in schema.unqualifiedNamesOnApply(to: table) { add(.searchPath, subject) }
+    for subject in schema.original.unqualifiedNamesOnApply(to: table) { add(.searchPath, subject) }
     if table.isPartitioned { add(.partitions) }
     if table.caveats.contains(where: { $0.kind == "inheritance" }) { add(.inheritance) }
     if table.caveats.contains(where: { $0.kind == "policy" }) { add(.rowSecurity) }

@@ -181,6 +181,10 @@ final class LogStatements {
     try self[statement.template].prepared ?? PreparedStatement(statement.text, model)
   }
 
+  func queryOfAllRows(in table: Int) throws -> PreparedStatement {
+    try PreparedStatement("SELECT * FROM \(schema.tables[table].sqlName)", model)
+  }
+
   @discardableResult func run(_ statement: LoggedStatement, in session: SQLSession) throws
     -> [[SQLValue]]
   {

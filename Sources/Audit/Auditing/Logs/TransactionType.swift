@@ -45,6 +45,8 @@ struct TypeGroups {
   private(set) var named: [String: [Int]]
   /// The names that each type could have in another log.
   private var aliases: [Set<String>] = []
+  /// For each type, the less frequent labels under which its statements write. Those transactions share its route.
+  private(set) var otherLabels: [[String]] = []
 
   init(_ variants: [TypeProfile], _ statements: LogStatements) {
     let features = Features(variants, statements)
@@ -75,10 +77,15 @@ struct TypeGroups {
       let own = members[index].map { variants[$0] }
       for variant in members[index] { typeOf[variant] = index }
       for key in [name, ids[index]] { named[key] = members[index] }
+      let labels = own.flatMap(\.entries).compactMap { entry in
+        entry.transaction.statements.first { statements[$0.template].mayWrite }?.label
+      }
+      otherLabels.append(
+        Set(labels).sorted().filter { $0 != features.starts[members[index][0]].label })
       aliases.append(
         own[0].writes
           ? Set(
-            choices[index] + [Self.stem(of: name)]
+            choices[index] + [Self.stem(of: name)] + otherLabels[index]
               + members[index].map { features.starts[$0].action }) : [])
       types.append(
         TransactionType(

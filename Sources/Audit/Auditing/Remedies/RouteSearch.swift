@@ -103,7 +103,9 @@ struct RouteSearch {
         text ?? columns(of: table, rule), to: text == nil ? "home-column" : "home", because: nil)
     }
     for (type, route) in solution.routes.enumerated() where route != .anywhere {
-      let count: String = "\(grouped(groups.types[type].lines.count)) logged"
+      let count =
+        "\(grouped(groups.types[type].lines.count)) logged"
+        + groups.otherLabels[type].map { ", also as \($0)" }.joined()
       let homed: Int? = groups.members[type].flatMap {
         auditor.types[$0].statedWrites.map(\.table) + auditor.types[$0].writtenTables.sorted()
       }.first { rules[$0] != nil }

@@ -221,6 +221,18 @@ package final class AuditSchema: Sendable {
     }.distinct
   }
 
+  /// The columns of a table that its row-level policies read, and the tables that they can query.
+  func readsOfPolicies(on table: Int) -> (columns: [Int], tables: [Int]) {
+    guard let runnable, let names = runnable.namesInPolicies[tables[table].name] else {
+      return ([], [])
+    }
+    let all = names + runnable.names(behind: names)
+    return (
+      tables[table].columns(named: all),
+      tables.indices.filter { all.contains(SchemaDefinitions.plain(tables[$0].name)) }
+    )
+  }
+
   func tables(of trigger: AuditTrigger) -> [Int] {
     trigger.tables.compactMap(table(named:)).distinct
   }

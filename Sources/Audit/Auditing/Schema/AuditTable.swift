@@ -168,7 +168,7 @@ typealias SampleRow = [Int: Datum]
   var keySource: (race: AuditCase.Race, generated: [Int]) {
     guard layout.hasPrimaryKey else { return (.inserts, []) }
     let own: [Int] = layout.key.filter { !isReference($0) }
-    let (random, counted): ([Int], [Int]) = (own.filter(isRandom), own.filter(isCounted))
+    let (random, counted): ([Int], [Int]) = (own.filter(isLongAndRandom), own.filter(isCounted))
     // Without a default, a UUID in a composite key can come from another table or service.
     if !random.isEmpty
       || layout.key.count == 1 && own.contains(where: { layout.columns[$0].type.contains("UUID") })
@@ -193,6 +193,19 @@ typealias SampleRow = [Int: Datum]
       }
     }
     return keepsValuesApart || types[column].kind == .uuid ? origins[column] : .other
+  }
+
+  /// Whether a default draws at random, and no number narrows its values, as in `floor(random() * 10000)` or `randomblob(2)`.
+  func isLongAndRandom(_ column: Int) -> Bool {
+    isRandom(column)
+      && (columns[column].type.contains("UUID")
+        || (declared.columns[column].defaultValue?.nodes ?? []).allSatisfy { node in
+          node.operands.allSatisfy {
+            guard case .number(let text) = $0.kind else { return true }
+            guard case .call = node.kind else { return false }
+            return node.operands.count == 1 && Int(text) ?? 0 >= 12
+          }
+        })
   }
 
   func isRandom(_ column: Int) -> Bool { origin(of: column) == .random }

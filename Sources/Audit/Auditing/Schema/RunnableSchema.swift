@@ -17,11 +17,17 @@ final class RunnableSchema: Sendable {
   /// Whether a scenario accepts the user's text as it is.
   let isOriginal: Bool
   let definitions: SchemaDefinitions
+  /// For each table with row-level policies, the names in their conditions.
+  let namesInPolicies: [String: [String]]
   /// The definitions of each name.
   private let byName: [String: [Int]]
   private let slices: Mutex<[Set<String>: DatabaseSchema]> = Mutex([:])
 
   init(_ declared: DeclaredSchema) throws {
+    namesInPolicies = Dictionary(
+      declared.tables.map { ($0.partitionOf ?? $0.name, $0.caveats.flatMap(\.names)) },
+      uniquingKeysWith: +
+    ).filter { !$1.isEmpty }
     if let whole = try? DatabaseSchema(declared) {
       (model, isOriginal, losses) = (
         whole, true, Self.caveats(of: declared).map { ($0.part, $0.reason, false) }

@@ -106,6 +106,10 @@ extension SQLParser {
     }
     skip { $0.keyword == (kind == "rule" ? "to" : "on") }
     let table = accept(anyOf: "to", "on") == nil ? nil : try? qualifiedName()
+    if kind == "policy" {
+      let rest = tokens.drop { $0.key != "(" }
+      caveat.names = zip(rest, rest.dropFirst()).filter { $0.isName && $1.key != "." }.map(\.0.text)
+    }
     skipRest()
     return .other(caveat, table: table)
   }

@@ -20,6 +20,8 @@ extension Syntax {
     package let effect: Effect
     /// The attributes of a composite type.
     package var attributes: [(name: String, type: TypeName)] = []
+    /// The names in the conditions of a row-level policy, without their qualifiers.
+    package var names: [String] = []
 
     package init(
       _ kind: String, _ name: String, _ failure: SQLFailure, _ effect: Effect = .behavior

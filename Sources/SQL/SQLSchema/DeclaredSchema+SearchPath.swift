@@ -1,15 +1,13 @@
 // PostgreSQL's apply worker has an empty `search_path`. A function that it calls cannot find a name without its schema.
 
-import SQLSchema
 import SQLSyntax
-import Support
 
-extension AuditSchema {
+extension DeclaredSchema {
   /// Describes such names in the functions behind a table's constraints, indexes, generated columns and triggers that fire on apply.
-  func unqualifiedNamesOnApply(to table: DeclaredTable) -> [String] {
+  package func unqualifiedNamesOnApply(to table: DeclaredTable) -> [String] {
     var expressions: [Syntax.Expression?] =
       table.constraints.flatMap(\.expressions) + table.columns.map(\.generated)
-    for case .domain(_, let checks)? in table.columns.map({ original.types[$0.type.name] }) {
+    for case .domain(_, let checks)? in table.columns.map({ types[$0.type.name] }) {
       expressions += checks.map(\.condition)
     }
     let triggers = table.triggers.map(\.syntax).filter { $0.mode == .always || $0.mode == .replica }
@@ -19,7 +17,7 @@ extension AuditSchema {
     var seen: Set<String> = []
     var found: [String] = []
     while let name = pending.popLast() {
-      guard seen.insert(name).inserted, let function = original.functions[name],
+      guard seen.insert(name).inserted, let function = functions[name],
         !function.setsSearchPath
       else { continue }
       pending +=
@@ -27,7 +25,7 @@ extension AuditSchema {
       // The names of a body without quotes are resolved when it is created.
       guard let body = function.body, body.kind == .string else { continue }
       let words = Lexeme.all(in: body.text, dialect: .postgres)
-      let relations = tableNames + original.views.map(\.name) + original.sequences.map(\.name)
+      let relations = tables.map(\.name) + views.map(\.name) + sequences.map(\.name)
       let missing = words.indices.dropFirst().first { index in
         let before = words[index - 1].key
         let after = words.dropFirst(index + 1).first?.key
@@ -36,8 +34,8 @@ extension AuditSchema {
           || index > 1 && words[index - 2].key == "nextval"
         return before != "." && after != "."
           && (isRelation && relations.contains(words[index].text)
-            || after == "(" && original.functions[words[index].text] != nil
-            || before == "::" && original.types[words[index].text] != nil)
+            || after == "(" && functions[words[index].text] != nil
+            || before == "::" && types[words[index].text] != nil)
       }
       if let missing { found.append("\(name) uses \(words[missing].text) without its schema") }
     }
