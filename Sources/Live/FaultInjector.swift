@@ -14,6 +14,8 @@ final class FaultInjector: @unchecked Sendable {
   /// For each region, the faults that have it down or paused. It comes back when the last of them ends.
   private var down: [Region.ID: [Int]] = [:]
   private var paused: [Region.ID: [Int]] = [:]
+  /// The times at which each fault restarts or resumes a server.
+  private var recoveries: [Int: [Instant]] = [:]
   private var remembered: [Int: Region.ID] = [:]
   private var effects: [Int: Int] = [:]
   private var stops: [(fault: Int, region: Region.ID, from: Instant, until: Instant?)] = []
@@ -66,8 +68,19 @@ final class FaultInjector: @unchecked Sendable {
       on: testbed.topology, seed: testbed.prediction.seed, from: period.lowerBound)
     for timed in actions where timed.at < period.upperBound {
       scheduler.schedule(at: timed.at) { try self.perform(timed, of: number) }
+      switch timed.action {
+      case .restart, .resume: recoveries[number, default: []].append(timed.at)
+      default: break
+      }
     }
     return actions
+  }
+
+  /// When each server that is now down or paused returns by itself.
+  var nextRecoveries: [Instant] {
+    (Array(down.values) + paused.values).joined().compactMap {
+      recoveries[$0]?.filter { $0 >= scheduler.now }.min()
+    }
   }
 
   /// Whether a fault is in effect or has failed. A promotion does not wait for the other standbys, which may be isolated.

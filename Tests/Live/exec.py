@@ -142,6 +142,30 @@ class Losses(ExecTest):
         ]
         self.ledger(THREE + SYNC, "DATABASE_URL", *steps, status=0)
 
+    def test_a_retry_relies_on_a_commit_that_got_no_answer(self) -> None:
+        script = """fault 'isolate: us'
+        add() {
+          splitbrain-live fault 'pause: us, for: 1ms' --at-commit entries
+          for attempt in $1; do sql "INSERT INTO entries VALUES $2" || true; done
+        }
+        add '1 2' "('skipped') ON CONFLICT DO NOTHING"; add '1 2' "('refused')"; add 1 "('left')"
+        fault 'outage: us'; fault 'promote: eu-west-1'"""
+        report = self.execute(TWO + STREAMING, shell(script), 1)
+        names = [each["reason"].split("'")[1] for each in report["unknown"]]
+        self.assertEqual((report["verdict"], names), ("unknown", ["skipped", "refused"]))
+        self.assertIn("lack 1 commit that got no answer", str(report["notes"]))
+
+    def test_wait_outlasts_a_short_crash_and_a_rebuild(self) -> None:
+        script = """sql "INSERT INTO entries VALUES ('a')"; fault 'crash: us, for: 1s'
+        splitbrain-live wait; eu 'TABLE entries'
+        fault 'isolate: eu-west-1'; sql "INSERT INTO entries VALUES ('b')"; splitbrain-live wait
+        fault 'outage: us'; fault 'promote: eu-west-1'; fault heal
+        sql "INSERT INTO entries VALUES ('c')"; splitbrain-live wait
+        sql 'TABLE entries' $DATABASE_URL_AP"""
+        report = self.execute(THREE + STREAMING.replace("}", ", lag: 20s}"), shell(script), 1)
+        self.assert_counts(report, lostCommits=1)
+        self.assertEqual(self.out.split(), ["a", "a", "c"])
+
     def test_a_synchronous_commit_waits_for_the_lag(self) -> None:
         scenario = TWO + SYNC + "variants: [{name: slow, strategy.lag: 2s}]"
         script = """sql 'CREATE TABLE x AS SELECT now() AS at'

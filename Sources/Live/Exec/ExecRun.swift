@@ -165,7 +165,7 @@ final class ExecRun: @unchecked Sendable {
     do {
       switch request {
       case .heal: try heal()
-      case .wait: try testbed.proxy.withoutLag(system.awaitReplication)
+      case .wait: try testbed.proxy.withoutLag(awaitReplication)
       case .fault(let fault, nil): try inject(fault)
       case .fault(let fault, let text?): try arm(fault, at: text)
       }
@@ -176,6 +176,24 @@ final class ExecRun: @unchecked Sendable {
     } catch {
       return (.failure, cluster.redacted("\(error)"))
     }
+  }
+
+  private func awaitReplication() throws {
+    let (recovery, isOperating) = try scheduler.perform { [self] in
+      (
+        faults.nextRecoveries.filter { $0 < scheduler.now + .seconds(10) }.max(),
+        faults.pendingCommands > 0
+      )
+    }
+    if let recovery {
+      try Deadline().require("the end of a fault") {
+        try scheduler.perform { [scheduler] in scheduler.now > recovery }
+      }
+    }
+    // A promotion stops a standby to rebuild it, which ends this first wait early.
+    if isOperating { try system.awaitReplication() }
+    try awaitServers()
+    try system.awaitReplication()
   }
 
   private func heal() throws {

@@ -237,6 +237,7 @@ struct Inspection {
   }
 
   private mutating func listLost(among missing: [Int]) {
+    var unanswered = 0
     for index in missing {
       let commit = log.commits[index]
       let region = topology.name(of: commit.region)
@@ -251,8 +252,19 @@ struct Inspection {
             .lostCommits,
             "A commit in \(region) is gone, and may have been acknowledged: \(statements.joined(separator: "; "))"
           ))
-      case .missed: break
+      case .missed where log.isConfirmedByRetry(commit):
+        report.unknown.append(
+          (
+            .lostCommits,
+            "A commit in \(region) is gone. It got no answer, but a retry may have found its rows: \(statements.joined(separator: "; "))"
+          ))
+      case .missed: unanswered += 1
       }
+    }
+    if unanswered > 0 {
+      report.notes.append(
+        "The remaining regions lack \(Phrase.count(unanswered, "commit")) that got no answer. That is no loss, unless the program has read the rows."
+      )
     }
   }
 

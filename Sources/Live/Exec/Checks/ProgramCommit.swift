@@ -19,7 +19,7 @@ extension ProgramLog {
     let database: String
     /// The start of the commit, in seconds since 1970.
     var time: Double
-    let acknowledgement: ClientTrace.Acknowledgement
+    var acknowledgement: ClientTrace.Acknowledgement
     /// Its statements, and the lines with their parameters.
     var lines: [LogLine]
     /// Whether its statements name only temporary targets.
@@ -101,7 +101,27 @@ extension ProgramLog {
       commits[index].record = record
       commits[index].transaction = record.transaction
     }
-    commits.removeAll { $0.transaction == 0 || !$0.hasWritten(unloggedTables: unloggedTables) }
+    let byEffect = Dictionary(grouping: commits) {
+      $0.transaction != 0 && $0.hasWritten(unloggedTables: unloggedTables)
+    }
+    commits = byEffect[true] ?? []
+    ineffective += byEffect[false] ?? []
+  }
+
+  /// Whether the same server has later answered a statement of a commit, with the same values, in a transaction that wrote nothing.
+  /// A client that retries then concludes that its first attempt has succeeded.
+  func isConfirmedByRetry(_ commit: Commit) -> Bool {
+    let own = Set(
+      commit.statements.filter { statement in
+        statement.sqlStatements.contains {
+          !Commit.controlWords.contains($0.tokens[0].key) && $0.tokens.count > 2
+        }
+      })
+    return commit.record != nil
+      && ineffective.contains {
+        $0.time > commit.time && $0.region == commit.region && $0.isAcknowledged
+          && !own.isDisjoint(with: $0.statements)
+      }
   }
 }
 

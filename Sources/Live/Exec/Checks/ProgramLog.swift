@@ -45,6 +45,8 @@ struct ProgramLog {
 
   /// In the order of time.
   var commits: [Commit] = []
+  /// The transactions that wrote nothing, and those that failed on a duplicate key. Either can be the retry of a commit.
+  var ineffective: [Commit] = []
   /// The first phases of two-phase commits, by their names.
   private var prepared: [String: [Commit]] = [:]
   private var exported: [(time: Double, text: String)] = []
@@ -122,7 +124,16 @@ struct ProgramLog {
         commit.isTemporary = session.temporaryTables.areOnlyTargets(of: commit)
         session.commit = (found.count, fields.virtualTransaction)
         found.append(commit)
+      } else if isCommit,
+        session.lines.last?.session?.virtualTransaction == fields.virtualTransaction
+      {
+        ineffective.append(session.transaction(endingAt: line, fields, in: region))
       } else if line.level == "ERROR" {
+        if line.text.hasPrefix("duplicate key") {
+          var refused = session.transaction(endingAt: line, fields, in: region)
+          refused.acknowledgement = .received(by: line.time)
+          ineffective.append(refused)
+        }
         session.position.noteError()
         // A deferred constraint or a serialization failure has stopped the commit.
         if let commit = session.commit, commit.virtualTransaction == fields.virtualTransaction {
