@@ -10,7 +10,7 @@ import sys
 import tempfile
 import time
 
-TEMPLATE_SECONDS = 60
+TEMPLATE_SECONDS = 45
 FILE_SECONDS = 120
 
 

@@ -18,8 +18,11 @@ import Testing
     return files.filter { $0.hasSuffix(".swift") }.map { path in
       let url = base.appendingPathComponent(path)
       let text = (try? String(contentsOf: url, encoding: .utf8)) ?? ""
-      let code = text.split(separator: "\n", omittingEmptySubsequences: false).map { line in
-        line.range(of: "//").map { String(line[..<$0.lowerBound]) } ?? String(line)
+      let code = text.utf8.split(separator: 10, omittingEmptySubsequences: false).map { line in
+        String(decoding: line, as: UTF8.self).withCString { start in
+          let end = strstr(start, "//").map { UnsafePointer($0) - start } ?? line.count
+          return String(decoding: UnsafeRawBufferPointer(start: start, count: end), as: UTF8.self)
+        }
       }
       return ("\(folder)/\(path)", code.joined(separator: "\n"))
     }
@@ -42,7 +45,7 @@ import Testing
     let files = Self.sources(folder)
     #expect(!files.isEmpty)
     for (path, code) in files {
-      for word in forbidden { #expect(!code.contains(word), "\(path) uses \(word)") }
+      for word in forbidden { #expect(!code.has(word), "\(path) uses \(word)") }
     }
   }
 
@@ -54,7 +57,7 @@ import Testing
       "prctl(", "sched_getaffinity", "malloc_trim", "pipe2(", "accept4(",
     ]
     for (path, code) in Self.sources("Sources") + Self.sources("Tests")
-    where !path.hasSuffix("/TidyTests.swift") && names.contains(where: { code.contains($0) }) {
+    where !path.hasSuffix("/TidyTests.swift") && names.contains(where: code.has) {
       var depth = 0
       for line in code.split(separator: "\n").map({ $0.drop { $0 == " " } }) {
         depth += line.hasPrefix("#if") ? 1 : line.hasPrefix("#endif") ? -1 : 0
@@ -295,15 +298,17 @@ import Testing
   }
 
   /// Where the field has a word, code uses it; these are words of our own that had taken its place.
-  @Test(.slow) func noPrivateWords() {
-    let ours =
-      /\b(Door|Visitor|knock|ServiceDesk|RunbookDesk|ReplicaHall|Seat|Outturn|Chronicle|Shelf|Reign|Director|Diversion|OrderMaterial|OrderQuestion|deed|circle)\b/
+  @Test(.slow) func noPrivateWords() throws {
+    let words =
+      "Door|Visitor|knock|ServiceDesk|RunbookDesk|ReplicaHall|Seat|Outturn|Chronicle|Shelf|Reign|Director|Diversion|OrderMaterial|OrderQuestion|deed|circle"
+    let ours = try Regex<(Substring, Substring)>("\\b(\(words))\\b")
     // Azure's product, the globe's, and an element of SVG.
     let theirs = [
       "Front Door", "GreatCircle", "great circle", "<circle", "</circle>", ".design circle",
       "\"circle\"",
     ]
-    for (path, code) in Self.sources("Sources") {
+    for (path, code) in Self.sources("Sources")
+    where words.components(separatedBy: "|").contains(where: code.has) {
       for line in code.split(separator: "\n")
       where !theirs.contains(where: { line.contains($0) || path.contains($0) }) {
         if let word = line.firstMatch(of: ours) { Issue.record("\(path): \(word.1)") }
@@ -327,4 +332,9 @@ import Testing
       #expect(text.hasPrefix("//"), "Sources/\(path) does not say what it is for")
     }
   }
+}
+
+extension String {
+  /// Searches bytes, which is much faster than `contains`.
+  fileprivate func has(_ text: String) -> Bool { strstr(self, text) != nil }
 }

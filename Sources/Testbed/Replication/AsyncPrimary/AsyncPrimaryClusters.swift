@@ -48,7 +48,11 @@ extension AsyncPrimary.Group {
   }
 
   private var clusterSize: Int {
-    plan.hasRegionalClusters ? 1 + followers.count(where: isInCluster) : topology.count
+    guard plan.hasRegionalClusters else { return topology.count }
+    // A closure would copy the whole group for every message.
+    var size = 1
+    for node in followers where isInCluster(node) { size += 1 }
+    return size
   }
 
   /// The votes that elect this node, and the nodes that renew its lease.
