@@ -88,15 +88,13 @@ import Testing
   /// The pairs are not asked here.
   @Test(arguments: [true, false]) func theWholeLogShowsAWrongRoute(isRight: Bool) throws {
     let auditor = try Auditor(SchemaSource(text: Self.schema), options(), catalog: .standard)
-    let replay = try #require(auditor.replay)
     var assumptions = AuditAssumptions()
     (assumptions.homes, assumptions.atSingleWriter) = (
       ["tractors", "samples.field_id -> fields"], ["insert farms"]
     )
     assumptions.atHome = ["update tractors"] + (isRight ? ["insert samples"] : [])
-    let rules = try WriteRules(assumptions, auditor.schema)
     let routing = try #require(try auditor.routing(assumptions, auditor.bench(for: [])))
-    let outcomes = auditor.wholeLog(try auditor.bench(for: []), rules, replay, routing).map(
+    let outcomes = auditor.wholeLog(try auditor.bench(for: []), routing).map(
       \.outcome)
     #expect(outcomes == [isRight ? .preserved : .writeDiscarded])
   }
@@ -107,10 +105,8 @@ import Testing
     let text = log(
       transactions: ["+", "-"].map { ["UPDATE tractors SET hours = hours \($0) 5 WHERE id = 1"] })
     let auditor = try Auditor(SchemaSource(text: schema), options(text), catalog: .standard)
-    let replay = try #require(auditor.replay)
-    let rules = try WriteRules(AuditAssumptions(), auditor.schema)
     let routing = try #require(try auditor.routing(AuditAssumptions(), auditor.bench(for: [])))
-    let whole = auditor.wholeLog(try auditor.bench(for: []), rules, replay, routing)
+    let whole = auditor.wholeLog(try auditor.bench(for: []), routing)
     #expect(whole.map(\.outcome) == [.notTested])
     #expect(whole.first?.worst.evidence.last?.contains("a region refused") == true)
   }

@@ -63,9 +63,10 @@ public struct AuditAssumptions: Sendable, Equatable {
     ]
   }
 
-  /// The transaction types that are stated to use a protection.
-  func types(with protection: Protection) -> [String] {
-    Self.lists.first { $0.name == protection.rawValue }.map { self[keyPath: $0.path] } ?? []
+  /// The list of an option.
+  subscript(option: String) -> [String] {
+    get { Self.lists.first { $0.name == option }.map { self[keyPath: $0.path] } ?? [] }
+    set { for (name, path) in Self.lists where name == option { self[keyPath: path] = newValue } }
   }
 
   package var isEmpty: Bool { self == AuditAssumptions() }
@@ -73,7 +74,8 @@ public struct AuditAssumptions: Sendable, Equatable {
 
 /// Assumptions with their names resolved in a schema.
 struct WriteRules {
-  private let schema: AuditSchema
+  let schema: AuditSchema
+  let stated: AuditAssumptions
   let singleWriter: Set<Int>
   let insertOnly: Set<Int>
   let noDeletes: Set<Int>
@@ -81,34 +83,25 @@ struct WriteRules {
   /// The rule of each table that has one and is not single-writer.
   private(set) var homes: [Int: HomeRule] = [:]
   /// Whether routes name types. A row can then be written away from its home.
-  let routesTypes: Bool
+  var routesTypes: Bool { !stated.atHome.isEmpty || !stated.atSingleWriter.isEmpty }
   private(set) var columns: Set<ColumnAssumption> = []
   /// The columns of those assumptions that the schema lacks. A migration may have dropped them.
   private(set) var unknownColumns: [String] = []
 
   init(_ assumptions: AuditAssumptions, _ schema: AuditSchema) throws(AuditError) {
     func tables(_ names: [String], _ option: String) throws(AuditError) -> Set<Int> {
-      if let unknown = names.first(where: { schema.table(named: $0) == nil }) {
-        throw AuditError(
-          "\(option): " + unknownName(unknown, "table of the schema", among: schema.tableNames))
-      }
-      return Set(names.compactMap(schema.table(named:)))
+      Set(try names.map { name throws(AuditError) in try schema.table(name, in: option) })
     }
-    (self.schema, routesTypes) = (
-      schema, !(assumptions.atHome + assumptions.atSingleWriter).isEmpty
-    )
+    self.schema = schema
+    stated = assumptions
     singleWriter = try tables(assumptions.singleWriter, "single-writer")
     insertOnly = try tables(assumptions.insertOnly, "insert-only")
     noDeletes = try tables(assumptions.noDeletes, "no-deletes")
     lastWriterWins = try tables(assumptions.lastWriterWins, "last-writer-wins")
-    for (kind, names) in [
-      (ColumnAssumption.Kind.neverRepeats, assumptions.neverRepeats),
-      (.neverChanges, assumptions.neverChanges),
-    ] {
-      for name in names {
+    for kind in [ColumnAssumption.Kind.neverRepeats, .neverChanges] {
+      for name in assumptions[kind.rawValue] {
         let found = name.contains(".") ? Self.columns(named: name, in: schema) : [:]
-        columns.formUnion(
-          found.map { ColumnAssumption(kind: kind, column: ColumnPlace(table: $0, column: $1)) })
+        columns.formUnion(found.map { ColumnAssumption(kind, $1, in: $0) })
         if found.isEmpty { unknownColumns.append(name) }
       }
     }
@@ -118,8 +111,8 @@ struct WriteRules {
         let known: [String] = schema.tables.flatMap { $0.declaredColumns.map(\.name) }.distinct
         throw AuditError("home-column: " + unknownName(name, "column of the schema", among: known))
       }
-      homes.merge(found.filter { !singleWriter.contains($0.key) }.mapValues(HomeRule.column)) {
-        first, _ in first
+      for (table, column) in found where !singleWriter.contains(table) && homes[table] == nil {
+        homes[table] = .column(column)
       }
     }
     for text in assumptions.homes {
@@ -164,14 +157,10 @@ struct WriteRules {
     guard race.accesses.count == 2 else { return nil }
     if race.accesses.allSatisfy({ singleWriter.contains($0.table) }) { return "single-writer" }
     let equal = schema.keys[test.table].first { $0.columns == test.columns }?.equalColumns ?? []
-    if race.race.family == .duplicateInserts,
-      columns.contains(where: {
-        $0.kind == .neverRepeats && $0.column.table == test.table
-          && equal.contains($0.column.column)
-      })
-    {
-      return "never-repeats"
+    let isNew = equal.contains {
+      columns.contains(ColumnAssumption(.neverRepeats, $0, in: test.table))
     }
+    if race.race.family == .duplicateInserts, isNew { return "never-repeats" }
     return !routesTypes && homes.confine(race, in: test, schema) ? "home-column" : nil
   }
 }

@@ -27,6 +27,7 @@ public struct AuditOptions: Sendable {
   public var regions: [String] = []
   /// Whether logged values stay out of all results.
   public var redacts: Bool = false
+  var renderer: EvidenceRenderer { EvidenceRenderer(redacts: redacts) }
   /// The number of parallel runs.
   public var threads: Int = 1
   /// The storage engine of the regions.
@@ -83,7 +84,7 @@ public struct Audit: Sendable {
   /// The checksum of each variant, and the number of its transactions.
   var variants: [(id: String, count: Int)] = []
   var conflicts: [Conflict] = []
-  var typeNames: TypeGroups?
+  let groups: TypeGroups
 
   /// The checksums of the variants in a case of a pair.
   package func variantIDs(of trial: AuditTrial) -> [String] {
@@ -116,11 +117,9 @@ public struct Audit: Sendable {
     }
     return ledger.validity(hasHazard: hasHazard, withBaseline: withBaseline)
   }
+}
 
-  init(_ options: AuditOptions, _ schema: AuditSchema, _ designs: [AuditDesign]) {
-    (self.options, self.schema, self.designs) = (options, schema, designs)
-  }
-
+extension Audit {
   /// Runs an audit.
   public init(_ source: SchemaSource, _ options: AuditOptions = AuditOptions(), catalog: Catalog)
     throws(AuditError)

@@ -49,14 +49,12 @@ public struct AuditTrial: Sendable {
   package internal(set) var original: (rows: [String], transactions: [String])?
   /// With a log, the pairs of variants that can make its writes in different regions.
   var variants: [[Int]] = []
-  /// For logged transactions, the evidence that has their values. `EvidenceRenderer` makes the texts from it.
-  var logged: LoggedEvidence?
   /// The first line of each logged transaction.
-  package var lines: [Int] { logged?.lines ?? [] }
+  package internal(set) var lines: [Int] = []
   /// For each logged transaction, the number of its first statements that are earlier queries.
-  package var earlierQueries: [Int] { logged?.earlierQueries ?? [] }
+  package internal(set) var earlierQueries: [Int] = []
   /// Whether values were changed to make them collide.
-  package var isAdapted: Bool { logged?.isAdapted ?? false }
+  package internal(set) var isAdapted: Bool = false
   /// For a race on one server, the table of its statements, and what prevents it.
   package internal(set) var interleaving: [[String]] = []
   package internal(set) var protection: Protection?
@@ -64,6 +62,15 @@ public struct AuditTrial: Sendable {
   package var counts: Bool { status == .open || status == .known }
   /// Whether it is a hazard that counts.
   package var isBlocking: Bool { counts && outcome.isHazard }
+
+  /// Takes the result of a run. A discarded write is accepted where the last writer may win.
+  mutating func record(_ observation: Observation, _ rules: WriteRules) {
+    outcome = observation.outcome
+    mechanism = .run
+    let named = observation.discardedIn.compactMap(rules.schema.table(named:))
+    let isTolerated = rules.lastWriterWins.isSuperset(of: named.isEmpty ? tables : named)
+    if outcome == .writeDiscarded, isTolerated { status = .accepted }
+  }
 }
 
 /// The result of one test, or of one pair of transaction types, under one preset.

@@ -24,8 +24,7 @@ package struct AuditTest: Sendable {
   let offset: Int
   /// The columns of the constraint.
   var columns: [Int] = []
-  /// Never empty.
-  var cases: [AuditCase]
+  var cases: [AuditCase] = []
   /// For a trigger of PostgreSQL, what it reads and writes.
   var usage: Usage?
 }

@@ -3,44 +3,18 @@
 import SQLSyntax
 import StatementLogs
 
-/// The evidence of two logged transactions.
-struct LoggedEvidence: Sendable {
-  let transactions: [[LoggedStatement]]
-  /// The first line of each in the log.
-  let lines: [Int]
-  let earlierQueries: [Int]
-  let isAdapted: Bool
-  /// What collides, without values.
-  let summary: String
-  /// What a run has reported. It can quote rows.
-  var observations: [String] = []
-  /// The steps of a schedule, with their results.
-  var interleaving: [[String]] = []
-  var writeScenario: (@Sendable () -> String)?
-}
-
 /// Turns evidence into text.
 struct EvidenceRenderer: Sendable {
   /// Whether logged values stay out.
   let redacts: Bool
 
-  func render(_ finding: inout AuditFinding) {
-    for (index, trial) in finding.trials.enumerated() {
-      guard let logged = trial.logged else { continue }
-      var rendered: AuditTrial = trial
-      rendered.transactions = logged.transactions.map { statements in
-        statements.map { (redacts ? $0.template.shape : $0.text) + ";\n" }.joined()
-      }
-      if trial.evidence.isEmpty {
-        rendered.evidence = redacts ? [logged.summary] : logged.observations
-      }
-      if !redacts {
-        (rendered.interleaving, rendered.writeScenario) = (
-          logged.interleaving, logged.writeScenario
-        )
-      }
-      finding.trials[index] = rendered
-    }
+  /// Gives a trial its two logged transactions, and the scenario that replays them.
+  func show(_ traces: [Trace], in trial: inout AuditTrial, scenario: (@Sendable () -> String)?) {
+    trial.transactions = traces.map { redacts ? $0.steps.map(\.shape).sqlScript : $0.text }
+    trial.lines = traces.map(\.entry.transaction.line)
+    trial.earlierQueries = traces.map(\.entry.checks.count)
+    trial.isAdapted = traces.contains(where: \.isAdapted)
+    trial.writeScenario = scenario.flatMap(shown)
   }
 
   /// The messages of constraints and of unknown names have no values. Any other can.

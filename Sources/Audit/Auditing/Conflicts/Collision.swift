@@ -43,12 +43,8 @@ struct Collision: Hashable, Sendable {
       let table = statements.model.tables[index]
       let sides = [first, second].map { $0.filter { $0.table == index } }
       func meetings(_ key: (RowChange) -> [SQLValue]?) -> [(RowChange, RowChange)] {
-        let known = Dictionary(sides[0].compactMap { change in key(change).map { ($0, change) } }) {
-          first, _ in first
-        }
-        return sides[1].compactMap { change in
-          key(change).flatMap { known[$0] }.map { ($0, change) }
-        }
+        let known = Dictionary(grouping: sides[0], by: key)
+        return sides[1].compactMap { own in key(own).flatMap { known[$0] }.map { ($0[0], own) } }
       }
       all += meetings { $0.before?[table.key] }.map {
         Collision(
@@ -76,20 +72,21 @@ struct Collision: Hashable, Sendable {
     for (removed, written) in [(first, second), (second, first)] {
       let parents = Set(removed.filter { $0.before != nil }.map(\.table))
       for key in replay.keptReferences where parents.contains(key.parent) {
-        let gone = Set(
-          removed.filter { $0.table == key.parent && $0.changes(key.parentColumns) }.compactMap {
-            $0.before?[key.parentColumns]
-          })
-        if written.contains(where: {
-          $0.table == key.table && $0.changes(key.columns)
-            && gone.contains($0.after?[key.columns] ?? [])
-        }) {
-          all.append(
-            Collision(race: .orphan, table: key.table, columns: key.columns, reference: key))
+        let gone = removed.filter { $0.table == key.parent && $0.changes(key.parentColumns) }
+        let new = written.filter { $0.table == key.table && $0.changes(key.columns) }
+        let keys = Set(gone.compactMap { $0.before?[key.parentColumns] })
+        if !keys.isDisjoint(with: new.compactMap { $0.after?[key.columns] }) {
+          all.append(key.orphan)
         }
       }
     }
     return all.distinct
+  }
+}
+
+extension Reference {
+  var orphan: Collision {
+    Collision(race: .orphan, table: table, columns: columns, reference: self)
   }
 }
 

@@ -17,6 +17,11 @@ struct ColumnAssumption: Hashable, Sendable {
 
   let kind: Kind
   let column: ColumnPlace
+
+  init(_ kind: Kind, _ column: Int, in table: Int) {
+    self.kind = kind
+    self.column = ColumnPlace(table: table, column: column)
+  }
 }
 
 /// What a log says about such facts.
@@ -63,7 +68,7 @@ final class ColumnEvidence {
     let table = statements.schema.tables[place.table]
     return place.column < table.types.count && statements.type(of: place).kind == .uuid
       && (table.key == [place.column] || table.isRandom(place.column))
-      && isWorthProposing(ColumnAssumption(kind: .neverRepeats, column: place))
+      && isWorthProposing(ColumnAssumption(.neverRepeats, place.column, in: place.table))
   }
 
   /// Whether a report should suggest an assumption. It takes effect only when it is stated.
@@ -73,13 +78,11 @@ final class ColumnEvidence {
       return rewritten.contains(place) && contradiction(of: assumption) == nil
     }
     if let known = plausible[place] { return known }
-    let texts = replay.entries.lazy.flatMap(\.changes).filter {
-      $0.table == place.table && $0.changes([place.column])
-    }
-    .compactMap { [statements] in statements.text(of: $0.after?[place.column] ?? .null, in: place) }
+    let table = replay.schema.tables[place.table]
+    let texts = replay.changes(of: place.table).lazy.filter { $0.changes([place.column]) }
+      .compactMap(\.after).compactMap { table.text(of: $0, place.column) }
     plausible[place] =
-      statements.root(of: place) == place
-      && statements.schema.identifying[place.table].contains(place.column)
+      statements.isOwnKey(place)
       && (statements.type(of: place).kind == .uuid
         || !texts.isEmpty && texts.allSatisfy(\.resemblesToken))
       && contradiction(of: assumption) == nil
@@ -112,11 +115,9 @@ final class ColumnEvidence {
     func plain(_ text: String) -> [UInt8] {
       text.utf8.filter { $0 != UInt8(ascii: "-") }.map { $0 | 32 }
     }
-    guard
-      let value = entry.insertedRows(of: place.table).first.flatMap({
-        statements.text(of: $0[place.column], in: place)
-      }),
-      !statements.schema.tables[place.table].isRandom(place.column)
+    let table = replay.schema.tables[place.table]
+    guard let row = entry.insertedRows(of: place.table).first,
+      let value = table.text(of: row, place.column), !table.isRandom(place.column)
     else { return false }
     return !entry.transaction.statements.contains { statement in
       statements[statement.template].calls(
@@ -143,9 +144,7 @@ final class ColumnEvidence {
   private func values(
     in statement: LoggedStatement, _ use: StatementTemplate.Slot.Use, _ place: ColumnPlace
   ) -> [String] {
-    statements[statement.template].columns.enumerated().compactMap {
-      $1 == place && statement.template.slots[$0].use == use ? statement.values[$0] : nil
-    }
+    statements.values(of: statement).filter { $0.place == place && $0.use == use }.map(\.text)
   }
 }
 

@@ -15,10 +15,7 @@ struct ConflictRule {
 
   let replay: LogReplay
   let rules: WriteRules
-  /// Whether the regions draw the same values from a sequence.
-  let sharesSequences: Bool
-  /// Whether the product combines two versions of a row, so that writing a row does not protect a read of it.
-  let mergesRows: Bool
+  let designs: [AuditDesign]
 
   /// Two variants may run apart if this returns nothing.
   ///
@@ -61,7 +58,7 @@ struct ConflictRule {
           Collision(race: .duplicateInserts, table: table, columns: key.columns),
           unless: any(
             both.map { avoids(key, in: table, $0.footprint, trustsSequence: trustsSequence) }))
-        if sharesSequences, rows.count == 2, trustsSequence {
+        if rows.count == 2, trustsSequence, designs.contains(where: { $0.numbering == .shared }) {
           add(Collision(race: .countedKeys, table: table, columns: key.columns), unless: nil)
         }
       }
@@ -78,13 +75,10 @@ struct ConflictRule {
         let keepsParents =
           remover.footprint.deletes(from: key.parent)
           ? nil : keeps(key.parentColumns, in: key.parent, remover.footprint)
-        add(
-          Collision(race: .orphan, table: key.table, columns: key.columns, reference: key),
-          unless: any([
-            keepsParents,
-            writer.footprint.addsChildren(by: key)
-              ? nil : keeps(key.columns, in: key.table, writer.footprint),
-          ]))
+        let keepsChildren =
+          writer.footprint.addsChildren(by: key)
+          ? nil : keeps(key.columns, in: key.table, writer.footprint)
+        add(key.orphan, unless: any([keepsParents, keepsChildren]))
       }
     }
     // If only one of them can miss the other's writes, it comes first in a serial order.
@@ -101,6 +95,8 @@ struct ConflictRule {
     table: Int, proof: Proof
   )? {
     var open: [(table: Int, proof: Proof)] = []
+    // If a product combines two versions of a row, writing the row does not protect a read of it.
+    let mergesRows = designs.contains(where: \.options.mergesRows)
     for table in writer.writtenTables.sorted() where !rules.lastWriterWins.contains(table) {
       for read in reader.footprint.reads[table] ?? [] {
         let search = read.search
@@ -169,7 +165,7 @@ struct ConflictRule {
   }
 
   private func assume(_ kind: ColumnAssumption.Kind, _ column: Int, in table: Int) -> Proof {
-    let assumption = ColumnAssumption(kind: kind, column: ColumnPlace(table: table, column: column))
+    let assumption = ColumnAssumption(kind, column, in: table)
     if rules.columns.contains(assumption)
       || kind == .neverRepeats && replay.columns.isDeclaredNew(assumption.column)
     {

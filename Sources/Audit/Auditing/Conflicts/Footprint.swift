@@ -160,14 +160,8 @@ extension Footprint.NewRows {
       changes.flatMap(\.computed) + table.types.indices.filter { table.columns[$0].isGenerated }
     for column in table.types.indices {
       let isGiven = writes.contains { $0.columns.contains(column) }
-      let origins =
-        isGiven
-        ? []
-        : Set(
-          writes.filter { $0.kind == .insert }.map {
-            $0.generated[column] ?? table.generator(of: column)
-          }
-        )
+      let inserts = writes.filter { !isGiven && $0.kind == .insert }
+      let origins = Set(inserts.map { $0.generated[column] ?? table.generator(of: column) })
       if origins == [.random] { random.insert(column) }
       let isDrawn =
         isLogged && !table.isReference(column)

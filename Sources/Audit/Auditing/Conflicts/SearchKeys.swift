@@ -51,11 +51,8 @@ final class SearchKeys {
     guard let key = statements.schema.uniqueKey(of: search) else { return false }
     written[search] =
       uses[search]?.allSatisfy { use in
-        let changes = entries[use.entry].changes
-        let own = changes.filter { $0.table == search.table }.compactMap {
-          ($0.before ?? $0.after)?[key]
-        }
-        return Set(own).isSuperset(of: use.keys(key) ?? [])
+        let own = entries[use.entry].changes.filter { $0.table == search.table }
+        return Set(own.map { ($0.before ?? $0.row)[key] }).isSuperset(of: use.keys(key) ?? [])
       } == true
     return written[search] == true
   }
@@ -65,11 +62,7 @@ final class SearchKeys {
     statements.references.filter {
       $0.table == search.table && $0.columns.allSatisfy(search.keyColumns.contains)
     }
-      + [statements.schema.uniqueKey(of: search)].compactMap(\.self).map {
-        Reference(
-          table: search.table, columns: $0, parent: search.table, parentColumns: $0,
-          isDeclared: false)
-      }
+      + [replay.schema.ownRow(of: search)].compactMap(\.self)
   }
 
   private func observe() throws -> [TableSearch: [Use]] {
@@ -88,9 +81,7 @@ final class SearchKeys {
             session.changes.last {
               $0.table == owner.parent && $0.before == nil && $0.after?[owner.parentColumns] == key
             } != nil
-              && replay.rows.rows(
-                of: owner.parent, where: owner.parentColumns, are: key, at: entry.version
-              ).isEmpty
+              && replay.parent(owner, key, at: entry.version) == nil
           }
           if isNew == true, !use.values.values.contains([]) { use.newIn.insert(owner.parent) }
         }

@@ -58,7 +58,7 @@ extension AuditPlanner {
               RowRequest(table: index, number: 1, fixed: moved(0)))
             let value: String = "\(table.sqlName(of: column)) \(step < 0 ? "-" : "+") 1"
             let sql: String = table.update(of: stored, column, to: value)
-            return try fixture.plan(sql, sql, on: index)
+            return [sql, sql]
           }
         }
       }
@@ -99,9 +99,7 @@ extension AuditPlanner {
             let stored: SampleRow = try fixture.store(
               RowRequest(table: index, number: 1, fixed: start))
             try fixture.storeParents(of: both, in: index)
-            return try fixture.plan(
-              table.update(of: stored, one.column, to: one.value.literal),
-              table.update(of: stored, other.column, to: other.value.literal), on: index)
+            return [one, other].map { table.update(of: stored, $0.column, to: $0.value.literal) }
           }
         }
       }

@@ -55,27 +55,25 @@ extension AuditPlanner {
         failure = failure ?? error
         return true
       }
-      if isGuard, guarded == nil, (try? fixture.attempt([one, other])) == nil,
-        (try? fixture.attempt([other, one])) == nil,
+      func made(_ race: AuditCase.Race, invariant: String? = nil) -> AuditCase {
+        makeCase(race, on: index, event, event) {
+          $0 = fixture
+          $0.invariant = invariant
+          return [one, other]
+        }
+      }
+      if isGuard, guarded == nil, !fixture.accepts([one, other]), !fixture.accepts([other, one]),
         (try? fixture.attempt([one, other], without: trigger)) != nil
       {
-        let invariant: String =
-          "SELECT 'both writes committed' AS violation WHERE "
-          + pair.effects.joined(separator: " AND ")
-        guarded = makeCase(.guarded, on: index, event, event) { _ in
-          try fixture.plan(one, other, on: index, invariant: invariant)
-        }
+        let query = "SELECT 'both writes committed' AS violation WHERE "
+        guarded = made(.guarded, invariant: query + pair.effects.joined(separator: " AND "))
       }
       let hasEffect: Bool =
         writes && !trigger.firesOnApply
         ? effect.changes > 1
           && (try? fixture.attempt([one], without: trigger))?.changes != effect.changes
         : !isGuard
-      if firing == nil, hasEffect, effect.changes > 0 {
-        firing = makeCase(.firing, on: index, event, event) { _ in
-          try fixture.plan(one, other, on: index)
-        }
-      }
+      if firing == nil, hasEffect, effect.changes > 0 { firing = made(.firing) }
       return isGuard && guarded == nil || (writes || !isGuard) && firing == nil
     }
     let cases: [AuditCase] = [guarded, firing].compactMap(\.self)
@@ -102,14 +100,10 @@ extension AuditPlanner {
     base.focus = outline
     for other in schema.tables(of: trigger) where other != index {
       // A trigger often looks a row up by a literal, such as a setting by its name.
-      let labels: SampleRow = literals(in: outline, for: other)
-      for fixed in labels.isEmpty ? [[:]] : [labels, [:]] {
-        var extended: Fixture = base
-        guard (try? extended.store(RowRequest(table: other, number: 1, fixed: fixed))) != nil,
-          (try? extended.attempt([])) != nil
-        else { continue }
-        base = extended
-        break
+      if !base.storeIfAccepted(
+        RowRequest(table: other, number: 1, fixed: literals(in: outline, for: other)))
+      {
+        base.storeIfAccepted(RowRequest(table: other, number: 1))
       }
     }
     let model: SampleRow = try base.prepare(RowRequest(table: index, number: 1))
@@ -176,9 +170,8 @@ extension AuditPlanner {
         try event == .insert ? pair.fixture.prepare(request) : pair.fixture.store(request)
       let query: String = "SELECT 1 FROM \(table.sqlName) WHERE \(table.selection(of: row))"
       if event == .update, let (column, value) = variation.first {
-        try pair.fixture.storeParents(of: row.setting(column, to: value), in: index)
         guard row[column] != value else { throw Untestable("the update changes nothing") }
-        pair.statements.append(table.update(of: row, column, to: value.literal))
+        pair.statements.append(try pair.fixture.update(row, in: index, column, to: value))
         pair.effects.append(
           "EXISTS (\(query) AND \(table.condition(column, is: value)))")
       } else if event == .insert {

@@ -33,22 +33,16 @@ struct AuditPlanner {
   /// - Parameter kinds: The write of each region to the table.
   func makeCase(
     _ race: AuditCase.Race, on table: Int, _ kinds: Syntax.Write.Kind..., parent: Int? = nil,
-    body: (inout Fixture) throws -> Experiment
+    body: (inout Fixture) throws -> [String]
   ) -> AuditCase {
     let accesses: [Access] = zip([parent ?? table, table], kinds).map(Access.init)
-    var fixture: Fixture = empty
-    do {
-      return AuditCase(race: race, accesses: accesses, plan: .success(try body(&fixture)))
-    } catch {
-      fixture = empty
-      fixture.hasReserves = true
-      if !schema.triggers.isEmpty, let plan = try? body(&fixture) {
-        return AuditCase(race: race, accesses: accesses, plan: .success(plan))
-      }
-      return AuditCase(
-        race: race, accesses: accesses,
-        plan: .failure(error as? Untestable ?? Untestable("\(error)")))
+    var plan = Result { () throws(Untestable) in try empty.plan(on: table, body) }
+    if case .failure = plan, !schema.triggers.isEmpty {
+      var stocked = empty
+      stocked.hasReserves = true
+      if let other = try? stocked.plan(on: table, body) { plan = .success(other) }
     }
+    return AuditCase(race: race, accesses: accesses, plan: plan)
   }
 
   // MARK: Single writes
@@ -74,21 +68,15 @@ struct AuditPlanner {
     let existing: RowRequest = RowRequest(table: index, number: 2, filled: Set(incomparable))
     let change = (try? empty.solver.row(existing)).flatMap { empty.change(of: $0, in: index) }
     var cases: [AuditCase] = [
-      makeCase(.loneWrite, on: index, .insert) { fixture in
-        let row: SampleRow = try fixture.prepare(RowRequest(table: index, number: 3))
-        return try fixture.plan(table.insertion(of: row), on: index)
+      makeCase(.loneWrite, on: index, .insert) {
+        [try $0.insertion(RowRequest(table: index, number: 3))]
       },
-      makeCase(.loneWrite, on: index, .delete) { fixture in
-        let row: SampleRow = try fixture.store(existing)
-        return try fixture.plan(table.deletion(of: row), on: index)
-      },
+      makeCase(.loneWrite, on: index, .delete) { [table.deletion(of: try $0.store(existing))] },
     ]
     if let (column, values) = change {
       cases.append(
-        makeCase(.loneWrite, on: index, .update) { fixture in
-          let row: SampleRow = try fixture.store(existing)
-          try fixture.storeParents(of: row.setting(column, to: values[0]), in: index)
-          return try fixture.plan(table.update(of: row, column, to: values[0].literal), on: index)
+        makeCase(.loneWrite, on: index, .update) {
+          [try $0.update($0.store(existing), in: index, column, to: values[0])]
         })
     }
     return AuditTest(
@@ -113,10 +101,7 @@ struct AuditPlanner {
         let shared: SampleRow = race == .sameKey || race == .countedKeys ? one.only(table.key) : [:]
         let other: SampleRow = try fixture.prepare(
           RowRequest(table: index, number: 4, fixed: shared, filled: filled))
-        let inserts: [String] = [one, other].map { row in
-          table.insertion(of: row.filter { !generated.contains($0.key) })
-        }
-        return try fixture.plan(inserts[0], inserts[1], on: index)
+        return [one, other].map { table.insertion(of: $0, without: generated) }
       }
     ]
     for race in [AuditCase.Race.updates, .updateAndDelete] {
@@ -124,12 +109,8 @@ struct AuditPlanner {
       cases.append(
         makeCase(race, on: index, race == .updates ? .update : .delete, .update) { fixture in
           let row: SampleRow = try fixture.store(existing)
-          for value in values {
-            try fixture.storeParents(of: row.setting(column, to: value), in: index)
-          }
-          let updates: [String] = values.map { table.update(of: row, column, to: $0.literal) }
-          let earlier: String = race == .updates ? updates[0] : table.deletion(of: row)
-          return try fixture.plan(earlier, updates[updates.count - 1], on: index)
+          let updates = try values.map { try fixture.update(row, in: index, column, to: $0) }
+          return [race == .updates ? updates[0] : table.deletion(of: row)] + updates.suffix(1)
         })
     }
     let key: [Int] = table.hasPrimaryKey ? table.key : []
@@ -181,18 +162,14 @@ struct AuditPlanner {
       !differing.isEmpty ? .randomKeys : counted.isEmpty ? .duplicateInserts : .countedKeys
     var test: AuditTest = AuditTest(
       kind: .unique, table: index, subject: subject,
-      offset: schema.offset(of: index, .unique, columns: columns),
-      columns: columns, cases: [])
+      offset: schema.offset(of: index, .unique, columns: columns), columns: columns)
     test.cases = [
       makeCase(race, on: index, .insert, .insert) { fixture in
         if race == .duplicateInserts { try table.requireKnownDefaults(of: columns) }
         let one: SampleRow = try fixture.prepare(request(3))
         let other: SampleRow = try fixture.prepare(
           request(4, one.only(columns.filter { !differing.contains($0) })))
-        let inserts: [String] = [one, other].map { row in
-          table.insertion(of: row.filter { !(random + counted).contains($0.key) })
-        }
-        return try fixture.plan(inserts[0], inserts[1], on: index)
+        return [one, other].map { table.insertion(of: $0, without: random + counted) }
       }
     ]
     guard race == .duplicateInserts else { return test }
@@ -208,9 +185,7 @@ struct AuditPlanner {
         guard value != one[column], value != other[column] else {
           throw Untestable("no three different values of \(table.columns[column].name) were found")
         }
-        return try fixture.plan(
-          table.update(of: one, column, to: value.literal),
-          table.update(of: other, column, to: value.literal), on: index)
+        return [one, other].map { table.update(of: $0, column, to: value.literal) }
       }
     }
     test.cases += [updates.first { (try? $0.plan.get()) != nil } ?? updates.first].compactMap(
@@ -226,11 +201,11 @@ struct AuditPlanner {
     let race = makeCase(.overlap, on: index, .insert, .insert) { fixture in
       let one = try fixture.prepare(request)
       (request.number, request.fixed) = (4, one.only(exclusion.columns))
-      let inserts = [one, try fixture.prepare(request)].map(table.insertion(of:))
-      guard (try? fixture.attempt(inserts)) == nil else {
+      let inserts = [table.insertion(of: one), try fixture.insertion(request)]
+      if fixture.accepts(inserts) {
         throw Untestable("no two rows were found that exclude each other")
       }
-      return try fixture.plan(inserts[0], inserts[1], on: index)
+      return inserts
     }
     return AuditTest(
       kind: .exclusion, table: index, subject: exclusion.subject,
@@ -256,13 +231,10 @@ struct AuditPlanner {
       let child: SampleRow = try fixture.prepare(RowRequest(table: index, number: 3, fixed: fixed))
       let deletion: String = parent.deletion(of: target)
       // The child's other parents can refer to the target too, as with a tenant. They are then inserted together with the child.
-      let isBlocked: Bool = fixture.data.count > stored && (try? fixture.attempt([deletion])) == nil
+      let isBlocked = fixture.data.count > stored && !fixture.accepts([deletion])
+      fixture.written = [key.parent]
       let others = isBlocked ? fixture.removeData(from: stored) : []
-      let insertion: String = (others.map(\.sql) + [table.insertion(of: child)]).joined(
-        separator: "; ")
-      var plan: Experiment = try fixture.plan(deletion, insertion, on: index)
-      plan.written += [key.parent] + others.map(\.table)
-      return plan
+      return [deletion, (others + [table.insertion(of: child)]).joined(separator: "; ")]
     }
     let action: String = key.onDelete == "NO ACTION" ? "" : " ON DELETE \(key.onDelete)"
     return AuditTest(

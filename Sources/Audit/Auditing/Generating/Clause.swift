@@ -13,6 +13,8 @@ struct Clause: Sendable, Hashable {
     (self.text, self.syntax, outline) = (text, syntax, Outline([syntax]))
   }
 
+  init(_ syntax: Syntax.Expression) { self.init(SQLDialect.postgres.text(syntax), syntax) }
+
   var isNotNull: Clause { inside(.isNull(false), "(\(text)) IS NOT NULL") }
   var negated: Clause { inside(.not, "NOT (\(text)\n)") }
 

@@ -21,6 +21,10 @@ struct Fixture {
   /// Their INSERT statements, parents first.
   private(set) var data: [String] = []
   private var dataTables: [Int] = []
+  /// Further tables that the transactions name.
+  var written: [Int] = []
+  /// A query that returns a row only if a rule of the schema is broken.
+  var invariant: String?
 
   var schema: AuditSchema { solver.schema }
 
@@ -35,13 +39,26 @@ struct Fixture {
     return row
   }
 
+  /// Returns the insert of a row, and stores its parents.
+  mutating func insertion(_ request: RowRequest, without generated: [Int] = []) throws(Untestable)
+    -> String
+  {
+    try schema.tables[request.table].insertion(of: prepare(request), without: generated)
+  }
+
+  /// Returns the update of a stored row, and stores the parent that its new value names.
+  mutating func update(_ row: SampleRow, in table: Int, _ column: Int, to value: Datum)
+    throws(Untestable) -> String
+  {
+    try storeParents(of: row.setting(column, to: value), in: table)
+    return schema.tables[table].update(of: row, column, to: value.literal)
+  }
+
   /// Adds a row and its parents to the initial data.
   @discardableResult mutating func store(_ request: RowRequest) throws(Untestable) -> SampleRow {
     let table: AuditTable = schema.tables[request.table]
     let row: SampleRow = try solver.row(focused(request))
-    if let known = rows.first(where: { $0.table == request.table && $0.values == row }) {
-      return known.values
-    }
+    if rows.contains(where: { $0.table == request.table && $0.values == row }) { return row }
     guard rows.count < Self.mostRows else {
       throw Untestable("the foreign keys of \(table.name) need more than \(Self.mostRows) rows")
     }
@@ -79,12 +96,11 @@ struct Fixture {
   }
 
   /// Takes the last rows out of the initial data, for a transaction to insert.
-  mutating func removeData(from start: Int) -> [(sql: String, table: Int)] {
-    defer {
-      data.removeSubrange(start...)
-      dataTables.removeSubrange(start...)
-    }
-    return zip(data, dataTables).dropFirst(start).map { ($0, $1) }
+  mutating func removeData(from start: Int) -> [String] {
+    defer { data.removeSubrange(start...) }
+    written += dataTables[start...]
+    dataTables.removeSubrange(start...)
+    return Array(data[start...])
   }
 
   private func focused(_ request: RowRequest) -> RowRequest {
@@ -109,17 +125,37 @@ struct Fixture {
   }
 
   /// Returns an experiment, after checking that each transaction alone commits and changes a row.
-  func plan(_ transactions: String..., on table: Int, invariant: String? = nil) throws(Untestable)
-    -> Experiment
-  {
+  func plan(_ transactions: [String] = [], on table: Int) throws(Untestable) -> Experiment {
     for sql in transactions where try attempt([sql]).changes == 0 {
       throw Untestable("a generated transaction changes no row")
     }
     return Experiment(
       tables: Set(rows.map(\.table) + [table]).sorted(), data: data, dataTables: dataTables,
-      written: [table],
-      transactions: transactions,
-      invariant: invariant)
+      written: [table] + written, transactions: transactions, invariant: invariant)
+  }
+
+  /// Lets `body` add rows to a copy, and returns the experiment with its transactions.
+  func plan(on table: Int, _ body: (inout Fixture) throws -> [String]) throws(Untestable)
+    -> Experiment
+  {
+    var fixture = self
+    do {
+      let transactions = try body(&fixture)
+      return try fixture.plan(transactions, on: table)
+    } catch { throw error as? Untestable ?? Untestable("\(error)") }
+  }
+
+  /// Whether transactions commit on the initial rows, or else on some others.
+  func accepts(_ transactions: [String] = [], on rows: [String]? = nil) -> Bool {
+    (try? solver.engine.attempt(transactions, on: rows ?? data, without: nil)) != nil
+  }
+
+  /// Adds a row to the initial data, unless the schema refuses it.
+  @discardableResult mutating func storeIfAccepted(_ request: RowRequest) -> Bool {
+    var extended = self
+    guard (try? extended.store(request)) != nil, extended.accepts() else { return false }
+    self = extended
+    return true
   }
 
   /// Finds a column outside the key, and one or two new values for it that the CHECKs accept.

@@ -38,24 +38,18 @@ package struct ProposedScenario {
     let row: SampleRow = try extended.store(RowRequest(table: index, number: 1))
     try extended.attempt([])
     for number in 2...Self.rowsPerTable {
-      var larger: Fixture = extended
-      guard (try? larger.store(RowRequest(table: index, number: number))) != nil,
-        (try? larger.attempt([])) != nil
-      else { continue }
-      extended = larger
+      extended.storeIfAccepted(RowRequest(table: index, number: number))
     }
     fixture = extended
     let table: AuditTable = schema.tables[index]
     addInsert(row, index)
     guard table.hasPrimaryKey else { return }
-    let keys: [String] = table.key.map { "\(Self.parameter($0, table)): \(Self.source($0, table))" }
+    let keys: [String] = table.key.map { "\(Self.parameter($0, table)): \(table.source(of: $0))" }
     let selection: String = table.key.map {
       "\(table.sqlName(of: $0)) = :\(Self.parameter($0, table))"
     }.joined(separator: " AND ")
     if let (column, values) = fixture.change(of: row, in: index) {
-      let choices: [String] = values.map { value in
-        if case .text(let text) = value { Escape.json(text) } else { value.literal }
-      }
+      let choices = values.map(\.asElement)
       let name: String = Self.parameter(column, table)
       // Two updates that write the same constant would show no harm.
       let source =
@@ -101,7 +95,7 @@ package struct ProposedScenario {
       let own: SQLTable.Column = table.columns[column]
       var source: String?
       if let key = table.foreignKeys.first(where: { $0.columns == [column] }), !value.isNull {
-        source = Self.source(key.parentColumns[0], schema.tables[key.parent])
+        source = schema.tables[key.parent].source(of: key.parentColumns[0])
       } else if schema.identifying[index].contains(column), !table.isReference(column),
         !checked.contains(column), !own.isBoolean, !own.isTemporal,
         own.isNumber || table.types.isEmpty || table.types[column].kind.isString
@@ -118,29 +112,20 @@ package struct ProposedScenario {
   }
 
   private mutating func add(_ name: String, weight: Int, _ parameters: [String], _ sql: String) {
-    transactions += ["    - name: \(Escape.json(name))", "      weight: \(weight)"]
-    if !parameters.isEmpty {
-      transactions += ["      params:"] + parameters.map { "        " + $0 }
-    }
-    transactions.append("      sql: \(YAMLText.block(sql, indent: 8))")
+    transactions += ScenarioDraft.transaction(name, weight: weight, parameters, sql)
   }
 
   private static func parameter(_ column: Int, _ table: AuditTable) -> String {
     let name: String = table.columns[column].name
-    let isPlain: Bool = name.allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber || $0 == "_") }
-    return isPlain && name.first?.isLetter == true ? name : "_\(column + 1)"
-  }
-
-  private static func source(_ column: Int, _ table: AuditTable) -> String {
-    "{from: \(Escape.json("\(table.name).\(table.columns[column].name)"))}"
+    return name.isVariableName ? name : "_\(column + 1)"
   }
 
   /// The scenario, with the generated rows and transactions.
   package var draft: ScenarioDraft {
     ScenarioDraft(
-      schema,
+      schema: schema,
       origin: "The rows and transactions are generated. Replace them with your application's.",
-      data: YAMLText.block(fixture.data.map { $0 + ";\n" }.joined(), indent: 4),
+      data: YAMLText.block(fixture.data.sqlScript, indent: 4),
       transactions: transactions)
   }
 }

@@ -6,21 +6,24 @@ import Support
 
 /// A commented scenario for a user's schema.
 package struct ScenarioDraft {
-  private let schema: AuditSchema
-  private let origin: String
-  private let data: String?
-  private let transactions: [String]
+  let schema: AuditSchema
+  /// A sentence on where the transactions come from.
+  let origin: String
+  /// The value of `data`, and the lines under `transactions`.
+  let data: String?
+  let transactions: [String]
   /// The value of `start-time`.
   var startTime: String?
   /// The views, functions and other objects that the transactions name.
   var objects: [String] = []
 
-  /// - Parameters:
-  ///   - origin: A sentence on where the transactions come from.
-  ///   - data: The value of `data`, as YAML.
-  ///   - transactions: The lines under `transactions`.
-  init(_ schema: AuditSchema, origin: String, data: String?, transactions: [String]) {
-    (self.schema, self.origin, self.data, self.transactions) = (schema, origin, data, transactions)
+  /// The lines of one transaction.
+  static func transaction(_ name: String, weight: Int, _ parameters: [String], _ sql: String)
+    -> [String]
+  {
+    let head = ["- name: \(Escape.json(name))", "  weight: \(weight)"]
+    let list = parameters.isEmpty ? [] : ["  params:"] + parameters.map { "    " + $0 }
+    return (head + list + ["  sql: \(YAMLText.block(sql, indent: 8))"]).map { "    " + $0 }
   }
 
   /// Returns the text of the file.
@@ -80,6 +83,22 @@ package struct ScenarioDraft {
 
       """
   }
+}
+
+extension AuditTable {
+  /// A parameter that takes the stored values of a column.
+  func source(of column: Int) -> String {
+    "{from: \(Escape.json("\(layout.name).\(columns[column].name)"))}"
+  }
+}
+
+extension Character {
+  var isPlain: Bool { isASCII && (isLetter || isNumber || self == "_") }
+}
+
+extension String {
+  /// Whether it can follow a colon, as the name of a parameter.
+  var isVariableName: Bool { first?.isLetter == true && allSatisfy(\.isPlain) }
 }
 
 /// Users' text as YAML scalars.

@@ -120,8 +120,7 @@ final class PostgreSQLTrials: TrialEngine {
         type.domain = nil
         parameters.append(SQLType.Field("v\(column)", type))
         guard let value = row[column], !value.isNull else { return .null }
-        let text: String = if case .text(let text) = value { text } else { value.literal }
-        return try type.fitted(type.kind.value(from: text))
+        return try type.fitted(type.kind.value(from: value.unquoted))
       }
       let key: Key = .conditions(conditions, table: table.name, read: read, given: given)
       let statement: PreparedStatement = try prepared(key) {

@@ -7,6 +7,13 @@ import SQLTypes
 import Simulation
 import Support
 
+extension Datum {
+  /// Its literal, without the quotes of a text.
+  var unquoted: String { if case .text(let text) = self { text } else { literal } }
+  /// The same in YAML, or as the element of an array.
+  var asElement: String { if case .text(let text) = self { Escape.json(text) } else { literal } }
+}
+
 extension SQLType {
   /// The name from which `SQLTable.Column.sample` chooses a value.
   var sampleType: String {
@@ -34,8 +41,7 @@ extension SQLType {
       }
     // Any text is stored, but a real server takes only the type's own form.
     if case .opaque = kind { return value.isNull ? value : nil }
-    let text: String = if case .text(let text) = literal { text } else { literal.literal }
-    return value.isNull || (try? fitted(kind.value(from: text))) != nil ? literal : nil
+    return value.isNull || (try? fitted(kind.value(from: literal.unquoted))) != nil ? literal : nil
   }
 
   /// A value that differs for each number, for the types that take neither a plain number nor a plain text.
@@ -58,8 +64,7 @@ extension SQLType {
       guard let value = element.accepting(column.sample(number)) ?? element.sample(number) else {
         return .text("{}")
       }
-      let text: String = if case .text(let text) = value { text } else { value.literal }
-      return .text("{\(Escape.json(text))}")
+      return .text("{\(Escape.json(value.unquoted))}")
     }
     let year: Int = 2000 + number
     let texts: [String] = [

@@ -34,9 +34,9 @@ package struct AuditDesign: Sendable {
   package let preset: Preset
   /// A scenario whose workload and script each experiment replaces.
   package private(set) var template: Scenario
-  private let strategy: any AuditableStrategy
+  let strategy: any AuditableStrategy
 
-  var options: SQLOptions { strategy.sqlOptions }
+  let options: SQLOptions
   var numbering: KeyNumbering {
     options.sequences == .local ? .shared : .interleaved(regions: template.topology.count)
   }
@@ -82,6 +82,7 @@ package struct AuditDesign: Sendable {
       throw AuditError("\(name) cannot be audited")
     }
     (self.name, self.preset, self.strategy) = (name, preset, strategy)
+    options = strategy.sqlOptions
   }
 
   /// The same design with an operator beside each region's client. Without names, it retains its regions.
@@ -114,11 +115,8 @@ package struct AuditDesign: Sendable {
     guard refusals.isEmpty else {
       return Observation(outcome: .cannotReplicate, evidence: refusals)
     }
-    let script: [ClientTurn] = zip(experiment.transactions, Self.turns).enumerated().map {
-      client, turn in
-      var own: ClientTurn = ClientTurn(at: turn.1.at, client: client)
-      own.sql = turn.0
-      return own
+    let script = experiment.transactions.enumerated().map {
+      ClientTurn($1, at: Self.turns[$0].at, client: $0)
     }
     let scenario: Scenario = template.running(
       workload, script: script, invariant: experiment.invariant.map { (Self.invariantName, $0) })
@@ -206,34 +204,32 @@ package struct AuditDesign: Sendable {
     return Observation(outcome: .preserved)
   }
 
-  /// Writes the scenario file that repeats an experiment.
+  /// Writes the scenario file that repeats an experiment: in two regions, or by a schedule for two clients of one server.
   func scenario(
-    _ loaded: LoadedExperiment, name: String, about: String, invariant: (name: String, sql: String)?
+    _ loaded: LoadedExperiment, by schedule: SplitSchedules.Schedule? = nil, name: String,
+    about: String, invariant: (name: String, sql: String)?
   ) -> @Sendable () -> String {
-    let steps: [LoadedExperiment.Step] = zip(loaded.experiment.transactions, Self.turns).map {
+    var steps: [LoadedExperiment.Step] = zip(loaded.experiment.transactions, Self.turns).map {
       ($1.at, $1.client, $0)
     }
-    let tree: Setting = template.source
-    return {
+    var tree = template.source
+    if let schedule {
+      steps = schedule.steps.enumerated().map {
+        (.seconds(5) + .milliseconds(10) * $0, "a/\($1.client)", $1.sql)
+      }
+      tree = tree.with("regions", ["a"]).with("strategy", ["preset": "postgres-streaming"])
+        .with("clients-per-region", 2, in: "workload")
+        .with("duration", .word("\(6 + steps.count / 100 + 1)s")).without(["network", "expect"])
+    }
+    return { [tree, steps] in
       loaded.tree(like: tree, steps, name: name, about: about, invariant: invariant).document
     }
   }
+}
 
-  /// Writes the scenario file in which two clients of one server take turns.
-  func scenario(
-    _ loaded: LoadedExperiment, _ schedule: SplitSchedules.Schedule, name: String, about: String,
-    invariant: (name: String, sql: String)
-  ) -> @Sendable () -> String {
-    let steps: [LoadedExperiment.Step] = schedule.steps.enumerated().map {
-      (.seconds(5) + .milliseconds(10) * $0, "a/\($1.client)", $1.sql)
-    }
-    let tree: Setting = template.source.with("regions", ["a"]).with(
-      "strategy", ["preset": "postgres-streaming"]
-    )
-    .with("workload", (template.source["workload"] ?? [:]).with("clients-per-region", 2))
-    .with("duration", .word("\(6 + steps.count / 100 + 1)s")).without(["network", "expect"])
-    return {
-      loaded.tree(like: tree, steps, name: name, about: about, invariant: invariant).document
-    }
+extension ClientTurn {
+  init(_ sql: String, at time: Duration, client: Int) {
+    self.init(at: time, client: client)
+    self.sql = sql
   }
 }

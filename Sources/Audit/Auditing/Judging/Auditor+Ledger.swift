@@ -2,6 +2,7 @@
 
 import SQLExecution
 import SQLSchema
+import SQLSyntax
 import StatementLogs
 import Support
 
@@ -70,25 +71,20 @@ extension Auditor {
   /// The races that the tests of the logged transactions cannot show.
   private func addLimitsOfTheLog(_ routing: Routing, to ledger: inout AuditLedger) {
     let (path, homes): (String, Homes) = (options.log ?? "", routing.homes)
-    func add(_ gap: AuditGap) { ledger.add(gap, to: .log, count: 0) }
-    if ledger.gaps.isEmpty, !types.contains(where: \.writes) {
-      add(
-        gap(
-          "the log", "it has no committed write; record the application while it writes",
-          at: (path, 1)))
+    func add(_ subject: String, _ reason: String, line: Int = 1) {
+      ledger.add(gap(subject, reason, at: (path, line)), to: .log, count: 0)
     }
-    if let entry = replay?.entries.first(where: {
-      $0.transaction.statements.contains { replay?.statements[$0.template].calls("setval") == true }
-    }),
-      types.indices.contains(where: {
-        routing.routes[$0] != .singleWriter && !types[$0].sequences.isEmpty
-      })
-    {
+    if ledger.gaps.isEmpty, !types.contains(where: \.writes) {
+      add("the log", "it has no committed write; record the application while it writes")
+    }
+    let setter = routing.replay.entries.first {
+      $0.transaction.statements.contains { routing.replay.statements[$0.template].calls("setval") }
+    }
+    if let setter, routing.free.contains(where: { !types[$0].sequences.isEmpty }) {
       add(
-        gap(
-          "setval",
-          "it can undo the interleaving of a sequence; if only a test's set-up calls it, record the log after that",
-          at: (path, entry.transaction.line)))
+        "setval",
+        "it can undo the interleaving of a sequence; if only a test's set-up calls it, record the log after that",
+        line: setter.transaction.line)
     }
     for root in homes.lonelyRoots {
       let tables: [Int] = homes.rules.keys.filter { homes.root(of: $0) == root }.sorted()
@@ -96,21 +92,21 @@ extension Auditor {
         routing.routes[$0] == .atHome && !types[$0].writtenTables.isDisjoint(with: tables)
       }
       guard !variants.isEmpty else { continue }
-      add(
+      ledger.add(
         gap(
           "races between homes" + (root.map { " in \(schema.tables[$0].name)" } ?? ""),
           "the log writes rows of only one home; record a second one",
-          at: (path, 1), tables: tables, variants: variants))
+          at: (path, 1), tables: tables, variants: variants), to: .log, count: 0)
     }
     for (variant, type) in types.enumerated()
     where type.writes && routing.routes[variant] != .singleWriter && type.dependsOnOpaqueValue {
-      add(
+      ledger.add(
         gap(
-          "\(groups?.name(ofVariant: variant) ?? ""): its conditions",
-          formerly: "\(groups?.features.variantNames[variant] ?? ""): its conditions",
+          "\(groups.name(ofVariant: variant)): its conditions",
+          formerly: "\(groups.features.variantNames[variant]): its conditions",
           "they depend on the content of a value that cannot be computed",
           at: (path, type.entries[0].transaction.line),
-          tables: type.writtenTables.sorted(), variants: [variant]))
+          tables: type.writtenTables.sorted(), variants: [variant]), to: .log, count: 0)
     }
   }
 
@@ -141,12 +137,11 @@ extension Auditor {
   // MARK: The schema
 
   private func addStatements(shared: Set<Int>, to ledger: inout AuditLedger) {
-    var omissions: ArraySlice<AuditOmission> = schema.omissions.sorted {
-      ($0.line, $0.column) < ($1.line, $1.column)
-    }[...]
-    let statements: [(role: DeclaredSchema.Statement.Role, end: (line: Int, column: Int))] = schema
-      .statements
-    for (index, (role, end)) in statements.enumerated() {
+    var omissions = schema.omissions.sorted { ($0.line, $0.column) < ($1.line, $1.column) }[...]
+    var lines = SourceLines(schema.original.source)
+    let statements = schema.original.statements
+    for (index, role) in statements.map(\.role).enumerated() {
+      let end = lines.position(of: statements[index].range.upperBound)
       let own: ArraySlice<AuditOmission> = omissions.prefix {
         ($0.line, $0.column) < end || index == statements.count - 1
       }
@@ -205,7 +200,7 @@ extension Auditor {
           continue
         }
         let reason: String =
-          "a replica serves \"\(groups?.name(ofVariant: reader) ?? "")\", and can lack the application's own earlier write; such reads are not tested. "
+          "a replica serves \"\(groups.name(ofVariant: reader))\", and can lack the application's own earlier write; such reads are not tested. "
           + "Read from the primary (--set strategy.reads), or test them in a scenario"
         ledger.add(
           gap(subject, reason, at: (options.log ?? "", types[reader].entries[0].transaction.line)),

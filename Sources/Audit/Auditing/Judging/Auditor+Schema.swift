@@ -12,7 +12,7 @@ extension Auditor {
         try? $0.plan.get()
       }
     }
-    run(needed, on: bench, stage: "testing the schema")
+    bench.run(needed, stage: "testing the schema")
     var all: [AuditFinding] = []
     var number: Int = 0
     func add(_ test: AuditTest, _ trials: (_ design: Int, _ id: String) -> [AuditTrial]) {
@@ -23,7 +23,7 @@ extension Auditor {
         var finding: AuditFinding = AuditFinding(
           id: id, table: table, subject: test.subject, preset: design.name,
           trials: trials(index, id),
-          position: lines.position(of: test.offset), kind: test.kind, types: [])
+          position: schema.source.position(of: test.offset), kind: test.kind, types: [])
         guard !finding.trials.isEmpty else { continue }
         finding.remedy = finding.outcome.isHazard ? design.remedy(for: finding.worst) : nil
         all.append(finding)
@@ -44,35 +44,22 @@ extension Auditor {
         }
       }
     }
-    for (feature, use) in ProductRules(schema).uses {
-      guard let table = use.table,
-        bench.designs.contains(where: { $0.preset.rules.refuses.contains(feature) })
-      else { continue }
-      add(
-        AuditTest(
-          kind: .replication, table: table, subject: use.subject, offset: schema.offset(of: table),
-          cases: [])
-      ) { design, _ in
-        bench.designs[design].preset.rules.refuses.contains(feature)
-          ? [
-            AuditTrial(
-              race: .product, outcome: .cannotReplicate, mechanism: .rule,
-              evidence: [feature.advice], tables: [table]
-            )
-          ] : []
-      }
+    func add(_ kind: AuditTest.Kind, _ subject: String, _ trial: AuditTrial, under designs: [Int]) {
+      let table = trial.tables[0]
+      let test = AuditTest(
+        kind: kind, table: table, subject: subject, offset: schema.offset(of: table))
+      if !designs.isEmpty { add(test) { design, _ in designs.contains(design) ? [trial] : [] } }
     }
-    for (table, subject, evidence) in contradictions(rules, routing) {
-      add(
-        AuditTest(
-          kind: .assumption, table: table, subject: subject, offset: schema.offset(of: table),
-          cases: [])
-      ) { _, _ in
-        [
-          AuditTrial(
-            race: .contradiction, outcome: .contradicted, evidence: [evidence], tables: [table])
-        ]
-      }
+    let designs = Array(bench.designs.indices)
+    for case (let feature, (let table?, let subject)) in ProductRules(schema).uses {
+      let trial = AuditTrial(
+        race: .product, outcome: .cannotReplicate, mechanism: .rule, evidence: [feature.advice],
+        tables: [table])
+      let refusing = designs.filter { bench.designs[$0].preset.rules.refuses.contains(feature) }
+      add(.replication, subject, trial, under: refusing)
+    }
+    for (option, trial) in contradictions(rules, routing) {
+      add(.assumption, option, trial, under: designs)
     }
     return all
   }
@@ -96,8 +83,9 @@ extension Auditor {
       trial.evidence = ["the values that it checks always come from one valid row"]
     case .failure(let error): (trial.outcome, trial.evidence) = (.notTested, [error.reason])
     case .success(let experiment):
-      guard let (loaded, observations) = bench.results[experiment] else { break }
-      record(observations[index], in: &trial, rules)
+      let observation = bench.results[experiment]?[index] ?? Observation()
+      trial.record(observation, rules)
+      trial.evidence = observation.evidence
       trial.transactions = experiment.transactions
       guard trial.outcome.isHazard else { break }
       trial.original = (
@@ -105,7 +93,7 @@ extension Auditor {
         experiment.transactions.map(schema.dialect.requoted)
       )
       trial.writeScenario = design.scenario(
-        loaded, name: id,
+        bench.load(experiment), name: id,
         about: "\(schema.tables[test.table].name), \(test.subject): \(race.race.rawValue).",
         invariant: experiment.invariant.map { (AuditDesign.invariantName, $0) })
     }
@@ -158,29 +146,28 @@ extension Auditor {
 
   // MARK: Assumptions
 
-  private func contradictions(_ rules: WriteRules, _ routing: Routing?) -> [(
-    table: Int, subject: String, evidence: String
-  )] {
-    var all: [(table: Int, subject: String, evidence: String)] = []
-    func add(_ table: Int, _ option: String, _ evidence: String) {
-      if !all.contains(where: { $0.table == table && $0.subject == option }) {
-        all.append((table, option, evidence))
+  /// The first contradiction of each option in each table.
+  private func contradictions(_ rules: WriteRules, _ routing: Routing?) -> [(String, AuditTrial)] {
+    var all: [(String, AuditTrial)] = []
+    func add(_ table: Int, _ option: String?, _ evidence: @autoclosure () -> String) {
+      guard let option, !all.contains(where: { $0 == option && $1.tables == [table] }) else {
+        return
       }
+      let trial = AuditTrial(
+        race: .contradiction, outcome: .contradicted, evidence: [evidence()], tables: [table])
+      all.append((option, trial))
     }
     func name(_ table: Int) -> String { schema.tables[table].name }
     for (variant, type) in types.enumerated() {
       for entry in type.entries {
         var place: String {
-          "\(groups?.name(ofVariant: variant) ?? ""), in line \(entry.transaction.line) of the log,"
+          "\(groups.name(ofVariant: variant)), in line \(entry.transaction.line) of the log,"
         }
-        for access in entry.changes.map(\.access)
-          + (entry.version == type.entries[0].version ? type.statedWrites : [])
-        {
-          if let option = rules.prohibition(of: access) {
-            add(
-              access.table, option,
-              "\(place) \(access.kind.rawValue)s rows of \(name(access.table))")
-          }
+        let stated = entry.version == type.entries[0].version ? type.statedWrites : []
+        for access in entry.changes.map(\.access) + stated {
+          add(
+            access.table, rules.prohibition(of: access),
+            "\(place) \(access.kind.rawValue)s rows of \(name(access.table))")
         }
         guard let routing, let first = entry.changes.first?.table else { continue }
         let homed: Int? = entry.changes.first { rules.homes[$0.table] != nil }?.table
@@ -218,9 +205,7 @@ extension Auditor {
       for (target, kind) in schema.writes(of: trigger) {
         let action: String =
           "the trigger \(trigger.name) on \(trigger.table) \(kind.rawValue)s rows of \(name(target))"
-        if let option = rules.prohibition(of: Access(table: target, kind: kind)) {
-          add(target, option, action)
-        }
+        add(target, rules.prohibition(of: Access(table: target, kind: kind)), action)
         if rules.singleWriter.contains(target), !rules.singleWriter.contains(table) {
           add(table, "single-writer", "\(action), which has a single writer")
         } else if rules.homes[target] != nil, rules.homes[table] == nil {
@@ -229,13 +214,13 @@ extension Auditor {
       }
     }
     for (index, table) in schema.tables.enumerated() {
-      for key in table.foreignKeys where !["NO ACTION", "RESTRICT"].contains(key.onDelete) {
-        guard rules.prohibition(of: Access(table: key.parent, kind: .delete)) == nil,
-          let option = rules.prohibition(
-            of: Access(table: index, kind: key.onDelete == "CASCADE" ? .delete : .update))
-        else { continue }
+      for key in table.foreignKeys where key.cascades {
+        guard rules.prohibition(of: Access(table: key.parent, kind: .delete)) == nil else {
+          continue
+        }
+        let write = Access(table: index, kind: key.onDelete == "CASCADE" ? .delete : .update)
         add(
-          index, option,
+          index, rules.prohibition(of: write),
           "a delete from \(name(key.parent)) changes rows of \(name(index)), by ON DELETE \(key.onDelete)"
         )
       }

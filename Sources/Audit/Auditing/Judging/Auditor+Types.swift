@@ -4,45 +4,35 @@ import SQLExecution
 import Support
 
 extension Auditor {
-  func variants(named names: [String], beside rivals: [String] = []) -> Set<Int> {
-    groups?.variants(named: names, beside: rivals) ?? []
-  }
-
   /// The UUID columns whose values come from clients in several regions.
   func declaredKeys(_ routing: Routing) -> [ColumnPlace] {
-    Set(
-      types.indices.filter { routing.routes[$0] != .singleWriter }.flatMap {
-        types[$0].freshColumns
-      }
-    ).sorted().filter {
-      replay?.columns.isDeclaredNew($0) == true && !schema.tables[$0.table].isRandom($0.column)
+    Set(routing.free.flatMap { types[$0].freshColumns }).sorted().filter {
+      routing.replay.columns.isDeclaredNew($0) && !schema.tables[$0.table].isRandom($0.column)
     }
   }
 
   /// A plan outlives the log and the schema that it was made from, so a missing type or column is no error.
-  func warnings(_ assumptions: AuditAssumptions, _ rules: WriteRules, _ routing: Routing?)
-    -> [AuditWarning]
-  {
+  func warnings(_ rules: WriteRules, _ routing: Routing?) -> [AuditWarning] {
+    let stated = rules.stated
     func warning(_ rule: String, _ subjects: [String], _ advice: String) -> AuditWarning {
       AuditWarning(
         rule: rule, presets: options.presets, subjects: subjects.distinct, advice: advice)
     }
-    let lists =
-      Protection.allCases.map(assumptions.types) + [
-        assumptions.atHome, assumptions.atSingleWriter, assumptions.responseReads,
-        assumptions.acceptedRaces,
-      ]
-    let racing = types.indices.filter { pairSearch?.racingEarlier.contains(types[$0].id) == true }
+    let lists = [
+      stated.lockReads, stated.repeatableRead, stated.serializable, stated.atHome,
+      stated.atSingleWriter, stated.responseReads, stated.acceptedRaces,
+    ]
+    let racing = types.indices.filter { search.racingEarlier.contains(types[$0].id) }
     let keys = (routing.map(declaredKeys) ?? []).map(schema.name).filter {
-      !assumptions.neverRepeats.contains($0)
+      !stated.neverRepeats.contains($0)
     }
     return [
       warning(
-        "earlier-check", racing.compactMap { groups?.name(ofVariant: $0) },
+        "earlier-check", racing.map(groups.name),
         "These query a row before the transaction that writes. If that is a check, it can be outdated on one server too. Move it inside."
       ),
       warning(
-        "unknown-type", lists.joined().filter { groups != nil && groups?.named[$0] == nil },
+        "unknown-type", lists.joined().filter { replay != nil && groups.named[$0] == nil },
         "An assumption names a type that this log lacks. It applies to other types whose names start alike. Check its spelling, or write the plan again."
       ),
       warning(
@@ -55,12 +45,10 @@ extension Auditor {
   }
 
   /// Completes an audit whose pairs are still those of variants.
-  func summarize(
-    _ audit: inout Audit, _ replay: LogReplay, _ routing: Routing, _ groups: TypeGroups
-  ) {
+  func summarize(_ audit: inout Audit, _ routing: Routing) {
+    let replay = routing.replay
     audit.conflicts = conflicts(in: audit, routing)
-    audit.typeNames = groups
-    audit.pairs = merged(audit.pairs, groups)
+    audit.pairs = audit.pairs.grouped(by: \.id).map(merged)
     audit.variants = types.map { ($0.id, $0.entries.count(where: \.isUnderstood)) }
     let routes: [Route] = routing.routes(despite: audit.conflicts)
     var counts: WritingTransactions = WritingTransactions()
@@ -109,19 +97,13 @@ extension Auditor {
     return (ofCases + others).distinct
   }
 
-  private func merged(_ pairs: [AuditFinding], _ groups: TypeGroups) -> [AuditFinding] {
-    let byID: [String: [AuditFinding]] = Dictionary(grouping: pairs, by: \.id)
-    return pairs.map(\.id).distinct.compactMap { id in
-      let all: [AuditFinding] = byID[id] ?? []
-      let trials: [AuditTrial] = all.flatMap(\.trials)
-      let worst: [[Int]] = AuditFinding.worst(of: trials).variants
-      guard var finding = all.first(where: { [$0.types] == worst }) else { return nil }
-      finding.types = finding.types.map { groups.typeOf[$0] }.sorted()
-      if trials.contains(where: { $0.outcome != .preserved }) {
-        finding.trials = all.filter { $0.trials.contains { $0.outcome != .preserved } }.flatMap(
-          \.trials)
-      }
-      return finding
-    }
+  /// The finding of two types, from those of their variants.
+  private func merged(_ all: [AuditFinding]) -> AuditFinding {
+    let worst = AuditFinding.worst(of: all.flatMap(\.trials)).variants
+    var finding = all.first { [$0.types] == worst } ?? all[0]
+    finding.types = finding.types.map { groups.typeOf[$0] }.sorted()
+    let notable = all.map(\.trials).filter { $0.contains { $0.outcome != .preserved } }
+    if !notable.isEmpty { finding.trials = Array(notable.joined()) }
+    return finding
   }
 }

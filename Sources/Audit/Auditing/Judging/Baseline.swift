@@ -24,7 +24,7 @@ struct Baseline {
   /// A hazard is known unless its outcome has become worse.
   func mark(_ audit: inout Audit) {
     mark(&audit.findings, followsRenaming: true)
-    if let groups = audit.typeNames { markPairs(of: &audit, groups) }
+    markPairs(of: &audit, audit.groups)
     let known = audit.pairs.grouped(by: \.subject).filter { same in
       same.flatMap(\.trials).allSatisfy { $0.outcome != .notTested || $0.status != .open }
     }
@@ -75,20 +75,15 @@ struct Baseline {
 
   /// The races of a pair depend on the log's values, so only those of shared keys and of one server are told apart.
   private func markPairs(of audit: inout Audit, _ groups: TypeGroups) {
-    let earlier = report.list("transactionTypes").map { type in
-      (
-        name: type.text("name"),
-        keys: [type.text("id"), type.text("name")] + type.list("variants").map { $0.text("id") }
-      )
+    func keys(_ type: DataValue) -> [String] {
+      [type.text("id"), type.text("name")] + type.list("variants").map { $0.text("id") }
     }
+    let earlier = report.list("transactionTypes").flatMap(keys)
     var types: [String: Set<Int>] = [:]
-    for (name, keys) in earlier {
-      let exact = keys.flatMap { groups.named[$0] ?? [] }
-      types[name] = Set(
-        (exact.isEmpty
-          ? Array(groups.variants(named: [name], beside: earlier.flatMap(\.keys))) : exact).map {
-            groups.typeOf[$0]
-          })
+    for type in report.list("transactionTypes") {
+      var found = Set(keys(type).flatMap { groups.named[$0] ?? [] })
+      if found.isEmpty { found = groups.variants(named: [type.text("name")], beside: earlier) }
+      types[type.text("name")] = Set(found.map { groups.typeOf[$0] })
     }
     var cases: [[Int]: [(preset: String, trial: DataValue)]] = [:]
     for pair in report.list("pairs") {
@@ -100,8 +95,7 @@ struct Baseline {
       }
     }
     // Releases before 0.5.0 did not report possible conflicts. One between statements that they had is not new.
-    let unchanged = Set(
-      report["assumptions"]?["never-repeats"] == nil ? earlier.flatMap(\.keys) : [])
+    let unchanged = Set(report["assumptions"]?["never-repeats"] == nil ? earlier : [])
     for (index, pair) in audit.pairs.enumerated() {
       let known = cases[pair.types, default: []].filter { $0.preset == pair.preset }.map(\.trial)
       for (place, trial) in pair.trials.enumerated()

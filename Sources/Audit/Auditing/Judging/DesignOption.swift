@@ -41,7 +41,6 @@ package struct DesignOption: Sendable {
 extension AuditDesign {
   /// The preset's options, with the user's changes.
   var statedOptions: [DesignOption] {
-    guard let strategy = template.strategy.strategy as? any AuditableStrategy else { return [] }
     let sections = [EmbeddedPreset.named(name)?.strategy, template.source["strategy"]]
     return sections.flatMap { $0?.entries.map(\.name) ?? [] }.distinct.filter { $0 != "preset" }.map
     { DesignOption($0, of: strategy) }

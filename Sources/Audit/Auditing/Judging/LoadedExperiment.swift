@@ -7,20 +7,13 @@ import Support
 /// An experiment with its database, which all designs share.
 struct LoadedExperiment: Sendable {
   let experiment: Experiment
-  private let schema: AuditSchema
-  private let tables: [Int]
-  private let suffix: String
+  let schema: AuditSchema
+  /// Further tables, such as those that the designs' options name.
+  var always: [Int] = []
+  /// Further DDL for the scenario file.
+  var suffix: String = ""
 
-  /// - Parameters:
-  ///   - always: Further tables, such as those that the designs' options name.
-  ///   - suffix: Further DDL for the scenario file.
-  init(_ experiment: Experiment, _ schema: AuditSchema, always: [Int], suffix: String = "") {
-    (self.experiment, self.schema, tables, self.suffix) = (
-      experiment, schema, experiment.tables + always, suffix
-    )
-  }
-
-  private var ddl: String { schema.slice(tables, names: experiment.names) + suffix }
+  private var tables: [Int] { experiment.tables + always }
 
   /// Loads the experiment's part of the schema, and its rows.
   func database() throws -> UserDatabase {
@@ -29,24 +22,20 @@ struct LoadedExperiment: Sendable {
 
   /// The same test without the distant ancestors of its rows, which neither transaction can touch. It runs twice as fast.
   /// Triggers and functions can reach any table, so a test with one stays whole.
-  func narrowed(always: [Int]) -> LoadedExperiment {
+  var narrowed: LoadedExperiment {
     guard let dataTables = experiment.dataTables,
-      schema.runnable?.definitions(of: experiment.tables + always, names: []).contains(
-        where: \.isRoutine) == false
+      schema.runnable?.definitions(of: tables, names: []).contains(where: \.isRoutine) == false
     else { return self }
     func parents(of table: Int) -> [Int] { schema.tables[table].foreignKeys.map(\.parent) }
-    var written: Set<Int> = Set(experiment.written)
-    while let child = experiment.tables.first(where: {
-      !written.contains($0) && !written.isDisjoint(with: parents(of: $0))
-    }) {
-      written.insert(child)
+    let written = experiment.written.reaching { parent in
+      experiment.tables.filter { parents(of: $0).contains(parent) }
     }
-    let needed: Set<Int> = written.union(written.flatMap(parents) + always)
+    let needed = Set(written + written.flatMap(parents) + always)
     let narrow: Experiment = Experiment(
       tables: experiment.tables.filter(needed.contains),
       data: zip(dataTables, experiment.data).filter { needed.contains($0.0) }.map(\.1),
       transactions: experiment.transactions)
-    return LoadedExperiment(narrow, schema, always: always)
+    return LoadedExperiment(experiment: narrow, schema: schema, always: always)
   }
 
   var data: String { experiment.data.sqlScript }
@@ -65,7 +54,7 @@ struct LoadedExperiment: Sendable {
     if let startTime {
       workload = workload.with("start-time", .word(UserDatabase.text(ofTime: startTime)))
     }
-    workload = workload.with("schema", text(ddl))
+    workload = workload.with("schema", text(schema.slice(tables, names: experiment.names) + suffix))
     if !experiment.data.isEmpty { workload = workload.with("data", text(data)) }
     let script: [Setting] = steps.map {
       ["at": .word("\($0.at)"), "client": .word($0.client), "sql": text($0.sql)]
@@ -75,6 +64,13 @@ struct LoadedExperiment: Sendable {
     ).with("script", Setting(list: script))
     guard let invariant else { return tree }
     return tree.with("invariants", [["name": .word(invariant.name), "sql": text(invariant.sql)]])
+  }
+}
+
+extension Setting {
+  /// A scenario with another value for one key of a section.
+  func with(_ key: String, _ value: Setting, in section: String) -> Setting {
+    with(section, (self[section] ?? [:]).with(key, value))
   }
 }
 

@@ -18,23 +18,9 @@ package enum Protection: String, Sendable, CaseIterable {
 final class OneServerSearch {
   struct Race {
     let candidate: Candidate
-    let loaded: LoadedExperiment
     let schedule: SplitSchedules.Schedule
     /// The first protection under which the types have no race.
     var remedy: Protection?
-  }
-
-  /// A colliding pair with its database.
-  private final class Trial {
-    let candidate: Candidate
-    private let replay: LogReplay
-    lazy var loaded: LoadedExperiment = LoadedExperiment(
-      candidate.experiment(replay), replay.statements.schema, always: [])
-    lazy var database: UserDatabase? = try? loaded.database()
-
-    init(_ candidate: Candidate, _ replay: LogReplay) {
-      (self.candidate, self.replay) = (candidate, replay)
-    }
   }
 
   private struct Key: Hashable {
@@ -44,7 +30,6 @@ final class OneServerSearch {
   }
 
   private let search: PairSearch
-  private var replay: LogReplay { search.replay }
   private var races: [Key: Race?] = [:]
 
   init(_ search: PairSearch) { self.search = search }
@@ -58,11 +43,15 @@ final class OneServerSearch {
     let key: Key = Key(
       types: types.map(ObjectIdentifier.init), tolerated: tolerated, protections: protections)
     if let known = races[key] { return known }
-    var all: ArraySlice<Trial> = trials(of: types, tolerated: tolerated)[...]
+    // Constraints hold at every level, so only a transaction that reads what the other writes can go wrong.
+    let mayRace = zip(types, types.reversed()).contains {
+      !$0.withEarlierReads.readTables.isDisjoint(with: $1.writtenTables)
+    }
+    var all = mayRace ? search.onOneServer(types, tolerated: tolerated)[...] : []
     var race: Race? = firstRace(in: all, types, protections)
     if let found = race {
-      // A protection adds no race to the trials that have none.
-      all = all.drop { $0.loaded.experiment != found.loaded.experiment }
+      // A protection adds no race to the candidates that have none.
+      all = all.drop { $0 !== found.candidate }
       race?.remedy = Protection.allCases.first { added in
         firstRace(in: all, types, protections.map { $0.union([added]) }) == nil
       }
@@ -71,29 +60,19 @@ final class OneServerSearch {
     return race
   }
 
-  private func trials(of types: [TypeProfile], tolerated: Set<Int>) -> [Trial] {
-    // Constraints hold at every level, so only a transaction that reads what the other writes can go wrong.
-    let mayRace: Bool = zip(types, types.reversed()).contains {
-      !$0.withEarlierReads.readTables.isDisjoint(with: $1.writtenTables)
-    }
-    return mayRace ? search.onOneServer(types, tolerated: tolerated).map { Trial($0, replay) } : []
-  }
-
   private func firstRace(
-    in trials: ArraySlice<Trial>, _ types: [TypeProfile], _ protections: [Set<Protection>]
+    in all: ArraySlice<Candidate>, _ types: [TypeProfile], _ protections: [Set<Protection>]
   ) -> Race? {
     let levels: [IsolationLevel] = zip(types, protections).map { type, own in
       own.compactMap { IsolationLevel(rawValue: $0.rawValue) }.reduce(type.isolation, max)
     }
-    for trial in trials {
-      guard let database = trial.database else { continue }
-      let texts: [String] = trial.candidate.traces.indices.map { side in
-        protections[side].contains(.lockReads)
-          ? lockingReads(of: trial.candidate.traces[side], types[side])
-          : trial.candidate.traces[side].text
+    for candidate in all {
+      guard let database = candidate.database else { continue }
+      let texts = candidate.traces.enumerated().map { side, trace in
+        protections[side].contains(.lockReads) ? lockingReads(of: trace, types[side]) : trace.text
       }
       if let schedule = try? SplitSchedules(database, texts, levels: levels).anomaly() {
-        return Race(candidate: trial.candidate, loaded: trial.loaded, schedule: schedule)
+        return Race(candidate: candidate, schedule: schedule)
       }
     }
     return nil
@@ -105,8 +84,8 @@ final class OneServerSearch {
       let locking: String = step.statement.text + " FOR UPDATE"
       let isLockable: Bool =
         step.statement.template.verb == "select"
-        && !changed.isDisjoint(with: replay.statements[step.statement.template].tables)
-        && (try? PreparedStatement(locking, replay.statements.model)) != nil
+        && !changed.isDisjoint(with: type.statements[step.statement.template].tables)
+        && (try? PreparedStatement(locking, type.statements.model)) != nil
       return (isLockable ? locking : step.statement.text) + ";\n"
     }.joined()
   }

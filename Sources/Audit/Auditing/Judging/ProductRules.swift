@@ -36,11 +36,7 @@ struct ProductRules {
       uses.append((feature, (index, subject)))
     }
     let keys: [Syntax.Constraint] = table.constraints.filter { $0.isUnique || $0.kind == .index }
-    let hasEquivalent: Bool = keys.contains { key in
-      key.isUnique && key.columnNames.count == key.terms.count
-        && key.columnNames.compactMap(table.column).allSatisfy { table.columns[$0].isNotNull }
-    }
-    if table.primaryKey == nil, !hasEquivalent {
+    if table.primaryKey == nil, !keys.contains(where: { $0.isUnique && table.isNeverNull($0) }) {
       add(.noKey, "no primary key or unique NOT NULL index")
     }
     if let engine = table.engine { add(.engine, "ENGINE=\(engine.name)") }
@@ -66,29 +62,22 @@ struct ProductRules {
     }
     for column in table.columns {
       let (name, type): (String, String) = (column.name.last, column.type.name.lowercased())
-      let calls: [String] = (column.defaultValue?.nodes ?? []).compactMap {
-        if case .call(let call) = $0.kind { call.name } else { nil }
-      }
       let isSmall: Bool = ["int", "integer", "int4", "int2", "smallint", "mediumint", "tinyint"]
         .contains(type)
       if column.sequence != nil, isSmall { add(.narrowSequence, name) }
       if type == "oid" || type == "lo" { add(.largeObject, name) }
       if column.generated != nil { add(.generatedColumn, name) }
-      if calls.contains(
-        where: ["now", "current_timestamp", "clock_timestamp", "statement_timestamp", "random"]
-          .contains)
-      {
-        add(.volatileDefault, name)
-      }
+      let volatile = [
+        "now", "current_timestamp", "clock_timestamp", "statement_timestamp", "random",
+      ]
+      if column.callsOfDefault.contains(where: volatile.contains) { add(.volatileDefault, name) }
       if case .enumeration? = schema.original.types[column.type.name] { add(.enumeration, name) }
       let words: [Substring] = name.lowercased().split(separator: "_")
       let isNumber: Bool = isSmall || ["bigint", "int8", "numeric", "decimal"].contains(type)
-      if isNumber,
-        ["count", "total", "balance", "stock", "credit", "views", "likes", "downloads"].contains(
-          words.last)
-      {
-        add(.counter, name)
-      }
+      let counters: [Substring?] = [
+        "count", "total", "balance", "stock", "credit", "views", "likes", "downloads",
+      ]
+      if isNumber, counters.contains(words.last) { add(.counter, name) }
     }
   }
 

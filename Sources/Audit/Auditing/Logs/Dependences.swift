@@ -131,7 +131,7 @@ struct Dependences {
     return (try? SQLType.Kind.array(type.kind).value(from: literal))?.list ?? []
   }
 
-  private static func number(_ value: SQLValue?, _ type: SQLType) -> Decimal? {
+  static func number(_ value: SQLValue?, _ type: SQLType) -> Decimal? {
     value.flatMap { $0.isNull ? nil : try? type.kind.text(of: $0) }.flatMap(Decimal.init(exactly:))
   }
 

@@ -28,14 +28,10 @@ struct DrawnKeys {
   mutating func take(for transaction: LoggedTransaction, _ statements: LogStatements) -> [Key] {
     var found: [Key] = []
     for statement in unused.isEmpty ? [] : transaction.statements where !statement.isUndone {
-      for case (let slot, let place?) in statements[statement.template].columns.enumerated()
-      where statement.template.slots[slot].use == .inserted && statements.root(of: place) == place
-        && statements.schema.identifying[place.table].contains(place.column)
-      {
+      for own in statements.values(of: statement)
+      where own.use == .inserted && statements.isOwnKey(own.place) {
         // One slot can hold an array of keys.
-        for value in (statement.values[slot] ?? "").split(whereSeparator: "{,}".contains)
-          .compactMap({ Int64($0) })
-        {
+        for value in own.text.split(whereSeparator: "{,}".contains).compactMap({ Int64($0) }) {
           guard var keys = unused.removeValue(forKey: value) else { continue }
           found.append(
             keys.remove(at: keys.lastIndex { $0.connection == transaction.connection } ?? 0))

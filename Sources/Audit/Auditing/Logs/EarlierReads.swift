@@ -81,7 +81,7 @@ struct EarlierReads {
         seen.insert([statement.template.shape] + statement.values).inserted
       else { continue }
       let asked: [RootedValue] = statements.rootedValues(of: statement)
-      let sharesRow: Bool = asked.contains { known.contains($0) && statements.identifies($0) }
+      let sharesRow: Bool = asked.contains { known.contains($0) && statements.identifies($0.root) }
       // A query for the children of a parent is not a check that the new row is missing.
       let seeksNewRow: Bool =
         asked.allSatisfy(inserted.contains)
@@ -117,16 +117,10 @@ struct EarlierReads {
     guard let rows = try? statements.run(query, in: session), !session.hasGuessed else {
       return nil
     }
-    let keys: [RootedValue] = (rows.count == 1 ? snapshot.visited ?? [] : []).flatMap {
-      table, row in
-      statements.model.tables[table].key.compactMap { column in
-        let place: ColumnPlace = ColumnPlace(table: table, column: column)
-        guard rows[0].contains(row[column]), column < statements.schema.tables[table].types.count
-        else { return nil }
-        return statements.text(of: row[column], in: place).map {
-          RootedValue(root: statements.root(of: place), value: $0)
-        }
-      }
+    let keys = (rows.count == 1 ? snapshot.visited ?? [] : []).flatMap { table, row in
+      statements.model.tables[table].key
+        .filter { rows[0].contains(row[$0]) && $0 < replay.schema.tables[table].types.count }
+        .compactMap { statements.rootedValue(of: row, $0, in: table) }
     }
     return (rows.count, keys)
   }

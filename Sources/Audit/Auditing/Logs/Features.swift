@@ -28,8 +28,8 @@ struct Features {
   /// The variants that each name or ID of an earlier release stands for.
   private(set) var named: [String: [Int]] = [:]
 
-  init(_ variants: [TypeProfile], _ statements: LogStatements) {
-    let starts = variants.map { Self.start(of: $0, statements) }
+  init(_ variants: [TypeProfile]) {
+    let starts = variants.map { Self.start(of: $0) }
     let tables = variants.map { Set($0.accesses.map(\.table)) }
     self.starts = starts
     // A variant can leave out some writes. If it could be a part of several features, it is one of its own.
@@ -42,12 +42,12 @@ struct Features {
         return widest.count == 1 ? widest[0] : tables[index]
       }
     }
-    variantNames = variants.map { Self.name(of: $0, detail: 0, statements) }
+    variantNames = variants.map { Self.name(of: $0, detail: 0) }
     for detail in 1...3 {
       for same in Array(variants.indices).grouped(by: { variantNames[$0] }) where same.count > 1 {
         let names = same.map {
           detail < 3
-            ? Self.name(of: variants[$0], detail: detail, statements)
+            ? Self.name(of: variants[$0], detail: detail)
             : "\(variantNames[$0]) #\(variants[$0].id.prefix(6))"
         }
         for (index, name) in zip(same, names) where Set(names).count > 1 {
@@ -59,7 +59,7 @@ struct Features {
       for name in [variantNames[index], variants[index].id] { named[name] = [index] }
     }
     let names = Self.distinguished(
-      members.map { Self.names(of: variants[$0[0]], starts[$0[0]], statements.schema) })
+      members.map { Self.names(of: variants[$0[0]], starts[$0[0]]) })
     for (own, name) in zip(members, names) {
       for name in [name, variants[own[0]].id] { named[name] = own }
     }
@@ -76,7 +76,8 @@ struct Features {
     return names
   }
 
-  private static func start(of variant: TypeProfile, _ statements: LogStatements) -> Start {
+  private static func start(of variant: TypeProfile) -> Start {
+    let statements = variant.statements
     let deciding = variant.entries.map(\.transaction.statements).map { all in
       all.first { statements[$0.template].prepared?.usage.tableWrites.isEmpty == false } ?? all[0]
     }
@@ -97,35 +98,30 @@ struct Features {
   }
 
   /// Returns names of a feature with more and more detail.
-  private static func names(of variant: TypeProfile, _ start: Start, _ schema: AuditSchema)
-    -> [String]
-  {
+  private static func names(of variant: TypeProfile, _ start: Start) -> [String] {
     let base = start.label.map { "\($0): \(start.action)" } ?? start.action
     // Times change with everything else. An ORM can assign every column, so the changed ones come first.
-    let changed = updated(by: variant, in: variant.statedWrites.first?.table, schema).filter {
+    let changed = updated(by: variant, in: variant.statedWrites.first?.table).filter {
       !["_time", "_unix", "_at", "_date"].contains(where: $0.hasSuffix)
     }
     let column = start.columns.first(where: changed.contains) ?? start.columns.first
     let others = variant.statedWrites.map(\.table).distinct.dropFirst().map {
-      " + " + schema.tables[$0].name
+      " + " + variant.statements.schema.tables[$0].name
     }
     let detailed = base + (column.map { " (\($0))" } ?? "")
     return [start.label ?? base, base]
       + ["", others.first, others.last, " #\(variant.id.prefix(6))"].map { detailed + ($0 ?? "") }
   }
 
-  private static func updated(by variant: TypeProfile, in table: Int?, _ schema: AuditSchema)
-    -> [String]
-  {
+  private static func updated(by variant: TypeProfile, in table: Int?) -> [String] {
     variant.updatedColumns.filter { $0.table == table }.sorted().map {
-      schema.tables[$0.table].columns[$0.column].name
+      variant.statements.schema.tables[$0.table].columns[$0.column].name
     }
   }
 
   /// A plan has no use for the name of a variant that only reads.
-  private static func name(of variant: TypeProfile, detail: Int, _ statements: LogStatements)
-    -> String
-  {
+  private static func name(of variant: TypeProfile, detail: Int) -> String {
+    let statements = variant.statements
     func list(_ items: [String], separator: String = ", ") -> String {
       (items.prefix(3) + (items.count > 3 ? ["\(items.count - 3) more"] : [])).joined(
         separator: separator)
@@ -137,7 +133,7 @@ struct Features {
     let parts = variant.statedWrites.map { write in
       let columns =
         detail > 0 && write.kind == .update
-        ? updated(by: variant, in: write.table, statements.schema) : []
+        ? updated(by: variant, in: write.table) : []
       return write.name(in: statements.schema) + (columns.isEmpty ? "" : " (\(list(columns)))")
     }
     return list(parts, separator: " + ")

@@ -11,13 +11,13 @@ import StatementLogs
 /// Gives explicit keys to the single-row inserts whose key has a random default.
 struct GeneratedKeys {
   private typealias Place = (transaction: Int, statement: Int, slot: Int)
+  private typealias Form = (template: StatementTemplate, slot: Int, key: ColumnPlace)
 
   private let statements: LogStatements
   private let rows: VersionedRows
   private var lifter: StatementLifter = StatementLifter()
   /// The templates with an explicit key, by the original.
-  private var rewritten:
-    [ObjectIdentifier: (template: StatementTemplate, slot: Int, key: ColumnPlace)?] = [:]
+  private var rewritten: [ObjectIdentifier: Form?] = [:]
   /// The inserts whose key no statement has used yet.
   private var unclaimed: [ColumnPlace: [Place]] = [:]
   private var known: Set<SQLValue> = []
@@ -95,27 +95,18 @@ struct GeneratedKeys {
     unclaimed[key, default: []].append((index, place, slot))
   }
 
-  private mutating func explicitForm(of template: StatementTemplate) -> (
-    template: StatementTemplate, slot: Int, key: ColumnPlace
-  )? {
+  private mutating func explicitForm(of template: StatementTemplate) -> Form? {
     if let known = rewritten[ObjectIdentifier(template)] { return known }
-    let form = rewrite(template)
-    rewritten[ObjectIdentifier(template)] = .some(form)
-    return form
-  }
-
-  private mutating func rewrite(_ template: StatementTemplate) -> (
-    template: StatementTemplate, slot: Int, key: ColumnPlace
-  )? {
+    var form: Form?
+    defer { rewritten[ObjectIdentifier(template)] = .some(form) }
     guard template.verb == "insert",
       let index = statements[template].prepared?.usage.writes.first?.table,
       case let table = statements.schema.tables[index], table.keySource.race == .randomKeys,
       let column = table.keySource.generated.first, table.types[column].kind == .uuid
     else { return nil }
-    return lifter.insert(
+    form = lifter.insert(
       template, withColumn: table.columns[column].name, written: table.sqlName(of: column)
-    ).map {
-      ($0, $1, ColumnPlace(table: index, column: column))
-    }
+    ).map { ($0, $1, ColumnPlace(table: index, column: column)) }
+    return form
   }
 }

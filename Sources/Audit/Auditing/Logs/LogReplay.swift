@@ -39,6 +39,14 @@ public struct LogCoverage: Sendable {
   public internal(set) var problems: [Problem] = []
   /// Sentences on the parts of the log that were skipped.
   public internal(set) var notes: [String] = []
+
+  /// Counts a committed transaction.
+  mutating func count(writes: Bool, isReplayed: Bool) {
+    committed += 1
+    if writes { writing += 1 }
+    if isReplayed { replayed += 1 }
+    if writes, isReplayed { writingReplayed += 1 }
+  }
 }
 
 /// A log after its replay.
@@ -79,12 +87,13 @@ final class LogReplay {
 
   let statements: LogStatements
   let rows: VersionedRows
+  var schema: AuditSchema { statements.schema }
   private(set) var entries: [Entry] = []
   private(set) var coverage: LogCoverage = LogCoverage()
   /// The last value of each sequence that the data has used.
   let initialSequences: [String: Int64]
   /// What has become of each line of the log.
-  private(set) var lines: [LineLedger.Total] = []
+  private(set) lazy var lines: [LineLedger.Total] = ledger.totals
   /// What the writes that could not be run may have done.
   private(set) var refusedWrites: Set<Access> = []
   /// The queries of the transactions that only read, whether they committed or not.
@@ -105,6 +114,8 @@ final class LogReplay {
   private var problems: [[String]: Int] = [:]
   /// The number of `reads` at the last write of each connection.
   private var readsAtWrite: [Int: Int] = [:]
+  private lazy var changesByTable: [Int: [RowChange]] = Dictionary(
+    grouping: entries.lazy.flatMap(\.changes), by: \.table)
   private var drawnKeys: DrawnKeys = DrawnKeys()
   /// The shapes of each kind of transaction that was tested, or that only reads.
   private var covering: Set<Set<String>> = []
@@ -139,26 +150,26 @@ final class LogReplay {
       )
     }
     accountForUntested()
-    lines = ledger.totals
+  }
+
+  /// The logged changes of a table's rows.
+  func changes(of table: Int) -> [RowChange] { changesByTable[table] ?? [] }
+
+  /// The row that some values of a reference name.
+  func parent(_ key: Reference, _ values: [SQLValue], at version: Int) -> [SQLValue]? {
+    guard !values.contains(.null) else { return nil }
+    return rows.rows(of: key.parent, where: key.parentColumns, are: values, at: version).first
   }
 
   /// The foreign keys, and the other references of which no logged delete has left an orphan.
-  private(set) lazy var keptReferences: [Reference] = {
-    let deleted: [Int: [RowChange]] = Dictionary(
-      grouping: entries.lazy.flatMap(\.changes).filter { $0.after == nil }, by: \.table)
-    return statements.references.filter { reference in
-      reference.isDeclared
-        || deleted[reference.parent, default: []].compactMap(\.before).allSatisfy { parent in
-          let key: [SQLValue] = reference.parentColumns.map { parent[$0] }
-          return rows.rows(
-            of: reference.table, where: reference.columns, are: key, at: rows.version
-          ).isEmpty
-            || !rows.rows(
-              of: reference.parent, where: reference.parentColumns, are: key, at: rows.version
-            ).isEmpty
+  private(set) lazy var keptReferences: [Reference] = statements.references.filter { key in
+    key.isDeclared
+      || changes(of: key.parent).filter { $0.after == nil }.map { $0.row[key.parentColumns] }
+        .allSatisfy {
+          rows.rows(of: key.table, where: key.columns, are: $0, at: rows.version).isEmpty
+            || parent(key, $0, at: rows.version) != nil
         }
-    }
-  }()
+  }
 
   /// The shapes of the statements that decide by the content of an opaque value, which no scenario can do.
   private(set) lazy var guessingShapes: Set<String> = Set(
@@ -168,30 +179,25 @@ final class LogReplay {
 
   /// The tables with a row that is large enough for PostgreSQL to store a value out of line.
   private(set) lazy var tablesWithLargeRows: Set<Int> = writtenTables.filter { table in
-    let logged = entries.flatMap(\.changes).filter { $0.table == table }.compactMap(\.after)
-    return (logged + rows.rows(of: table, where: [], are: [], at: startsEmpty ? 0 : 1)).contains {
-      row in
-      statements.schema.tables[table].types.indices.reduce(0) {
-        $0
-          + (statements.text(of: row[$1], in: ColumnPlace(table: table, column: $1))?.utf8.count
-            ?? 0)
-      } > 2_000
+    let own = schema.tables[table]
+    let initial = rows.rows(of: table, where: [], are: [], at: startsEmpty ? 0 : 1)
+    return (changes(of: table).compactMap(\.after) + initial).contains { row in
+      own.types.indices.compactMap { own.text(of: row, $0)?.utf8.count }.reduce(0, +) > 2_000
     }
   }
 
   /// The tables into which the log inserts keys that the application chooses, and can choose again after a delete.
-  private(set) lazy var tablesWithReusableKeys: Set<Int> = Set(
-    entries.flatMap(\.changes).filter { $0.before == nil }.map(\.table)
-  ).filter { index in
-    !statements.schema.tables[index].key.contains {
-      statements.schema.tables[index].isCounted($0)
-        || columns.isDeclaredNew(ColumnPlace(table: index, column: $0))
-    }
+  private(set) lazy var tablesWithReusableKeys: Set<Int> = writtenTables.filter { index in
+    changes(of: index).contains { $0.before == nil }
+      && !schema.tables[index].key.contains {
+        schema.tables[index].isCounted($0)
+          || columns.isDeclaredNew(ColumnPlace(table: index, column: $0))
+      }
   }
 
   /// The tables that the log writes.
-  private(set) lazy var writtenTables: Set<Int> = Set(entries.lazy.flatMap(\.changes).map(\.table))
-    .union(refusedWrites.map(\.table))
+  private(set) lazy var writtenTables: Set<Int> = Set(
+    changesByTable.keys + refusedWrites.map(\.table))
 
   private static func load(
     _ path: String, into rows: VersionedRows, _ snapshot: RowSnapshot, _ renderer: EvidenceRenderer
@@ -285,9 +291,7 @@ final class LogReplay {
         drawing.append((statement.position, index, place))
       }
     }
-    var waiting: ArraySlice<(position: Int, transaction: Int, statement: Int)> = drawing.sorted(
-      by: <)[
-        ...]
+    var waiting = drawing.sorted(by: <)[...]
     var draws: [Int: [Draw]] = [:]
     for (index, var transaction) in transactions.enumerated() {
       if index % 512 == 0 {
@@ -323,9 +327,7 @@ final class LogReplay {
         untested.append((transaction.statements, doubt.rawValue))
       } else if drawnKeys.add(transaction, own, statements) {
         record(.tested, for: transaction.statements)
-        if transaction.isCommitted {
-          (coverage.committed, coverage.replayed) = (coverage.committed + 1, coverage.replayed + 1)
-        }
+        if transaction.isCommitted { coverage.count(writes: false, isReplayed: true) }
         continue
       } else if !transaction.isCommitted {
         coverage.rolledBack += 1
@@ -395,11 +397,7 @@ final class LogReplay {
       }
       refusedWrites.formUnion(all.flatMap { statements.possibleWrites(of: $0.template) })
     }
-    if isWhole {
-      (coverage.committed, coverage.writing) = (
-        coverage.committed + 1, coverage.writing + (writes ? 1 : 0)
-      )
-    }
+    defer { if isWhole { coverage.count(writes: writes, isReplayed: gap == nil) } }
     do {
       for (place, statement) in logged.statements.enumerated() {
         (current, position) = (statement.isUndone ? current : statement, place)
@@ -427,12 +425,7 @@ final class LogReplay {
       record(
         isCleanup ? .irrelevant("the clean-up of a test suite") : .tested,
         for: transaction.statements)
-      if gap == nil {
-        (coverage.replayed, coverage.writingReplayed) = (
-          coverage.replayed + 1, coverage.writingReplayed + (writes ? 1 : 0)
-        )
-        if !isCleanup { covering.insert(shapes(of: transaction.statements)) }
-      }
+      if gap == nil, !isCleanup { covering.insert(shapes(of: transaction.statements)) }
     }
     if !transaction.statements.isEmpty {
       entries.append(

@@ -76,11 +76,8 @@ struct LogSelection {
     let dependent: LoggedStatement? = transactions.lazy.flatMap(\.statements).first { statement in
       let resolved: ResolvedTemplate = statements[statement.template]
       return !resolved.searchedTables.isEmpty
-        || resolved.tables.contains { table in
-          statements.schema.tables[table].types.indices.contains {
-            let place: ColumnPlace = ColumnPlace(table: table, column: $0)
-            return statements.root(of: place) != place
-          }
+        || resolved.tables.flatMap(statements.schema.places).contains {
+          statements.root(of: $0) != $0
         }
     }
     guard let dependent else {

@@ -127,6 +127,8 @@ extension ResolvedTemplate {
 
 /// Runs logged statements. Used by one thread.
 final class LogStatements {
+  typealias Literal = (slot: Int, use: StatementTemplate.Slot.Use, place: ColumnPlace, text: String)
+
   let schema: AuditSchema
   let model: DatabaseSchema
   let references: [Reference]
@@ -151,6 +153,14 @@ final class LogStatements {
   /// Columns with the same root hold the same kind of value, such as a customer's number.
   func root(of column: ColumnPlace) -> ColumnPlace { roots[column].map(root) ?? column }
 
+  /// Whether a column is in a key, so that its value tells one row, or the children of one row, from others.
+  func identifies(_ place: ColumnPlace) -> Bool {
+    schema.identifying[place.table].contains(place.column)
+  }
+
+  /// Whether it is in a key, and refers to no other column.
+  func isOwnKey(_ place: ColumnPlace) -> Bool { root(of: place) == place && identifies(place) }
+
   /// Whether a column's values come from a sequence, by its default or through the application.
   func isCounted(_ column: Int, in table: Int) -> Bool {
     schema.tables[table].isCounted(column)
@@ -162,6 +172,14 @@ final class LogStatements {
     let new: ResolvedTemplate = ResolvedTemplate(template, schema, model)
     resolved[ObjectIdentifier(template)] = (template, new)
     return new
+  }
+
+  /// The literals of a statement whose column is known. NULL is left out.
+  func values(of statement: LoggedStatement) -> [Literal] {
+    self[statement.template].columns.enumerated().compactMap { slot, place in
+      guard let place, let text = statement.values[slot] else { return nil }
+      return (slot, statement.template.slots[slot].use, place, text)
+    }
   }
 
   /// A statement that cannot be bound writes the first table that it names, or else any of them in any way.
@@ -204,9 +222,4 @@ final class LogStatements {
   }
 
   func type(of column: ColumnPlace) -> SQLType { schema.tables[column.table].types[column.column] }
-
-  /// The text that PostgreSQL prints for a value of a column.
-  func text(of value: SQLValue, in column: ColumnPlace) -> String? {
-    value.isNull ? nil : try? type(of: column).kind.text(of: value)
-  }
 }

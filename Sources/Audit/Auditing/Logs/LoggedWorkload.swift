@@ -10,7 +10,7 @@ import Support
 /// The scenarios of `splitbrain init --from-schema --log`.
 package struct LoggedWorkload {
   private let replay: LogReplay
-  private let schema: AuditSchema
+  private var schema: AuditSchema { replay.schema }
   private let renderer: EvidenceRenderer
 
   package var coverage: LogCoverage { replay.coverage }
@@ -27,7 +27,7 @@ package struct LoggedWorkload {
     _ schema: AuditSchema, log: String, data: String?, redacts: Bool,
     progress: (String, Double) -> Void
   ) throws(AuditError) {
-    (self.schema, renderer) = (schema, EvidenceRenderer(redacts: redacts))
+    renderer = EvidenceRenderer(redacts: redacts)
     replay = try LogReplay(schema, log: log, data: data, renderer, progress: progress)
     guard replay.entries.isEmpty else { return }
     throw AuditError(
@@ -49,16 +49,16 @@ package struct LoggedWorkload {
     draft: ScenarioDraft, rows: String?, marked: Int
   ) {
     let variants: [TypeProfile] = TypeProfile.all(in: replay)
-    let groups: TypeGroups = TypeGroups(variants, replay.statements)
+    let groups: TypeGroups = TypeGroups(variants)
     func weight(_ all: [RepeatableSamples?]) -> Int {
       all.compactMap { $0?.fit == true && $0?.type.writes == true ? $0?.type.entries.count : nil }
         .reduce(0, +)
     }
     var (samples, rows): ([RepeatableSamples?], String?) = (
-      variants.map { RepeatableSamples($0, replay, at: replay.entries[0].version) }, nil
+      variants.map { RepeatableSamples($0, at: replay.entries[0].version) }, nil
     )
     if let version = renderer.shown(fullestVersion),
-      case let later = variants.map({ RepeatableSamples($0, replay, at: version) }),
+      case let later = variants.map({ RepeatableSamples($0, at: version) }),
       10 * weight(samples) < 9 * weight(later)
     {
       samples = later
@@ -66,18 +66,15 @@ package struct LoggedWorkload {
     }
     let writers: [TransactionWriter] = groups.members.enumerated().flatMap { type, members in
       members.enumerated().compactMap { number, variant in
-        samples[variant].map {
-          TransactionWriter(
-            $0, name: groups.types[type].name + (number == 0 ? "" : " \(number + 1)"), replay,
-            renderer)
-        }
+        let name = groups.types[type].name + (number == 0 ? "" : " \(number + 1)")
+        return samples[variant].map { TransactionWriter($0, name: name, renderer) }
       }
     }
-    var draft: ScenarioDraft = ScenarioDraft(
-      schema, origin: "The transactions, their weights and their values come from your log.",
+    let draft = ScenarioDraft(
+      schema: schema,
+      origin: "The transactions, their weights and their values come from your log.",
       data: (rows == nil ? dataPath : rowsPath).map(Escape.json),
-      transactions: writers.flatMap(\.lines))
-    (draft.startTime, draft.objects) = (startTime, replay.objects)
+      transactions: writers.flatMap(\.lines), startTime: startTime, objects: replay.objects)
     return (draft, rows, writers.map(\.marked).reduce(0, +))
   }
 

@@ -22,27 +22,19 @@ struct PairProposals {
   /// The positions of two samples, the number of values that they share, and the number of commits between them.
   private typealias Pair = (one: Int, other: Int, shared: Int, distance: Int)
 
-  private let first: TypeProfile
-  private let second: TypeProfile
-  private let replay: LogReplay
-  private var pairs: [Pair] = []
-  private var statements: LogStatements { replay.statements }
-
-  init(_ first: TypeProfile, _ second: TypeProfile, _ replay: LogReplay) {
-    (self.first, self.second, self.replay) = (first, second, replay)
-    let sets: [[Set<RootedValue>]] = [first, second].map { $0.rootedValues.map(Set.init) }
-    for (left, one) in first.samples.enumerated() {
-      for (right, other) in second.samples.enumerated() where first !== second || left < right {
-        pairs.append(
-          (
-            left, right, sets[0][left].intersection(sets[1][right]).count,
-            abs(one.entry.version - other.entry.version)
-          ))
-      }
-    }
-  }
+  let first: TypeProfile
+  let second: TypeProfile
+  private var statements: LogStatements { first.statements }
 
   var all: [PairProposal] {
+    let sets = [first, second].map { $0.rootedValues.map(Set.init) }
+    var pairs: [Pair] = []
+    for (left, one) in first.samples.enumerated() {
+      for (right, other) in second.samples.enumerated() where first !== second || left < right {
+        let shared = sets[0][left].intersection(sets[1][right]).count
+        pairs.append((left, right, shared, abs(one.entry.version - other.entry.version)))
+      }
+    }
     let alike = pairs.sorted { ($1.shared, $0.distance) < ($0.shared, $1.distance) }.prefix(8)
     let near = pairs.sorted { $0.distance < $1.distance }.prefix(4)
     let unlike = pairs.sorted { ($0.shared, $0.distance) < ($1.shared, $1.distance) }.prefix(2)
@@ -51,18 +43,12 @@ struct PairProposals {
         sides: [side(first, sample), (first, sample, copy(of: sample, first))],
         version: sample.entry.version)
     }
-    return Self.distinct(
-      (alike + near).map(asLogged) + copies + (near + unlike + alike.prefix(2)).flatMap(adapted))
-  }
-
-  private static func distinct(_ all: [PairProposal]) -> [PairProposal] {
-    var seen: Set<[[String?]]> = []
-    return all.filter { proposal in
-      let samples: [String?] =
-        ["\(proposal.version)"] + proposal.sides.map { "\($0.sample.entry.transaction.end)" }
-      return seen.insert([samples] + proposal.sides.flatMap { $0.statements.map(\.values) })
-        .inserted
-    }
+    let all =
+      (alike + near).map(asLogged) + copies + (near + unlike + alike.prefix(2)).flatMap(adapted)
+    return all.grouped { proposal -> [[String?]] in
+      let samples = [proposal.version] + proposal.sides.map(\.sample.entry.transaction.end)
+      return [["\(samples)"]] + proposal.sides.flatMap { $0.statements.map(\.values) }
+    }.map(\.[0])
   }
 
   private func side(_ type: TypeProfile, _ sample: Trace) -> PairProposal.Side {
@@ -88,17 +74,10 @@ struct PairProposals {
 
   /// The statements of a transaction with other random values, as another client would send them.
   private func copy(of trace: Trace, _ type: TypeProfile) -> [LoggedStatement] {
-    var random: Set<String> = []
-    for statement in trace.entry.transaction.statements {
-      for (slot, place) in statements[statement.template].columns.enumerated() {
-        guard let place, let value = statement.values[slot], value.utf8.count >= 16,
-          type.freshColumns.contains(place),
-          statement.template.slots[slot].use != .compared,
-          statements.schema.identifying[place.table].contains(place.column)
-        else { continue }
-        random.insert(value)
-      }
+    let new = trace.entry.transaction.statements.flatMap(statements.values).filter {
+      $0.use != .compared && type.freshColumns.contains($0.place) && statements.identifies($0.place)
     }
+    let random = Set(new.map(\.text).filter { $0.utf8.count >= 16 })
     return replacing(trace) { _, value in
       random.contains(value) ? value.dropLast() + (value.last == "5" ? "6" : "5") : nil
     }
@@ -133,22 +112,18 @@ struct PairProposals {
     )
     let inside: Set<String?> = Set(all.dropFirst(checks).prefix(50).flatMap(\.values))
     for statement in all.dropFirst(checks).prefix(50) + all.prefix(checks) {
-      for (slot, place) in statements[statement.template].columns.enumerated() {
-        guard let place, let value = statement.values[slot], inside.contains(value),
-          case let root = statements.root(of: place),
-          let other = wanted[root], other != value, !own.contains(where: { $0.root == root })
+      for (slot, use, place, value) in statements.values(of: statement) where inside.contains(value)
+      {
+        let root = statements.root(of: place)
+        guard let other = wanted[root], other != value, !own.contains(where: { $0.root == root })
         else { continue }
         let isKey: Bool = statements.schema.tables[root.table].key == [root.column]
         let values: [String?] = type.dependences.values[SlotRole(statement.template, slot)] ?? []
-        let isConstant: Bool =
-          Set(values).count == 1 && !isKey
-          && (values.count > 2 || !statements.schema.identifying[root.table].contains(root.column))
-        let selects: Bool =
-          statement.template.slots[slot].use == .compared || isSought(value)
-        let isLinked: Bool =
-          root != place || statements.schema.identifying[root.table].contains(root.column)
-        let isNewName: Bool =
-          values.count < 3 && statement.template.slots[slot].use == .inserted && isSought(value)
+        let isConstant =
+          Set(values).count == 1 && !isKey && (values.count > 2 || !statements.identifies(root))
+        let selects = use == .compared || isSought(value)
+        let isLinked = root != place || statements.identifies(root)
+        let isNewName = values.count < 3 && use == .inserted && isSought(value)
         if !isConstant || isNewName, selects || isLinked && !fresh.contains(root) {
           own.append(RootedValue(root: root, value: value))
         }

@@ -5,30 +5,13 @@ import SQLTypes
 import StatementLogs
 import Support
 
-/// Two transactions on the same rows.
-struct Candidate {
-  /// For each transaction, a version of the database that has the ancestors of its rows.
-  let versions: [Int]
-  let traces: [Trace]
-  let collisions: [Collision]
-  /// The stored rows that they used.
-  let rows: [(table: Int, row: [SQLValue])]
-  /// The sequences from which they took values.
-  let sequences: [String]
-
-  /// Whether two such transactions could have a race on one server. It is true unless that was examined.
-  var mayInterleave: Bool = true
-
-  var time: Int64 { traces.map(\.entry.time).min() ?? 0 }
-}
-
 /// Tries proposals under one numbering of keys. Used by one thread.
 struct PairRunner {
   let replay: LogReplay
   let numbering: KeyNumbering
   /// The tables whose reads may change without a hazard.
   let tolerated: Set<Int>
-  /// Whether it finds out if the transactions could have a race on one server.
+  /// Whether collisions count only if the transactions could have a race on one server.
   var examinesOrders: Bool = false
   private var statements: LogStatements { replay.statements }
 
@@ -48,16 +31,13 @@ struct PairRunner {
   /// The later of two logged transactions can need rows that were created between them, such as its user. So it runs at the time of the
   /// earlier one, as if those rows had come before.
   private func runEarly(_ sides: [PairProposal.Side]) -> Candidate? {
-    let entries: [LogReplay.Entry] = sides.map(\.sample.entry).sorted { $0.version < $1.version }
-    guard entries[1].version > entries[0].version + 1 else { return nil }
-    let early: RowSnapshot = replay.snapshot(at: entries[0].version)
-    early.added.version = entries[1].version
-    for (table, row) in sides.first(where: { $0.sample.entry.version == entries[1].version })?
-      .sample.visited ?? []
-    {
+    let samples = sides.map(\.sample).sorted { $0.entry.version < $1.entry.version }
+    let early = replay.snapshot(at: samples[0].entry.version)
+    early.added.version = samples[1].entry.version
+    for (table, row) in samples[1].visited where early.added.version > early.version + 1 {
       let key: [Int] = statements.model.tables[table].key
       let isNew: Bool = [early.version, early.version + 1].allSatisfy {
-        replay.rows.rows(of: table, where: key, are: key.map { row[$0] }, at: $0).isEmpty
+        replay.rows.rows(of: table, where: key, are: row[key], at: $0).isEmpty
       }
       if isNew { early.added.rows[table, default: []].insert(row) }
     }
@@ -97,9 +77,7 @@ struct PairRunner {
       collisions.append(Collision(race: .skew, table: other.table, isDoubtful: isDoubtful))
     } else if let first, examinesOrders {
       // If both orders end alike, and one transaction writes what it wrote alone, every schedule ends as they do.
-      let ends: [Set<[[SQLValue]?]>] = regions.sessions.map {
-        Self.summary(of: RowChange.net($0.changes, statements.model))
-      }
+      let ends = regions.sessions.map { Set(RowChange.net($0.changes, statements.model)) }
       mayInterleave =
         ends[0] != ends[1]
         || !zip([first, second], traces).contains {
@@ -109,15 +87,16 @@ struct PairRunner {
     for (trace, check) in zip(traces, needed) {
       if let check { regions.visit(trace.steps[check].statement) }
     }
-    return Candidate(
-      versions: sides.map {
-        snapshot.added.rows.isEmpty ? snapshot.version : $0.sample.entry.version
-      },
-      traces: zip(traces, needed).map { trace, check in
-        trace.without(Set(trace.entry.checks.indices.filter { $0 != check }))
-      }, collisions: collisions,
-      rows: regions.visited,
-      sequences: regions.sequences.sorted(), mayInterleave: mayInterleave)
+    let shown = zip(traces, needed).map { trace, check in
+      trace.without(Set(trace.entry.checks.indices.filter { $0 != check }))
+    }
+    let versions = sides.map {
+      snapshot.added.rows.isEmpty ? snapshot.version : $0.sample.entry.version
+    }
+    let candidate = Candidate(
+      shown, at: versions, regions.visited, regions.sequences.sorted(), replay)
+    candidate.collisions = mayInterleave ? collisions : []
+    return candidate
   }
 
   /// The plain queries of tables that neither transaction writes. The first statement can take a snapshot, and the last one commits.
@@ -131,10 +110,6 @@ struct PairRunner {
       })
   }
 
-  private static func summary(of changes: [RowChange]) -> Set<[[SQLValue]?]> {
-    Set(changes.map { [[.integer(Int64($0.table))], $0.before, $0.after] })
-  }
-
   /// For each changed row, its new values. Those that stay are nil.
   private static func newValues(in changes: [RowChange]) -> [[SQLValue?]] {
     changes.map { change in
@@ -144,9 +119,7 @@ struct PairRunner {
 
   /// Two transactions that only delete the same rows, and return none of them, end as either does alone.
   private static func deleteTheSameRows(_ traces: [Trace]) -> Bool {
-    traces[0].changes.elementsEqual(traces[1].changes) {
-      $0.table == $1.table && $0.before == $1.before && $0.after == nil && $1.after == nil
-    }
+    traces[0].changes == traces[1].changes && traces[0].changes.allSatisfy { $0.after == nil }
       && traces.allSatisfy { $0.steps.allSatisfy { $0.changes == 0 || $0.fields.isEmpty } }
   }
 
@@ -209,12 +182,11 @@ struct PairRunner {
     let inserts: [[RowChange]] = [trace, again].map {
       $0.changes.filter { $0.before == nil && !tolerated.contains($0.table) }
     }
-    for (before, after) in zip(inserts[0], inserts[1])
-    where before.table == after.table
-      && before.after?.prefix(statements.schema.tables[before.table].types.count)
-        != after.after?.prefix(statements.schema.tables[before.table].types.count)
-    {
-      return Rerun(disturbed: (before.table, nil), changes: again.changes)
+    for (before, after) in zip(inserts[0], inserts[1]) where before.table == after.table {
+      let declared = replay.schema.tables[before.table].types.indices
+      if before.row[declared] != after.row[declared] {
+        return Rerun(disturbed: (before.table, nil), changes: again.changes)
+      }
     }
     let checks: [Bool] = trace.entry.checks
     let all: [(table: Int, check: Int?)] = zip(trace.steps, again.steps).enumerated().compactMap {

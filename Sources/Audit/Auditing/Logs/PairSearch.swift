@@ -5,20 +5,7 @@ import Support
 /// Remembers its attempts, because a plan is found by several audits. Used by one thread.
 final class PairSearch {
   /// A proposal whose transactions collide.
-  final class Attempt {
-    let candidate: Candidate
-    fileprivate let proposal: PairProposal
-    private let replay: LogReplay
-    private(set) lazy var experiment: Experiment = candidate.experiment(replay)
-
-    var collisions: [Collision] { candidate.collisions }
-
-    fileprivate init(_ candidate: Candidate, _ proposal: PairProposal, _ replay: LogReplay) {
-      self.candidate = candidate
-      self.proposal = proposal
-      self.replay = replay
-    }
-  }
+  private typealias Attempt = (proposal: PairProposal, candidate: Candidate)
 
   private struct Key: Hashable {
     let types: [ObjectIdentifier]
@@ -31,12 +18,9 @@ final class PairSearch {
   /// The number of attempts with the same collisions. Two transactions can happen to write equal values, which does no harm.
   private static let mostAlike: Int = 2
 
-  let replay: LogReplay
   private var attempts: [Key: [Attempt]] = [:]
   /// The IDs of the variants with a race that rests on an earlier query, among those that `onOneServer` was asked for.
   private(set) var racingEarlier: Set<String> = []
-
-  init(_ replay: LogReplay) { self.replay = replay }
 
   /// Returns a few attempts for each kind of collision.
   ///
@@ -47,18 +31,18 @@ final class PairSearch {
   func examples(
     of possible: [Collision], _ types: [TypeProfile], _ numbering: KeyNumbering,
     tolerated: Set<Int>, homes: Homes?
-  ) -> [Attempt] {
+  ) -> [Candidate] {
     guard possible.contains(where: \.assumptions.isEmpty) else { return [] }
     let keyed = Set(
       possible.filter {
         $0.assumptions.isEmpty && [.duplicateInserts, .countedKeys].contains($0.race)
       }.map(\.table))
-    let usable = attempts(types, numbering, tolerated).filter { attempt in
+    let usable = attempts(types, numbering, tolerated).map(\.candidate).filter { attempt in
       let duplicates = attempt.collisions.filter {
         $0.race.family == .duplicateInserts && $0.race != .overlap
       }.map(\.table)
       return (duplicates.isEmpty || !keyed.isDisjoint(with: attempt.collisions.map(\.table)))
-        && homes?.allowsApart(attempt.candidate) != false
+        && homes?.allowsApart(attempt) != false
     }
     return usable.grouped(by: \.collisions).prefix(Self.mostCandidates).flatMap {
       $0.prefix(Self.mostAlike)
@@ -69,7 +53,7 @@ final class PairSearch {
   /// A query before a transaction is left out, because no lock or isolation level protects it.
   func onOneServer(_ types: [TypeProfile], tolerated: Set<Int>) -> [Candidate] {
     let runner = PairRunner(
-      replay: replay, numbering: .consecutive, tolerated: tolerated, examinesOrders: true)
+      replay: types[0].replay, numbering: .consecutive, tolerated: tolerated, examinesOrders: true)
     var found: [Candidate] = []
     func isWanted(_ collisions: [Collision]) -> Bool {
       collisions.contains {
@@ -78,19 +62,21 @@ final class PairSearch {
         && found.count < Self.mostCandidates
         && found.count { $0.collisions == collisions } < Self.mostAlike
     }
-    for attempt in attempts(types.map(\.withEarlierReads), .interleaved(regions: 2), tolerated) {
-      if attempt.collisions.contains(where: { $0.race == .skew && !$0.isDoubtful }) {
+    for (proposal, apart) in attempts(
+      types.map(\.withEarlierReads), .interleaved(regions: 2), tolerated)
+    {
+      if apart.collisions.contains(where: { $0.race == .skew && !$0.isDoubtful }) {
         racingEarlier.formUnion(
-          zip(types, attempt.candidate.traces).filter { !$1.entry.checks.isEmpty }.map(\.0.id))
+          zip(types, apart.traces).filter { !$1.entry.checks.isEmpty }.map(\.0.id))
       }
-      let sides: [PairProposal.Side] = zip(types, attempt.proposal.sides).compactMap { type, side in
+      let sides: [PairProposal.Side] = zip(types, proposal.sides).compactMap { type, side in
         type.samples.first { $0.entry.transaction.end == side.sample.entry.transaction.end }.map {
           (type, $0, Array(side.statements.dropFirst(side.sample.entry.checks.count)))
         }
       }
-      guard isWanted(attempt.collisions), sides.count == 2,
-        let candidate = runner.run(PairProposal(sides: sides, version: attempt.proposal.version)),
-        candidate.mayInterleave, isWanted(candidate.collisions)
+      guard isWanted(apart.collisions), sides.count == 2,
+        let candidate = runner.run(PairProposal(sides: sides, version: proposal.version)),
+        isWanted(candidate.collisions)
       else { continue }
       found.append(candidate)
     }
@@ -104,11 +90,11 @@ final class PairSearch {
     let key = Key(
       types: types.map(ObjectIdentifier.init), numbering: numbering, tolerated: tolerated)
     if let known = attempts[key] { return known }
-    let runner = PairRunner(replay: replay, numbering: numbering, tolerated: tolerated)
+    let runner = PairRunner(replay: types[0].replay, numbering: numbering, tolerated: tolerated)
     var all: [Attempt] = []
-    for proposal in PairProposals(types[0], types[1], replay).all {
+    for proposal in PairProposals(first: types[0], second: types[1]).all {
       guard let found = runner.run(proposal), !found.collisions.isEmpty else { continue }
-      all.append(Attempt(found, proposal, replay))
+      all.append((proposal, found))
       // Keys from a shared sequence collide in every attempt.
       if numbering == .shared, found.collisions.contains(where: { $0.race == .countedKeys }) {
         break

@@ -20,9 +20,9 @@ struct RepeatableSamples {
   private(set) var traces: [Trace]
   /// Whether they run on that version.
   private(set) var fit: Bool = false
-  private let statements: LogStatements
+  private var statements: LogStatements { type.statements }
 
-  init?(_ type: TypeProfile, _ replay: LogReplay, at version: Int) {
+  init?(_ type: TypeProfile, at version: Int) {
     let groups: [[ObjectIdentifier]: [Trace]] = Dictionary(grouping: type.samples) {
       $0.steps.map { ObjectIdentifier($0.statement.template) }
     }
@@ -31,9 +31,11 @@ struct RepeatableSamples {
         ($0.count, $1[0].entry.transaction.line) < ($1.count, $0[0].entry.transaction.line)
       })
     else { return nil }
-    (self.type, self.version, traces, statements) = (type, version, alike, replay.statements)
+    self.type = type
+    self.version = version
+    traces = alike
     let renewed: Set<Series> = renewed
-    let fitting: [Trace] = alike.indices.filter { runs($0, renewed, replay) }.map { alike[$0] }
+    let fitting: [Trace] = alike.indices.filter { runs($0, renewed) }.map { alike[$0] }
     (traces, fit) = fitting.isEmpty ? (alike, false) : (fitting, true)
   }
 
@@ -50,8 +52,7 @@ struct RepeatableSamples {
       for case (let slot, let place?) in statements[step.statement.template].columns.enumerated()
       where [.inserted, .assigned].contains(step.statement.template.slots[slot].use)
         && type.freshColumns.contains(place)
-        && statements.schema.identifying[place.table].contains(place.column)
-        && statements.root(of: place) == place
+        && statements.isOwnKey(place)
       {
         all.insert(series(of: slot, in: index))
       }
@@ -65,11 +66,7 @@ struct RepeatableSamples {
     for (index, step) in traces[0].steps.enumerated()
     where step.statement.template.verb == "insert" && !step.shape.contains(" on conflict") {
       let template: StatementTemplate = step.statement.template
-      let slots: [(slot: Int, place: ColumnPlace)] = statements[template].columns.enumerated()
-        .compactMap { slot, place in
-          template.slots[slot].use == .inserted && step.statement.values[slot] != nil
-            ? place.map { (slot, $0) } : nil
-        }
+      let slots = statements.values(of: step.statement).filter { $0.use == .inserted }
       guard let table = slots.first?.place.table else { continue }
       let layout: AuditTable = statements.schema.tables[table]
       func isGenerated(_ column: Int) -> Bool {
@@ -77,12 +74,12 @@ struct RepeatableSamples {
           && !slots.contains { $0.place.column == column }
       }
       for key in layout.distinctColumns where !key.contains(where: isGenerated) {
-        let own: [(slot: Int, place: ColumnPlace)] = slots.filter { key.contains($0.place.column) }
+        let own = slots.filter { key.contains($0.place.column) }
         let isNew: Bool = own.contains {
           all.contains(series(of: $0.slot, in: index))
             || type.freshColumns.contains($0.place) && statements.root(of: $0.place) != $0.place
         }
-        let free: [ColumnPlace] = own.filter { slot, place in
+        let free: [ColumnPlace] = own.filter { slot, _, place, _ in
           let kind: SQLType.Kind = statements.type(of: place).kind
           return statements.root(of: place) == place
             && type.dependences.byRole[SlotRole(template, slot)] == nil
@@ -104,7 +101,7 @@ struct RepeatableSamples {
     return all
   }
 
-  private func runs(_ sample: Int, _ renewed: Set<Series>, _ replay: LogReplay) -> Bool {
+  private func runs(_ sample: Int, _ renewed: Set<Series>) -> Bool {
     let logged: Trace = traces[sample]
     var new: [Series: String] = [:]
     let all: [LoggedStatement] = logged.steps.enumerated().map { index, step in
@@ -121,8 +118,8 @@ struct RepeatableSamples {
       }
       return statement
     }
-    let snapshot: RowSnapshot = replay.snapshot(at: version)
-    (snapshot.now, snapshot.sequences) = (logged.entry.time, replay.finalSequences)
+    let snapshot: RowSnapshot = type.replay.snapshot(at: version)
+    (snapshot.now, snapshot.sequences) = (logged.entry.time, type.replay.finalSequences)
     let trace: Trace? = try? Trace(logged.entry, all, statements, in: snapshot.openSession()) {
       type.dependences.adapt(&$0, after: $1, logged: logged)
     }

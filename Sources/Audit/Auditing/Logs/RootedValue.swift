@@ -1,6 +1,7 @@
 // The values by which transactions and queries are found to concern the same rows.
 
 import SQLExecution
+import SQLTypes
 import StatementLogs
 
 /// A value in the columns that share a root.
@@ -18,28 +19,22 @@ extension LogStatements {
       return table.types.indices.filter {
         schema.identifying[change.table].contains($0) || table.isReference($0)
       }.flatMap { column in
-        let place: ColumnPlace = ColumnPlace(table: change.table, column: column)
-        return [change.after, change.before].compactMap {
-          $0.flatMap { text(of: $0[column], in: place) }
-        }
-        .map { RootedValue(root: root(of: place), value: $0) }
+        change.versions.compactMap { rootedValue(of: $0, column, in: change.table) }
       }
     }
     return stored + all.prefix(50).flatMap(rootedValues)
   }
 
   func rootedValues(of statement: LoggedStatement) -> [RootedValue] {
-    zip(self[statement.template].columns, statement.values).prefix(50).compactMap { place, value in
-      guard let place, let value else { return nil }
-      let canonical: String? = (try? type(of: place).kind.value(from: value)).flatMap {
-        text(of: $0, in: place)
-      }
-      return RootedValue(root: root(of: place), value: canonical ?? value)
+    values(of: statement).prefix { $0.slot < 50 }.map { _, _, place, text in
+      let kind = type(of: place).kind
+      return RootedValue(
+        root: root(of: place), value: (try? kind.text(of: kind.value(from: text))) ?? text)
     }
   }
 
-  /// Whether a value tells one row, or the children of one row, from others.
-  func identifies(_ rooted: RootedValue) -> Bool {
-    schema.identifying[rooted.root.table].contains(rooted.root.column)
+  func rootedValue(of row: [SQLValue], _ column: Int, in table: Int) -> RootedValue? {
+    let root = root(of: ColumnPlace(table: table, column: column))
+    return schema.tables[table].text(of: row, column).map { RootedValue(root: root, value: $0) }
   }
 }

@@ -4,11 +4,15 @@ import SQLExecution
 import SQLTypes
 
 /// The net change of one row. Both versions are present in an update.
-struct RowChange {
+struct RowChange: Hashable {
   let table: Int
   let before: [SQLValue]?
-  let after: [SQLValue]?
+  var after: [SQLValue]?
 
+  /// Its last version.
+  var row: [SQLValue] { after ?? before ?? [] }
+  /// The versions that it has, the last one first.
+  var versions: [[SQLValue]] { [after, before].compactMap(\.self) }
   var access: Access {
     Access(table: table, kind: before == nil ? .insert : after == nil ? .delete : .update)
   }
@@ -19,17 +23,16 @@ struct RowChange {
   static func net(_ changes: some Sequence<SessionChange>, _ schema: DatabaseSchema) -> [RowChange]
   {
     var (all, places): ([RowChange], [[SQLValue]: Int]) = ([], [:])
-    func key(_ row: [SQLValue], _ table: Int) -> [SQLValue] {
-      [.integer(Int64(table))] + schema.tables[table].key.map { row[$0] }
-    }
     for change in changes {
       let place: Int =
-        change.before.flatMap { places.removeValue(forKey: key($0, change.table)) } ?? all.count
+        change.before.flatMap {
+          places.removeValue(forKey: schema.identity(of: $0, in: change.table))
+        } ?? all.count
       if place == all.count {
         all.append(RowChange(table: change.table, before: change.before, after: nil))
       }
-      all[place] = RowChange(table: change.table, before: all[place].before, after: change.after)
-      if let after = change.after { places[key(after, change.table)] = place }
+      all[place].after = change.after
+      if let after = change.after { places[schema.identity(of: after, in: change.table)] = place }
     }
     return all.filter { $0.before != nil || $0.after != nil }
   }
@@ -38,4 +41,11 @@ struct RowChange {
 extension [SQLValue] {
   /// The values of some columns of a row.
   subscript(columns: [Int]) -> [SQLValue] { columns.map { self[$0] } }
+}
+
+extension DatabaseSchema {
+  /// What tells a row from all others in the database: its table, and its key or some other columns.
+  func identity(of row: [SQLValue], in table: Int, by columns: [Int]? = nil) -> [SQLValue] {
+    [.integer(Int64(table))] + row[columns ?? tables[table].key]
+  }
 }

@@ -66,13 +66,9 @@ extension LogStatements {
     guard statement.template.verb == "truncate",
       statement.template.shape.contains(" restart identity")
     else { return [] }
-    var tables: [Int] = self[statement.template].tables
-    while statement.template.names.contains("cascade"),
-      let child = schema.tables.indices.first(where: { child in
-        !tables.contains(child)
-          && schema.tables[child].foreignKeys.contains { tables.contains($0.parent) }
-      })
-    { tables.append(child) }
+    let tables = self[statement.template].tables.reaching {
+      statement.template.names.contains("cascade") ? schema.children(of: $0) : []
+    }
     var lifter: StatementLifter = StatementLifter()
     let sql: String = statement.text.replacing(/(?i)\srestart identity/, with: "")
     statement.template =

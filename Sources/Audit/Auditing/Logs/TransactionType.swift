@@ -48,13 +48,13 @@ struct TypeGroups {
   /// For each type, the less frequent labels under which its statements write. Those transactions share its route.
   private(set) var otherLabels: [[String]] = []
 
-  init(_ variants: [TypeProfile], _ statements: LogStatements) {
-    let features = Features(variants, statements)
+  init(_ variants: [TypeProfile]) {
+    let features = Features(variants)
     func identity(_ own: [Int]) -> String {
       let start = features.starts[own[0]]
       guard variants[own[0]].writes else { return "\(start.label ?? ""): \(start.action)" }
       return start.label
-        ?? Set(own.flatMap { Self.description(of: variants[$0], statements.schema) }).sorted()
+        ?? Set(own.flatMap { Self.description(of: variants[$0]) }).sorted()
         .joined(separator: ";")
     }
     func count(_ own: [Int]) -> Int { own.map { variants[$0].entries.count }.reduce(0, +) }
@@ -67,7 +67,7 @@ struct TypeGroups {
     let ids = members.map { Array(identity($0).utf8).checksum }
     let choices = zip(members, ids).map { own, id in
       let all = Self.names(
-        of: own.map { variants[$0] }, features.starts[own[0]], id: id, statements)
+        of: own.map { variants[$0] }, features.starts[own[0]], id: id)
       // A name of an earlier release must not come to mean other transactions.
       return all.indices.map {
         all[$0...].first { features.named[$0]?.allSatisfy(own.contains) != false } ?? id
@@ -78,7 +78,7 @@ struct TypeGroups {
       for variant in members[index] { typeOf[variant] = index }
       for key in [name, ids[index]] { named[key] = members[index] }
       let labels = own.flatMap(\.entries).compactMap { entry in
-        entry.transaction.statements.first { statements[$0.template].mayWrite }?.label
+        entry.transaction.statements.first { own[0].statements[$0.template].mayWrite }?.label
       }
       otherLabels.append(
         Set(labels).sorted().filter { $0 != features.starts[members[index][0]].label })
@@ -114,15 +114,14 @@ struct TypeGroups {
   }
 
   private static func stem(of name: String) -> String {
-    String(
-      name[
-        ..<([" (", " +", " #", ": "].compactMap { name.firstRange(of: $0)?.lowerBound }.min()
-          ?? name.endIndex)])
+    let ends = [" (", " +", " #", ": "].compactMap { name.firstRange(of: $0)?.lowerBound }
+    return String(name[..<(ends.min() ?? name.endIndex)])
   }
 
   /// Its writes, and the references and unique keys that its updates assign.
-  private static func description(of variant: TypeProfile, _ schema: AuditSchema) -> [String] {
-    variant.statedWrites.flatMap { write in
+  private static func description(of variant: TypeProfile) -> [String] {
+    let schema = variant.statements.schema
+    return variant.statedWrites.flatMap { write in
       let assigned = write.kind == .update ? variant.footprint.assigned(in: write.table) : []
       let parents = schema.tables[write.table].foreignKeys.filter {
         !assigned.isDisjoint(with: $0.columns)
@@ -133,9 +132,9 @@ struct TypeGroups {
   }
 
   /// Returns names with more and more detail. The main write is the first that changes a row, or the delete of that row's ancestor.
-  private static func names(
-    of own: [TypeProfile], _ start: Features.Start, id: String, _ statements: LogStatements
-  ) -> [String] {
+  private static func names(of own: [TypeProfile], _ start: Features.Start, id: String) -> [String]
+  {
+    let statements = own[0].statements
     let changed = Set(own.flatMap(\.entries).flatMap(\.changes).map(\.table))
     let writes = own.flatMap(\.statedWrites).distinct
     var main = writes.first { changed.contains($0.table) } ?? writes.first

@@ -9,12 +9,12 @@ import Support
 
 /// The YAML of one transaction.
 struct TransactionWriter {
-  private let type: TypeProfile
-  private let replay: LogReplay
+  private var type: TypeProfile { samples.type }
+  private var replay: LogReplay { type.replay }
   private let renderer: EvidenceRenderer
   /// The sample whose statements are written, and the samples with the same statements.
-  private let model: Trace
-  private let alike: [Trace]
+  private var model: Trace { alike[0] }
+  private var alike: [Trace] { samples.traces }
   private let samples: RepeatableSamples
   private let renewed: Set<RepeatableSamples.Series>
   private let fresh: Set<RepeatableSamples.Series>
@@ -28,16 +28,13 @@ struct TransactionWriter {
   /// The number of statements with a literal that could not be explained.
   private(set) var marked: Int = 0
 
-  init(
-    _ samples: RepeatableSamples, name: String, _ replay: LogReplay, _ renderer: EvidenceRenderer
-  ) {
-    (self.samples, self.replay, self.renderer) = (samples, replay, renderer)
-    (type, alike, model, renewed) = (
-      samples.type, samples.traces, samples.traces[0], samples.renewed
-    )
+  init(_ samples: RepeatableSamples, name: String, _ renderer: EvidenceRenderer) {
+    self.samples = samples
+    self.renderer = renderer
+    renewed = samples.renewed
     fresh = samples.fresh
     // Every column of a result is a variable, so no other may have its name.
-    taken = Set(model.steps.flatMap(\.fields).map(\.name))
+    taken = Set(samples.traces[0].steps.flatMap(\.fields).map(\.name))
     var statements: [String] = []
     let doubt: String =
       samples.fit || !type.writes
@@ -62,12 +59,7 @@ struct TransactionWriter {
           step.statement.template.literal(step.statement.values[$0], in: $0)
         }
       }
-      for field in step.fields {
-        types[field.name] =
-          types[field.name].flatMap { type in
-            parameters.contains { $0.name == field.name } ? type : nil
-          } ?? field.type
-      }
+      for field in step.fields { types[field.name] = field.type }
       if let name = untestedAggregate(of: index) {
         notes.append("the application may test \(name) here. If so, add ABORT IF after this query.")
       }
@@ -82,11 +74,8 @@ struct TransactionWriter {
       ? "" : "SET TRANSACTION ISOLATION LEVEL \(type.isolation.words.uppercased());\n"
     let sql: String =
       doubt + level + statements.indices.map { statements[$0] + epilogue(of: $0) }.joined()
-    lines = ["    - name: \(Escape.json(name))", "      weight: \(type.entries.count)"]
-    if !parameters.isEmpty {
-      lines += ["      params:"] + parameters.map { "        \($0.name): \($0.source)" }
-    }
-    lines.append("      sql: \(YAMLText.block(sql, indent: 8))")
+    let sources = parameters.map { "\($0.name): \($0.source)" }
+    lines = ScenarioDraft.transaction(name, weight: type.entries.count, sources, sql)
   }
 
   private func binds(_ sql: String) -> Bool {
@@ -106,8 +95,7 @@ struct TransactionWriter {
   }
 
   private mutating func newName(_ wanted: String, or prefix: String = "the") -> String {
-    let plain: String = String(
-      wanted.lowercased().map { $0.isASCII && ($0.isLetter || $0.isNumber) ? $0 : "_" })
+    let plain: String = String(wanted.lowercased().map { $0.isPlain ? $0 : "_" })
     let base: String = plain.first?.isLetter == true ? plain : "value"
     let all: [String] = [base, "\(prefix)_\(base)"] + (2...taken.count + 2).map { "\(base)_\($0)" }
     return all.first { taken.insert($0).inserted } ?? base
@@ -177,9 +165,7 @@ struct TransactionWriter {
   /// Whether `:name` stands for a column of a result.
   private func isVariable(_ field: Int, of step: Trace.Step) -> Bool {
     let name: String = step.fields[field].name
-    return name.first?.isLetter == true
-      && name.allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber || $0 == "_") }
-      && step.fields.lastIndex { $0.name == name } == field
+    return name.isVariableName && step.fields.lastIndex { $0.name == name } == field
   }
 
   private mutating func expression(for slot: Int, of index: Int, _ notes: inout [String]) -> String
@@ -222,9 +208,7 @@ struct TransactionWriter {
         "(:\(name) \(isNegated ? "-" : "+") \(parameter(amounts, slot, of: index, named: role.name, isNumber: true)))"
     case .plus, .unexplained:
       let changes: [String?] = zip(alike, values).map { trace, value in
-        let read: Decimal? =
-          (try? step.fields[field].type.kind.text(of: trace.steps[source].rows[0][field])).flatMap(
-            Decimal.init(exactly:))
+        let read = Dependences.number(trace.steps[source].rows[0][field], step.fields[field].type)
         return "\((value.flatMap(Decimal.init(exactly:)) ?? 0) - (read ?? 0))"
       }
       notes.append(
@@ -298,7 +282,7 @@ struct TransactionWriter {
       replay.rows.rows(of: root.table, where: [], are: [], at: replay.entries[0].version).contains(
         where: { !$0[root.column].isNull })
     {
-      return "{from: \(Escape.json("\(table.name).\(table.columns[root.column].name)"))}"
+      return table.source(of: root.column)
     }
     var choices: [String?] = values
     if renderer.redacts {
@@ -316,8 +300,7 @@ struct TransactionWriter {
           return ["t", "f", "true", "false"].contains(logged)
             ? "\(number == 1)" : logged.hasPrefix("{") ? "{}" : "\(number)"
         }
-        let value = statements.schema.tables[place.table].sample(place.column, number, isKey: false)
-        return if case .text(let text) = value { text } else { value.literal }
+        return replay.schema.tables[place.table].sample(place.column, number, isKey: false).unquoted
       }
     }
     return

@@ -22,7 +22,8 @@ final class TypeProfile {
   /// The weakest level of its transactions.
   let isolation: IsolationLevel
   private let chosen: [LogReplay.Entry]
-  private let replay: LogReplay
+  let replay: LogReplay
+  var statements: LogStatements { replay.statements }
 
   private(set) lazy var id: String = Array(shapes.joined(separator: ";").utf8).checksum
   /// Its own writes, and those of the triggers and cascades that the log reaches.
@@ -31,11 +32,11 @@ final class TypeProfile {
   /// The columns that its logged updates change.
   private(set) lazy var updatedColumns: Set<ColumnPlace> = Set(
     entries.flatMap(\.changes).filter { $0.access.kind == .update }.flatMap { change in
-      places(of: change.table).filter { change.changes([$0.column]) }
+      replay.schema.places(of: change.table).filter { change.changes([$0.column]) }
     })
   /// The columns in which an example, or a generated workload, gives each transaction a new value.
   private(set) lazy var freshColumns: Set<ColumnPlace> = Set(
-    writtenTables.flatMap(places).filter { place in
+    writtenTables.flatMap(replay.schema.places).filter { place in
       let rows = footprint.newRows[place.table]
       let root = replay.statements.root(of: place)
       if root != place {
@@ -115,24 +116,18 @@ final class TypeProfile {
   private func isNew(_ place: ColumnPlace) -> Bool {
     footprint.newRows[place.table].map { $0.counted.union($0.random).contains(place.column) }
       == true
-      || replay.columns.isWorthProposing(ColumnAssumption(kind: .neverRepeats, column: place))
-  }
-
-  private func places(of table: Int) -> [ColumnPlace] {
-    replay.statements.schema.tables[table].types.indices.map {
-      ColumnPlace(table: table, column: $0)
-    }
+      || replay.columns.isWorthProposing(
+        ColumnAssumption(.neverRepeats, place.column, in: place.table))
   }
 
   /// Returns the variants of a log, the most frequent first.
   static func all(in replay: LogReplay) -> [TypeProfile] {
-    let shaped = replay.entries.filter(\.isTested).map { entry in
-      (
-        entry: entry,
-        shapes: entry.transaction.statements.map { replay.statements[$0.template].shape }.distinct
-      )
+    func shapes(_ entry: LogReplay.Entry) -> [String] {
+      entry.transaction.statements.map { replay.statements[$0.template].shape }.distinct
     }
-    return shaped.grouped(by: \.shapes).map { TypeProfile($0[0].shapes, $0.map(\.entry), replay) }
-      .sorted { $0.entries.count > $1.entries.count }
+    return replay.entries.filter(\.isTested).grouped(by: shapes).map {
+      TypeProfile(shapes($0[0]), $0, replay)
+    }
+    .sorted { $0.entries.count > $1.entries.count }
   }
 }

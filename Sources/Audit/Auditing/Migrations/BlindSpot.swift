@@ -229,17 +229,14 @@ extension MigratedSchema {
   /// The types, the triggers and the publication of a table.
   func blindSpots(of table: Table, _ options: SQLOptions) -> [BlindSpot] {
     var all: [BlindSpot] = []
+    func add(_ exposure: Exposure, _ reason: String) { all.append(BlindSpot(exposure, reason)) }
     if let publication = initial.model.declared.linkPublication, !options.hasReplicatedDDL {
       if publication.unlisted.contains(table.offset) {
-        all.append(
-          BlindSpot(
-            .links, "the publication \(publication.name) lacks the table, but the runs replicate it"
-          ))
+        add(
+          .links, "the publication \(publication.name) lacks the table, but the runs replicate it")
       } else if publication.isFiltered {
-        all.append(
-          BlindSpot(
-            .links, "the publication \(publication.name) leaves out rows, columns or kinds of write"
-          ))
+        add(
+          .links, "the publication \(publication.name) leaves out rows, columns or kinds of write")
       }
     }
     guard let (old, new) = states(of: table) else { return all }
@@ -248,16 +245,13 @@ extension MigratedSchema {
     let later = after.triggers.filter { $0.table == new.name }
     if earlier.filter(\.firesOnApply).map(\.outline) != later.filter(\.firesOnApply).map(\.outline)
     {
-      all.append(
-        BlindSpot(
-          .anyWrites,
-          "a trigger that fires on replicas changes, and the generated writes may not reach all of it"
-        ))
+      add(
+        .anyWrites,
+        "a trigger that fires on replicas changes, and the generated writes may not reach all of it"
+      )
     }
     if let target = later.flatMap(\.writes).first(where: { before.table(named: $0.table) == nil }) {
-      all.append(
-        BlindSpot(.anyWrites, "a trigger can write to \(target.table) before that table replicates")
-      )
+      add(.anyWrites, "a trigger can write to \(target.table) before that table replicates")
     }
     return all
   }

@@ -127,22 +127,17 @@ struct MigratedSchema: Sendable {
       after.tables[$0].declared.constraints
     }
     .filter { after.original.isMigrated(at: $0.offset) }.compactMap(\.reference?.table.text)
-    var all =
+    let all =
       (tables.filter { !changesOnlyIndexes(of: $0) }.compactMap(\.before)
       + newParents.compactMap(before.table(named:))).distinct
     let omitted = before.omissions.compactMap(before.omittedTrigger)
-    var next = 0
-    while next < all.count {
-      let table = all[next]
+    guarded = all.reaching { table in
       let parents = initial.model.tables[table].foreignKeys.filter(\.changesChildren).map(\.parent)
       let sources = before.triggers.filter { before.writes(of: $0).contains { $0.table == table } }
       let name = SchemaDefinitions.plain(before.tables[table].name)
       let suspects = omitted.filter { $0.names.contains(name) }.map(\.table)
-      all += (parents + suspects + sources.compactMap { before.table(named: $0.table) }).distinct
-        .filter { !all.contains($0) }
-      next += 1
+      return parents + suspects + sources.compactMap { before.table(named: $0.table) }
     }
-    guarded = all
   }
 
   /// Whether the migration only adds, drops or renames indexes of a table that accept every row.

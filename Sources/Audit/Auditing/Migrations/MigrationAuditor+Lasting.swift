@@ -75,12 +75,12 @@ extension MigrationAuditor {
   /// An assumption may name a table that only one state has.
   private func findings(of auditor: Auditor) throws(AuditError) -> [AuditFinding] {
     var fitting: AuditAssumptions = AuditAssumptions()
-    for (_, path) in AuditAssumptions.lists {
-      for value in options.assumptions[keyPath: path] {
+    for (key, _) in AuditAssumptions.lists {
+      for value in options.assumptions[key] {
         var one: AuditAssumptions = AuditAssumptions()
-        one[keyPath: path] = [value]
+        one[key] = [value]
         if (try? WriteRules(one, auditor.schema)) != nil {
-          fitting[keyPath: path].append(value)
+          fitting[key].append(value)
         } else {
           _ = try WriteRules(one, auditor === old ? schema.after : schema.before)
         }

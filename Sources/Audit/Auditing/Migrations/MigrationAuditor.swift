@@ -40,7 +40,7 @@ struct MigrationAuditor {
     self.options = options
     whole = MigrationSlice(whole: schema)
     code = CodeChanges(schema)
-    do { writes = try MigrationWrites(schema, log: old.replay.map { ($0, old.types) }) } catch {
+    do { writes = try MigrationWrites(schema, log: old.replay == nil ? nil : old.types) } catch {
       throw AuditError("\(error)")
     }
     gaps =
@@ -49,11 +49,7 @@ struct MigrationAuditor {
     for own in writes.all.grouped(by: \.table) {
       let table = schema.tables[own[0].table]
       do { parts.append(try TableRehearsals(table, own, schema, options)) } catch {
-        gaps.append(
-          gap(
-            BlindSpot(
-              .always, hidden("its test cannot be loaded: " + UserDatabase.reason(for: error))),
-            of: table))
+        gaps.append(failure("its test cannot be loaded: " + UserDatabase.reason(for: error), table))
       }
     }
   }
@@ -61,28 +57,28 @@ struct MigrationAuditor {
   /// The first statement that changes a table, or else the first of all.
   func position(of table: MigratedSchema.Table) -> (path: String, line: Int) {
     (schema.statements(on: table).first ?? schema.statements.first { $0.definition != nil })?
-      .position ?? script.position(of: 0)
+      .position ?? script.source.position(of: 0)
   }
 
   private func gap(_ spot: BlindSpot, of table: MigratedSchema.Table) -> ScopedGap {
     (spot.exposure, AuditGap(table.name, spot.reason, at: position(of: table)))
   }
 
-  private func hidden(_ reason: String) -> String {
-    options.redacts ? "a write cannot be run" : reason
+  /// The reason can quote logged values.
+  private func failure(_ reason: String, _ table: MigratedSchema.Table) -> ScopedGap {
+    gap(BlindSpot(.always, options.renderer.shown(reason) ?? "a write cannot be run"), of: table)
   }
 
   func complete(_ audit: inout MigrationAudit) throws(AuditError) {
     audit.coverage = old.replay?.coverage
     let benches = [try old.bench(for: options.settings), try new.bench(for: options.settings)]
-    for (isNew, auditor) in [(false, old), (true, new)] {
+    for (isNew, bench) in zip([false, true], benches) {
       let own = writes.all.filter { $0.isNew == isNew && !$0.experiment.transactions.isEmpty }
-      auditor.run(
-        own.map(\.experiment), on: benches[isNew ? 1 : 0], stage: "testing the writes alone")
+      bench.run(own.map(\.experiment), stage: "testing the writes alone")
     }
     for (index, plain) in benches[0].designs.enumerated() {
       func alone(_ write: MigrationWrite) -> Observation {
-        benches[write.isNew ? 1 : 0].results[write.experiment]?.observations[index]
+        benches[write.isNew ? 1 : 0].results[write.experiment]?[index]
           ?? Observation(outcome: .preserved)
       }
       let design = try plain.forMigrations(in: options.regions)
@@ -90,9 +86,7 @@ struct MigrationAuditor {
       for write in writes.all {
         let table = schema.tables[write.table]
         if alone(write).outcome == .notTested {
-          own.append(
-            gap(BlindSpot(.always, hidden(alone(write).evidence.joined(separator: " "))), of: table)
-          )
+          own.append(failure(alone(write).evidence.joined(separator: " "), table))
         } else if alone(write).outcome.isHazard {
           audit.ledger.addIrrelevant(
             .tests, because: "writes that fail to replicate without a migration")
@@ -169,7 +163,7 @@ struct MigrationAuditor {
         design.options.ddl == .unknown
         ? "it is not known what \(design.name) does with DDL"
         : "\(design.name) has no replicated DDL; state another rollout"
-      product.gaps.append(AuditGap("the migration", reason, at: script.position(of: 0)))
+      product.gaps.append(AuditGap("the migration", reason, at: script.source.position(of: 0)))
     }
     return product
   }

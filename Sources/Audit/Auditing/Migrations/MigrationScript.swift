@@ -46,17 +46,15 @@ struct MigrationScript {
   private(set) var gaps: [AuditGap] = []
   /// The statements that no step needs, by the reason.
   private(set) var skipped: [String] = []
-  private let ends: [Int]
 
   init(_ source: SchemaSource) throws(AuditError) {
     let bytes: [UInt8] = Array(source.text.utf8)
-    (self.source, ends) = (source, bytes.indices.filter { bytes[$0] == 10 })
+    self.source = source
     guard bytes.contains(where: { $0 > 32 }) else {
       throw source.error(SQLError("the migration is empty"))
     }
-    for (start, end) in zip([-1] + ends, ends + [bytes.count])
-    where source.text[bytes: start + 1..<end].contains("CANNOT BE WRITTEN AS SQL") {
-      refuse("an operation in Python", "its SQL is not in the file", at: start + 1)
+    for line in bytes.split(separator: 10) where line.contains("CANNOT BE WRITTEN AS SQL".utf8) {
+      refuse("an operation in Python", "its SQL is not in the file", at: line.startIndex)
     }
     var parser = SQLParser(bytes)
     var transaction = 0
@@ -78,7 +76,7 @@ struct MigrationScript {
       return skipped.append("Alembic's own table, which alembic stamp updates")
     default: break
     }
-    let place = position(of: start)
+    let place = source.position(of: start)
     if let last = statements.last,
       last.isConcurrent || statement.isConcurrent || last.position.path != place.path
     {
@@ -148,12 +146,8 @@ struct MigrationScript {
     }
   }
 
-  func position(of offset: Int) -> (path: String, line: Int) {
-    source.position(ofLine: ends.partition { $0 >= offset } + 1)
-  }
-
   mutating func refuse(_ subject: String, _ reason: String, at offset: Int) {
-    gaps.append(AuditGap(subject, reason, at: position(of: offset)))
+    gaps.append(AuditGap(subject, reason, at: source.position(of: offset)))
   }
 }
 

@@ -96,9 +96,10 @@ struct MigrationSlice: Sendable {
       return creation + " FOR "
         + (publication.isForAllTables ? "ALL TABLES" : lists.joined(separator: ", "))
     }
+    let rows = Experiment(
+      tables: [], names: names.sorted(), data: data, transactions: [], time: time)
     return LoadedExperiment(
-      Experiment(tables: [], names: names.sorted(), data: data, transactions: [], time: time),
-      schema.before, always: [],
+      experiment: rows, schema: schema.before,
       suffix: (indexes + publications).sqlScript)
   }
 }

@@ -23,27 +23,20 @@ struct MigrationWrite: Sendable {
 
 /// Collects the writes to each affected table.
 struct MigrationWrites {
-  /// The number of logged transactions that are used for each type and table.
-  private static let mostSamples: Int = 2
-
   private(set) var all: [MigrationWrite] = []
   /// For each table, what could not be generated.
   private(set) var blindSpots: [(table: Int, spot: BlindSpot)] = []
   private let schema: MigratedSchema
   private let (old, new): (Fixture, Fixture)
 
-  init(
-    _ schema: MigratedSchema,
-    log: (replay: LogReplay, types: [TypeProfile])?
-  ) throws {
+  /// - Parameter log: The variants of the logged transactions.
+  init(_ schema: MigratedSchema, log: [TypeProfile]?) throws {
     self.schema = schema
     (old, new) = try schema.fixtures()
-    let accesses: Set<Access>? = log.map { Set($0.types.flatMap(\.accesses)) }
+    let accesses: Set<Access>? = log.map { Set($0.flatMap(\.accesses)) }
     for (position, table) in schema.tables.enumerated() {
-      if let log { addLogged(to: position, log.replay, log.types) }
-      let logged: Set<Syntax.Write.Kind>? = accesses.map {
-        Set($0.filter { $0.table == table.before }.map(\.kind))
-      }
+      for type in log ?? [] { addLogged(type, to: position) }
+      let logged = accesses.map { Set($0.filter { $0.table == table.before }.map(\.kind)) }
       do {
         let failing = try addOldWrites(to: position, logged: logged)
         if logged?.isEmpty != true || table.before == nil {
@@ -103,15 +96,10 @@ struct MigrationWrites {
     }
     for statement in changes {
       for filled in [[], statement.names] {
-        guard
-          let (stored, update, delete) = try? difference.changes(
-            where: statement.conditions, filling: filled)
-        else { continue }
-        add(
-          [
-            logged?.contains(.update) == false ? nil : update,
-            logged?.contains(.delete) == false ? nil : delete, stored,
-          ], to: position)
+        let own = try? difference.changes(where: statement.conditions, filling: filled)
+        if logged?.contains(.update) != false { add([own?.update], to: position) }
+        if logged?.contains(.delete) != false { add([own?.delete], to: position) }
+        add([own?.stored], to: position)
       }
     }
     let plainest: [(Syntax.Write.Kind, Experiment?)] = [
@@ -119,10 +107,7 @@ struct MigrationWrites {
     ]
     return plainest.filter { kind, write in
       // An update or a delete is tried without its row, which has the old columns.
-      write.map {
-        (try? new.solver.engine.attempt(
-          $0.transactions, on: kind == .insert ? $0.data : [], without: nil)) == nil
-      } ?? false
+      write.map { !new.accepts($0.transactions, on: kind == .insert ? $0.data : []) } ?? false
     }.map(\.0)
   }
 
@@ -149,51 +134,37 @@ struct MigrationWrites {
 
   // MARK: Logs
 
-  /// Takes some transactions of each type, and the first one whose rows the new schema rejects.
-  private mutating func addLogged(to position: Int, _ replay: LogReplay, _ types: [TypeProfile]) {
-    guard let index = schema.tables[position].before else { return }
-    for type in types {
-      let entries: [LogReplay.Entry] = type.entries.filter {
-        $0.changes.contains { $0.table == index }
+  /// Takes the first and the last transaction of a type, and the first one whose rows the new schema rejects.
+  private mutating func addLogged(_ type: TypeProfile, to position: Int) {
+    let index = schema.tables[position].before
+    let entries = type.entries.filter { $0.changes.contains { $0.table == index } }
+    let rejected = entries.first {
+      $0.changes.contains { $0.table == index && $0.after != nil && isRejected($0.row, position) }
+    }
+    for case let entry? in [entries.first, entries.dropFirst().last, rejected] {
+      let line = entry.transaction.line
+      guard let trace = type.replay.trace(of: entry, guesses: false) else {
+        let reason = "the transaction in line \(line) of the log cannot be run by itself"
+        blindSpots.append((position, BlindSpot(.always, reason)))
+        continue
       }
-      let rejected: LogReplay.Entry? = entries.first { entry in
-        entry.changes.contains {
-          $0.table == index && $0.after.map { isRejected($0, position, replay) } == true
-        }
-      }
-      for entry in entries.prefix(1) + entries.dropFirst().suffix(Self.mostSamples - 1)
-        + [rejected].compactMap(\.self)
-      {
-        let line: Int = entry.transaction.line
-        guard let candidate = Candidate(alone: entry, replay) else {
-          blindSpots.append(
-            (
-              position,
-              BlindSpot(
-                .always, "the transaction in line \(line) of the log cannot be run by itself")
-            ))
-          continue
-        }
-        all.append(
-          MigrationWrite(
-            table: position, experiment: candidate.experiment(replay),
-            logged: (line, type.shapes.map { $0 + ";\n" }.joined())))
-      }
+      let sequences = entry.draws.map(\.sequence.name).distinct
+      let alone = Candidate([trace], at: [entry.version], trace.visited, sequences, type.replay)
+      all.append(
+        MigrationWrite(
+          table: position, experiment: alone.experiment, logged: (line, type.shapes.sqlScript)))
     }
   }
 
-  private func isRejected(_ row: [SQLValue], _ position: Int, _ replay: LogReplay) -> Bool {
-    guard let source = schema.tables[position].before, let target = schema.tables[position].after
-    else { return false }
-    let (before, after): (AuditTable, AuditTable) = (
-      schema.before.tables[source], schema.after.tables[target]
-    )
+  private func isRejected(_ row: [SQLValue], _ position: Int) -> Bool {
+    let table = schema.tables[position]
+    guard let (before, after) = schema.states(of: table), let target = table.after else {
+      return false
+    }
     var converted: SampleRow = [:]
     for column in after.types.indices {
       guard let own = before.declared.column(after.columns[column].name) else { continue }
-      let value: Datum =
-        replay.statements.text(of: row[own], in: ColumnPlace(table: source, column: own)).map(
-          Datum.text) ?? .null
+      let value = before.text(of: row, own).map(Datum.text) ?? .null
       if value.isNull
         ? after.columns[column].isNotNull
         : before.types[own] != after.types[column] && after.types[column].accepting(value) == nil
@@ -203,16 +174,6 @@ struct MigrationWrites {
       converted[column] = value
     }
     return after.checks != before.checks && !new.solver.isValid(converted, in: target)
-  }
-}
-
-extension Candidate {
-  /// One logged transaction, with the rows that it used.
-  fileprivate init?(alone entry: LogReplay.Entry, _ replay: LogReplay) {
-    guard let trace = replay.trace(of: entry, guesses: false) else { return nil }
-    self.init(
-      versions: [entry.version], traces: [trace], collisions: [], rows: trace.visited,
-      sequences: entry.draws.map(\.sequence.name).distinct)
   }
 }
 
@@ -229,7 +190,7 @@ extension MigrationStatement {
     }.map { term in
       var plain = term
       plain.rewrite { if case .column(let path) = $0 { $0 = .column(path.suffix(1)) } }
-      return Clause(SQLDialect.postgres.text(plain), plain)
+      return Clause(plain)
     }
   }
 }

@@ -16,9 +16,10 @@ extension AuditSchema {
   /// Nil if the omission is not a trigger of a table.
   func omittedTrigger(_ omission: AuditOmission) -> OmittedTrigger? {
     guard omission.kind == "trigger", let table = omission.table,
-      let trigger = original.table(Syntax.Name(tables[table].name)).flatMap({
-        original.tables[$0].triggers.first { $0.syntax.name.last == omission.name }?.syntax
-      }), let function = trigger.function.map({ SchemaDefinitions.plain($0.last) })
+      let trigger = original[tables[table].name]?.triggers.map(\.syntax).first(where: {
+        $0.name.last == omission.name
+      }),
+      let function = trigger.function.map({ SchemaDefinitions.plain($0.last) })
     else { return nil }
     let bodies = Dictionary(
       original.functions.map { (SchemaDefinitions.plain($0.key), $0.value.names) },

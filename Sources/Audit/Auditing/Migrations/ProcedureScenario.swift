@@ -67,8 +67,7 @@ private struct ProcedureScenario {
     addWrites(.new, in: writers, during: steps.count + 1, to: schema.tables)
     var tree = design.template.source.without(["expect", "script"]).with(
       "duration", .word("\(Self.interval * (steps.count + 4))"))
-    tree = tree.with("workload", (tree["workload"] ?? [:]).with("timeout", "60s")).with(
-      "procedure", Setting(list: steps))
+    tree = tree.with("timeout", "60s", in: "workload").with("procedure", Setting(list: steps))
     if plan.way != .logged { tree = tree.with("expect", ["link-stops": "== 0"]) }
     // A run's verdict begins with the name.
     let idle = schema.tables.filter { !written.contains($0.offset) }.map(\.name)
@@ -91,11 +90,8 @@ private struct ProcedureScenario {
       for first in stride(from: 0, to: statements.count, by: size) {
         let end = min(first + size, statements.count)
         let at = Self.interval * step + .milliseconds(480 * Int64(end) / Int64(statements.count))
-        script.append(
-          (
-            at, "\(design.template.topology.regions[region])/1",
-            statements[first..<end].joined(separator: ";\n")
-          ))
+        let client = "\(design.template.topology.regions[region])/1"
+        script.append((at, client, statements[first..<end].joined(separator: ";\n")))
       }
     }
   }
@@ -135,13 +131,12 @@ private struct ProcedureScenario {
       }
       request.number += 1
       if !deletes, design.options.sequences != .local || own.keySource.race != .countedKeys,
-        let sql = try? difference.insertionWithGeneratedKey(request, in: &fixture)
+        let sql = try? fixture.insertion(request, without: own.keySource.generated)
       {
         changes.append(sql)
       }
       let all = fixture.data + changes
-      guard (try? empty.solver.engine.attempt(all, on: inserted[isNew] ?? [], without: nil)) != nil,
-        code != .both || (try? new.solver.engine.attempt(all, on: [], without: nil)) != nil,
+      guard empty.accepts(all, on: inserted[isNew]), code != .both || new.accepts(all),
         let experiment = try? fixture.plan(on: index)
       else { continue }
       inserted[isNew, default: []] += fixture.data

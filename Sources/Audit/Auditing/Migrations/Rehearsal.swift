@@ -133,9 +133,7 @@ struct Rehearsal: Sendable {
       "duration", .word("\(time(of: plan.stages.count))"))
     if !faults.isEmpty { tree = tree.with("faults", Setting(list: faults)) }
     if !checksDiscards { tree = tree.without(["expect"]) }
-    if plan.way != .logged {
-      tree = tree.with("expect", (tree["expect"] ?? [:]).with("link-stops", "== 0"))
-    }
+    if plan.way != .logged { tree = tree.with("link-stops", "== 0", in: "expect") }
     return rollout.slice.loaded(with: write.isNew ? [] : rows, at: write.experiment.time).tree(
       like: tree, turns.map { ($0.at, "\(names[$0.region])/\($0.client)", $0.sql) }, name: name,
       about: "A migration is rolled out \(plan.way.rawValue).", invariant: nil)
@@ -168,11 +166,7 @@ struct Rehearsal: Sendable {
         )
       }
     } catch { return Result(observation: Observation(evidence: [UserDatabase.reason(for: error)])) }
-    let script = zip(turns, transactions).map { turn, resolved in
-      var own = ClientTurn(at: turn.at, client: resolved.client)
-      own.sql = turn.sql
-      return own
-    }
+    let script = zip(turns, transactions).map { ClientTurn($0.sql, at: $0.at, client: $1.client) }
     let scenario = rollout.design.template.running(
       SQLWorkload(versions, script: transactions), script: script, invariant: nil
     )
@@ -204,6 +198,9 @@ struct Rehearsal: Sendable {
     guard let sql = run.sql else { return Observation(evidence: ["the run has no SQL results"]) }
     var found: [(severity: MigrationAudit.Severity, observation: Observation)] = []
     var started: Set<Int> = []
+    func add(_ severity: MigrationAudit.Severity, _ outcome: AuditOutcome, _ line: String) {
+      found.append((severity, Observation(outcome: outcome, evidence: [line])))
+    }
     for (index, turn) in turns.enumerated() {
       let (failure, changes) = sql.outcome(ofTransaction: index)
       guard let stage = turn.stage else {
@@ -218,13 +215,8 @@ struct Rehearsal: Sendable {
         return Observation(
           outcome: sql.exceededLimit == nil ? .preserved : .notTested, evidence: [failure])
       } else if let failure {
-        found.append(
-          (
-            .failedStep,
-            Observation(
-              outcome: .diverges,
-              evidence: ["the migration fails in region \(names[turn.region]): \(failure)"])
-          ))
+        add(
+          .failedStep, .diverges, "the migration fails in region \(names[turn.region]): \(failure)")
         break
       } else if !isFirst, first != nil, write.experiment.transactions.isEmpty,
         let change = changes.first(where: {
@@ -233,10 +225,7 @@ struct Rehearsal: Sendable {
       {
         let line =
           "the change of \(change.table) runs in each region and also replicates, so it takes effect twice"
-        if sql.stoppedLinks.isEmpty {
-          found.append(
-            (.silentDivergence, Observation(outcome: .silentlyViolated, evidence: [line])))
-        }
+        if sql.stoppedLinks.isEmpty { add(.silentDivergence, .silentlyViolated, line) }
       }
     }
     let hasFailed = found.contains { $0.severity == .failedStep }
@@ -246,7 +235,7 @@ struct Rehearsal: Sendable {
     if end.outcome.isHazard, end.outcome != .replicationStops, !hasFailed {
       found.insert((.silentDivergence, end), at: 0)
     }
-    if let stop { found.append(stop) }
+    if let stop { add(stop.severity, .replicationStops, stop.line) }
     result.isReplayable = end.outcome.isHazard || stop != nil
     guard var worst = found.max(by: { $0.severity < $1.severity }) else { return end }
     if worst.severity == .stoppedLink {
@@ -278,9 +267,7 @@ struct Rehearsal: Sendable {
   }
 
   /// A link stays stopped if it never resumes, or if a step waits for it first.
-  private func linkStop(in run: Run) -> (
-    severity: MigrationAudit.Severity, observation: Observation
-  )? {
+  private func linkStop(in run: Run) -> (severity: MigrationAudit.Severity, line: String)? {
     let events = run.measures.linkLog?.events ?? []
     let stops = events.filter { $0.kind == .stopped }
     let lasting = stops.first { stop in
@@ -296,9 +283,6 @@ struct Rehearsal: Sendable {
     }
     guard let stop = lasting ?? stops.first else { return nil }
     let line = "the link from \(stop.link.text(in: run.topology)) stops: \(stop.detail)"
-    return (
-      lasting == nil ? .stall : .stoppedLink,
-      Observation(outcome: .replicationStops, evidence: [line])
-    )
+    return (lasting == nil ? .stall : .stoppedLink, line)
   }
 }

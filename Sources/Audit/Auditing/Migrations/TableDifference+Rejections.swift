@@ -12,14 +12,12 @@ import Support
 extension TableDifference {
   typealias Search = Result<Experiment, BlindSpot>
 
-  private func insert(_ body: (inout Fixture) throws -> SampleRow) -> Experiment? {
-    var fixture = empty
-    guard let row = try? body(&fixture) else { return nil }
-    return try? fixture.plan(own.insertion(of: row), on: index)
+  private func insert(_ request: RowRequest) -> Experiment? {
+    try? empty.plan(on: index) { [try $0.insertion(request)] }
   }
 
   private func insert(_ value: Datum, into column: Int) -> Experiment? {
-    insert { try $0.prepare(RowRequest(table: index, number: 3, fixed: [column: value])) }
+    insert(RowRequest(table: index, number: 3, fixed: [column: value]))
   }
 
   private func result(_ experiment: Experiment?, _ goal: String, _ exposure: Exposure = .oldWrites)
@@ -37,12 +35,14 @@ extension TableDifference {
       let request = RowRequest(
         table: index, number: 3, filled: Set(own.columns(in: check.outline)),
         conditions: [check.negated])
-      return result(insert { try $0.prepare(request) }, "violates CHECK (\(check.text))")
+      return result(insert(request), "violates CHECK (\(check.text))")
     }
     let ofForeignKeys = missingForeignKeys.map { key in
-      let orphan = insert { fixture in
+      let orphan = try? empty.plan(on: index) { fixture in
         fixture.futureKeys[index]?.removeAll { $0.columns == key.columns }
-        return try fixture.prepare(RowRequest(table: index, number: 7, filled: Set(key.columns)))
+        return [
+          try fixture.insertion(RowRequest(table: index, number: 7, filled: Set(key.columns)))
+        ]
       }
       return result(orphan, "violates the foreign key on \(own.names(key.columns))")
     }
@@ -83,15 +83,15 @@ extension TableDifference {
       guard !columns.isEmpty, lacking.allSatisfy({ other.columns[$0].defaultValue != nil }) else {
         return nil
       }
-      let predicate = key.condition.map { Clause(SQLDialect.postgres.text($0), $0) }.flatMap {
+      let predicate = key.condition.map(Clause.init).flatMap {
         self.columns(other.columns(in: $0.outline)) == nil ? nil : $0
       }
-      let duplicate = insert { fixture in
+      let duplicate = try? empty.plan(on: index) { fixture in
         var request = RowRequest(
           table: index, number: 2, filled: Set(columns), conditions: [predicate].compactMap(\.self))
         request.fixed = try fixture.store(request).only(columns)
         request.number = 3
-        return try fixture.prepare(request)
+        return [try fixture.insertion(request)]
       }
       let isImplied =
         key.isUnique && own.declared.constraints.contains { $0.isUnique && $0.implies(key) }
@@ -123,17 +123,15 @@ extension TableDifference {
       let differs = Syntax.Expression(.isDistinct, texts)
       let request = RowRequest(
         table: index, number: 3, filled: Set(own.columns(in: Outline([value]))),
-        conditions: [Clause(SQLDialect.postgres.text(differs), differs)])
-      return result(
-        insert { try $0.prepare(request) }, "the conversion of \(name) changes", .anyWrites)
+        conditions: [Clause(differs)])
+      return result(insert(request), "the conversion of \(name) changes", .anyWrites)
     }
     return converted + rejectingExpressions.map { result(rejectedInsert(by: $1), "\($0) rejects") }
   }
 
   private func rejectedInsert(by outline: Outline) -> Experiment? {
     func isAccepted(_ write: Experiment) -> Bool {
-      (try? otherState.solver.engine.attempt(write.transactions, on: write.data, without: nil))
-        != nil
+      otherState.accepts(write.transactions, on: write.data)
     }
     let documents = outline.texts.map { Datum.text("{\(Escape.json($0.value)): \"x\"}") }
     let numbers = ([0, -1] + Array(1...12) + [100, 1_000, 32_767, 2_147_483_647, .max]).map(

@@ -117,11 +117,8 @@ struct TableDifference {
 
   /// An insert that names only the columns that need a value, and one that also names those that change.
   func inserts() throws(Untestable) -> [Experiment] {
-    try [RowRequest(table: index, number: 3), request(3)].map {
-      (request: RowRequest) throws(Untestable) -> Experiment in
-      var fixture: Fixture = empty
-      let row: SampleRow = try fixture.prepare(request)
-      return try fixture.plan(own.insertion(of: row), on: index)
+    try [RowRequest(table: index, number: 3), request(3)].map { request throws(Untestable) in
+      try empty.plan(on: index) { [try $0.insertion(request)] }
     }
   }
 
@@ -135,10 +132,10 @@ struct TableDifference {
     let row: SampleRow = try fixture.store(request(2, where: conditions, filling: names))
     try fixture.attempt([])
     let (stored, delete): (Experiment, Experiment?) = (
-      try fixture.plan(on: index), try? fixture.plan(own.deletion(of: row), on: index)
+      try fixture.plan(on: index), try? fixture.plan([own.deletion(of: row)], on: index)
     )
     let sql = update(of: row, in: &fixture)
-    return (stored, sql.flatMap { try? fixture.plan($0, on: index) }, delete)
+    return (stored, sql.flatMap { try? fixture.plan([$0], on: index) }, delete)
   }
 
   /// An update that both states accept can commit at every moment.
@@ -148,10 +145,8 @@ struct TableDifference {
       + rejectingExpressions.flatMap { own.columns(in: $0.outline) }
       + missingForeignKeys.flatMap(\.columns)
       + (other?.distinctColumns ?? []).flatMap { columns($0) ?? [] }
-    guard let (column, values) = fixture.change(of: row, in: index, avoiding: avoided),
-      (try? fixture.storeParents(of: row.setting(column, to: values[0]), in: index)) != nil
-    else { return nil }
-    return own.update(of: row, column, to: values[0].literal)
+    guard let change = fixture.change(of: row, in: index, avoiding: avoided) else { return nil }
+    return try? fixture.update(row, in: index, change.column, to: change.values[0])
   }
 
   /// Deletes of a row's parent: for each kind of cascade, and for each foreign key that the migration adds.
@@ -159,29 +154,21 @@ struct TableDifference {
     let future = empty.futureKeys[index] ?? []
     return (own.foreignKeys.filter(\.cascades).grouped(by: \.onDelete).map { $0[0] } + future)
       .compactMap { key in
-        var fixture = empty
-        guard
-          let row = try? fixture.store(
-            request(2, filling: key.columns.map { own.columns[$0].name }))
-        else { return nil }
-        return try? fixture.plan(fixture.deletion(ofParent: key, of: row), on: key.parent)
+        let child = request(2, filling: key.columns.map { own.columns[$0].name })
+        return try? empty.plan(on: key.parent) {
+          [empty.deletion(ofParent: key, of: try $0.store(child))]
+        }
       }
-  }
-
-  func insertionWithGeneratedKey(_ request: RowRequest, in fixture: inout Fixture)
-    throws(Untestable) -> String
-  {
-    let row = try fixture.prepare(request)
-    return own.insertion(of: row.filter { !own.keySource.generated.contains($0.key) })
   }
 
   /// Two inserts that draw their keys in different regions.
   func rivalInserts() -> Experiment? {
-    var fixture = empty
-    let inserts = [3, 4].compactMap {
-      try? insertionWithGeneratedKey(RowRequest(table: index, number: $0), in: &fixture)
+    try? empty.plan(on: index) { fixture in
+      try [3, 4].map {
+        try fixture.insertion(
+          RowRequest(table: index, number: $0), without: own.keySource.generated)
+      }
     }
-    return inserts.count == 2 ? try? fixture.plan(inserts[0], inserts[1], on: index) : nil
   }
 }
 

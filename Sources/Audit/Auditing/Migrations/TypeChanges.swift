@@ -35,13 +35,7 @@ extension SQLType {
     if case .enumeration(_, let labels) = kind {
       values = labels.map(Datum.text)
     } else if let element {
-      values = element.extremes(against: other.element ?? other).map { value in
-        if case .text(let text) = value {
-          .text("{\(Escape.json(text))}")
-        } else {
-          .text("{\(value.literal)}")
-        }
-      }
+      values = element.extremes(against: other.element ?? other).map { .text("{\($0.asElement)}") }
     } else if kind.isString {
       values = [
         .text(String(repeating: "x", count: (other.kind.isString ? other.precision ?? 0 : 0) + 1)),

@@ -76,10 +76,8 @@ public struct AuditPlan: Sendable {
 
   /// Adds a name to the list of an assumption.
   mutating func add(_ name: String, to key: String, because reason: String?) {
-    guard let path = AuditAssumptions.lists.first(where: { $0.name == key })?.path,
-      !assumptions[keyPath: path].contains(name)
-    else { return }
-    assumptions[keyPath: path].append(name)
+    guard !assumptions[key].contains(name) else { return }
+    assumptions[key].append(name)
     reasons[[key, name]] = reason
   }
 
@@ -92,9 +90,8 @@ public struct AuditPlan: Sendable {
     options.rollout = options.rollout ?? rollout
     options.impliesColumns = impliesColumns
     options.settings = (settings + options.settings).distinct
-    for (_, path) in AuditAssumptions.lists {
-      options.assumptions[keyPath: path] =
-        (assumptions[keyPath: path] + options.assumptions[keyPath: path]).distinct
+    for (key, _) in AuditAssumptions.lists {
+      options.assumptions[key] = (assumptions[key] + options.assumptions[key]).distinct
     }
   }
 
@@ -133,10 +130,9 @@ extension Auditor {
       (key: $0.kind.rawValue, column: schema.name(of: $0.column))
     }
     guard options.impliesColumns, !implied.isEmpty else { return result }
-    var plan = AuditPlan()
-    plan.assumptions = options.assumptions
-    for (key, column) in implied { plan.add(column, to: key, because: nil) }
-    result = try audit(options.settings, plan.assumptions)
+    var assumptions = options.assumptions
+    for (key, column) in implied { assumptions[key].append(column) }
+    result = try audit(options.settings, assumptions)
     let advice =
       "The plan is of an earlier version, and rests on assumptions that it does not state. Check them, and add them with --write-plan."
     result.warnings.append(

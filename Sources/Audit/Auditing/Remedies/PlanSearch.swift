@@ -39,12 +39,13 @@ extension AuditPlan {
     var plan: AuditPlan = start ?? AuditPlan()
     plan.rollout = options.rollout ?? plan.rollout
     plan.impliesColumns = false
-    func inputs(_ plan: AuditPlan) -> (source: SchemaSource, options: AuditOptions) {
-      var (changed, own): (SchemaSource, AuditOptions) = (source, options)
-      plan.apply(to: &changed, &own)
-      return (changed, own)
+    func makeAuditor() throws(AuditError) -> Auditor {
+      var source = source
+      var options = options
+      plan.apply(to: &source, &options)
+      return try Auditor(source, options, catalog: catalog)
     }
-    var auditor: Auditor = try Auditor(inputs(plan).source, inputs(plan).options, catalog: catalog)
+    var auditor: Auditor = try makeAuditor()
     (plan.presets, plan.settings, plan.assumptions) = (
       auditor.options.presets, auditor.options.settings, auditor.options.assumptions
     )
@@ -58,7 +59,7 @@ extension AuditPlan {
       plan.ddl +=
         (plan.ddl.isEmpty || plan.ddl.hasSuffix("\n") ? "" : "\n")
         + repairs.map { $0 + "\n" }.joined()
-      auditor = try Auditor(inputs(plan).source, inputs(plan).options, catalog: catalog)
+      auditor = try makeAuditor()
       audit = try auditor.audit(plan.settings, plan.assumptions)
     }
     let commands: [String] = audit.designs.compactMap(\.preset.rules.interleaving)
@@ -194,15 +195,12 @@ private struct PlanSearch {
   }
 
   private mutating func remove(_ name: String, from key: String) {
-    for (own, path) in AuditAssumptions.lists
-    where own == key && !start.assumptions[keyPath: path].contains(name) {
-      plan.assumptions[keyPath: path].removeAll { $0 == name }
-    }
+    if !start.assumptions[key].contains(name) { plan.assumptions[key].removeAll { $0 == name } }
   }
 
   /// Sends the types with a conflict to the single writer. If assumptions on columns rule out all that remain, it adds those.
   private mutating func route(_ audit: Audit) {
-    guard let groups = auditor.groups else { return }
+    let groups = auditor.groups
     let conflicts = audit.conflicts.filter { $0.collision.race != .loneWrite }
     let certain = conflicts.filter(\.collision.assumptions.isEmpty)
     for conflict in certain {
@@ -262,10 +260,7 @@ private struct PlanSearch {
     }
     let wanted: AuditAssumptions = plan.assumptions
     for (index, table) in schema.tables.enumerated() where rules.singleWriter.contains(index) {
-      let children: [Int] = schema.tables.indices.filter {
-        schema.tables[$0].foreignKeys.contains { $0.parent == index }
-      }
-      guard rules.singleWriter.isSuperset(of: children) else { continue }
+      guard rules.singleWriter.isSuperset(of: schema.children(of: index)) else { continue }
       for key in ["insert-only", "no-deletes"] { remove(table.name, from: key) }
     }
     if plan.assumptions != wanted,
@@ -306,8 +301,6 @@ extension AuditSchema {
       }
     }
     return counts.filter { $0.value >= least }.sorted { ($1.value, $0.key) < ($0.value, $1.key) }
-      .prefix(
-        3
-      ).map(\.key)
+      .prefix(3).map(\.key)
   }
 }

@@ -5,24 +5,21 @@ import Support
 /// Solves the conflicts of an audit, with as few assumptions as the best routes need.
 struct RouteSearch {
   private let auditor: Auditor
-  private let groups: TypeGroups
+  private var groups: TypeGroups { auditor.groups }
   private let solver: RouteSolver
   private let start: AuditPlan
   private var conflicts: [Conflict] = []
-  private let bench: Auditor.Bench
+  private let bench: Bench
   private(set) var obstacles: [RoutingObstacle] = []
 
   /// Returns nil without a log, or if the plan has homes already.
   init?(_ auditor: Auditor, extending plan: AuditPlan) throws(AuditError) {
     bench = try auditor.bench(for: plan.settings)
-    guard let replay = auditor.replay, let groups = auditor.groups,
-      let routing = try auditor.routing(plan.assumptions, bench), routing.homes.rules.isEmpty
+    guard let routing = try auditor.routing(plan.assumptions, bench), routing.homes.rules.isEmpty
     else { return nil }
-    let pinned: [Int] = auditor.types.indices.filter { routing.routes[$0] == .singleWriter }.map {
-      groups.typeOf[$0]
-    }
-    (self.auditor, self.groups, start) = (auditor, groups, plan)
-    solver = RouteSolver(auditor, replay, groups, pinned: Set(pinned))
+    self.auditor = auditor
+    start = plan
+    solver = RouteSolver(auditor, routing)
   }
 
   /// `PlanSearch` then adds the assumptions on columns that the routes need.
@@ -143,9 +140,7 @@ struct RouteSearch {
 extension Auditor {
   /// Why a conflict restricts a type.
   func describe(_ conflict: Conflict, for type: Int) -> String {
-    let other: String? = conflict.variants.first { groups?.typeOf[$0] != type }.flatMap {
-      groups?.name(ofVariant: $0)
-    }
+    let other = conflict.variants.first { groups.typeOf[$0] != type }.map(groups.name)
     return
       "\(conflict.collision.race == .contradiction ? "not tested" : conflict.collision.phrase), in \(schema.tables[conflict.collision.table].name)"
       + (other.map { ", with \($0)" } ?? "")

@@ -24,15 +24,16 @@ final class RouteSolver {
 
   private let auditor: Auditor
   private let replay: LogReplay
-  private let groups: TypeGroups
+  private var groups: TypeGroups { auditor.groups }
   /// The types that the user has sent to the single writer.
   private let pinned: Set<Int>
   /// Each has one root or one home column, with the types whose transactions have one home each. Those with the most come first.
   private var layouts: [(homes: Homes, fitting: Set<Int>)] = []
 
-  init(_ auditor: Auditor, _ replay: LogReplay, _ groups: TypeGroups, pinned: Set<Int>) {
-    (self.auditor, self.groups, self.pinned) = (auditor, groups, pinned)
-    self.replay = replay
+  init(_ auditor: Auditor, _ routing: Routing) {
+    self.auditor = auditor
+    replay = routing.replay
+    pinned = Set(zip(auditor.groups.typeOf, routing.routes).filter { $1 == .singleWriter }.map(\.0))
     let schema: AuditSchema = auditor.schema
     let roots: [[Int: HomeRule]] = schema.tables.indices.filter { schema.tables[$0].hasPrimaryKey }
       .map { [$0: .root] }
@@ -54,7 +55,7 @@ final class RouteSolver {
           ? nil : (homes: homes, fitting: Set(fitting))
       }.sorted { weight(of: $0.fitting) > weight(of: $1.fitting) }
     }
-    let trees = roots.map { Self.descending(from: $0, replay) }
+    let trees = roots.map(descending)
     // A row may belong to the one that refers to it, if one transaction writes both, or if no other can refer to it.
     let owning = replay.statements.references.filter { key in
       schema.keys[key.table].contains { $0.columns == key.columns }
@@ -67,19 +68,17 @@ final class RouteSolver {
         ($0.parent, HomeRule.owner($0))
       }
       return owned.isEmpty
-        ? nil : Self.descending(from: rules.merging(owned) { first, _ in first }, replay)
+        ? nil : descending(from: rules.merging(owned) { first, _ in first })
     }
     // The values of all home columns are the same homes, so only one is used.
     layouts =
-      ranked(trees) + ranked(columns.map { Self.descending(from: $0, replay) }).prefix(1)
+      ranked(trees) + ranked(columns.map(descending)).prefix(1)
       + ranked(extended)
   }
 
   /// Gives each descendant the home of its nearest parent. A reference that cannot be NULL is preferred.
-  private static func descending(from start: [Int: HomeRule], _ replay: LogReplay) -> [Int:
-    HomeRule]
-  {
-    let schema: AuditSchema = replay.statements.schema
+  private func descending(from start: [Int: HomeRule]) -> [Int: HomeRule] {
+    let schema = auditor.schema
     let required: [Reference] = replay.statements.references.filter { key in
       key.columns.allSatisfy { schema.tables[key.table].columns[$0].isNotNull }
     }

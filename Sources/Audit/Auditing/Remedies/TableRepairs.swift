@@ -6,10 +6,7 @@ import SQLSyntax
 extension AuditSchema {
   /// Returns no statement if the dialect cannot alter the table in that way.
   func repairs(of index: Int) -> [String] {
-    guard dialect != .sqlite,
-      let position = original.table(Syntax.Name(parts: [tables[index].name], offset: 0))
-    else { return [] }
-    let table: DeclaredTable = original.tables[position]
+    guard dialect != .sqlite, let table = original[tables[index].name] else { return [] }
     let quote: (String) -> String =
       dialect == .mysql ? { "`\($0.replacing("`", with: "``"))`" } : \.sqlName
     func primaryKey(_ key: Syntax.Constraint) -> String {
@@ -23,10 +20,8 @@ extension AuditSchema {
       if key.isDeferrable {
         actions += ["DROP CONSTRAINT \(quote(key.name ?? ""))", primaryKey(key)]
       }
-    } else if let key = table.constraints.first(where: { key in
-      key.kind == .unique && key.condition == nil && !key.isDeferrable
-        && key.columnNames.count == key.terms.count
-        && key.columnNames.compactMap(table.column).allSatisfy { table.columns[$0].isNotNull }
+    } else if let key = table.constraints.first(where: {
+      $0.kind == .unique && $0.condition == nil && !$0.isDeferrable && table.isNeverNull($0)
     }) {
       actions.append(primaryKey(key))
     } else {
@@ -57,5 +52,13 @@ extension AuditSchema {
     return actions.map {
       "ALTER TABLE \(dialect == .mysql ? quote(table.name) : table.name.sqlPath) \($0);"
     }
+  }
+}
+
+extension DeclaredTable {
+  /// Whether each term of a key is a column that is NOT NULL.
+  func isNeverNull(_ key: Syntax.Constraint) -> Bool {
+    key.columnNames.count == key.terms.count
+      && key.columnNames.compactMap(column).allSatisfy { columns[$0].isNotNull }
   }
 }

@@ -50,11 +50,7 @@ enum HomeRule: Hashable {
     table: Int, rule: HomeRule
   ) {
     func table(_ name: Substring) throws(AuditError) -> Int {
-      guard let index = schema.table(named: String(name)) else {
-        throw AuditError(
-          "home: " + unknownName(String(name), "table of the schema", among: schema.tableNames))
-      }
-      return index
+      try schema.table("\(name)", in: "home")
     }
     func keyed(_ index: Int) throws(AuditError) -> Int {
       guard schema.tables[index].hasPrimaryKey else {
@@ -91,12 +87,9 @@ enum HomeRule: Hashable {
       throw AuditError(
         "home: \(parts[0]) needs a foreign key, because the key of \(parts[1]) has several columns")
     }
+    let key = schema.tables[parent].key
     return (
-      child,
-      .parent(
-        Reference(
-          table: child, columns: [column], parent: parent, parentColumns: schema.tables[parent].key,
-          isDeclared: false))
+      child, .parent(Reference(table: child, columns: [column], parent: parent, parentColumns: key))
     )
   }
 }

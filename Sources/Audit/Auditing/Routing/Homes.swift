@@ -6,6 +6,8 @@ import Support
 
 /// A row of a root table, or a value of a home column.
 struct Home: Hashable {
+  static let missing: Home = Home(root: nil, key: [.null])
+
   /// Nil for a home column.
   let root: Int?
   let key: [SQLValue]
@@ -42,16 +44,10 @@ final class Homes {
   }
 
   /// The homes of changed rows.
-  ///
-  /// - Parameter all: The changes of their transaction, if those are more.
-  func of(_ changes: [RowChange], among all: [RowChange]? = nil, at version: Int) -> Set<Home> {
-    var finder: Finder = Finder(homes: self, changes: all ?? changes, version: version)
+  func of(_ changes: [RowChange], at version: Int) -> Set<Home> {
+    var finder: Finder = Finder(homes: self, changes: changes, version: version)
     return Set(
-      changes.flatMap { change in
-        [change.before, change.after].compactMap {
-          $0.flatMap { finder.home(of: $0, in: change.table) }
-        }
-      })
+      changes.flatMap { own in own.versions.compactMap { finder.home(of: $0, in: own.table) } })
   }
 
   /// Why a transaction cannot run at one home, if so.
@@ -69,8 +65,8 @@ final class Homes {
         tables.contains(reference.table) && rules[reference.parent] != nil
           && changes.contains { change in
             change.table == reference.table
-              && [change.before, change.after].contains { row in
-                row.flatMap { finder.home(ofParent: reference, $0) }.map(own.contains) == false
+              && change.versions.contains {
+                finder.home(ofParent: reference, $0).map(own.contains) == false
               }
           }
       })
@@ -192,11 +188,7 @@ final class Homes {
     let homes: Homes
     let changes: [RowChange]
     let version: Int
-    private var added: [Reference: [[SQLValue]: [SQLValue]]] = [:]
-
-    init(homes: Homes, changes: [RowChange], version: Int) {
-      (self.homes, self.changes, self.version) = (homes, changes, version)
-    }
+    var added: [Reference: [[SQLValue]: [SQLValue]]] = [:]
 
     /// The home of each key of a search, or nil for a key whose row is missing.
     mutating func soughtHomes(of use: SearchKeys.Use, _ search: TableSearch) -> [Home?] {
@@ -215,11 +207,8 @@ final class Homes {
       where key.table == search.table && homes.staysAtHome(key) {
         if let sought = rows(key.columns) { return sought.map { home(ofParent: key, $0) } }
       }
-      guard let key = homes.schema.uniqueKey(of: search) else { return [nil] }
-      let itself = Reference(
-        table: search.table, columns: key, parent: search.table, parentColumns: key,
-        isDeclared: false)
-      return (rows(key) ?? []).map { home(ofParent: itself, $0) }
+      guard let key = homes.schema.ownRow(of: search) else { return [nil] }
+      return (rows(key.columns) ?? []).map { home(ofParent: key, $0) }
     }
 
     /// Returns nil if the table has no rule.
@@ -227,27 +216,24 @@ final class Homes {
       switch homes.rules[table] {
       case nil: nil
       case .column(let column): Home(root: nil, key: [row[column]])
-      case .owner(let key):
-        homes.home(ofOwner: key, row[key.parentColumns]) ?? Home(root: nil, key: [.null])
-      case .root: Home(root: table, key: homes.schema.tables[table].key.map { row[$0] })
-      case .parent(let reference): home(ofParent: reference, row) ?? Home(root: nil, key: [.null])
+      case .owner(let key): homes.home(ofOwner: key, row[key.parentColumns]) ?? .missing
+      case .root: Home(root: table, key: row[homes.schema.tables[table].key])
+      case .parent(let reference): home(ofParent: reference, row) ?? .missing
       }
     }
 
     /// Returns nil if the row has no parent.
     mutating func home(ofParent reference: Reference, _ row: [SQLValue]) -> Home? {
-      let key: [SQLValue] = reference.columns.map { row[$0] }
+      let key: [SQLValue] = row[reference.columns]
       guard !key.contains(.null) else { return nil }
-      if let stored = homes.replay.rows.rows(
-        of: reference.parent, where: reference.parentColumns, are: key, at: version
-      ).first {
+      if let stored = homes.replay.parent(reference, key, at: version) {
         return home(of: stored, in: reference.parent)
       }
       if added[reference] == nil {
         let rows: [[SQLValue]] = changes.filter { $0.table == reference.parent }.compactMap(\.after)
-        added[reference] = Dictionary(
-          rows.map { row in (reference.parentColumns.map { row[$0] }, row) }
-        ) { first, _ in first }
+        added[reference] = Dictionary(rows.map { ($0[reference.parentColumns], $0) }) { old, _ in
+          old
+        }
       }
       return added[reference]?[key].flatMap { home(of: $0, in: reference.parent) }
     }

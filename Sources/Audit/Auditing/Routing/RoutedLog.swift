@@ -26,10 +26,11 @@ struct RoutedLog {
   /// The stretches during which the regions are partitioned. They are those in which both write the most.
   private var partitioned: [Range<Int>] = []
 
-  init(_ replay: LogReplay, _ variants: [TypeProfile], _ routing: Routing) {
-    (self.replay, entries) = (replay, replay.entries.filter { !$0.changes.isEmpty })
+  init(_ routing: Routing) {
+    replay = routing.replay
+    entries = replay.entries.filter { !$0.changes.isEmpty }
     var routes: [Int: Route] = [:]
-    for (variant, route) in zip(variants, routing.routes) {
+    for (variant, route) in zip(routing.local, routing.routes) {
       for entry in variant.entries where !entry.changes.isEmpty { routes[entry.version] = route }
     }
     var (homes, last): ([Home: Int], Int) = ([:], 0)
@@ -61,18 +62,18 @@ struct RoutedLog {
     let statements: LogStatements = replay.statements
     let references: [Int: [Reference]] = Dictionary(grouping: statements.references, by: \.table)
     let targets: [Int: [Reference]] = Dictionary(grouping: statements.references, by: \.parent)
-    func name(_ table: Int, _ row: [SQLValue], _ columns: [Int]) -> [SQLValue] {
-      [.integer(Int64(table))] + columns.map { row[$0] }
-    }
+    let model = statements.model
     // For each region, the rows that it has created in this stretch.
     var (start, created): (Int, [Set<[SQLValue]>]) = (0, [[], []])
     for (index, entry) in entries.enumerated() {
-      let needed: [[SQLValue]] = entry.changes.flatMap { change in
-        [change.before.map { name(change.table, $0, statements.model.tables[change.table].key) }]
-          .compactMap(\.self)
-          + references[change.table, default: []].compactMap { key in
-            change.after.map { name(key.parent, $0, key.columns) }
-          }
+      var needed: [[SQLValue]] = []
+      for change in entry.changes {
+        if let before = change.before {
+          needed.append(model.identity(of: before, in: change.table))
+        }
+        for key in references[change.table, default: []] where change.after != nil {
+          needed.append(model.identity(of: change.row, in: key.parent, by: key.columns))
+        }
       }
       if index > start,
         !created[1 - regions[index]].isDisjoint(with: needed) || alone.contains(index)
@@ -82,11 +83,9 @@ struct RoutedLog {
         (start, created) = (index, [[], []])
       }
       for change in entry.changes where change.before == nil {
-        let keys: [[Int]] =
-          [statements.model.tables[change.table].key]
-          + targets[change.table, default: []].map(\.parentColumns)
-        created[regions[index]].formUnion(
-          keys.compactMap { key in change.after.map { name(change.table, $0, key) } })
+        for key in [nil] + targets[change.table, default: []].map(\.parentColumns) {
+          created[regions[index]].insert(model.identity(of: change.row, in: change.table, by: key))
+        }
       }
     }
     stretches.append(start..<entries.count)
@@ -105,7 +104,7 @@ struct RoutedLog {
       tables: Array(schema.tables.indices), names: replay.objects,
       data: replay.data(at: replay.entries[0].version, sequences: replay.initialSequences),
       transactions: [], time: replay.entries[0].time)
-    return LoadedExperiment(experiment, schema, always: [])
+    return LoadedExperiment(experiment: experiment, schema: schema)
   }
 
   /// Runs a result of `scenario` on the resolved schema. Its DDL is only for the file.
@@ -135,11 +134,8 @@ struct RoutedLog {
       let start: Duration = time
       for index in stretch {
         time = time + .milliseconds(10 + Int64(entries[index].transaction.statements.count))
-        steps.append(
-          (
-            time, regions[index] == 0 ? "a/0" : "b/0",
-            scripts[regions[index]].sql(of: entries[index])
-          ))
+        let region = regions[index]
+        steps.append((time, ["a/0", "b/0"][region], scripts[region].sql(of: entries[index])))
       }
       if partitioned.contains(stretch) {
         faults.append([
@@ -152,7 +148,7 @@ struct RoutedLog {
       .with("duration", .word("\(time)")).with("faults", Setting(list: faults))
     // Each transaction gets the keys that it had in the log, which are distinct, as interleaved ones are.
     if design.options.sequences == .interleaved {
-      tree = tree.with("strategy", (tree["strategy"] ?? [:]).with("sequences", "local"))
+      tree = tree.with("sequences", "local", in: "strategy")
     }
     return initial.tree(
       like: tree, steps, name: name, about: "The writes of a log, where its routes send them.",
@@ -162,13 +158,9 @@ struct RoutedLog {
 
 extension Auditor {
   /// One finding for each design, unless all writes run in one region.
-  func wholeLog(_ bench: Bench, _ rules: WriteRules, _ replay: LogReplay, _ routing: Routing)
-    -> [AuditFinding]
-  {
-    let log: RoutedLog = RoutedLog(replay, types, routing)
-    let free: [Int] = types.indices.filter {
-      types[$0].writes && routing.routes[$0] != .singleWriter
-    }
+  func wholeLog(_ bench: Bench, _ routing: Routing) -> [AuditFinding] {
+    let log = RoutedLog(routing)
+    let free = routing.free.filter { types[$0].writes }
     guard log.regions.contains(1),
       let first = free.lazy.compactMap({ [types] in types[$0].writtenTables.min() }).first
     else { return [] }
@@ -184,7 +176,7 @@ extension Auditor {
       let named: [Int] = observation.discardedIn.compactMap(schema.table(named:))
       var trial: AuditTrial = AuditTrial(
         race: .wholeLog, outcome: .preserved, tables: named.isEmpty ? [first] : named)
-      record(observation, in: &trial, rules)
+      trial.record(observation, routing.rules)
       // The writes of a transaction that did not commit are untested.
       if observation.committed < log.regions.count,
         trial.outcome == .preserved || trial.status == .accepted
@@ -195,9 +187,8 @@ extension Auditor {
       trial.variants = (writers.isEmpty ? free : writers).map { [$0] }
       trial.evidence =
         ["\(log.summary); \(grouped(observation.committed)) committed"]
-        + (renderer.shown(observation.evidence) ?? [])
-      let tree: Setting = trees[index]
-      if renderer.shown(tree) != nil { trial.writeScenario = { tree.document } }
+        + (options.renderer.shown(observation.evidence) ?? [])
+      if let tree = options.renderer.shown(trees[index]) { trial.writeScenario = { tree.document } }
       return AuditFinding(
         id: names[index], table: schema.tables[trial.tables[0]].name, subject: "the whole log",
         preset: bench.designs[index].name,

@@ -46,17 +46,22 @@ final class Routing {
   let checked: [TypeProfile]
   /// The tables that only the single writer writes.
   let confined: Set<Int>
+  /// The variants that need not run there.
+  let free: [Int]
+  var rules: WriteRules { rule.rules }
+  var replay: LogReplay { rule.replay }
   private let rule: ConflictRule
   private var known: [ObjectIdentifier?: [[Int]: [Collision]]] = [:]
 
-  init(_ auditor: Auditor, _ assumptions: AuditAssumptions, _ rule: ConflictRule) {
+  init(_ auditor: Auditor, _ rule: ConflictRule) {
     let variants = auditor.types
     let rules = rule.rules
+    let assumptions = rules.stated
     let homes = auditor.homes(rules.homes, rule.replay)
     let routed = assumptions.atHome + assumptions.atSingleWriter
-    let pinned = auditor.variants(named: assumptions.atSingleWriter, beside: routed)
-    let homed = auditor.variants(named: assumptions.atHome, beside: routed)
-    let responding = auditor.variants(named: assumptions.responseReads, beside: routed)
+    let pinned = auditor.groups.variants(named: assumptions.atSingleWriter, beside: routed)
+    let homed = auditor.groups.variants(named: assumptions.atHome, beside: routed)
+    let responding = auditor.groups.variants(named: assumptions.responseReads, beside: routed)
     self.rule = rule
     let routes: [Route] = variants.enumerated().map { index, variant in
       if pinned.contains(index) || !variant.writtenTables.isDisjoint(with: rules.singleWriter) {
@@ -72,12 +77,10 @@ final class Routing {
       responding.contains($0) ? $1.withoutFinalQueries : $1
     }
     checked = local.map(\.withEarlierReads)
-    let free: [Int] = variants.indices.filter { routes[$0] != .singleWriter }.flatMap {
-      variants[$0].writtenTables
-    }
-    let refused: [Int] = auditor.replay?.refusedWrites.map(\.table) ?? []
-    confined = Set(variants.flatMap(\.writtenTables)).subtracting(free + refused).union(
-      rules.singleWriter)
+    free = variants.indices.filter { routes[$0] != .singleWriter }
+    let shared =
+      free.flatMap { variants[$0].writtenTables } + rule.replay.refusedWrites.map(\.table)
+    confined = Set(variants.flatMap(\.writtenTables)).subtracting(shared).union(rules.singleWriter)
   }
 
   func both(_ pair: [Int], are route: Route) -> Bool { pair.allSatisfy { routes[$0] == route } }

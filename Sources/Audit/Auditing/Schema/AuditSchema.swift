@@ -106,11 +106,7 @@ package final class AuditSchema: Sendable {
       var lines: SourceLines = SourceLines(original.source)
       if dialect == .postgres {
         let schema: RunnableSchema = try RunnableSchema(original)
-        let declared: [DeclaredTable] = schema.model.tables.compactMap { table in
-          schema.model.declared.table(Syntax.Name(parts: [table.name], offset: 0)).map {
-            schema.model.declared.tables[$0]
-          }
-        }
+        let declared = schema.model.tables.compactMap { schema.model.declared[$0.name] }
         tables = zip(schema.model.tables, declared).map { AuditTable($0, $1, in: schema) }
         engine = .postgreSQL(schema)
         triggers = zip(schema.model.tables, declared).flatMap { model, table in
@@ -171,12 +167,6 @@ package final class AuditSchema: Sendable {
     return isSQLite ? .sqlite : .postgres
   }
 
-  /// The statements of the user's text, each with the position after it.
-  var statements: [(role: DeclaredSchema.Statement.Role, end: (line: Int, column: Int))] {
-    var lines: SourceLines = SourceLines(original.source)
-    return original.statements.map { ($0.role, lines.position(of: $0.range.upperBound)) }
-  }
-
   /// An omission of a translation belongs to the table that has a part on its line, or whose definition surrounds it.
   private static func losses(of database: UserDatabase, _ original: DeclaredSchema)
     -> [(line: Int, column: Int, loss: RunnableSchema.Loss)]
@@ -204,6 +194,16 @@ package final class AuditSchema: Sendable {
   package func table(named name: String) -> Int? {
     positions[dialect.fold(name)]
       ?? (name.hasPrefix("public.") ? table(named: String(name.dropFirst(7))) : nil)
+  }
+
+  /// The table that the value of an option names.
+  func table(_ name: String, in option: String) throws(AuditError) -> Int {
+    if let index = table(named: name) { return index }
+    throw AuditError("\(option): " + unknownName(name, "table of the schema", among: tableNames))
+  }
+
+  func places(of table: Int) -> [ColumnPlace] {
+    tables[table].types.indices.map { ColumnPlace(table: table, column: $0) }
   }
 
   func name(of place: ColumnPlace) -> String {
@@ -259,8 +259,7 @@ package final class AuditSchema: Sendable {
   }
 
   var readsSettings: Bool {
-    runnable?.definitions.all.contains { $0.uses.contains("current_setting") }
-      ?? false
+    runnable?.definitions.all.contains { $0.uses.contains("current_setting") } ?? false
   }
 
   /// Whether a scenario accepts the user's text as it is.
@@ -291,11 +290,7 @@ package final class AuditSchema: Sendable {
     of table: Int, _ kind: Syntax.Constraint.Kind? = nil, columns: [Int] = [],
     trigger: String? = nil
   ) -> Int {
-    guard
-      let own = original.table(Syntax.Name(parts: [tables[table].name], offset: 0)).map({
-        original.tables[$0]
-      })
-    else { return 0 }
+    guard let own = original[tables[table].name] else { return 0 }
     let wanted: Set<Int> = Set(columns.compactMap { own.column(tables[table].columns[$0].name) })
     let constraint: Syntax.Constraint? = own.constraints.first {
       $0.kind == kind
@@ -305,6 +300,10 @@ package final class AuditSchema: Sendable {
     return constraint?.offset ?? own.triggers.first { $0.syntax.name.last == trigger }?.syntax.name
       .offset ?? own.offset
   }
+}
+
+extension DeclaredSchema {
+  subscript(name: String) -> DeclaredTable? { table(Syntax.Name(name)).map { tables[$0] } }
 }
 
 extension AuditTable {
@@ -320,15 +319,11 @@ extension AuditTable {
   }
 
   func stored(_ columns: [Int]) -> [Int] {
-    var (all, next): ([Int], Int) = (columns, 0)
-    while next < all.count {
-      let column: Int = all[next]
-      next += 1
+    columns.reaching { column in
       guard column < declared.columns.count, let value = declared.columns[column].generated else {
-        continue
+        return []
       }
-      for read in declared.columns(in: [value]) where !all.contains(read) { all.append(read) }
-    }
-    return all.filter { !layout.columns[$0].isGenerated }
+      return declared.columns(in: [value])
+    }.filter { !layout.columns[$0].isGenerated }
   }
 }

@@ -47,11 +47,8 @@ typealias SampleRow = [Int: Datum]
     for constraint in declared.constraints {
       add(constraint, isOwn: !(isTranslated && constraint.isInline), text: stored.text)
     }
-    origins = declared.columns.map { column in
-      let calls: [String] = (column.defaultValue?.nodes ?? []).compactMap {
-        if case .call(let call) = $0.kind { call.name } else { nil }
-      }
-      return calls.contains("nextval")
+    origins = declared.columns.map(\.callsOfDefault).map { calls in
+      calls.contains("nextval")
         ? .sequence
         : calls.contains { $0.hasPrefix("random") || $0.contains("uuid") } ? .random : .other
     }
@@ -156,6 +153,11 @@ typealias SampleRow = [Int: Datum]
     layout.foreignKeys.contains { $0.columns.contains(column) }
   }
 
+  /// The text that PostgreSQL prints for one column of a row.
+  func text(of row: [SQLValue], _ column: Int) -> String? {
+    row[column].isNull ? nil : try? types[column].kind.text(of: row[column])
+  }
+
   func names(_ positions: [Int]) -> String {
     positions.map { layout.columns[$0].name }.joined(separator: ", ")
   }
@@ -221,7 +223,10 @@ typealias SampleRow = [Int: Datum]
 
   // MARK: Statements
 
-  func insertion(of row: SampleRow) -> String { insertion(ofSQL: row.mapValues(\.literal)) }
+  /// - Parameter generated: The columns that are left to their defaults.
+  func insertion(of row: SampleRow, without generated: [Int] = []) -> String {
+    insertion(ofSQL: row.filter { !generated.contains($0.key) }.mapValues(\.literal))
+  }
 
   func insertion(ofSQL row: [Int: String]) -> String {
     guard !row.isEmpty else { return "INSERT INTO \(sqlName) DEFAULT VALUES" }
@@ -251,6 +256,15 @@ typealias SampleRow = [Int: Datum]
 
   func deletion(of row: SampleRow) -> String {
     "DELETE FROM \(sqlName) WHERE \(selection(of: row))"
+  }
+}
+
+extension Syntax.Column {
+  /// The functions that its default calls.
+  var callsOfDefault: [String] {
+    (defaultValue?.nodes ?? []).compactMap {
+      if case .call(let call) = $0.kind { call.name } else { nil }
+    }
   }
 }
 

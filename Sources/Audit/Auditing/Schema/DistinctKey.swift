@@ -42,4 +42,11 @@ extension AuditSchema {
         && $0.columns.allSatisfy(search.keyColumns.contains)
     }?.columns
   }
+
+  /// That key, as a reference of each row to itself.
+  func ownRow(of search: TableSearch) -> Reference? {
+    uniqueKey(of: search).map {
+      Reference(table: search.table, columns: $0, parent: search.table, parentColumns: $0)
+    }
+  }
 }

@@ -7,10 +7,15 @@ struct Reference: Hashable, Sendable {
   let parent: Int
   let parentColumns: [Int]
   /// Whether it is a foreign key.
-  let isDeclared: Bool
+  var isDeclared: Bool = false
 }
 
 extension AuditSchema {
+  /// The tables with a foreign key to a table.
+  func children(of table: Int) -> [Int] {
+    tables.indices.filter { tables[$0].foreignKeys.contains { $0.parent == table } }
+  }
+
   func declaredReferences(of table: Int) -> [Reference] {
     tables[table].foreignKeys.map {
       Reference(
@@ -52,8 +57,7 @@ extension AuditSchema {
             case let key = tables[parent].key, (index, column) != (parent, key[0]),
             tables[parent].types[key[0]].sampleType == table.types[column].sampleType
           else { return nil }
-          return Reference(
-            table: index, columns: [column], parent: parent, parentColumns: key, isDeclared: false)
+          return Reference(table: index, columns: [column], parent: parent, parentColumns: key)
         }
       }
   }

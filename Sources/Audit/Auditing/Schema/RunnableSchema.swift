@@ -76,26 +76,21 @@ final class RunnableSchema: Sendable {
 
   /// The names that some views and functions use, directly or through others.
   func names(behind names: [String]) -> [String] {
-    var (all, next): ([String], Int) = (names, 0)
-    while next < all.count {
-      for index in byName[all[next]] ?? [] where definitions.all[index].isRoutine {
-        all += definitions.all[index].uses.filter { byName[$0] != nil && !all.contains($0) }
-      }
-      next += 1
+    let all = names.reaching {
+      definitions(named: $0).filter(\.isRoutine).flatMap(\.uses).filter { byName[$0] != nil }
     }
     return Array(all[names.count...])
   }
 
   /// The names of some tables and other objects, and of everything that they and their triggers use.
   func needs(of tables: some Sequence<Int>, names: [String]) -> Set<String> {
-    var pending: [String] = (tables.map { model.tables[$0].name } + names).map(
-      SchemaDefinitions.plain)
-    var needed: Set<String> = []
-    while let name = pending.popLast() {
-      guard let own = byName[name], needed.insert(name).inserted else { continue }
-      pending += own.flatMap { definitions.all[$0].uses }
-    }
-    return needed
+    let roots = (tables.map { model.tables[$0].name } + names).map(SchemaDefinitions.plain)
+    return Set(
+      roots.reaching { definitions(named: $0).flatMap(\.uses) }.filter { byName[$0] != nil })
+  }
+
+  private func definitions(named name: String) -> [SchemaDefinitions.Definition] {
+    byName[name, default: []].map { definitions.all[$0] }
   }
 
   /// Returns their definitions. A foreign key is left out if its parent is not needed, because its columns are then NULL in every row.

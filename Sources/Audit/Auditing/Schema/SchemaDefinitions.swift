@@ -157,7 +157,7 @@ struct SchemaDefinitions: Sendable {
       table.name, elements, isLogged: table.unlogged == nil)
     // A type or a function can have the name of another table.
     let others: [String] = (uses + Outline(expressions).objects).filter {
-      declared.table(Syntax.Name(parts: [$0], offset: 0)) == nil || declared.functions[$0] != nil
+      declared[$0] == nil || declared.functions[$0] != nil
     }
     add(table.name, ([creation] + later).joined(separator: ";\n"), uses: others)
   }

@@ -4,6 +4,7 @@ import Foundation
 import Relational
 import SQLScenarios
 import ScenarioFile
+import Support
 
 /// An input of an audit that cannot be used.
 public struct AuditError: Error, Sendable, CustomStringConvertible {
@@ -23,7 +24,8 @@ public struct SchemaSource: Sendable {
   public private(set) var text: String = ""
   /// Each file with the number of lines before it.
   package private(set) var files: [(path: String, linesBefore: Int)] = []
-  private var lineCount: Int = 0
+  /// The offset of each line feed.
+  private var lineEnds: [Int] = []
   /// Whether a scenario that names its path gets the same text.
   package private(set) var isOneFile: Bool = true
   /// Whether the text was read from a database file of SQLite.
@@ -66,17 +68,23 @@ public struct SchemaSource: Sendable {
 
   package mutating func append(_ more: String, from path: String) {
     // The last statement of a file may lack its semicolon.
-    let separator: String = files.isEmpty ? "" : "\n;\n"
-    lineCount += files.isEmpty ? 0 : 2
-    files.append((path, lineCount))
-    text += separator + more
-    lineCount += more.utf8.count { $0 == 10 }
+    let added = files.isEmpty ? more : "\n;\n" + more
+    files.append((path, lineEnds.count + (files.isEmpty ? 0 : 2)))
+    for (offset, byte) in zip(text.utf8.count..., added.utf8) where byte == 10 {
+      lineEnds.append(offset)
+    }
+    text += added
   }
 
   /// Returns the file of a line of `text`, and the line there.
   package func position(ofLine line: Int) -> (path: String, line: Int) {
     let file = files.last { $0.linesBefore < line } ?? ("", 0)
     return (file.path, line - file.linesBefore)
+  }
+
+  /// The same for a byte of `text`.
+  func position(of offset: Int) -> (path: String, line: Int) {
+    position(ofLine: lineEnds.partition { $0 >= offset } + 1)
   }
 
   package func error(_ error: SQLError) -> AuditError {
@@ -120,17 +128,13 @@ public struct SchemaSource: Sendable {
 
   /// goose, dbmate and sql-migrate put both directions into one file.
   private static func withoutDownSection(_ text: String) -> String {
-    let markers: [String] = ["-- +goose Down", "-- migrate:down", "-- +migrate Down"]
+    let down = ["-- +goose Down", "-- migrate:down", "-- +migrate Down"]
+    let up = ["-- +goose Up", "-- migrate:up", "-- +migrate Up"]
     var lines: [Substring.UTF8View] = text[...].utf8.split(
       separator: 10, omittingEmptySubsequences: false)
     var isDown: Bool = false
     for (index, line) in lines.enumerated() {
-      if markers.contains(where: { line.starts(with: $0.utf8) }) { isDown = true }
-      if ["-- +goose Up", "-- migrate:up", "-- +migrate Up"].contains(where: {
-        line.starts(with: $0.utf8)
-      }) {
-        isDown = false
-      }
+      if (isDown ? up : down).contains(where: { line.starts(with: $0.utf8) }) { isDown.toggle() }
       if isDown { lines[index] = line.prefix(0) }
     }
     return String(decoding: Array(lines.joined(separator: [10])), as: UTF8.self)

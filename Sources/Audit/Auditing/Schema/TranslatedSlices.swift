@@ -10,12 +10,12 @@ struct TranslatedSlices: Sendable {
   let database: UserDatabase
   private var tables: [SQLTable] { database.tables }
   /// The tables and views by their names in lower case, and the objects that belong to each.
-  private var objectsByOwner: [String: [Int]] = [:]
+  private let objectsByOwner: [String: [Int]]
 
   init(_ database: UserDatabase) {
     self.database = database
-    for (index, object) in database.objects.enumerated() {
-      objectsByOwner[object.table.lowercased(), default: []].append(index)
+    objectsByOwner = Dictionary(grouping: database.objects.indices) {
+      database.objects[$0].table.lowercased()
     }
   }
 

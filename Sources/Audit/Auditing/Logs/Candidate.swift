@@ -5,27 +5,44 @@ import SQLExecution
 import SQLTypes
 import Support
 
-extension Candidate {
-  func experiment(_ replay: LogReplay) -> Experiment {
-    let (statements, schema): (LogStatements, AuditSchema) = (
-      replay.statements, replay.statements.schema
-    )
+/// One or two logged transactions on the same rows.
+final class Candidate {
+  let traces: [Trace]
+  /// For each transaction, a version of the database that has the ancestors of its rows.
+  let versions: [Int]
+  var collisions: [Collision] = []
+  private(set) lazy var experiment: Experiment = makeExperiment()
+  private(set) lazy var database: UserDatabase? = try? loaded.database()
+  /// The stored rows that they used, and the sequences from which they took values.
+  private let rows: [(table: Int, row: [SQLValue])]
+  private let sequences: [String]
+  private let replay: LogReplay
+  private var statements: LogStatements { replay.statements }
+
+  var loaded: LoadedExperiment { LoadedExperiment(experiment: experiment, schema: replay.schema) }
+
+  init(
+    _ traces: [Trace], at versions: [Int], _ rows: [(table: Int, row: [SQLValue])],
+    _ sequences: [String], _ replay: LogReplay
+  ) {
+    self.traces = traces
+    self.versions = versions
+    self.rows = rows
+    self.sequences = sequences
+    self.replay = replay
+  }
+
+  private func makeExperiment() -> Experiment {
     var (stored, seen): ([Int: [[SQLValue]]], Set<[SQLValue]>) = ([:], [])
     var pending: ArraySlice<(table: Int, row: [SQLValue])> = rows[...]
     while let (table, row) = pending.popFirst() {
-      guard
-        seen.insert([.integer(Int64(table))] + statements.model.tables[table].key.map { row[$0] })
-          .inserted
-      else { continue }
+      guard seen.insert(statements.model.identity(of: row, in: table)).inserted else { continue }
       stored[table, default: []].append(row)
-      for key in schema.tables[table].foreignKeys
-      where !key.columns.contains(where: { row[$0].isNull }) {
-        let parent: [SQLValue]? = versions.sorted().lazy.compactMap { version in
-          replay.rows.rows(
-            of: key.parent, where: key.parentColumns, are: key.columns.map { row[$0] }, at: version
-          ).first
-        }.first
-        if let parent { pending.append((key.parent, parent)) }
+      for key in replay.schema.declaredReferences(of: table) {
+        let parents = versions.sorted().lazy.compactMap {
+          self.replay.parent(key, row[key.columns], at: $0)
+        }
+        if let parent = parents.first { pending.append((key.parent, parent)) }
       }
     }
     let named: [Int] = traces.flatMap {
@@ -37,16 +54,14 @@ extension Candidate {
     let positions: [String] = sequences.compactMap { name in
       replay.finalSequences[name].map { "SELECT setval(\(name.sqlPath.sqlString), \($0))" }
     }
-    var experiment: Experiment = Experiment(
+    return Experiment(
       tables: Set(named + stored.keys).sorted(), names: others.distinct,
       data: stored.sorted { $0.key < $1.key }.map { statements.copy($1, into: $0) } + positions,
-      transactions: traces.map(\.text))
-    experiment.time = time
-    return experiment
+      transactions: traces.map(\.text), time: traces.map(\.entry.time).min())
   }
 
-  /// A query that returns a row if both transactions have left their first change behind.
-  func bothCommitted(_ statements: LogStatements) -> String {
+  /// An invariant that fails if both transactions have left their first change behind.
+  var serialOrder: (name: String, sql: String) {
     let effects: [String] = traces.flatMap { $0.changes.prefix(1) }.map { change in
       let table: AuditTable = statements.schema.tables[change.table]
       // Times and random defaults differ from run to run.
@@ -54,19 +69,17 @@ extension Candidate {
         guard !table.isRandom(column) || change.before != nil && table.key.contains(column),
           !table.columns[column].isTemporal,
           table.types[column].hasCanonicalText,
-          (change.after ?? change.before)?[column].isOpaque == false,
+          !change.row[column].isOpaque,
           table.key.contains(column) || change.after != nil && change.changes([column]),
-          let text = (change.after ?? change.before).flatMap({
-            statements.text(of: $0[column], in: ColumnPlace(table: change.table, column: column))
-          })
+          let text = table.text(of: change.row, column)
         else { return nil }
         return "\(table.sqlName(of: column)) = \(text.sqlString)"
       }
       return
         "\(change.after == nil ? "NOT " : "")EXISTS (SELECT 1 FROM \(table.sqlName) WHERE \((terms + ["true"]).joined(separator: " AND ")))"
     }
-    return "SELECT 'both committed, and no serial order allows that' AS violation\nWHERE "
-      + effects.joined(separator: "\n  AND ")
+    let query = "SELECT 'both committed, and no serial order allows that' AS violation\nWHERE "
+    return ("serial order", query + effects.joined(separator: "\n  AND "))
   }
 }
 
@@ -77,10 +90,8 @@ extension LogStatements {
     let columns: [Int] = table.types.indices.filter { !table.columns[$0].isGenerated }
     let escapes: [Unicode.Scalar: String] = ["\\": "\\\\", "\t": "\\t", "\n": "\\n", "\r": "\\r"]
     let lines: [String] = rows.map { row in
-      columns.map { column in
-        text(of: row[column], in: ColumnPlace(table: index, column: column))?
-          .replacingScalars { escapes[$0] } ?? "\\N"
-      }.joined(separator: "\t") + "\n"
+      columns.map { table.text(of: row, $0)?.replacingScalars { escapes[$0] } ?? "\\N" }.joined(
+        separator: "\t") + "\n"
     }
     return
       "COPY \(table.sqlName) (\(columns.map(table.sqlName).joined(separator: ", "))) FROM stdin;\n\(lines.joined())\\."
