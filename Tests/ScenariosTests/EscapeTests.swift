@@ -2,9 +2,11 @@
 
 import Foundation
 import Histories
+import ScenarioFile
 import Scenarios
 import Simulation
 import Storage
+import Support
 import TestSupport
 import Testing
 
@@ -32,6 +34,23 @@ import Testing
   /// Scalars, because `==` on strings ignores some differences.
   private static func scalars(_ texts: some Sequence<some StringProtocol>) -> [[UInt32]] {
     texts.map { $0.unicodeScalars.map(\.value) }
+  }
+
+  @Test func yamlBlocks() {
+    func read(_ document: String) -> [String] {
+      let bytes = Array(document.utf8)
+      let tree = SettingParser.parse(bytes, Problems(source: bytes))
+      return (tree?["steps"]?.elements ?? []).compactMap {
+        if case .scalar(let text, _)? = $0["sql"]?.content { text } else { nil }
+      }
+    }
+    let texts = zip(Self.texts, Self.texts.reversed()).map { "\($0)\n\($1)" }
+    let tree: Setting = ["steps": Setting(list: texts.map { ["sql": .word($0), "at": "1s"] })]
+    #expect(Self.scalars(read(tree.document)) == Self.scalars(texts))
+
+    let scripts = texts.map { $0 + ";\n" }
+    let steps = scripts.map { "- sql: \(Escape.yamlBlock($0, indent: 4))\n" }
+    #expect(Self.scalars(read("steps:\n" + steps.joined())) == Self.scalars(scripts))
   }
 
   /// Evaluates a Python expression over the open `file`. Its value is a list of strings.

@@ -202,13 +202,20 @@ extension StringProtocol {
 
   /// Returns the text with each scalar replaced, unless `replacement` returns nil for it.
   package func replacingScalars(_ replacement: (Unicode.Scalar) -> String?) -> String {
-    let scalars = Substring(self).unicodeScalars
-    var (result, unchanged): (String, String.Index) = ("", scalars.startIndex)
-    for index in scalars.indices {
-      guard let text = replacement(scalars[index]) else { continue }
-      result += String(scalars[unchanged..<index]) + text
-      unchanged = scalars.index(after: index)
+    let text = String(self)
+    var bytes: [UInt8] = []
+    var isChanged = false
+    var offset = 0
+    for scalar in text.unicodeScalars {
+      if let other = replacement(scalar) {
+        if !isChanged { bytes += text.utf8.prefix(offset) }
+        isChanged = true
+        bytes += other.utf8
+      } else if isChanged {
+        UTF8.encode(scalar) { bytes.append($0) }
+      }
+      offset += UTF8.width(scalar)
     }
-    return unchanged == scalars.startIndex ? String(self) : result + String(scalars[unchanged...])
+    return isChanged ? String(decoding: bytes, as: UTF8.self) : text
   }
 }

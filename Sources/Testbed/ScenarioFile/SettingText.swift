@@ -18,7 +18,7 @@ extension Setting {
   package var document: String {
     guard case .map(let entries) = content else { return flow + "\n" }
     return entries.map { entry in
-      if entry.value.hasLines { return entry.blockLines.map { $0 + "\n" }.joined() }
+      if entry.value.hasLines { return entry.block(indent: 0) + "\n" }
       guard case .list(let elements) = entry.value.content, elements.contains(where: \.isMap) else {
         return entry.flow + "\n"
       }
@@ -30,22 +30,18 @@ extension Setting {
   /// Whether it contains text of several lines that a YAML block can hold unchanged, such as SQL.
   fileprivate var hasLines: Bool {
     guard case .scalar(let text, _) = content else {
-      return elements.contains(where: \.hasLines) || entries.contains(where: \.value.hasLines)
+      return elements.contains { $0.hasLines } || entries.contains { $0.value.hasLines }
     }
-    let scalars = text.unicodeScalars
-    return scalars.contains("\n") && scalars.first?.properties.isWhitespace == false
-      && text.fitsYAMLBlock
+    return text.utf8.contains(10) && text.utf8.first != 10 && text.fitsYAMLBlock
   }
 
-  /// The lines of a list or a map in block style.
-  fileprivate var blockLines: [String] {
-    entries.flatMap(\.blockLines)
-      + elements.flatMap { element -> [String] in
-        guard element.isMap, element.hasLines else { return ["- " + element.flow] }
-        return element.blockLines.enumerated().map {
-          ($0 == 0 ? "- " : $1.isEmpty ? "" : "  ") + $1
-        }
-      }
+  /// A list or a map in block style. Its first line is not indented.
+  fileprivate func block(indent: Int) -> String {
+    let items = elements.map {
+      "- " + ($0.isMap && $0.hasLines ? $0.block(indent: indent + 2) : $0.flow)
+    }
+    return (entries.map { $0.block(indent: indent) } + items).joined(
+      separator: "\n" + String(repeating: " ", count: indent))
   }
 
   private var isMap: Bool { if case .map = content { true } else { false } }
@@ -62,25 +58,17 @@ extension Setting {
   }
 }
 
-extension String {
-  /// Whether a literal block of YAML can hold the text unchanged, also when it is printed to a terminal.
-  package var fitsYAMLBlock: Bool {
-    !unicodeScalars.contains { $0 == "\r" || $0 == "\u{feff}" }
-      && Escape.terminal(self, keepsLines: true) == self
-  }
-}
-
 extension Setting.Entry {
   fileprivate var flow: String { Setting.scalar(name, quoted: false) + ": " + value.flow }
 
-  fileprivate var blockLines: [String] {
-    guard value.hasLines else { return [flow] }
-    var (head, lines) = (Setting.scalar(name, quoted: false) + ":", value.blockLines)
-    if case .scalar(let text, _) = value.content {
-      lines = text.split(separator: "\n", omittingEmptySubsequences: false).map(String.init)
-      head += text.hasSuffix("\n\n") ? " |+" : text.hasSuffix("\n") ? " |" : " |-"
-      if text.hasSuffix("\n") { lines.removeLast() }
+  fileprivate func block(indent: Int) -> String {
+    guard value.hasLines else { return flow }
+    let head = Setting.scalar(name, quoted: false)
+    guard case .scalar(let text, _) = value.content else {
+      return
+        "\(head):\n\(String(repeating: " ", count: indent + 2))\(value.block(indent: indent + 2))"
     }
-    return [head] + lines.map { $0.isEmpty ? "" : "  " + $0 }
+    let chomping = text.hasSuffix("\n\n") ? "+" : text.hasSuffix("\n") ? "" : "-"
+    return "\(head): |\(chomping)\n\(text.indentingLines(by: indent + 2))"
   }
 }

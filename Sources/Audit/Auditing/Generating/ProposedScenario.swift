@@ -125,7 +125,7 @@ package struct ProposedScenario {
     ScenarioDraft(
       schema: schema,
       origin: "The rows and transactions are generated. Replace them with your application's.",
-      data: YAMLText.block(fixture.data.sqlScript, indent: 4),
+      data: Escape.yamlBlock(fixture.data.sqlScript, indent: 4),
       transactions: transactions)
   }
 }

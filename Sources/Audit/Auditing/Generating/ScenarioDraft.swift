@@ -23,7 +23,7 @@ package struct ScenarioDraft {
   {
     let head = ["- name: \(Escape.json(name))", "  weight: \(weight)"]
     let list = parameters.isEmpty ? [] : ["  params:"] + parameters.map { "    " + $0 }
-    return (head + list + ["  sql: \(YAMLText.block(sql, indent: 8))"]).map { "    " + $0 }
+    return (head + list + ["  sql: \(Escape.yamlBlock(sql, indent: 8))"]).map { "    " + $0 }
   }
 
   /// Returns the text of the file.
@@ -41,7 +41,7 @@ package struct ScenarioDraft {
       schema.runnable.map { _ in "dialect: postgresql" },
       startTime.map { "start-time: \(Escape.json($0))" },
       "clients-per-region: 2", "rate: 10/s               # total over all clients", "# \(note)",
-      "schema: \(path.map(Escape.json) ?? YAMLText.block(schema.slice(schema.tables.indices, names: objects), indent: 4))",
+      "schema: \(path.map(Escape.json) ?? Escape.yamlBlock(schema.slice(schema.tables.indices, names: objects), indent: 4))",
       data.map { "# The initial rows of every region: a file, or the SQL itself.\n  data: \($0)" },
     ]
     return """
@@ -99,15 +99,4 @@ extension Character {
 extension String {
   /// Whether it can follow a colon, as the name of a parameter.
   var isVariableName: Bool { first?.isLetter == true && allSatisfy(\.isPlain) }
-}
-
-/// Users' text as YAML scalars.
-enum YAMLText {
-  /// A literal block, or a quoted scalar if a block cannot hold the text.
-  static func block(_ text: String, indent: Int) -> String {
-    guard text.fitsYAMLBlock else { return Escape.json(text) }
-    let lines: [Substring] = text.split(separator: "\n", omittingEmptySubsequences: false)
-    let margin: String = String(repeating: " ", count: indent)
-    return "|" + lines.dropLast(text.hasSuffix("\n") ? 1 : 0).map { "\n" + margin + $0 }.joined()
-  }
 }

@@ -99,13 +99,13 @@ package struct LoggedWorkload {
       time = max(time + 5, (entry.time - replay.entries[0].time) / 1_000 / speed)
       lines += [
         "  # line \(entry.transaction.line)", "  - at: \(time)ms", "    client: a/0",
-        "    sql: \(YAMLText.block(sql, indent: 6))",
+        "    sql: \(Escape.yamlBlock(sql, indent: 6))",
       ]
     }
     let path: String? = schema.isAcceptedAsWritten ? schemaPath : nil
     let settings: [String?] = [
       startTime.map { "start-time: \(Escape.json($0))" }, "clients-per-region: 1",
-      "schema: \(path.map(Escape.json) ?? YAMLText.block(schema.slice(schema.tables.indices, names: replay.objects), indent: 4))",
+      "schema: \(path.map(Escape.json) ?? Escape.yamlBlock(schema.slice(schema.tables.indices, names: replay.objects), indent: 4))",
       dataPath.map { "data: \(Escape.json($0))" },
     ]
     return """

@@ -116,7 +116,7 @@ public struct AuditPlan: Sendable {
       comment("version").dropFirst() + ["version: \(impliesColumns ? 2 : Self.version)"]
     lines += list("presets", presets) + list("set", settings)
     lines += rollout.map { ["", "rollout: \($0.rawValue)"] } ?? []
-    lines += comment("ddl") + ["ddl: \(ddl.isEmpty ? "\"\"" : YAMLText.block(ddl, indent: 2))"]
+    lines += comment("ddl") + ["ddl: \(Escape.yamlBlock(ddl, indent: 2))"]
     lines += routes + (remarks["anywhere"] == nil ? [] : comment("anywhere")) + others
     return lines.joined(separator: "\n") + "\n"
   }

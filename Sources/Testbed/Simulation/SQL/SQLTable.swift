@@ -26,7 +26,10 @@ package struct SQLTable: Sendable {
     package init(name: String, type: String) {
       let type = type.uppercased()
       (self.name, self.type) = (name, type)
-      func has(_ words: String...) -> Bool { words.contains { type.contains($0) } }
+      let bytes = Array(type.utf8)
+      func has(_ words: String...) -> Bool {
+        words.contains { word in bytes.indices.contains { bytes[$0...].starts(with: word.utf8) } }
+      }
       affinity =
         if has("INT") { .integer } else if has("CHAR", "CLOB", "TEXT") {
           .text
