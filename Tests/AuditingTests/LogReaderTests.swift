@@ -1,9 +1,10 @@
 // The forms of PostgreSQL's log, and the transactions in them.
 
 import Splitbrain
-import StatementLogs
 import Support
 import Testing
+
+@testable import StatementLogs
 
 @Suite struct LogReaderTests {
   private func read(_ text: String) throws -> StatementLog {
@@ -34,6 +35,30 @@ import Testing
       """
     #expect(try committed(text) == Self.expected)
     #expect(try committed(text.replacing("\n", with: "\r\n")) == Self.expected)
+  }
+
+  /// The reader remembers recent texts, which must not change what it reads.
+  @Test func aRepeatedStatementGetsItsOwnParameters() {
+    let texts = [
+      "UPDATE t SET a = $2, b = 7 WHERE c = $1 OR d = $2", "SELECT 'x', $1 -- name: find",
+      "SELECT $0, $1", "BEGIN", "SELECT $1; SELECT $1", "SELECT $1, 'open",
+      "SELECT set_config($1, $2, false)",
+    ]
+    var random = Random(seed: 84)
+    var used = StatementLifter()
+    for _ in 0..<500 {
+      let sql = random.pick(texts)
+      let parameters: [String?] = (0..<random.below(4)).map { _ in
+        random.pick(["1", "search_path", nil])
+      }
+      func read(_ lifter: inout StatementLifter) -> [String?] {
+        lifter.statements(in: sql, parameters: parameters).flatMap {
+          [$0.template.text($0.values), $0.defect?.rawValue, $0.label, $0.change?.name]
+        }
+      }
+      var fresh = StatementLifter()
+      #expect(read(&used) == read(&fresh), "\(sql) with \(parameters)")
+    }
   }
 
   @Test(arguments: ["[%x] [%p] ", "%x %p ", "[%x] %p ", "%x [%p] ", "[%p] [%x] "])

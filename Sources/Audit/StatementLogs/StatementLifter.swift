@@ -7,12 +7,20 @@ package struct StatementLifter {
   /// One statement of a logged text.
   package struct Lifted {
     package let template: StatementTemplate
-    package let values: [String?]
+    package fileprivate(set) var values: [String?]
+    /// The slots that hold a bound parameter, each with the position of that parameter.
+    fileprivate let bindings: [(slot: Int, parameter: Int)]
     var defect: LoggedStatement.Defect?
     /// Its first words, which decide transaction control.
     let words: [String]
     let change: SettingChange?
     var label: String?
+
+    /// Whether its text is likely to recur, and means the same with any parameters. Those of `set_config` choose the setting.
+    fileprivate var isReusable: Bool {
+      defect == nil && (values.isEmpty || !bindings.isEmpty)
+        && !template.names.contains("set_config")
+    }
   }
 
   /// A literal after these words is a part of the syntax.
@@ -29,11 +37,19 @@ package struct StatementLifter {
   ]
 
   private var templates: [[UInt8]: StatementTemplate] = [:]
+  /// Recent texts, each with its number of parameters. An application sends the same prepared statements again and again.
+  private var recent: [[UInt8]: (parameters: Int, lifted: Lifted)] = [:]
 
   package init() {}
 
   package mutating func statements(in sql: String, parameters: [String?]) -> [Lifted] {
     let source: [UInt8] = Array(sql.utf8)
+    if var known = recent[source], known.parameters == parameters.count {
+      for (slot, parameter) in known.lifted.bindings {
+        known.lifted.values[slot] = parameters[parameter]
+      }
+      return [known.lifted]
+    }
     let (tokens, isComplete): ([Lexeme], Bool) = Lexeme.scan(sql, dialect: .postgres)
     var all: [Lifted] = tokens.split { $0.kind == .terminator }.map { statement in
       // A cursor's declaration stands for its query. Its name differs from use to use.
@@ -47,6 +63,10 @@ package struct StatementLifter {
     // Parameters without any statement show that its lines are missing.
     if isComplete, all.isEmpty, !parameters.isEmpty {
       return statements(in: "SELECT", parameters: parameters)
+    }
+    if isComplete, all.count == 1, all[0].isReusable {
+      if recent.count == 2_000 { recent = [:] }
+      recent[source] = (parameters.count, all[0])
     }
     guard !isComplete else { return all }
     if all.isEmpty { all = statements(in: "SELECT", parameters: []) }
@@ -63,6 +83,7 @@ package struct StatementLifter {
     var (values, kinds, lifted): ([String?], [StatementTemplate.Slot.Kind], [Int]) = ([], [], [])
     var (highest, isInOrdering): (Int, Bool) = (0, false)
     var starts: [Int] = []
+    var bindings: [(slot: Int, parameter: Int)] = []
     for (index, token) in tokens.enumerated() {
       if index > 0, tokens[index - 1].range.upperBound < token.offset { key.append(32) }
       starts.append(key.count)
@@ -72,7 +93,9 @@ package struct StatementLifter {
       case .invalid where source[token.offset] == 36:
         let number: Int = Int(String(decoding: source[token.range].dropFirst(), as: UTF8.self)) ?? 0
         highest = max(highest, number)
-        found = (parameters.indices.contains(number - 1) ? parameters[number - 1] : nil, .text)
+        let isBound = parameters.indices.contains(number - 1)
+        if isBound { bindings.append((values.count, number - 1)) }
+        found = (isBound ? parameters[number - 1] : nil, .text)
       case .string where !Self.isSyntax(index, tokens): found = (token.text, .text)
       case .number where !Self.isSyntax(index, tokens):
         // ORDER BY 1 names a column.
@@ -111,7 +134,7 @@ package struct StatementLifter {
     // Many clients give each savepoint a new name.
     if !isSavepoint { templates[key] = template }
     return Lifted(
-      template: template, values: values,
+      template: template, values: values, bindings: bindings,
       defect: highest > parameters.count
         ? .missingValues : highest < parameters.count ? .surplusValues : nil,
       words: template.isControl ? tokens.prefix(16).map(\.text) : [],

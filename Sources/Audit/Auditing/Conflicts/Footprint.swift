@@ -179,7 +179,7 @@ extension Footprint.NewRows {
         && !computed.contains(column) && table.types[column].domain == nil
       if isOmitted
         || isLogged && !computed.contains(column)
-          && logged.allSatisfy({ $0.rows.allSatisfy(\.[column].isNull) })
+          && logged.allSatisfy({ $0.rows.allSatisfy { $0[column].isNull } })
       {
         null.insert(column)
       }

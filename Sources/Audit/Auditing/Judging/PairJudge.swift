@@ -75,7 +75,7 @@ struct PairJudge {
   private func trials(of search: Search, _ examples: [Candidate]) -> [AuditTrial] {
     let design = bench.designs[search.design]
     let all = examples.map { trial(of: $0, search) }
-    let shown = all.grouped { "\($0.race) \($0.outcome) \($0.status) \($0.tables)" }.map(\.[0])
+    let shown = all.distinct { "\($0.race) \($0.outcome) \($0.status) \($0.tables)" }
     // With a replicated sequence, one region runs both transactions, one after the other.
     guard !shown.contains(where: \.isBlocking), design.options.sequences != .replicated else {
       return shown

@@ -3,6 +3,7 @@
 import SQLExecution
 import SQLTypes
 import StatementLogs
+import Support
 
 /// The results of `SELECT nextval(...)` that no insert has used yet.
 struct DrawnKeys {
@@ -39,6 +40,6 @@ struct DrawnKeys {
         }
       }
     }
-    return found.grouped(by: \.statement.position).map(\.[0])
+    return found.distinct(by: \.statement.position)
   }
 }

@@ -65,6 +65,8 @@ final class LogReplay {
     var transaction: LoggedTransaction
     /// The version of the database that it ran on.
     let version: Int
+    /// Its start, in microseconds since 1970.
+    let time: Int64
     let draws: [Draw]
     let changes: [RowChange]
     /// False if the log lacks its start, or it is the clean-up of a test suite.
@@ -77,8 +79,6 @@ final class LogReplay {
     let undoneQueries: [LoggedStatement]
     /// For each query that was put before its own statements, whether the log shows that they belong together.
     var checks: [Bool] = []
-
-    var time: Int64 { transaction.start }
 
     func insertedRows(of table: Int) -> [[SQLValue]] {
       changes.filter { $0.table == table && $0.before == nil }.compactMap(\.after)
@@ -430,7 +430,7 @@ final class LogReplay {
     if !transaction.statements.isEmpty {
       entries.append(
         Entry(
-          transaction: transaction, version: rows.version, draws: draws,
+          transaction: transaction, version: rows.version, time: snapshot.now, draws: draws,
           changes: RowChange.net(session.changes, statements.model),
           isTested: isWhole && !isCleanup,
           isUnderstood: gap == nil,
@@ -447,8 +447,8 @@ final class LogReplay {
 extension LoggedTransaction {
   /// Its time in microseconds since 1970. A zone that is logged by its name counts as UTC.
   var start: Int64 {
-    let texts: [String] = time.map { [$0, String($0.prefix(19))] } ?? []
-    return texts.lazy.compactMap { try? SQLType.Kind.timestamptz.value(from: $0).integer }.first
+    func parse(_ text: String) -> Int64? { try? SQLType.Kind.timestamptz.value(from: text).integer }
+    return time.flatMap { parse($0) ?? parse(String($0.prefix(19))) }
       ?? UserDatabase.defaultStartTime
   }
 }

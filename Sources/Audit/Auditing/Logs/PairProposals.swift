@@ -45,10 +45,10 @@ struct PairProposals {
     }
     let all =
       (alike + near).map(asLogged) + copies + (near + unlike + alike.prefix(2)).flatMap(adapted)
-    return all.grouped { proposal -> [[String?]] in
+    return all.distinct { proposal -> [[String?]] in
       let samples = [proposal.version] + proposal.sides.map(\.sample.entry.transaction.end)
       return [["\(samples)"]] + proposal.sides.flatMap { $0.statements.map(\.values) }
-    }.map(\.[0])
+    }
   }
 
   private func side(_ type: TypeProfile, _ sample: Trace) -> PairProposal.Side {

@@ -149,7 +149,7 @@ struct MigrationAuditor {
       rollout.hazards = rollout.hazards.sorted {
         ($1.severity, $0.statement.offset) < ($0.severity, $1.statement.offset)
       }
-      .grouped(by: \.statement.offset).map { $0[0] }
+      .distinct(by: \.statement.offset)
       // Nothing worse than silent divergence can hide in a statement.
       let worst = rollout.hazards.filter { $0.severity == .silentDivergence }.map(
         \.statement.sql.oneLine)
@@ -179,7 +179,7 @@ struct MigrationAuditor {
 
   private func addStatements(to audit: inout MigrationAudit) {
     let ofLog = Set(gapsOfLog.map(\.id))
-    let all = audit.products.flatMap(\.gaps).grouped(by: \.id).map { $0[0] }
+    let all = audit.products.flatMap(\.gaps).distinct(by: \.id)
     let untested = Set(all.map(\.subject))
     let statements = Set(script.statements.map(\.sql.oneLine) + script.gaps.map(\.subject))
     for gap in all {

@@ -45,7 +45,7 @@ struct MigrationWrites {
       } catch { blindSpots.append((position, BlindSpot(.always, error.reason))) }
     }
     all = all.grouped(by: \.table).flatMap {
-      $0.grouped { $0.isNew ? [nil, $0.experiment] : [$0.experiment] }.map { $0[0] }
+      $0.distinct { $0.isNew ? [nil, $0.experiment] : [$0.experiment] }
     }
   }
 

@@ -152,7 +152,7 @@ struct TableDifference {
   /// Deletes of a row's parent: for each kind of cascade, and for each foreign key that the migration adds.
   func parentDeletes() -> [Experiment] {
     let future = empty.futureKeys[index] ?? []
-    return (own.foreignKeys.filter(\.cascades).grouped(by: \.onDelete).map { $0[0] } + future)
+    return (own.foreignKeys.filter(\.cascades).distinct(by: \.onDelete) + future)
       .compactMap { key in
         let child = request(2, filling: key.columns.map { own.columns[$0].name })
         return try? empty.plan(on: key.parent) {
