@@ -6,7 +6,6 @@ import ScenarioFile
 import Scenarios
 import Simulation
 import Storage
-import Support
 import TestSupport
 import Testing
 

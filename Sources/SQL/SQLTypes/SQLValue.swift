@@ -74,7 +74,24 @@ package enum SQLValue: Sendable {
     }
   }
 
-  private var rank: Int { isNull ? 2 : isOpaque ? 1 : 0 }
+  /// Values of different types are never equal, as their hashes are not.
+  private var rank: Int {
+    switch self {
+    case .boolean: 0
+    case .integer: 1
+    case .float: 2
+    case .numeric: 3
+    case .text: 4
+    case .padded: 5
+    case .caseless: 6
+    case .bytes: 7
+    case .interval: 8
+    case .document: 9
+    case .list: 10
+    case .opaque: 11
+    case .null: 12
+    }
+  }
 }
 
 /// Equality as in `IS NOT DISTINCT FROM`.

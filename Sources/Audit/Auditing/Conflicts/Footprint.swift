@@ -35,6 +35,8 @@ struct Footprint {
     var newParents: [Reference] = []
     /// Whether the log has rows of each of the inserts.
     var isLogged: Bool = false
+    /// Whether the only insert is an upsert, and the log has rows that it updates. Those show its keys as new rows would.
+    var isUpserted: Bool = false
   }
 
   /// A search for rows that the transaction has just inserted is left out, because no other region has them.
@@ -104,6 +106,10 @@ struct Footprint {
       guard accesses.contains(Access(table: table, kind: .insert)) else { continue }
       newRows[table] = NewRows(
         own.filter { !shared.contains($0) }, created: created, entries, replay)
+      newRows[table]?.isUpserted =
+        own.map(\.write.kind) == [.insert, .update]
+        && own.allSatisfy { $0.write.search?.purpose == .arbiter && !$0.write.isInRoutine }
+        && entries.contains { $0.changes.contains { $0.table == table } }
     }
   }
 
@@ -168,9 +174,10 @@ extension Footprint.NewRows {
         && logged.allSatisfy { entry, rows in
           // A number that equals the row's drawn key needs a draw of its own.
           rows.allSatisfy { row in
-            entry.draws.count { row[column] == .integer($0.value) && $0.isQueried }
+            entry.draws.count { $0.isQueried && table.text(of: row, column) == "\($0.value)" }
               > (table.key == [column] || table.isCounted(column) || table.key.count > 1
-                || row[table.key[0]] != row[column] ? 0 : 1)
+                || !table.hasPrimaryKey
+                || table.text(of: row, table.key[0]) != table.text(of: row, column) ? 0 : 1)
           }
         }
       if origins == [.sequence] || isDrawn { counted.insert(column) }

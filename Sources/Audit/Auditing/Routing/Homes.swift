@@ -135,7 +135,7 @@ final class Homes {
   /// Whether a variant writes only rows of its own home in a table, also in the branches that the log does not take.
   func confinesWrites(of type: TypeProfile, to table: Int) -> Bool {
     let deciding = rules[table]?.columns(in: schema.tables[table]) ?? []
-    return type.footprint.newRows[table]?.isLogged != false
+    return type.footprint.newRows[table].map { $0.isLogged || $0.isUpserted } != false
       && type.footprint.changes[table, default: []].allSatisfy { change in
         guard change.computed.isDisjoint(with: deciding) else { return false }
         return change.cascade.map(staysAtHome) ?? change.write.search.map { confines($0, of: type) }
