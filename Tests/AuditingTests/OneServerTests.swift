@@ -38,6 +38,24 @@ import Testing
     #expect(safe.allSatisfy { $0.verdict == .readyUnderAssumptions })
   }
 
+  /// What the application reads back has no part in the race.
+  @Test(
+    arguments: [" RETURNING version", " RETURNING *", "; SELECT version FROM notes WHERE id = 1"],
+    ["", " FOR UPDATE"])
+  func aValueThatIsReadBackHidesNoLostUpdate(readBack: String, lock: String) throws {
+    let edits = ["a", "b"].map {
+      [
+        "SELECT body FROM notes WHERE id = 1\(lock)",
+        "UPDATE notes SET body = '\($0)', version = version + 1 WHERE id = 1\(readBack)",
+      ]
+    }
+    let result = try audit(
+      "CREATE TABLE notes (id int PRIMARY KEY, body text, version int);",
+      data: "INSERT INTO notes VALUES (1, '', 0);", log: log(transactions: edits)
+    ) { $0.assumptions.singleWriter = ["notes"] }
+    #expect(result.verdict == (lock.isEmpty ? .notReady : .readyUnderAssumptions))
+  }
+
   @Test func aCheckBeforeAnInsertNeedsSerializable() throws {
     let holds = log(transactions: Shop.holds)
     #expect(

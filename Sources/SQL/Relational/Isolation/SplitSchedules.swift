@@ -10,8 +10,8 @@ import Simulation
 
 /// Two transactions whose values are literals.
 package struct SplitSchedules {
-  /// A schedule in which both commit, and each statement has the result that it has when its transaction runs alone, although no
-  /// serial order gives those results and its final rows.
+  /// A schedule in which both commit, and each query before a write has the result that it has when its transaction runs alone,
+  /// although no serial order gives those results and its final rows.
   package struct Schedule: Sendable {
     package let interleaving: Interleaving
     /// Each request with its transaction, in the order of their start.
@@ -64,17 +64,21 @@ package struct SplitSchedules {
       if let failure = region.attempt(call).failure { throw SQLError(failure) }
       return run.trace(of: call.number) ?? TransactionTrace(region: 0)
     }
-    /// If a transaction notices the other, the application would send other statements, or try again.
-    func isUnnoticed(_ outcome: Outcome) -> Bool {
-      zip(outcome.traces, alone).allSatisfy { $0.lastDifference(from: $1) == nil }
-    }
     let orders: [Outcome?] = try [0, 1].map { try split($0, after: .max, in: run) }
-    let serial: [[Key: [Datum]]] = orders.compactMap(\.self).filter(isUnnoticed).map(\.rows)
+    /// If a transaction notices the other, the application would send other statements, or try again.
+    func isAnomaly(_ outcome: Outcome) -> Bool {
+      Results.allCases.contains { results in
+        func isUnnoticed(_ own: Outcome) -> Bool {
+          zip(own.traces, alone).allSatisfy { $0.lastDifference(from: $1, in: results) == nil }
+        }
+        return isUnnoticed(outcome)
+          && !orders.compactMap(\.self).contains { isUnnoticed($0) && $0.rows == outcome.rows }
+      }
+    }
     var found: Schedule?
     for first in [0, 1] {
       for count in pauses(of: first, alone: alone[first], late: orders[1 - first]?.traces[first]) {
-        guard let outcome = try split(first, after: count, in: run), isUnnoticed(outcome),
-          !serial.contains(outcome.rows)
+        guard let outcome = try split(first, after: count, in: run), isAnomaly(outcome)
         else { continue }
         let schedule: Schedule = schedule(
           outcome.traces,
@@ -96,7 +100,7 @@ package struct SplitSchedules {
       mayRead(inRequest: $0 - 1, of: first)
     }
     guard let late else { return all }
-    let last: Int = late.lastDifference(from: alone) ?? 0
+    let lasts = Results.allCases.map { late.lastDifference(from: alone, in: $0) ?? 0 }
     // A write that waits for a lock goes on with the old rows in its subqueries. The paused one then ends first, and notices nothing.
     let waiting: [Outline] = transactions[1 - first].requests.indices.map {
       outline(ofRequest: $0, of: 1 - first)
@@ -104,13 +108,14 @@ package struct SplitSchedules {
     let locked: Set<String> = Set(waiting.flatMap(\.writes).map(\.table))
     return all.filter { count in
       // With a snapshot, no later request notices.
-      guard count != last + 1, count != all[0] || levels[first] == .readCommitted else {
+      guard !lasts.contains(count - 1), count != all[0] || levels[first] == .readCommitted else {
         return true
       }
       guard alone.changes(inRequest: count - 1) > 0,
         case let own = outline(ofRequest: count - 1, of: first)
       else { return false }
-      return count > last && hidesReads(own) || own.writes.contains { locked.contains($0.table) }
+      return lasts.contains { count > $0 } && hidesReads(own)
+        || own.writes.contains { locked.contains($0.table) }
         || waiting.contains(where: runsRoutine)
     }
   }
@@ -195,6 +200,13 @@ package struct SplitSchedules {
   }
 }
 
+/// The results by which an application may notice another transaction.
+private enum Results: CaseIterable {
+  case all
+  /// Not the values of `RETURNING`, or of a query after the last write. They come too late to change what was written.
+  case beforeWrites
+}
+
 extension TransactionTrace {
   fileprivate func changes(inRequest index: Int) -> Int {
     index < requests.count
@@ -202,10 +214,12 @@ extension TransactionTrace {
   }
 
   /// The last request with other rows, or with another number of changes.
-  fileprivate func lastDifference(from other: TransactionTrace) -> Int? {
-    (0..<max(requests.count, other.requests.count)).last {
-      changes(inRequest: $0) != other.changes(inRequest: $0)
-        || rows.dropFirst($0).first != other.rows.dropFirst($0).first
+  fileprivate func lastDifference(from other: TransactionTrace, in results: Results) -> Int? {
+    let lastWrite = requests.indices.last { changes(inRequest: $0) > 0 } ?? .max
+    return (0..<max(requests.count, other.requests.count)).last {
+      let isCompared = results == .all || $0 < lastWrite && changes(inRequest: $0) == 0
+      return changes(inRequest: $0) != other.changes(inRequest: $0)
+        || isCompared && rows.dropFirst($0).first != other.rows.dropFirst($0).first
     }
   }
 }
