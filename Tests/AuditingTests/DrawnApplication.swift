@@ -33,6 +33,8 @@ struct DrawnApplication {
 
   let tables: [(key: Key, unique: Unique)]
   let types: [Transaction]
+  /// Whether a client finds the rows of a person through a join, which must not change the answer.
+  let joins: Bool
 
   init(_ seed: Int) {
     var random = Random(seed: UInt64(seed), stream: "application")
@@ -53,6 +55,7 @@ struct DrawnApplication {
             random.pick(Place.allCases)
           ))
     }
+    joins = random.below(2) == 0
   }
 
   // MARK: SQL
@@ -68,7 +71,7 @@ struct DrawnApplication {
     var sql = "CREATE TABLE people (id int PRIMARY KEY);\n"
     for (index, table) in tables.enumerated() {
       sql +=
-        "CREATE TABLE t\(index) (id \(keys[table.key] ?? ""), person_id int NOT NULL REFERENCES people, n int NOT NULL, flag boolean NOT NULL);\n"
+        "CREATE TABLE t\(index) (id \(keys[table.key] ?? ""), person_id int NOT NULL REFERENCES people, n int NOT NULL, flag boolean NOT NULL, kind int DEFAULT 1);\n"
       sql += indexes[table.unique].map { "CREATE UNIQUE INDEX ON t\(index) \($0);\n" } ?? ""
     }
     for (index, type) in types.enumerated() where type.check?.place == .function {
@@ -117,8 +120,13 @@ struct DrawnApplication {
   private func statements(_ type: Transaction, _ values: [String]) -> (
     check: [String], write: String
   ) {
+    let isJoined =
+      joins && type.check?.place != .function
+      && [.owner, .otherPerson].contains(type.check?.filter)
+    let join = isJoined ? " JOIN people ON people.id = person_id" : ""
+    let person = isJoined ? "kind = 1 AND people.id" : "person_id"
     let filters: [Filter: String] = [
-      .owner: "person_id = \(values[1])", .otherPerson: "person_id = \(values[2])",
+      .owner: "\(person) = \(values[1])", .otherPerson: "\(person) = \(values[2])",
       .number: "n = \(values[3])", .flag: "flag",
     ]
     let write =
@@ -131,7 +139,7 @@ struct DrawnApplication {
       }
     return (
       type.check.map {
-        ["SELECT count(*) = 100 FROM t\($0.table) WHERE \(filters[$0.filter] ?? "true")"]
+        ["SELECT count(*) = 100 FROM t\($0.table)\(join) WHERE \(filters[$0.filter] ?? "true")"]
       } ?? [], write
     )
   }

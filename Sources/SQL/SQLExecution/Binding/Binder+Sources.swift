@@ -212,10 +212,10 @@ extension Binder {
         node(.join(right, left, isOuter: true, condition), [], pending: pending))
     case .join(var left, var right, let isOuter, let condition):
       let all = (condition?.equalities ?? []) + equalities
-      let hasLookup = [left, right].map {
-        $0.slots.contains { !Self.usable(all, for: $0, pending: pending).isEmpty }
+      let ranks = [left, right].map {
+        $0.slots.map { lookupRank(of: $0, all, pending: pending) }.max() ?? 0
       }
-      if !isOuter, hasLookup == [false, true], case .table = right { swap(&left, &right) }
+      if !isOuter, ranks[0] < ranks[1], case .table = right { swap(&left, &right) }
       let widths = right.slots.map { slot in
         (slot, scope.relations.first { $0.slot == slot }?.fields.count ?? 0)
       }
@@ -224,6 +224,16 @@ extension Binder {
         node(right, all, pending: pending.filter { !left.slots.contains($0) }), condition,
         padding: isOuter ? widths : nil)
     }
+  }
+
+  /// How well some equalities narrow the rows of a source: 0 not at all, 2 by the start of a key or of a foreign key, and else 1.
+  private func lookupRank(of slot: Int, _ equalities: [Equality], pending: [Int]) -> Int {
+    let columns = Self.usable(equalities, for: slot, pending: pending).map(\.column)
+    guard !columns.isEmpty else { return 0 }
+    guard let index = scope.relations.first(where: { $0.slot == slot })?.table else { return 2 }
+    let table = schema.tables[index]
+    let keys = table.uniques.map(\.lookup.columns) + table.foreignKeys.map(\.columns)
+    return keys.compactMap(\.first).contains(where: columns.contains) ? 2 : 1
   }
 
   private static func usable(_ equalities: [Equality], for slot: Int, pending: [Int]) -> [Equality]

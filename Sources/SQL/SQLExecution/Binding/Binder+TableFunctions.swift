@@ -29,7 +29,13 @@ extension Binder {
         try run($0).enumerated().map { TableRow($1.values + [.integer(Int64($0 + 1))]) }
       }
     }
-    return try input(query, named: call.name, alias, isLateral: references.count > first)
+    let input = try input(query, named: call.name, alias, isLateral: references.count > first)
+    if query.fields.count == 1, alias?.types.isEmpty != false,
+      schema.declared.functions[call.name] == nil
+    {
+      scalarSlots.formUnion(input.slots)
+    }
+    return input
   }
 
   private func rows(of name: String, _ call: Syntax.Expression, _ alias: Syntax.Alias?) throws

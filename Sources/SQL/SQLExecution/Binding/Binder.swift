@@ -49,6 +49,8 @@ final class Binder {
   var assignedVariables: Set<Int> = []
   /// The slots of the tables that are updated or deleted from.
   var targetSlots: Set<Int> = []
+  /// The slots of the functions in `FROM` that return one value. Their alias stands for that value, and not for a row.
+  var scalarSlots: Set<Int> = []
   /// The values of the variables that are the same in each call of a trigger, by position.
   var constants: [Int: SQLValue] = [:]
   /// The number of a function's parameters, and the type of its `RETURN`.
@@ -209,6 +211,7 @@ final class Binder {
     }
     if let relation = try relation(named: parts, at: offset) {
       let columns = relation.fields.indices.map { reference(to: $0, of: relation, at: offset) }
+      if scalarSlots.contains(relation.slot) { return columns[0] }
       return BoundExpression(SQLType(.record(relation.fields))) { frame in
         frame.rows[relation.slot].isPadding ? .null : .list(try frame.values(of: columns))
       }
