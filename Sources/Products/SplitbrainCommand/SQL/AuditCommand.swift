@@ -159,10 +159,11 @@
     }
 
     mutating func validate() throws {
-      let recording = ["schema.sql", "before.sql", "postgresql.log"].map {
-        schema[0] + (schema[0].hasSuffix("/") ? "" : "/") + $0
+      let recording = ["schema.sql", "before.sql", "postgresql.log"].compactMap { name in
+        let path = schema[0] + (schema[0].hasSuffix("/") ? "" : "/") + name
+        return [path, path + ".gz"].first(where: FileManager.default.fileExists)
       }
-      if recording.allSatisfy(FileManager.default.fileExists) {
+      if recording.count == 3 {
         schema[0] = recording[0]
         if log.log == nil { (log.data, log.log) = (recording[1], recording[2]) }
       }
