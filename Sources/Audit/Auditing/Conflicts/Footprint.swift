@@ -35,8 +35,8 @@ struct Footprint {
     var newParents: [Reference] = []
     /// Whether the log has rows of each of the inserts.
     var isLogged: Bool = false
-    /// Whether the only insert is an upsert, and the log has rows that it updates. Those show its keys as new rows would.
-    var isUpserted: Bool = false
+    /// For each insert, the search of its `ON CONFLICT`.
+    var arbiters: [TableSearch?] = []
   }
 
   /// A search for rows that the transaction has just inserted is left out, because no other region has them.
@@ -106,10 +106,6 @@ struct Footprint {
       guard accesses.contains(Access(table: table, kind: .insert)) else { continue }
       newRows[table] = NewRows(
         own.filter { !shared.contains($0) }, created: created, entries, replay)
-      newRows[table]?.isUpserted =
-        own.map(\.write.kind) == [.insert, .update]
-        && own.allSatisfy { $0.write.search?.purpose == .arbiter && !$0.write.isInRoutine }
-        && entries.contains { $0.changes.contains { $0.table == table } }
     }
   }
 
@@ -162,6 +158,7 @@ extension Footprint.NewRows {
       !$0.rows.isEmpty
     }
     isLogged = !logged.isEmpty && (writes.count == 1 || !writes.contains(where: \.isInRoutine))
+    arbiters = writes.filter { $0.kind == .insert }.map(\.search)
     let computed =
       changes.flatMap(\.computed) + table.types.indices.filter { table.columns[$0].isGenerated }
     for column in table.types.indices {

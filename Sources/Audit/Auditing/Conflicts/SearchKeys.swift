@@ -41,14 +41,17 @@ final class SearchKeys {
 
   /// Whether it always asks for rows that its transaction has inserted into one of some tables, or for their children.
   func findsOnlyNewRows(_ search: TableSearch, of tables: Set<Int>) -> Bool {
-    owners(of: search).contains { tables.contains($0.parent) }
+    search.purpose != .arbiter && owners(of: search).contains { tables.contains($0.parent) }
       && uses[search]?.allSatisfy { !$0.newIn.isDisjoint(with: tables) } == true
   }
 
   /// Whether it always asks by a unique key for rows that its transaction writes.
   func findsOnlyWrittenRows(_ search: TableSearch) -> Bool {
     if let known = written[search] { return known }
-    guard let key = statements.schema.uniqueKey(of: search) else { return false }
+    // Whether `ON CONFLICT` writes its row depends on what it finds.
+    guard search.purpose != .arbiter, let key = statements.schema.uniqueKey(of: search) else {
+      return false
+    }
     written[search] =
       uses[search]?.allSatisfy { use in
         let own = entries[use.entry].changes.filter { $0.table == search.table }

@@ -100,11 +100,11 @@ final class Homes {
   /// Whether a search finds only rows of its transaction's home. It must ask for a key that decides the home, and each logged key
   /// must be of that home.
   func confines(_ search: TableSearch, of type: TypeProfile) -> Bool {
-    if search.purpose == .arbiter {
-      return decide(search.keyColumns, in: search.table)
-        || type.footprint.newRows[search.table].map {
-          !$0.counted.union($0.random).isDisjoint(with: search.keyColumns)
-        } == true
+    let isArbiter = search.purpose == .arbiter
+    if isArbiter, !decide(search.keyColumns, in: search.table) {
+      return type.footprint.newRows[search.table].map {
+        !$0.counted.union($0.random).isDisjoint(with: search.keyColumns)
+      } == true
     }
     if let known = confined[ObjectIdentifier(type)]?[search] { return known }
     // The log does not show every value that a routine can compute.
@@ -115,11 +115,11 @@ final class Homes {
         && schema.uniqueKey(of: search)?.allSatisfy(given.contains) == true
     let uses = type.keys.uses[search, default: []].filter { !$0.values.values.contains([]) }
     // The route itself promises that the rows which a client changes by their key are at home.
-    let isPromised = search.purpose == .target && search.routine == nil
+    let isPromised = isArbiter || search.purpose == .target && search.routine == nil
     let result =
       rules.followsFiringRow(search, schema)
       || namesHome
-        && !uses.isEmpty
+        && (isArbiter || !uses.isEmpty)
         && uses.grouped(by: \.entry).allSatisfy { uses in
           let entry = type.keys.entries[uses[0].entry]
           let own = of(entry.changes, at: entry.version)
@@ -135,7 +135,15 @@ final class Homes {
   /// Whether a variant writes only rows of its own home in a table, also in the branches that the log does not take.
   func confinesWrites(of type: TypeProfile, to table: Int) -> Bool {
     let deciding = rules[table]?.columns(in: schema.tables[table]) ?? []
-    return type.footprint.newRows[table].map { $0.isLogged || $0.isUpserted } != false
+    // `ON CONFLICT` shows the home of an insert even if the log skips it.
+    let arbiters = type.footprint.reads[table, default: []].map(\.search).filter {
+      $0.purpose == .arbiter && decide($0.keyColumns, in: table)
+    }
+    let shown: [TableSearch?] = arbiters.filter { $0.routine == nil && type.keys.uses[$0] != nil }
+    return type.footprint.newRows[table].map {
+      $0.isLogged || $0.arbiters.allSatisfy(shown.contains)
+    } != false
+      && arbiters.allSatisfy { confines($0, of: type) }
       && type.footprint.changes[table, default: []].allSatisfy { change in
         guard change.computed.isDisjoint(with: deciding) else { return false }
         return change.cascade.map(staysAtHome) ?? change.write.search.map { confines($0, of: type) }

@@ -25,7 +25,7 @@ extension Binder {
       plan.scan?.lockedSlots = [target.slot]
       plan.assignments = try assignments(syntax, table)
     }
-    try describe(syntax, plan, at: position)
+    try describe(syntax, &plan, at: position)
     if !isProcedural, syntax.returning.contains(where: { $0.expression.usesRowVersions }) {
       let versions = ["old", "new"].map {
         Relation(name: $0, slot: newSlot(), fields: target.fields)

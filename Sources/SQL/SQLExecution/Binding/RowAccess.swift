@@ -49,7 +49,7 @@ extension Binder {
   /// Completes the entries of a write in `usage`, once it is bound.
   ///
   /// - Parameter index: The position of the write in `usage.tableWrites`.
-  func describe(_ syntax: Syntax.Write, _ plan: WritePlan, at index: Int) throws {
+  func describe(_ syntax: Syntax.Write, _ plan: inout WritePlan, at index: Int) throws {
     var write = usage.tableWrites[index]
     write.isInRoutine = routine != nil
     write.columns = Set(plan.assignments.map(\.column))
@@ -57,10 +57,12 @@ extension Binder {
       let keys =
         conflict.arbiters.map { $0.terms.compactMap(\.column) }
         + conflict.exclusions.map(\.equalColumns)
-      usage.searches += keys.map {
+      let searches = keys.map {
         TableSearch(
           table: plan.table, purpose: .arbiter, keyColumns: $0, routine: routine, slot: plan.slot)
       }
+      usage.searches += searches
+      plan.conflict?.searches = searches
     }
     write.search = usage.searches.last { $0.slot == plan.slot && $0.routine == routine }
     if let assignments = plan.conflict?.assignments, !assignments.isEmpty {

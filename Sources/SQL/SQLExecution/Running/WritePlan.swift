@@ -21,6 +21,8 @@ struct WritePlan: Sendable {
     let excludedSlot: Int
     /// The exclusion constraints that are arbiters too.
     var exclusions: [ExclusionModel] = []
+    /// The arbiters, as `observeSearch` receives them.
+    var searches: [TableSearch] = []
     /// Empty for `DO NOTHING`.
     var assignments: Assignments = []
     var condition: BoundExpression?
@@ -175,6 +177,9 @@ struct WritePlan: Sendable {
   private func search(for new: [SQLValue], _ conflict: Conflict, _ frame: Frame) throws -> TableRow?
   {
     let session: SQLSession = frame.session
+    if let observe = session.observeSearch {
+      for search in conflict.searches { try observe(search, search.keyColumns.map { [new[$0]] }) }
+    }
     for lookup in conflict.arbiters {
       guard let key = try session.key(of: new, in: lookup) else { continue }
       if conflict.isByKey, session.concurrency == nil {
