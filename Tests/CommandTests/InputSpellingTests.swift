@@ -127,14 +127,15 @@ import Testing
     #expect(try workspace.run("splitbrain check bad").errors.hasPrefix("bad:1:69: unknown escape"))
   }
 
-  @Test func aRecordingCanBeGzipped() throws {
+  @Test(arguments: ["gzip before.sql postgresql.log", "rm before.sql"])
+  func aRecordingKeepsItsLog(after change: String) throws {
     let workspace = try Workspace([
       "schema.sql": "CREATE TABLE t (id int PRIMARY KEY);",
       "before.sql": "INSERT INTO t VALUES (1);",
       "postgresql.log": "2026-03-01 09:00:00 UTC [7] LOG:  statement: DELETE FROM t WHERE id = 1\n",
     ])
     let result = try workspace.run(
-      "gzip before.sql postgresql.log && splitbrain audit . --preset pglogical")
+      "\(change) && splitbrain audit . --preset pglogical")
     #expect(result.output.contains("1 of 1 committed"))
   }
 }

@@ -159,13 +159,13 @@
     }
 
     mutating func validate() throws {
-      let recording = ["schema.sql", "before.sql", "postgresql.log"].compactMap { name in
+      let recording = ["schema.sql", "before.sql", "postgresql.log"].map { name in
         let path = schema[0] + (schema[0].hasSuffix("/") ? "" : "/") + name
         return [path, path + ".gz"].first(where: FileManager.default.fileExists)
       }
-      if recording.count == 3 {
-        schema[0] = recording[0]
-        if log.log == nil { (log.data, log.log) = (recording[1], recording[2]) }
+      if let ddl = recording[0], recording[2] != nil {
+        schema[0] = ddl
+        if log.log == nil { (log.data, log.log) = (recording[1] ?? log.data, recording[2]) }
       }
       if let other = settings.first(where: { !$0.hasPrefix("strategy.") }) {
         throw ValidationError("--set \(other): audit can override only strategy.OPTION")
