@@ -74,7 +74,7 @@ package enum SQLValue: Sendable {
     }
   }
 
-  /// Values of different types are never equal, as their hashes are not.
+  /// Orders values of different types. They must not be equal, because their hashes differ.
   private var rank: Int {
     switch self {
     case .boolean: 0

@@ -10,7 +10,7 @@ final class Bench {
   let designs: [AuditDesign]
   /// The tables that the settings name.
   let named: [Int]
-  /// What each design has made of an experiment.
+  /// The result of each experiment under each design.
   private(set) var results: [Experiment: [Observation]] = [:]
   /// The same for the whole log, by the region of each transaction.
   var replays: [[Int]: [Observation]] = [:]

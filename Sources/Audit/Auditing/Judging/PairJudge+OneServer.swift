@@ -27,7 +27,7 @@ extension PairJudge {
       var trial: AuditTrial = AuditTrial(
         race: .oneServer, outcome: .notSerializable, mechanism: .schedule,
         evidence: [
-          "both transactions commit without noticing each other, and no serial order gives their results in \(names)"
+          "both transactions commit, and no serial order gives their results in \(names)"
         ], tables: tables)
       trial.interleaving = options.renderer.shown(race.schedule.interleaving.rows) ?? []
       (trial.protection, trial.variants) = (race.remedy, [pair.types])

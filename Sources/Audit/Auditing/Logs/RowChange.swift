@@ -9,9 +9,9 @@ struct RowChange: Hashable {
   let before: [SQLValue]?
   var after: [SQLValue]?
 
-  /// Its last version.
+  /// The row after the change, or else the deleted row.
   var row: [SQLValue] { after ?? before ?? [] }
-  /// The versions that it has, the last one first.
+  /// The rows after and before the change, where they exist.
   var versions: [[SQLValue]] { [after, before].compactMap(\.self) }
   var access: Access {
     Access(table: table, kind: before == nil ? .insert : after == nil ? .delete : .update)

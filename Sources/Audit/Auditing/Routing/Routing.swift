@@ -46,7 +46,7 @@ final class Routing {
   let checked: [TypeProfile]
   /// The tables that only the single writer writes.
   let confined: Set<Int>
-  /// The variants that need not run there.
+  /// The variants that can run outside the single writer.
   let free: [Int]
   var rules: WriteRules { rule.rules }
   var replay: LogReplay { rule.replay }

@@ -203,7 +203,7 @@ package struct SplitSchedules {
 /// The results by which an application may notice another transaction.
 private enum Results: CaseIterable {
   case all
-  /// Not the values of `RETURNING`, or of a query after the last write. They come too late to change what was written.
+  /// The results of the queries before the last write. `RETURNING` and later queries cannot change what was written.
   case beforeWrites
 }
 
