@@ -1,4 +1,4 @@
-# make demo    from nothing to a report: installs the headers of SQLite and zlib if missing, builds, runs quickstart
+# make demo    from nothing to a report: installs the headers of SQLite and zlib if missing, builds, runs the template balance
 # make test    the quick tests, on the demo's build; ONLY=Replication for one test target, FILTER=... for some tests
 #              export INCREMENTAL=1 before the first build if you will edit the code: later builds then compile only affected files
 # make test-optimized  every test, the slow ones too, linked with the optimized library, with small samples
@@ -30,7 +30,7 @@
 SWIFT ?= swift
 TOOL  = .build/release/splitbrain
 # The compiler is up to a tenth faster if glibc's allocator asks for huge pages.
-BUILD = GLIBC_TUNABLES=glibc.malloc.hugetlb=1 $(SWIFT) build
+BUILD = GLIBC_TUNABLES=glibc.malloc.hugetlb=1 bash Tools/swift-build.sh $(SWIFT) build
 
 # Package.swift describes the variables that begin with SPLITBRAIN_.
 export SPLITBRAIN_TUNED_BUILD = 1
@@ -52,7 +52,7 @@ SWIFT_FILES = Sources Tests Plugins Package.swift Benchmarks/Sources Benchmarks/
 .PHONY: test-slurm reference examples build-examples pages static install demo test tests twins invariance swarm mutants fuzz bench lint format check build sqlite clean
 
 demo: debug-tool
-	.build/debug/splitbrain run scenarios/quickstart.yaml
+	.build/debug/splitbrain run balance
 
 .PHONY: debug-tool
 debug-tool: sqlite

@@ -285,12 +285,14 @@ if Context.environment["SPLITBRAIN_WHOLE_MODULE"] == "1" {
   }
 }
 
-// SPLITBRAIN_TUNED_BUILD=1 makes the optimized build quicker, and its simulation faster.
+// SPLITBRAIN_TUNED_BUILD=1 makes every build quicker, and the simulation of the optimized one faster.
 if Context.environment["SPLITBRAIN_TUNED_BUILD"] == "1" {
-  func add(_ flags: [String], where isChosen: (Target) -> Bool) {
+  func add(
+    _ flags: [String], to build: BuildConfiguration = .release, where isChosen: (Target) -> Bool
+  ) {
     for target in package.targets where isChosen(target) {
       target.swiftSettings =
-        (target.swiftSettings ?? []) + [.unsafeFlags(flags, .when(configuration: .release))]
+        (target.swiftSettings ?? []) + [.unsafeFlags(flags, .when(configuration: build))]
     }
   }
   // These modules parse, plan and print. No run spends measurable time in them, and optimizing them is a quarter of the build.
@@ -308,5 +310,9 @@ if Context.environment["SPLITBRAIN_TUNED_BUILD"] == "1" {
       "SQLExecution", "SQLScenarios",
     ]
     add(["-Xfrontend", "-disable-type-layout"]) { simulating.contains($0.name) }
+    // This pass runs even without optimization, and takes a third of the time of some modules.
+    let withoutPass = ["-Xllvm", "-sil-disable-pass=mandatory-redundant-load-elimination"]
+    add(withoutPass, to: .debug) { [.regular, .test].contains($0.type) }
+    add(withoutPass) { unoptimized.contains($0.name) }
   #endif
 }

@@ -120,8 +120,10 @@ extension SQLType.Kind {
     guard digits.count % 2 == 0, !digits.contains(nil) else {
       throw SQLFailure("invalid hexadecimal data")
     }
-    return stride(from: 0, to: digits.count, by: 2).map {
-      UInt8((digits[$0] ?? 0) << 4 | (digits[$0 + 1] ?? 0))
+    let values: [Int] = digits.compactMap(\.self)
+    return stride(from: 0, to: values.count, by: 2).map { (index: Int) -> UInt8 in
+      let high: Int = values[index] << 4
+      return UInt8(high | values[index + 1])
     }
   }
 

@@ -176,6 +176,9 @@ struct Variant {
 extension Setting {
   /// The places of all of its keys and values.
   fileprivate var marks: [Mark] {
-    [mark] + elements.flatMap(\.marks) + entries.flatMap { [$0.mark] + $0.value.marks }
+    var marks: [Mark] = [mark]
+    for element in elements { marks += element.marks }
+    for entry in entries { marks += [entry.mark] + entry.value.marks }
+    return marks
   }
 }

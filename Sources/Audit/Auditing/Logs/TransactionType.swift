@@ -103,14 +103,22 @@ struct TypeGroups {
   ///
   /// - Parameter rivals: The variants that these name exactly are not found in that way.
   func variants(named names: [String], beside rivals: [String] = []) -> Set<Int> {
-    Set(
-      names.flatMap { name in
-        named[name] ?? [name, Self.stem(of: name)].lazy.map { alias in
-          types.indices.filter { aliases[$0].contains(alias) }.flatMap { members[$0] }.filter {
-            variant in !rivals.contains { named[$0]?.contains(variant) == true }
-          }
-        }.first { !$0.isEmpty } ?? []
-      })
+    let taken: Set<Int> = Set(rivals.flatMap { named[$0] ?? [] })
+    func variants(aliased alias: String) -> [Int] {
+      let owners: [Int] = types.indices.filter { aliases[$0].contains(alias) }
+      let all: [Int] = owners.flatMap { members[$0] }
+      return all.filter { !taken.contains($0) }
+    }
+    var found: Set<Int> = []
+    for name in names {
+      if let exact = named[name] {
+        found.formUnion(exact)
+        continue
+      }
+      let aliased: [Int] = variants(aliased: name)
+      found.formUnion(aliased.isEmpty ? variants(aliased: Self.stem(of: name)) : aliased)
+    }
+    return found
   }
 
   private static func stem(of name: String) -> String {

@@ -62,11 +62,12 @@ extension MigratedSchema {
     }
     guard statement.changesRows, !changesRow else { return [] }
     // In the only region that writes, it is an ordinary transaction, if its tables replicate every change.
-    let states = [initial.model.declared, after.original] + self.states.values
-    let replicates = states.flatMap {
-      $0.tables.filter { statement.effect.tables.contains($0.offset) }
+    var states = [initial.model.declared, after.original]
+    states.append(contentsOf: self.states.values)
+    var replicates: Bool = true
+    for table in states.flatMap(\.tables) where statement.effect.tables.contains(table.offset) {
+      if table.fittingSet != .allChanges || table.unlogged != nil { replicates = false }
     }
-    .allSatisfy { $0.fittingSet == .allChanges && $0.unlogged == nil }
     return [BlindSpot(replicates ? .otherWriters : .links, "it changes none of the generated rows")]
   }
 

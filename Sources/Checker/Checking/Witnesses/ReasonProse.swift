@@ -13,7 +13,7 @@ extension Anomaly {
   }
 
   /// The argument in one line; the steps of a cycle say nothing one by one.
-  var conclusion: String? {
+  package var conclusion: String? {
     switch reasons.last {
     case .cycleIf, .otherCases:
       "every version order creates a cycle among \(count(rows.count, "transaction"))"
@@ -21,7 +21,33 @@ extension Anomaly {
     }
   }
 
+  /// One switch over all reasons and their values takes the compiler seconds to check.
   private func sentence(_ reason: Reason) -> String {
+    switch reason {
+    case .unwritten, .readTooEarly, .aborted, .intermediate, .uncommitted, .repeated, .resurrected,
+      .siblings, .internallyInconsistent, .unlessInitial, .missing, .tooFewCopies, .differentOrders,
+      .replacedByOlder, .vanished, .observedThenMissed, .unrepeatable, .sawLaterMissedEarlier,
+      .sawLess, .olderInSession, .initialInSession, .stale, .fork, .diverged, .sameBase,
+      .overwritten, .dirtyUpdate, .phantomSkew:
+      prose(aboutValues: reason)
+    case .older, .derived, .versionOrder, .listOrder, .listedBefore, .appendedLater,
+      .incompatibleLists, .incompatibleSets, .misplaced, .putAfterOthers, .twoPredecessors,
+      .writesShareVersion, .valuesShareVersion, .versionAgainstTime, .precedes, .reversedByReads,
+      .overwrittenBefore, .readBefore, .knewOf, .sawNothingAfter, .inView, .given, .cycle, .cycleIf,
+      .otherCases, .circular, .eachExpectedAnother, .contradiction, .noOrder, .noLinearization,
+      .linearized, .whicheverWasRead:
+      prose(aboutOrders: reason)
+    case .outOfBounds, .noSum, .tooFewIncrements, .tooManyIncrements, .nilBalance, .negativeBalance,
+      .missingAccounts, .wrongTotal, .oversold, .negativeStock, .undelivered, .takenAndLeft,
+      .overtaken, .leftBehind, .notEmpty, .twoHolders, .heldByNobody, .heldAfterRelease,
+      .heldUnknowingly, .tokenOutOfOrder, .bothGot, .unclaimed, .twoWinners, .dangling, .unindexed,
+      .danglingEntry:
+      prose(aboutApplications: reason)
+    case .stated(let words): words
+    }
+  }
+
+  private func prose(aboutValues reason: Reason) -> String {
     switch reason {
     case .unwritten(let read, let value):
       "\(saw(read, value)), which \(unwritten(value, takenBy: read))"
@@ -106,7 +132,12 @@ extension Anomaly {
       (key.map { "both inserted after finding no row for \(self[$0])" }
         ?? "neither saw the other's insert")
         + ", but in a serial order the second would see the first"
+    default: preconditionFailure("a reason is in the wrong group")
+    }
+  }
 
+  private func prose(aboutOrders reason: Reason) -> String {
+    switch reason {
     case .older(let value, let other, let because):
       """
       \(self[value]) must precede \(self[other]), because \
@@ -192,7 +223,12 @@ extension Anomaly {
       "the \(count(number, "operation")) that returned earlier can be linearized"
     case .whicheverWasRead(let model):
       "whichever write each of these reads saw, \(model) is violated"
+    default: preconditionFailure("a reason is in the wrong group")
+    }
+  }
 
+  private func prose(aboutApplications reason: Reason) -> String {
+    switch reason {
     case .outOfBounds(let read, let least, let most):
       """
       \(self[read]) should have read \
@@ -278,8 +314,7 @@ extension Anomaly {
       "\(self[value]) is present, but references missing \(operations.names(ofValues: missing))"
     case .unindexed(_, let record): "record \(record) has no index entry"
     case .danglingEntry(_, let record): "the index entry points to missing record \(record)"
-
-    case .stated(let words): words
+    default: preconditionFailure("a reason is in the wrong group")
     }
   }
 

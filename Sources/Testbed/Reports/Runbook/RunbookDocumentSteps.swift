@@ -130,14 +130,14 @@ extension RunbookDocument {
       row.rollbacks == 0
       ? "no run needed this, so it is **not verified**"
       : "verified in \(row.verifiedRollbacks) of the \(row.rollbacks) runs that needed it"
-    return [
+    let opening: String =
       row.words.otherwise.map { "**If the check fails:** \(Markdown.prose($0)) Roll back†:" }
-        ?? "**If the check fails**†: \(again)roll back:", "",
-    ]
-      + (instruction.isCommand
-        ? Markdown.fenced([instruction.text], "sh")
-        : [instruction.text])
-      + ["", "Expected result (\(tried)):", ""] + rollback.then.map(plain) + ["", stop, ""]
+      ?? "**If the check fails**†: \(again)roll back:"
+    var lines: [String] = [opening, ""]
+    lines += instruction.isCommand ? Markdown.fenced([instruction.text], "sh") : [instruction.text]
+    lines += ["", "Expected result (\(tried)):", ""]
+    lines += rollback.then.map(plain)
+    return lines + ["", stop, ""]
   }
 
   // MARK: Small things
