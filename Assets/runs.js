@@ -3,19 +3,22 @@
 {
   const mostRows = 2000, pollMilliseconds = 2000;
   const outcomes = {
-    "not-as-expected": { text: "failed", style: "bad", rank: 0 },
-    violated: { text: "requirement not met", style: "bad", rank: 1 },
-    unknown: { text: "inconclusive", style: "open", rank: 2 },
-    unchecked: { text: "requirement unknown", style: "open", rank: 3 },
-    "as-expected": { text: "as expected", style: "good", rank: 4 },
+    "not-as-expected": { text: "failed", rank: 0 },
+    violated: { text: "requirement not met", rank: 1 },
+    unknown: { text: "inconclusive", rank: 2 },
+    unchecked: { text: "requirement unknown", rank: 3 },
+    "as-expected": { text: "no check failed", rank: 4 },
   };
   const unmet = { violated: outcomes.violated, unknown: outcomes.unchecked };
   const outcomeOf = run =>
     (run.outcome === "as-expected" && unmet[run.requirementsVerdict]) || (outcomes[run.outcome] ?? outcomes.unknown);
+  const styles = { holds: "good", unknown: "open", violated: "bad" };
+  // A run that did harm is named by it, unless a check or a requirement failed too.
+  const resultOf = run => outcomeOf(run) === outcomes["as-expected"] ? run.harm ?? "no harm" : outcomeOf(run).text;
   const unit = (value, digits, name) => value === null ? null : `${value.toFixed(digits)} ${name}`;
   // A column sorts by its key, or else by its text.
   const columns = [
-    { title: "outcome", text: run => outcomeOf(run).text, key: run => outcomeOf(run).rank },
+    { title: "outcome", text: resultOf, key: run => outcomeOf(run).rank },
     { title: "scenario", text: run => run.scenario ?? run.name, isLink: true },
     { title: "design", text: run => run.variant ?? run.strategy },
     { title: "seed", text: run => run.seedText, key: run => BigInt(run.seedText ?? 0) },
@@ -26,7 +29,7 @@
   ];
   const byId = id => document.getElementById(id);
   const make = (tag, properties) => Object.assign(document.createElement(tag), properties);
-  const lead = document.querySelector(".lead");
+  const lead = byId("status");
   let runs = [], order = columns[0], direction = 1, chosen = [], lastResponse = "";
 
   function row(run) {
@@ -41,7 +44,7 @@
     line.insertCell().append(box);
     for (const column of columns) {
       const textContent = String(column.text(run) ?? "-");
-      const className = column === columns[0] ? "badge " + (run.lost > 0 ? outcomes.violated.style : outcomeOf(run).style) : "";
+      const className = column === columns[0] ? "badge " + styles[run.tone] : "";
       line.insertCell().append(
         column.isLink ? make("a", { href: run.page, textContent }) : make("span", { textContent, className }));
     }
@@ -59,7 +62,8 @@
     const count = name => runs.filter(run => outcomeOf(run) === outcomes[name]).length;
     const shown = Math.min(found.length, mostRows);
     lead.textContent = runs.length === 0 ? "This folder has no runs yet. Write some with splitbrain run --out."
-      : `${count("not-as-expected")} of ${runs.length} runs failed.`
+      : `${runs.filter(run => run.harm).length} of ${runs.length} runs did harm.`
+        + (count("not-as-expected") > 0 ? ` ${count("not-as-expected")} failed a check.` : "")
         + (count("violated") > 0 ? ` ${count("violated")} missed a requirement.` : "")
         + (count("unknown") > 0 ? ` ${count("unknown")} inconclusive.` : "")
         + (shown < runs.length ? ` Showing ${shown}.` : "");
@@ -96,7 +100,13 @@
   async function poll() {
     try {
       const text = await (await fetch("/runs.json")).text();
-      if (text !== lastResponse) { lastResponse = text; runs = JSON.parse(text); draw(); }
+      if (text !== lastResponse) {
+        lastResponse = text;
+        runs = JSON.parse(text);
+        draw();
+        const page = new DOMParser().parseFromString(await (await fetch("/")).text(), "text/html");
+        byId("scorecards").replaceWith(page.getElementById("scorecards"));
+      }
     } catch {
       lead.textContent = "The server has stopped.";
       lastResponse = "";
@@ -104,7 +114,6 @@
     setTimeout(poll, pollMilliseconds);
   }
 
-  lead.role = "status";
   byId("head").append(make("td"));
   for (const column of columns) {
     const button = make("button", { type: "button", textContent: column.title });

@@ -33,6 +33,7 @@ GUIDE = "scenarios/guides/ack-modes.yaml"
 # The command that writes each page. FILE is the page, and the other capitalized words are input files.
 PAGES = {
     "run": ["run", QUICKSTART, "--html", "FILE"],
+    "rules": ["run", "balance", "--html", "FILE"],
     "cost": ["run", "scenarios/architectures/aws.yaml", "--html", "FILE"],
     "seeds": ["run", QUICKSTART, "--seeds", "12", "--html", "FILE"],
     "record": ["run", QUICKSTART, "--seeds", "3", "--evidence", "FILE"],
@@ -151,6 +152,7 @@ def zoom(driver, page):
     """The chart of operations, by keys and by buttons; and what is under the pointer is told."""
     driver.get(page.as_uri())
     canvas = driver.find_element(By.TAG_NAME, "canvas")
+    driver.execute_script("arguments[0].closest('details').open = true", canvas)
     picture = lambda: (time.sleep(0.1), driver.execute_script("return arguments[0].toDataURL()", canvas))[1]
     whole = picture()
     canvas.send_keys("+")

@@ -14,7 +14,7 @@ import Testing
       variants: [{name: single, strategy: {kind: async-primary}}, {name: merging, strategy: {kind: crdt}}]
       """
     ])
-    let sentence = /merging violated bank: the accounts hold \d+, not/
+    let sentence = /merging broke .{1,6}bank.{1,6}: the accounts hold \d+, not/
     let run = try workspace.run("splitbrain run s.yaml --html run.html")
     #expect(run.status == 0 && run.output.contains(sentence))
     let page = try workspace.run("cat run.html").output
@@ -22,13 +22,13 @@ import Testing
     for command in ["sweep s.yaml --out r.db", "run s.yaml"] {
       let output = try workspace.run("splitbrain \(command) --seeds 2 --html grid.html").output
       #expect(
-        output.contains("merging violated bank in 2 of 2 runs, for example: the accounts hold"))
+        output.contains("merging broke \"bank\" in 2 of 2 runs, for example: the accounts hold"))
       #expect(
-        output.hasPrefix("single satisfied bank") && !output.contains(/[Aa]s expected|not tested/))
+        output.contains(/single +✓ +✓/) && !output.contains(/[Aa]s expected|not tested/))
       let rows = try workspace.run(#"grep '<div class="seeds">' grid.html"#).output
       #expect(
         rows.matches(of: /<([ia]) class="(\w+)"/).map { "\($0.1) \($0.2)" } == [
-          "i fine", "i fine", "a harmed", "a harmed",
+          "i fine", "i fine", "a lossy", "a lossy",
         ])
     }
   }

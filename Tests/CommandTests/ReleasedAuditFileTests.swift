@@ -20,7 +20,7 @@ import Testing
       """)
   }
 
-  @Test(arguments: SampleSize.cases(oneIn: 2, of: ["cc92fd0f", "1122397b"]))
+  @Test(arguments: SampleSize.cases(oneIn: 3, of: ["cc92fd0f", "1122397b", "3eb503cf"]))
   func aPlanPasses(release: String) throws {
     let result = try audit("\(Self.log) --plan plan.yaml", release: release)
     #expect(result.status == 0, "\(result.output)\(result.errors)")
@@ -33,9 +33,10 @@ import Testing
     ("cc92fd0f", "--baseline baseline-without-log.json"),
     ("1122397b", "\(log) --baseline baseline.json"),
     ("1122397b", "\(log) --baseline baseline-redacted.json"),
+    ("3eb503cf", "\(log) --baseline baseline.json"),
   ]
 
-  @Test(arguments: SampleSize.cases(oneIn: 5, of: baselines))
+  @Test(arguments: SampleSize.cases(oneIn: 6, of: baselines))
   func aBaselineHasEveryHazard(release: String, options: String) throws {
     let result = try audit("--preset pglogical \(options)", release: release)
     #expect(result.status == 0, "\(result.output)\(result.errors)")

@@ -24,14 +24,14 @@ import Testing
 
   @Test func lostWritesAreRed() throws {
     let page = try page([])
-    #expect(page.contains("class=\"lead violated\"") && page.contains(": lost writes</h2>"))
+    #expect(page.contains("class=\"lead violated\"") && page.contains(": lost writes</summary>"))
     #expect(!page.contains("lead holds") && !page.contains(/[Aa]s expected/))
     #expect(page.contains("<rect class=\"split\"") && page.contains("<i class=\"split\" style"))
   }
 
   @Test func aRunWithoutHarmIsGreen() throws {
     let page = try page(["strategy={kind: raft}"])
-    #expect(page.contains("class=\"lead holds\"") && page.contains(": passed</h2>"))
+    #expect(page.contains("class=\"lead holds\"") && page.contains(": passed</summary>"))
   }
 
   @Test func eachSeedThatLostWritesLeadsToItsTimeline() throws {

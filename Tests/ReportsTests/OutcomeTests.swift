@@ -32,7 +32,7 @@ import Testing
     let reports: [(text: String, part: String)] = [
       (RunReport([(run, nil)], replay: "again").text(), "async-primary: \(outcome)\n"),
       (TextReport(replay: "again").text(run), "  \(outcome)\n"),
-      (RunReport([(run, nil)], replay: "again").html(), ": \(outcome)</h2>"),
+      (RunReport([(run, nil)], replay: "again").html(), ": \(outcome)</summary>"),
       (JSONReport.object(run).line, "\"requirementsVerdict\":\"\(status)\""),
       (sweep.json(planned: 1).line, "\"requirementsVerdict\":\"\(status)\""),
       (sweep.text(replay: "again"), "replay: again --seed 1"),
@@ -56,15 +56,14 @@ import Testing
     #expect(sweep.status == status && junit.text.contains(element))
   }
 
-  @Test func aPageOpensWithItsVerdictRequirementsAndTimeline() throws {
+  @Test func aPageOpensWithItsScorecardAndTimeline() throws {
     let scenario = try scenarios(Self.small, ["faults=[{at: 1s, for: 500ms, crash: a}]"])[0]
     let run = try run(scenario)
     let page = RunReport([(run, nil)], replay: "again").html(
       RunFigures(series: try RunFigures.series(of: [(run, scenario)])))
     let parts = [
-      "holds\">async-primary lost none of", "<h2>Data over time", "<h2>Requirements",
-      "<h2>Timeline",
-      "class=\"injected\" style=\"left:50%;right:25%;", "<i class=\"down\" style", "<h2>Metrics",
+      "class=\"scorecard\"", "<h2>Timeline", "class=\"injected\" style=\"left:50%;right:25%;",
+      "<i class=\"down\" style", "<h2>Regions", "<summary>Metrics", "<summary>Requirements",
     ]
     let positions = parts.compactMap { page.firstRange(of: $0)?.lowerBound }
     #expect(positions.count == parts.count && positions == positions.sorted())

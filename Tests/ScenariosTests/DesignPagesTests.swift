@@ -168,17 +168,14 @@ import Testing
         == ["3.00 s to spare", "0.50 points short", "1.00 s over"])
   }
 
-  @Test func aComparisonWithoutRequirementsSaysWhoIsBestAtWhat() throws {
+  /// A design that gives wrong answers can be the cheapest and the fastest.
+  @Test func aComparisonWithoutRequirementsNamesNoWinner() throws {
     let comparison = comparison(
       try design("cheap", [[.rto: 60, .cost: 100, .availability: 0.9]]),
       try design("fast", [[.rto: 2, .cost: 500, .availability: 0.99]]))
-    let sentences = [
-      "No design is best at everything.", "Lowest monthly cost: cheap ($100.00).",
-      "Lowest RTO: fast (2.00 s).", "Highest availability: fast (99.00 %).",
-    ]
     let table = ComparisonTable(comparison, file: "t.yaml")
-    #expect(table.text().hasPrefix(sentences.joined(separator: "\n")), "\(table.text())")
-    #expect(sentences.allSatisfy(table.html(command: "").contains))
+    #expect(table.text().contains(/monthly cost +\$100.00 +\$500.00/))
+    #expect(!table.text().contains(/[Bb]est|Lowest/) && !table.html(command: "").contains("lead holds"))
   }
 
   @Test func sensitivityCurvesUseTheSameSeedsAtEveryPoint() throws {

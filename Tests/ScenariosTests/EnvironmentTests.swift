@@ -245,7 +245,7 @@ import Testing
       "\"$tool\" run \(path) --seeds 20000 --jobs 1 & pid=$!; sleep \(SampleSize.of(quick: 4, full: 2)); kill -\(signal) $pid; wait $pid; echo $?"
     )
     #expect(result.output.hasSuffix("\n\(status)\n"), "\(result)")
-    #expect(result.output.contains("No promise or expectation failed in "))
+    #expect(result.output.contains("No promise or expectation failed."))
     #expect(result.errors.contains("of 20000 runs finished"))
   }
 

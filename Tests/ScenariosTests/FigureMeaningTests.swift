@@ -127,7 +127,7 @@ import Testing
       duration: 20s
       faults: [{at: 10s, promote: b, takes: 10m}]
       """)
-    #expect(RunReport([(run, nil)], replay: "x").text().contains(/but\s+the\s+load\s+ended/))
+    #expect(RunReport([(run, nil)], replay: "x").text().contains("The load ended before promote"))
   }
 
   // MARK: What clients asked

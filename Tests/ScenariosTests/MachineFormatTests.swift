@@ -174,13 +174,14 @@ import Testing
     let made = try Made()
     let text = made.report.markdown(made.source)
     #expect(
-      text.hasPrefix("# a\\|b: 4 runs\n\n- one, two ")
+      text.hasPrefix("# a\\|b: 4 runs\n\n")
         && text.contains("2 of 4 runs failed. 4 of 4 runs missed a requirement."))
     let rows = text.split(separator: "\n").filter {
       $0.hasPrefix("| one, two |") || $0.hasPrefix("| sets |")
     }
-    #expect(rows[0].hasPrefix("| one, two | failed, 1 requirement not met |"))
-    #expect(rows[1].hasPrefix("| sets | 1 requirement not met |"))
+    #expect(rows[0].hasPrefix("| one, two | ✓ |"))
+    #expect(rows[2].hasPrefix("| one, two | failed, 1 requirement not met |"))
+    #expect(rows[3].hasPrefix("| sets | 1 requirement not met |"))
     #expect(text.contains("splitbrain run t.yaml --variant one, two --seed 1\n```"))
   }
 

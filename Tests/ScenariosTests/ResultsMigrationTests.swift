@@ -123,6 +123,20 @@ import Testing
     #expect(report.output.contains("failover lost 48 acknowledged writes"), "\(report.errors)")
   }
 
+  @Test func aFileWithInvariantsOpensWithItsScorecard() throws {
+    let path = try copy("results-3eb503cf.db")
+    let stored = try contents(path)
+    #expect(try contents(ResultsFile(path: path).connection) == stored)
+    let merged = try merge(path, path)
+    #expect(try contents(merged) == stored)
+    for file in [path, merged] {
+      let report = try CommandLineTests.run("results", file).output
+      #expect(report.contains(/primary +✓ +✓ +✗ 28 lost/), "\(report)")
+      #expect(report.contains(/crdt counters +✓ +✗ in 1 of 2 +✓/))
+      #expect(report.contains(/the\s+lowest\s+balance\s+is\s+-27/))
+    }
+  }
+
   @Test(arguments: [0o644, 0o444])
   func readingDoesNotModifyTheFile(permissions: Int) throws {
     let path = try copy(applying: "ALTER TABLE runs DROP COLUMN availability; DROP TABLE figures")

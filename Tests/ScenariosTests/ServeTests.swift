@@ -156,7 +156,7 @@ import Testing
       #expect(pages == [99, 100, 30, 2, 10, UInt64.max].map { "/runs/s-\($0)" })
       let page = get("/runs/s-99", at: port)
       #expect(page.contains("Content-Type: text/html"))
-      #expect(page.contains("<title>&lt;img&gt;, seed 99</title>") && page.contains(">never<"))
+      #expect(page.contains("<title>&lt;img&gt;, seed 99</title>") && page.contains(">✗ never<"))
       #expect(page.contains("href=\"/files/s-99.json\""))
       #expect(!page.contains("<img>") && !page.contains("<b>"))
     }

@@ -37,15 +37,12 @@ import Testing
     let lost = runs[0].measures.lostAcknowledgedWrites
     let discarded = try #require(runs[1].measures.discardedWrites)
     let writes = runs.map { "\($0.measures.acknowledgedWrites) acknowledged writes" }
-    #expect(lines[0] == "failover without fencing lost \(lost) of \(writes[0]).")
-    #expect(lines[1] == "CRDT discarded \(discarded) of \(writes[1]) in conflicts.")
-    #expect(lines[2].hasPrefix("quorum lost none of \(writes[2]), with "))
-    let rows = lines.map { $0.split(separator: /\s{2,}/) }.filter { $0.count == 4 }.map { $0[0] }
-    for metric: Substring in [
-      "throughput at this load", "availability", "RTO", "RPO", "lost writes", "discarded writes",
-      "write p99",
-    ] {
-      #expect(rows.contains(metric))
+    #expect(lines[0].hasPrefix("quickstart: "))
+    #expect(lines.contains("failover without fencing lost \(lost) of \(writes[0])."))
+    #expect(lines.contains("CRDT discarded \(discarded) of \(writes[1]) in conflicts."))
+    #expect(lines.contains { $0.hasPrefix("  quorum") && $0.contains("✓") })
+    for metric in ["throughput", "available", "RTO", "acknowledged writes", "write p99"] {
+      #expect(lines.contains { $0.contains("  " + metric) })
     }
   }
 
@@ -53,7 +50,7 @@ import Testing
   @Test(.slow, arguments: [80, 100], [1, 42, 43] as [UInt64])
   func theQuickstartFitsOneScreen(width: Int, seed: UInt64) {
     let lines = lines(Self.runs(of: "scenarios/quickstart.yaml", seed: seed), width: width)
-    #expect((20...40).contains(lines.count))
+    #expect((12...30).contains(lines.count))
     #expect(lines.allSatisfy { $0.count <= 80 })
   }
 
@@ -83,15 +80,10 @@ import Testing
     }
   }
 
-  @Test(.slow, arguments: 65...110)
-  func theTableNeverLeavesAColumnOnItsOwn(width: Int) {
-    let many = SideBySide.text(
-      (Self.quickstart + Self.twoDesigns).map(\.run), width: width, isBrief: true)
-    #expect(many.contains("quorum"))
-    for line in many.split(separator: "\n") {
-      #expect(line.count <= width)
-      if line.hasPrefix("  quorum") { #expect(line.split(separator: /\s{2,}/).count > 2) }
-    }
+  @Test(.slow, arguments: 60...80)
+  func theScorecardFitsTheTerminal(width: Int) {
+    let lines = Scorecard(Self.quickstart.map(\.run)).lines(TextStyle(width: width))
+    #expect(lines.contains { $0.hasPrefix("  quorum") } && lines.allSatisfy { $0.count <= width })
   }
 
   /// The ledger names each loss, and every takeover in it is one that the run has.

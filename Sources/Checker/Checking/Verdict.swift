@@ -37,6 +37,22 @@ public struct Count: Sendable, Equatable {
   }
 }
 
+/// The result of an invariant's query.
+package struct Reading: Sendable, Hashable {
+  /// The query's one value, or the number of its rows. Nil if it has neither.
+  package let value: String?
+  /// How far the value is from the limit. Of two violations, the greater distance is worse.
+  package let distance: Double
+  /// The result in the scenario's own words, if it has any.
+  package var message: String
+
+  package init(value: String?, distance: Double, message: String) {
+    self.value = value
+    self.distance = distance
+    self.message = message
+  }
+}
+
 /// The result of one checker on one history.
 public struct Verdict: Sendable {
   /// The maximum number of anomalies that a verdict retains. Further anomalies are only counted.
@@ -56,6 +72,10 @@ public struct Verdict: Sendable {
   public var explanation: String
   /// The checker's statistics, which `explanation` also describes.
   public var counts: [Count]
+  /// Whether the verdict is unknown only because there was nothing to check.
+  package private(set) var isVacuous: Bool = false
+  /// What the query of a scenario's invariant returned.
+  package var reading: Reading?
 
   /// Creates a verdict from a checker's findings.
   ///
@@ -80,6 +100,7 @@ public struct Verdict: Sendable {
       explanation = unknown
     } else if judged == 0 {
       validity = .unknown
+      isVacuous = true
       explanation = summary.isEmpty ? "nothing was checked" : "nothing was checked: \(summary)"
     } else {
       validity = .holds

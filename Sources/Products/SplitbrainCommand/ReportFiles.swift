@@ -107,15 +107,9 @@ struct ReportWriter {
   }
 
   private func page(of shown: [(run: Run, remedy: Remedy?)]) throws -> String {
-    let messages = try shown.map { told in
-      try source.scenario(told.run.variant).flatMap {
-        try RunMessages(of: $0, told.run, around: RunFigures.rowsDrawn(told.run))
-      }
-    }
-    let series = try RunFigures.series(
-      of: shown.compactMap { run, _ in source.scenario(run.variant).map { (run, $0) } })
+    let runs = shown.compactMap { run, _ in source.scenario(run.variant).map { (run, $0) } }
     return RunReport(shown, replay: source.replay, about: source.about).html(
-      RunFigures(series: series, messages: messages))
+      try RunFigures(repeating: runs))
   }
 
   private func trace(of runs: [Run]) throws -> String {

@@ -109,9 +109,9 @@ struct RunCommand: ParsableCommand {
   private var options: RunOptions {
     var options = worlds.run
     options.blackBox = blackBox
-    // The text summary of several seeds shows no recovery times.
+    // With --quiet, the text of several seeds is only about failures.
     options.probesRecovery =
-      (seeds ?? 1) == 1 || !format.isText || out != nil || files.named.contains { $0.value != nil }
+      !quiet || (seeds ?? 1) == 1 || !format.isText || out != nil || !files.isEmpty
     options.keepsTrail = trail != nil || verifyDeterminism
     options.describe = describeEvent.map(Determinism.described)
     return options
@@ -199,9 +199,9 @@ struct RunCommand: ParsableCommand {
         own?.add(result.run)
         trails += result.trail
         for line in result.described { Terminal.out(line + "\n") }
-        try show(result.run, folders, manySeeds: manySeeds)
+        try show(result.run, folders)
         if !manySeeds {
-          let isTold = (format.isText && !details) || files.html != nil
+          let isTold = format.isText || files.html != nil
           shown.append(
             (result.run, isTold ? Remedy.best(for: job.scenario, after: result.run) : nil))
         }
@@ -246,7 +246,10 @@ struct RunCommand: ParsableCommand {
         RunReport(shown, replay: replay).text(width: Terminal.width ?? 80, isColored: $0)
       }
     } else {
-      Terminal.out(SideBySide.text(shown.map(\.run), width: Terminal.width))
+      Terminal.out(colors.color) {
+        RunReport(shown, replay: replay).details(
+          TextStyle(width: Terminal.width, isColored: $0), omitsPassed: quiet)
+      }
     }
     // Whatever came before, a failing run ends with the line that replays it.
     if shown.count > 1, let bad = report.seedToReplay {
@@ -254,18 +257,10 @@ struct RunCommand: ParsableCommand {
     }
   }
 
-  private func show(_ run: Run, _ folders: RunFolders, manySeeds: Bool) throws {
-    switch format {
-    case .whole, .own: break
-    case .json: Terminal.out(JSONReport.object(run).line + "\n")
-    case .text:
-      let isTold = details && !manySeeds && !(quiet && run.hasPassed)
-      guard isTold else { break }
-      Terminal.out(colors.color) {
-        TextTable.fitted(
-          TextReport(replay: replay, colours: $0).text(run) + "\n", to: Terminal.width)
-      }
-    }
-    try folders.write(run, TextReport(replay: replay))
+  private func show(_ run: Run, _ folders: RunFolders) throws {
+    if case .json = format { Terminal.out(JSONReport.object(run).line + "\n") }
+    var saved = run
+    saved.source = RunSource(file: scenario, settings: overrides.settings, blackBox: blackBox)
+    try folders.write(saved, TextReport(replay: replay))
   }
 }

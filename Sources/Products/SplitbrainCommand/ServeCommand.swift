@@ -12,7 +12,8 @@ struct ServeCommand: ParsableCommand {
       splitbrain run my.yaml --seeds 100 --out results
       splitbrain serve results
 
-      Lists the runs that `run --out` wrote, failures first, with a page for each run. You can search, sort, \
+      Shows the scorecard of the runs that `run --out` wrote, and lists them, failures first. The page of a run \
+      is that of `run --html`, if its scenario file still gives the same run. You can search, sort, \
       filter and compare two runs. New runs appear as they finish. The server is read-only and listens on 127.0.0.1 only.
       """)
 
@@ -27,7 +28,7 @@ struct ServeCommand: ParsableCommand {
       throw Status.badInput
     }
     Terminal.catchInterrupt()
-    let runs = RunFolder(path: folder)
+    let runs = RunFolder(path: folder, replay: Self.replayer(near: folder))
     do {
       try LocalServer { runs.answer(to: $0) }.run(port: port) {
         Terminal.out("http://127.0.0.1:\($0)/  (press Ctrl-C to stop)\n")
@@ -40,5 +41,46 @@ struct ServeCommand: ParsableCommand {
       throw Status.cannotMake
     }
     throw Status.ended(by: Terminal.interrupts.load(ordering: .relaxed))
+  }
+
+  /// A page repeats its run a few times, so a run that took longer than this is not repeated.
+  private static let mostSeconds: Double = 10
+
+  /// Repeats a saved run. Its scenario file is looked for from the current folder, and then from the parent of the served one.
+  private static func replayer(near folder: String) -> RunFolder.Replayer {
+    let (catalog, tool) = (ScenarioInput.catalog, ReplayLine.tool)
+    return { saved, more in
+      guard let source = saved.source, let seed = saved.seed,
+        saved.wallSeconds ?? .infinity < mostSeconds
+      else { return nil }
+      let path = [source.file, "\(folder)/../\(source.file)"].first(where: isRegularFile)
+      guard
+        let text = path.flatMap({ try? Scenario.contents(ofFile: $0) })
+          ?? ShippedScenario.named(source.file).map({ Array($0.bytes) }),
+        let scenario = try? Scenario.load(
+          text, file: path ?? source.file, catalog: catalog, overrides: source.settings,
+          to: saved.variant
+        ).first(where: { $0.variant == saved.variant })
+      else { return nil }
+      var options = RunOptions()
+      options.store = .memory
+      options.blackBox = source.blackBox
+      guard let run = try? Runner.run(scenario, seed: seed, options).run, saved.matches(run),
+        let figures = try? RunFigures(repeating: [(run, scenario)])
+      else { return nil }
+      return ReplayLine.$tool.withValue(tool) {
+        let flags = ReplayLine.flags(source.settings, variant: saved.variant)
+        let replay = ReplayLine.text(source.file, flags + (source.blackBox ? ["--black-box"] : []))
+        return RunReport(
+          [(run, Remedy.best(for: scenario, after: run))], replay: replay, about: scenario.about
+        ).html(figures, more: more)
+      }
+    }
+  }
+
+  /// Reading a pipe or a device could block.
+  private static func isRegularFile(_ path: String) -> Bool {
+    let file = URL(fileURLWithPath: path).resolvingSymlinksInPath()
+    return (try? file.resourceValues(forKeys: [.isRegularFileKey]))?.isRegularFile == true
   }
 }

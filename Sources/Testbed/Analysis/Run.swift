@@ -38,6 +38,21 @@ public struct Check: Sendable {
   public let verdict: Verdict
   /// Whether the result matches the expectation. An expected violation that occurs gives `holds`.
   public let outcome: Validity
+  /// Why it matters to the user.
+  package var role: RunFindings.Role = .other
+}
+
+/// The arguments of `splitbrain run`, besides the variant and the seed.
+package struct RunSource: Sendable, Decodable {
+  package let file: String
+  package let settings: [String]
+  package let blackBox: Bool
+
+  package init(file: String, settings: [String], blackBox: Bool) {
+    self.file = file
+    self.settings = settings
+    self.blackBox = blackBox
+  }
 }
 
 /// The result of one scenario with one seed.
@@ -103,6 +118,10 @@ public struct Run: Sendable {
   package var statedChecks: Set<String> = []
   /// The assumptions of the strategy that the run broke.
   package var brokenAssumptions: [BrokenAssumption] = []
+  /// The arguments that repeat the run. Only a saved report has them.
+  package var source: RunSource?
+  /// Whether the survivors of a permanent failure cannot serve some key.
+  var hasUnreadableKeys: Bool = false
   /// The facts that the evidence for its requirements rests on.
   package var evidence = RunEvidence()
 

@@ -84,6 +84,8 @@ extension Run {
             && ($0.subject == .figure || scenario.source["expect"]?[$0.name] != nil)
         }.map(\.name)),
       brokenAssumptions: judge.reportedAssumptions(beside: checks),
+      hasUnreadableKeys: !recording.lostRegions.isEmpty
+        && !recording.clients.unreadableKeys.isEmpty,
       evidence: judge.evidence(from: checks))
   }
 }

@@ -12,6 +12,8 @@ package struct DataQuantity: Sendable {
   package let name: String
   /// Such as "== 800", with its number.
   package var limit: (text: String, value: Int64)?
+  /// Whether the limit is a minimum, and not the only right value.
+  package var isFloor: Bool = false
   /// Takes the values of all registers and counters, and the elements of all sets and lists.
   package let compute: @Sendable ([Datum]) -> Int64?
 
@@ -41,6 +43,8 @@ extension MonotonicWorkload: ValuedWorkload {
 
 extension StockWorkload: ValuedWorkload {
   package var dataQuantity: DataQuantity {
-    DataQuantity(name: "lowest stock", limit: (">= 0", 0)) { $0.compactMap(\.integer).min() }
+    DataQuantity(name: "lowest stock", limit: (">= 0", 0), isFloor: true) {
+      $0.compactMap(\.integer).min()
+    }
   }
 }

@@ -86,11 +86,15 @@ package struct AuditReport: AuditPresentation {
       ? "under 1 %" : "\(count < total ? min(99, percent) : percent) %"
   }
 
-  /// The verdict and its reason.
-  var lead: String {
-    let presets: String = Phrase.list(
+  /// The presets that the verdict is about.
+  private var presets: String {
+    Phrase.list(
       audit.hazards.isEmpty ? audit.designs.map(\.name) : audit.hazards.map(\.preset).distinct,
       conjunction: "or")
+  }
+
+  /// The verdict and its reason.
+  var lead: String {
     switch audit.verdict {
     case .ready: return "Ready: no hazard under \(presets)."
     case .readyUnderAssumptions:
@@ -99,18 +103,21 @@ package struct AuditReport: AuditPresentation {
       let known: String = audit.validity == .holds ? " The baseline has the same." : ""
       return
         "Incomplete: no hazard under \(presets), but \(Phrase.count(audit.gaps.count, "part")) could not be tested.\(known)"
-    case .notReady:
-      let all: [Cause] = causes(where: \.isBlocking)
-      func count(_ causes: [Cause]) -> Int {
-        causes.flatMap(\.entries).map { Self.name(of: $0.finding) }.distinct.count
-      }
-      let new: Int = count(causes)
-      let change: String =
-        audit.options.baseline == nil
-        ? "" : new == 0 ? " None is new." : " \(grouped(new)) \(new == 1 ? "is" : "are") new."
-      return "Not ready: \(Phrase.count(count(all), "hazard")) in "
-        + "\(all.flatMap(\.tables).distinct.count) of \(Phrase.count(audit.schema.tableNames.count, "table")) under \(presets).\(change)"
+    case .notReady: return "Not ready: " + hazardCount
     }
+  }
+
+  private var hazardCount: String {
+    let all: [Cause] = causes(where: \.isBlocking)
+    func count(_ causes: [Cause]) -> Int {
+      causes.flatMap(\.entries).map { Self.name(of: $0.finding) }.distinct.count
+    }
+    let new: Int = count(causes)
+    let change: String =
+      audit.options.baseline == nil
+      ? "" : new == 0 ? " None is new." : " \(grouped(new)) \(new == 1 ? "is" : "are") new."
+    return "\(Phrase.count(count(all), "hazard")) in "
+      + "\(all.flatMap(\.tables).distinct.count) of \(Phrase.count(audit.schema.tableNames.count, "table")) under \(presets).\(change)"
   }
 
   /// What the verdict rests on, a sentence each.
@@ -118,8 +125,9 @@ package struct AuditReport: AuditPresentation {
     let reason: String =
       audit.hazards.isEmpty && audit.gaps.isEmpty
       ? "No hazard under \(Phrase.list(audit.designs.map(\.name), conjunction: "or"))." : lead
-    var lines: [String] =
-      headline == lead ? [] : [reason.replacing("Not ready:", with: "Without it:")]
+    let withoutPlan: String =
+      audit.verdict == .notReady ? "Without it: " + hazardCount : reason
+    var lines: [String] = headline == lead ? [] : [withoutPlan]
     if let log = audit.coverage {
       let share: Int = log.committed == 0 ? 0 : 100 * log.replayed / log.committed
       let hazardous: Int = audit.pairs.filter(\.worst.isBlocking).map(\.types).distinct.count

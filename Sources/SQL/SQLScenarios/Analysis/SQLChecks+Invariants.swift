@@ -11,20 +11,20 @@ extension SQLChecks {
   func verdict(on invariant: Invariant) -> Verdict {
     var offending: [(database: Int, result: FinalTables.QueryResult)] = []
     var unknown = missingRows
-    var results: [[[String]]] = []
+    var results: [(region: String, rows: [[String]], columns: [String])] = []
     for (index, database) in databases.enumerated() {
       do {
         let result = try database.tables.query(
           invariant.sql, limit: Invariant.mostRows, seed: recording.seed)
-        results.append(result.rows)
+        results.append((database.regions, result.rows, result.columns))
         let found = invariant.check(result.rows)
         unknown = unknown ?? found.unknown
         if found.validity == .violated { offending.append((index, result)) }
       } catch { unknown = error.message }
     }
-    return verdict(
+    var verdict = verdict(
       invariant.name, offending, judged: evidence.regions.count, unknown: unknown,
-      summary: invariant.summary(of: results, databases: evidence.regions.count)
+      summary: invariant.summary(of: results.map(\.rows), databases: evidence.regions.count)
     ) { index, result in
       let conclusion =
         "in \(databases[index].regions), "
@@ -44,6 +44,8 @@ extension SQLChecks {
           ? "These transactions wrote rows that the query reads. They need not be the cause" : nil
       }
     }
+    verdict.reading = invariant.reading(in: results)
+    return verdict
   }
 
   /// Shows the transactions of the step, with the concurrent ones that changed the same data.

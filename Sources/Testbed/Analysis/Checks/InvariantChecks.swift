@@ -38,12 +38,12 @@ extension Judge {
     return scenario.invariants.map { invariant in
       var anomalies: [Anomaly] = []
       var unknown: String?
-      var results: [[[String]]] = []
+      var results: [(region: String, rows: [[String]], columns: [String])] = []
       for (region, database) in databases {
         do {
           let rows = try database.query(
             invariant.sql, limit: Invariant.mostRows, seed: recording.seed)
-          results.append(rows)
+          results.append((region, rows, []))
           let result = invariant.check(rows)
           unknown = unknown ?? result.unknown
           guard result.validity == .violated else { continue }
@@ -51,9 +51,11 @@ extension Judge {
             Anomaly("invariant", because: "in \(region), \(invariant.violation(rows))"))
         } catch { unknown = (error as? SQLiteError)?.message ?? "\(error)" }
       }
-      return Verdict(
+      var verdict = Verdict(
         checker: invariant.name, judged: databases.count, anomalies: anomalies, unknown: unknown,
-        summary: invariant.summary(of: results, databases: databases.count))
+        summary: invariant.summary(of: results.map(\.rows), databases: databases.count))
+      verdict.reading = invariant.reading(in: results)
+      return verdict
     }
   }
 }

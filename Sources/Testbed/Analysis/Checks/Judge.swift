@@ -30,10 +30,23 @@ struct Judge {
 
   func checks(_ defects: inout [String]) throws -> [Check] {
     let checks = try (guarantees(&defects) + invariants() + figures() + runbook()).map(withinModel)
-      .map(excusing)
+      .map(excusing).map(withRole)
     return checks + versions() + assumptions(beside: checks) + [
       withinModel(quiescence()), evidence(),
     ]
+  }
+
+  private func withRole(_ check: Check) -> Check {
+    guard check.subject == .guarantee else { return check }
+    let guarantee = Guarantee(rawValue: check.name)
+    var check = check
+    check.role =
+      scenario.invariants.contains { $0.name == check.name }
+      ? .invariant
+      : guarantee.role(
+        isNamed: scenario.guaranteesAskedFor.contains(guarantee) || isRequired(guarantee),
+        isPromised: promised.contains(guarantee))
+    return check
   }
 
   func guarantees(_ defects: inout [String]) throws -> [Check] {
@@ -44,7 +57,8 @@ struct Judge {
         // Where nobody updates there is nothing to say of updates.
         && ($0 != .noLostUpdates || isAsked || workload.checksTables
           || history.functions.contains(.compareAndSet))
-        && (!options.judgesDemandsAlone || isAsked || isPromisedAlone($0) || Flaw.concerns($0))
+        && (!options.judgesDemandsAlone || isAsked || isPromisedAlone($0) || Flaw.concerns($0)
+          || $0.isRuleOfWorkload)
     }
     guard isSetUp else {
       let asked = judgeable.filter { isAsked($0) || promised.contains($0) }
@@ -89,9 +103,7 @@ struct Judge {
         }
         let worst = verdicts.first { $0.validity == .violated }
         var verdict = worst ?? verdicts.first { $0.validity == .unknown } ?? verdicts[0]
-        if guarantee == .converged, hasOneSurvivor,
-          verdict.explanation.hasPrefix("nothing was checked")
-        {
+        if guarantee == .converged, hasOneSurvivor, verdict.isVacuous {
           verdict = Verdict(
             checker: verdict.checker, judged: recording.clients.finalValues.count, anomalies: [],
             summary:

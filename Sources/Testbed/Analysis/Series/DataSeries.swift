@@ -12,6 +12,10 @@ package struct DataSeries: Sendable {
   package struct Quantity: Sendable {
     package let name: String
     package let limit: (text: String, value: Double)?
+    /// Nil for the workload's own value.
+    package var invariant: Invariant?
+    /// Returns the worst of the regions' values.
+    package let worst: @Sendable ([Double]) -> Double?
   }
 
   package struct Sample: Sendable {
@@ -42,10 +46,17 @@ package struct DataSeries: Sendable {
     invariants = scenario.invariants
     own = tables == nil ? (workload as? any ValuedWorkload)?.dataQuantity ?? .count : nil
     quantities = invariants.map { invariant in
-      Quantity(name: invariant.name, limit: invariant.limit.map { (invariant.expectation, $0) })
+      Quantity(
+        name: invariant.name, limit: invariant.limit.map { (invariant.expectation, $0) },
+        invariant: invariant, worst: { invariant.worst(of: $0) })
     }
     if let own {
-      quantities.append(Quantity(name: own.name, limit: own.limit.map { ($0, Double($1)) }))
+      let limit = own.limit.map { (text: $0, value: Double($1)) }
+      let comparison: Expectation.Comparison = own.isFloor ? .atLeast : .equal
+      quantities.append(
+        Quantity(name: own.name, limit: limit) {
+          comparison.worst(of: $0, limit: limit?.value ?? 0)
+        })
     }
 
     var reader = tables ?? ViewReader(recording, scenario)

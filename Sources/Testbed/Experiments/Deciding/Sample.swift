@@ -55,6 +55,8 @@ package struct Sample: Sendable {
   /// The number of nodes that were left, if clients never recovered and every node that was ever a primary failed.
   package private(set) var survivorsWithoutPrimary: Int?
   package var evidence: RunEvidence
+  /// What happened in the run, as it was simulated.
+  package private(set) var findings: RunFindings?
   /// Whether a run at the real load replaces its metrics of normal operation.
   var hasRealLoadRun: Bool = false
   /// Whether a run with the operator and the lag at their p95 replaces its metrics of recovery.
@@ -197,6 +199,7 @@ package struct Sample: Sendable {
       failure?.kind.isPermanent == true && down.count == run.topology.count
       && vendor.survival == nil
     self.isUnaffected = isUnaffected
+    findings = run.findings
     races = Races(run)
     isStrained = measures.isStrained
     requests = (measures.ok, measures.acknowledgedWrites)

@@ -283,6 +283,12 @@ extension RunRecord {
       ("outcome", .text(outcome.rawValue)), ("operations", .integer(Int64(operations))),
       ("complaints", .text(complaints.joined(separator: "\n"))), ("drawn", .text(drawn)),
       ("unjudged", .text(unjudged)), ("overloaded", .integer(isOverloaded ? 1 : 0)),
+      ("setting", .text(context.setting)), ("faults", .integer(Int64(context.faults))),
+      ("acknowledged_writes", .integer(Int64(context.acknowledgedWrites ?? 0))),
+      ("clients", .integer(Int64(context.clients))),
+      ("clients_never_recovered", .integer(Int64(context.clientsNeverRecovered))),
+      ("assumptions", .text(context.assumptions.joined(separator: "\n"))),
+      ("remarks", .text(context.remarks.joined(separator: "\n"))),
     ]
     let metrics: NamedValues = figures.map { ($0.column, $0.value.map(Datum.real) ?? .null) }
     return fixed + metrics
@@ -292,12 +298,18 @@ extension RunRecord {
 extension RunRecord.Check {
   fileprivate var columns: NamedValues {
     func optional(_ text: String?) -> Datum { text.map(Datum.text) ?? .null }
-    let isWell = verdict == .holds && outcome == .holds
+    let isWell = record.verdict == .holds && outcome == .holds
+    let reading = record.subject == .guarantee ? record.reading : nil
     return [
-      ("name", .text(name)), ("subject", .text(subject.rawValue)), ("basis", .text(basis.rawValue)),
-      ("expectation", .text(expectation)), ("verdict", .text(verdict.rawValue)),
-      ("outcome", .text(outcome.rawValue)), ("anomaly", optional(anomaly)),
-      ("cause", optional(cause)), ("explanation", optional(isWell ? nil : explanation)),
+      ("name", .text(record.name)), ("subject", .text(record.subject.rawValue)),
+      ("basis", .text(basis.rawValue)), ("expectation", .text(expectation)),
+      ("verdict", .text(record.verdict.rawValue)), ("outcome", .text(outcome.rawValue)),
+      ("anomaly", optional(anomaly)), ("cause", optional(cause)),
+      ("explanation", optional(isWell ? nil : explanation)),
+      ("role", optional(reading == nil ? nil : record.role.rawValue)),
+      ("result", optional(reading?.value)),
+      ("distance", reading?.value == nil ? .null : .real(record.reading.distance)),
+      ("message", optional(record.reading.message.isEmpty ? nil : reading?.message)),
     ]
   }
 }

@@ -43,6 +43,11 @@ package enum ResultsSchema {
       drawn TEXT NOT NULL,          -- the --set arguments that --swarm drew for this seed, one per line
       unjudged TEXT NOT NULL,       -- promised guarantees that the workload does not test
       overloaded INTEGER NOT NULL,  -- 1 if the metrics exclude many unsent or unanswered requests
+      -- Releases before 0.6.0 did not write the next seven columns.
+      setting TEXT,                 -- the length, regions and faults, in words
+      faults INTEGER, acknowledged_writes INTEGER, clients INTEGER, clients_never_recovered INTEGER,
+      assumptions TEXT,             -- what the simulation takes for granted, one per line
+      remarks TEXT,                 -- what else the scorecard says, one per line
     \(Measure.standard.map { "  \(column($0)) REAL" }.joined(separator: ",\n")),
       PRIMARY KEY (variant, seed)) WITHOUT ROWID;
 
@@ -63,6 +68,11 @@ package enum ResultsSchema {
       anomaly TEXT,                 -- the name of the first anomaly
       cause TEXT,                   -- kinds of faults between its first and last operation; for assumptions, 'settings' if no fault broke one
       explanation TEXT,             -- NULL if the check passed
+      -- The next four columns are for guarantees and invariants, since release 0.6.0.
+      role TEXT,                    -- invariant, workload, named (by the scenario), schema, promised or other
+      result TEXT,                  -- an invariant's value or number of rows, in its worst region
+      distance REAL,                -- how far that is from its limit
+      message TEXT,                 -- what was found, or why the verdict is unknown
       PRIMARY KEY (variant, seed, number)) WITHOUT ROWID;
 
     -- The coverage that --guided recorded for each run in which the strategy's assumptions held.

@@ -57,6 +57,29 @@ extension ResultsFile {
     }
   }
 
+  /// Says when the anomalies of a finding happened, such as "during isolate". Empty if the faults are not recorded,
+  /// and nil if its runs had no fault.
+  ///
+  /// A fault can cause an anomaly whose operations it does not overlap, as when a failover loses an earlier write.
+  package func circumstances(of way: Break) throws -> String? {
+    guard way.cause == RunRecord.noFault else {
+      return way.cause.isEmpty ? "" : "during \(way.cause)"
+    }
+    let faults = try rows(
+      """
+      SELECT fault.name, max(anomaly.until < fault.at), max(anomaly.at > fault.until)
+      FROM checks JOIN events AS fault USING (variant, seed) JOIN events AS anomaly USING (variant, seed)
+      WHERE variant = ?1 AND checks.name = ?2 AND checks.anomaly = ?3 AND cause = ?4 AND fault.kind = 'fault'
+        AND anomaly.kind = 'anomaly' AND anomaly.about = ?2 AND anomaly.name = ?3
+      GROUP BY 1 ORDER BY min(fault.at), 1
+      """, [way.variant, way.check, way.anomaly, way.cause].map(Datum.text))
+    let times = faults.map { row in
+      [row[1] == "1" ? "before" : nil, row[2] == "1" ? "after" : nil].compactMap(\.self)
+        .joined(separator: " or ") + " \(row[0])"
+    }
+    return times.isEmpty ? nil : times.joined(separator: ", ")
+  }
+
   /// The events of a run, in their order.
   package func events(of variant: String, _ seed: UInt64) throws -> [RunRecord.Event] {
     try rows(

@@ -29,6 +29,7 @@ package struct RunRecord: Sendable {
   /// Those that its catalog has besides, as far as they were measured.
   let ownFigures: [(name: String, value: Double)]
   let checks: [Check]
+  let context: RunFindings.Context
   let events: [Event]
   /// Bugs of ours and slips of the strategy.
   package let complaints: [String]
@@ -36,14 +37,15 @@ package struct RunRecord: Sendable {
   /// The `cause` of the check `assumptions`, if no fault broke any.
   static let ownSettings: String = "settings"
 
+  /// The `cause` of an anomaly that no fault overlapped.
+  static let noFault: String = "no fault"
+
   package var isAsExpected: Bool { outcome == .holds }
 
   struct Check: Sendable {
-    let name: String
-    let subject: Analysis.Check.Subject
+    let record: CheckRecord
     let basis: Analysis.Check.Basis
     let expectation: String
-    let verdict: Validity
     let outcome: Validity
     let explanation: String
     /// The first anomaly's name, and the faults that were there meanwhile.
@@ -85,13 +87,14 @@ package struct RunRecord: Sendable {
     checks = zip(run.checks, outcomes).map { check, outcome in
       let anomaly = check.verdict.anomalies.first
       return Check(
-        name: check.name, subject: check.subject, basis: check.basis,
-        expectation: check.expectation, verdict: check.verdict.validity, outcome: outcome,
+        record: CheckRecord(check), basis: check.basis, expectation: check.expectation,
+        outcome: outcome,
         explanation: check.verdict.explanation, anomaly: anomaly?.name,
         cause: check.name == RunCheck.assumptions.rawValue
           && !run.brokenAssumptions.contains(where: \.isFromFault)
           ? Self.ownSettings : anomaly.map { run.faults(during: $0) })
     }
+    context = run.findings.context
     events = RunRecord.events(of: run)
   }
 
@@ -149,6 +152,6 @@ extension Run {
       fault.effect > 0 && start + (fault.at - .zero) <= end
         && start + (fault.until - .zero) >= begin
     }
-    return kinds.isEmpty ? "no fault" : kinds.map(\.kind).distinct.joined(separator: ", ")
+    return kinds.isEmpty ? RunRecord.noFault : kinds.map(\.kind).distinct.joined(separator: ", ")
   }
 }

@@ -36,7 +36,7 @@ package struct WitnessDrawing {
 
   /// What shows the first guarantee that a run broke; nil if operations show none.
   package init?(of run: Run) {
-    guard let (name, anomaly) = run.firstCounterexample else { return nil }
+    guard let (name, anomaly) = run.violatedGuarantees.firstCounterexample else { return nil }
     self.init(anomaly, model: name)
   }
 

@@ -30,24 +30,35 @@ extension ComparisonTable {
       ?? document(command: command, about: about, hasCharts: true).html
   }
 
+  /// It is green only if every design is sound, and meets the requirements.
+  private var opening: Scorecard {
+    var scorecard = comparison.scorecard
+    scorecard.isClear =
+      scorecard.isClear
+      && Decision(comparison.candidates).entries.allSatisfy { $0.verdict == .holds }
+    return scorecard
+  }
+
   private var decisionReport: DecisionReport? {
-    comparison.hasRequirements
-      ? DecisionReport(comparison, Decision(comparison.candidates), [], file: file) : nil
+    guard comparison.hasRequirements else { return nil }
+    var report = DecisionReport(comparison, Decision(comparison.candidates), [], file: file)
+    report.opening = opening
+    return report
   }
 
   private func document(command: String = "", about: String = "", hasCharts: Bool) -> Document {
     let decision = Decision(comparison.candidates)
     let answer =
       comparison.hasRequirements
-      ? [decision.headline, decision.reason] + DecisionScope(comparison, decision).limitsOfAnswer
-      : comparison.strengths
-    let unsound = decision.entries.compactMap { entry in
-      entry.flawed.map { "\(entry.candidate.name) \(Phrase.list(entry.flaws)) \($0.occasion)." }
+      ? [decision.reason] + DecisionScope(comparison, decision).limitsOfAnswer : []
+    // The scorecard has the broken invariants.
+    let unsound = decision.entries.compactMap { entry -> String? in
+      guard let run = entry.flawed else { return nil }
+      let flaws = run.evidence.flaws.filter { $0.kind != .breaksInvariant }.map(\.text)
+      return flaws.isEmpty ? nil : "\(entry.candidate.name) \(Phrase.list(flaws)) \(run.occasion)."
     }
     let facts = [
-      Array(answer.dropFirst()), unsound, comparison.failedChecks, comparison.dataLoss,
-      comparison.caveats,
-      comparison.presetLabels,
+      answer, unsound, comparison.failedChecks, comparison.caveats, comparison.presetLabels,
     ]
     var sections = [Document.Section("", .main, [.list(Array(facts.joined()))])]
     if comparison.hasMatrix { sections.append(FailureMatrix(decision, file: file).section) }
@@ -64,10 +75,13 @@ extension ComparisonTable {
     }
     sections += results
     if !hasCharts { sections.append(Document.Section("Prices", .detail, [.list(priceNotes)])) }
-    return Document(
-      title: "\(comparison.name): design comparison", headline: answer.first ?? "",
-      verdict: comparison.hasRequirements ? decision.verdict : comparison.verdict, about: about,
-      sections: sections, scope: "\(comparison.name): \(comparison.scope)", command: command)
+    var document = Document(
+      title: "\(comparison.name): design comparison",
+      headline: comparison.hasRequirements ? decision.headline : "", verdict: decision.verdict,
+      about: about, sections: sections, scope: "\(comparison.name): \(comparison.scope)",
+      command: command)
+    document.scorecard = opening
+    return document
   }
 
   /// The parts of the comparison page that the decision page folds away.

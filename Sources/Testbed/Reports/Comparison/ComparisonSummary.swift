@@ -1,4 +1,4 @@
-// The conclusions of a comparison: which design is best at what, and what limits that answer.
+// The summary of a comparison: its scorecard, the best and worst value of each metric, and what limits them.
 
 import Analysis
 import Experiments
@@ -12,19 +12,6 @@ extension Comparison {
     let worst: (names: [String], value: String)
     /// Designs without a value, or with an incomplete bill.
     let unranked: [String]
-
-    /// Whether the best and the worst differ by less than 5 %. For availability, the downtimes are compared.
-    let isClose: Bool
-
-    /// "Lowest RTO: quorum (3.20 s)."
-    var sentence: String {
-      let names: String =
-        best.names.count > 3 ? "\(best.names.count) designs" : Phrase.list(best.names)
-      let least: String = measure.unit == .count ? "Fewest" : "Lowest"
-      let extreme: String = measure.isBetterHigher ? "Highest" : least
-      let known: String = unranked.isEmpty ? "" : "known "
-      return "\(extreme) \(known)\(MetricText.name(measure)): \(names) (\(best.value))."
-    }
   }
 
   /// "8 designs, seeds 1 to 10".
@@ -84,32 +71,14 @@ extension Comparison {
           \.name)
       }
       let (best, worst) = measure.isBetterHigher ? (high, low) : (low, high)
-      let isAvailability = measure.unit == .share && measure.isBetterHigher
-      let sizes: [Double] = isAvailability ? values.map { 1 - $0 } : values
-      let (least, most): (Double, Double) = (sizes.min() ?? 0, sizes.max() ?? 0)
       return Standing(
         measure: measure, best: (names(best), best), worst: (names(worst), worst),
-        unranked: names(nil), isClose: least > 0.95 * most)
+        unranked: names(nil))
     }
   }
 
-  /// The answer of a comparison without requirements, in a few sentences.
-  var strengths: [String] {
-    guard candidates.count > 1 else {
-      return ["There is nothing to compare with \(Phrase.count(candidates.count, "design"))."]
-    }
-    let standings = standings
-    guard !standings.isEmpty else {
-      return ["The designs have the same medians in the main metrics."]
-    }
-    let leaders = candidates.map(\.name).filter { name in
-      standings.allSatisfy { $0.best.names.contains(name) }
-    }
-    let verdict =
-      leaders.isEmpty
-      ? "No design is best at everything."
-      : "Best or tied in every main metric: \(Phrase.list(leaders))."
-    return [verdict] + standings.filter { !$0.isClose }.prefix(3).map(\.sentence)
+  var scorecard: Scorecard {
+    Scorecard(name, candidates.map(DesignScore.init), isClear: verdict == .holds)
   }
 
   /// One sentence for each design that failed a promise of its strategy or an expectation of the scenario.
@@ -124,14 +93,6 @@ extension Comparison {
   /// "failed a promised or expected check on seed 4: linearizable".
   static func failure(of run: Sample) -> String {
     "failed a promised or expected check \(run.occasion): \(run.broken.joined(separator: ", "))"
-  }
-
-  /// Names the designs that lost acknowledged writes on some seed.
-  var dataLoss: [String] {
-    let names = candidates.filter { ($0.spread(.lostAcknowledgedWrites).values.last ?? 0) > 0 }
-      .map(\.name)
-    return names.isEmpty
-      ? [] : ["Designs that lost acknowledged writes: \(Phrase.list(names))."]
   }
 
   /// Reasons to distrust the metrics of some designs.

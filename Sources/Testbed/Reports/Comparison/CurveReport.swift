@@ -51,12 +51,11 @@ package struct CurveReport {
 
   /// - Parameter command: The command that reproduces the report, or empty.
   package func document(command: String = "", about: String = "") -> Document {
-    let verdicts = lines.map { line -> Validity in
-      if case .upTo(_, let broken, _) = line.reach { broken.verdict } else { .holds }
-    }
     let method =
       "Values are medians. With 6 or more seeds, --csv and --html add confidence intervals."
-    var sections = Document.Section.figures(["Metrics": charts])
+    let harm = CurveHarm(curve)
+    var sections =
+      harm.sections(charts: ruleCharts(harm)) + Document.Section.figures(["Metrics": charts])
     sections += figures.map {
       Document.Section(
         MetricText.heading($0), .summary, [.table([[$0.name] + lines.map(\.name)] + rows($0))])
@@ -68,30 +67,48 @@ package struct CurveReport {
     ]
     var document = Document(
       title: "\(curve.comparison.name): \(curve.axis.path)", headline: lead,
-      verdict: verdicts.min() ?? .unknown,
+      verdict: max(verdicts.min() ?? .unknown, harm.isFound ? .unknown : .holds),
       about: about, sections: sections, scope: "\(curve.comparison.name): \(scope)",
       command: command)
-    document.findings = zip(reaches, verdicts).map { Document.Cell($0.text, $1) }
+    document.findings = lines.indices.flatMap { findings(of: $0, harm) }
     return document
   }
 
-  private var lead: String {
-    if lines.count == 1 { return "" }
-    let passing = lines.filter { if case .all = $0.reach { true } else { false } }.map(\.name)
-    let goal = curve.comparison.hasRequirements ? "the requirements" : "their guarantees"
-    let range = "at every tested value of \(scope)"
-    if passing.count == lines.count {
-      return "All \(lines.count) designs satisfy \(goal) \(range)."
+  private var verdicts: [Validity] { lines.map(\.verdict) }
+
+  /// The harm to one design, and then how far it meets the requirements and its promises. Harm is never green.
+  private func findings(of index: Int, _ harm: CurveHarm) -> [Document.Cell] {
+    let line = lines[index]
+    let harms = harm.sentences(of: index)
+    let hasRequirements = curve.comparison.hasRequirements
+    guard case .upTo(_, let broken, _) = line.reach else {
+      guard !hasRequirements else {
+        return harms + [Document.Cell(reach(of: line).text, harms.isEmpty ? .holds : .unknown)]
+      }
+      return harms.isEmpty
+        ? [Document.Cell("\(line.name) did no harm at any value of \(curve.axis.path).", .holds)]
+        : harms
     }
+    let isRepetition =
+      !hasRequirements && (broken.broken?.broken ?? []).allSatisfy(harm.brokenInvariants.contains)
+      && broken.flawed?.evidence.flaws.allSatisfy { $0.kind == .breaksInvariant } == true
+    return harms + (isRepetition ? [] : [Document.Cell(reach(of: line).text, broken.verdict)])
+  }
+
+  private var lead: String {
+    guard lines.count > 1, curve.comparison.hasRequirements else { return "" }
+    let passing = lines.filter { $0.verdict == .holds }.map(\.name)
+    let goal = "the requirements at every tested value of \(scope)"
+    if passing.count == lines.count { return "All \(lines.count) designs satisfy \(goal)." }
     return passing.isEmpty
-      ? "None of the \(lines.count) designs satisfy \(goal) \(range)."
-      : "Designs that satisfy \(goal) \(range): \(Phrase.list(passing))."
+      ? "None of the \(lines.count) designs satisfy \(goal)."
+      : "Designs that satisfy \(goal): \(Phrase.list(passing))."
   }
 
   /// Facts that the tables and charts do not show.
   var notes: [String] {
     let promises =
-      "Only each strategy's own guarantees were checked. Add requirements: to the scenario to "
+      "Only the rules and each strategy's own guarantees were checked. Add requirements: to the scenario to "
       + "check your limits."
     return (figures.isEmpty ? ["No metric changes with \(curve.axis.path)."] : []) + spreads + alike
       + poolNote + saturationNote
@@ -169,25 +186,25 @@ package struct CurveReport {
   }
 
   /// For each design, the values at which it meets its promises and the requirements, and the run that fails first.
-  var reaches: [(text: String, replay: Replay?)] {
+  var reaches: [(text: String, replay: Replay?)] { lines.map(reach) }
+
+  private func reach(of line: Curve.Line) -> (text: String, replay: Replay?) {
     let passes =
       curve.comparison.hasRequirements ? "meets the requirements" : "satisfies its guarantees"
     let values = curve.axis.values
-    return lines.map { line in
-      guard case .upTo(let last, let broken, let again) = line.reach else {
-        return ("\(line.name) \(passes) at every value of \(curve.axis.path).", nil)
-      }
-      let place = (last ?? -1) + 1
-      let why = broken.shortcomings.first?.text ?? "there were no runs"
-      let fails = broken.verdict == .violated ? "fails" : "is inconclusive"
-      var text =
-        last.map {
-          "\(line.name) \(passes) up to \(curve.axis.path)=\(values[$0]). It \(fails) at \(values[place])"
-        } ?? "\(line.name) \(fails) at \(curve.axis.path)=\(values[place])"
-      text += " (\(why))."
-      if !again.isEmpty { text += " It passes at \(Phrase.list(again.map { values[$0] }))." }
-      return (text, broken.replays(file: file).first)
+    guard case .upTo(let last, let broken, let again) = line.reach else {
+      return ("\(line.name) \(passes) at every value of \(curve.axis.path).", nil)
     }
+    let place = (last ?? -1) + 1
+    let why = broken.shortcomings.first?.text ?? "there were no runs"
+    let fails = broken.verdict == .violated ? "fails" : "is inconclusive"
+    var text =
+      last.map {
+        "\(line.name) \(passes) up to \(curve.axis.path)=\(values[$0]). It \(fails) at \(values[place])"
+      } ?? "\(line.name) \(fails) at \(curve.axis.path)=\(values[place])"
+    text += " (\(why))."
+    if !again.isEmpty { text += " It passes at \(Phrase.list(again.map { values[$0] }))." }
+    return (text, broken.replays(file: file).first)
   }
 
   // MARK: For machines
@@ -240,4 +257,11 @@ package struct CurveReport {
   }
 
   private var exportedMetrics: [Measure] { wanted.isEmpty ? curve.comparison.measures : wanted }
+}
+
+extension Curve.Line {
+  /// The verdict at the first value that does not pass.
+  fileprivate var verdict: Validity {
+    if case .upTo(_, let broken, _) = reach { broken.verdict } else { .holds }
+  }
 }

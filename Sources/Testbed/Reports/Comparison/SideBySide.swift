@@ -1,22 +1,12 @@
-// The variants of a scenario in one table: what one looks at first.
+// The metrics of a scenario's variants in one table.
 
 import Analysis
-import Checking
-import Histories
 import ScenarioFile
 
 /// Runs of one scenario and seed beside each other.
-package enum SideBySide {
-  /// Returns the table with outcomes and violations; empty for a single run.
-  package static func text(_ runs: [Run], width: Int? = nil, isBrief: Bool = false) -> String {
-    guard runs.count > 1 else { return "" }
-    return TextTable.lines(
-      rows(runs, width: width ?? 80, isBrief: isBrief), width: width.map { $0 - 2 }
-    ).map { $0.isEmpty ? "\n" : "  \($0)\n" }.joined()
-  }
-
-  /// Each design is a column if they all fit side by side, and a row otherwise. A brief table has only metrics.
-  static func rows(_ runs: [Run], width: Int, isBrief: Bool) -> [[String]] {
+enum SideBySide {
+  /// Each design is a column if they all fit side by side, and a row otherwise.
+  static func rows(_ runs: [Run], width: Int) -> [[String]] {
     let added = (runs.first?.measures.added ?? []).map {
       (title: $0.measure.name, measure: $0.measure, isAlwaysShown: true)
     }
@@ -28,9 +18,9 @@ package enum SideBySide {
           : run.measures.amount(of: metric.measure) ?? 0 > 0
       }
     }
-    let head = [""] + (isBrief ? [] : ["outcome", "violated", "stale reads"]) + shown.map(\.title)
+    let head = [""] + shown.map(\.title)
     let rows = runs.map { run in
-      [run.designName] + (isBrief ? [] : outcome(run)) + shown.map { cell($0.measure, run) }
+      [run.designName] + shown.map { cell($0.measure, run) }
     }
     let columns = head.indices.map { row in ([head] + rows).map { $0[row] } }
     return TextTable.lines(columns).allSatisfy { $0.count + 2 <= width } ? columns : [head] + rows
@@ -53,14 +43,5 @@ package enum SideBySide {
     let isMeasuredEverywhere =
       measure.isOfFaults || [.lostAcknowledgedWrites, .discardedWrites].contains(measure)
     return amount.map { measure.text($0) } ?? (isMeasuredEverywhere ? "unknown" : "-")
-  }
-
-  private static func outcome(_ run: Run) -> [String] {
-    let staleness = run.measures.staleness
-    let broken = run.checks.filter { $0.verdict.validity == .violated }.map(\.name)
-    return [
-      RunOutcome(run).text, broken.isEmpty ? "none" : broken.joined(separator: ", "),
-      staleness.judged > 0 ? grouped(staleness.stale) : "-",
-    ]
   }
 }

@@ -13,6 +13,8 @@ package struct DecisionReport {
   package let flips: [Flip]
   /// The scenario's file, for replay commands. Empty if there is no file.
   package let file: String
+  /// The scorecard with which `compare` opens. In `decide`, the matrix has the rules.
+  var opening: Scorecard?
 
   package init(_ comparison: Comparison, _ decision: Decision, _ flips: [Flip], file: String) {
     self.comparison = comparison
@@ -66,10 +68,12 @@ package struct DecisionReport {
       ],
       hasCharts ? [matrix.allCells] + ComparisonTable(comparison, file: file).pageSections : [],
     ]
-    return Document(
+    var document = Document(
       title: "\(comparison.name): design decision", headline: decision.headline,
       verdict: decision.verdict, about: about, sections: Array(sections.joined()),
       scope: "\(comparison.name): \(comparison.scope)", command: command)
+    document.scorecard = opening
+    return document
   }
 
   // MARK: Requirements

@@ -4,6 +4,7 @@ import Analysis
 import Checking
 import Experiments
 import ScenarioFile
+import Support
 
 /// The failure matrix as sections of a document.
 struct FailureMatrix {
@@ -47,15 +48,23 @@ struct FailureMatrix {
         measure == .cost ? $0.candidate.medianBill != nil : $0.candidate.yearlyDowntime != nil
       }
     }
+    let scorecard = Scorecard("", entries.map { DesignScore($0.candidate) })
+    // The cells of the failures show the guarantees that a requirement names.
+    let rules = scorecard.ruleColumns.filter { scorecard.roles[$0.title] ?? .other <= .workload }
     let rows = entries.map { entry -> [Document.Cell] in
       let name = Document.Cell(
         entry.candidate.name, hasRequirements ? entry.verdict : nil,
         notes: [hasRequirements ? status(of: entry) : nil])
-      return [name]
-        + columns.map { cell(of: entry, in: $0) } + totals.map { total($0, of: entry) }
+      let row = scorecard.designs.firstIndex { $0.name == entry.candidate.name }
+      let verdicts: [Document.Cell] = rules.map { column in
+        row.map { column.cells[$0].marked } ?? Document.Cell("-")
+      }
+      return [name] + verdicts + columns.map { cell(of: entry, in: $0) }
+        + totals.map { total($0, of: entry) }
     }
-    let head =
-      ["design"] + columns.map(\.title) + totals.map { $0 == .cost ? "a month" : "down a year" }
+    let head: [String] =
+      ["design"] + rules.map { $0.title.oneLine.cut(to: 30) } + columns.map(\.title)
+      + totals.map { $0 == .cost ? "a month" : "down a year" }
     let example = entries.lazy.flatMap(\.cells).first { $0.failure != nil && !file.isEmpty }?.name
     let notes = [
       "Each entry is the worst of its places and seeds.",

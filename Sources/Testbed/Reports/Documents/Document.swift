@@ -71,6 +71,8 @@ package struct Document {
     package let text: String
     /// Colours the cell.
     package let verdict: Validity?
+    /// Whether the text starts with its own sign, such as ✓.
+    var isMarked: Bool = false
     /// Small print, for which only the page has room.
     package let notes: [String]
 
@@ -80,9 +82,11 @@ package struct Document {
   }
 
   package let title: String
-  /// A sentence for each design. They stand before the headline.
+  /// What happened to the data of each design. It opens the report.
+  var scorecard: Scorecard?
+  /// Sentences that stand before the headline, in a report without a scorecard.
   package var findings: [Cell] = []
-  /// The answer, in one sentence. It can be empty if there are findings.
+  /// The answer, in one sentence. It can be empty if there is a scorecard or there are findings.
   package let headline: String
   package let verdict: Validity
   /// The user's description of the input, or empty.

@@ -12,7 +12,8 @@ extension Document {
       command.isEmpty ? [] : Markdown.fenced([command], "sh"),
     ]
     let parts: [[[String]]] = [
-      [[Markdown.title(title)], Markdown.list(findings.map(\.text)), answer],
+      [[Markdown.title(title)]], scorecard?.markdown ?? [],
+      [Markdown.list(findings.map(\.text)), answer],
       lead.flatMap(\.markdown), context,
       rest.flatMap(\.markdown),
       ending,

@@ -9,7 +9,8 @@ extension Document {
       sections.filter { $0.prominence == .main }, sections.filter { $0.prominence != .main }
     )
     return Page(
-      title: title, findings: findings, lead: headline, verdict: verdict,
+      title: title, opening: scorecard?.markup() ?? "", findings: findings, lead: headline,
+      verdict: verdict,
       body: open.map(\.markup).joined()
         + .section("Details", (folded + [context]).map(\.markup).joined()),
       command: command,
@@ -58,7 +59,9 @@ extension Document.Block {
 extension Document.Cell {
   fileprivate var markup: Markup {
     let marks: [Validity: String] = [.holds: "✓ ", .violated: "✗ "]
-    let value = verdict.map { Markup.badge((marks[$0] ?? "") + text, $0) } ?? Markup(text: text)
+    let value =
+      verdict.map { Markup.badge((isMarked ? "" : marks[$0] ?? "") + text, $0) }
+      ?? Markup(text: text)
     return value + notes.map(Markup.small).joined()
   }
 }

@@ -20,9 +20,9 @@ package struct TextStyle {
     isColored && !text.isEmpty ? "\u{1b}[\(code)m\(text)\u{1b}[0m" : text
   }
 
-  fileprivate func bold(_ text: String) -> String { painted(text, 1) }
+  func bold(_ text: String) -> String { painted(text, 1) }
 
-  fileprivate func painted(_ text: String, _ verdict: Validity?) -> String {
+  func painted(_ text: String, _ verdict: Validity?) -> String {
     verdict.map { painted(text, $0 == .holds ? 32 : $0 == .violated ? 31 : 33) } ?? text
   }
 
@@ -73,7 +73,8 @@ extension Document {
       [""] + style.wrapped("\(scope).\(more)", indent: "")
       + (replay.map { ["  replay: \($0)"] } ?? [])
     let required = shown.firstIndex { $0.title == lastRequiredSection }.map { $0 + 1 } ?? 0
-    var lines = answer + shown.prefix(required).flatMap { $0.items(style).joined() }
+    var lines: [String] = (scorecard?.lines(style) ?? []) + answer
+    lines += shown.prefix(required).flatMap { $0.items(style).joined() }
     for item in shown.dropFirst(required).flatMap({ $0.items(style) }) {
       let room = style.showsDetails ? .max : max(0, summaryLines - footer.count - lines.count)
       lines += item.count <= room || item.count > summaryLines / 2 ? item.prefix(room) : []

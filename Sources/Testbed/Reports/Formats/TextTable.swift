@@ -86,6 +86,30 @@ package enum TextTable {
     return lines + [current]
   }
 
+  /// Wraps text that must fit, and also breaks a word that is wider than a line. Later lines have the indent.
+  static func broken(_ text: String, width: Int, indent: Int = 0) -> [String] {
+    let margin = String(repeating: " ", count: indent)
+    var lines = [""]
+    for word in words(of: text[...]) {
+      let last = lines[lines.count - 1]
+      if !last.isEmpty {
+        let fits = last.terminalWidth + 1 + word.terminalWidth <= width
+        if fits { lines[lines.count - 1] += " " } else { lines.append(margin) }
+      }
+      var used = lines[lines.count - 1].terminalWidth
+      for character in word {
+        let size = String(character).terminalWidth
+        if used + size > width, used > indent {
+          lines.append(margin)
+          used = indent
+        }
+        lines[lines.count - 1].append(character)
+        used += size
+      }
+    }
+    return lines
+  }
+
   /// The pieces between which a line can break. A unit stays with its number, and `--set` with its value.
   private static func words(of text: Substring) -> [String] {
     var words: [String] = []

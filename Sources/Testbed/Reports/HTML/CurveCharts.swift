@@ -11,6 +11,38 @@ extension CurveReport {
     return figures.isEmpty ? "" : .paragraph(key) + .figures(figures.map { chart($0).figure })
   }
 
+  /// A chart of the worst value of each invariant that a design broke.
+  func ruleCharts(_ harm: CurveHarm) -> Markup {
+    let charts = harm.brokenInvariants.map { name -> Markup in
+      let series = harm.scores.enumerated().map { index, scores -> Chart.Series in
+        let points = scores.enumerated().map { position, score in
+          Chart.Point(
+            x: Double(position), y: score[rule: name]?.reading?.value.flatMap(Double.init),
+            tooltip:
+              "\(score.name) at \(curve.axis.values[position]): \(score.cell(rule: name).text)"
+          )
+        }
+        return Chart.Series(name: lines[index].name, colour: index, points: points, hasDots: true)
+      }
+      let invariant = curve.comparison.candidates.flatMap(\.scenario.invariants).first {
+        $0.name == name
+      }
+      let limits = [invariant].compactMap { invariant in
+        invariant?.limit.map {
+          Chart.Limit(label: "must be \(invariant?.expectation ?? "")", value: $0)
+        }
+      }
+      let values = series.flatMap(\.points).compactMap(\.y)
+      guard !values.isEmpty else { return "" }
+      return Chart(
+        caption: "\(name) against \(curve.axis.path)", x: settingAxis,
+        y: Chart.Axis(label: "value", scale: ChartScale(around: values + limits.map(\.value))),
+        series: series, limits: limits
+      ).figure
+    }
+    return .figures(charts)
+  }
+
   /// The values of the setting need not be numbers, so the x axis counts them. Only as many as fit have a label.
   private var settingAxis: Chart.Axis {
     let labels = curve.axis.values.map { $0.cut(to: 10) }

@@ -1,4 +1,4 @@
-// The charts with which the page of a run opens: what each region's data was, while the faults lasted.
+// The charts of a run's data over time.
 
 import Analysis
 import Histories
@@ -6,7 +6,7 @@ import ScenarioFile
 import Simulation
 import Support
 
-/// A chart for each invariant and design, and one of the rows on which the regions differ.
+/// Draws the value of each invariant, and the rows on which the regions differ.
 struct DataCharts {
   private let designs: [(run: Run, data: DataSeries)]
   private let time: TimeAxis
@@ -16,6 +16,56 @@ struct DataCharts {
     time = TimeAxis(designs.map(\.series.scenario))
   }
 
+  /// A chart for each broken rule, with the worst region of each design. A workload's rule has the workload's own value.
+  func charts(ofBroken rules: [DesignScore.Rule]) -> Markup {
+    let hasWorkloadRule = rules.contains { $0.role == .workload }
+    let names = designs.flatMap(\.data.quantities).filter { quantity in
+      quantity.invariant == nil
+        ? hasWorkloadRule && quantity.limit != nil : rules.contains { $0.name == quantity.name }
+    }.map(\.name).distinct
+    guard !names.isEmpty else { return "" }
+    let note =
+      "Each line is the worst region of a design, in snapshots of the databases. The last point is the final state."
+      + (time.bands.isEmpty ? "" : " Shaded bands are faults.")
+    return
+      "<div class=\"time-series\">\(Markup.figures(names.map(overview)))</div>\(Chart.footnote(note))"
+  }
+
+  private func overview(of name: String) -> Markup {
+    var shown: DataSeries.Quantity?
+    let lines = designs.enumerated().compactMap { colour, design -> Chart.Series? in
+      guard let index = design.data.quantities.firstIndex(where: { $0.name == name }) else {
+        return nil
+      }
+      let quantity = design.data.quantities[index]
+      shown = shown ?? quantity
+      let points = design.data.samples.map { sample in
+        Chart.Point(
+          x: time.position(sample.seconds),
+          y: quantity.worst(sample.values.compactMap { $0[index] }))
+      }
+      return Chart.Series(name: design.run.designName, colour: colour, points: points)
+    }
+    let values = lines.flatMap(\.points).compactMap(\.y) + [shown?.limit?.value].compactMap(\.self)
+    return shown.map { chart(name, $0, lines, ChartScale(around: values)).figure } ?? ""
+  }
+
+  private func chart(
+    _ caption: String, _ quantity: DataSeries.Quantity, _ lines: [Chart.Series], _ scale: ChartScale
+  ) -> Chart {
+    var chart = Chart(
+      caption: caption, x: time.axis,
+      y: Chart.Axis(
+        label: quantity.invariant?.countsRows == true ? "rows found" : "value", scale: scale),
+      series: lines, bands: time.bands,
+      limits: quantity.limit.map {
+        [Chart.Limit(label: "must be \($0.text)".replacing("== ", with: ""), value: $0.value)]
+      } ?? [])
+    chart.namesLines = false
+    return chart
+  }
+
+  /// A chart for each quantity and design, with a line for each region.
   var markup: Markup {
     guard !designs.isEmpty else { return "" }
     let all = designs.flatMap(\.data.quantities).map(\.name).distinct.map(charts)
@@ -32,10 +82,10 @@ struct DataCharts {
   private func charts(of name: String) -> [Markup] {
     let charts = designs.compactMap { run, data in
       data.quantities.firstIndex { $0.name == name }.map {
-        (run: run, limit: data.quantities[$0].limit, lines: regionLines(of: $0, data, run.topology))
+        (run: run, quantity: data.quantities[$0], lines: regionLines(of: $0, data, run.topology))
       }
     }
-    let limits = charts.compactMap(\.limit?.value)
+    let limits = charts.compactMap(\.quantity.limit?.value)
     let lines = charts.flatMap(\.lines)
     // The number of registers says nothing once all have been written.
     guard
@@ -43,18 +93,7 @@ struct DataCharts {
         || Set(lines.flatMap { $0.points.dropFirst($0.points.count / 4).compactMap(\.y) }).count > 1
     else { return [] }
     let scale = ChartScale(around: lines.flatMap(\.points).compactMap(\.y) + limits)
-    return charts.map { run, limit, lines in
-      var chart = Chart(
-        caption: "\(run.designName): \(name)", x: time.axis,
-        y: Chart.Axis(
-          label: limit?.text.hasSuffix("rows") == true ? "rows found" : "value", scale: scale),
-        series: lines, bands: time.bands,
-        limits: limit.map {
-          [Chart.Limit(label: "must be \($0.text)".replacing("== ", with: ""), value: $0.value)]
-        } ?? [])
-      chart.namesLines = false
-      return chart.figure
-    }
+    return charts.map { chart("\($0.designName): \(name)", $1, $2, scale).figure }
   }
 
   private func regionLines(of quantity: Int, _ data: DataSeries, _ topology: Topology) -> [Chart

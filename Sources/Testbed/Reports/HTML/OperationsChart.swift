@@ -48,16 +48,6 @@ struct OperationsChart {
       marked: witness, "counterexample")
   }
 
-  /// A history that `run --out` wrote. Its times are nanoseconds since the first operation.
-  init(
-    saved history: History, witness: [Int], faults: [(from: Double, until: Double, text: String)]
-  ) {
-    var history = history
-    history.ticksPerSecond = 1_000_000_000
-    self.init(history, from: 0, regions: ["all clients"], marked: witness, "counterexample")
-    self.faults = faults
-  }
-
   private init(
     _ history: History, from start: Int64, to stop: Int64 = .max, regions: [String], marked: [Int],
     _ mark: String

@@ -9,7 +9,9 @@ struct Page {
   let title: String
   /// A description of the scenario, or empty.
   var about = ""
-  /// A sentence for each design, above the conclusion.
+  /// The scorecard, if the page has one.
+  var opening: Markup = ""
+  /// Sentences above the conclusion.
   var findings: [Document.Cell] = []
   /// The conclusion, in a sentence or two.
   let lead: String
@@ -44,7 +46,7 @@ struct Page {
       <body>
       <header>
       <h1>\(title)</h1>
-      \(opening)
+      \(opening)\(conclusion)
       \(Markup.paragraph(about))
       </header>
       <main>
@@ -60,12 +62,11 @@ struct Page {
     return document.text
   }
 
-  private var opening: Markup {
-    let sentences = (findings + [Document.Cell(lead, verdict)]).filter { !$0.text.isEmpty }.map {
-      cell -> Markup in
-      "<p class=\"lead\(cell.verdict.map { " " + $0.rawValue } ?? "")\">\(cell.text)</p>"
-    }
-    return findings.isEmpty ? sentences.joined() : "<div class=\"findings\">\(sentences)</div>"
+  private var conclusion: Markup {
+    let sentences = (findings + [Document.Cell(lead, verdict)]).filter { !$0.text.isEmpty }.map(
+      \.lead)
+    return findings.isEmpty && opening.isEmpty || sentences.isEmpty
+      ? sentences.joined() : "<div class=\"findings\">\(sentences)</div>"
   }
 
   /// Returns a file in Assets/.

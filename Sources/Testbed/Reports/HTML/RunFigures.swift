@@ -42,24 +42,41 @@ package struct RunFigures {
     Array(Set(counterexamples(run).flatMap(\.rows))).sorted()
   }
 
-  /// The sections before the table of metrics.
-  func opening(_ runs: [Run]) -> [Document.Section] {
-    let designs = zip(runs, series).map { (run: $0, series: $1) }
+  /// Repeats the runs for their time series and for the messages around their anomalies.
+  package init(repeating runs: [(run: Run, scenario: Scenario)]) throws {
+    self.init(
+      series: try Self.series(of: runs),
+      messages: try runs.map { try RunMessages(of: $1, $0, around: Self.rowsDrawn($0)) })
+  }
+
+  private func paired(_ runs: [Run]) -> [(run: Run, series: RunSeries)] {
+    zip(runs, series).map { (run: $0, series: $1) }
+  }
+
+  /// The sections that follow the scorecard, and are not folded.
+  func opening(_ runs: [Run], _ scorecard: Scorecard) -> [Document.Section] {
+    let designs = paired(runs)
+    let broken = scorecard.designs.flatMap(\.rules).filter {
+      $0.role <= .workload && $0.verdict == .violated
+    }
     return Document.Section.figures([
-      "Data over time": DataCharts(designs).markup,
-      "Requirements": RunTables(runs: runs).requirements,
+      "Your SQL": ScenarioSQL(series.map(\.scenario)).markup,
+      "Broken rules over time": DataCharts(designs).charts(ofBroken: broken),
       "Timeline": TimelineChart(designs)?.figure ?? "", "Regions": RegionMap.withSlider(designs),
     ])
   }
 
-  /// The sections after it.
-  func metrics(_ runs: [Run]) -> [Document.Section] {
+  /// The folded sections.
+  func details(_ runs: [Run]) -> [Document.Section] {
     let tables = RunTables(runs: runs)
-    return Document.Section.figures([
-      "Metrics over time": RunCharts(zip(runs, series).map { (run: $0, series: $1) })?.markup ?? "",
+    let all: KeyValuePairs<String, Markup> = [
+      "Requirements": tables.requirements,
+      "Data in each region over time": DataCharts(paired(runs)).markup,
+      "Metrics over time": RunCharts(paired(runs))?.markup ?? "",
       "Latency and availability": tables.percentiles + tables.phases + tables.locations,
       "Cost": tables.costs,
-    ])
+    ]
+    return all.map { Document.Section($0, .detail, [.html($1)]) }
   }
 
   /// The end of one design's section.

@@ -1,49 +1,30 @@
 // The JSON report of one run, as `run --out` writes it. A report from another version can lack any field.
 
+import Analysis
 import Checking
 import Foundation
+import ScenarioFile
 
-/// The fields of a saved report that `serve` shows.
-struct SavedRun: Decodable, Sendable {
+/// The fields of a saved report that `serve` reads.
+package struct SavedRun: Decodable, Sendable {
   struct Check: Decodable {
+    struct Finding: Decodable {
+      let value: String?
+      let distance: Double?
+      let message: String
+    }
+
     let name: String
     let verdict: String
     let basis: String?
-    let expected: String?
-    let outcome: String?
     let explanation: String?
-    let anomalies: [Anomaly]?
-  }
-
-  struct Anomaly: Decodable {
-    let name: String
-    let rows: [Int]?
-    let explanation: [String]?
+    let role: String?
+    let finding: Finding?
   }
 
   struct Requirement: Decodable {
     let requirement: String
     let verdict: String
-  }
-
-  struct Latency: Decodable {
-    let count: Int
-    let p50: Double
-    let p95: Double
-    let p99: Double
-    let max: Double
-  }
-
-  struct Fault: Decodable {
-    let text: String
-    let at: Double?
-    let until: Double?
-  }
-
-  struct Role: Decodable {
-    let region: String
-    let at: Double
-    let isPrimary: Bool
   }
 
   struct Recovery: Decodable {
@@ -61,17 +42,18 @@ struct SavedRun: Decodable, Sendable {
 
   let kind: String
   let scenario: String?
-  let variant: String?
+  package let variant: String?
   let strategy: String?
-  let workload: String?
-  let seed: UInt64?
+  package let seed: UInt64?
+  let digest: String?
+  package let source: RunSource?
+  package let wallSeconds: Double?
   let outcome: String?
   let checks: [Check]?
   let requirements: [Requirement]?
+  let context: RunFindings.Context?
   let figures: [String: Metric?]?
-  let latency: [String: Latency]?
-  let faults: [Fault]?
-  let roles: [Role]?
+  let complaints: [String]?
   let lostAcknowledgedWrites: Double?
   let availability: Double?
   let recovery: Recovery?
@@ -82,20 +64,70 @@ struct SavedRun: Decodable, Sendable {
     return run?.kind == "run" ? run : nil
   }
 
-  var verdict: Validity {
-    outcome == "as-expected" ? .holds : outcome == "not-as-expected" ? .violated : .unknown
+  var designName: String { variant ?? strategy ?? "design" }
+
+  var findings: RunFindings {
+    let records = (checks ?? []).map { check in
+      // Releases before 0.6.0 wrote no role, so the name tells the subject.
+      let isOfRun = RunCheck(rawValue: check.name) != nil || figures?[check.name] != nil
+      return CheckRecord(
+        name: check.name, subject: check.role == nil && isOfRun ? .evidence : .guarantee,
+        role: check.role, basis: check.basis, verdict: check.verdict,
+        reading: Reading(
+          value: check.finding?.value, distance: check.finding?.distance ?? 0,
+          message: check.finding?.message ?? check.explanation ?? ""))
+    }
+    return RunFindings(
+      checks: records, isBelievable: complaints?.isEmpty ?? true,
+      context: context ?? RunFindings.Context()
+    ) {
+      figures?[$0.name]??.value ?? ($0 == .lostAcknowledgedWrites ? lostAcknowledgedWrites : nil)
+    }
   }
 
   var fullOutcome: RunOutcome {
+    let verdict: Validity =
+      outcome == "as-expected" ? .holds : outcome == "not-as-expected" ? .violated : .unknown
     var outcome = RunOutcome(
       verdict,
       requirements: (requirements ?? []).map {
         ($0.requirement, Validity(rawValue: $0.verdict) ?? .unknown)
       })
-    outcome.harm =
-      lostAcknowledgedWrites ?? 0 > 0 ? .lostWrites : violatedChecks.isEmpty ? nil : .violations
+    outcome.harm = DesignScore(designName, [findings]).harms.worst
     return outcome
   }
 
+  /// Whether a run repeats this one. The digest does not cover the invariants and expectations, which may have been edited.
+  package func matches(_ run: Run) -> Bool {
+    let saved = (checks ?? []).map { [$0.name, $0.verdict, $0.finding?.message] }
+    let repeated = run.checks.map {
+      [
+        $0.name, $0.verdict.validity.rawValue,
+        $0.subject == .guarantee ? CheckRecord($0).reading.message : nil,
+      ]
+    }
+    return digest == run.digest && outcome == run.verdict.outcome && saved == repeated
+  }
+
   var violatedChecks: [Check] { (checks ?? []).filter { $0.verdict == "violated" } }
+
+  /// The page of a run that cannot be repeated: its scorecard, and the text report that was saved with it.
+  func page(named name: String, report: String, more: [Document.Section]) -> String {
+    let outcome = fullOutcome
+    let problems = [
+      outcome.checks == .holds ? nil : "The run's outcome is: \(outcome.checks.outcomeText).",
+      outcome.requirementSentence(subject: designName),
+    ]
+    let note =
+      "This page has no charts, because this build could not repeat the run quickly from its scenario file. For the charts, add --html FILE to its replay command."
+    var document = Document(
+      title: [scenario ?? name, seed.map { "seed \($0)" }].compactMap(\.self).joined(
+        separator: ", "),
+      headline: problems.compactMap(\.self).joined(separator: " "), verdict: outcome.worst,
+      sections: [Document.Section("Saved report", .main, [.note(note), .code([report])])] + more,
+      scope: name)
+    document.scorecard = Scorecard(
+      scenario ?? name, [DesignScore(designName, [findings])], isClear: outcome.worst == .holds)
+    return document.html
+  }
 }

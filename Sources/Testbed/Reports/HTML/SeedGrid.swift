@@ -14,28 +14,22 @@ struct SeedGrid {
   struct Cell {
     let seed: UInt64
     let outcome: Validity
-    let lostWrites: Int
-    let discardedWrites: Int
-    /// The violated guarantees, whether or not they were promised.
-    let violated: [String]
+    let harms: [Harm]
     /// What `isNotable` runs have, up to `mostTimelines`.
     var details: Details?
 
-    var isNotable: Bool {
-      outcome != .holds || lostWrites > 0 || discardedWrites > 0 || !violated.isEmpty
-    }
+    var isNotable: Bool { outcome != .holds || !harms.isEmpty }
+    var harmTone: Validity { harms.worst?.tone ?? .holds }
 
     fileprivate var style: String {
-      outcome == .violated
-        ? "failed"
-        : lostWrites > 0 ? "lossy" : outcome == .unknown ? "unsure" : isNotable ? "harmed" : "fine"
+      if outcome == .violated { return "failed" }
+      if harmTone == .violated { return "lossy" }
+      return outcome == .unknown ? "unsure" : isNotable ? "harmed" : "fine"
     }
 
     fileprivate var text: String {
-      "seed \(seed): " + (outcome == .holds ? "no check failed" : outcome.outcomeText)
-        + (lostWrites > 0 ? ", lost \(Phrase.count(lostWrites, "acknowledged write"))" : "")
-        + (discardedWrites > 0 ? ", discarded \(Phrase.count(discardedWrites, "write"))" : "")
-        + (violated.isEmpty ? "" : ", violated \(Phrase.list(violated, most: 3))")
+      let verdict = outcome == .holds ? "no check failed" : outcome.outcomeText
+      return (["seed \(seed): \(verdict)."] + harms.map(\.sentence)).joined(separator: " ")
     }
   }
 
@@ -64,8 +58,9 @@ struct SeedGrid {
       return "<div class=\"seeds\"><span>\(design.title)</span><div>\(squares)</div></div>\n"
     }
     let keys = [
-      ("failed", "failed"), ("lossy", "lost writes"), ("unsure", "inconclusive"),
-      ("harmed", "violations or discarded writes"), ("fine", "no harm"),
+      ("failed", "failed"), ("lossy", "lost writes, a broken rule or no recovery"),
+      ("unsure", "inconclusive"),
+      ("harmed", "discarded writes or lost updates"), ("fine", "no harm"),
     ].map { style, label -> Markup in "<li><i class=\"\(style)\"></i>\(label)</li>" }
     let isCut: Bool = designs.contains { design in
       design.runs > design.cells.count

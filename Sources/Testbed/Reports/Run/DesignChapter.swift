@@ -1,4 +1,4 @@
-// The section of a run's report on one design: its events, its transactions, what it violated, and a fix for lost writes.
+// The section of a run's report on one design: its events, its transactions and its counterexamples.
 
 import Analysis
 import Checking
@@ -13,16 +13,14 @@ struct DesignChapter {
   /// Whether a violation that fails no check gets its counterexample too.
   var showsExample: Bool = true
   private let run: Run
-  private let remedy: Remedy?
   private let width: Int
 
-  init(_ run: Run, remedy: Remedy?, width: Int) {
+  init(_ run: Run, width: Int) {
     self.run = run
-    self.remedy = remedy
     self.width = width
   }
 
-  func section(_ figures: Markup) -> Document.Section {
+  func section(_ prominence: Document.Prominence, _ figures: Markup) -> Document.Section {
     var blocks: [Document.Block] =
       run.preset.map { [.paragraph($0.line)] + $0.preset.notes.map(Document.Block.note) } ?? []
     if showsTimeline { blocks.append(timeline) }
@@ -37,12 +35,13 @@ struct DesignChapter {
     if wrong.allSatisfy({ $0.verdict.anomalies.isEmpty }) { blocks += violations }
     let unfinished =
       run.unfinished.isEmpty ? [] : ["Did not quiesce: " + run.unfinished.joined(separator: "; ")]
-    blocks += ([run.expectedSummary ?? ""] + unfinished + run.complaints + (remedy.map(fix) ?? []))
-      .map(Document.Block.paragraph)
-    if blocks.allSatisfy(\.isEmpty) { blocks = [.paragraph("No check found a violation.")] }
+    blocks += ([run.expectedSummary ?? ""] + unfinished + run.complaints).map(
+      Document.Block.paragraph)
+    if blocks.allSatisfy(\.isEmpty) { blocks = [.paragraph("No check failed.")] }
     let strategy = run.designName == run.strategy ? "" : " (\(run.strategy))"
     return Document.Section(
-      "\(run.designName)\(strategy): \(RunOutcome(run).text)", .main, blocks + [.html(figures)])
+      "\(run.designName)\(strategy): \(RunOutcome(run).text)", prominence, blocks + [.html(figures)]
+    )
   }
 
   private var timeline: Document.Block {
@@ -74,7 +73,8 @@ struct DesignChapter {
   /// A check that failed or is inconclusive, with its counterexample.
   private func failure(_ check: Check) -> [Document.Block] {
     let wanted = check.expectation.isEmpty ? "" : " (expected \(check.expectation))"
-    let reason = check.verdict.explanation.trimmingPrefix("invariant: ")
+    let reason =
+      check.role == .invariant ? CheckRecord(check).reading.message : check.verdict.explanation
     let anomaly = check.verdict.anomalies.first
     // The last sentence of a self-contained counterexample is in the heading already.
     return [
@@ -87,15 +87,11 @@ struct DesignChapter {
 
   /// One event often violates several guarantees, so at most one counterexample is shown.
   private var violations: [Document.Block] {
-    let names = run.violatedGuarantees.map(\.name)
-    guard !names.isEmpty else { return [] }
-    let list = Document.Block.paragraph(
-      "Violated: \(Phrase.list(names, most: showsExample ? .max : 3))")
-    guard showsExample, let shown = run.firstCounterexample else {
-      // The line on the expectations names those that the scenario predicts.
-      return names.count <= 2 && names.allSatisfy(run.statedChecks.contains) ? [] : [list]
+    let notable = run.violatedGuarantees.filter {
+      $0.role != .other || $0.name == Guarantee.noLostWrites.rawValue
     }
-    return [list, .paragraph("Counterexample to \(shown.name):")] + explanation(of: shown.anomaly)
+    guard showsExample, let shown = notable.firstCounterexample else { return [] }
+    return [.paragraph("Counterexample to \(shown.name):")] + explanation(of: shown.anomaly)
   }
 
   /// A long explanation loses its middle.
@@ -111,28 +107,12 @@ struct DesignChapter {
       .figure(table.lines(width: width, indent: 6), table.markup),
     ]
   }
-
-  /// The arguments to add to the replay command, and their cost.
-  private func fix(_ remedy: Remedy) -> [String] {
-    // Other variants may not know these options, and the file may expect the loss.
-    let variant = run.variant.map { ["--variant", $0] } ?? []
-    let expects = remedy.run.verdict == .holds ? [] : ["expect={}"]
-    let metrics = [("availability", Measure.availability), ("write p99", .writeP99)].compactMap {
-      title, measure in
-      remedy.run.measures.amount(of: measure).map { "\(title) \(measure.text($0))" }
-    }
-    let rule = remedy.run.brokenRule.map { ["but \($0.name) is still violated"] } ?? []
-    return [
-      "Fix: " + ReplayLine.joined(variant + (remedy.changes + expects).flatMap { ["--set", $0] }),
-      "With the fix: " + (["no lost writes"] + metrics + rule).joined(separator: ", ") + ".",
-    ]
-  }
 }
 
-extension Run {
-  /// The operations that show the first violated guarantee that has any.
+extension [Check] {
+  /// The operations that show the first violation that has any.
   var firstCounterexample: (name: String, anomaly: Anomaly)? {
-    violatedGuarantees.lazy.compactMap { check in
+    lazy.compactMap { check in
       check.verdict.anomalies.first.flatMap { $0.rows.isEmpty ? nil : (check.name, $0) }
     }.first
   }

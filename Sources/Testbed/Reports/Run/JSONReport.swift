@@ -36,10 +36,30 @@ public enum JSONReport {
       json("promisedNotJudged", "Promised guarantees that this workload does not test.") {
         $0.unjudged.map(\.rawValue)
       }
+      json.object(
+        "context?", \.findings.context, "What the scorecard shows besides the checks and metrics.",
+        fields: context)
+      json.optional(
+        "source?", \.source, "In a report of `run --out`, the arguments that repeat the run."
+      ) { json in
+        json("file") { $0.file }
+        json("settings") { $0.settings }
+        json("blackBox") { $0.blackBox }
+      }
       metrics(json)
       json.include(SQLReport.init, fields: SQLReport.declare)
       events(json)
     }
+  }
+
+  private static func context(_ json: JSONFields<RunFindings.Context>) {
+    json("setting", "The length, regions and faults, in words.") { $0.setting }
+    json("faults") { $0.faults }
+    json("acknowledgedWrites") { $0.acknowledgedWrites }
+    json("clients") { $0.clients }
+    json("clientsNeverRecovered") { $0.clientsNeverRecovered }
+    json("assumptions") { $0.assumptions }
+    json("remarks") { $0.remarks }
   }
 
   private static func metrics(_ json: JSONFields<Run>) {
@@ -179,6 +199,17 @@ public enum JSONReport {
     json("anomalies") { $0.verdict.anomalies }
     json("counts") { $0.verdict.countsByName }
     json("explanation") { $0.verdict.explanation }
+    json("role?", "Why a guarantee or an invariant matters. Null for other checks.") {
+      $0.subject == .guarantee ? $0.role : nil
+    }
+    json.optional(
+      "finding?", { $0.subject == .guarantee ? CheckRecord($0).reading : nil },
+      "An invariant's value in its worst region, its distance from the limit, and what was found."
+    ) { json in
+      json("value") { $0.value }
+      json("distance") { $0.distance }
+      json("message") { $0.message }
+    }
   }
 
   private static func phase(_ json: JSONFields<PhaseFigures>) {
@@ -219,6 +250,8 @@ public enum JSONReport {
     }
   }
 }
+
+extension RunFindings.Role: JSONValue {}
 
 extension LatencySummary: JSONObject {
   package static func declare(_ json: JSONFields<Self>) {

@@ -13,16 +13,7 @@ struct RunOutcome {
   /// The requirements that could not be checked.
   let unknown: [String]
   /// The worst thing that happened to the data, whether or not the scenario expected it.
-  var harm: Harm?
-
-  enum Harm: String {
-    case lostWrites = "lost writes"
-    case brokenRule = "broken invariant"
-    case discardedWrites = "discarded writes"
-    case violations
-
-    var tone: Validity { self == .lostWrites || self == .brokenRule ? .violated : .unknown }
-  }
+  var harm: Harm.Kind?
 
   var requirements: Validity { !missed.isEmpty ? .violated : unknown.isEmpty ? .holds : .unknown }
 
@@ -65,19 +56,13 @@ extension RunOutcome {
 
   init(_ run: Run) {
     self.init(run.verdict, requirements: run.requirementResults.map { ($0.text, $0.verdict) })
-    if run.knownLostWrites > 0 {
-      harm = .lostWrites
-    } else if run.brokenRule != nil {
-      harm = .brokenRule
-    } else if run.measures.discardedWrites ?? 0 > 0 {
-      harm = .discardedWrites
-    } else if !run.violatedGuarantees.isEmpty {
-      harm = .violations
-    }
+    harm = DesignScore(run).harms.worst
   }
 }
 
 extension Run {
   /// Whether the checks went as expected and all requirements are met.
-  package var hasPassed: Bool { RunOutcome(self).worst == .holds }
+  package var hasPassed: Bool {
+    verdict == .holds && requirementResults.allSatisfy { $0.verdict == .holds }
+  }
 }

@@ -1,4 +1,4 @@
-// The report of `run` for one seed: what happened to each design's data, the metrics, and then each design's events and counterexamples.
+// The report of `run` for one seed: the scorecard, and then each design's events and counterexamples.
 // `TextReport` has the details for a terminal.
 
 import Analysis
@@ -17,8 +17,8 @@ package struct RunReport {
   private let about: String
   private var runs: [Run] { designs.map(\.run) }
 
-  /// Reports on more designs than this leave the counterexamples of tolerated violations to the page and to `--details`.
-  private static let mostDesignsWithExamples: Int = 2
+  /// With more designs than this, the summary has a chapter only on those that did not pass.
+  private static let mostDesignsWithChapters: Int = 2
 
   /// `replay` is the command that repeats the runs, without `--seed`.
   package init(_ designs: [(run: Run, remedy: Remedy?)], replay: String, about: String = "") {
@@ -33,38 +33,52 @@ package struct RunReport {
     return document(width: width)?.text(TextStyle(width: width, isColored: isColored)) ?? ""
   }
 
+  /// Returns the scorecard, and then every check, counterexample and metric.
+  ///
+  /// - Parameter omitsPassed: Whether to leave out the details of designs that passed.
+  package func details(_ style: TextStyle, omitsPassed: Bool = false) -> String {
+    let report = TextReport(replay: replay, colours: style.isColored)
+    let chapters = designs.filter { !omitsPassed || !$0.run.hasPassed }.map { run, remedy in
+      TextTable.fitted(report.details(run, fix: remedy?.lines(after: run) ?? []), to: style.width)
+    }
+    let scorecard = Scorecard(runs).lines(style).map { $0 + "\n" }.joined()
+    return ([scorecard] + chapters).joined(separator: "\n")
+  }
+
   package var markdown: String { document()?.markdown ?? "" }
 
-  package func html(_ figures: RunFigures = RunFigures()) -> String {
-    document(figures)?.html ?? ""
+  /// - Parameter more: Sections that follow the report's own.
+  package func html(_ figures: RunFigures = RunFigures(), more: [Document.Section] = []) -> String {
+    document(figures, more: more)?.html ?? ""
   }
 
   /// Nil without runs.
-  private func document(_ figures: RunFigures? = nil, width: Int = 80) -> Document? {
+  private func document(
+    _ figures: RunFigures? = nil, width: Int = 80, more: [Document.Section] = []
+  ) -> Document? {
     guard let first = runs.first else { return nil }
     let command = "\(replay) --seed \(first.seed)"
     let advice =
       first.isSimulated && runs.contains(where: \.breaksUnexpectedly) ? ReplayLine.further : ""
-    var sections = figures?.opening(runs) ?? []
-    sections.append(
+    let scorecard = Scorecard(runs)
+    let fixes = designs.flatMap { $1?.lines(after: $0) ?? [] }.map(Document.Block.paragraph)
+    var sections = figures?.opening(runs, scorecard) ?? []
+    sections += chapters(figures, width: width)
+    sections += [
+      Document.Section(figures == nil ? "" : "Fixes for lost writes", .summary, fixes),
+      Document.Section("", .summary, [.paragraph(advice)]),
       Document.Section(
-        "Metrics", .main,
-        [.table(SideBySide.rows(runs, width: width, isBrief: true)), .note(Self.onThroughput)]))
-    sections += (figures?.metrics(runs) ?? []) + chapters(figures, width: width)
-    sections +=
-      [Document.Section("", .summary, [.paragraph(advice)])] + runs.map(Self.checks) + [
-        failedVariants
-      ]
+        "Metrics", .detail, [.table(SideBySide.rows(runs, width: width)), .note(Self.onThroughput)]),
+    ]
+    sections += (figures?.details(runs) ?? []) + runs.map(Self.checks) + [failedVariants] + more
     var document = Document(
       title: "\(first.scenario), seed \(first.seed)", headline: problems,
       verdict: runs.map { RunOutcome($0).worst }.max() ?? .unknown, about: about,
       sections: sections,
-      scope:
-        "\(first.scenario), seed \(first.seed): \(first.workload) workload in \(Phrase.count(first.topology.count, "region"))"
-        + (first.isSimulated
-          ? "" : ", on real servers"),
+      scope: "Seed \(first.seed), \(first.workload) workload"
+        + (first.isSimulated ? "" : ", on real servers"),
       command: command)
-    document.findings = runs.map { Document.Cell($0.dataSentence, RunOutcome($0).tone) }
+    document.scorecard = scorecard
     document.replay = first.isSimulated ? command : nil
     document.summaryLines = .max
     document.assets = RunFigures.assets
@@ -74,20 +88,14 @@ package struct RunReport {
   static let onThroughput: String =
     "The clients set the throughput. To find a design's capacity, use splitbrain curve --max-rate."
 
-  /// The failed checks, the unmet requirements and the broken assumptions.
+  /// The failed checks and the unmet requirements.
   private var problems: String {
-    let failures = runs.flatMap { run in
+    runs.flatMap { run in
       [
         run.failureSummary.map { "\(run.designName): \($0)." },
         RunOutcome(run).requirementSentence(subject: run.designName),
       ]
-    }
-    let assumptions = runs.flatMap(\.brokenAssumptions).distinct.map { broken in
-      let names = runs.filter { $0.brokenAssumptions.contains(broken) }.map(\.designName)
-      let subject = names.count == runs.count ? "" : " of " + Phrase.list(names)
-      return "A broken assumption waives promises\(subject): \(broken.rawValue)."
-    }
-    return (failures.compactMap(\.self) + assumptions).joined(separator: " ")
+    }.compactMap(\.self).joined(separator: " ")
   }
 
   private var failedVariants: Document.Section {
@@ -97,17 +105,22 @@ package struct RunReport {
     return Document.Section("Replay a design that did not pass", .detail, [.code(commands)])
   }
 
-  private func chapters(_ figures: RunFigures?, width: Int) -> [Document.Section] {
+  private func chapters(_ figures: RunFigures?, width: Int, isOpen: Bool = false) -> [Document
+    .Section]
+  {
     var previous: [String] = []
-    return designs.enumerated().map { index, design in
-      var chapter = DesignChapter(design.run, remedy: design.remedy, width: width)
+    return runs.enumerated().map { index, run in
+      var chapter = DesignChapter(run, width: width)
+      let isBrief = runs.count > Self.mostDesignsWithChapters
+      let prominence: Document.Prominence =
+        isOpen ? .main : isBrief && run.verdict == .holds ? .detail : .summary
       // A timeline that only repeats the faults of the design above is left out.
-      let events = Timeline(design.run).events
+      let events = Timeline(run).events
       let faults = events.filter(\.isFault).map { "\($0.at) \($0.text)" }
       chapter.showsTimeline = !events.allSatisfy(\.isFault) || faults != previous
-      previous = faults
-      chapter.showsExample = figures == nil && designs.count <= Self.mostDesignsWithExamples
-      return chapter.section(figures?.details(of: design.run, index: index) ?? "")
+      if prominence != .detail { previous = faults }
+      chapter.showsExample = figures == nil && !isBrief
+      return chapter.section(prominence, figures?.details(of: run, index: index) ?? "")
     }
   }
 
@@ -133,7 +146,7 @@ package struct RunReport {
   ) -> String {
     guard let scenario = runs.first?.series.scenario else { return "" }
     let report = RunReport(runs.map { ($0.run, nil) }, replay: command)
-    let sections = report.chapters(RunFigures(), width: 80) + report.runs.map(checks)
+    let sections = report.chapters(RunFigures(), width: 80, isOpen: true) + report.runs.map(checks)
     return Page(
       title: "\(scenario.name) on real servers", about: scenario.about, lead: lead,
       body: opening + .section("Real metrics over time", RunCharts(runs)?.markup ?? "")

@@ -12,7 +12,7 @@ package struct SQLReport {
   private let discarded: [DiscardedChange]
   private let schemaDifferences: [String]
   /// The name of the isolation level, and a sentence on it.
-  private let isolation: (name: String, text: String)?
+  private let isolation: (name: String, text: String?)?
 
   /// Empty unless the workload is SQL.
   package init(_ run: Run) {
@@ -20,12 +20,8 @@ package struct SQLReport {
     (discarded, schemaDifferences) = (run.sql?.discarded ?? [], run.sql?.schemaDifferences ?? [])
     isolation = run.sql.map { sql in
       guard let level = sql.levels.first else {
-        return (
-          "serial",
-          run.isSimulated
-            ? "Assumes that a region runs all statements of a transaction in one step."
-            : "The servers ran at read committed."
-        )
+        // The scorecard states what a simulated run assumes.
+        return ("serial", run.isSimulated ? nil : "The servers ran at read committed.")
       }
       let figures: [String] = Measure.ofIsolation.compactMap { measure in
         run.measures.amount(of: measure).flatMap {
@@ -49,10 +45,10 @@ package struct SQLReport {
     return (["\(grouped(count.committed)) committed"] + failures + unknown).joined(separator: ", ")
   }
 
-  /// - Parameter listsAll: Whether to list every discarded change, instead of counting them by table and conflict.
+  /// - Parameter listsAll: Whether to list every discarded change, instead of naming their tables and conflicts.
   func lines(listsAll: Bool) -> [String] {
     var lines =
-      (isolation.map { ["  " + $0.text] } ?? [])
+      (isolation?.text.map { ["  " + $0] } ?? [])
       + transactions.map { "  \($0.name): \(outcomes($0))" }
     lines += links.map(\.reason).distinct.map { reason in
       let names = links.filter { $0.reason == reason }.map { "\($0.from) to \($0.to)" }
@@ -66,12 +62,8 @@ package struct SQLReport {
           + "\($0.origin). \($0.reason). Kept: \($0.keptValues)"
       }
     } else if !discarded.isEmpty {
-      let groups = discarded.map { "in \($0.table) (\($0.conflict.rawValue))" }
-      let counts = groups.distinct.map { group in
-        "\(grouped(groups.count { $0 == group })) \(group)"
-      }
-      lines.append(
-        "  Discarded row changes: \(Phrase.list(counts, most: 4))")
+      let places = discarded.map { "\($0.table) (\($0.conflict.rawValue))" }.distinct
+      lines.append("  Conflicts discarded changes in \(Phrase.list(places, most: 4))")
     }
     return lines.map { Escape.terminal($0) }
   }

@@ -19,9 +19,18 @@ public struct TextReport {
 
   /// Returns the report of a run, ending in a newline.
   public func text(_ run: Run) -> String {
-    var lines = [paint(run.dataSentence, RunOutcome(run).tone), "", heading(run), ""]
+    let scorecard = Scorecard([run]).lines(TextStyle(width: 80, isColored: colours))
+    return (scorecard + ["", details(run)]).joined(separator: "\n")
+  }
+
+  /// Returns the report without its scorecard.
+  func details(_ run: Run, fix: [String] = []) -> String {
+    var lines = [heading(run), ""]
     if let use = run.preset { lines += ([use.line] + use.preset.notes).map { "  " + $0 } + [""] }
     lines += checks(run) + witnesses(run)
+    for part in [Timeline(run).lines(), fix.map { "  " + $0 }] where !part.isEmpty {
+      lines += part + [""]
+    }
     if run.sql != nil { lines += SQLReport(run).lines(listsAll: true) + [""] }
     lines += FiguresReport.lines(run) + faults(run)
     if !run.requirements.isEmpty { lines += run.requirementLines + [""] }

@@ -71,6 +71,7 @@ extension ResultsReport {
 
   struct Violation: JSONObject {
     let way: Break
+    let circumstances: String
     var runs: Int = 0
     var seed: UInt64?
     var replay: String?
@@ -80,7 +81,7 @@ extension ResultsReport {
       json("variant") { $0.way.variant.isEmpty ? nil : $0.way.variant }
       json("check") { $0.way.check }
       json("anomalyName") { $0.way.anomaly }
-      json("circumstances") { $0.way.circumstances }
+      json("circumstances") { $0.circumstances }
       json("isExpected", "Whether it is expected, or the guarantee is not promised.") {
         $0.way.isExpected
       }
@@ -99,9 +100,13 @@ extension ResultsReport {
     let all = try file.breaks()
     let present = try all.map { way, runs, seed in
       let replay = try Self.replay(file, way.variant, seed, selectsVariant: true)
-      return Violation(way: way, runs: runs, seed: seed, replay: replay, since: state(of: way))
+      return Violation(
+        way: way, circumstances: try circumstances(of: way), runs: runs, seed: seed, replay: replay,
+        since: state(of: way))
     }
-    let absent = gone(from: all.map(\.way)).map { Violation(way: $0, since: "gone") }
+    let absent = try gone(from: all.map(\.way)).map {
+      Violation(way: $0, circumstances: try circumstances(of: $0), since: "gone")
+    }
     return present + absent.sorted { $0.json.line < $1.json.line }
   }
 }

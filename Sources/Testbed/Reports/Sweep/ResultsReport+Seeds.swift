@@ -49,22 +49,20 @@ extension ResultsReport {
   }
 
   private func cells(of variant: String) throws -> [SeedGrid.Cell] {
-    var cells: [SeedGrid.Cell] = try file.rows(
-      "SELECT seed, outcome, lost_acknowledged_writes, discarded_writes FROM runs WHERE variant = ? ORDER BY seed LIMIT \(SeedGrid.mostSeeds)",
-      [.text(variant)]
-    ).map {
-      SeedGrid.Cell(
-        seed: UInt64($0[0]) ?? 0, outcome: Validity(rawValue: $0[1]) ?? .unknown,
-        lostWrites: Int(min(Double($0[2]) ?? 0, 1e15)),
-        discardedWrites: Int(min(Double($0[3]) ?? 0, 1e15)),
-        violated: try file.rows(
-          "SELECT name FROM checks WHERE variant = ? AND seed = ? AND subject = 'guarantee' AND verdict = 'violated' ORDER BY number",
-          [.text(variant), .integer(Int64($0[0]) ?? 0)]
-        ).map { $0[0] })
+    let outcomes = try file.rows(
+      "SELECT outcome FROM runs WHERE variant = ? ORDER BY seed LIMIT \(SeedGrid.mostSeeds)",
+      [.text(variant)])
+    let roles = report.scorecard.roles
+    var cells: [SeedGrid.Cell] = []
+    try file.findings(of: variant, most: outcomes.count) { seed, findings in
+      cells.append(
+        SeedGrid.Cell(
+          seed: seed, outcome: Validity(rawValue: outcomes[cells.count][0]) ?? .unknown,
+          harms: DesignScore("It", [findings]).harms(roles: roles)))
     }
     let notable: [Int] = cells.indices.filter { cells[$0].isNotable }
     for place in notable.sorted(by: {
-      (cells[$0].outcome, cells[$0].lostWrites) > (cells[$1].outcome, cells[$1].lostWrites)
+      (cells[$0].outcome, cells[$0].harmTone) > (cells[$1].outcome, cells[$1].harmTone)
     }).prefix(
       SeedGrid.mostTimelines)
     {

@@ -24,34 +24,20 @@ extension SweepReport {
   }
 }
 
-extension Break {
-  /// "during isolate", or empty if the faults are not recorded.
-  var circumstances: String {
-    cause.isEmpty ? "" : cause == "no fault" ? "without a fault" : "during \(cause)"
-  }
-}
-
 extension SweepReport.Group {
   fileprivate init(_ design: SweepPlan.Design, _ file: ResultsFile) throws {
+    var score = DesignScore(design.variant.isEmpty ? design.strategy : design.variant)
+    try file.findings(of: design.variant) { score.add($1) }
     self.init(
-      title: design.variant.isEmpty ? file.plan.scenario : design.variant,
-      scenario: file.plan.scenario, variant: design.variant.isEmpty ? nil : design.variant,
-      strategy: design.strategy, workload: design.workload)
+      score: score, scenario: file.plan.scenario,
+      variant: design.variant.isEmpty ? nil : design.variant, strategy: design.strategy,
+      workload: design.workload)
     let total = try file.rows(
-      """
-      SELECT count(*), total(operations), total(lost_acknowledged_writes),
-        total(lost_acknowledged_writes > 0), count(lost_acknowledged_writes), total(availability),
-        total(overloaded), total(throughput), total(discarded_writes)
-      FROM runs WHERE variant = ?
-      """, [.text(design.variant)])[0]
+      "SELECT total(operations), total(overloaded) FROM runs WHERE variant = ?",
+      [.text(design.variant)])[0]
     func number(_ text: String) -> Int { Int(Double(text) ?? 0) }
-    (runs, operations) = (number(total[0]), number(total[1]))
-    (lost, runsWithLosses, runsWithKnownLosses) = (
-      number(total[2]), number(total[3]), number(total[4])
-    )
-    discarded = number(total[8])
-    (availability, overloaded) = (Double(total[5]) ?? 0, number(total[6]))
-    throughput = Double(total[7]) ?? 0
+    operations = number(total[0])
+    overloaded = number(total[1])
     // Drawn runs have several workloads, and what one cannot judge another may.
     let lists = try file.rows(
       "SELECT DISTINCT unjudged FROM runs WHERE variant = ? ORDER BY length(unjudged) DESC, 1",
@@ -69,9 +55,7 @@ extension SweepReport.Group {
         coalesce(
           min(CASE WHEN outcome <> 'holds' AND NOT \(file.brokeAssumptions("checks")) THEN seed END),
           min(CASE WHEN outcome <> 'holds' THEN seed END)),
-        (SELECT explanation FROM checks AS first
-         WHERE first.variant = checks.variant AND first.name = checks.name AND first.verdict = 'violated'
-         ORDER BY seed LIMIT 1), total(outcome = 'violated'),
+        total(outcome = 'violated'),
         min(seed), total(basis = 'observed'), total(basis <> 'observed' AND verdict <> 'unknown')
       FROM checks WHERE variant = ? GROUP BY name ORDER BY min(number)
       """, [.text(design.variant)]
@@ -82,27 +66,19 @@ extension SweepReport.Group {
       (check.holds, check.unknown, check.violated) = (
         number(row[4]), number(row[5]), number(row[6])
       )
-      (check.bad, check.badSeed, check.violation) = (number(row[7]), UInt64(row[8]), row[9])
-      check.waived = number(row[12])
-      check.outcome = number(row[10]) > 0 ? .violated : check.bad > 0 ? .unknown : .holds
+      (check.bad, check.badSeed) = (number(row[7]), UInt64(row[8]))
+      check.waived = number(row[11])
+      check.outcome = number(row[9]) > 0 ? .violated : check.bad > 0 ? .unknown : .holds
       // A drawn run may be excused, or have nothing to check. If all are like that, the sweep proves nothing.
-      if file.plan.isSwarm, !check.expectation.isEmpty, number(row[13]) == 0,
+      if file.plan.isSwarm, !check.expectation.isEmpty, number(row[12]) == 0,
         check.outcome == .holds
       {
-        (check.outcome, check.badSeed) = (.unknown, UInt64(row[11]))
+        (check.outcome, check.badSeed) = (.unknown, UInt64(row[10]))
       }
       return check
     }
     isSwarm = file.plan.isSwarm
     if enforcedNothing { outcome = .unknown }
-    for row in try file.rows(
-      "SELECT explanation, count(*) FROM checks WHERE variant = ? AND name = ? GROUP BY 1",
-      [.text(design.variant), .text(RunCheck.assumptions.rawValue)])
-    {
-      for text in row[0].split(separator: BrokenAssumption.separator) {
-        brokenAssumptions[String(text), default: 0] += number(row[1])
-      }
-    }
   }
 }
 
@@ -114,6 +90,7 @@ package struct ResultsReport {
   let count: Int
   /// The ways in which guarantees broke before; nil if nothing is compared.
   private let before: Set<Break>?
+  private let olderFile: ResultsFile?
 
   /// - Parameter before: An older file of the same scenario, to compare with.
   package init(_ file: ResultsFile, since before: ResultsFile? = nil) throws {
@@ -126,6 +103,7 @@ package struct ResultsReport {
     report = try SweepReport(file)
     missing = try file.missing()
     count = try file.count()
+    olderFile = before
     self.before = try before.map { Set(try $0.breaks().map(\.way)) }
   }
 
@@ -226,10 +204,21 @@ package struct ResultsReport {
   /// - Parameter shownReplay: The replay command that the report already has.
   private func violations(besides shownReplay: String?) throws -> [Document.Section] {
     let legend = "(✗ fails the sweep)"
-    let all = try file.breaks()
+    let every = try file.breaks()
+    let roles = report.scorecard.roles
+    // A comparison with an older file lists everything that is new or gone.
+    let all = every.filter { way, _, _ in
+      let own = report.groups.first { $0.variant ?? "" == way.variant }?.score[rule: way.check]
+      return before != nil || !way.isExpected || way.check == Guarantee.noLostWrites.rawValue
+        || roles[way.check] ?? .other <= .schema || own?.role == .promised
+    }
+    let rest = every.filter { finding in !all.contains { $0.way == finding.way } }
+    let others = Document.Section(
+      "Violations of guarantees that are not promised or named", .detail,
+      try rest.isEmpty ? [] : [false, true].flatMap { try blocks(of: rest, outsideFaultModel: $0) })
     var inside = try blocks(of: all, outsideFaultModel: false)
     guard file.plan.isSwarm else {
-      return [Document.Section("Violations \(legend)", .main, inside)]
+      return [Document.Section("Violations \(legend)", .main, inside), others]
     }
     let outside = try blocks(of: all, outsideFaultModel: true)
     if inside.isEmpty, !outside.isEmpty {
@@ -244,12 +233,18 @@ package struct ResultsReport {
       Document.Section("Violations inside the fault model \(legend)", .main, inside),
       Document.Section(
         "Violations outside the fault model (a fault broke the strategy's assumptions)", .main,
-        outside),
+        outside), others,
     ]
   }
 
   /// Whether the older file has a finding too. Nil without an older file.
   func state(of finding: Break) -> String? { before.map { $0.contains(finding) ? "known" : "new" } }
+
+  /// When the anomalies of a finding happened. Only the older file knows that of a finding that is gone.
+  func circumstances(of finding: Break) throws -> String {
+    try file.circumstances(of: finding) ?? olderFile?.circumstances(of: finding)
+      ?? "without a fault"
+  }
 
   /// The findings that only the older file has, in variants that were run again.
   func gone(from findings: [Break]) -> Set<Break> {
@@ -261,8 +256,8 @@ package struct ResultsReport {
   private func blocks(of findings: [(way: Break, runs: Int, seed: UInt64)], outsideFaultModel: Bool)
     throws -> [Document.Block]
   {
-    func name(_ way: Break) -> String {
-      "\(way.check): \(way.anomaly)" + (way.cause.isEmpty ? "" : " " + way.circumstances)
+    func name(_ way: Break) throws -> String {
+      try "\(way.check): \(way.anomaly)" + (way.cause.isEmpty ? "" : " " + circumstances(of: way))
     }
     let gone = gone(from: findings.map(\.way))
     return try report.groups.map { group in
@@ -271,11 +266,11 @@ package struct ResultsReport {
       }
       let all = findings.filter { belongs($0.way) }
       let shown = all.prefix(20)
-      var lines = shown.map { way, runs, seed in
-        "\(way.isExpected ? "" : "✗ ")\(state(of: way).map { $0 + " " } ?? "")\(name(way)), \(grouped(runs)) of \(grouped(group.runs)) runs, seed \(seed)"
+      var lines = try shown.map { way, runs, seed in
+        "\(way.isExpected ? "" : "✗ ")\(state(of: way).map { $0 + " " } ?? "")\(try name(way)), \(grouped(runs)) of \(grouped(group.runs)) runs, seed \(seed)"
       }
       if all.count > shown.count { lines.append("and \(all.count - shown.count) more") }
-      lines += gone.filter(belongs).map { "✓ gone \(name($0))" }.sorted()
+      lines += try gone.filter(belongs).map { "✓ gone \(try name($0))" }.sorted()
       let replays = try shown.compactMap {
         try Self.replay(file, $0.way.variant, $0.seed, selectsVariant: true)
       }

@@ -107,6 +107,7 @@ extension SeedSections {
   /// The report must have retained its samples.
   init(_ report: SweepReport, _ source: Provenance) {
     let metrics = Self.metrics(of: report.measures)
+    let roles = report.scorecard.roles
     let designs = report.groups.map { group -> Design in
       let samples = group.samples
       let bad = [Validity.violated, .unknown].flatMap { verdict in
@@ -133,11 +134,8 @@ extension SeedSections {
         }
         return SeedGrid.Cell(
           seed: sample.seed, outcome: outcome.worst,
-          lostWrites: Int(sample[.lostAcknowledgedWrites] ?? 0),
-          discardedWrites: Int(sample[.discardedWrites] ?? 0),
-          violated: group.rows.filter {
-            $0.subject == .guarantee && sample.verdict(on: $0.name) == .violated
-          }.map(\.name), details: details)
+          harms: DesignScore("It", [sample.findings].compactMap(\.self)).harms(roles: roles),
+          details: details)
       }
       return Design(
         group: group,

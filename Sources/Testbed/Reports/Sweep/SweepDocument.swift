@@ -16,6 +16,16 @@ extension SweepReport {
     return document.text(style)
   }
 
+  /// A swarm's notes say how many runs each broken assumption excused, so its scorecard does not name them.
+  var scorecard: Scorecard {
+    let designs = groups.map { group in
+      var score = group.score
+      if group.isSwarm { score.brokenAssumptions = [:] }
+      return score
+    }
+    return Scorecard(groups.first?.scenario ?? "", designs)
+  }
+
   /// The report must have retained its samples.
   package func markdown(_ source: Provenance) -> String { document(source).markdown }
   package func html(_ source: Provenance) -> String { document(source).html }
@@ -43,30 +53,23 @@ extension SweepReport {
         && $0.expectation != Validity.violated.rawValue
     }
     let notes = finished.flatMap { group in
-      (group.requirementNotes + group.caveats + group.lackOfEvidence).map {
+      let assumptions = group.isSwarm ? group.assumptionNotes : []
+      return (group.requirementNotes + group.overloadNote + assumptions + group.lackOfEvidence).map
+      {
         "\(group.title): \($0)"
       }
     }
-    let head = ["design", "outcome", "mean throughput", "mean availability"]
-    var sections = seeds?.opening ?? []
-    sections.append(
-      Document.Section(
-        "Outcomes", .main,
-        [
-          .table(head: head, rows: finished.map(\.outcomeRow)), .note(RunReport.onThroughput),
-          .list(notes),
-        ]))
-    sections += finished.map(\.checks) + more + (seeds?.distributions ?? [])
+    let problems = warnings + [failures].compactMap(\.self) + finished.compactMap(\.failureSentence)
+    var sections = [Document.Section("", .main, [.list(notes)])] + (seeds?.opening ?? [])
+    sections += finished.flatMap(\.checks) + more + (seeds?.distributions ?? [])
     sections.append(
       Document.Section("", .summary, [.paragraph(isBroken ? ReplayLine.further : "")]))
-    let worst = max(verdict, requirementsVerdict)
-    let isHarmless = warnings.isEmpty && finished.allSatisfy { $0.fullOutcome.tone == .holds }
     var document = Document(
-      title: "\(name): \(Phrase.count(runs, "run"))",
-      headline: (warnings + [lead] + finished.compactMap(\.failureSentence)).joined(separator: " "),
-      verdict: isHarmless ? worst : max(worst, .unknown), sections: sections,
-      scope: "\(name): \(scope)")
-    document.findings = finished.map { Document.Cell($0.dataSentence, $0.fullOutcome.tone) }
+      title: "\(name): \(Phrase.count(runs, "run"))", headline: problems.joined(separator: " "),
+      verdict: max(verdict, requirementsVerdict, .unknown), sections: sections,
+      scope: "\(name): \(scope)" + (problems.isEmpty ? ". No promise or expectation failed" : ""))
+    document.scorecard = scorecard
+    document.scorecard?.isClear = problems.isEmpty
     document.summaryLines = .max
     document.assets = SeedGrid.assets
     return document
@@ -75,38 +78,6 @@ extension SweepReport {
 
 extension SweepReport.Group {
   func share(_ count: Int) -> String { "\(grouped(count)) of \(Phrase.count(runs, "run"))" }
-
-  /// What happened to the data over all runs.
-  fileprivate var dataSentence: String {
-    let guarantees = rows.filter { $0.subject == .guarantee }
-    let preserved = guarantees.filter { $0.holds == runs && BrokenRule.isRule($0.name) }.map(\.name)
-    var opening =
-      preserved.isEmpty ? "" : "satisfied \(Phrase.list(preserved, most: 3)) in the end; it "
-    if let rule = brokenRule {
-      let counts = ([rule.name] + rule.others).map { name in
-        "\(name) in \(share(rows.first { $0.name == name }?.violated ?? 0))"
-      }
-      opening = "violated \(Phrase.list(counts, most: 2)), for example: \(rule.finding); it "
-    }
-    var writes =
-      lost > 0
-      ? ["lost \(Phrase.count(lost, "acknowledged write")) in \(share(runsWithLosses))"] : []
-    if discarded > 0 {
-      writes.append("discarded \(Phrase.count(discarded, "acknowledged write")) in conflicts")
-    }
-    let violated =
-      writes.isEmpty && brokenRule == nil ? guarantees.filter { $0.violated > 0 }.map(\.name) : []
-    if writes.isEmpty {
-      writes = [
-        runsWithKnownLosses == runs
-          ? "lost no acknowledged write in \(Phrase.count(runs, "run"))"
-          : "has an unknown number of lost writes in \(share(runs - runsWithKnownLosses))"
-      ]
-    }
-    if guarantees.allSatisfy({ $0.holds + $0.violated == 0 }) { writes.append("was not checked") }
-    return "\(title) \(opening)\(Phrase.list(writes))"
-      + (violated.isEmpty ? "." : ", but violated \(Phrase.list(violated, most: 3)).")
-  }
 
   fileprivate var failureSentence: String? {
     let failed = rows.filter { $0.badSeed != nil }.map { row in
@@ -119,7 +90,8 @@ extension SweepReport.Group {
         "\(title): nothing was promised or expected to hold. Add a guarantee to expect:, such as {no-lost-writes: holds}."
     }
     return failed.isEmpty
-      ? fullOutcome.requirementSentence(subject: title)
+      ? RunOutcome(outcome, requirements: requirements.map { ($0.text, $0.verdict) })
+        .requirementSentence(subject: title)
       : "\(title): \(Phrase.list(failed, most: 3))."
   }
 
@@ -129,15 +101,8 @@ extension SweepReport.Group {
     }
   }
 
-  fileprivate var outcomeRow: [Document.Cell] {
-    [
-      Document.Cell(title), Document.Cell(fullOutcome.text, fullOutcome.tone),
-      Document.Cell(Measure.throughput.text(throughput / Double(runs))),
-      Document.Cell(percentText(availability / Double(runs))),
-    ]
-  }
-
-  fileprivate var checks: Document.Section {
+  /// The summary has the failed checks and the runbook. The table of all checks is a detail.
+  fileprivate var checks: [Document.Section] {
     let cells = rows.map { row in
       let counts = [(row.holds, nil), (row.violated, Validity.violated), (row.unknown, nil)].map {
         $0 == 0 ? Document.Cell("-") : Document.Cell(grouped($0), $1)
@@ -150,19 +115,23 @@ extension SweepReport.Group {
       }
     }
     let steps = RunbookReport.lines(runbook)
-    return Document.Section(
-      "\(title): strategy \(strategy), \(Phrase.count(runs, "seed")), \(Phrase.count(operations, "operation"))",
-      .summary,
-      [
-        .paragraph(preset?.line ?? ""),
-        .table(head: ["check", "holds", "violated", "unknown", "expectation"], rows: cells),
-        .list(failures),
-        .note(unjudged ?? ""),
-        .figure(
-          steps.dropLast(steps.last == "" ? 1 : 0), "<pre>\(steps.joined(separator: "\n"))</pre>"),
-      ]
-        + rows.filter { !$0.badExplanation.isEmpty }.map {
-          .note("\($0.name): \($0.badExplanation)")
-        })
+    let summary: [Document.Block] = [
+      .paragraph(preset?.line ?? ""), .list(failures),
+      .figure(
+        steps.dropLast(steps.last == "" ? 1 : 0), "<pre>\(steps.joined(separator: "\n"))</pre>"),
+    ]
+    let reasons: [Document.Block] = rows.filter { !$0.badExplanation.isEmpty }.map {
+      .note("\($0.name): \($0.badExplanation)")
+    }
+    return [
+      Document.Section(title, .summary, summary + reasons),
+      Document.Section(
+        "\(title): strategy \(strategy), \(Phrase.count(runs, "seed")), \(Phrase.count(operations, "operation"))",
+        .detail,
+        [
+          .table(head: ["check", "holds", "violated", "unknown", "expectation"], rows: cells),
+          .note(unjudged ?? ""),
+        ]),
+    ]
   }
 }

@@ -22,8 +22,6 @@ package struct SweepReport {
     var outcome = Validity.holds
     var badSeed: UInt64?
     var badExplanation = ""
-    /// What was said in the first run in which it was violated, expected or not.
-    var violation = ""
 
     /// In how many runs nothing was asked of it.
     var waived = 0
@@ -42,7 +40,8 @@ package struct SweepReport {
 
   /// The runs of one variant.
   struct Group {
-    let title: String
+    /// What happened in its runs.
+    var score: DesignScore
     let scenario: String
     let variant: String?
     let strategy: String
@@ -57,21 +56,10 @@ package struct SweepReport {
     var overloaded = 0
     /// Whether a swarm drew the faults.
     var isSwarm: Bool = false
-    /// The number of runs that broke each assumption of the strategy.
-    var brokenAssumptions: [String: Int] = [:]
     var rows: [Row] = []
     /// The worst of its runs.
     var outcome = Validity.holds
-    var runs = 0
     var operations = 0
-    var lost = 0
-    var runsWithLosses = 0
-    var discarded: Int = 0
-    /// The number of runs whose lost writes are known.
-    var runsWithKnownLosses: Int = 0
-    var availability = 0.0
-    /// The sum over the runs, like `availability`.
-    var throughput: Double = 0
     var runbook = RunbookSurvey()
     var requirements: [RequirementTally] = []
     /// The outcome of each of `samples`.
@@ -79,50 +67,36 @@ package struct SweepReport {
     /// By seed, the events of the first of those runs that failed or did harm.
     var timelines: [UInt64: [RunRecord.Event]] = [:]
 
-    /// The checks and requirements of all its runs, and the worst that happened to the data.
-    var fullOutcome: RunOutcome {
-      var all = RunOutcome(
-        rows.map(\.outcome).reduce(outcome, max),
-        requirements: requirements.map { ($0.text, $0.verdict) })
-      all.harm =
-        if lost > 0 { .lostWrites } else if brokenRule != nil { .brokenRule } else if discarded > 0
-        { .discardedWrites } else {
-          rows.contains { $0.subject == .guarantee && $0.violated > 0 } ? .violations : nil
-        }
-      return all
-    }
+    var title: String { variant ?? scenario }
+    var runs: Int { score.runs }
 
     /// The caveats, and a line for each requirement.
     var notes: [String] { caveats + [unjudged].compactMap(\.self) + requirementNotes }
     var requirementNotes: [String] { requirements.map { "requirement \($0.text): \($0.summary)" } }
 
     /// What one must know to believe figures and verdicts, a sentence each.
-    var caveats: [String] {
-      let assumptions = brokenAssumptions.sorted { ($1.value, $0.key) < ($0.value, $1.key) }.map {
-        text, count in
+    var caveats: [String] { overloadNote + assumptionNotes }
+
+    var overloadNote: [String] {
+      let overload =
+        "in \(share(overloaded)), the metrics exclude many requests that had no free client or no response"
+      return overloaded > 0 ? [overload] : []
+    }
+
+    var assumptionNotes: [String] {
+      let counts = score.brokenAssumptions.sorted { ($1.value, $0.key) < ($0.value, $1.key) }
+      return counts.prefix(BrokenAssumption.allCases.count).map { text, count in
         if !isSwarm { return "a broken assumption waived promises in \(share(count)): \(text)" }
         return BrokenAssumption(rawValue: text)?.isFromFault == false
           ? "an assumption was broken in \(share(count)), which excuses no expectation: \(text)"
           : "a broken assumption excused \(share(count)): \(text)"
       }
-      let overload =
-        "in \(share(overloaded)), the metrics exclude many requests that had no free client or no response"
-      return (overloaded > 0 ? [overload] : [])
-        + assumptions.prefix(BrokenAssumption.allCases.count)
     }
 
     /// Whether no run of a swarm could have failed a guarantee.
     var enforcedNothing: Bool {
       isSwarm && runs > 0 && rows.allSatisfy { $0.subject != .guarantee || $0.basis == .observed }
     }
-
-    var brokenRule: BrokenRule? {
-      BrokenRule(
-        among: rows.filter { $0.subject == .guarantee && $0.violated > 0 }.map {
-          ($0.name, $0.violation)
-        })
-    }
-
   }
 
   /// What a fault did, over all runs.
@@ -183,28 +157,22 @@ package struct SweepReport {
     outcomes[run.verdict, default: 0] += 1
     complaints += run.complaints
     if run.verdict != .holds, firstBadSeed == nil { firstBadSeed = run.seed }
-    let title = run.variant ?? run.scenario
-    if !groups.contains(where: { $0.title == title }) {
+    if !groups.contains(where: { $0.variant == run.variant && $0.scenario == run.scenario }) {
       groups.append(
         Group(
-          title: title, scenario: run.scenario, variant: run.variant, strategy: run.strategy,
-          workload: run.workload, preset: run.preset))
+          score: DesignScore(run.designName), scenario: run.scenario, variant: run.variant,
+          strategy: run.strategy, workload: run.workload, preset: run.preset))
     }
-    guard let place = groups.firstIndex(where: { $0.title == title }) else { return }
-    groups[place].runs += 1
+    guard
+      let place = groups.firstIndex(where: {
+        $0.variant == run.variant && $0.scenario == run.scenario
+      })
+    else { return }
+    groups[place].score.add(run.findings)
     groups[place].outcome = max(groups[place].outcome, run.verdict)
     groups[place].unjudged = TextReport.unjudged(run)
     groups[place].operations += run.measures.ok + run.measures.fail + run.measures.info
-    groups[place].lost += run.knownLostWrites
-    if run.tellsLostWrites { groups[place].runsWithKnownLosses += 1 }
-    groups[place].discarded += run.measures.discardedWrites ?? 0
-    groups[place].runsWithLosses += run.knownLostWrites > 0 ? 1 : 0
-    groups[place].availability += run.measures.availability
-    groups[place].throughput += run.measures.operationsPerSecond
     if Measures.isOverloaded(run.measures.unasked) { groups[place].overloaded += 1 }
-    for broken in run.brokenAssumptions {
-      groups[place].brokenAssumptions[broken.rawValue, default: 0] += 1
-    }
     groups[place].runbook.add(run)
     for (number, result) in run.requirementResults.enumerated() {
       if number == groups[place].requirements.count {
@@ -218,7 +186,7 @@ package struct SweepReport {
       groups[place].samples.append(Sample(measured: run))
       groups[place].sampleOutcomes.append(outcome)
       // Violations that nothing rules out must leave room for the failures.
-      let isSevere = outcome.worst != .holds || run.knownLostWrites > 0
+      let isSevere = outcome.worst != .holds || outcome.tone == .violated
       if outcome.tone != .holds,
         groups[place].timelines.count < SeedGrid.mostTimelines / (isSevere ? 1 : 4)
       {
@@ -231,6 +199,11 @@ package struct SweepReport {
 
   /// How many runs failed a check or missed a requirement.
   var lead: String {
+    failures ?? "No promise or expectation failed in \(Phrase.count(runs, "run"))."
+  }
+
+  /// The same, but nil if all runs passed.
+  var failures: String? {
     guard runs > 0 else { return "No run finished, so nothing was checked." }
     let wrong = [
       (count(.violated), "failed"),
@@ -244,9 +217,7 @@ package struct SweepReport {
       requirementOutcomes[verdict].map { "\(grouped($0)) of \(Phrase.count(runs, "run")) \(text)." }
     }
     guard wrong.isEmpty, unmet.isEmpty else { return (wrong + unmet).joined(separator: " ") }
-    return verdict == .holds
-      ? "No promise or expectation failed in \(Phrase.count(runs, "run"))."
-      : "Inconclusive: some guarantees were not enforced in any run."
+    return verdict == .holds ? nil : "Inconclusive: some guarantees were not enforced in any run."
   }
 
   /// The last object of JSON Lines: all runs together.
@@ -292,9 +263,7 @@ extension SweepReport.Group {
     switch check.verdict.validity {
     case .holds: rows[place].holds += 1
     case .unknown: rows[place].unknown += 1
-    case .violated:
-      if rows[place].violated == 0 { rows[place].violation = check.verdict.explanation }
-      rows[place].violated += 1
+    case .violated: rows[place].violated += 1
     }
     guard check.outcome != .holds else { return }
     rows[place].bad += 1

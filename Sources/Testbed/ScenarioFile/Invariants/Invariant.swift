@@ -156,8 +156,49 @@ package struct Invariant: Sendable, Hashable {
 
   /// The query's one value, or the number of its rows.
   package func value(of rows: [[String]]) -> Double? {
-    rule == .noRows || rule == .someRows
-      ? Double(rows.count) : rows.count == 1 ? rows[0].first.flatMap(Self.double) : nil
+    countsRows ? Double(rows.count) : rows.count == 1 ? rows[0].first.flatMap(Self.double) : nil
+  }
+
+  /// Returns the value that is furthest beyond the limit, or else nearest to it.
+  package func worst(of values: [Double]) -> Double? {
+    switch rule {
+    case .noRows: values.max()
+    case .someRows: values.min()
+    case .value(let comparison, _): comparison.worst(of: values, limit: limit ?? 0)
+    case .unclear: nil
+    }
+  }
+
+  /// Whether `value(of:)` is a number of rows.
+  package var countsRows: Bool { rule == .noRows || rule == .someRows }
+
+  /// Returns the result of the query in one database.
+  package func reading(of rows: [[String]], columns: [String] = []) -> Reading {
+    let amount = value(of: rows)
+    let isViolated = check(rows).validity == .violated
+    return Reading(
+      value: amount.map { _ in countsRows ? String(rows.count) : rows[0][0] },
+      distance: amount.map { abs($0 - (limit ?? 0)) } ?? 0,
+      message: isViolated
+        ? violation(rows, columns: columns)
+        : stated(rows) ?? "the query returns " + Self.text(of: rows, columns: columns))
+  }
+
+  /// Returns the worst result of all regions. Its message names the region if their results differ.
+  package func reading(in results: [(region: String, rows: [[String]], columns: [String])])
+    -> Reading?
+  {
+    let violating = results.filter { check($0.rows).validity == .violated }
+    let candidates = violating.isEmpty ? results : violating
+    let worstValue = worst(of: candidates.compactMap { value(of: $0.rows) })
+    guard let chosen = candidates.first(where: { value(of: $0.rows) == worstValue }) else {
+      return nil
+    }
+    var reading = reading(of: chosen.rows, columns: chosen.columns)
+    if results.contains(where: { $0.rows != chosen.rows }) {
+      reading.message += " (in \(chosen.region))"
+    }
+    return reading
   }
 
   /// Describes the results of all regions, for an invariant that holds.
@@ -170,7 +211,7 @@ package struct Invariant: Sendable, Hashable {
   private func stated(_ rows: [[String]]) -> String? {
     guard let message, value(of: rows) != nil else { return nil }
     let count = (rows.count >= Self.mostRows ? "at least " : "") + grouped(rows.count)
-    return message.replacing("{}", with: rule == .noRows || rule == .someRows ? count : rows[0][0])
+    return message.replacing("{}", with: countsRows ? count : rows[0][0])
   }
 
   private static func double(_ text: String) -> Double? {

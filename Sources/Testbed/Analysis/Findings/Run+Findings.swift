@@ -1,0 +1,101 @@
+// Collects the findings of a run that is in memory.
+
+import Checking
+import Histories
+import Recordings
+import ScenarioFile
+import Simulation
+import Support
+
+extension Run {
+  package var findings: RunFindings {
+    var context = RunFindings.Context()
+    context.setting = setting
+    context.faults = faults.count
+    context.acknowledgedWrites = measures.acknowledgedWrites
+    context.clients = measures.places.reduce(0) { $0 + $1.clients }
+    context.clientsNeverRecovered =
+      measures.recovery.times?.never ?? (hasUnreadableKeys ? context.clients : 0)
+    if isSimulated, sql?.levels.isEmpty == true {
+      context.assumptions = [
+        "Assumes that a region runs all statements of a transaction in one step."
+      ]
+    }
+    context.remarks = [lateFault, failingTransaction, lostDisk, resumedLinks].compactMap(\.self)
+    return RunFindings(
+      checks: checks.map(CheckRecord.init), isBelievable: isBelievable, context: context,
+      value: value(of:))
+  }
+
+  /// False for a run on real servers, which has no digest and cannot be replayed.
+  package var isSimulated: Bool { !digest.isEmpty }
+
+  private var setting: String {
+    let regions = "\(topology.count) region\(topology.count == 1 ? "" : "s")"
+    let events =
+      faults.count > 2
+      ? "\(grouped(faults.count)) faults" : faults.map(\.synopsis).joined(separator: " and ")
+    return "\(Self.length(loadEnded - start)) in \(regions), "
+      + (faults.isEmpty ? "without faults" : "with \(events)")
+  }
+
+  /// A length of time without trailing zeros, such as "15 s".
+  fileprivate static func length(_ time: Duration) -> String {
+    let seconds = time.seconds
+    return seconds < 120 && seconds == seconds.rounded() ? "\(Int(seconds)) s" : timeText(seconds)
+  }
+
+  private var lateFault: String? {
+    faults.first(where: \.isLate).map { "the load ended before \($0.kind) took effect." }
+  }
+
+  /// A transaction that mostly fails has tested little, and the design can be the cause. The reasons are the database's errors.
+  private var failingTransaction: String? {
+    for count in sql?.transactions ?? [] {
+      let failed = count.failures.filter { $0.reason.contains("constraint") }.map(\.count)
+        .reduce(0, +)
+      let all = count.failures.map(\.count).reduce(count.committed + count.unknown, +)
+      if failed > 2, 3 * failed > all {
+        return
+          "\(grouped(failed)) of \(grouped(all)) calls of \(count.name.oneLine) failed on a constraint."
+      }
+    }
+    return nil
+  }
+
+  private var lostDisk: String? {
+    let diverged = checks.contains {
+      $0.name == Guarantee.converged.rawValue && $0.verdict.validity == .violated
+    }
+    guard diverged, !measures.regionsWithoutData.isEmpty else { return nil }
+    let names = measures.regionsWithoutData.map(topology.name).joined(separator: " and ")
+    return "the regions diverge because \(names) lost a disk, and no copy has restored the data."
+  }
+
+  /// A link that is still stopped is a violation, but one that has resumed would go unmentioned.
+  private var resumedLinks: String? {
+    let stops = measures.linkLog?.events.count { $0.kind == .stopped } ?? 0
+    guard stops > 0, sql?.stoppedLinks.isEmpty != false else { return nil }
+    return "replication stopped \(stops == 1 ? "once" : "\(grouped(stops)) times"), and resumed."
+  }
+}
+
+extension FaultReport {
+  private static let states: [String: String] = [
+    "isolate": "isolated", "outage": "down", "crash": "crashed", "pause": "paused",
+  ]
+
+  /// Such as "us-east-1 isolated for 7 s".
+  fileprivate var synopsis: String {
+    var subject = kind == "partition" ? "a partition" : "the fault \(kind)"
+    if let state = Self.states[kind],
+      let target = SettingParser.parse(Array(text.utf8), Problems())?[kind]?.scalarText
+    {
+      let choices = ["any": "a region", "primary": "the primary", "minority": "a minority"]
+      subject = "\(choices[target] ?? target) \(state)"
+    }
+    if isPermanent { return "\(subject) for good" }
+    if occurrences > 1 { return "\(subject) \(grouped(occurrences)) times" }
+    return until > at ? "\(subject) for \(Run.length(until - at))" : subject
+  }
+}

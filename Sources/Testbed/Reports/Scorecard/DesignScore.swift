@@ -1,0 +1,134 @@
+// Adds up the findings of one design's runs. A single run is the case of one.
+
+import Analysis
+import Checking
+import Experiments
+import Histories
+import ScenarioFile
+
+/// What happened to a design over its runs.
+struct DesignScore {
+  /// The results of one invariant or guarantee.
+  struct Rule {
+    let name: String
+    var role: RunFindings.Role
+    /// The number of runs with each verdict. A run that proves nothing does not count as holding.
+    var runs: [Validity: Int] = [:]
+    /// The worst violation, or else the first reason for an unknown verdict, or else the first result.
+    var reading: Reading?
+
+    var verdict: Validity { runs.keys.max() ?? .unknown }
+  }
+
+  /// A count over all runs, and the number of runs that contributed to it.
+  struct Total {
+    var count: Int = 0
+    var runs: Int = 0
+
+    mutating func add(_ value: Double?) {
+      guard let value, value > 0 else { return }
+      // A file can hold any number.
+      count += Int(min(value.rounded(.up), 1e12))
+      runs += 1
+    }
+  }
+
+  let name: String
+  private(set) var runs: Int = 0
+  private(set) var rules: [Rule] = []
+  private(set) var lost: Total = Total()
+  private(set) var discarded: Total = Total()
+  private(set) var lostUpdates: Total = Total()
+  /// Nil if a run did not record it.
+  private(set) var acknowledged: Int? = 0
+  private(set) var runsWithUnknownLosses: Int = 0
+  private(set) var conclusiveRuns: Int = 0
+  /// The clients that never recovered, and all clients of the runs in which some did not.
+  private(set) var stranded: Total = Total()
+  private(set) var clientsBesideStranded: Total = Total()
+  private(set) var hasFaults: Bool = false
+  /// The first two distinct settings, which show whether all runs share one.
+  private(set) var settings: [String] = []
+  private(set) var assumptions: [String] = []
+  /// The remarks of the first run that has any.
+  private(set) var remarks: [String] = []
+  /// The number of runs that broke each assumption of the strategy.
+  var brokenAssumptions: [String: Int] = [:]
+  private var values: [Measure: [Double]] = [:]
+
+  init(_ name: String, _ runs: [RunFindings] = []) {
+    self.name = name
+    for run in runs { add(run) }
+  }
+
+  init(_ run: Run) { self.init(run.designName, [run.findings]) }
+
+  mutating func add(_ run: RunFindings) {
+    let context = run.context
+    runs += 1
+    conclusiveRuns += run.isConclusive ? 1 : 0
+    for rule in run.rules { add(rule, isConclusive: run.isConclusive) }
+    lost.add(run.values[.lostAcknowledgedWrites])
+    discarded.add(run.values[.discardedWrites])
+    lostUpdates.add(run.values[.lostUpdates])
+    acknowledged = acknowledged.flatMap { sum in
+      context.acknowledgedWrites.map { sum + min(max($0, 0), 1 << 40) }
+    }
+    runsWithUnknownLosses += run.values[.lostAcknowledgedWrites] == nil ? 1 : 0
+    if context.clientsNeverRecovered > 0 || run.values[.rto] == .infinity {
+      stranded.add(Double(max(1, context.clientsNeverRecovered)))
+      clientsBesideStranded.add(Double(context.clients))
+    }
+    hasFaults = hasFaults || context.faults > 0 || run.values[.rto] ?? 0 > 0
+    if settings.count < 2, !settings.contains(context.setting) { settings.append(context.setting) }
+    assumptions += context.assumptions.filter { !assumptions.contains($0) }
+    if remarks.isEmpty { remarks = context.remarks }
+    for text in run.brokenAssumptions { brokenAssumptions[text, default: 0] += 1 }
+    for (measure, value) in run.values where value == .infinity || abs(value) < 1e15 {
+      values[measure, default: []].append(value)
+    }
+  }
+
+  private mutating func add(_ result: RunFindings.Rule, isConclusive: Bool) {
+    let index = rules.firstIndex { $0.name == result.name } ?? rules.count
+    if index == rules.count { rules.append(Rule(name: result.name, role: result.role)) }
+    rules[index].role = min(rules[index].role, result.role)
+    guard isConclusive || result.verdict != .holds else { return }
+    let rule = rules[index]
+    let isFurther =
+      result.verdict == .violated && result.reading.distance > rule.reading?.distance ?? 0
+    if rule.runs.isEmpty || result.verdict > rule.verdict || isFurther {
+      rules[index].reading = result.reading
+    }
+    rules[index].runs[result.verdict, default: 0] += 1
+  }
+
+  subscript(rule name: String) -> Rule? { rules.first { $0.name == name } }
+
+  /// A metric's median over the runs that measured it.
+  func median(_ measure: Measure) -> Double? { Spread(values[measure] ?? []).median }
+
+  /// " in 2 of 5 runs", or nothing if there is only one run.
+  func share(_ count: Int) -> String {
+    runs == 1 ? "" : " in \(grouped(count)) of \(grouped(runs)) runs"
+  }
+}
+
+extension DesignScore {
+  /// With a failure matrix or a sampled load, the runs of all cells count, with their values for the real system.
+  init(_ design: Candidate) {
+    guard !design.cells.isEmpty else {
+      self.init(design.name, design.samples.compactMap(\.findings))
+      return
+    }
+    self.init(design.name)
+    for sample in design.allSamples where sample.evidence.cell?.faults != .contention {
+      guard var findings = sample.findings else { continue }
+      for measure in RunFindings.metrics { findings.values[measure] = sample[measure] }
+      findings.context.acknowledgedWrites = nil
+      if sample[.rto] != .infinity { findings.context.clientsNeverRecovered = 0 }
+      add(findings)
+    }
+    for measure in RunFindings.metrics { values[measure] = design.spread(measure).values }
+  }
+}

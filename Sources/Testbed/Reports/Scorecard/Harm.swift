@@ -1,0 +1,128 @@
+// Decides what counts as harm, and says it in a sentence. No other file does either.
+
+import Analysis
+import Checking
+import Histories
+import Support
+
+/// Something bad that happened to a design's data or clients, whether or not the scenario expected it.
+struct Harm {
+  /// The worst kind comes first.
+  enum Kind: String, CaseIterable {
+    case brokenRule = "broken invariant"
+    case lostWrites = "lost writes"
+    case neverRecovered = "never recovered"
+    case brokenGuarantee = "broken guarantee"
+    case discardedWrites = "discarded writes"
+    case lostUpdates = "lost updates"
+
+    /// Conflicts are a cost that a design accepts, so they are yellow.
+    var tone: Validity { self == .discardedWrites || self == .lostUpdates ? .unknown : .violated }
+  }
+
+  let kind: Kind
+  /// The name of the rule that was broken.
+  var rule: String?
+  let sentence: String
+}
+
+extension DesignScore {
+  /// The role of each of its rules.
+  var roles: [String: RunFindings.Role] {
+    Dictionary(rules.map { ($0.name, $0.role) }, uniquingKeysWith: min)
+  }
+
+  var harms: [Harm] { harms(roles: roles) }
+
+  /// - Parameter roles: A guarantee that the scenario names for one design matters for all of them.
+  func harms(roles: [String: RunFindings.Role]) -> [Harm] {
+    let broken = rules.filter { $0.verdict == .violated && !$0.isAboutLostWrites }
+    func chosen(_ isChosen: (Rule, RunFindings.Role) -> Bool) -> [Rule] {
+      broken.filter { isChosen($0, roles[$0.name] ?? $0.role) }
+    }
+    var harms = chosen { $1 <= .workload }.map {
+      Harm(kind: .brokenRule, rule: $0.name, sentence: sentence(on: $0))
+    }
+    harms += [lostWrites, outage].compactMap(\.self)
+    // One event often violates several guarantees, so they share a sentence.
+    let guarantees =
+      chosen { $1 == .named || $1 == .schema } + chosen { $1 > .schema && $0.role == .promised }
+    if let first = guarantees.first {
+      let others = guarantees.dropFirst().map { "\"\($0.name)\"" }
+      let more = others.isEmpty ? "" : " It also broke \(Phrase.list(others))."
+      harms.append(
+        Harm(kind: .brokenGuarantee, rule: first.name, sentence: sentence(on: first) + more))
+    }
+    return harms + [conflicts].compactMap(\.self)
+  }
+
+  private func sentence(on rule: Rule) -> String {
+    let count = rule.runs[.violated] ?? 0
+    // The conclusion of a consistency model's proof says nothing without its operations.
+    guard rule.role <= .workload || Guarantee.ofSchema.contains(Guarantee(rawValue: rule.name))
+    else { return "\(name) broke \"\(rule.name)\"\(share(count))." }
+    let example = count == 1 ? "" : rule.reading?.value == nil ? ", for example" : ", at worst"
+    return "\(name) broke \"\(rule.name)\"\(share(count))\(example)\(rule.clause)"
+  }
+
+  /// "15 of 70 acknowledged writes".
+  private func writes(_ total: Total) -> String {
+    acknowledged.map { "\(grouped(total.count)) of \(Phrase.count($0, "acknowledged write"))" }
+      ?? Phrase.count(total.count, "acknowledged write")
+  }
+
+  /// The final reads can show a loss that the metric cannot count.
+  var uncountedLoss: Rule? {
+    lost.count > 0 ? nil : rules.first { $0.isAboutLostWrites && $0.verdict == .violated }
+  }
+
+  private var lostWrites: Harm? {
+    if let rule = uncountedLoss {
+      let runs = share(rule.runs[.violated] ?? 0)
+      return Harm(kind: .lostWrites, sentence: "\(name) lost acknowledged writes\(runs).")
+    }
+    return lost.count == 0
+      ? nil : Harm(kind: .lostWrites, sentence: "\(name) lost \(writes(lost))\(share(lost.runs)).")
+  }
+
+  /// Lost updates are mostly among the lost and discarded writes, so they are counted only if there are none of those.
+  private var conflicts: Harm? {
+    if discarded.count > 0 {
+      return Harm(
+        kind: .discardedWrites,
+        sentence: "\(name) discarded \(writes(discarded)) in conflicts\(share(discarded.runs)).")
+    }
+    guard lostUpdates.count > 0, lost.count == 0 else { return nil }
+    return Harm(
+      kind: .lostUpdates,
+      sentence:
+        "\(name) lost \(Phrase.count(lostUpdates.count, "update")) to concurrent transactions\(share(lostUpdates.runs))."
+    )
+  }
+
+  private var outage: Harm? {
+    guard stranded.count > 0 else { return nil }
+    let clients =
+      stranded.count >= clientsBesideStranded.count
+      ? ""
+      : " for \(grouped(stranded.count)) of \(Phrase.count(clientsBesideStranded.count, "client"))"
+    return Harm(
+      kind: .neverRecovered, sentence: "\(name) never recovered\(clients)\(share(stranded.runs)).")
+  }
+}
+
+extension DesignScore.Rule {
+  /// The column of the writes stands for this guarantee.
+  var isAboutLostWrites: Bool { name == Guarantee.noLostWrites.rawValue && role != .invariant }
+
+  /// The message after a colon, as the end of a sentence. Only the user's own message is never cut.
+  var clause: String {
+    let message = (reading?.message ?? "").oneLine.cut(to: role == .invariant ? 1_000 : 200)
+    guard let last = message.last else { return "." }
+    return ": \(message)\(".!?…".contains(last) ? "" : ".")"
+  }
+}
+
+extension [Harm] {
+  var worst: Harm.Kind? { Harm.Kind.allCases.first { kind in contains { $0.kind == kind } } }
+}
