@@ -134,7 +134,7 @@ import Testing
     let report = CurveReport(curve, file: "further.yaml", figures: [.readP99])
     let text = report.document().text(TextStyle(showsDetails: true))
     #expect(text.contains("read-p99  quorum, strategy.r=1  quorum, strategy.r=3\n"), "\(text)")
-    #expect(text.contains("at every value"))
+    #expect(text.contains("did no harm at any value"))
     let rows = report.csv.split(separator: "\n")
     #expect(
       rows.count == 7 && rows[1].hasPrefix("\"quorum, strategy.r=1\",network.scale,1,read-p99,s,2,")

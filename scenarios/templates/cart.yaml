@@ -36,13 +36,15 @@ duration: 15s
 faults:
   - {at: 4s, for: 7s, isolate: us-east-1}
 
-# Each query runs in every region at the end. In a message, {} is its value.
+# `when: always` checks every state that a client can read, and `at-end` only the
+# final one. In a message, {} is the query's value.
 invariants:
   - name: complete carts
     sql: |
       SELECT (SELECT count(*) FROM clicks) - coalesce(sum(quantity), 0)
       FROM cart_items
     expect: "== 0"
+    when: at-end           # a quorum writes the two rows one by one
     message: "{} items are missing"
 
 # A violation fails the run, unless the variant's `expect:` predicts it.

@@ -30,11 +30,13 @@ duration: 15s
 faults:
   - {at: 4s, for: 7s, isolate: us-east-1}
 
-# Each query runs in every region at the end. In a message, {} is its value.
+# `when: always` checks every state that a client can read, and `at-end` only the
+# final one. In a message, {} is the query's value.
 invariants:
   - name: unique names
     sql: SELECT name FROM users GROUP BY name HAVING count(*) > 1
     expect: none           # no rows; {} is then the number of rows
+    when: at-end           # nothing takes a name back, so a violation lasts
     message: "it gave {} of the names twice"
 
 # A violation fails the run, unless the variant's `expect:` predicts it.

@@ -39,17 +39,36 @@ public struct Count: Sendable, Equatable {
 
 /// The result of an invariant's query.
 package struct Reading: Sendable, Hashable {
+  /// What a rule on SQL tables did before the end of the run.
+  package enum Course: String, Sendable, CaseIterable {
+    /// It held in every state that it applies to.
+    case held
+    /// It held in the end, but some earlier states could not be checked.
+    case sampled
+    /// It was broken for a time, and held in the end.
+    case healed
+    /// The initial data does not meet it.
+    case unmetAtStart = "unmet-at-start"
+  }
+
   /// The query's one value, or the number of its rows. Nil if it has neither.
   package let value: String?
   /// How far the value is from the limit. Of two violations, the greater distance is worse.
   package let distance: Double
   /// The result in the scenario's own words, if it has any.
   package var message: String
+  package var course: Course?
+  /// For a rule that healed, the time during which a client could read a broken state.
+  package var seconds: Double?
 
-  package init(value: String?, distance: Double, message: String) {
+  package init(
+    value: String?, distance: Double, message: String, course: Course? = nil, seconds: Double? = nil
+  ) {
     self.value = value
     self.distance = distance
     self.message = message
+    self.course = course
+    self.seconds = seconds
   }
 }
 
@@ -76,6 +95,11 @@ public struct Verdict: Sendable {
   package private(set) var isVacuous: Bool = false
   /// What the query of a scenario's invariant returned.
   package var reading: Reading?
+  /// For a rule that healed, the ticks at which it broke, was worst and healed. A chart must not skip them.
+  package var moments: [Int64] = []
+
+  /// Whether the rule was broken at any time. A rule that healed can have the verdict `holds`, and a counterexample.
+  package var wasBroken: Bool { validity == .violated || reading?.course == .healed }
 
   /// Creates a verdict from a checker's findings.
   ///

@@ -1,4 +1,4 @@
-// splitbrain explore: every schedule of a few operations.
+// splitbrain explore: every schedule of a few operations, or the conflicts among SQL transactions.
 
 import ArgumentParser
 import Foundation
@@ -7,7 +7,7 @@ import Splitbrain
 struct ExploreCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "explore",
-    abstract: "Model-check a strategy: try every message order for a few operations.",
+    abstract: "Model-check a strategy, or find the SQL transactions that conflict.",
     discussion: """
       Uses the scenario's regions, strategy and workload. Its network faults, crashes, latencies and \
       duration are ignored, because any message may be delayed or lost. A setting that the search cannot \
@@ -18,12 +18,18 @@ struct ExploreCommand: ParsableCommand {
       If there are too many states, --walks follows random schedules instead. They favor \
       unvisited states, and end with a read in every region.
 
+      With a SQL workload, it runs each transaction against itself and each other one, and reports the \
+      smallest sets that break an invariant or a constraint. That is a search, and not a proof. The \
+      options from --check to --svg do not apply to it.
+
       Examples:
+        splitbrain explore usernames --variant crdt
         splitbrain explore b28-reads-do-not-write-back --variant unsafe
         splitbrain explore scenario.yaml --set strategy.linearizable=true --walks 50
 
-      Exit status: 0 if all guarantees and expectations hold; 1 if one is violated; 2 if the \
-      state limit was reached, or an expected violation was not found.
+      Exit status: 0 if all guarantees and expectations hold; 1 if one is violated, or transactions \
+      conflict; 2 if the state limit was reached, an expected violation was not found, or a rule or a \
+      transaction could not be tested.
       """)
 
   @Argument(
@@ -113,6 +119,11 @@ struct ExploreCommand: ParsableCommand {
     var drawing: ScheduleDiagram?
     for var scenario in all where !Terminal.isInterrupted {
       scenario.seed = seed ?? scenario.seed
+      guard scenario.tableWorkload == nil else {
+        if !outcomes.isEmpty, output.format == .text { Terminal.out("\n") }
+        outcomes.append(try searchConflicts(scenario))
+        continue
+      }
       let survey = try explore(scenario)
       outcomes.append(survey.outcome)
       drawing = drawing ?? ScheduleDiagram(survey)
@@ -139,6 +150,29 @@ struct ExploreCommand: ParsableCommand {
     if clients != 2 { words += ["--clients", "\(clients)"] }
     if clocksDiffer { words.append("--clocks-differ") }
     return ReplayLine.text("explore", scenario, words)
+  }
+
+  private func searchConflicts(_ design: Scenario) throws -> Validity {
+    let isDefault =
+      [clients, operations, programs, crashes, copies, states] == [2, 3, 20, 0, 0, 2_000_000]
+    guard isDefault, !clocksDiffer, check == nil, timeouts == nil, walks == nil, schedule == nil,
+      svg == nil
+    else {
+      throw ValidationError("the options from --check to --svg do not apply to a SQL workload")
+    }
+    let search: ConflictSearch
+    do {
+      search = try ConflictSearch(design, threads: cores.threads) { Terminal.isInterrupted }
+    } catch {
+      Terminal.error("\(scenario): \(design.title): \(error)")
+      throw Status.badInput
+    }
+    let report = ConflictReport(
+      search, file: scenario, words: ReplayLine.flags(overrides.settings, variant: design.variant))
+    output.print(json: report.json.line, text: report.text)
+    for complaint in search.complaints { Terminal.error(complaint) }
+    if !search.complaints.isEmpty { throw Status.ourBug }
+    return search.verdict
   }
 
   private func explore(_ design: Scenario) throws -> ExplorationSurvey {

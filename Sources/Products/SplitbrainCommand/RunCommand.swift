@@ -179,7 +179,7 @@ struct RunCommand: ParsableCommand {
     var options = options
     let sent = WireRecord(most: messages ?? .max)
     if trail != nil { options.objectionToMessage = { sent.keep($0) } }
-    var shown: [(run: Run, remedy: Remedy?)] = []
+    var designs: [(scenario: Scenario, run: Run)] = []
     let manySeeds = (seeds ?? 1) > 1
     var progress = Progress(total: quiet ? 0 : jobList.count)
     if !quiet { options.progress = progress.ofLongRuns }
@@ -200,15 +200,14 @@ struct RunCommand: ParsableCommand {
         trails += result.trail
         for line in result.described { Terminal.out(line + "\n") }
         try show(result.run, folders)
-        if !manySeeds {
-          let isTold = format.isText || files.html != nil
-          shown.append(
-            (result.run, isTold ? Remedy.best(for: job.scenario, after: result.run) : nil))
-        }
+        if !manySeeds { designs.append((job.scenario, result.run)) }
       }
       progress.advance(isFailure: (try? result.get().run.verdict) != .holds)
     }
     progress.end()
+    let isTold = (format.isText || files.html != nil) && !Terminal.isInterrupted
+    let remedies = isTold ? Remedy.all(for: designs) : designs.map { _ in nil }
+    let shown = zip(designs, remedies).map { (run: $0.run, remedy: $1) }
     // A file of half the runs would look like one of all.
     if !Terminal.isInterrupted { try pages.write(report, shown) }
     switch format {

@@ -72,7 +72,7 @@ struct ServeCommand: ParsableCommand {
         let flags = ReplayLine.flags(source.settings, variant: saved.variant)
         let replay = ReplayLine.text(source.file, flags + (source.blackBox ? ["--black-box"] : []))
         return RunReport(
-          [(run, Remedy.best(for: scenario, after: run))], replay: replay, about: scenario.about
+          [(run, Remedy.all(for: [(scenario, run)])[0])], replay: replay, about: scenario.about
         ).html(figures, more: more)
       }
     }

@@ -29,7 +29,7 @@ struct SweptScenario {
     }
     for (file, text) in plan.files.sorted(by: <)
     where ScenarioInput.isFile(file)
-      && ScenarioInput.catalog.tableWorkload.map({ $0.text(ofFile: file) != text }) == true
+      && ScenarioInput.catalog.tableWorkload.map({ !$0.file(file, has: text) }) == true
     {
       changes.append(
         "\(file) has changed since the sweep. To replay a run, first restore the swept version, which this prints:\n  "

@@ -43,7 +43,8 @@ extension Run {
         recording.clients.history, scenario.workload.workload.facts, options.budget)
     if noOrder != nil { recording.clients.forgetVersions() }
     let workload =
-      (scenario.workload.workload as? any AnalyzedWorkload)?.analysis(of: recording, scenario)
+      (scenario.workload.workload as? any AnalyzedWorkload)?.analysis(
+        of: recording, scenario, options)
       ?? HistoryOnlyAnalysis()
     lazy var registers = RegisterChecks(recording, of: scenario, options)
     var measures = try Measures(recording, of: scenario, workload) { registers }

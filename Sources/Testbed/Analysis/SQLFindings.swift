@@ -67,6 +67,12 @@ package struct TransactionCount: Sendable {
   package var committed: Int = 0
   /// Calls whose client never heard the outcome.
   package var unknown: Int = 0
+  /// The committed calls that changed a row.
+  package var changing: Int = 0
+  /// The share of the calls that committed, or that the transaction itself refused. Nil without calls.
+  package var availability: Double?
+  /// Of those calls, in seconds.
+  package var p99: Double?
   /// The most frequent first.
   package var failures: [(reason: String, count: Int)] = []
 
@@ -86,6 +92,8 @@ package protocol SQLFindings: Sendable {
   var schemaDifferences: [String] { get }
   var transactions: [TransactionCount] { get }
 
+  /// The name of the transaction in a row of the history.
+  func transaction(in row: Int) -> String?
   /// What the first call of a transaction did. The failure is nil if it committed.
   func outcome(ofTransaction index: Int) -> (
     failure: String?, changes: [(table: String, changesValues: Bool, isInsert: Bool)]

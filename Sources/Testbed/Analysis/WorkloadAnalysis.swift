@@ -4,12 +4,18 @@ import Checking
 import Histories
 import Recordings
 import ScenarioFile
+import Simulation
 import Workloads
 
 /// A workload that knows more about a run than its history does.
 package protocol AnalyzedWorkload: Workload {
-  func analysis(of recording: Recording, _ scenario: Scenario) -> (any WorkloadAnalysis)?
-  func dataReader(for recording: Recording, _ scenario: Scenario) -> (any DataReader)?
+  func analysis(of recording: Recording, _ scenario: Scenario, _ options: AnalysisOptions) -> (
+    any WorkloadAnalysis
+  )?
+  /// The reader's times include `moments`.
+  func dataReader(for recording: Recording, _ scenario: Scenario, including moments: [Instant]) -> (
+    any DataReader
+  )?
 }
 
 /// A workload's own verdicts, metrics and fates of writes for one run. Nil leaves a result to the history.

@@ -1,4 +1,4 @@
-// Copies the regions' data at evenly spaced times, for the page of a run.
+// Copies the regions' data at evenly spaced times, for the page of a run. A SQL run needs no copies, because its journal has every row.
 
 import Histories
 import Recordings
@@ -20,9 +20,8 @@ struct DataSampler {
 
   init(_ scenario: Scenario, _ schema: Schema) {
     self.schema = schema
-    // An invariant on a built-in workload can read any table of the strategy.
-    let needsAll = !scenario.invariants.isEmpty && scenario.tableWorkload == nil
-    tables = needsAll ? schema.tables : schema.tables(behind: Schema.dataViews)
+    // An invariant can read any table of the strategy.
+    tables = scenario.invariants.isEmpty ? schema.tables(behind: Schema.dataViews) : schema.tables
     step = scenario.duration / Self.mostSnapshots
   }
 

@@ -167,7 +167,9 @@ struct RunExecution: ~Copyable {
     start = world.now
     clients.record.countTime(from: start)
     end = start + scenario.duration
-    if options.samplesData, purpose.isMeasurement { sampler = DataSampler(scenario, schema) }
+    if options.samplesData, purpose.isMeasurement, engines == nil {
+      sampler = DataSampler(scenario, schema)
+    }
     driver.standbyOperator = StandbyOperator(scenario, until: end, seed: seed, &world)
     switch purpose {
     case .faultFree(let until), .idle(let until): end = min(end, until)

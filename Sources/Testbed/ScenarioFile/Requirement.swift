@@ -88,8 +88,10 @@ public struct Requirement: Sendable, Hashable {
   private enum Loss: String, CaseIterable { case region, zone }
 
   /// Reads `requirements: {rto: 5m, consistency: [no-lost-writes], ...}`.
-  package static func list(_ options: inout Options, _ catalog: Catalog) -> [Requirement] {
-    var list = limits(&options, catalog)
+  package static func list(
+    _ options: inout Options, _ catalog: Catalog, invariants: [Guarantee] = []
+  ) -> [Requirement] {
+    var list = limits(&options, catalog, invariants: invariants)
     let loss = options.choice(
       "survive", default: Loss.region,
       "the permanent loss that a design must survive; decide and compare try it at every place")
@@ -101,7 +103,9 @@ public struct Requirement: Sendable, Hashable {
   }
 
   /// Reads the limits on metrics, and `consistency`.
-  static func limits(_ options: inout Options, _ catalog: Catalog) -> [Requirement] {
+  static func limits(_ options: inout Options, _ catalog: Catalog, invariants: [Guarantee])
+    -> [Requirement]
+  {
     var list: [Requirement] = []
     for measure in catalog.figures {
       if let (limit, text) = limit(of: measure, &options) {
@@ -110,7 +114,8 @@ public struct Requirement: Sendable, Hashable {
           .init(.figure(measure, limit: limit), "\(measure.name) \(relation) \(text)"))
       }
     }
-    return list + guarantees(&options, catalog).map { .init(.guarantee($0), $0.rawValue) }
+    return list
+      + guarantees(&options, catalog, invariants).map { .init(.guarantee($0), $0.rawValue) }
   }
 
   /// What a design must keep of a figure, with how people write it; nil if the scenario does not say.
@@ -141,24 +146,26 @@ public struct Requirement: Sendable, Hashable {
   }
 
   private static func guarantees(
-    _ options: inout Options, _ catalog: Catalog
+    _ options: inout Options, _ catalog: Catalog, _ invariants: [Guarantee]
   ) -> [Guarantee] {
     guard
       let setting = options.setting(
-        "consistency", "guarantees", "guarantees that must hold, such as [no-lost-writes]")
+        "consistency", "guarantees or invariants",
+        "guarantees and invariants that must hold, such as [no-lost-writes]")
     else { return [] }
     guard case .list(let elements) = setting.content else {
       options.problems.report(
         setting.mark, "consistency: expected a list of guarantees, found \(setting.kind)")
       return []
     }
-    let names = catalog.guarantees.map(\.rawValue)
+    let names = (invariants + catalog.guarantees).map(\.rawValue)
     return elements.compactMap { element in
       guard case .scalar(let name, _) = element.content else {
         options.problems.report(element.mark, "consistency: expected a name, found \(element.kind)")
         return nil
       }
       if let guarantee = catalog.guarantee(named: name) { return guarantee }
+      if let invariant = invariants.first(where: { $0.rawValue == name }) { return invariant }
       options.problems.report(element.mark, unknownName(name, "guarantee", among: names))
       return nil
     }

@@ -46,6 +46,8 @@ public struct Scenario: Sendable {
   /// Whether a swarm drew `faults`.
   package internal(set) var hasRandomFaults: Bool = false
   package var invariants: [Invariant]
+  /// Whether the constraints of a SQL schema are also checked before the end of the run.
+  package var checksEveryState: Bool = true
   package internal(set) var expectations: [Expectation]
   /// How to price it, if it says.
   package internal(set) var cost: CostPlan?

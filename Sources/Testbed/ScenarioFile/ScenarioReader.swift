@@ -99,7 +99,13 @@ package struct ScenarioReader {
     let cost = read(sections.cost) {
       CostPlan(&$0, network: network.preset, preset: presetUse?.preset)
     }
-    let requirements = read(sections.requirements) { Requirement.list(&$0, catalog) } ?? []
+    let ddl = sections.workload?["schema"]?.sqlText(named: "schema", Problems()) ?? ""
+    let invariants =
+      sections.invariants.map { Invariant.list($0, schema: ddl, topology: topology, problems) }
+      ?? []
+    let named = invariants.map { Guarantee(rawValue: $0.name) }
+    let requirements =
+      read(sections.requirements) { Requirement.list(&$0, catalog, invariants: named) } ?? []
     var clocks = section(sections.clocks, topology)
     let clockPlan = ClockPlan(&clocks)
     let workload = WorkloadPlan(
@@ -129,18 +135,15 @@ package struct ScenarioReader {
       traffic?.holdInReserve(empty)
     }
     let failures =
-      sections.failures.map { FailurePlan.list($0, catalog, topology: topology, problems) } ?? []
+      sections.failures.map {
+        FailurePlan.list($0, catalog, invariants: named, topology: topology, problems)
+      } ?? []
     let standbyOperator = read(sections.standbyOperator) { OperatorPlan(&$0) }
     let faults =
       sections.faults.map {
         FaultPlan.list($0, catalog, topology: topology, duration: head.duration, problems)
       } ?? []
     for fault in faults { examine(fault, traffic, hasCapacity: capacity != nil) }
-    let ddl = sections.workload?["schema"]?.sqlText(named: "schema", Problems()) ?? ""
-    let invariants =
-      sections.invariants.map { Invariant.list($0, schema: ddl, topology: topology, problems) }
-      ?? []
-    let named = invariants.map { Guarantee(rawValue: $0.name) }
     let expectations =
       sections.expect.map { Expectation.list($0, catalog, invariants: named, problems) } ?? []
     guard let strategy else { return nil }
@@ -211,8 +214,18 @@ package struct ScenarioReader {
     scenario.prepareSteps(problems)
     if let editWorkload { scenario.workload.workload = editWorkload(scenario.workload.workload) }
     if let workload = scenario.tableWorkload { return workload.prepare(&scenario, problems) }
-    for mark in (script?.elements ?? []).compactMap({ $0.mark(of: "sql") }) {
-      problems.report(mark, "sql: needs a workload with kind: sql")
+    for key in ["sql", "transaction"] {
+      for mark in (script?.elements ?? []).compactMap({ $0.mark(of: key) }) {
+        problems.report(mark, "\(key): needs a workload with kind: sql")
+      }
+    }
+    if let first = (scenario.strategy.strategy as? any SQLStrategy)?.sqlOptions.coordinated.first {
+      problems.report(first.mark, "coordinated: needs a workload with kind: sql")
+    }
+    for invariant in scenario.invariants
+    where invariant.when == .always || invariant.subject == .responses {
+      let key = invariant.when == .always ? "when: always" : "over: responses"
+      problems.report(invariant.mark, "\(key) needs a workload with kind: sql")
     }
   }
 

@@ -348,6 +348,10 @@ package struct ScenarioSchema {
     case "guarantees":
       return .list(
         of: SchemaText.words(catalog.guarantees.map(\.rawValue)).titled("model name"), from: 1)
+    case "guarantees or invariants":
+      let known = SchemaText.words(catalog.guarantees.map(\.rawValue))
+      return .list(of: SchemaText.any([known, .string]).titled("model name"), from: 1)
+    case "arguments": return .object([("type", .text("object"))])
     case "pricing": return object(fields { _ = CostPlan.Pricing(product: &$0) })
     case "cpu costs": return object(fields { _ = Processor(&$0) })
     case "vendor": return object(fields { _ = Vendor(&$0) })
@@ -371,7 +375,7 @@ package struct ScenarioSchema {
         from: 1)
     case "parameters":
       let each = SchemaText.any([
-        .words(["uuid", "serial", "client"]),
+        .words(["uuid", "serial", "client", "region"]),
         object(catalog.tableWorkload?.entryFields(in: topology).parameter ?? []),
       ])
       return .object([("type", .text("object")), ("additionalProperties", each)])

@@ -20,6 +20,8 @@ package struct ClientTurn: Sendable, Hashable {
   /// With a SQL workload, the statements to run instead of a drawn transaction, and where the scenario has them.
   package var sql: String?
   package var sqlMark = Mark(line: 1, column: 1)
+  /// With a SQL workload, the call to make instead of a drawn one. `sqlMark` is then the place of its name.
+  package var call: NamedCall?
   /// With a key-value workload, the operation to run instead of a drawn one.
   package var step: KeyValueStep?
   /// Where the scenario has the entry, in a script of such steps.
@@ -62,8 +64,14 @@ extension ClientTurn {
       sql = setting.sqlText(named: "sql", options.problems)
       sqlMark = setting.mark
     }
+    call = NamedCall(&options)
+    if call != nil { sqlMark = options.mark }
     step = KeyValueStep(&options)
     options.finish()
+    if call != nil, sql != nil || step != nil {
+      options.reject(
+        "transaction", "transaction cannot be combined with sql or op; remove one of them")
+    }
     for other in ["draw", "arrival", "sql"] where step != nil && options.has(other) {
       options.reject(other, "op and \(other) cannot be combined; remove one of them")
     }
@@ -122,6 +130,16 @@ extension Scenario {
     return homes.flatMap { name, count in (0..<count).map { "\(name)/\($0)" } }
   }
 
+  /// The region of each of those clients.
+  package var clientRegions: [Region.ID] {
+    guard let plan = traffic?.places else {
+      return topology.ids.filter { $0 != strategy.strategy.witness }.flatMap {
+        repeatElement($0, count: workload.load.clientsPerRegion)
+      }
+    }
+    return zip(plan.geography.own, plan.clients).flatMap { repeatElement($0, count: $1) }
+  }
+
   /// Whether a script needs nothing from the workload's transactions, so that those could run as well.
   package func canRunBesideLoad(_ script: Setting) -> Bool {
     tableWorkload != nil && source["workload"]?["transactions"] != nil
@@ -140,6 +158,10 @@ extension Scenario {
       let entry = Setting(.map([])).with("at", .word("\(turn.at)")).with(
         "client", .word(clients[turn.client]))
       if let sql = turn.sql { return entry.with("sql", .word(sql)) }
+      if let call = turn.call {
+        let named = entry.with("transaction", .word(call.name))
+        return call.arguments.isEmpty ? named : named.with("params", call.params)
+      }
       if let step = turn.step { return step.written(into: entry) }
       return entry.with(
         turn.arrival == nil ? "draw" : "arrival", .word("\(turn.arrival ?? turn.draw)"))

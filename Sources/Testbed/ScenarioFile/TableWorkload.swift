@@ -8,8 +8,8 @@ package protocol TableWorkload: Workload {
   /// Replaces the paths in the workload's section with the text of their files. Returns nil if a file cannot be read.
   static func inliningFiles(in section: Setting, of scenarioFile: String, _ problems: Problems)
     -> Setting?
-  /// The text that such a file has now, or nil if it cannot be read.
-  static func text(ofFile path: String) -> String?
+  /// Whether such a file still gives a text.
+  static func file(_ path: String, has text: String) -> Bool
   /// The keys of one transaction and of one parameter, for the schema of scenario files.
   static func entryFields(in topology: Topology) -> (
     transaction: [OptionField], parameter: [OptionField]
@@ -24,6 +24,16 @@ package protocol TableWorkload: Workload {
   var tableVersions: [[SQLTable]] { get }
   /// The isolation levels of the transactions, the weakest first. Empty if they run one at a time.
   var isolationLevels: [IsolationChoice] { get }
+
+  /// The transactions that clients draw.
+  var drawnTransactions: [(name: String, isReadOnly: Bool)] { get }
+  /// Whether the script has DDL.
+  var changesSchema: Bool { get }
+  /// The numeric columns, as `table.column`, to which the transactions add.
+  var addedColumns: [String] { get }
+  /// Draws a call whose parameters are among those that the workload can draw for a client.
+  func call(of name: String, by client: Int, _ narrowing: inout Narrowing, _ random: inout Random)
+    -> NamedCall
 }
 
 extension Scenario {

@@ -57,6 +57,7 @@ class RegionEngine {
   }
 
   final var options: SQLOptions { run.options }
+  final func name(of call: Call) -> String { run.transactions[call.transaction].name }
   final func initialRow(_ key: Key) -> RowImage { run.rows.initial[Int(key)] }
   final func record(_ write: MergedWrite) { run.mergedWrites.append(write) }
 

@@ -181,6 +181,9 @@ final class RegionSessions: SQLSessions {
     execution.staleWrites = transaction.definition.staleWrites(
       among: execution.writes, transaction.uses)
     execution.sequences = engine.sequences.registers(after: transaction.draws)
+    if run.keepsResults, let variables = transaction.run?.variables {
+      execution.results = transaction.definition.program?.results(among: variables) ?? []
+    }
     if let member = transaction.serializable { conflicts.commit(member) }
     (transaction.isCommitted, transaction.expiresAt) = (true, .never)
     return execution

@@ -22,6 +22,17 @@ extension SQLTransaction {
     func values(of call: Call) throws -> [SQLValue] {
       try zip(parameterTypes, call.arguments).map { try $0.value(of: $1) }
     }
+
+    /// The columns that its statements return.
+    var resultFields: ArraySlice<SQLType.Field> {
+      prepared.variables.dropFirst(parameterTypes.count)
+    }
+
+    func results(among variables: [SQLValue]) -> [Datum] {
+      zip(resultFields, variables.dropFirst(parameterTypes.count)).map {
+        (try? $0.type.datum(of: $1)) ?? .null
+      }
+    }
   }
 }
 
@@ -35,7 +46,8 @@ extension PostgreSQLEngine {
     defer { storage.retain(session.settings) }
     do {
       defer { execution.reads = storage.reads.map { ($0, cache.row($0).writer) } }
-      try program.prepared.run(program.values(of: call), in: session)
+      let variables = try program.prepared.run(program.values(of: call), in: session)
+      if run.keepsResults { execution.results = program.results(among: variables) }
       try RowCache.requireFewEdits(session.changes.count)
     } catch {
       execution.failure = note(error, in: transaction).message
@@ -57,26 +69,5 @@ extension PostgreSQLEngine {
       run.exceededLimit = "\(transaction.name): \(failure.message)"
     }
     return failure
-  }
-}
-
-extension FinalTables.QueryResult {
-  /// Runs an invariant.
-  init(_ sql: String, limit: Int, _ schema: DatabaseSchema, _ storage: RegionStorage)
-    throws(SQLError)
-  {
-    self.init()
-    do {
-      let query = try PreparedQuery(Array(sql.utf8), schema)
-      rows = try query.run(in: storage.openSession()).prefix(limit).map { row in
-        try zip(query.fields, row).map { field, value in
-          if case .boolean(let truth) = value { return "\(truth)" }
-          let isNumber = field.type.kind == .numeric && !value.isNull
-          return isNumber ? value.numeric.description : try field.type.datum(of: value).literal
-        }
-      }
-      columns = query.fields.map(\.name)
-      (keys, tables) = (Array(storage.reads.prefix(16)), query.scannedTables)
-    } catch { throw SQLError(error, in: sql) }
   }
 }

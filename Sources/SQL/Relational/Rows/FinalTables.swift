@@ -1,40 +1,48 @@
-// A region's tables at the end of a run, in SQLite again: for the checks of its constraints, for invariants, and for export.
+// One state of the user's tables, in SQLite again: for the checks of constraints, for invariants, and for export.
 
+import CSQLite
 import Histories
 import SQLExecution
 import Simulation
 import Storage
 
-/// The final rows of one region.
+/// The rows of one region at the end of a run. `update` moves them to any other state.
 package final class FinalTables {
-  /// Rows that break a constraint.
-  package struct Violation: Sendable {
-    package let description: String
-    /// The rows involved, as far as transactions touched them.
-    package let keys: [Key]
-  }
-
-  private var cache: RowCache
+  private(set) var cache: RowCache
   /// The rows that had the unique values of another row when the tables were loaded.
-  private var duplicates: [Violation] = []
-  private let run: SQLRun
-  private let database: UserDatabase
+  private(set) var duplicates: [Violation] = []
+  let run: SQLRun
+  private(set) var database: UserDatabase
+  /// Whether the UNIQUE constraints stay, and keep the rows that break them out of the tables.
+  let enforcesUniqueness: Bool
   package var tables: [SQLTable] { cache.tables }
+  /// The queries that `rows(of:limit:seed:)` has prepared.
+  private var prepared: [String: (query: PreparedQuery, storage: RegionStorage)] = [:]
+  private var guarded: [String: GuardedStatement] = [:]
 
   /// - Parameters:
   ///   - rows: The run's rows.
   ///   - registers: The values of the region's registers.
   ///   - now: The time that queries see, in simulated nanoseconds.
-  package init(_ rows: RowDirectory, registers: [Key: Datum], now: Int64 = 0) throws {
+  ///   - enforcesUniqueness: Whether only the UNIQUE constraints will be checked, after each `update`.
+  package init(
+    _ rows: RowDirectory, registers: [Key: Datum], now: Int64 = 0, enforcesUniqueness: Bool = false
+  ) throws {
     var options = SQLOptions()
     options.mergesRows = true
     run = SQLRun(rows.database, [], options, seed: 0)
     run.rows = rows
+    self.enforcesUniqueness = enforcesUniqueness
     database = rows.schema(in: registers)
     cache = try Self.load(registers, run, now: now)
     let rejected = try rejectedRows()
     try acceptDuplicates(registers)
     duplicates = rejected.filter { row in !cache.rejected.contains { $0.key == row.keys[0] } }
+  }
+
+  /// A database with the initial rows.
+  package convenience init(_ database: UserDatabase) throws {
+    try self.init(RowDirectory(database), registers: [:])
   }
 
   private static func load(_ registers: [Key: Datum], _ run: SQLRun, now: Int64) throws -> RowCache
@@ -48,149 +56,36 @@ package final class FinalTables {
     return cache
   }
 
-  /// Loads the tables again without their UNIQUE constraints, if those have kept a row out.
-  private func acceptDuplicates(_ registers: [Key: Datum]) throws {
-    guard !cache.rejected.isEmpty, !run.acceptsDuplicates else { return }
-    run.acceptsDuplicates = true
+  private func reload(_ registers: [Key: Datum]) throws {
+    (prepared, guarded) = ([:], [:])
+    database = run.rows.schema(in: registers)
     cache = try Self.load(registers, run, now: cache.sandbox.vfs.now)
   }
 
-  /// A database with the initial rows.
-  package convenience init(_ database: UserDatabase) throws {
-    try self.init(RowDirectory(database), registers: [:])
+  /// Loads the tables again without their UNIQUE constraints, if those have kept a row out.
+  private func acceptDuplicates(_ registers: [Key: Datum]) throws {
+    guard !cache.rejected.isEmpty, !run.acceptsDuplicates, !enforcesUniqueness else { return }
+    run.acceptsDuplicates = true
+    try reload(registers)
   }
 
-  /// Loads other versions of some rows. A row without a register has its initial value.
-  package func update(_ keys: some Sequence<Key>, from registers: [Key: Datum]) throws {
-    for key in keys { cache.invalidate(key) }
+  /// Loads other versions of some rows, and returns those that they replace. A row without a register has its initial value.
+  @discardableResult
+  package func update(_ keys: some Sequence<Key>, from registers: [Key: Datum], now: Int64? = nil)
+    throws -> [(key: Key, row: RowImage)]
+  {
+    if let now { cache.sandbox.vfs.now = now }
+    let replaced = keys.filter { run.rows.isRow(Int64($0)) }.map { (key: $0, row: cache.row($0)) }
+    if database !== run.rows.schema(in: registers) { try reload(registers) }
+    for (key, _) in replaced { cache.invalidate(key) }
     cache.refresh { registers[$0] }
     try acceptDuplicates(registers)
+    return replaced
   }
 
-  private func values(_ sql: String, _ bindings: [Datum] = []) throws -> [[Datum]] {
+  func values(_ sql: String, _ bindings: [Datum] = []) throws -> [[Datum]] {
     cache.sandbox.allow(steps: .max)
     return try cache.loader.values(sql, bindings)
-  }
-
-  private func name(_ row: [Datum], in table: Int) -> (key: Key, name: String) {
-    let key = run.rows.key(of: RowIdentity(row, in: table, tables[table]))
-    return (key, run.rows.name(of: key))
-  }
-
-  // MARK: Constraints
-
-  package func uniqueViolations() throws -> [Violation] {
-    try duplicatesInDeferrableKeys() + exclusionViolations() + duplicates
-  }
-
-  private func rejectedRows() throws -> [Violation] {
-    try cache.rejected.map { key, row in
-      let table = tables[row.table]
-      let rivals = try table.uniques.filter { !$0.hasExpression }.flatMap { unique in
-        try values(
-          "\(table.select) WHERE \(table.matching(unique.columns))",
-          unique.columns.map { row.values[$0] })
-      }.map { name($0, in: row.table) }
-      let other = rivals.first?.name ?? "another row"
-      return Violation(
-        description: "\(run.rows.name(of: key)) has the same unique values as \(other)",
-        keys: [key] + rivals.map(\.key))
-    }
-  }
-
-  private func duplicatesInDeferrableKeys() throws -> [Violation] {
-    try tables.enumerated().filter(\.element.hasDeferrableKey).flatMap { index, table in
-      try values(table.selectAll).compactMap { row in
-        let rivals = table.duplicates(of: row, on: cache.loader).map { name($0, in: index) }
-        guard !rivals.isEmpty, case let own = name(row, in: index),
-          let other = rivals.first(where: { $0.key < own.key })
-        else { return nil }
-        return Violation(
-          description: "\(own.name) has the same unique values as \(other.name)",
-          keys: [own.key] + rivals.map(\.key))
-      }
-    }
-  }
-
-  private func exclusionViolations() throws -> [Violation] {
-    guard let model = database.model else { return [] }
-    let storage = RegionStorage(model, cache, run)
-    var (violations, reported): ([Violation], Set<Key>) = ([], [])
-    for (index, table) in tables.enumerated() where !table.exclusions.isEmpty {
-      for row in try values(table.selectAll) {
-        guard let (constraint, rival) = try storage.violatedExclusion(by: row, in: index) else {
-          continue
-        }
-        let (own, other) = (name(row, in: index), name(rival, in: index))
-        guard reported.insert(own.key).inserted else { continue }
-        reported.insert(other.key)
-        violations.append(
-          Violation(
-            description:
-              "\(own.name) and \(other.name) violate the exclusion constraint \(constraint)",
-            keys: [own.key, other.key]))
-      }
-    }
-    return violations
-  }
-
-  package func foreignKeyViolations() throws -> [Violation] {
-    try tables.enumerated().flatMap { index, table in
-      try table.foreignKeys.flatMap { key in
-        let parent = tables[key.parent]
-        let present = key.columns.map { "\(table.list([$0])) NOT NULL" }.joined(separator: " AND ")
-        let joined = zip(key.parentColumns, key.columns).map {
-          "p.\(parent.list([$0])) = c.\(table.list([$1]))"
-        }
-        let orphans = try values(
-          """
-          \(table.select) c WHERE \(present) AND NOT EXISTS (SELECT 1 FROM \(parent.name.quotedName) p \
-          WHERE \(joined.joined(separator: " AND ")))
-          """)
-        return orphans.map { row in
-          let (child, values) = (name(row, in: index), key.columns.map { row[$0] })
-          var missing = parent.columns.map { _ in Datum.null }
-          for (column, value) in zip(key.parentColumns, values) { missing[column] = value }
-          let reference = values.map(\.literal).joined(separator: ", ")
-          return Violation(
-            description:
-              "\(child.name) refers to \(parent.name)(\(reference)), which does not exist",
-            keys: [child.key]
-              + [run.rows.key(of: missing, in: key.parent, layout: parent)].compactMap(\.self))
-        }
-      }
-    }
-  }
-
-  package func checkViolations() throws -> [Violation] {
-    try tables.enumerated().flatMap { index, table in
-      try table.checks.enumerated().flatMap { number, check in
-        let text = database.model?.tables[index].checks[number].condition.text ?? check
-        return try values("\(table.select) WHERE NOT (\(check)\n)").map { row in
-          let row = name(row, in: index)
-          return Violation(description: "\(row.name) violates CHECK (\(text))", keys: [row.key])
-        }
-      }
-    }
-  }
-
-  /// The rows that a merge has given a value outside its type, or a generated column that cannot be computed.
-  package func invalidRows() -> [Violation] {
-    var found = cache.rejected.map {
-      (key: $0.key, reason: "a generated column has no valid value")
-    }
-    for key in 0..<Key(run.rows.count) where cache.row(key).writer > 0 {
-      let row = cache.row(key)
-      for (column, datum) in zip(database.model?.tables[row.table].columns ?? [], row.values)
-      where datum.adding(0, minus: 0) != nil
-        && (try? column.type.fitted(column.type.value(of: datum))) == nil
-      {
-        found.append((key, "\(column.name)=\(datum.literal) is out of range"))
-      }
-    }
-    return found.map {
-      Violation(description: "\(run.rows.name(of: $0)) is invalid: \($1)", keys: [$0])
-    }
   }
 
   // MARK: Invariants
@@ -200,54 +95,94 @@ package final class FinalTables {
     package var columns: [String] = []
     /// The values, as SQL literals.
     package var rows: [[String]] = []
+    /// The cost of the query, as about the number of rows that it looked at.
+    package var work: Int = 0
+    /// All tables that the query reads.
+    package var allTables: [Int] = []
+    /// Those that it reads other than by their primary key.
+    package var tables: [Int] = []
     /// The rows of tables that the first result row has values of.
     package var keys: [Key] = []
-    /// The tables that the query reads.
-    package var tables: [Int] = []
     /// Its double-quoted texts that are not names.
     package var quotedStrings: [String] = []
   }
 
-  package func query(_ sql: String, limit: Int, seed: UInt64 = 0) throws(SQLError) -> QueryResult {
+  /// Runs a query. Without `explains`, the result has no `keys` and no `quotedStrings`, which is faster.
+  package func query(_ sql: String, limit: Int, seed: UInt64 = 0, explains: Bool = true)
+    throws(SQLError) -> QueryResult
+  {
     cache.sandbox.generator.random = Random(seed: seed, stream: "sql")
     if let model = database.model {
-      return try QueryResult(sql, limit: limit, model, RegionStorage(model, cache, run))
+      do { return try queryPostgreSQL(sql, model, limit: limit, explains: explains) } catch {
+        throw SQLError(error, in: sql)
+      }
     }
-    do {
-      cache.sandbox.allow(steps: Sandbox.databaseSteps)
-      let guarded = try GuardedStatement(
-        sql, beginningWith: ["select", "with", "values"], on: cache.loader)
-      guard guarded.statement.isReadOnly else {
-        throw SQLiteError(refusing: "an invariant must not write", at: 0)
-      }
-      var rows: [[Datum]] = []
-      try guarded.statement.each(cache.loader) {
-        rows.append($0)
-        return rows.count < limit
-      }
-      var result = QueryResult()
-      result.quotedStrings = try GuardedStatement.quotedStrings(in: sql, tables, on: cache.loader)
-      let origins = guarded.statement.origins(in: tables)
-      result.columns = guarded.statement.columns
-      result.rows = rows.map { $0.map(\.literal) }
-      result.tables = tables.indices.filter { guarded.reads.contains(tables[$0].name.lowercased()) }
-      for table in result.tables {
-        let own = zip(origins, rows.first ?? []).compactMap { origin, value in
-          origin.flatMap { $0.table == table ? (column: $0.column, value: value) : nil }
-        }
-        guard !own.isEmpty else { continue }
-        let matches =
-          "\(tables[table].select) WHERE \(tables[table].matching(own.map(\.column))) LIMIT 8"
-        result.keys += try values(matches, own.map(\.value)).compactMap {
-          run.rows.key(of: $0, in: table)
-        }
-      }
-      return result
-    } catch {
+    do { return try querySQLite(sql, limit: limit, explains: explains) } catch {
       let failure = error as? SQLiteError
       throw SQLError(
         at: failure?.offset ?? 0, in: sql, failure.map(cache.sandbox.message) ?? "\(error)")
     }
+  }
+
+  private func queryPostgreSQL(_ sql: String, _ model: DatabaseSchema, limit: Int, explains: Bool)
+    throws -> QueryResult
+  {
+    let (query, storage) =
+      try prepared[sql] ?? (PreparedQuery(Array(sql.utf8), model), RegionStorage(model, cache, run))
+    prepared[sql] = (query, storage)
+    let session = storage.openSession()
+    var result = QueryResult()
+    result.rows = try query.run(in: session, observes: explains).prefix(limit).map { row in
+      try zip(query.fields, row).map { field, value in
+        if case .boolean(let truth) = value { return "\(truth)" }
+        let isNumber = field.type.kind == .numeric && !value.isNull
+        return isNumber ? value.numeric.description : try field.type.datum(of: value).literal
+      }
+    }
+    result.columns = query.fields.map(\.name)
+    result.work = PreparedQuery.steps(in: session)
+    result.keys = Array(storage.reads.prefix(16))
+    (result.tables, result.allTables) = (query.scannedTables, query.tables)
+    return result
+  }
+
+  private func querySQLite(_ sql: String, limit: Int, explains: Bool) throws -> QueryResult {
+    cache.sandbox.allow(steps: Sandbox.databaseSteps)
+    let query =
+      try guarded[sql]
+      ?? GuardedStatement(sql, beginningWith: ["select", "with", "values"], on: cache.loader)
+    guard query.statement.isReadOnly else {
+      throw SQLiteError(refusing: "an invariant must not write", at: 0)
+    }
+    guarded[sql] = query
+    var rows: [[Datum]] = []
+    try query.statement.each(cache.loader) {
+      rows.append($0)
+      return rows.count < limit
+    }
+    var result = QueryResult()
+    result.columns = query.statement.columns
+    result.rows = rows.map { $0.map(\.literal) }
+    // SQLite runs about this many instructions in the time that the other dialect needs for a row.
+    result.work =
+      Int(sqlite3_stmt_status(query.statement.handle, SQLITE_STMTSTATUS_VM_STEP, 1)) / 30
+    result.tables = tables.indices.filter { query.reads.contains(tables[$0].name.lowercased()) }
+    result.allTables = result.tables
+    guard explains else { return result }
+    result.quotedStrings = try GuardedStatement.quotedStrings(in: sql, tables, on: cache.loader)
+    let origins = query.statement.origins(in: tables)
+    for table in result.tables {
+      let own = zip(origins, rows.first ?? []).compactMap { origin, value in
+        origin.flatMap { $0.table == table ? (column: $0.column, value: value) : nil }
+      }
+      guard !own.isEmpty else { continue }
+      let matches =
+        "\(tables[table].select) WHERE \(tables[table].matching(own.map(\.column))) LIMIT 8"
+      result.keys += try values(matches, own.map(\.value)).compactMap {
+        run.rows.key(of: $0, in: table)
+      }
+    }
+    return result
   }
 
   // MARK: Export

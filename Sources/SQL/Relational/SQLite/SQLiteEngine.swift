@@ -32,7 +32,7 @@ final class SQLiteEngine: RegionEngine {
     do {
       try restoreAutoincrement(transaction)
       _ = front.begin.run()
-      try runStatements(of: transaction, call, front.connection, &execution.reads)
+      try runStatements(of: transaction, call, front.connection, &execution)
       guard cache.edits.count <= RowCache.mostEdits else {
         throw SQLiteError(refusing: "", at: nil, code: SQLITE_INTERRUPT)
       }
@@ -65,8 +65,11 @@ final class SQLiteEngine: RegionEngine {
 
   private func runStatements(
     of transaction: SQLTransaction, _ call: Call, _ connection: Connection,
-    _ reads: inout [(key: Key, writer: Int64)]
+    _ execution: inout Execution
   ) throws {
+    var reads: [(key: Key, writer: Int64)] = []
+    defer { execution.reads = reads }
+    if run.keepsResults { execution.results = transaction.produced.map { _ in .null } }
     if statements[call.transaction].isEmpty {
       statements[call.transaction] = try transaction.statements.map {
         try connection.prepare($0.sql)
@@ -95,6 +98,10 @@ final class SQLiteEngine: RegionEngine {
       while code == SQLITE_ROW {
         if isFirst {
           for (column, variable) in plan.results { variables[variable] = statement.datum(column) }
+          for place in execution.results.indices
+          where transaction.produced[place].statement == index {
+            execution.results[place] = statement.datum(transaction.produced[place].column)
+          }
         }
         if let abortsIf = plan.abortsIf,
           (sqlite3_column_double(statement.handle, 0) != 0) == abortsIf

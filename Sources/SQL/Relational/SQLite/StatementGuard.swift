@@ -12,6 +12,7 @@ struct GuardedStatement {
   private(set) var indirectReads: Set<String> = []
   /// The tables that it updates or deletes from.
   private(set) var updates: Set<String> = []
+  private(set) var inserts: Set<String> = []
 
   static let dataKeywords = ["select", "with", "values", "insert", "replace", "update", "delete"]
   private static let refusedFunctions = ["load_extension", "fts3_tokenizer", "total_changes"]
@@ -21,6 +22,7 @@ struct GuardedStatement {
     var reads: Set<String> = []
     var indirectReads: Set<String> = []
     var updates: Set<String> = []
+    var inserts: Set<String> = []
     var refusal: String?
   }
 
@@ -55,6 +57,7 @@ struct GuardedStatement {
       throw SQLiteError(refusing: observer.refusal ?? error.message, at: offset, code: error.code)
     }
     (reads, indirectReads, updates) = (observer.reads, observer.indirectReads, observer.updates)
+    inserts = observer.inserts
   }
 
   private static func refusal(of tokens: [Lexeme], _ keywords: [String]) -> (Lexeme, String)? {
@@ -95,6 +98,7 @@ struct GuardedStatement {
       observer.reads.insert(name)
       if isIndirect { observer.indirectReads.insert(name) }
     case SQLITE_UPDATE, SQLITE_DELETE: observer.updates.insert(name)
+    case SQLITE_INSERT: observer.inserts.insert(name)
     default: break
     }
     return observer.refusal == nil ? SQLITE_OK : SQLITE_DENY

@@ -10,7 +10,7 @@ import Workloads
 /// One entry of `params`.
 package struct SQLParameter: Sendable {
   private enum Source: Sendable {
-    case uuid, serial, client
+    case uuid, serial, client, region
     case range(first: Int64, KeyChooser)
     case wideRange(ClosedRange<Int64>)
     case values([Datum], KeyChooser)
@@ -19,7 +19,7 @@ package struct SQLParameter: Sendable {
   }
 
   private static let words: KeyValuePairs<String, Source> = [
-    "uuid": .uuid, "serial": .serial, "client": .client,
+    "uuid": .uuid, "serial": .serial, "client": .client, "region": .region,
   ]
   /// `serial` starts above the keys that initial data usually has.
   private static let firstSerial: Int64 = 1_000_000
@@ -111,7 +111,7 @@ package struct SQLParameter: Sendable {
     if format != nil { return SQLType(.unknown) }
     let values: [Datum] =
       switch source {
-      case .uuid: [.text("")]
+      case .uuid, .region: [.text("")]
       case .serial, .client: [0]
       case .range(let first, _): [.integer(first), .integer(first &+ Self.largestSkewedRange)]
       case .wideRange(let range): [.integer(range.lowerBound), .integer(range.upperBound)]
@@ -132,13 +132,7 @@ package struct SQLParameter: Sendable {
 
   private static func values(_ list: Setting) -> [Datum] {
     guard case .list(let elements) = list.content else { return [] }
-    return elements.compactMap { element in
-      guard case .scalar(let text, let isQuoted) = element.content else { return nil }
-      if isQuoted { return .text(text) }
-      let real = text.contains(where: \.isNumber) ? Double(text).map(Datum.real) : nil
-      let words: [String: Datum] = ["null": .null, "true": 1, "false": 0]
-      return Int64(text).map(Datum.integer) ?? real ?? words[text.lowercased()] ?? .text(text)
-    }
+    return elements.compactMap(\.datum)
   }
 
   private static func hasBoolean(_ list: Setting) -> Bool {
@@ -160,23 +154,81 @@ package struct SQLParameter: Sendable {
     return database.rows[table].map { $0[column] }.filter { $0 != .null }.distinct
   }
 
-  /// - Parameters:
-  ///   - serial: A number that no other parameter of the run gets.
-  ///   - position: The number that the parameters of a call share. The first that needs it draws it.
-  func draw(client: Int, serial: Int64, position: inout UInt64?, _ random: inout Random) -> Datum {
-    if case .together = source, position == nil { position = random.next() }
-    let value: Datum =
-      switch source {
-      case .uuid: .text(random.uuid())
-      case .serial: .integer(Self.firstSerial + serial)
-      case .client: .integer(Int64(client))
-      case .range(let first, let chooser): .integer(first + Int64(chooser.draw(&random)))
-      case .wideRange(let range): .integer(random.within(range))
-      case .values(let values, let chooser): values[Int(chooser.draw(&random))]
-      case .together(let values): values[Int((position ?? 0) % UInt64(values.count))]
-      }
+  /// What the parameters of one call share.
+  struct Caller {
+    let client: Int
+    let region: String
+    /// A number that no other parameter of the run gets.
+    var serial: Int64
+    /// The position of the values that are drawn together. The first parameter that needs it draws it.
+    var position: UInt64?
+  }
+
+  func draw(for caller: inout Caller, _ random: inout Random) -> Datum {
+    formatted(plainValue(for: &caller, &random))
+  }
+
+  private func plainValue(for caller: inout Caller, _ random: inout Random) -> Datum {
+    if case .together = source, caller.position == nil { caller.position = random.next() }
+    caller.serial += 1
+    return switch source {
+    case .uuid: .text(random.uuid())
+    case .serial: .integer(Self.firstSerial + caller.serial)
+    case .client: .integer(Int64(caller.client))
+    case .region: .text(caller.region)
+    case .range(let first, let chooser): .integer(first + Int64(chooser.draw(&random)))
+    case .wideRange(let range): .integer(random.within(range))
+    case .values(let values, let chooser): values[Int(chooser.draw(&random))]
+    case .together(let values): values[Int((caller.position ?? 0) % UInt64(values.count))]
+    }
+  }
+
+  private func formatted(_ value: Datum) -> Datum {
     guard let format else { return value }
     let text = if case .text(let text) = value { text } else { value.literal }
     return .text(format.replacing("{}", with: text))
+  }
+}
+
+// MARK: Narrowing
+
+extension SQLParameter {
+  private var range: ClosedRange<Int64>? {
+    switch source {
+    case .range(let first, let chooser): first...(first + Int64(chooser.count) - 1)
+    case .wideRange(let range): range
+    default: nil
+    }
+  }
+
+  private var list: [Datum]? { if case .values(let values, _) = source { values } else { nil } }
+
+  /// Whether it is drawn by itself from a range or a list.
+  var canBeNarrowed: Bool { range != nil || list != nil }
+
+  /// Nil unless its values are numbers.
+  var largest: Datum? {
+    func number(_ value: Datum) -> Double? {
+      if case .real(let real) = value { real } else { value.integer.map(Double.init) }
+    }
+    let numbers = range.map { [.integer($0.upperBound)] } ?? list?.filter { number($0) != nil }
+    return numbers?.max { number($0) ?? 0 < number($1) ?? 0 }.map(formatted)
+  }
+
+  /// Draws one of a few values, which the other keys of a trial share.
+  func drawKey(_ narrowing: inout Narrowing, for caller: inout Caller, _ random: inout Random)
+    -> Datum
+  {
+    func isOwn(_ value: Datum) -> Bool {
+      list?.contains(value) ?? (value.integer.flatMap { range?.contains($0) } == true)
+    }
+    for place in 0..<narrowing.width where narrowing.keys.count(where: isOwn) < narrowing.width {
+      let first =
+        list.map { $0[place % $0.count] } ?? .integer((range?.lowerBound ?? 0) &+ Int64(place))
+      let value =
+        narrowing.usesFirstKeys && isOwn(first) ? first : plainValue(for: &caller, &random)
+      if !narrowing.keys.contains(value) { narrowing.keys.append(value) }
+    }
+    return formatted(random.pick(narrowing.keys.filter(isOwn)))
   }
 }

@@ -18,6 +18,8 @@ package final class SQLRun {
   @exclusivity(unchecked) package internal(set) var contention: Contention = Contention()
   /// For each call, by its number, its last attempt that ended.
   @exclusivity(unchecked) package private(set) var traces: [TransactionTrace?] = []
+  /// Whether executions have their `results`.
+  package var keepsResults: Bool = false
   let seed: UInt64
   /// Whether the regions store their tables as `InterleavedKeys` describes.
   let interleavesKeys: Bool
@@ -120,7 +122,7 @@ package final class SQLRun {
     let last = lastExecutions[number]
     if last >= 0, executions[last].failure == execution.failure,
       executions[last].reads.elementsEqual(execution.reads, by: ==),
-      executions[last].edits == execution.edits
+      executions[last].edits == execution.edits, executions[last].results == execution.results
     {
       return last
     }

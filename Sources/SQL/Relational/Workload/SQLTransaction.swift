@@ -44,6 +44,10 @@ package struct SQLTransaction: Sendable {
   /// The parameters, and then the results that later statements use.
   private(set) var variables: [String]
   private(set) var statements: [Step] = []
+  /// In SQLite's dialect, the columns that its statements return.
+  private(set) var produced: [(name: String, statement: Int, column: Int32)] = []
+  /// In SQLite's dialect, the tables that it can change, in lower case.
+  private var changedTables: Set<String> = []
   /// The tree of each statement.
   package private(set) var syntax: [Syntax.Statement] = []
   /// Nil in SQLite's dialect.
@@ -56,6 +60,12 @@ package struct SQLTransaction: Sendable {
   /// The tables that it reads by a range, an aggregate, a view or a trigger.
   package var unobservedTables: [Int] {
     program?.prepared.scannedTables ?? statements.flatMap(\.reads.unobservedTables).distinct
+  }
+
+  /// Whether it has a statement that writes a table.
+  package func writes(_ table: Int, of tables: [SQLTable]) -> Bool {
+    program?.prepared.usage.tableWrites.contains { $0.table == table }
+      ?? changedTables.contains(tables[table].name.lowercased())
   }
 
   /// Whether it can go on after a statement has violated a constraint, with `ROLLBACK TO` or SQLite's `OR IGNORE`.
@@ -132,7 +142,6 @@ package struct SQLTransaction: Sendable {
     syntax = Array(parts)
     overwrites = Overwrite.all(
       in: syntax, parameters: parameters, isScript: name == SQLWorkload.scriptName, tables)
-    var produced: [(name: String, statement: Int, column: Int32)] = []
     for part in parts {
       let (tokens, offset, text) = (
         part.text.tokens, part.range.lowerBound, source.text[bytes: part.range]
@@ -159,7 +168,7 @@ package struct SQLTransaction: Sendable {
         throw SQLError(at: token.offset, in: source.text, token.text)
       }
       for token in part.parameters {
-        let variable = try variable(for: token, produced)
+        let variable = try variable(for: token)
         if !step.bindings.contains(variable) { step.bindings.append(variable) }
       }
       step.hasRows = !guarded.statement.columns.isEmpty
@@ -167,6 +176,7 @@ package struct SQLTransaction: Sendable {
       step.updatedKeylessTable =
         tables.first { !$0.hasPrimaryKey && guarded.updates.contains($0.name.lowercased()) }?.name
       isReadOnly = isReadOnly && guarded.statement.isReadOnly
+      changedTables.formUnion(guarded.updates.union(guarded.inserts))
       for (column, name) in guarded.statement.columns.enumerated() where !isAbort {
         produced.append((name, statements.count, Int32(column)))
       }
@@ -175,9 +185,7 @@ package struct SQLTransaction: Sendable {
   }
 
   /// A declared parameter hides a result column of the same name.
-  private mutating func variable(
-    for token: Lexeme, _ produced: [(name: String, statement: Int, column: Int32)]
-  ) throws(SQLError) -> Int {
+  private mutating func variable(for token: Lexeme) throws(SQLError) -> Int {
     let name = token.text
     if let declared = parameters.firstIndex(of: name) { return declared }
     guard let result = produced.last(where: { $0.name == name }) else {

@@ -28,6 +28,10 @@ package struct SQLWorkload: Workload {
   package private(set) var answers: [Int?] = []
   /// The double-quoted texts in the invariants that are not names.
   package var quotedStringsOfInvariants: [String] = []
+  /// What the invariants do that their author may not expect, a line each.
+  package var invariantWarnings: [String] = []
+  /// The name of each client's region.
+  package var clientRegions: [String] = []
   /// Nil if each region runs one transaction at a time.
   package private(set) var isolation: IsolationOptions?
   /// What the options say, before the strategy is known.
@@ -36,17 +40,20 @@ package struct SQLWorkload: Workload {
   /// For a transaction whose script gives each statement its own step, the time of each request.
   private var times: [Int: [Duration]] = [:]
   private var lastCalls: [Int: Int] = [:]
-  private var parameters: [[SQLParameter]] = []
-  private var weights: [Int] = []
+  private(set) var parameters: [[SQLParameter]] = []
+  private(set) var weights: [Int] = []
   /// For each transaction, the `bulkBytes` of its trial.
   private var bulkBytes: [Int] = []
   private var serial: Int64 = 0
   /// For each client, the transactions that its script has left. Nil stands for a drawn one.
-  private var script: [Int: ArraySlice<Int?>] = [:]
+  private var script: [Int: ArraySlice<Scripted?>] = [:]
   /// The schemas that the script's DDL can make. Nil in SQLite's dialect.
   package private(set) var schemas: SchemaVersions?
   /// The entries of `transactions`, until `follow` knows those schemas.
   private var unchecked: [Source] = []
+
+  /// A transaction of a script, with the arguments that are not drawn.
+  private typealias Scripted = (transaction: Int, arguments: [NamedCall.Argument])
 
   /// A transaction as the scenario has it.
   private typealias Source = (
@@ -147,7 +154,7 @@ package struct SQLWorkload: Workload {
         transactions.append(
           try SQLTransaction(name: Self.scriptName, source, parameters: [], database.tables, model))
       }
-      script[client] = [client]
+      script[client] = [(client, [])]
       parameters.append([])
     }
   }
@@ -159,7 +166,7 @@ package struct SQLWorkload: Workload {
     (database, self.schemas) = (schemas[0], schemas)
     transactions = turns.map(\.transaction)
     parameters = turns.map { _ in [] }
-    for (index, turn) in turns.enumerated() { script[turn.client, default: []].append(index) }
+    for (index, turn) in turns.enumerated() { script[turn.client, default: []].append((index, [])) }
   }
 
   /// What the SQL does that its author may not expect, a line each.
@@ -182,7 +189,7 @@ package struct SQLWorkload: Workload {
         "transactions see only one of two rows that break a UNIQUE constraint, because the SQL uses \(obstacle). The checks see both. Use dialect: postgresql to avoid this"
       )
     }
-    return warnings
+    return warnings + invariantWarnings
   }
 
   /// Reads one entry of `transactions`.
@@ -196,7 +203,8 @@ package struct SQLWorkload: Workload {
     let weight = options.weight(
       "weight", default: 1, "how often it is drawn, relative to the others")
     let declared = options.setting(
-      "params", "parameters", "how each :parameter is drawn: uuid, serial, client, or a map")
+      "params", "parameters", "how each :parameter is drawn: uuid, serial, client, region, or a map"
+    )
     let sql = options.setting("sql", "text", "the statements, separated by semicolons")
     let level: OwnIsolation = options.choice(
       "isolation", default: OwnIsolation.workload, "its own isolation level, or the workload's")
@@ -270,22 +278,24 @@ package struct SQLWorkload: Workload {
   /// Makes clients run the SQL of a script.
   ///
   /// - Parameters:
-  ///   - turns: In the order of time, each with its steps. A turn without any draws one of `transactions`.
+  ///   - turns: In the order of time, each with its steps. A turn without any makes its call, or else draws one.
   ///   - problems: Receives the errors.
   package mutating func follow(
-    _ turns: [(client: Int, steps: [(at: Duration, sql: SQLSource)])], _ problems: Problems
+    _ turns: [(client: Int, steps: [(at: Duration, sql: SQLSource)], call: (NamedCall, Mark)?)],
+    _ problems: Problems
   ) {
     let written = turns.filter { !$0.steps.isEmpty }
-    let sources: [SQLSource] = written.map {
-      $1.count == 1 ? $1[0].sql : SQLSource(joining: $1.map(\.sql))
+    let sources: [SQLSource] = written.map(\.steps).map {
+      $0.count == 1 ? $0[0].sql : SQLSource(joining: $0.map(\.sql))
     }
     guard findSchemas(of: sources, problems) else { return }
     add(unchecked, problems)
     unchecked = []
     let first: Int = transactions.count
     var next: Int = first
-    for (client, steps) in turns {
-      script[client, default: []].append(steps.isEmpty ? nil : next)
+    for (client, steps, call) in turns {
+      let named = call.flatMap { scripted($0, at: $1, problems) }
+      script[client, default: []].append(steps.isEmpty ? named : (next, []))
       if !steps.isEmpty { next += 1 }
     }
     parameters += written.map { _ in [] }
@@ -294,6 +304,20 @@ package struct SQLWorkload: Workload {
     for (index, turn) in zip(first..., written) where turn.steps.count > 1 {
       times[index] = transactions[index].stepsOfRequests.map { turn.steps[$0].at }
     }
+  }
+
+  /// Returns nil after an error. A transaction that has an error of its own is missing from `transactions`.
+  private func scripted(_ call: NamedCall, at mark: Mark, _ problems: Problems) -> Scripted? {
+    guard transactions.count == weights.count else { return nil }
+    guard let index = transactions.firstIndex(where: { $0.name == call.name }) else {
+      problems.report(mark, unknownName(call.name, "transaction", among: transactions.map(\.name)))
+      return nil
+    }
+    let known = transactions[index].parameters
+    for argument in call.arguments where !known.contains(argument.name) {
+      problems.report(mark, unknownName(argument.name, "parameter of \(call.name)", among: known))
+    }
+    return (index, call.arguments)
   }
 
   /// Applies the DDL of a script. Returns false after an error.
@@ -387,13 +411,21 @@ package struct SQLWorkload: Workload {
     }
   }
 
-  private mutating func call(_ transaction: Int, client: Int, _ random: inout Random) -> Call {
-    var arguments: [Datum] = []
-    var position: UInt64?
-    arguments.reserveCapacity(parameters[transaction].count + 1)
-    for parameter in parameters[transaction] {
-      serial += 1
-      arguments.append(parameter.draw(client: client, serial: serial, position: &position, &random))
+  func caller(_ client: Int, after serial: Int64) -> SQLParameter.Caller {
+    let region = clientRegions.isEmpty ? "" : clientRegions[client % clientRegions.count]
+    return SQLParameter.Caller(client: client, region: region, serial: serial)
+  }
+
+  private mutating func call(
+    _ transaction: Int, given: [NamedCall.Argument] = [], client: Int, _ random: inout Random
+  ) -> Call {
+    var caller = caller(client, after: serial)
+    var arguments: [Datum] = parameters[transaction].map { $0.draw(for: &caller, &random) }
+    serial = caller.serial
+    for argument in given {
+      if let place = transactions[transaction].parameters.firstIndex(of: argument.name) {
+        arguments[place] = argument.value
+      }
     }
     let call = Call(
       number: Int64(calls.count + 1), transaction: transaction, arguments: arguments,
@@ -410,8 +442,10 @@ package struct SQLWorkload: Workload {
   package mutating func next(
     for client: Int, _ supports: (Operation) -> Bool, _ random: inout Random
   ) -> Intent {
-    let scripted = script.isEmpty ? nil : script[client]?.popFirst()?.flatMap(\.self)
-    let call = call(scripted ?? random.place(weighted: weights), client: client, &random)
+    let scripted: Scripted? = script.isEmpty ? nil : script[client]?.popFirst() ?? nil
+    let call = call(
+      scripted?.transaction ?? random.place(weighted: weights), given: scripted?.arguments ?? [],
+      client: client, &random)
     let steps: [Operation] = call.isReadOnly ? [] : [.write(0, .integer(call.number))]
     var intent: Intent = Intent(
       function: .transaction, key: 0, steps: steps, procedure: Procedure(.single(call.operation)))

@@ -289,29 +289,4 @@ package final class UserDatabase: Sendable {
     try connection.execute("COMMIT")
     return try body(connection)
   }
-
-  /// Returns the DDL of a SQLite database file, without changing the file.
-  package static func schema(ofFile bytes: [UInt8]) throws(SQLError) -> String {
-    do {
-      var bytes = bytes
-      // A file in WAL mode can only be read from memory as one with a rollback journal.
-      if bytes.count > 19 { (bytes[18], bytes[19]) = (1, 1) }
-      let connection = try Connection(path: ":memory:")
-      return try bytes.withUnsafeMutableBufferPointer { bytes in
-        let (size, flags) = (Int64(bytes.count), UInt32(SQLITE_DESERIALIZE_READONLY))
-        sqlite3_deserialize(connection.handle, "main", bytes.baseAddress, size, size, flags)
-        // A virtual table, such as a full-text index, stores its data in shadow tables.
-        return try connection.rows(
-          """
-          SELECT sql FROM sqlite_schema s WHERE sql NOT NULL AND name NOT LIKE 'sqlite\\_%' ESCAPE '\\'
-          AND NOT EXISTS (SELECT 1 FROM sqlite_schema v WHERE v.sql LIKE 'CREATE VIRTUAL%'
-            AND s.sql LIKE 'CREATE TABLE ''' || v.name || '_%')
-          """
-        ).map { $0[0] + "\n;\n" }.joined()
-      }
-    } catch {
-      throw SQLError(
-        "cannot read the SQLite database: \((error as? SQLiteError)?.message ?? "\(error)")")
-    }
-  }
 }

@@ -9,6 +9,8 @@ package struct PreparedQuery: Sendable {
   private let slots: Int
   /// The tables that it reads other than by their primary key.
   package let scannedTables: [Int]
+  /// All tables that it reads.
+  package let tables: [Int]
 
   package var fields: [SQLType.Field] { statement.query.fields }
 
@@ -25,16 +27,22 @@ package struct PreparedQuery: Sendable {
       throw SQLFailure("the query must not write", at: query.offset)
     }
     (slots, scannedTables) = (binder.slotCount, binder.scannedTables)
+    tables = binder.usage.tables
   }
 
-  /// Returns its rows. The session's store is told which rows the first of them depends on.
-  package func run(in session: SQLSession) throws -> [[SQLValue]] {
+  /// Returns its rows. With `observes`, the session's store is told which rows the first of them depends on.
+  package func run(in session: SQLSession, observes: Bool = true) throws -> [[SQLValue]] {
     if let failure = statement.planFailure { throw failure }
-    session.stepsLeft = SQLSession.mostSteps * 10
+    session.stepsLeft = Self.mostSteps
     let frame = Frame(session, slots: slots)
     let rows = try statement.query.run(frame)
     session.storage?.forgetReads()
-    frame.observing(Array(rows.prefix(1)))
+    if observes { frame.observing(Array(rows.prefix(1))) }
     return rows.map(\.values)
   }
+
+  /// The steps that the last query of a session took. That is about the number of rows that it looked at.
+  package static func steps(in session: SQLSession) -> Int { mostSteps - session.stepsLeft }
+
+  private static let mostSteps: Int = SQLSession.mostSteps * 10
 }

@@ -170,11 +170,13 @@ package struct PreparedTransaction: Sendable {
     }
   }
 
-  /// Runs it up to and including the checks at commit. The session then has its changes.
+  /// Runs it up to and including the checks at commit, and returns its variables. The session then has its changes.
   ///
   /// - Throws: `SQLFailure` if it rolls back.
-  package func run(_ arguments: [SQLValue], in session: SQLSession) throws {
+  @discardableResult
+  package func run(_ arguments: [SQLValue], in session: SQLSession) throws -> [SQLValue] {
     var run: TransactionRun = TransactionRun(self, arguments, in: session)
     while !run.isFinished { try run.step() }
+    return run.variables
   }
 }

@@ -49,6 +49,12 @@ struct RecordedFindings: SQLFindings {
 
   var schemaDifferences: [String] { evidence.schemaDifferences }
 
+  func transaction(in row: Int) -> String? {
+    evidence.record.calls.dropFirst(row).first.map {
+      evidence.record.transactions[$0.transaction].name
+    }
+  }
+
   func outcome(ofTransaction index: Int) -> (
     failure: String?, changes: [(table: String, changesValues: Bool, isInsert: Bool)]
   ) {
@@ -76,11 +82,20 @@ struct RecordedFindings: SQLFindings {
     var counts = record.transactions.map(\.name).distinct.map { TransactionCount(name: $0) }
     let places = record.transactions.map { own in counts.firstIndex { $0.name == own.name } ?? 0 }
     var failures = counts.map { _ in [String: Int]() }
+    var calls = counts.map { _ in 0 }
+    var latencies = counts.map { _ in [Int64]() }
     let refusals = Dictionary(clients.writes.map { ($0.row, $0.refusal) }) { $1 }
     for (row, call) in record.calls.enumerated() {
       let place = places[call.transaction]
+      calls[place] += 1
+      if clients.isServed(row) {
+        latencies[place].append(evidence.history.returns[row] - evidence.history.calls[row])
+      }
       switch evidence.history.completions[row] {
-      case .ok: counts[place].committed += 1
+      case .ok:
+        counts[place].committed += 1
+        let writes = record.execution(of: row)?.writes ?? []
+        counts[place].changing += writes.contains { $0.before.values != $0.after.values } ? 1 : 0
       case .info: counts[place].unknown += 1
       case .fail:
         let refusal = refusals[row]?.map {
@@ -94,7 +109,11 @@ struct RecordedFindings: SQLFindings {
         failures[place][own ?? refusal ?? "region not serving", default: 0] += 1
       }
     }
-    for place in counts.indices {
+    for place in counts.indices where calls[place] > 0 {
+      let served = latencies[place].sorted()
+      counts[place].availability = Double(served.count) / Double(calls[place])
+      counts[place].p99 =
+        served.isEmpty ? nil : Double(served[(served.count * 99 + 99) / 100 - 1]) / 1e9
       counts[place].failures = failures[place].map { ($0.key, $0.value) }.sorted {
         ($1.1, $0.0) < ($0.1, $1.0)
       }

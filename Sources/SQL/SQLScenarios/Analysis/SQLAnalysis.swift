@@ -9,12 +9,18 @@ import ScenarioFile
 import Simulation
 
 extension SQLWorkload: AnalyzedWorkload {
-  package func analysis(of recording: Recording, _ scenario: Scenario) -> (any WorkloadAnalysis)? {
-    SQLAnalysis(recording, scenario)
+  package func analysis(of recording: Recording, _ scenario: Scenario, _ options: AnalysisOptions)
+    -> (any WorkloadAnalysis)?
+  {
+    SQLAnalysis(recording, scenario, isThorough: !options.judgesDemandsAlone)
   }
 
-  package func dataReader(for recording: Recording, _ scenario: Scenario) -> (any DataReader)? {
-    recording.sql.map { TableReader($0, recording, scenario.invariants) }
+  package func dataReader(
+    for recording: Recording, _ scenario: Scenario, including moments: [Instant]
+  )
+    -> (any DataReader)?
+  {
+    TableReader(recording, scenario, including: moments)
   }
 }
 
@@ -22,9 +28,10 @@ private final class SQLAnalysis: WorkloadAnalysis {
   private let evidence: SQLEvidence
   private let recording: Recording
   private let scenario: Scenario
+  private let isThorough: Bool
   /// The final tables are loaded late, so that they do not add to the memory of the metrics.
   private lazy var checks: Result<SQLChecks, any Error> = Result {
-    try SQLChecks(evidence, recording)
+    try SQLChecks(evidence, recording, of: scenario, isThorough: isThorough)
   }
   private lazy var unobservedReads: String? = evidence.unobservedReads
   private lazy var constraintReads: String? = evidence.constraintReads
@@ -32,8 +39,9 @@ private final class SQLAnalysis: WorkloadAnalysis {
   let checksTables: Bool = true
   let demands: [Guarantee] = Guarantee.ofSchema
 
-  init?(_ recording: Recording, _ scenario: Scenario) {
+  init?(_ recording: Recording, _ scenario: Scenario, isThorough: Bool) {
     guard let evidence = SQLEvidence(recording, of: scenario) else { return nil }
+    self.isThorough = isThorough
     self.evidence = evidence
     self.recording = recording
     self.scenario = scenario
@@ -54,7 +62,7 @@ private final class SQLAnalysis: WorkloadAnalysis {
   }
 
   func verdicts(on invariants: [Invariant]) throws -> [Verdict]? {
-    invariants.map(try checks.get().verdict)
+    try invariants.map { try checks.get().verdict(on: $0) }
   }
 
   var unknownIsolation: String? {

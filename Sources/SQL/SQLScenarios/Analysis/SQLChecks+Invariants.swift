@@ -1,4 +1,4 @@
-// Checks the scenario's invariants on the user's tables, and explains a violation by the transactions after which it appeared.
+// Checks the scenario's invariants on the user's tables: in the end, and in every state that a client could read before.
 
 import Checking
 import Histories
@@ -8,140 +8,174 @@ import ScenarioFile
 import Simulation
 
 extension SQLChecks {
-  func verdict(on invariant: Invariant) -> Verdict {
-    var offending: [(database: Int, result: FinalTables.QueryResult)] = []
-    var unknown = missingRows
-    var results: [(region: String, rows: [[String]], columns: [String])] = []
-    for (index, database) in databases.enumerated() {
-      do {
-        let result = try database.tables.query(
-          invariant.sql, limit: Invariant.mostRows, seed: recording.seed)
-        results.append((database.regions, result.rows, result.columns))
-        let found = invariant.check(result.rows)
-        unknown = unknown ?? found.unknown
-        if found.validity == .violated { offending.append((index, result)) }
-      } catch { unknown = error.message }
+  func verdict(on invariant: Invariant) throws -> Verdict {
+    guard invariant.subject == .tables else { return verdict(onResponses: invariant) }
+    let final = FinalResults(of: invariant, sql: invariant.sql, self)
+    guard invariant.isStated, let example = final.results.first?.result else {
+      return verdict(on: invariant, final) { rowsAnomaly(invariant, $0, $1) }
     }
-    var verdict = verdict(
-      invariant.name, offending, judged: evidence.regions.count, unknown: unknown,
-      summary: invariant.summary(of: results.map(\.rows), databases: evidence.regions.count)
-    ) { index, result in
-      let conclusion =
-        "in \(databases[index].regions), "
-        + invariant.violation(result.rows, columns: result.columns)
-      let region = evidence.regions[index]
-      if invariant.isStated, let journal = recording.simulation?.rowChanges,
-        let failure = try? RowHistory(of: region, journal, evidence.record.rows, evidence.holders)?
-          .failure(
-            of: invariant, now: recording.load.upperBound.nanoseconds, seed: recording.seed)
-      {
-        return anomaly(of: failure, invariant, in: region.id, conclusion)
+    let initial = try? FinalTables(
+      evidence.record.rows, registers: [:], now: recording.load.lowerBound.nanoseconds
+    )
+    .query(invariant.sql, limit: Invariant.mostRows, seed: recording.seed, explains: false)
+    let test = test(of: invariant, startsEmpty: initial?.rows == [["NULL"]])
+    let watch = { [evidence] in try RuleWatch(tables: example.allTables, evidence, test: test) }
+    let isUnmetAtStart =
+      initial.map { $0.rows != [["NULL"]] && invariant.check($0.rows).validity == .violated }
+      ?? false
+    let cost = 20 + (example.work + (initial?.work ?? 0)) / 2
+
+    var verdict = verdict(on: invariant, final) { offence, conclusion in
+      let view = isUnmetAtStart ? nil : history?.view(of: evidence.regions[offence.database].id)
+      let found = try? view.flatMap {
+        try anomaly(of: invariant, watch(), in: $0, at: $0.transactionEnds, cost: cost, conclusion)
       }
-      let discarded = evidence.discarded.first { result.tables.contains($0.conflict.local.table) }
-      let keys = result.keys.isEmpty ? discarded.map { [$0.key] } ?? [] : result.keys
-      return evidence.anomaly("invariant", rows: keys, conclusion) { shown in
-        invariant.isStated && !shown.isEmpty
-          ? "These transactions wrote rows that the query reads. They need not be the cause" : nil
-      }
+      return found ?? rowsAnomaly(invariant, offence, conclusion)
     }
-    verdict.reading = invariant.reading(in: results)
+    if isUnmetAtStart, let initial { return unmet(invariant, by: initial, verdict) }
+    guard verdict.validity == .holds else { return verdict }
+    if let reason = lackOfChanges(in: example.allTables) { return verdict.doubted(because: reason) }
+    verdict.reading?.course = .held
+    guard invariant.when != .atEnd else { return verdict }
+
+    let course = try RuleCourse(
+      watch(), clientViews, until: end, cost: (cost, budget(for: invariant)))
+    guard let onset = course.onset, let reading = course.reading else {
+      guard let gap = course.gap else { return verdict }
+      let reason = "it held in the end, but \(gap)"
+      if invariant.when == .always { return verdict.doubted(because: reason) }
+      verdict.reading?.course = .sampled
+      verdict.reading?.message = reason
+      return verdict
+    }
+    // The step can have many transactions, and only one of them crosses the limit.
+    let step = onset.state.changes
+    let inner = onset.view.transactionEnds.filter { step.contains($0) && $0 > step.lowerBound }
+    let conclusion = Self.conclusion(of: reading)
+    let found = try anomaly(
+      of: invariant, watch(), in: onset.view, at: [step.lowerBound] + inner + [step.upperBound],
+      cost: cost, conclusion)
+    return healed(
+      verdict, course, found ?? evidence.anomaly("invariant", rows: [], conclusion),
+      fails: invariant.when == .always)
+  }
+
+  /// The work, in rows, that the checks of one invariant before the end may take. It grows with the run, and with the initial data.
+  private func budget(for invariant: Invariant) -> Int {
+    let rows = evidence.record.rows.database.rows.reduce(0) { $0 + $1.count }
+    let events = recording.simulation?.events ?? 0
+    if invariant.when == .always { return 10_000_000 + 100 * events + 1_000 * rows }
+    return isThorough ? 500_000 + 10 * events + 100 * rows : 50_000 + 2 * events + 10 * rows
+  }
+
+  /// - Parameter startsEmpty: Whether the query is an aggregate of no rows at first. No state breaks it by that.
+  private func test(of invariant: Invariant, startsEmpty: Bool) -> RuleWatch.Test {
+    { [seed = recording.seed] tables, _ in
+      do throws(SQLError) {
+        let result = try tables.query(
+          invariant.sql, limit: Invariant.mostRows, seed: seed, explains: false)
+        let found =
+          startsEmpty && result.rows == [["NULL"]]
+          ? (validity: .holds, unknown: nil) : invariant.check(result.rows)
+        let finding: RuleWatch.Finding =
+          found.validity == .violated
+          ? .broken(invariant.reading(of: result.rows, columns: result.columns), keys: [])
+          : found.unknown.map { .unknown("earlier, \($0)") } ?? .holds
+        return (finding, 20 + result.work)
+      } catch { return (.unknown("its query failed earlier: \(error.message)"), 20) }
+    }
+  }
+
+  /// A rule that the initial data does not meet is a goal, which only the end can decide.
+  private func unmet(_ invariant: Invariant, by initial: FinalTables.QueryResult, _ final: Verdict)
+    -> Verdict
+  {
+    var verdict = final
+    if final.validity == .violated || invariant.when == .always {
+      let reading = invariant.reading(of: initial.rows, columns: initial.columns)
+      let conclusion = "the initial data already breaks it: \(reading.message)"
+      let anomaly = evidence.anomaly("invariant", rows: [], conclusion)
+      verdict = Verdict(checker: final.checker, judged: final.judged, anomalies: [anomaly])
+      verdict.reading = final.validity == .violated ? final.reading : reading
+    }
+    verdict.reading?.course = .unmetAtStart
     return verdict
   }
 
-  /// Shows the transactions of the step, with the concurrent ones that changed the same data.
-  private func anomaly(
-    of failure: RowHistory.Failure, _ invariant: Invariant, in region: Region.ID,
-    _ conclusion: String
-  ) -> Anomaly {
-    func time(_ step: ArraySlice<RowHistory.Change>) -> String {
-      fixed(evidence.seconds(step.last?.at.nanoseconds ?? 0), 3)
-    }
-    let stored = calls(storedBy: failure.changes, in: region)
-    let causes =
-      stored.isEmpty
-      ? failure.changes.compactMap { $0.before.flatMap(RowImage.init)?.writer }.distinct : stored
-    let rivals = stored.prefix(2).flatMap { self.rivals(of: $0, failure, invariant) }
-    let relapse = failure.lasting.map { step in
-      ". It held again, and has failed since \(time(step)) s"
-        + (calls(storedBy: step, in: region).first.map { ", after \(evidence.describe(call: $0))" }
-          ?? "")
-    }
-    return evidence.anomaly(
-      "invariant", rows: failure.changes.map(\.key), calls: causes + rivals, conclusion
-    ) { shown in
-      let labels = shown.indices.filter { causes.contains(shown[$0]) }.map { "T\($0 + 1)" }
-      let more = causes.count > labels.count ? ["\(causes.count - labels.count) more"] : []
-      let found = Invariant.text(of: failure.result.rows, columns: failure.result.columns)
-      return
-        "The invariant \(failure.isFirst ? "first failed" : "stopped holding") in \(evidence.topology.name(of: region)) "
-        + "at \(time(failure.changes)) s, when that region \(stored.isEmpty ? "rolled back" : "stored") "
-        + "\((labels + more).joined(separator: " and ")). The query then returned \(found)\(relapse ?? "")"
-    }
-  }
-
-  private func conflicts(in region: Region.ID) -> [Conflict] {
-    (evidence.discarded + evidence.merged).filter { $0.region == region }.map(\.conflict)
-  }
-
-  /// A merged row can keep the name of its earlier writer, so the conflict log has the other calls.
-  private func calls(storedBy step: ArraySlice<RowHistory.Change>, in region: Region.ID) -> [Int64]
-  {
-    let merged = Set(step.filter { $0.call == nil }.map(\.key))
-    let logged = conflicts(in: region).filter {
-      $0.at == step.last?.at && merged.contains($0.localKey)
-    }
-    return (step.compactMap(\.call) + logged.map(\.remote.writer)).distinct
-  }
-
-  /// The latest calls that a call did not see, and that changed one of its columns or one that the query names.
-  private func rivals(of call: Int64, _ failure: RowHistory.Failure, _ invariant: Invariant)
-    -> [Int64]
-  {
+  /// Why the run is no evidence for a rule on some tables, if the workload writes them and has changed none of their rows.
+  private func lackOfChanges(in read: [Int]) -> String? {
     let record = evidence.record
-    guard let own = record.execution(of: Int(call) - 1) else { return [] }
-    func columns(_ write: RowWrite) -> Set<String> {
-      let all = record.rows.database.tables[write.after.table].columns.enumerated()
-      let changed = all.filter {
-        !write.before.exists || !write.after.exists
-          || write.before.values[$0.offset] != write.after.values[$0.offset]
-      }
-      return Set(changed.map { $1.name.lowercased() })
+    let writers = record.transactions.filter { transaction in
+      read.contains { transaction.writes($0, of: tables) }
     }
-    let words = invariant.sql.lowercased().split { !$0.isLetter && !$0.isNumber && $0 != "_" }
-    let relevant = Set(words.map(String.init) + own.writes.flatMap(columns))
-    let seen = calls(seenBy: call)
-    func rivals(on keys: [Key]) -> [Int64] {
-      failure.earlier.reversed().filter { keys.contains($0.key) }.compactMap { change in
-        guard let rival = change.call,
-          let write = record.execution(of: Int(rival) - 1)?.writes.first(where: {
-            $0.key == change.key
-          })
-        else { return nil }
-        let isUnseen =
-          !seen.contains(rival) || own.reads.contains { $0 == (write.key, write.before.writer) }
-          || record.trace(of: rival).flatMap { record.trace(of: call)?.overlaps($0) } == true
-        return isUnseen && !columns(write).isDisjoint(with: relevant) ? rival : nil
-      }
+    let hasChanged = record.calls.indices.contains { row in
+      evidence.history.completions[row] != .fail
+        && record.execution(of: row)?.writes.contains {
+          read.contains($0.after.table) && $0.before.values != $0.after.values
+        } == true
     }
-    let written = own.writes.filter {
-      failure.result.tables.contains($0.after.table) || failure.result.keys.contains($0.key)
+    guard !hasChanged, !writers.isEmpty, recording.simulation != nil else { return nil }
+    let names = read.filter { table in writers.contains { $0.writes(table, of: tables) } }.map {
+      tables[$0].name
     }
-    let direct = rivals(on: written.prefix(100).map(\.key))
-    return direct.isEmpty
-      ? rivals(on: failure.result.keys + own.reads.prefix(100).map(\.key)) : direct
+    return
+      "\(writers.map(\.name).distinct.joined(separator: " and ")) never changed a row of \(names.joined(separator: " or ")). Check the parameters and the data"
   }
 
-  /// The calls that had reached the region which stored a call first.
-  private func calls(seenBy call: Int64) -> Set<Int64> {
-    var stored: [Region.ID: Set<Int64>] = [:]
-    for change in recording.simulation?.rowChanges ?? RowChanges() {
-      guard let writer = RowImage(packed: change.value)?.writer else { continue }
-      if writer == call {
-        return stored[change.region, default: []].union(
-          conflicts(in: change.region).filter { $0.at < change.at }.map(\.remote.writer))
+  // MARK: The end
+
+  /// The results of a query in each final database.
+  struct FinalResults {
+    typealias Entry = (database: Int, result: FinalTables.QueryResult)
+
+    private(set) var results: [Entry] = []
+    private(set) var unknown: String?
+
+    init(of invariant: Invariant, sql: String, _ checks: SQLChecks) {
+      unknown = checks.missingRows
+      for (index, database) in checks.databases.enumerated() {
+        do {
+          let result = try database.tables.query(
+            sql, limit: Invariant.mostRows, seed: checks.recording.seed)
+          results.append((index, result))
+          unknown = unknown ?? invariant.check(result.rows).unknown
+        } catch { unknown = error.message }
       }
-      stored[change.region, default: []].insert(writer)
     }
-    return []
+  }
+
+  func verdict(
+    on invariant: Invariant, _ final: FinalResults,
+    _ anomaly: (FinalResults.Entry, _ conclusion: String) -> Anomaly
+  ) -> Verdict {
+    var verdict = verdict(
+      invariant.name,
+      final.results.filter { invariant.check($0.result.rows).validity == .violated },
+      judged: evidence.regions.count, unknown: final.unknown,
+      summary: invariant.summary(
+        of: final.results.map(\.result.rows), databases: evidence.regions.count)
+    ) { offence in
+      let place =
+        invariant.subject == .responses ? "the responses" : databases[offence.database].regions
+      return anomaly(
+        offence,
+        "in \(place), " + invariant.violation(offence.result.rows, columns: offence.result.columns))
+    }
+    verdict.reading = invariant.reading(
+      in: final.results.map { (databases[$0].regions, $1.rows, $1.columns) })
+    return verdict
+  }
+
+  /// Shows the last writers of the rows that the query found.
+  private func rowsAnomaly(
+    _ invariant: Invariant, _ offence: FinalResults.Entry, _ conclusion: String
+  ) -> Anomaly {
+    let result = offence.result
+    let discarded = evidence.discarded.first { result.tables.contains($0.conflict.local.table) }
+    let keys = result.keys.isEmpty ? discarded.map { [$0.key] } ?? [] : result.keys
+    return evidence.anomaly("invariant", rows: keys, conclusion) { shown in
+      invariant.isStated && !shown.isEmpty
+        ? "These transactions wrote rows that the query reads. They need not be the cause" : nil
+    }
   }
 }

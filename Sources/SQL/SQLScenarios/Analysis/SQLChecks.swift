@@ -1,14 +1,15 @@
-// The verdicts on the user's tables at the end of a run: convergence, constraints, links and lost updates.
+// The verdicts on the user's tables at the end of a run: convergence, links and lost updates. Extensions check the rules.
 
 import Analysis
 import Checking
 import Histories
 import Recordings
 import Relational
+import ScenarioFile
 import Simulation
 
-/// Checks the final tables of a SQL run.
-struct SQLChecks {
+/// Checks the tables of a SQL run.
+final class SQLChecks {
   let evidence: SQLEvidence
   let recording: Recording
   /// The rows on which the regions disagree.
@@ -16,14 +17,29 @@ struct SQLChecks {
   private let schemaDifferences: [String]
   /// One database for each region, or one for all if they agree.
   let databases: [(regions: String, tables: FinalTables)]
-  private var tables: [SQLTable] {
+  /// Whether rules that do not say `when: always` get their whole budget.
+  let isThorough: Bool
+  private let scenario: Scenario
+  private(set) lazy var history: RowHistory? = RowHistory(recording, of: scenario)
+  private(set) lazy var clientViews: (views: [RowHistory.View], gap: String?) =
+    history?.clientViews ?? ([], "the earlier states of real servers are not recorded")
+  var checksEveryState: Bool { scenario.checksEveryState && recording.simulation != nil }
+  /// The time at which the last violation must have ended.
+  var end: Instant {
+    clientViews.views.compactMap(\.changes.last?.at).reduce(recording.load.upperBound, max)
+  }
+  var tables: [SQLTable] {
     databases.first?.tables.tables ?? evidence.record.rows.database.tables
   }
 
   /// Counterexamples are built for this many violations of each check. The rest are only counted.
   private static let mostExamples = 3
 
-  init(_ evidence: SQLEvidence, _ recording: Recording) throws {
+  init(_ evidence: SQLEvidence, _ recording: Recording, of scenario: Scenario, isThorough: Bool)
+    throws
+  {
+    self.scenario = scenario
+    self.isThorough = isThorough
     self.evidence = evidence
     self.recording = recording
     let regions = evidence.regions
@@ -48,23 +64,9 @@ struct SQLChecks {
   func verdict(on guarantee: Guarantee, _ measures: Measures) throws -> Verdict? {
     switch guarantee {
     case .converged: convergence
-    case .uniqueConstraints:
-      try constraints(
-        guarantee, "duplicate-row", tables.map { $0.uniques.count + $0.exclusions.count },
-        "UNIQUE constraints"
-      ) {
-        try $0.uniqueViolations()
-      }
-    case .foreignKeys:
-      try constraints(guarantee, "orphan-row", tables.map(\.foreignKeys.count), "foreign keys") {
-        try $0.foreignKeyViolations()
-      }
-    case .checkConstraints:
-      try constraints(guarantee, "failed-check", tables.map(\.checks.count), "CHECK constraints") {
-        let invalid = evidence.options.mergesRows ? $0.invalidRows() : []
-        // A CHECK cannot be evaluated on such a row.
-        return invalid.isEmpty ? try $0.checkViolations() : invalid
-      }
+    case .uniqueConstraints: try verdict(on: Constraint.unique)
+    case .foreignKeys: try verdict(on: Constraint.foreignKey)
+    case .checkConstraints: try verdict(on: Constraint.check)
     case .noStoppedLinks: links
     case .noLostUpdates: lostUpdates
     case .noLostWrites: lostWrites(measures)
@@ -124,22 +126,22 @@ struct SQLChecks {
     }
   }
 
-  private func constraints(
-    _ guarantee: Guarantee, _ anomaly: String, _ counts: [Int], _ noun: String,
-    _ find: (FinalTables) throws -> [FinalTables.Violation]
-  ) throws -> Verdict {
-    let found = try databases.flatMap { database in
-      try find(database.tables).map { (database.regions, $0) }
-    }
-    return verdict(
-      guarantee.rawValue, found, judged: databases.count, unknown: missingRows,
-      summary: "\(noun) checked in each region: \(counts.reduce(0, +))"
-    ) { regions, violation in
-      evidence.anomaly(anomaly, rows: violation.keys, "in \(regions), \(violation.description)")
-    }
+  /// The last sentence of the counterexample of a rule that healed.
+  static func conclusion(of reading: Reading) -> String {
+    "it was broken for \(fixed(reading.seconds ?? 0, 3)) s, and held in the end. At worst, \(reading.message)"
+  }
+
+  /// Returns the verdict on a rule that held in the end, but not before.
+  func healed(_ final: Verdict, _ course: RuleCourse, _ anomaly: Anomaly, fails: Bool) -> Verdict {
+    var verdict = Verdict(checker: final.checker, judged: final.judged, anomalies: [anomaly])
+    if !fails { verdict.validity = .holds }
+    verdict.reading = course.reading
+    verdict.moments = course.moments
+    return verdict
   }
 
   private var links: Verdict {
+    let evidence = evidence
     let stopped: [() -> Anomaly] = evidence.stopped.map { entry in
       {
         let (from, to) = (

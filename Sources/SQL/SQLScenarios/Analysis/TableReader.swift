@@ -1,4 +1,4 @@
-// Reads the user's tables from the snapshots of a run.
+// Reads the user's tables at some times of a run, for its page.
 
 import Analysis
 import Histories
@@ -10,53 +10,79 @@ import Support
 
 /// Moves one SQLite database from state to state, so that it loads only the rows that differ.
 struct TableReader: DataReader {
-  let stride: Int
+  /// A region's view, as far as it has been read.
+  private struct Cursor {
+    let region: Region.ID
+    let view: RowHistory.View
+    var position: Int = 0
+    var registers: [Key: Datum] = [:]
+    /// The data of a row is its values and then its layout. A row with its initial values has none.
+    var data: [Key: [Datum]] = [:]
+  }
+
+  let times: [Instant]
   private let record: SQLRecord
   private let recording: Recording
   private let invariants: [Invariant]
+  private var cursors: [Cursor]
   private var loaded: (tables: FinalTables, registers: [Key: Datum], results: [[[String]]?])?
 
-  init(_ record: SQLRecord, _ recording: Recording, _ invariants: [Invariant]) {
+  init?(_ recording: Recording, _ scenario: Scenario, including moments: [Instant]) {
+    guard let record = recording.sql, let history = RowHistory(recording, of: scenario) else {
+      return nil
+    }
     self.record = record
     self.recording = recording
-    self.invariants = invariants
-    // The snapshots lack the initial rows, which each query may scan. The run has loaded them once for each region.
-    let rows = record.rows.database.rows.reduce(0) { $0 + $1.count }
-    let queries =
-      invariants.count
-      * (recording.simulation?.snapshots.reduce(0) { $0 + $1.databases.count } ?? 0)
-    stride = 1 + rows * queries / (20_000 + 12 * rows + (recording.simulation?.events ?? 0))
+    invariants = scenario.invariants
+    cursors = history.regions.filter { !recording.departedRegions.contains($0) }.map {
+      Cursor(region: $0, view: history.view(of: $0))
+    }
+    // Each state takes time for every row, and the run has loaded the initial rows once for each region.
+    let initial = record.rows.database.rows.reduce(0) { $0 + $1.count }
+    let work =
+      cursors.count * (record.rows.count + invariants.count * (initial + record.rows.count))
+    let budget = 60_000 + 12 * initial + 2 * (recording.simulation?.events ?? 0)
+    let count = max(1, min(DataSeries.mostSamples, budget / max(1, work)))
+    let even = (0..<count).map { recording.load.lowerBound + scenario.duration / count * $0 }
+    times =
+      Set(even + moments.filter(recording.load.contains)).sorted() + [recording.load.upperBound]
   }
 
-  mutating func read(_ database: DatabaseContents, among holders: RowHolders) throws -> (
-    data: [Key: [Datum]], results: [[[String]]?]
-  ) {
-    let registers = holders.registers(of: database.region, record)
-    // The data of a row is its values and then its layout. A row with its initial values has none.
-    var data: [Key: [Datum]] = [:]
-    for (key, value) in registers {
-      guard let row = RowImage(packed: value), row.values != record.rows.initial[Int(key)].values
-      else { continue }
-      data[key] = row.values + [.integer(row.tableAndLayout)]
+  mutating func read(at index: Int) throws -> [RegionData] {
+    let time = index == times.count - 1 ? .never : times[index]
+    return try cursors.indices.compactMap { place in
+      while let change = cursors[place].view.changes[cursors[place].position...].first,
+        change.at <= time
+      {
+        let row = change.after.flatMap { $0.hash == 0 ? nil : RowImage(packed: $0.value) }
+        cursors[place].registers[change.key] = change.after?.value
+        cursors[place].data[change.key] = row.map { $0.values + [.integer($0.tableAndLayout)] }
+        cursors[place].position += 1
+      }
+      let cursor = cursors[place]
+      guard
+        !cursor.view.outages.contains(where: { $0.upperBound == .never && $0.lowerBound <= time })
+      else { return nil }
+      return RegionData(
+        region: cursor.region, data: cursor.data, results: try results(on: cursor.registers))
     }
-    return (data, invariants.isEmpty ? [] : try results(on: registers))
   }
 
   private mutating func results(on registers: [Key: Datum]) throws -> [[[String]]?] {
-    let tables: FinalTables
-    if let loaded, record.rows.schema(in: loaded.registers) === record.rows.schema(in: registers) {
-      let changed = Set(registers.keys).union(loaded.registers.keys).filter {
-        registers[$0] != loaded.registers[$0]
-      }
-      guard !changed.isEmpty else { return loaded.results }
-      tables = loaded.tables
-      try tables.update(changed.sorted(), from: registers)
-    } else {
-      tables = try FinalTables(
-        record.rows, registers: registers, now: recording.load.upperBound.nanoseconds)
-    }
-    let results = invariants.map {
-      try? tables.query($0.sql, limit: Invariant.mostRows, seed: recording.seed).rows
+    guard !invariants.isEmpty else { return [] }
+    let tables =
+      try loaded?.tables
+      ?? FinalTables(record.rows, registers: [:], now: recording.load.upperBound.nanoseconds)
+    let before = loaded?.registers ?? [:]
+    let changed = Set(registers.keys).union(before.keys).filter { registers[$0] != before[$0] }
+    if let loaded, changed.isEmpty { return loaded.results }
+    try tables.update(changed.sorted(), from: registers)
+    let results = invariants.map { invariant in
+      invariant.subject == .responses
+        ? nil
+        : try? tables.query(
+          invariant.sql, limit: Invariant.mostRows, seed: recording.seed, explains: false
+        ).rows
     }
     loaded = (tables, registers, results)
     return results

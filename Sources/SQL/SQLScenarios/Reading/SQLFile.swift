@@ -14,12 +14,18 @@ import Support
 package enum SQLFile {
   private static let mostBytes = 256 << 20
 
-  /// Returns the text of a file, or the DDL of a SQLite database. A file of the `scenarios` folder needs no checkout.
+  /// What to take from a SQLite database.
+  package enum Part: CaseIterable { case schema, rows, all }
+
+  /// Returns the text of a file, or the SQL of a SQLite database. A file of the `scenarios` folder needs no checkout.
   ///
   /// - Parameters:
   ///   - path: The file, which may be gzipped.
   ///   - skipsRows: Whether to leave out the rows of a dump. Their lines stay, so that positions do not change.
-  package static func read(_ path: String, skipsRows: Bool = false) throws(SQLError) -> String {
+  ///   - part: The part of a SQLite database.
+  package static func read(_ path: String, skipsRows: Bool = false, part: Part = .schema)
+    throws(SQLError) -> String
+  {
     FileGuard.recordInput(path)
     try refuseArchive(folder: path)
     guard let file = FileHandle(forReadingAtPath: path) else {
@@ -47,7 +53,8 @@ package enum SQLFile {
           "the database is in use, and \(path)-wal has changes; pass the output of `sqlite3 FILE .schema`"
         )
       }
-      return try UserDatabase.schema(ofFile: bytes)
+      let database = try DatabaseFile(bytes, readsRows: part != .schema)
+      return part == .all ? database.dump : part == .rows ? database.inserts : database.schema
     }
     if let compression = Compression(of: bytes) { throw SQLError(compression.advice) }
     bytes = UTF16Text.decoded(bytes) ?? bytes
@@ -125,6 +132,17 @@ package enum SQLFile {
     let shipped = ShippedScenario.named(file, withBytes: problems.source)?.path
     let folder = (shipped ?? file).reversed().drop { $0 != "/" }.reversed()
     var isComplete = true
+    // The rows of a SQLite database are the initial data, unless `data:` names other rows.
+    let schema = section["schema"]?.scalarText.flatMap { isSQL($0) ? nil : $0 }
+    let data = section["data"].flatMap { $0.isNull ? nil : $0 }
+    var schemaPart = Part.schema
+    if let schema, data == nil || data?.scalarText == schema,
+      isSQLiteDatabase(schema.hasPrefix("/") ? schema : String(folder) + schema)
+    {
+      let isPostgreSQL = section["dialect"]?.scalarText == SQLWorkload.Dialect.postgresql.rawValue
+      schemaPart = isPostgreSQL ? .schema : .all
+      workload = isPostgreSQL ? workload.with("data", .word(schema)) : workload.without(["data"])
+    }
     for key in ["schema", "data"] {
       guard let setting = workload[key], case .scalar(let name, _) = setting.content,
         !isSQL(name), !setting.isNull
@@ -132,7 +150,7 @@ package enum SQLFile {
       let path = name.hasPrefix("/") ? name : String(folder) + name
       do {
         let both = Setting(.map([]), mark: setting.mark).with("file", .word(path))
-        let text = try read(path)
+        let text = try read(path, part: key == "data" ? .rows : schemaPart)
         workload = workload.with(key, both.with("sql", .word(text)))
       } catch {
         let position = (error.line, error.column) == (1, 1) ? "" : ":\(error.line):\(error.column)"

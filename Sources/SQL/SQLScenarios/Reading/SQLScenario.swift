@@ -4,6 +4,7 @@ import Relational
 import SQLSyntax
 import ScenarioFile
 import Simulation
+import Support
 import Workloads
 
 extension SQLWorkload: TableWorkload {
@@ -13,7 +14,9 @@ extension SQLWorkload: TableWorkload {
     SQLFile.inlined(section, file: scenarioFile, problems)
   }
 
-  package static func text(ofFile path: String) -> String? { try? SQLFile.read(path) }
+  package static func file(_ path: String, has text: String) -> Bool {
+    SQLFile.Part.allCases.contains { (try? SQLFile.read(path, part: $0)) == text }
+  }
 
   package static func entryFields(in topology: Topology) -> (
     transaction: [OptionField], parameter: [OptionField]
@@ -62,6 +65,7 @@ extension Scenario {
   ) -> Scenario {
     var scenario: Scenario = self
     (scenario.workload.workload, scenario.script) = (sql, script)
+    scenario.checksEveryState = false
     scenario.invariants =
       invariant.map { [Invariant(name: $0.name, sql: $0.sql, mark: source.mark)] } ?? []
     return scenario
@@ -154,28 +158,24 @@ extension Scenario {
     let turns = (script ?? sideScript).map { turn in
       (
         side.firstIndex(of: turn.client).map { first + $0 } ?? turn.client,
-        ([turn] + turn.laterSteps).compactMap { step in step.source.map { (step.at, $0) } }
+        ([turn] + turn.laterSteps).compactMap { step in step.source.map { (step.at, $0) } },
+        turn.call.map { ($0, turn.sqlMark) }
       )
     }
+    let regions = clientRegions.map(topology.name)
+    sql.clientRegions = regions + side.map { regions.dropFirst($0).first ?? "" }
     sql.follow(turns, problems)
+    let names = sql.transactions.map(\.name).distinct
+    for (name, mark) in strategy.sqlOptions.coordinated
+    where problems.all.count == earlier && !names.contains(name) {
+      problems.report(mark, "coordinated: " + unknownName(name, "transaction", among: names))
+    }
     checkDDL(of: sql, strategy.sqlOptions, problems)
     sql.tryTransactions(problems)
     if script == nil, case .open(let every) = workload.load.arrival {
       sql.checkBulkChanges(calls: duration.seconds / every.seconds, problems)
     }
-    defer { workload.workload = sql }
-    guard !invariants.isEmpty, let tables = try? FinalTables(database) else { return }
-    for (invariant, entry) in zip(invariants, source["invariants"]?.elements ?? [])
-    where !invariant.sql.isEmpty {
-      do {
-        sql.quotedStringsOfInvariants += try tables.query(invariant.sql, limit: 1).quotedStrings
-      } catch {
-        let last: UserDatabase? = sql.schemas.map { $0[$0.count - 1] }
-        if hasDDL, (try? last.map(FinalTables.init)?.query(invariant.sql, limit: 1)) != nil {
-          continue
-        }
-        SQLSource(invariant.sql, mark: entry["sql"]?.mark ?? invariant.mark).report(error, problems)
-      }
-    }
+    sql.prepare(invariants, at: source["invariants"]?.elements ?? [], problems)
+    workload.workload = sql
   }
 }

@@ -6,13 +6,19 @@ import Relational
 import SQLSyntax
 import ScenarioFile
 import Simulation
+import Workloads
 
 extension SQLRecord {
-  /// Returns a turn with the SQL that it ran.
+  /// Returns a turn with the SQL that it ran, or with its call if the scenario needs the names.
   func written(_ turn: ClientTurn, row: Int) -> ClientTurn {
     guard turn.sql == nil else { return turn }
     var turn: ClientTurn = turn
     let transaction: SQLTransaction = transactions[calls[row].transaction]
+    guard !needsNames else {
+      let arguments = zip(transaction.parameters, calls[row].arguments).map(NamedCall.Argument.init)
+      turn.call = NamedCall(name: transaction.name, arguments: arguments)
+      return turn
+    }
     turn.sql = transaction.literal(calls[row].arguments)
     if !levels.isEmpty, transaction.level != nil {
       let begin: String = transaction.begin + ";\n"
@@ -26,7 +32,7 @@ extension SQLRecord {
 
   /// Returns a turn with a step for each request, at the time at which it ran. Nil if transactions ran serially.
   func stepped(_ turn: ClientTurn, row: Int) -> ClientTurn? {
-    guard !levels.isEmpty else { return nil }
+    guard !levels.isEmpty, !needsNames else { return nil }
     let (call, transaction): (Call, SQLTransaction) = (
       calls[row], transactions[calls[row].transaction]
     )

@@ -19,6 +19,11 @@ package struct Flaw: Sendable, Hashable {
   /// Completes a sentence about the design, such as "diverges".
   package let text: String
 
+  package init(kind: Kind, text: String) {
+    self.kind = kind
+    self.text = text
+  }
+
   /// The invariants of the applications that workloads model.
   static let invariants: Set<Guarantee> = [
     .bank, .stock, .uniqueness, .uniqueIDs, .referentialIntegrity, .indexConsistency,
@@ -48,7 +53,7 @@ extension Guarantee {
 
 extension Judge {
   func flaws(in checks: [Check], _ service: SteadyService) -> [Flaw] {
-    let violated = checks.filter { $0.subject == .guarantee && $0.verdict.validity == .violated }
+    let violated = checks.filter { $0.subject == .guarantee && $0.verdict.wasBroken }
       .map { Guarantee(rawValue: $0.name) }
     var flaws: [Flaw] = []
     if violated.contains(.noStoppedLinks) {

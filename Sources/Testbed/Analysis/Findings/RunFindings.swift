@@ -74,7 +74,7 @@ package struct RunFindings: Sendable {
     for check in checks {
       if check.subject == .guarantee {
         rules.append(
-          Rule(name: check.name, role: check.role, verdict: check.verdict, reading: check.reading))
+          Rule(name: check.name, role: check.role, verdict: check.overall, reading: check.reading))
       } else if check.name == RunCheck.evidence.rawValue, check.verdict != .holds {
         isConclusive = false
       } else if check.name == RunCheck.assumptions.rawValue {
@@ -92,6 +92,11 @@ package struct CheckRecord: Sendable {
   package let role: RunFindings.Role
   package let verdict: Validity
   package let reading: Reading
+
+  /// The verdict on the whole run. `verdict` covers only its end, unless the scenario says `when: always`.
+  package var overall: Validity {
+    reading.course == .healed ? .violated : reading.course == .sampled ? .unknown : verdict
+  }
 
   package init(_ check: Check) {
     name = check.name

@@ -1,4 +1,4 @@
-// Reads the clients' data from a snapshot of the regions' databases.
+// Reads the clients' data at some times of a run.
 
 import Histories
 import Recordings
@@ -6,34 +6,69 @@ import ScenarioFile
 import Simulation
 import Storage
 
+/// One region's data at one time.
+package struct RegionData {
+  let region: Region.ID
+  let data: [Key: [Datum]]
+  /// The rows of each invariant whose query ran.
+  let results: [[[String]]?]
+
+  package init(region: Region.ID, data: [Key: [Datum]], results: [[[String]]?]) {
+    self.region = region
+    self.data = data
+    self.results = results
+  }
+}
+
 /// Knows how a workload's data is stored.
 package protocol DataReader {
-  /// The interval between the snapshots that are read. It is above 1 if the queries are too slow to run on each.
-  var stride: Int { get }
-  /// Returns a region's data by key, and the rows of each invariant whose query ran.
-  mutating func read(_ database: DatabaseContents, among holders: RowHolders) throws -> (
-    data: [Key: [Datum]], results: [[[String]]?]
-  )
+  /// The last one is the end of the load. It stands for the final data, after the faults have healed.
+  var times: [Instant] { get }
+  /// Returns the data of the regions that have any at one of the times. The times are read in order.
+  mutating func read(at index: Int) throws -> [RegionData]
   /// Returns the name of a key, and a text for each region's data. The texts show where the data differs.
   func describe(_ key: Key, _ data: [[Datum]?]) -> (name: String, texts: [String])
 }
 
-/// Reads the views that every strategy has.
+/// Reads the views that every strategy has, from snapshots of the regions' databases.
 struct ViewReader: DataReader {
-  let stride: Int = 1
+  private let snapshots: [(at: Instant, databases: [DatabaseContents])]
   private let scenario: Scenario
   private let schema: Schema
   private let recording: Recording
   /// Regions mostly agree.
   private var last: (tables: [FlatRows], data: [Key: [Datum]], results: [[[String]]?])?
 
-  init(_ recording: Recording, _ scenario: Scenario) {
+  /// Nil for a recording without snapshots.
+  init?(_ recording: Recording, _ scenario: Scenario) {
+    guard let simulation = recording.simulation, !simulation.snapshots.isEmpty else { return nil }
+    snapshots = simulation.snapshots + [(recording.load.upperBound, simulation.databases)]
     self.scenario = scenario
     self.recording = recording
     schema = scenario.strategy.strategy.schema(in: scenario.topology)
   }
 
-  mutating func read(_ database: DatabaseContents, among holders: RowHolders) throws -> (
+  var times: [Instant] { snapshots.map(\.at) }
+
+  mutating func read(at index: Int) throws -> [RegionData] {
+    var holders = RowHolders(recording, scenario.strategy.strategy)
+    holders.databases = snapshots[index].databases.filter {
+      !$0.hasFailed && $0.region != scenario.strategy.strategy.witness
+        && !recording.departedRegions.contains($0.region)
+    }
+    let regions = holders.databases.map(\.region)
+    let states = try holders.databases.map { try read($0) }
+    return zip(regions, states).map { region, state in
+      let held = zip(regions, states).flatMap { holder, other in
+        other.data.filter { holders.holder(of: $0.key, for: region) == holder }
+      }
+      return RegionData(
+        region: region, data: Dictionary(held.map { ($0.key, $0.value) }) { $1 },
+        results: state.results)
+    }
+  }
+
+  private mutating func read(_ database: DatabaseContents) throws -> (
     data: [Key: [Datum]], results: [[[String]]?]
   ) {
     if let last, last.tables == database.tables { return (last.data, last.results) }

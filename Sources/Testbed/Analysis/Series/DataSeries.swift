@@ -6,7 +6,7 @@ import ScenarioFile
 import Simulation
 import Workloads
 
-/// What the snapshots of a run show.
+/// What some states of a run show.
 package struct DataSeries: Sendable {
   /// An invariant, or the workload's own value.
   package struct Quantity: Sendable {
@@ -30,6 +30,8 @@ package struct DataSeries: Sendable {
     package let examples: [[String]]
   }
 
+  /// The number of evenly spaced samples of a SQL run.
+  package static let mostSamples: Int = 40
   private static let mostExamples: Int = 3
 
   package private(set) var quantities: [Quantity]
@@ -38,16 +40,19 @@ package struct DataSeries: Sendable {
   private let invariants: [Invariant]
   private let own: DataQuantity?
 
-  /// Nil for a recording without snapshots.
-  init?(_ recording: Recording, of scenario: Scenario) throws {
-    guard let simulation = recording.simulation, !simulation.snapshots.isEmpty else { return nil }
+  /// Nil if the recording has no earlier states. With a SQL workload, the samples include `moments`.
+  init?(_ recording: Recording, of scenario: Scenario, including moments: [Instant]) throws {
     let workload = scenario.workload.workload
-    let tables = (workload as? any AnalyzedWorkload)?.dataReader(for: recording, scenario)
+    let tables = (workload as? any AnalyzedWorkload)?.dataReader(
+      for: recording, scenario, including: moments)
+    guard var reader = tables ?? ViewReader(recording, scenario) else { return nil }
     invariants = scenario.invariants
     own = tables == nil ? (workload as? any ValuedWorkload)?.dataQuantity ?? .count : nil
     quantities = invariants.map { invariant in
       Quantity(
-        name: invariant.name, limit: invariant.limit.map { (invariant.expectation, $0) },
+        name: invariant.name,
+        limit: invariant.subject == .responses
+          ? nil : invariant.limit.map { (invariant.expectation, $0) },
         invariant: invariant, worst: { invariant.worst(of: $0) })
     }
     if let own {
@@ -59,32 +64,18 @@ package struct DataSeries: Sendable {
         })
     }
 
-    var reader = tables ?? ViewReader(recording, scenario)
-    var holders = RowHolders(recording, scenario.strategy.strategy)
-    let snapshots = stride(from: 0, to: simulation.snapshots.count, by: reader.stride).map {
-      simulation.snapshots[$0]
-    }
-    for (at, databases) in snapshots + [(recording.load.upperBound, simulation.databases)] {
-      holders.databases = databases.filter {
-        !$0.hasFailed && $0.region != scenario.strategy.strategy.witness
-          && !recording.departedRegions.contains($0.region)
-      }
-      samples.append(try sample(holders, at: (at - recording.load.lowerBound).seconds, &reader))
+    for (index, at) in reader.times.enumerated() {
+      let states = try reader.read(at: index)
+      samples.append(sample(states, at: (at - recording.load.lowerBound).seconds, reader))
     }
   }
 
-  private func sample(_ holders: RowHolders, at seconds: Double, _ reader: inout any DataReader)
-    throws -> Sample
+  private func sample(_ states: [RegionData], at seconds: Double, _ reader: any DataReader)
+    -> Sample
   {
-    let regions = holders.databases.map(\.region)
-    let states = try holders.databases.map { try reader.read($0, among: holders) }
+    let regions = states.map(\.region)
     let rows = Set(states.flatMap(\.data.keys)).sorted().map { key in
-      (
-        key: key,
-        data: regions.map {
-          regions.firstIndex(of: holders.holder(of: key, for: $0)).flatMap { states[$0].data[key] }
-        }
-      )
+      (key: key, data: states.map { $0.data[key] })
     }
     let differing = rows.filter { row in row.data.contains { $0 != row.data[0] } }
     // A row that every region has shows more than one that has not arrived yet.

@@ -33,8 +33,10 @@ package struct RunSeries: Sendable {
   /// - Parameters:
   ///   - measures: The metrics of the same run.
   ///   - step: The length of an interval.
+  ///   - moments: Times at which `data` must have a sample.
   package init(
-    _ recording: Recording, of scenario: Scenario, _ measures: Measures, step: Duration
+    _ recording: Recording, of scenario: Scenario, _ measures: Measures, step: Duration,
+    moments: [Instant] = []
   ) {
     let (record, history) = (recording.clients, recording.clients.history)
     let grid = TimeGrid(recording.load, step: step)
@@ -70,7 +72,7 @@ package struct RunSeries: Sendable {
     (readP99, writeP99) = (latency.reads, latency.writes)
     replicationLag = ReplicationLag.series(recording, scenario, grid)
     faults = FaultEffects(recording, of: scenario)
-    data = try? DataSeries(recording, of: scenario)
+    data = try? DataSeries(recording, of: scenario, including: moments)
   }
 
   /// Before its first request, a client counts for the region of that request.

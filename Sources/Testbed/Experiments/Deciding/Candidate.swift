@@ -17,6 +17,9 @@ public struct Candidate: Sendable {
   /// The cells of its failure matrix, apart from the scenario as it is written.
   package var cells: [MatrixCell] = []
 
+  /// The conflicts among its SQL transactions. Nil unless a decision has searched for them.
+  package var search: ConflictSearch?
+
   /// The runs of the scenario as it is written, and then those of each cell.
   package var allSamples: [Sample] { samples + cells.flatMap(\.samples) }
 

@@ -99,6 +99,16 @@ public struct Comparison: Sendable {
       schedule.add(candidates[design].samples.isEmpty ? seeds : [], to: design, cell: nil)
     }
     run(seeds: savesSeeds ? 1 : seeds.count) { _, _ in true }
+    for (index, design) in schedule.designs.enumerated()
+    where hasRequirements && sharesLoad && design.scenario.tableWorkload != nil
+      && design.search == nil && !design.hasFailed
+    {
+      var scenario = design.scenario
+      scenario.seed = seeds.first ?? scenario.seed
+      schedule.designs[index].search = try? ConflictSearch(
+        scenario, threads: threads, isInterrupted: isInterrupted)
+      complaints += schedule.designs[index].search?.complaints ?? []
+    }
     let viable = schedule.designs.indices.filter { !schedule.designs[$0].hasFailed }
     for design in viable { schedule.designs[design].planContention() }
     run(seeds: MatrixSchedule.realLoadSeeds) { design, _ in viable.contains(design) }

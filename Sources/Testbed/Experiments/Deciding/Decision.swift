@@ -4,6 +4,7 @@
 
 import Analysis
 import Checking
+import Histories
 import ScenarioFile
 
 /// Designs checked against their requirements.
@@ -24,21 +25,55 @@ public struct Decision: Sendable {
     package let flawed: Sample?
 
     /// The reasons why the design is not sound, such as "diverges". They rule it out whatever the requirements are.
-    public var flaws: [String] { flawed?.evidence.flaws.map(\.text) ?? [] }
+    public var flaws: [String] { allFlaws.map(\.text) }
+
+    /// The flaws of a run, or else those that the search for conflicts found.
+    package var allFlaws: [Flaw] {
+      let conflicts = candidate.search?.conflicts ?? []
+      return flawed?.evidence.flaws
+        ?? conflicts.map { conflict in
+          switch Guarantee(rawValue: conflict.check) {
+          case .converged: Flaw(kind: .diverges, text: "diverges \(conflict.condition)")
+          case .noStoppedLinks:
+            Flaw(kind: .stopsReplicating, text: "stops replicating \(conflict.condition)")
+          default:
+            Flaw(
+              kind: .breaksInvariant,
+              text: "breaks the invariant '\(conflict.check)' \(conflict.condition)")
+          }
+        }
+    }
+
+    /// Why some of its invariants have no evidence.
+    package let untestedRules: [String]
 
     /// The worst verdict of its requirements and cells. A design that violates one of its own guarantees fails too.
     public var verdict: Validity {
-      (findings.map(\.verdict) + cells.map(\.verdict)).max() ?? .holds
+      let rules: Validity =
+        candidate.search?.verdict == .violated
+        ? .violated : untestedRules.isEmpty ? .holds : .unknown
+      return (findings.map(\.verdict) + cells.map(\.verdict)).reduce(rules, max)
     }
 
     init(_ candidate: Candidate) {
       let samples = candidate.allSamples
       self.candidate = candidate
       findings = candidate.scenario.requirements.filter { !$0.isReplaced(in: samples) }
-        .map { Finding($0, samples) }
+        .map { Finding($0, samples, search: candidate.search) }
       cells = CellResult.all(of: candidate)
       broken = samples.first { !$0.broken.isEmpty }
       flawed = samples.first { !$0.evidence.flaws.isEmpty }
+      let invariants = candidate.scenario.invariants.map(\.name)
+      let unknown = invariants.filter { name in
+        !samples.isEmpty && samples.allSatisfy { $0.verdict(on: name) == .unknown }
+      }
+      untestedRules =
+        unknown.map { name in
+          "'\(name)' is unknown: \(samples.first?.findings?.rules.first { $0.name == name }?.reading.message ?? "no run tested it")"
+        }
+        + (invariants.isEmpty ? [] : candidate.search?.idle ?? []).map {
+          "\($0) never changed a row in the search for conflicts"
+        }
     }
   }
 

@@ -34,7 +34,8 @@ public struct Finding: Sendable, Hashable {
     return (measure.isBetterHigher ? worst - limit : limit - worst) / limit
   }
 
-  package init(_ requirement: Requirement, _ all: [Sample]) {
+  /// The search for conflicts is the evidence for the rules that it covers.
+  package init(_ requirement: Requirement, _ all: [Sample], search: ConflictSearch? = nil) {
     self.requirement = requirement
     if requirement.isYearly {
       let year = YearlyDowntime(all)
@@ -66,11 +67,16 @@ public struct Finding: Sendable, Hashable {
     var verdict = verdicts.max() ?? .unknown
     var cause = verdict == .holds ? nil : verdicts.firstIndex(of: verdict).map { tested[$0] }
     var (evidence, obstacle): (RequirementEvidence?, String?)
-    if verdict == .unknown {
+    let search = search.flatMap { $0.checks.contains(requirement.name) ? $0 : nil }
+    if verdict != .violated, search?.pairs.contains(where: { $0.check == requirement.name }) == true
+    {
+      (verdict, cause) = (.violated, nil)
+    } else if verdict == .unknown {
       obstacle = cause.map(requirement.obstacle) ?? requirement.whyUntested(in: all)
     } else if verdict == .holds {
-      do {
-        evidence = try requirement.evidence(from: tested)
+      do throws(LackOfEvidence) {
+        evidence = search.flatMap { requirement.evidence(from: $0, tested) }
+        if evidence == nil { evidence = try requirement.evidence(from: tested) }
       } catch {
         (verdict, obstacle, cause) = (.unknown, error.reason, error.run)
       }

@@ -98,6 +98,8 @@ package struct FlipSearch: Sendable {
       }
       for design in schedule.designs.indices {
         if pending.contains(design) {
+          // No lever changes which transactions conflict.
+          schedule.designs[design].search = baseline.candidates[design % count].search
           planNormalOperation(design, in: &schedule, after: decision.entries[design % count])
         } else {
           schedule.designs[design] = baseline.candidates[design % count]

@@ -36,7 +36,7 @@ extension Candidate {
   /// Adds the cell `contention` if a requirement that it tests is unknown.
   mutating func planContention() {
     let isUnknown = scenario.requirements.contains {
-      $0.isTestedByContention && Finding($0, allSamples).verdict == .unknown
+      $0.isTestedByContention && Finding($0, allSamples, search: search).verdict == .unknown
     }
     guard isUnknown, scenario.canAddContention, scenario.cell == nil,
       !cells.contains(where: { $0.name.faults == .contention })
@@ -66,7 +66,7 @@ extension Candidate {
       || scenario.requirements.contains { $0.concerns(sample) && $0.judge(sample) == .violated }
   }
 
-  var hasFailed: Bool { allSamples.contains(where: isRuledOut) }
+  var hasFailed: Bool { search?.verdict == .violated || allSamples.contains(where: isRuledOut) }
 }
 
 /// The result of a design under one failure at one place, or under the scenario's own faults.

@@ -1,5 +1,5 @@
-// What would have kept the writes that a run lost: other options of the same strategy. Its promises say which, and a run with
-// the same seed what they cost.
+// The fix for a harmed run. For lost writes it is other options of the same strategy: its promises say which, and a run with the same
+// seed says what they cost. `RuleFixes` finds the fix for a broken rule.
 
 import Analysis
 import Histories
@@ -11,11 +11,27 @@ import Simulation
 package struct Remedy: Sendable {
   /// As `--set` takes it: `strategy.acknowledge=one`.
   package let changes: [String]
-  /// The run with them, on the seed of the one that lost writes.
+  /// The run with them, on the seed of the harmed one.
   package let run: Run
+  /// Nil for the fix of lost writes.
+  package internal(set) var rules: Rules?
+
+  /// How a fix for broken rules was tested.
+  package struct Rules: Sendable {
+    /// The file's own design that has these changes, if it has one.
+    package let design: String?
+    /// Whether a search found no conflict under it.
+    package let isSearched: Bool
+  }
+
+  /// Returns for each design the fix of its broken rules, or else that of its lost writes.
+  package static func all(for designs: [(scenario: Scenario, run: Run)]) -> [Remedy?] {
+    var fixes = RuleFixes(designs.filter { $0.scenario.tableWorkload != nil })
+    return designs.map { fixes.fix(for: $0, after: $1) ?? best(for: $0, after: $1) }
+  }
 
   /// Runs that take longer are not repeated.
-  private static let mostEvents = 200_000
+  static let mostEvents = 200_000
   /// All tries together may do this multiple of the run's work. A try has no SQLite, probes or optional checks, so it takes at most
   /// half as long for the same work, and the search at most triples the command's time.
   private static let budgetFactor: Int = 4

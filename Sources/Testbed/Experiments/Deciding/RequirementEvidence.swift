@@ -87,6 +87,14 @@ extension Requirement {
     return evidence
   }
 
+  /// Returns the evidence of a search without conflicts, or nil if the strategy's promise is the better one.
+  func evidence(from search: ConflictSearch, _ samples: [Sample]) -> RequirementEvidence? {
+    guard search.verdict != .unknown, !Self.isPromised(Guarantee(rawValue: name), samples) else {
+      return nil
+    }
+    return RequirementEvidence(level: .observed, chances: search.runs, unit: "search trial")
+  }
+
   private func simulatedEvidence(from samples: [Sample]) throws(LackOfEvidence)
     -> RequirementEvidence
   {

@@ -310,6 +310,8 @@ extension RunRecord.Check {
       ("result", optional(reading?.value)),
       ("distance", reading?.value == nil ? .null : .real(record.reading.distance)),
       ("message", optional(record.reading.message.isEmpty ? nil : reading?.message)),
+      ("course", optional(reading?.course?.rawValue)),
+      ("seconds", reading?.seconds.map(Datum.real) ?? .null),
     ]
   }
 }

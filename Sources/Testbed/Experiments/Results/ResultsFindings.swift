@@ -47,13 +47,14 @@ extension ResultsFile {
   /// The names of the checks that a scorecard can show. Most checks of a large file are promises that always held.
   private func notableChecks() throws -> [String] {
     let kinds = try rows(
-      "SELECT DISTINCT name, coalesce(role, ''), basis, verdict FROM checks WHERE subject = 'guarantee'"
+      "SELECT DISTINCT name, coalesce(role, ''), basis, verdict, coalesce(course, '') FROM checks WHERE subject = 'guarantee'"
     )
     let notable = kinds.filter { row in
       let check = CheckRecord(
         name: row[0], subject: .guarantee, role: row[1], basis: row[2], verdict: row[3],
-        reading: Reading(value: nil, distance: 0, message: ""))
-      return check.role <= .named || check.role != .other && check.verdict == .violated
+        reading: Reading(
+          value: nil, distance: 0, message: "", course: Reading.Course(rawValue: row[4])))
+      return check.role <= .named || check.role != .other && check.overall == .violated
     }
     let always =
       [RunCheck.evidence, .assumptions].map(\.rawValue) + [Guarantee.noLostWrites.rawValue]
@@ -68,13 +69,14 @@ extension ResultsFile {
     for row in try rows(
       """
       SELECT seed, name, subject, coalesce(role, ''), basis, verdict, coalesce(result, ''), distance,
-        coalesce(message, explanation, '')
+        coalesce(message, explanation, ''), course, seconds
       FROM checks WHERE variant = ? AND seed > ? AND seed <= ?
         AND name IN (\(names.map { _ in "?" }.joined(separator: ", "))) ORDER BY seed, number
       """, [.text(variant), .integer(after), .integer(through)] + names.map(Datum.text))
     {
       let reading = Reading(
-        value: row[6].isEmpty ? nil : row[6], distance: Double(row[7]) ?? 0, message: row[8])
+        value: row[6].isEmpty ? nil : row[6], distance: Double(row[7]) ?? 0, message: row[8],
+        course: Reading.Course(rawValue: row[9]), seconds: Double(row[10]))
       checks[row[0], default: []].append(
         CheckRecord(
           name: row[1], subject: Check.Subject(rawValue: row[2]) ?? .guarantee, role: row[3],

@@ -68,11 +68,13 @@ package enum ResultsSchema {
       anomaly TEXT,                 -- the name of the first anomaly
       cause TEXT,                   -- kinds of faults between its first and last operation; for assumptions, 'settings' if no fault broke one
       explanation TEXT,             -- NULL if the check passed
-      -- The next four columns are for guarantees and invariants, since release 0.6.0.
+      -- The next six columns are for guarantees and invariants, since release 0.6.0.
       role TEXT,                    -- invariant, workload, named (by the scenario), schema, promised or other
       result TEXT,                  -- an invariant's value or number of rows, in its worst region
       distance REAL,                -- how far that is from its limit
       message TEXT,                 -- what was found, or why the verdict is unknown
+      course TEXT,                  -- with SQL: held, sampled (not every state was checked), healed or unmet-at-start
+      seconds REAL,                 -- how long a rule that healed was broken
       PRIMARY KEY (variant, seed, number)) WITHOUT ROWID;
 
     -- The coverage that --guided recorded for each run in which the strategy's assumptions held.

@@ -85,7 +85,7 @@ package struct Explorer: Sendable {
   package init(_ scenario: Scenario, _ bounds: Bounds, check: String?) throws(Refusal) {
     (self.scenario, self.bounds) = (scenario, bounds)
     guard scenario.tableWorkload == nil else {
-      throw Refusal(description: "explore cannot run SQL workloads. Use sweep --swarm or audit")
+      throw Refusal(description: "model checking cannot run SQL workloads")
     }
     let workload = scenario.workload.workload
     let ofWorkload = type(of: workload).guarantees

@@ -20,6 +20,9 @@
 //   state        region -> peer       all rows; vector; clock           every `anti-entropy`, as `ask`
 //   counter: bounded
 //   lend         region -> richest    the rights that it lacks          when it refuses a decrement
+//   coordinated: (Coordination/Coordinator.swift)
+//   coordinate   region -> leader     a SQL call; the sender's vector   at once, and to each new leader
+//   consensus    as in Raft           a message of the Raft group
 //   after the loss of a disk (Exchange/Rebuilding.swift)
 //   rebuild      region -> peers      whether it wants their rows       every `anti-entropy`, until it has them
 //   whole        peer -> region       all rows and the log; vector      to `rebuild`
@@ -164,6 +167,8 @@ package struct CRDT: Strategy {
   let fieldsPerRow: Int
   let counter: CounterKind
   let deltaColumns: DeltaColumns
+  /// The SQL transactions that get one order.
+  let coordinated: [(name: String, mark: Simulation.Mark)]
   let set: SetPolicy
   let tombstones: TombstonePolicy
   let compactsLog: Bool

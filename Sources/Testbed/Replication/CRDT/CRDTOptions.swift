@@ -83,6 +83,10 @@ extension CRDT {
       "counter type: plain (merges increments), bounded (escrow keeps it at or above 0), or "
         + "none (registers only)")
     deltaColumns = DeltaColumns(&options)
+    coordinated = options.names(
+      "coordinated",
+      "SQL transactions that are serializable among themselves, and wait for a majority; the others stay local"
+    )
     set = options.choice(
       "set", default: .addWins,
       "whether the insert or the remove wins when they are concurrent. In SQL, an update counts as an insert"
@@ -113,6 +117,15 @@ extension CRDT {
     }
     if hasTransactions, exchange == .operation, delivery != .causal {
       options.reject("transactions", "transactions needs delivery: causal")
+    }
+    if !coordinated.isEmpty {
+      options.needs("coordinated", exchange == .operation, "exchange: operation")
+      options.needs(
+        "coordinated", delivery == .causal && resync, "delivery: causal and resync: true")
+      options.needs("coordinated", clock != .wall, "clock: hybrid or causal")
+      options.needs(
+        "coordinated", options.topology.count < Topology.most, "fewer than \(Topology.most) regions"
+      )
     }
     if register != .lww {
       for name in ["conflict-unit", "clock"] where options.has(name) {

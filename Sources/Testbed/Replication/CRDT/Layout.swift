@@ -8,17 +8,25 @@ extension CRDT {
     let types: Types
     let context: Context
     let log: OperationLog
+    /// The tables of the Raft group. Empty without `coordinated`.
+    let groupTables: [Table]
     let tables: [Table]
 
     init(_ options: CRDT, in topology: Topology) {
-      types = Types(options, regions: topology.count)
+      let origins = options.origins(in: topology)
+      types = Types(options, regions: origins.count)
       context = Context(types.tables.count, options.flaw.ledger)
       // A list's place, or the other fields of a record.
       let detail = max(3, 2 * (options.fieldsPerRow - 1))
       log = OperationLog(
         types.tables.count + context.tables.count, detail: detail,
-        hasTransactions: options.hasTransactions, in: topology)
-      tables = types.tables + context.tables + (options.exchange == .operation ? [log.table] : [])
+        hasTransactions: options.hasTransactions, origins: origins)
+      let own = types.tables + context.tables + (options.exchange == .operation ? [log.table] : [])
+      groupTables = (options.coordinated.isEmpty ? [] : DecisionMachine.groupTables).enumerated()
+        .map {
+          Table(own.count + $0, "coordinated_\($1.name)", key: $1.key, columns: $1.columns)
+        }
+      tables = own + groupTables
     }
   }
 

@@ -13,6 +13,9 @@ extension CRDT {
     @Constant var types: Types
     @Constant var context: Context
     @Constant var log: OperationLog
+    @Constant var groupTables: [Table]
+    /// Nil without `coordinated`.
+    var coordinator: Coordinator?
     /// How many updates of each region are in the rows here; the durable context in memory.
     var included = VersionVector()
     @OneOfSeveral var clock: any Stamping
@@ -44,6 +47,13 @@ extension CRDT {
       _types = Constant(wrappedValue: layout.types)
       _context = Constant(wrappedValue: layout.context)
       _log = Constant(wrappedValue: layout.log)
+      _groupTables = Constant(wrappedValue: layout.groupTables)
+      if !options.coordinated.isEmpty {
+        var defaults = Options.defaults(in: topology)
+        let common = Raft(&defaults, reads: .log, certifies: nil, isGroup: true)
+        let group = Raft(groupOf: DecisionMachine(), preferred: nil, common)
+        coordinator = Coordinator(raft: group.makeReplica(for: region, in: topology))
+      }
       _clock = OneOfSeveral(
         wrappedValue: options.flaw.clock(options.clock == .hybrid ? HybridClock() : WallClock()))
       peers = Peers(in: topology)
@@ -61,6 +71,7 @@ extension CRDT {
       if let latest = last.latest { clock.merge(latest) }
       changes = Changes(in: topology, after: last.changes)
       peers.begin(with: included)
+      defer { coordinate(&node) { $0.start(&$1) } }
       guard topology.count > 1 else { return }
       disk = Int64(node.disksReplaced)
       if disk != context.disk(in: node.store) {
@@ -119,8 +130,13 @@ extension CRDT {
         buffer.forget(sender)
       }
       guard message.receiversDisk ?? self.disk == self.disk else { return }
-      defer { finishRebuilding(&node) }
+      defer {
+        finishRebuilding(&node)
+        coordinate(&node)
+      }
       switch message.content {
+      case .consensus(let inner): coordinate(&node) { $0.receive(inner, from: sender, &$1) }
+      case .coordinate(let proposal): admit(proposal, at: node.now)
       case .rebuild(let wantsRows): return giveRows(wantsRows, to: sender, &node)
       case .whole(let snapshot, let hasRows):
         return acceptRows(snapshot, hasRows, from: sender, &node)
@@ -146,6 +162,9 @@ extension CRDT {
 
     package mutating func wake(_ timer: TimerID, _ node: inout Node<Message>) {
       guard timer != Self.shipping else { return ship(&node) }
+      guard timer.number < Coordinator.firstTimer else {
+        return coordinate(&node) { $0.wake(TimerID(timer.number - Coordinator.firstTimer), &$1) }
+      }
       askForRows(&node)
       if rebuilding?.hasRows ?? true { exchange(&node) }
       let half = options.antiEntropy / 2
@@ -186,11 +205,12 @@ extension CRDT {
 
     /// Includes the number of applied operations, so that the text changes while the region catches up.
     package var unfinished: String? {
-      remainingWork.map { "\($0) (has \(topology.ids.reduce(0) { $0 + included[$1] }) operations)" }
+      remainingWork.map { "\($0) (has \(log.origins.reduce(0) { $0 + included[$1] }) operations)" }
     }
 
     private var remainingWork: String? {
       if rebuilding != nil { return "is still rebuilding its lost data" }
+      if let reason = coordinator?.unfinished { return reason }
       if held.first != nil { return "has operations that are not yet sent" }
       if buffer.count > 0 {
         return "\(buffer.count) operations are waiting for their causal dependencies"
@@ -212,12 +232,9 @@ extension CRDT {
       _ node: inout Node<Message>
     ) -> Outcome {
       let sequence = included[region] + 1
-      let tick = options.clockResolution.nanoseconds
-      let wall = node.wallClock.nanoseconds
-      let reading = Instant(nanoseconds: wall - (wall % tick + tick) % tick)
       var entry = Entry(
         origin: region, sequence: sequence, kind: kind, key: key, value: value,
-        timestamp: clock.stamp(reading, sequence: sequence), seen: included, detail: detail,
+        timestamp: timestamp(of: sequence, &node), seen: included, detail: detail,
         remaining: remaining > 0 ? remaining : nil)
       if !writes.isEmpty { types.sql.prepare(&entry, with: writes, in: node.store) }
       if let refusal = types.prepare(&entry, on: Rows(node.store)) {
@@ -232,6 +249,16 @@ extension CRDT {
       let isVersioned =
         kind == .write && options.register == .lww && options.fieldsPerRow == 1
       return .ok(.done, isVersioned ? entry.version : nil)
+    }
+
+    /// Returns the timestamp of an update that is made now.
+    mutating func timestamp(of sequence: Int64, _ node: inout Node<Message>)
+      -> HybridClock.Timestamp
+    {
+      let tick = options.clockResolution.nanoseconds
+      let wall = node.wallClock.nanoseconds
+      return clock.stamp(
+        Instant(nanoseconds: wall - (wall % tick + tick) % tick), sequence: sequence)
     }
 
     /// Carries out an update and notes durably that it is included; true if it met one that its author

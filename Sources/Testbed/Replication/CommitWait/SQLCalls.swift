@@ -22,6 +22,8 @@ extension CommitWait: AuditableStrategy {
 
   package var staleReadOption: String? { reads == .stale ? "reads" : nil }
 
+  package var rowVisibility: RowVisibility { .commitOrder }
+
   package var sqlOptions: SQLOptions {
     var options = SQLOptions()
     options.sequences = .interleaved

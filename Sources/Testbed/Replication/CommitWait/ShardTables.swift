@@ -59,53 +59,11 @@ extension CommitWait {
   }
 
   /// One shard's tables, as a store that has no others.
-  final class ShardStore: Store {
-    private let store: any Store
-    /// By the ordinal that the shard knows.
-    private let tables: [Table?]
-    /// The region's SQL engine, which follows the registers of all shards.
-    let sql: (any SQLEngine)?
+  typealias ShardStore = Raft.GroupStore
+}
 
-    init(_ store: any Store, shard: Int) {
-      self.store = store
-      sql = (store as? any SQLStore)?.sql
-      var tables = [Table?](repeating: nil, count: 12)
-      for (own, outer) in zip(Tables.all, Tables.tables(of: shard)) { tables[own.ordinal] = outer }
-      self.tables = tables
-    }
-
-    private func outer(_ table: Table) -> Table {
-      guard let outer = tables[table.ordinal] else {
-        preconditionFailure("a shard has no table \(table.name)")
-      }
-      return outer
-    }
-
-    func cache<Cache: TableCache>(_ type: Cache.Type, ofShardTable table: Table) -> Cache {
-      store.cache(type, of: outer(table))
-    }
-
-    /// The engine gets no value, because another shard can have a newer one.
-    private func invalidateRow(_ table: Table, _ key: Row) {
-      if table.ordinal == Objects.registers.ordinal { sql?.noteRegister(key[0], nil) }
-    }
-
-    func get(_ table: Table, _ key: Row) -> Row? { store.get(outer(table), key) }
-    func put(_ table: Table, _ key: Row, _ columns: Row) {
-      store.put(outer(table), key, columns)
-      invalidateRow(table, key)
-    }
-    func columns(of table: Table, prefix: Row) -> Row {
-      store.columns(of: outer(table), prefix: prefix)
-    }
-    func delete(_ table: Table, _ key: Row) {
-      store.delete(outer(table), key)
-      invalidateRow(table, key)
-    }
-    func rows(
-      _ table: Table, prefix: Row, from: Datum, limit: Int, backwards: Bool
-    ) -> [Row] {
-      store.rows(outer(table), prefix: prefix, from: from, limit: limit, backwards: backwards)
-    }
+extension CommitWait.ShardStore {
+  convenience init(_ store: any Store, shard: Int) {
+    self.init(store, showing: CommitWait.Tables.all, as: CommitWait.Tables.tables(of: shard))
   }
 }

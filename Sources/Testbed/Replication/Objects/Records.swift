@@ -100,6 +100,8 @@ extension CRDT.Message {
     case .answer(let entries, _, _, _): entries.reduce(0) { $0 + $1.records }
     case .state(let snapshot), .delta(let snapshot, _): snapshot.items.count
     case .whole(let snapshot, _): snapshot?.items.count ?? 0
+    case .consensus(let message): message.records
+    case .coordinate: 1
     case .ask, .acknowledge, .lend, .rebuild: 0
     }
   }

@@ -74,7 +74,8 @@ extension ChainMessage {
 extension CRDT.Message {
   package var work: MessageWork? {
     switch content {
-    case .update, .state, .whole: .apply(1)
+    case .update, .state, .whole, .coordinate: .apply(1)
+    case .consensus(let message): message.work
     case .answer(let entries, _, _, _): .apply(entries.count)
     case .delta(let snapshot, _): .apply(snapshot.items.count)
     case .ask, .acknowledge, .lend, .rebuild: .apply(0)

@@ -93,6 +93,21 @@ struct Threshold: Sendable, Hashable {
     parts.allSatisfy { (regions & $0.mask).nonzeroBitCount >= $0.least }
   }
 
+  /// The first sets that are enough and have no region to spare.
+  var smallestSets: [UInt64] {
+    let most = RowVisibility.mostQuorums + 1
+    func subsets(of mask: UInt64, size: Int) -> [UInt64] {
+      guard size > 0, mask.nonzeroBitCount >= size else { return size == 0 ? [0] : [] }
+      let rest = mask & (mask - 1)
+      let withFirst = subsets(of: rest, size: size - 1).map { $0 | (mask ^ rest) }
+      return withFirst.count >= most ? withFirst : withFirst + subsets(of: rest, size: size)
+    }
+    return parts.reduce([0]) { sets, part in
+      let own = subsets(of: part.mask, size: part.least)
+      return Array(sets.flatMap { set in own.map { set | $0 } }.prefix(most))
+    }
+  }
+
   /// Whether no two sets that are enough, one for each threshold, can be disjoint: in some group the
   /// two need more regions than there are.
   func meets(_ other: Threshold) -> Bool {

@@ -47,14 +47,12 @@ extension DecisionReport {
       run("replay") { json.subject.candidate.replay(file: file(), $0)?.command }
     }
     json.list(
-      "flaws", \.listedFlaws,
+      "flaws", \.allFlaws,
       "Why the design is not sound. A flaw rules it out whatever the requirements are."
     ) { flaw in
       flaw("kind") { $0.kind }
       flaw("explanation") { $0.text }
-      flaw("replay") { _ in
-        json.subject.flawed.flatMap { json.subject.candidate.replay(file: file(), $0) }?.command
-      }
+      flaw("replay") { _ in json.subject.replayOfFlaw(file: file())?.command }
     }
     json.list("requirements", \.listedFindings) { finding in
       finding("requirement") { $0.requirement.text }
@@ -142,7 +140,6 @@ extension Finding {
 }
 
 extension Decision.Entry {
-  fileprivate var listedFlaws: [Flaw] { flawed?.evidence.flaws ?? [] }
 
   /// A requirement that a kind of failure overrides comes before the general one if it fares worse.
   fileprivate var listedFindings: [Finding] {

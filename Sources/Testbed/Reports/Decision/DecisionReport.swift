@@ -214,7 +214,9 @@ package struct DecisionReport {
 
 extension Finding {
   /// "in 2 of 3 runs".
-  var missedRuns: String { "in \(missed) of \(Phrase.count(runs, "run"))" }
+  var missedRuns: String {
+    missed == 0 ? "in the search" : "in \(missed) of \(Phrase.count(runs, "run"))"
+  }
 }
 
 extension CellName {

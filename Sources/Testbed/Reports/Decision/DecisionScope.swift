@@ -51,7 +51,16 @@ package struct DecisionScope {
       entry.findings.flatMap { $0.evidence?.assumptions ?? [] }.distinct
       + stated(.rto, scenario.operatorOfCells?.p95, "the operator acts after")
       + stated(.rpo, scenario.lagOfCells, "replication lags by")
-    return [required] + (values.isEmpty ? [] : ["Assumed: \(values.joined(separator: "; "))."])
+      + (scenario.tableWorkload?.isolationLevels.isEmpty == true
+        ? ["a region runs each transaction in one step"] : [])
+    let search = entry.candidate.search.flatMap { search -> String? in
+      let rules = scenario.invariants.map(\.name).filter(search.checks.contains).map { "\"\($0)\"" }
+      guard search.verdict == .holds, !rules.isEmpty else { return nil }
+      return
+        "A search of \(Phrase.count(search.runs, "trial")) found no conflict for \(Phrase.list(rules, most: 4)). That is not a proof."
+    }
+    return [required, search, values.isEmpty ? nil : "Assumed: \(values.joined(separator: "; "))."]
+      .compactMap(\.self)
   }
 
   var assumed: [String] {

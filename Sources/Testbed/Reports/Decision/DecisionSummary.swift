@@ -65,7 +65,7 @@ extension Decision {
     guard let winner, let cost = winner.spread(.cost).median, let rto = worstRTO(winner),
       rto.isFinite
     else { return [] }
-    let others = entries.filter { $0.flawed == nil }.compactMap {
+    let others = entries.filter { $0.flaws.isEmpty }.compactMap {
       entry -> (entry: Entry, cost: Double, rto: Double)? in
       guard let cost = entry.candidate.spread(.cost).median, let rto = worstRTO(entry.candidate)
       else { return nil }
@@ -137,7 +137,7 @@ extension Decision {
   /// If no design passes, the one that is closest to passing. A design that is not sound is never close.
   var nearest: Entry? {
     guard ranking.isEmpty else { return nil }
-    let sound = ruledOut.filter { $0.broken == nil && $0.flawed == nil }
+    let sound = ruledOut.filter { $0.broken == nil && $0.flaws.isEmpty }
     return (open.isEmpty ? sound : open).min { $0.distance < $1.distance }
   }
 

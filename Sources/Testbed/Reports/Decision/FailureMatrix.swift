@@ -57,7 +57,10 @@ struct FailureMatrix {
         notes: [hasRequirements ? status(of: entry) : nil])
       let row = scorecard.designs.firstIndex { $0.name == entry.candidate.name }
       let verdicts: [Document.Cell] = rules.map { column in
-        row.map { column.cells[$0].marked } ?? Document.Cell("-")
+        let isFound = entry.candidate.search?.pairs.contains { $0.check == column.title } == true
+        let cell =
+          isFound ? Document.Cell("✗ in the search", .violated) : row.map { column.cells[$0] }
+        return cell?.marked ?? Document.Cell("-")
       }
       return [name] + verdicts + columns.map { cell(of: entry, in: $0) }
         + totals.map { total($0, of: entry) }

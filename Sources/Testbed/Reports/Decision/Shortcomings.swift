@@ -28,6 +28,13 @@ extension Decision.Entry {
       let text = "\(Phrase.list(flaws)) \(run.occasion)"
       all.append(Shortcoming(text: text, seed: run.seed, cell: run.evidence.cell))
     }
+    if flawed == nil, !flaws.isEmpty {
+      let text = "\(Phrase.list(flaws, most: 2)). splitbrain explore shows how"
+      all.append(Shortcoming(text: text, seed: nil, cell: nil))
+    }
+    all += (verdict == .unknown ? untestedRules : []).map {
+      Shortcoming(text: $0, seed: nil, cell: nil)
+    }
     if let run = broken {
       all.append(
         Shortcoming(text: Comparison.failure(of: run), seed: run.seed, cell: run.evidence.cell))
@@ -49,6 +56,17 @@ extension Decision.Entry {
     shortcomings.compactMap { candidate.replay(file: file, cell: $0.cell, seed: $0.seed) }.distinct
   }
 
+  /// Returns the run, or else the trial of the search, that shows the first flaw.
+  func replayOfFlaw(file: String) -> Replay? {
+    if let flawed { return candidate.replay(file: file, flawed) }
+    guard let search = candidate.search, let conflict = search.conflicts.first, !file.isEmpty else {
+      return nil
+    }
+    let overrides = conflict.overrides.flatMap { ["--set", $0] }
+    return Replay(
+      file: file, words: candidate.words + overrides + ["--seed", "\(search.scenario.seed)"])
+  }
+
   /// Returns the worst value of all runs, or nil if the requirement has no metric.
   func worstValue(_ finding: Finding) -> String? {
     guard case .figure(let measure, _) = finding.requirement.subject else { return nil }
@@ -63,7 +81,7 @@ extension Decision.Entry {
     if let obstacle = finding.obstacle {
       return obstacle + (finding.cell.map { " (\($0.title))" } ?? "")
     }
-    guard let run else { return worstValue(finding) ?? "" }
+    guard let run else { return worstValue(finding) ?? "violated in the search for conflicts" }
     let (miss, worst) = (miss(of: finding.requirement, in: run), worstValue(finding))
     return "\(miss) \(run.occasion)"
       + (worst == nil || worst == miss ? "" : " (worst: \(worst ?? ""))")

@@ -100,6 +100,8 @@ package struct Document {
   package var replay: String?
   /// The most lines in a terminal without `--details`.
   package var summaryLines: Int = 40
+  /// Whether the text ends with one line, and without the replay command.
+  var isCompact: Bool = false
   /// The title of the last section that a terminal shows even beyond `summaryLines`.
   package var lastRequiredSection: String?
   /// Why the command gives the same result.

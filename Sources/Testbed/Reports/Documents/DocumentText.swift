@@ -69,9 +69,8 @@ extension Document {
     }
     let shown = sections.filter { style.showsDetails || $0.prominence != .detail }
     let more = style.showsDetails ? "" : " Add --details for the rest."
-    let footer =
-      [""] + style.wrapped("\(scope).\(more)", indent: "")
-      + (replay.map { ["  replay: \($0)"] } ?? [])
+    let closing = style.wrapped("\(scope).\(more)", indent: "")
+    let footer = isCompact ? closing : [""] + closing + (replay.map { ["  replay: \($0)"] } ?? [])
     let required = shown.firstIndex { $0.title == lastRequiredSection }.map { $0 + 1 } ?? 0
     var lines: [String] = (scorecard?.lines(style) ?? []) + answer
     lines += shown.prefix(required).flatMap { $0.items(style).joined() }

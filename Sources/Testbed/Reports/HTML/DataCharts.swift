@@ -20,8 +20,9 @@ struct DataCharts {
   func charts(ofBroken rules: [DesignScore.Rule]) -> Markup {
     let hasWorkloadRule = rules.contains { $0.role == .workload }
     let names = designs.flatMap(\.data.quantities).filter { quantity in
-      quantity.invariant == nil
-        ? hasWorkloadRule && quantity.limit != nil : rules.contains { $0.name == quantity.name }
+      quantity.limit != nil
+        && (quantity.invariant == nil
+          ? hasWorkloadRule : rules.contains { $0.name == quantity.name })
     }.map(\.name).distinct
     guard !names.isEmpty else { return "" }
     let note =
@@ -72,7 +73,6 @@ struct DataCharts {
     let rows = [(all.first ?? []) + [differences]] + all.dropFirst()
     let note =
       "Each line joins snapshots of the databases. The last point is the final state, after the faults have healed."
-      + " Only that state decides an invariant."
       + (time.bands.isEmpty ? "" : " Shaded bands are faults.")
     return
       "<div class=\"time-series small\">\(rows.map(Markup.figures))</div>\(Chart.footnote(note))"

@@ -33,7 +33,9 @@ package struct RunFigures {
     options.samplesData = true
     return try runs.map { run, scenario in
       let recording = try SimulatedRun(scenario, seed: run.seed, options).recording
-      return RunSeries(recording, of: scenario, run.measures, step: steps.max() ?? .seconds(1))
+      return RunSeries(
+        recording, of: scenario, run.measures, step: steps.max() ?? .seconds(1),
+        moments: run.checks.flatMap(\.verdict.moments).map(Instant.init))
     }
   }
 

@@ -12,6 +12,8 @@ package struct SavedRun: Decodable, Sendable {
       let value: String?
       let distance: Double?
       let message: String
+      let course: String?
+      let seconds: Double?
     }
 
     let name: String
@@ -75,7 +77,9 @@ package struct SavedRun: Decodable, Sendable {
         role: check.role, basis: check.basis, verdict: check.verdict,
         reading: Reading(
           value: check.finding?.value, distance: check.finding?.distance ?? 0,
-          message: check.finding?.message ?? check.explanation ?? ""))
+          message: check.finding?.message ?? check.explanation ?? "",
+          course: check.finding?.course.flatMap(Reading.Course.init),
+          seconds: check.finding?.seconds))
     }
     return RunFindings(
       checks: records, isBelievable: complaints?.isEmpty ?? true,

@@ -209,6 +209,11 @@ public enum JSONReport {
       json("value") { $0.value }
       json("distance") { $0.distance }
       json("message") { $0.message }
+      json(
+        "course?",
+        "With SQL, what the rule did before the end. One that healed can have the verdict holds."
+      ) { $0.course }
+      json("seconds?", "How long a rule that healed was broken.") { $0.seconds }
     }
   }
 
@@ -252,6 +257,7 @@ public enum JSONReport {
 }
 
 extension RunFindings.Role: JSONValue {}
+extension Reading.Course: JSONValue {}
 
 extension LatencySummary: JSONObject {
   package static func declare(_ json: JSONFields<Self>) {

@@ -11,7 +11,7 @@ import Support
 
 /// The runs of a scenario's variants with one seed.
 package struct RunReport {
-  /// Each run, with the settings that would have prevented its lost writes.
+  /// Each run, with the settings that would have prevented its harm.
   private let designs: [(run: Run, remedy: Remedy?)]
   private let replay: String
   private let about: String
@@ -61,11 +61,17 @@ package struct RunReport {
     let advice =
       first.isSimulated && runs.contains(where: \.breaksUnexpectedly) ? ReplayLine.further : ""
     let scorecard = Scorecard(runs)
-    let fixes = designs.flatMap { $1?.lines(after: $0) ?? [] }.map(Document.Block.paragraph)
+    let remedies = designs.compactMap { run, remedy in remedy.map { (run: run, remedy: $0) } }
+    // Beside many designs, the summary has room only for the fixes of rules.
+    let hasRoom =
+      runs.count <= Self.mostDesignsWithChapters || remedies.allSatisfy { $0.remedy.rules == nil }
+    let fixes = Remedy.lines(
+      for: remedies.filter { hasRoom || figures != nil || $0.remedy.rules != nil }
+    ).map(Document.Block.paragraph)
     var sections = figures?.opening(runs, scorecard) ?? []
     sections += chapters(figures, width: width)
     sections += [
-      Document.Section(figures == nil ? "" : "Fixes for lost writes", .summary, fixes),
+      Document.Section(figures == nil ? "" : "Fixes", .summary, fixes),
       Document.Section("", .summary, [.paragraph(advice)]),
       Document.Section(
         "Metrics", .detail, [.table(SideBySide.rows(runs, width: width)), .note(Self.onThroughput)]),
@@ -79,6 +85,7 @@ package struct RunReport {
         + (first.isSimulated ? "" : ", on real servers"),
       command: command)
     document.scorecard = scorecard
+    document.isCompact = runs.count > Self.mostDesignsWithChapters && runs.allSatisfy(\.hasPassed)
     document.replay = first.isSimulated ? command : nil
     document.summaryLines = .max
     document.assets = RunFigures.assets

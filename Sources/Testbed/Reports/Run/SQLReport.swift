@@ -127,6 +127,12 @@ package struct SQLReport {
       json("name") { $0.name }
       json("committed") { $0.committed }
       json("unknown") { $0.unknown }
+      json("changing?", "The committed calls that changed a row.") { $0.changing }
+      json(
+        "availability?",
+        "The share of the calls that committed, or that the transaction itself refused."
+      ) { $0.availability }
+      json("p99Seconds?") { $0.p99 }
       json.list("failures", \.failures) { json in
         json("reason") { $0.reason }
         json("count") { $0.count }

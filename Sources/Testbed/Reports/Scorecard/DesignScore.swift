@@ -95,8 +95,12 @@ struct DesignScore {
     rules[index].role = min(rules[index].role, result.role)
     guard isConclusive || result.verdict != .holds else { return }
     let rule = rules[index]
+    // A violation that lasts is worse than one that heals.
+    func rank(_ reading: Reading) -> (Int, Double, Double) {
+      (reading.course == .healed ? 0 : 1, reading.distance, reading.seconds ?? 0)
+    }
     let isFurther =
-      result.verdict == .violated && result.reading.distance > rule.reading?.distance ?? 0
+      result.verdict == .violated && rule.reading.map { rank(result.reading) > rank($0) } == true
     if rule.runs.isEmpty || result.verdict > rule.verdict || isFurther {
       rules[index].reading = result.reading
     }

@@ -61,8 +61,13 @@ extension DesignScore {
     // The conclusion of a consistency model's proof says nothing without its operations.
     guard rule.role <= .workload || Guarantee.ofSchema.contains(Guarantee(rawValue: rule.name))
     else { return "\(name) broke \"\(rule.name)\"\(share(count))." }
+    if rule.reading?.course == .unmetAtStart {
+      return
+        "The initial data already breaks \"\(rule.name)\", and under \(name) it failed\(share(count))\(rule.clause)"
+    }
+    let healed = rule.reading?.seconds.map { " for \(timeText($0))" } ?? ""
     let example = count == 1 ? "" : rule.reading?.value == nil ? ", for example" : ", at worst"
-    return "\(name) broke \"\(rule.name)\"\(share(count))\(example)\(rule.clause)"
+    return "\(name) broke \"\(rule.name)\"\(share(count))\(example)\(healed)\(rule.clause)"
   }
 
   /// "15 of 70 acknowledged writes".

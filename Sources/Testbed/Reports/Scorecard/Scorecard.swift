@@ -151,7 +151,11 @@ struct Scorecard {
       ("the fate of some writes is unknown.", { (design: DesignScore) in design.hasUnknownWrites }),
       ("recovery was not measured.", isUnmeasured),
     ].filter { designs.contains(where: $0.1) }.map(labelled)
+    let hasHeld = designs.contains {
+      $0.rules.contains { $0.verdict == .holds && $0.reading?.course == .held }
+    }
     return remarks + unknown + broken + assumptions
+      + (hasHeld ? ["A ✓ is only for these runs. splitbrain explore searches for conflicts."] : [])
       + (designs.contains { $0.runs > 1 } ? ["Counts are sums, and metrics are medians."] : [])
   }
 }
@@ -174,10 +178,12 @@ extension DesignScore {
     let runs = rule.runs[rule.verdict].map(briefShare) ?? ""
     switch rule.verdict {
     case .holds: return Document.Cell("✓", .holds)
-    case .unknown: return Document.Cell("?\(runs)", .unknown)
+    case .unknown:
+      return Document.Cell(rule.reading?.course == .sampled ? "✓ at end" : "?\(runs)", .unknown)
     case .violated:
       let value = rule.reading?.value.map { " " + $0.oneLine.cut(to: 16) } ?? ""
-      return Document.Cell("✗\(value)\(runs)", .violated)
+      let length = rule.reading?.seconds.map { " for \(timeText($0))" } ?? ""
+      return Document.Cell("✗\(value)\(length)\(runs)", .violated)
     }
   }
 

@@ -1,5 +1,6 @@
 // The `failures` of a scenario: the kinds of failure that `decide` and `compare` run each design through.
 
+import Histories
 import Simulation
 import Support
 
@@ -18,7 +19,10 @@ package struct FailurePlan: Sendable {
   private var replacesGuarantees = false
 
   /// Reads the settings of one kind.
-  init(_ kind: FailureMode.Kind, _ options: inout Options, _ catalog: Catalog) {
+  init(
+    _ kind: FailureMode.Kind, _ options: inout Options, _ catalog: Catalog,
+    invariants: [Guarantee] = []
+  ) {
     self.kind = kind
     length = options.duration(
       "for", in: .seconds(1)...Limits.duration,
@@ -34,7 +38,7 @@ package struct FailurePlan: Sendable {
     }
     if kind.isPermanent { repairTime = length.take() }
     replacesGuarantees = options.has("consistency")
-    requirements = Requirement.limits(&options, catalog)
+    requirements = Requirement.limits(&options, catalog, invariants: invariants)
     options.finish()
     for requirement in requirements {
       guard case .figure(let measure, _) = requirement.subject, measure.isOfNormalOperation else {
@@ -47,7 +51,8 @@ package struct FailurePlan: Sendable {
 
   /// Reads `[zone, region]` or `{zone: {rpo: 0s}, region: {}}`.
   static func list(
-    _ setting: Setting, _ catalog: Catalog, topology: Topology, _ problems: Problems
+    _ setting: Setting, _ catalog: Catalog, invariants: [Guarantee], topology: Topology,
+    _ problems: Problems
   ) -> [FailurePlan] {
     let none = Setting(.map([]), mark: setting.mark)
     var entries = setting.entries
@@ -74,7 +79,7 @@ package struct FailurePlan: Sendable {
       }
       let value = entry.value.isBlank || entry.value.isNull ? none : entry.value
       var options = Options(value, topology: topology, problems: problems)
-      plans.append(FailurePlan(kind, &options, catalog))
+      plans.append(FailurePlan(kind, &options, catalog, invariants: invariants))
     }
     return plans
   }

@@ -5,8 +5,15 @@ import Foundation
 import Histories
 import Simulation
 
-/// A query that runs on each region's database at the end.
+/// A query on the regions' databases, or on the clients' responses, with the result that it must have.
 package struct Invariant: Sendable, Hashable {
+  package enum When: String, Sendable, CaseIterable {
+    case always
+    case atEnd = "at-end"
+  }
+
+  package enum Subject: String, Sendable, CaseIterable { case tables, responses }
+
   private enum Rule: Hashable {
     case noRows, someRows
     /// The result is one value. The limit is a number, `true` or `false`.
@@ -26,6 +33,9 @@ package struct Invariant: Sendable, Hashable {
   package let mark: Mark
   /// False for a query that an audit has generated for two known transactions.
   package private(set) var isStated: Bool = true
+  /// Nil if the scenario does not say. A violation that heals is then harm, but does not fail the run.
+  package private(set) var when: When?
+  package private(set) var subject: Subject = .tables
   private var rule: Rule = .noRows
   private var message: String?
 
@@ -68,6 +78,19 @@ package struct Invariant: Sendable, Hashable {
       options.reject(
         "message", "message: needs {} for the value, as in \"{} names were given twice\"")
     }
+    let stated = options.choice(
+      "when", default: When.atEnd,
+      "with a SQL workload, whether it must hold in every state that a client can read, or only in the end"
+    )
+    options.describeDefault(of: "when", as: "a violation that heals is harm, but fails no run")
+    when = options.has("when") ? stated : nil
+    subject = options.choice(
+      "over", default: Subject.tables,
+      "with a SQL workload, responses gives the query a table of acknowledged commits for each transaction"
+    )
+    if subject == .responses, when == .always {
+      options.reject("when", "when: responses are checked once, at the end; remove when")
+    }
     options.finish()
     if sql.isEmpty { options.reject("sql", "sql is missing; an invariant needs a SQL query") }
     guard let text = expect.map({ $0.scalarText ?? $0.flow }), text != "none" else { return }
@@ -107,6 +130,9 @@ package struct Invariant: Sendable, Hashable {
     case .unclear: "holds"
     }
   }
+
+  /// Whether any row satisfies it, whatever its values are.
+  package var needsSomeRow: Bool { rule == .someRows }
 
   var warning: String? {
     rule == .unclear ? Escape.terminal("'\(name)' cannot be checked, because \(Self.advice)") : nil

@@ -204,6 +204,7 @@ extension World {
 
   @usableFromInline @inline(__always) mutating func nextInput(_ region: Int) -> Input {
     let input = servers[region].inbox.removeFirst()
+    journal?.beginsInput = true
     note(input, at: region)
     return input
   }

@@ -46,9 +46,9 @@ package final class ObservedStore: DurableStore, SQLStore {
     base.put(table, key, columns)
     if table.ordinal == 0 { sql?.noteRegister(key[registerColumn], columns[datum: 0]) }
     if table.ordinal < caches.count { updateCache(table, key, columns) }
-    log(
-      .put, table, key,
-      table.ordinal == 0 ? sql?.journaled(columns, at: key[registerColumn]) ?? columns : columns)
+    guard let sql else { return log(.put, table, key, columns) }
+    let journaled = table.ordinal == 0 ? sql.journaled(columns, at: key[registerColumn]) : columns
+    log(.put, table, key, journaled, stored: columns)
   }
 
   package func delete(_ table: Table, _ key: Row) {
@@ -64,13 +64,15 @@ package final class ObservedStore: DurableStore, SQLStore {
     if base.misuse == nil { cache.update(table, key, columns, in: base) } else { caches = [] }
   }
 
-  private func log(_ kind: RowChange.Kind, _ table: Table, _ key: Row, _ columns: Row) {
+  private func log(
+    _ kind: RowChange.Kind, _ table: Table, _ key: Row, _ columns: Row, stored: Row? = nil
+  ) {
     changedRows &+= 1
     guard let journal, journal.positions.indices.contains(table.ordinal),
       journal.positions[table.ordinal] >= 0
     else { return }
     pending.append(Int32(journal.changes.count))
-    journal.log(kind, journal.positions[table.ordinal], key, columns, in: region)
+    journal.log(kind, journal.positions[table.ordinal], key, columns, stored: stored, in: region)
   }
 
   package func commit() -> Bool {

@@ -31,6 +31,10 @@ package struct RowChange: Sendable {
   package var detail = Datum.null
   /// The largest other integer in the row. In a versioned row it is the timestamp or the log position.
   package var stamp: Int64 = 0
+  /// Whether it is the first change of an input. A client can read the state between two inputs, but none within one.
+  package var beginsInput: Bool = false
+  /// For a SQL row, what the region really stored. `value` can be the version that it was converted from.
+  package var stored: (value: Datum, version: Version)?
 }
 
 extension RowChange: Packable {
@@ -46,7 +50,7 @@ extension RowChange: Packable {
     }
     (fields[1], fields[2], fields[3]) = (Int64(region.raw), Int64(table), at.nanoseconds)
     (fields[4], fields[5], fields[6], fields[7]) = (Int64(key), Int64(row), Int64(content), stamp)
-    // Field 10 has a bit for each of the two that is not null.
+    // Field 10 has a bit for each of the two that is not null, and one for `beginsInput`.
     if case .integer(let integer) = value {
       (fields[8], fields[10]) = (integer, 1)
     } else if !value.isNull {
@@ -57,6 +61,7 @@ extension RowChange: Packable {
     } else if !detail.isNull {
       return nil
     }
+    if beginsInput { fields[10] |= 4 }
     return fields
   }
 
@@ -73,6 +78,7 @@ extension RowChange: Packable {
     (row, content, stamp) = (Int(fields[5]), Int(fields[6]), fields[7])
     value = fields[10] & 1 == 0 ? .null : .integer(fields[8])
     detail = fields[10] & 2 == 0 ? .null : .integer(fields[9])
+    beginsInput = fields[10] & 4 != 0
   }
 }
 
@@ -83,6 +89,8 @@ package final class RowJournal {
   @exclusivity(unchecked) package internal(set) var changes = RowChanges()
   /// The simulated time, which the world keeps current.
   @exclusivity(unchecked) var now = Instant.zero
+  /// Whether an input has begun since the last change.
+  @exclusivity(unchecked) var beginsInput: Bool = false
   @exclusivity(unchecked) private var rows = HashNumbers()
   @exclusivity(unchecked) private var contents = HashNumbers()
   package let tables: [DataTable]
@@ -95,15 +103,21 @@ package final class RowJournal {
     positions = schema.tables.map { table in tables.firstIndex { $0.table == table } ?? -1 }
   }
 
-  /// - Parameter columns: Empty for a delete.
+  /// Adds a change. `columns` is empty for a delete, and `stored` is nil unless the workload is SQL.
   func log(
-    _ kind: RowChange.Kind, _ position: Int, _ key: Row, _ columns: Row, in region: Region.ID
+    _ kind: RowChange.Kind, _ position: Int, _ key: Row, _ columns: Row, stored: Row? = nil,
+    in region: Region.ID
   ) {
     let keyColumn = tables[position].keyColumn
     let valueColumn = tables[position].valueColumns.first
     let detailColumn = tables[position].elementColumn ?? tables[position].valueColumns.last
     var change = RowChange(kind: kind, region: region, at: now)
     change.table = Int16(position)
+    (change.beginsInput, beginsInput) = (beginsInput, false)
+    if let stored, stored.count > 2, case .blob = stored[datum: 0] {
+      let version = Version(stored[datum: 1].integer ?? 0, stored[datum: 2].integer ?? 0)
+      change.stored = (stored[datum: 0], version)
+    }
     var hash = Digest()
     hash.mix(key)
     change.row = rows.add(hash.short &+ UInt64(position))

@@ -116,6 +116,8 @@ package struct Execution: Sendable {
   package var steps: [MigrationStep] = []
   /// The registers that its DDL changes, to be stored after `writes`: rows in a new layout, and the version of the schema.
   package var rewrites: [(key: Key, value: Datum)] = []
+  /// The value of each result column. Empty unless an invariant is over responses.
+  package var results: [Datum] = []
   /// Why it rolled back, or nil if it committed.
   package var failure: String?
 

@@ -39,6 +39,8 @@ package protocol SQLEngine: AnyObject {
   /// Whether storing some registers would violate a UNIQUE or EXCLUDE constraint or, if they are checked, a foreign key.
   func violatesConstraints(_ registers: [(key: Key, value: Datum)], foreignKeys: Bool) -> Bool
 
+  /// The name of a call's transaction.
+  func name(of call: Call) -> String
   /// A row before any transaction.
   func initialRow(_ key: Key) -> RowImage
   /// Adds a write to the run's record, for the analysis.
@@ -120,6 +122,21 @@ package protocol SQLStrategy: Strategy {
   func validationErrors(for tables: [SQLTable]) -> [String]
   /// The parts of a schema that it runs, although the real product would not.
   func warnings(for tables: [SQLTable]) -> [String]
+  var rowVisibility: RowVisibility { get }
+}
+
+/// Which states of the user's tables a client can read.
+package enum RowVisibility: Sendable {
+  /// The rows that one region has stored.
+  case region
+  /// The transactions up to a commit timestamp.
+  case commitOrder
+  /// The newest version of each row in a read quorum. Each entry is one choice of quorums, with the regions of each range of keys as
+  /// bits. A key's range is its remainder by their number.
+  case quorums([[UInt64]])
+
+  /// A strategy lists at most one more choice of quorums than this, and no more than this are checked.
+  package static let mostQuorums: Int = 20
 }
 
 /// A strategy that models SQL products closely enough for `audit`.
@@ -145,6 +162,7 @@ package enum OptionRole: Sendable {
 
 extension SQLStrategy {
   package var sqlOptions: SQLOptions { SQLOptions() }
+  package var rowVisibility: RowVisibility { .region }
   package func validationErrors(for tables: [SQLTable]) -> [String] { [] }
 
   package func warnings(for tables: [SQLTable]) -> [String] {
@@ -223,6 +241,8 @@ package struct SQLOptions: Sendable {
   package var skipsUnchangedRows = false
   /// Whether concurrent versions of a row are combined, so that its versions have no single order.
   package var mergesRows = false
+  /// The transactions that the strategy's option `coordinated` names.
+  package var coordinated: [(name: String, mark: Mark)] = []
 
   package init() {}
 }

@@ -14,7 +14,8 @@ extension CRDT {
     /// How many operations wait.
     private(set) var count = 0
 
-    init(in topology: Topology) { waiting = Array(repeating: [:], count: topology.count) }
+    /// One more origin than there are regions is that of coordinated transactions.
+    init(in topology: Topology) { waiting = Array(repeating: [:], count: topology.count + 1) }
 
     /// Keeps an operation until it can be delivered; once, however often it comes.
     mutating func add(_ entry: Entry) {

@@ -48,6 +48,9 @@ extension CRDT {
       case rebuild(wantsRows: Bool)
       /// What the sender includes, with its rows if they were asked for; nil: it has lost them, too.
       case whole(Snapshot?, hasRows: Bool)
+      /// A coordinated call, for the leader.
+      case coordinate(Proposal)
+      case consensus(Raft.Message)
     }
     package let content: Content
     /// How often the sender's disk was replaced.
@@ -69,6 +72,8 @@ extension CRDT {
       case .whole(let snapshot, _): bytes = 24 + (snapshot?.bytes(in: topology) ?? 0)
       case .rebuild: bytes = 24
       case .lend: bytes = 32
+      case .coordinate(let proposal): bytes = Raft.Message.propose(proposal.request).bytes + vector
+      case .consensus(let message): bytes = 8 + message.bytes
       }
     }
 
@@ -76,6 +81,8 @@ extension CRDT {
       switch content {
       case .update(let entry): "update \(entry.origin.raw).\(entry.sequence)"
       case .ask: "ask"
+      case .coordinate(let proposal): "coordinate \(proposal.request.id.number)"
+      case .consensus(let message): message.label
       case .answer(let entries, _, let more, _):
         "answer with \(entries.count) operations\(more ? ", more to come" : "")"
       case .state(let snapshot): "state of \(snapshot.items.count) rows"

@@ -11,18 +11,18 @@ extension CRDT {
   /// Operations by (origin, sequence).
   struct OperationLog: Sendable {
     let table: Table
-    let topology: Topology
+    let origins: [Region.ID]
 
     /// How many columns there are for what only an operation's author knew.
     private let width: Int
     /// Whether the last column holds `Entry.remaining`.
     private let hasTransactions: Bool
 
-    init(_ ordinal: Int, detail width: Int, hasTransactions: Bool = false, in topology: Topology) {
-      self.topology = topology
+    init(_ ordinal: Int, detail width: Int, hasTransactions: Bool = false, origins: [Region.ID]) {
+      self.origins = origins
       self.hasTransactions = hasTransactions
       self.width = width
-      let seen = topology.ids.map { Column("seen_\($0.raw)", .integer) }
+      let seen = origins.map { Column("seen_\($0.raw)", .integer) }
       var detail = ["details"] + (0..<width).map { Column("detail_\($0)", .any) }
       if hasTransactions { detail.append("remaining") }
       table = Table(
@@ -42,7 +42,7 @@ extension CRDT {
     /// read whole each time to find that nothing can go.
     func compact(_ stable: VersionVector, in store: any Store) {
       let piece = 100
-      for origin in topology.ids {
+      for origin in origins {
         var cut = piece
         while cut == piece {
           let oldest = store.rows(table, prefix: [Int64(origin.raw)], from: .min, limit: piece)
@@ -54,13 +54,22 @@ extension CRDT {
     }
 
     func append(_ entry: Entry, to store: any Store) {
+      store.put(table, [Int64(entry.origin.raw), entry.sequence], columns(of: entry))
+    }
+
+    /// The whole row of an operation, which `entry` reads.
+    func row(of entry: Entry) -> Row {
+      [Int64(entry.origin.raw), entry.sequence] + columns(of: entry)
+    }
+
+    private func columns(of entry: Entry) -> Row {
       var columns = [entry.kind.rawValue, Int64(entry.key)] + Row(entry.value)
       columns += [entry.timestamp.wall, entry.timestamp.logical]
-      columns += entry.seen.components(topology.count)
+      columns += entry.seen.components(origins.count)
       columns += [Int64(entry.detail.count)] + entry.detail
       columns += Row(repeatElement(0, count: width - entry.detail.count))
       if hasTransactions { columns += [entry.remaining ?? 0] }
-      store.put(table, [Int64(entry.origin.raw), entry.sequence], columns)
+      return columns
     }
 
     /// The first operations that are part of `mine` and not of `theirs`, in causal order, so that
@@ -70,7 +79,7 @@ extension CRDT {
       from theirs: VersionVector, upTo mine: VersionVector, limit: Int, isCausal: Bool,
       in store: any Store
     ) -> (entries: [Entry], more: Bool) {
-      var queues = topology.ids.map { origin -> ArraySlice<Entry> in
+      var queues = origins.map { origin -> ArraySlice<Entry> in
         let gap = mine[origin] - theirs[origin]
         guard gap > 0 else { return [] }
         let rows = store.rows(
@@ -96,14 +105,14 @@ extension CRDT {
       return (entries, entries.count == limit && !reached.includes(mine))
     }
 
-    private func entry(_ row: Row) -> Entry? {
+    func entry(_ row: Row) -> Entry? {
       guard let kind = Kind(rawValue: row[2]) else { return nil }
-      let detail = 8 + topology.count
+      let detail = 8 + origins.count
       return Entry(
         origin: Region.ID(Int(row[0])), sequence: row[1], kind: kind,
         key: Key(truncatingIfNeeded: row[3]), value: row[datum: 4],
         timestamp: HybridClock.Timestamp(wall: row[5], logical: row[6]),
-        seen: VersionVector(row[7..<(7 + topology.count)]),
+        seen: VersionVector(row[7..<(7 + origins.count)]),
         detail: row[detail..<detail + Int(row[detail - 1])],
         remaining: hasTransactions && row[detail + width] > 0 ? row[detail + width] : nil)
     }

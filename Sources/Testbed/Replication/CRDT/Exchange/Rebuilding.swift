@@ -67,6 +67,10 @@ extension CRDT.Member {
   /// Serves clients again if nothing is missing.
   mutating func finishRebuilding(_ node: inout Node<CRDT.Message>) {
     guard let rebuilding, rebuilding.hasRows, rebuilding.unheard.isEmpty else { return }
+    // The group's log can have operations of this region that no peer has delivered yet.
+    guard coordinator?.raft.rebuilds ?? 0 == 0, coordinator == nil || buffer.count == 0 else {
+      return
+    }
     let known = node.peers.compactMap { peers.known($0)?[region] }.max() ?? 0
     guard included[region] >= known else { return }
     context.note(disk: disk, in: node.store)
@@ -94,7 +98,7 @@ extension CRDT.Member {
     if let heard = snapshot.clock { clock.merge(heard) }
     included = snapshot.includes
     changes = CRDT.Changes(in: topology, after: changes.number + 1)
-    for origin in topology.ids { note(origin, store) }
+    for origin in log.origins { note(origin, store) }
     peers.begin(with: included)
   }
 }

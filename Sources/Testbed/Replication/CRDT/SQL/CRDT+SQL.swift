@@ -10,6 +10,7 @@ extension CRDT: MergingStrategy {
     options.sequences = .interleaved
     options.mergesRows = true
     options.storesDuplicates = true
+    options.coordinated = coordinated
     return options
   }
 
@@ -33,7 +34,7 @@ extension CRDT: MergingStrategy {
   package func authorship(in topology: Topology, rows: (Table) -> [Row]) -> [(
     key: Key, authors: RowAuthorship
   )] {
-    rows(Types(self, regions: topology.count).sql.table).map {
+    rows(Types(self, regions: origins(in: topology).count).sql.table).map {
       (Key($0[0]), MergedRow(packed: $0[datum: 1]).authorship(set))
     }
   }
@@ -44,6 +45,9 @@ extension CRDT.Member {
     guard let store = node.store as? any SQLStore, let sql = store.sql,
       let call = Call(node.stamped(request.operation))
     else { return node.reply(to: request.id, .fail(.unsupported)) }
+    if options.coordinated.contains(where: { $0.name == sql.name(of: call) }) {
+      return ask(request, &node)
+    }
     guard call.isReadOnly || context.isNew(request.id, in: store) else { return }
     let (execution, number) = sql.execute(call, on: store)
     guard execution.failure == nil else {

@@ -19,6 +19,17 @@ extension Quorum: SQLStrategy {
     return options
   }
 
+  package var rowVisibility: RowVisibility {
+    let byRange = (0..<placement.period).map { range -> [UInt64] in
+      let homes = placement.homes(of: range, among: placement.initialMembers)
+      return homes.indices.flatMap { read.threshold(homes: homes, center: $0).smallestSets }
+        .distinct
+    }
+    let choices = 0..<byRange.map(\.count).reduce(0, max)
+    return .quorums(
+      choices.map { choice in byRange.map { $0.isEmpty ? 0 : $0[choice % $0.count] } })
+  }
+
   package func validationErrors(for tables: [SQLTable]) -> [String] {
     conflicts == .siblings
       ? ["conflicts: siblings cannot run SQL, because a row has one value"] : []

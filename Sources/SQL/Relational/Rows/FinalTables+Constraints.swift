@@ -1,0 +1,166 @@
+// Finds the rows of one state that break a constraint of the schema. With `among`, a check looks only at some rows.
+
+import Histories
+import SQLExecution
+import Simulation
+import Storage
+
+extension FinalTables {
+  /// Rows that break a constraint.
+  package struct Violation: Sendable {
+    package let description: String
+    /// The rows involved, as far as transactions touched them.
+    package let keys: [Key]
+  }
+
+  private func name(_ row: [Datum], in table: Int) -> (key: Key, name: String) {
+    let key = run.rows.key(of: RowIdentity(row, in: table, tables[table]))
+    return (key, run.rows.name(of: key))
+  }
+
+  /// Returns the rows of a table that meet a condition.
+  private func rows(
+    of index: Int, as alias: String = "", where condition: String, among keys: [Key]?
+  )
+    throws -> [[Datum]]
+  {
+    let table = tables[index]
+    let own = keys?.map(cache.row).filter { $0.exists && $0.table == index }
+    guard own?.isEmpty != true else { return [] }
+    let select = "\(table.select) \(alias) WHERE (\(condition)\n)"
+    guard let own else { return try values("\(select) ORDER BY \(table.list(table.key))") }
+    let sql = "\(select) AND \(table.matching(table.key))"
+    return try own.flatMap { row in try values(sql, table.key.map { row.values[$0] }) }
+  }
+
+  package func uniqueViolations(among keys: [Key]? = nil) throws -> [Violation] {
+    try duplicatesInDeferrableKeys(among: keys) + exclusionViolations(among: keys)
+      + (enforcesUniqueness ? rejectedRows() : duplicates)
+  }
+
+  func rejectedRows() throws -> [Violation] {
+    try cache.rejected.map { key, row in
+      let table = tables[row.table]
+      let rivals = try table.uniques.filter { !$0.hasExpression }.flatMap { unique in
+        try values(
+          "\(table.select) WHERE \(table.matching(unique.columns))",
+          unique.columns.map { row.values[$0] })
+      }.map { name($0, in: row.table) }
+      let other = rivals.first?.name ?? "another row"
+      return Violation(
+        description: "\(run.rows.name(of: key)) has the same unique values as \(other)",
+        keys: [key] + rivals.map(\.key))
+    }
+  }
+
+  private func duplicatesInDeferrableKeys(among keys: [Key]?) throws -> [Violation] {
+    try tables.enumerated().filter(\.element.hasDeferrableKey).flatMap { index, table in
+      try rows(of: index, where: "1", among: keys).compactMap { row in
+        let rivals = table.duplicates(of: row, on: cache.loader).map { name($0, in: index) }
+        guard !rivals.isEmpty, case let own = name(row, in: index),
+          let other = rivals.first(where: { $0.key < own.key || keys != nil })
+        else { return nil }
+        return Violation(
+          description: "\(own.name) has the same unique values as \(other.name)",
+          keys: [own.key] + rivals.map(\.key))
+      }
+    }
+  }
+
+  private func exclusionViolations(among keys: [Key]?) throws -> [Violation] {
+    guard let model = database.model, tables.contains(where: { !$0.exclusions.isEmpty }) else {
+      return []
+    }
+    let storage = RegionStorage(model, cache, run)
+    var (violations, reported): ([Violation], Set<Key>) = ([], [])
+    for (index, table) in tables.enumerated() where !table.exclusions.isEmpty {
+      for row in try rows(of: index, where: "1", among: keys) {
+        guard let (constraint, rival) = try storage.violatedExclusion(by: row, in: index) else {
+          continue
+        }
+        let (own, other) = (name(row, in: index), name(rival, in: index))
+        guard reported.insert(own.key).inserted else { continue }
+        reported.insert(other.key)
+        violations.append(
+          Violation(
+            description:
+              "\(own.name) and \(other.name) violate the exclusion constraint \(constraint)",
+            keys: [own.key, other.key]))
+      }
+    }
+    return violations
+  }
+
+  package func foreignKeyViolations(among keys: [Key]? = nil) throws -> [Violation] {
+    try tables.enumerated().flatMap { index, table in
+      try table.foreignKeys.flatMap { key in
+        let parent = tables[key.parent]
+        let present = key.columns.map { "\(table.list([$0])) NOT NULL" }.joined(separator: " AND ")
+        let joined = zip(key.parentColumns, key.columns).map {
+          "p.\(parent.list([$0])) = c.\(table.list([$1]))"
+        }.joined(separator: " AND ")
+        let isOrphan =
+          "\(present) AND NOT EXISTS (SELECT 1 FROM \(parent.name.quotedName) p WHERE \(joined))"
+        return try rows(of: index, as: "c", where: isOrphan, among: keys).map { row in
+          let (child, values) = (name(row, in: index), key.columns.map { row[$0] })
+          var missing = parent.columns.map { _ in Datum.null }
+          for (column, value) in zip(key.parentColumns, values) { missing[column] = value }
+          let reference = values.map(\.literal).joined(separator: ", ")
+          return Violation(
+            description:
+              "\(child.name) refers to \(parent.name)(\(reference)), which does not exist",
+            keys: [child.key]
+              + [run.rows.key(of: missing, in: key.parent, layout: parent)].compactMap(\.self))
+        }
+      }
+    }
+  }
+
+  /// Returns the rows that refer to an earlier version of a row by values that it no longer has.
+  package func children(of old: RowImage, at parent: Key) throws -> [Key] {
+    let new = cache.row(parent)
+    guard old.exists, old.layout == tables[old.table].layout else { return [] }
+    return try tables.enumerated().flatMap { index, table in
+      try table.foreignKeys.filter { key in
+        key.parent == old.table
+          && (!new.exists || key.parentColumns.contains { old.values[$0] != new.values[$0] })
+      }.flatMap { key in
+        try values(
+          "\(table.select) WHERE \(table.matching(key.columns))",
+          key.parentColumns.map { old.values[$0] }
+        ).map { name($0, in: index).key }
+      }
+    }
+  }
+
+  package func checkViolations(among keys: [Key]? = nil) throws -> [Violation] {
+    try tables.enumerated().flatMap { index, table in
+      try table.checks.enumerated().flatMap { number, check in
+        try rows(of: index, where: "NOT (\(check)\n)", among: keys).map { row in
+          let text = database.model?.tables[index].checks[number].condition.text ?? check
+          let row = name(row, in: index)
+          return Violation(description: "\(row.name) violates CHECK (\(text))", keys: [row.key])
+        }
+      }
+    }
+  }
+
+  /// The rows that a merge has given a value outside its type, or a generated column that cannot be computed.
+  package func invalidRows(among keys: [Key]? = nil) -> [Violation] {
+    var found = cache.rejected.map {
+      (key: $0.key, reason: "a generated column has no valid value")
+    }
+    for key in keys ?? Array(0..<Key(run.rows.count)) where cache.row(key).writer > 0 {
+      let row = cache.row(key)
+      for (column, datum) in zip(database.model?.tables[row.table].columns ?? [], row.values)
+      where datum.adding(0, minus: 0) != nil
+        && (try? column.type.fitted(column.type.value(of: datum))) == nil
+      {
+        found.append((key, "\(column.name)=\(datum.literal) is out of range"))
+      }
+    }
+    return found.map {
+      Violation(description: "\(run.rows.name(of: $0)) is invalid: \($1)", keys: [$0])
+    }
+  }
+}

@@ -1,0 +1,155 @@
+// Checks one invariant, or one kind of constraint, on many states of a history. A state is checked only if a table that the rule reads
+// has changed, and only once, however many regions go through it.
+//
+// If the budget does not cover all states, they are sampled evenly. A state in which two writes of one row have met is always among
+// them, and bisection finds each step between a state that holds and one that does not.
+
+import Checking
+import Histories
+import Relational
+import Simulation
+
+/// One database that moves from state to state.
+final class RuleWatch {
+  enum Finding {
+    case holds
+    case broken(Reading, keys: [Key])
+    case unknown(String)
+
+    var isBroken: Bool { if case .broken = self { true } else { false } }
+  }
+
+  /// Checks the loaded tables, given the rows that the last load replaced. It also returns its cost, in rows.
+  typealias Test = (FinalTables, _ replaced: [(key: Key, row: RowImage)]) throws -> (
+    Finding, work: Int
+  )
+
+  /// The tables after some changes of a view.
+  struct State {
+    /// The changes that led to it from the state before.
+    let changes: Range<Int>
+    let at: Instant
+    fileprivate let fingerprint: UInt64
+    fileprivate let followsConflict: Bool
+  }
+
+  /// The number of states that were not checked.
+  private(set) var skipped: Int = 0
+  private let evidence: SQLEvidence
+  /// Nil stands for all.
+  private let watchedTables: [Int]?
+  private let test: Test
+  private let tables: FinalTables
+  private var registers: [Key: Datum] = [:]
+  /// The number of the view that `registers` are of, and the number of its changes that they have.
+  private var loaded: (view: Int, count: Int) = (0, 0)
+  private var findings: [UInt64: Finding] = [:]
+  private var work: Int = 0
+
+  init(
+    tables watched: [Int], _ evidence: SQLEvidence, enforcesUniqueness: Bool = false,
+    test: @escaping Test
+  ) throws {
+    let rows = evidence.record.rows
+    self.evidence = evidence
+    self.test = test
+    watchedTables = rows.schemaKey == nil ? watched : nil
+    tables = try FinalTables(rows, registers: [:], enforcesUniqueness: enforcesUniqueness)
+  }
+
+  private func isWatched(_ key: Key) -> Bool {
+    watchedTables?.contains(evidence.record.rows.initial[Int(key)].table) ?? true
+  }
+
+  /// Returns the states at some positions of a view in which the watched tables differ from the state before. The first position
+  /// always has one.
+  func states(of view: RowHistory.View, at positions: [Int]) -> [State] {
+    var states: [State] = []
+    var fingerprint: UInt64 = 0
+    for (start, end) in zip([0] + positions, positions) {
+      let changes = view.changes[start..<end].filter { isWatched($0.key) }
+      for change in changes {
+        fingerprint ^= (change.before?.hash ?? 0) ^ (change.after?.hash ?? 0)
+      }
+      guard fingerprint != states.last?.fingerprint else { continue }
+      states.append(
+        State(
+          changes: start..<end, at: view.changes[..<end].last?.at ?? .zero,
+          fingerprint: fingerprint,
+          followsConflict: changes.prefix(8).contains(where: isConflict)))
+    }
+    return states
+  }
+
+  /// Whether a change replaces another version than the one that its transaction saw.
+  private func isConflict(_ change: RowHistory.Change) -> Bool {
+    let writes = change.call.flatMap { evidence.record.execution(of: Int($0) - 1)?.writes } ?? []
+    return writes.prefix(64).first { $0.key == change.key }?.before.writer != change.before?.writer
+      ?? 0
+  }
+
+  /// The number of different states.
+  static func count(of states: [[State]]) -> Int { Set(states.joined().map(\.fingerprint)).count }
+
+  /// Checks every `stride`th state, and more as described above, until the work of all checks reaches a limit.
+  func check(_ states: [State], of view: RowHistory.View, stride: Int, limit: Int) throws -> [(
+    state: State, finding: Finding
+  )] {
+    var results: [(index: Int, finding: Finding)] = []
+    for (index, state) in states.enumerated() {
+      let isDue =
+        index % stride == 0 && work < limit || state.followsConflict && work < limit / 2
+        || index == 0 || index == states.count - 1 || findings[state.fingerprint] != nil
+      guard isDue else { continue }
+      var later = [(index: index, finding: try finding(on: state, of: view))]
+      while let before = results.last, let after = later.last, after.index - before.index > 1,
+        before.finding.isBroken != after.finding.isBroken
+      {
+        let middle = (before.index + after.index) / 2
+        let found = (index: middle, finding: try finding(on: states[middle], of: view))
+        if found.finding.isBroken == before.finding.isBroken {
+          results.append(found)
+        } else {
+          later.append(found)
+        }
+      }
+      results += later.reversed()
+    }
+    skipped += states.count - results.count
+    return results.map { (states[$0.index], $0.finding) }
+  }
+
+  private func finding(on state: State, of view: RowHistory.View) throws -> Finding {
+    if let known = findings[state.fingerprint] { return known }
+    let (finding, cost) = try test(tables, load(state, of: view))
+    findings[state.fingerprint] = finding
+    work += cost
+    return finding
+  }
+
+  /// Returns the tables in a state.
+  func tables(in state: State, of view: RowHistory.View) throws -> FinalTables {
+    _ = try load(state, of: view)
+    return tables
+  }
+
+  private func load(_ state: State, of view: RowHistory.View) throws -> [(key: Key, row: RowImage)]
+  {
+    var keys: [Key] = []
+    if loaded.view != view.number {
+      (keys, registers, loaded) = (registers.keys.sorted(), [:], (view.number, 0))
+    }
+    let target = state.changes.upperBound
+    let passed = view.changes[min(loaded.count, target)..<max(loaded.count, target)].filter {
+      isWatched($0.key)
+    }
+    if target > loaded.count {
+      for change in passed { registers[change.key] = change.after?.value }
+    } else {
+      for change in passed.reversed() { registers[change.key] = change.before?.value }
+    }
+    loaded.count = target
+    return try tables.update(
+      (keys + passed.map(\.key)).distinct, from: registers, now: state.at.nanoseconds)
+  }
+}

@@ -1,0 +1,94 @@
+// Checks the constraints of the user's schema: on all final rows, and on the rows that each earlier step changed.
+
+import Checking
+import Histories
+import Recordings
+import Relational
+import Simulation
+
+extension SQLChecks {
+  enum Constraint {
+    case unique, foreignKey, check
+
+    fileprivate var names: (guarantee: Guarantee, anomaly: String, plural: String) {
+      switch self {
+      case .unique: (.uniqueConstraints, "duplicate-row", "UNIQUE constraints")
+      case .foreignKey: (.foreignKeys, "orphan-row", "foreign keys")
+      case .check: (.checkConstraints, "failed-check", "CHECK constraints")
+      }
+    }
+
+    fileprivate func count(in table: SQLTable) -> Int {
+      switch self {
+      case .unique: table.uniques.count + table.exclusions.count
+      case .foreignKey: table.foreignKeys.count
+      case .check: table.checks.count
+      }
+    }
+
+    /// - Parameter mergesRows: Whether a row can have values that no transaction wrote.
+    fileprivate func violations(in tables: FinalTables, among keys: [Key]?, mergesRows: Bool) throws
+      -> [FinalTables.Violation]
+    {
+      switch self {
+      case .unique: return try tables.uniqueViolations(among: keys)
+      case .foreignKey: return try tables.foreignKeyViolations(among: keys)
+      case .check:
+        let invalid = mergesRows ? tables.invalidRows(among: keys) : []
+        // A CHECK cannot be evaluated on such a row.
+        return invalid.isEmpty ? try tables.checkViolations(among: keys) : invalid
+      }
+    }
+  }
+
+  func verdict(on constraint: Constraint) throws -> Verdict {
+    let (names, mergesRows) = (constraint.names, evidence.options.mergesRows)
+    let found = try databases.flatMap { database in
+      try constraint.violations(in: database.tables, among: nil, mergesRows: mergesRows).map {
+        (database.regions, $0)
+      }
+    }
+    let verdict = verdict(
+      names.guarantee.rawValue, found, judged: databases.count, unknown: missingRows,
+      summary:
+        "\(names.plural) checked in each region: \(tables.map(constraint.count).reduce(0, +))"
+    ) { regions, violation in
+      evidence.anomaly(
+        names.anomaly, rows: violation.keys, "in \(regions), \(violation.description)")
+    }
+    let own = tables.indices.filter {
+      constraint.count(in: tables[$0]) > 0
+    }
+    guard verdict.validity == .holds, checksEveryState, !own.isEmpty else { return verdict }
+
+    let parents = constraint == .foreignKey ? tables.flatMap(\.foreignKeys).map(\.parent) : []
+    var suspects: [Key] = []
+    let watch = try RuleWatch(
+      tables: own + parents, evidence, enforcesUniqueness: constraint == .unique
+    ) { tables, replaced in
+      let children =
+        parents.isEmpty ? [] : try replaced.flatMap { try tables.children(of: $1, at: $0) }
+      let keys = (suspects + replaced.map(\.key) + children).distinct
+      let found = try constraint.violations(in: tables, among: keys, mergesRows: mergesRows)
+      suspects = found.flatMap(\.keys)
+      guard let first = found.first else { return (.holds, 0) }
+      // Only the rows that stay broken make the work grow faster than the run.
+      return (
+        .broken(Reading(value: nil, distance: 0, message: first.description), keys: first.keys),
+        found.count
+      )
+    }
+    let budget = 20_000 + (recording.simulation?.events ?? 0)
+    let course = try RuleCourse(watch, clientViews, until: end, cost: (0, budget))
+    guard let onset = course.onset, let reading = course.reading else { return verdict }
+    let changes = Array(onset.view.changes[..<onset.state.changes.upperBound].reversed())
+    let writers = onset.keys.compactMap { key in changes.first { $0.key == key }?.after?.writer }
+    let rivals = changes.filter { onset.keys.contains($0.key) }.compactMap(\.call)
+    let anomaly = evidence.anomaly(
+      names.anomaly, rows: onset.keys, calls: writers + rivals.prefix(2), Self.conclusion(of: reading)
+    ) { _ in
+      "The constraint first failed in \(onset.view.name) at \(time(onset.state.at)) s"
+    }
+    return healed(verdict, course, anomaly, fails: false)
+  }
+}

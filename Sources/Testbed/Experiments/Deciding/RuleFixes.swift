@@ -1,0 +1,157 @@
+// Finds the cheapest design in which broken rules hold. The changes are tried in the order of the coordination that they add: merge rules
+// need none, an isolation level stays in one region, `coordinated` slows some transactions, and consensus slows all.
+
+import Analysis
+import Checking
+import Histories
+import Running
+import ScenarioFile
+import Simulation
+
+/// The search for the fixes of one file's designs. A design that the file has, or that was tried before, does not run again.
+struct RuleFixes {
+  private struct Attempt {
+    let run: Run
+    /// The name of the file's design that it is.
+    var design: String?
+    var search: ConflictSearch?
+  }
+
+  private var attempts: [String: Attempt] = [:]
+  private let designs: [Scenario]
+
+  init(_ designs: [(scenario: Scenario, run: Run)]) {
+    self.designs = designs.map(\.scenario)
+    for (scenario, run) in designs.reversed() {
+      attempts[Self.identity(of: scenario)] = Attempt(run: run, design: scenario.variant)
+    }
+  }
+
+  /// Equal for designs that differ only in their names, their expectations and the order of their options.
+  private static func identity(of scenario: Scenario) -> String {
+    let options = (scenario.source["strategy"]?.entries ?? []).map {
+      "\($0.name): \($0.value.flow)"
+    }
+    return options.sorted().joined(separator: ", ")
+      + scenario.source.without(["strategy", "expect", "name", "about"]).document
+  }
+
+  private static func list(_ names: [String]) -> String {
+    Setting(.list(names.map(Setting.word))).flow
+  }
+
+  /// Returns nil if the run broke no rule, or if no change helps.
+  mutating func fix(for scenario: Scenario, after run: Run) -> Remedy? {
+    let broken = run.checks.filter {
+      $0.isRule && $0.verdict.wasBroken && $0.verdict.reading?.course != .unmetAtStart
+        && ($0.role == .invariant || Guarantee(rawValue: $0.name).isApplicationRule)
+    }
+    guard let workload = scenario.tableWorkload, !broken.isEmpty, run.events <= Remedy.mostEvents
+    else { return nil }
+    // One seed can miss a conflict, so a search confirms the fix of a violation that the scenario does not predict.
+    let searches = !broken.allSatisfy { run.statedChecks.contains($0.name) }
+    func remedy(_ changes: [String]) -> Remedy? {
+      self.remedy(changes, for: scenario, after: run, searches: searches)
+    }
+
+    let stated =
+      scenario.source["strategy"]?["delta-columns"]?.elements.compactMap(\.scalarText) ?? []
+    let columns = (stated + workload.addedColumns).distinct
+    let counters = columns.isEmpty ? [] : ["strategy.delta-columns=\(Self.list(columns))"]
+    let own = columns == stated ? [] : counters
+    let hasWideRows = workload.tableVersions.joined().contains {
+      $0.columns.count > $0.key.count + 1
+    }
+    let units = scenario.strategy.changes(in: scenario.topology).joined().filter {
+      hasWideRows && ($0.hasPrefix("conflict-unit=") || $0.hasPrefix("granularity="))
+    }.map { ["strategy.\($0)"] }
+    let levels =
+      workload.isolationLevels.isEmpty
+      ? [] : ["repeatable-read", "serializable"].map { ["workload.isolation=\($0)"] }
+    let durable =
+      run.knownLostWrites > 0
+      ? Remedy.changes(for: scenario).prefix(2).map { $0.map { "strategy.\($0)" } } : []
+    let serial =
+      scenario.source["workload"]?["isolation"] == nil ? [] : ["workload.isolation=serial"]
+    let canCoordinate = (try? scenario.changed(by: ["strategy.coordinated=[]"])) != nil
+    let merging = canCoordinate ? own : ["strategy={kind: crdt}"] + counters + serial
+    for changes in [own] + units + units.map({ own + $0 }) + levels + durable + [merging] {
+      if let remedy = remedy(changes) { return remedy }
+    }
+
+    let ofFile = designs.compactMap {
+      $0.source["strategy"]?["coordinated"]?.elements.compactMap(\.scalarText)
+    }
+    var names =
+      ofFile.min { $0.count < $1.count }
+      ?? culprits(merging, in: scenario, seed: run.seed, searches: searches)
+    for _ in 0..<4 where !names.isEmpty {
+      let changes = merging + ["strategy.coordinated=\(Self.list(names))"]
+      if let remedy = remedy(changes) { return remedy }
+      let more = culprits(changes, in: scenario, seed: run.seed, searches: searches).filter {
+        !names.contains($0)
+      }
+      names = more.isEmpty ? [] : names + more
+    }
+    return remedy(["strategy={kind: raft}"] + serial)
+  }
+
+  private mutating func attempt(
+    _ changes: [String], in scenario: Scenario, seed: UInt64, searches: Bool
+  ) -> Attempt? {
+    guard var changed = try? scenario.changed(by: changes) else { return nil }
+    changed.seed = seed
+    let identity = Self.identity(of: changed)
+    var options = RunOptions.forSearching
+    options.judgesDemandsAlone = true
+    if attempts[identity] == nil, let run = try? Runner.run(changed, seed: seed, options).run {
+      attempts[identity] = Attempt(run: run)
+    }
+    if searches, attempts[identity]?.search == nil {
+      attempts[identity]?.search = try? ConflictSearch(changed, threads: 1, isQuick: true)
+    }
+    return attempts[identity]
+  }
+
+  private mutating func remedy(
+    _ changes: [String], for scenario: Scenario, after harmed: Run, searches: Bool
+  ) -> Remedy? {
+    guard let tried = attempt(changes, in: scenario, seed: harmed.seed, searches: false),
+      tried.run.isBelievable,
+      tried.run.checks.allSatisfy({ Self.isSound($0, after: harmed) }),
+      let found = attempt(changes, in: scenario, seed: harmed.seed, searches: searches),
+      found.search?.pairs.isEmpty != false
+    else { return nil }
+    var remedy = Remedy(changes: changes, run: found.run)
+    remedy.rules = Remedy.Rules(design: found.design, isSearched: found.search != nil)
+    return remedy
+  }
+
+  /// A goal that the harmed run missed too, and a rule that it could not check either, do not count against a fix.
+  private static func isSound(_ check: Check, after harmed: Run) -> Bool {
+    guard check.isRule else { return check.basis != .promised || check.outcome == .holds }
+    let before = harmed.checks.first { $0.name == check.name }?.verdict
+    let isExcused =
+      check.verdict.validity == .unknown || check.verdict.reading?.course == .unmetAtStart
+    return isExcused && before?.validity == check.verdict.validity
+      || check.verdict.validity == .holds && !check.verdict.wasBroken
+  }
+
+  /// The transactions of the conflicts that a changed design still has, or else those of its counterexamples.
+  private mutating func culprits(
+    _ changes: [String], in scenario: Scenario, seed: UInt64, searches: Bool
+  ) -> [String] {
+    let entries = scenario.script ?? []
+    if !entries.isEmpty, entries.allSatisfy({ $0.sql != nil }) { return ["script"] }
+    guard let tried = attempt(changes, in: scenario, seed: seed, searches: searches) else {
+      return []
+    }
+    let named = tried.search?.pairs.flatMap(\.transactions) ?? []
+    let shown = tried.run.checks.filter(\.isRule).flatMap(\.verdict.anomalies).flatMap { anomaly in
+      (0..<anomaly.operations.count).compactMap {
+        tried.run.sql?.transaction(in: anomaly.operations.origin(of: $0))
+      }
+    }
+    return (named.isEmpty ? shown : named).distinct.sorted()
+  }
+}

@@ -1,0 +1,96 @@
+// A call of one of the user's SQL transactions with given arguments, as a script states it and a search draws it.
+
+import Histories
+import Simulation
+
+/// A transaction's name and arguments.
+package struct NamedCall: Sendable, Hashable {
+  package struct Argument: Sendable, Hashable {
+    package let name: String
+    package let value: Datum
+
+    package init(name: String, value: Datum) {
+      self.name = name
+      self.value = value
+    }
+  }
+
+  package let name: String
+  /// A parameter that is missing here is drawn.
+  package let arguments: [Argument]
+
+  package init(name: String, arguments: [Argument]) {
+    self.name = name
+    self.arguments = arguments
+  }
+
+  /// Reads the keys `transaction` and `params` of a script's entry. Returns nil without them.
+  package init?(_ options: inout Options) {
+    let name = options.text(
+      "transaction", default: nil, "with a SQL workload, the name of one of its transactions")
+    let params = options.setting(
+      "params", "arguments", "the values of that transaction's parameters; the others are drawn")
+    options.needs("params", name != nil, "transaction:")
+    guard let name else { return nil }
+    self.name = name
+    guard case .map(let entries) = params?.content ?? .map([]) else {
+      options.reject("params", "params: expected a map, found \(params?.kind ?? "")")
+      return nil
+    }
+    arguments = entries.compactMap { [problems = options.problems] entry in
+      if let value = entry.value.datum { return Argument(name: entry.name, value: value) }
+      problems.report(
+        entry.value.mark, "\(entry.name): expected a value, found \(entry.value.kind)")
+      return nil
+    }
+  }
+
+  /// The value of `params`. YAML has no form for bytes, so they are left out.
+  package var params: Setting {
+    let entries = arguments.compactMap { argument -> Setting.Entry? in
+      let scalar: Setting.Content? =
+        switch argument.value {
+        case .blob: nil
+        case .null: .scalar("null", quoted: false)
+        case .integer(let whole): .scalar("\(whole)", quoted: false)
+        case .real(let real): .scalar("\(real)", quoted: false)
+        case .text(let text): .scalar(text, quoted: true)
+        }
+      return scalar.map { Setting.Entry(name: argument.name, value: Setting($0)) }
+    }
+    return Setting(.map(entries))
+  }
+}
+
+/// How a search draws parameters, so that the calls of one trial use the same keys and reach their limits.
+package struct Narrowing: Sendable {
+  /// How many values a narrowed key has.
+  package let width: Int
+  /// If set, only one key of each transaction is narrowed: that at this position, counted in a cycle with one place for none.
+  package let focus: Int?
+  /// Whether the narrowed keys are the first values of their ranges, instead of drawn ones.
+  package let usesFirstKeys: Bool
+  /// Whether every amount has its largest value.
+  package let usesLargestAmounts: Bool
+  /// The values that narrowed keys have had so far. Other parameters reuse those that are in their range.
+  package var keys: [Datum] = []
+  package var serial: Int64 = 0
+
+  package init(width: Int, focus: Int?, usesFirstKeys: Bool, usesLargestAmounts: Bool) {
+    self.width = width
+    self.focus = focus
+    self.usesFirstKeys = usesFirstKeys
+    self.usesLargestAmounts = usesLargestAmounts
+  }
+}
+
+extension Setting {
+  /// A scalar as a value of SQL. True and false are 1 and 0.
+  package var datum: Datum? {
+    guard case .scalar(let text, let isQuoted) = content else { return nil }
+    if isQuoted { return .text(text) }
+    let real = text.contains(where: \.isNumber) ? Double(text).map(Datum.real) : nil
+    let words: [String: Datum] = ["null": .null, "true": 1, "false": 0]
+    return Int64(text).map(Datum.integer) ?? real ?? words[text.lowercased()] ?? .text(text)
+  }
+}
