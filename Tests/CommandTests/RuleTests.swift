@@ -1,7 +1,6 @@
 // The user's rules through the commands: `decide`, `explore`, `shrink`, the templates, and a swarm of `coordinated`.
 
 import Foundation
-import Storage
 import TestSupport
 import Testing
 
@@ -113,12 +112,12 @@ import Testing
       invariants: [{sql: SELECT (SELECT count(*) FROM items) + (SELECT count(*) FROM log), expect: 4}]
       """
     ])
-    let folder = try workspace.run("pwd").output.dropLast()
-    try Connection(path: folder + "/shop.db").execute(
+    _ = try workspace.run(
       """
+      python3 -c 'import sqlite3, sys; sqlite3.connect("shop.db").executescript(sys.argv[1])' "
       CREATE TABLE items (id INTEGER PRIMARY KEY, name); CREATE TABLE log (id INTEGER PRIMARY KEY);
       CREATE TRIGGER t AFTER INSERT ON items BEGIN INSERT INTO log VALUES (NULL); END;
-      INSERT INTO items VALUES (1, 'it''s; here');
+      INSERT INTO items VALUES (1, 'it''s; here');"
       """)
     #expect(try workspace.run("splitbrain run s.yaml").status == 0)
   }

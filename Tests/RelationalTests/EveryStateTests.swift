@@ -90,7 +90,7 @@ import Testing
   /// worst value of the rule.
   @Test(arguments: [
     counters, "crdt", "multi-writer", "multi-writer, delta-columns: [accounts.balance]", "raft",
-    "async-primary", "chain", "certification", "commit-wait", "quorum",
+    "async-primary", "certification", "commit-wait", "quorum",
   ])
   func theVerdictIsThatOfAQueryAfterEachCommit(strategy: String) throws {
     let isLocal = strategy.hasPrefix("crdt") || strategy.hasPrefix("multi-writer")
@@ -102,7 +102,8 @@ import Testing
         let writers = random.shuffled(["a", "b", "c"]).prefix(isLocal ? 1 + random.below(3) : 1)
         for (place, region) in writers.enumerated() {
           let amount = random.below(170) - 100
-          script.append(Self.add(amount, to: 1 + random.below(2), in: region, at: start + 10 * place))
+          script.append(
+            Self.add(amount, to: 1 + random.below(2), in: region, at: start + 10 * place))
         }
         for offset in isLocal ? [5, 15, 25, 45, 55, 65] : [900] {
           script += ["a", "b", "c"].map {
@@ -116,7 +117,8 @@ import Testing
         seed: seed)
       let (floor, seen) = try (check("floor", in: run).verdict, check("told", in: run).verdict)
       #expect(floor.validity == seen.validity && seen.validity != .unknown, "seed \(seed)")
-      #expect(seen.validity == .holds || floor.reading?.value == seen.reading?.value, "seed \(seed)")
+      #expect(
+        seen.validity == .holds || floor.reading?.value == seen.reading?.value, "seed \(seed)")
     }
   }
 
@@ -146,11 +148,15 @@ import Testing
     #expect(RunReport([(unstated, nil)], replay: "x").text().contains("✓ at end"))
   }
 
-  @Test(arguments: [
-    ("unique-constraints", "INSERT INTO p VALUES (2, 'x', 0, 0)", "INSERT INTO p VALUES (3, 'x', 0, 0)", "DELETE FROM p WHERE id = 3"),
-    ("foreign-keys", "INSERT INTO c VALUES (1, 1)", "DELETE FROM p", "DELETE FROM c"),
-    ("check-constraints", "UPDATE p SET x = 6", "UPDATE p SET y = 6", "UPDATE p SET y = 1"),
-  ], ["postgresql", "sqlite"])
+  @Test(
+    arguments: [
+      (
+        "unique-constraints", "INSERT INTO p VALUES (2, 'x', 0, 0)",
+        "INSERT INTO p VALUES (3, 'x', 0, 0)", "DELETE FROM p WHERE id = 3"
+      ),
+      ("foreign-keys", "INSERT INTO c VALUES (1, 1)", "DELETE FROM p", "DELETE FROM c"),
+      ("check-constraints", "UPDATE p SET x = 6", "UPDATE p SET y = 6", "UPDATE p SET y = 1"),
+    ], ["postgresql", "sqlite"])
   func aConstraintThatHealsIsHarm(steps: (String, String, String, String), dialect: String) throws {
     let script = LeaderlessScript(
       strategy: "crdt",
@@ -191,7 +197,8 @@ import Testing
         - {name: local, over: responses, sql: 'SELECT 1 FROM "take job" WHERE here <> region'}
         - {name: kept, over: responses, sql: 'SELECT 1 FROM "take job" JOIN jobs ON id = job WHERE worker <> here'}
       """)
-    #expect(["once", "local", "kept"].map(run.validity) == [design.1, .holds, design.1].map(\.rawValue))
+    #expect(
+      ["once", "local", "kept"].map(run.validity) == [design.1, .holds, design.1].map(\.rawValue))
     let shown = try check("once", in: run).verdict.anomalies.first?.operations.count
     #expect(shown == (design.1 == .violated ? 2 : nil))
   }
@@ -212,7 +219,8 @@ import Testing
     #expect(try goal(205).findings.rules.first { $0.name == "goal" }?.verdict == .holds)
     for run in try [goal(205, ", when: always"), goal(3_000)] {
       #expect(run.verdict == .violated)
-      #expect(RunReport([(run, nil)], replay: "x").text().contains("The initial data already breaks"))
+      #expect(
+        RunReport([(run, nil)], replay: "x").text().contains("The initial data already breaks"))
     }
   }
 

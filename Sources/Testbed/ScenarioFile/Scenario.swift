@@ -46,8 +46,8 @@ public struct Scenario: Sendable {
   /// Whether a swarm drew `faults`.
   package internal(set) var hasRandomFaults: Bool = false
   package var invariants: [Invariant]
-  /// Whether the constraints of a SQL schema are also checked before the end of the run.
-  package var checksEveryState: Bool = true
+  /// In a search, the rows that the checks of each SQL rule before the end may process. The states that they skip are no gap.
+  package var stateBudget: Int?
   package internal(set) var expectations: [Expectation]
   /// How to price it, if it says.
   package internal(set) var cost: CostPlan?
@@ -145,6 +145,15 @@ public struct Scenario: Sendable {
 
   /// The scenario's name, followed by the variant's name if there is one.
   public var title: String { variant.map { "\(name) / \($0)" } ?? name }
+
+  /// Returns the scenario with other faults and another duration. Its `source` stays as it was.
+  package func running(faults: [Setting], for duration: Duration) -> Scenario {
+    var scenario = self
+    scenario.duration = duration
+    scenario.faults = FaultPlan.list(
+      Setting(list: faults), catalog, topology: topology, duration: duration, Problems())
+    return scenario
+  }
 
   /// Changes the settings of a variant, after the overrides and before they are validated.
   package typealias Edit = (_ variant: String?, Setting) -> Setting

@@ -31,6 +31,8 @@ package protocol TableWorkload: Workload {
   var changesSchema: Bool { get }
   /// The numeric columns, as `table.column`, to which the transactions add.
   var addedColumns: [String] { get }
+  /// Returns the workload for another script, whose turns are all calls. That is faster than reading a scenario.
+  func following(_ turns: [ClientTurn]) -> Self
   /// Draws a call whose parameters are among those that the workload can draw for a client.
   func call(of name: String, by client: Int, _ narrowing: inout Narrowing, _ random: inout Random)
     -> NamedCall

@@ -26,8 +26,8 @@ package struct SQLWorkload: Workload {
   package private(set) var calls: [Call] = []
   /// For each call, the execution that its client was told of.
   package private(set) var answers: [Int?] = []
-  /// The double-quoted texts in the invariants that are not names.
-  package var quotedStringsOfInvariants: [String] = []
+  /// The result of each invariant on the initial data, with its name.
+  package var initialResults: [(name: String, result: FinalTables.QueryResult)] = []
   /// What the invariants do that their author may not expect, a line each.
   package var invariantWarnings: [String] = []
   /// The name of each client's region.
@@ -174,7 +174,9 @@ package struct SQLWorkload: Workload {
     var warnings: [String] = (database?.omissions ?? []).filter(\.affectsBehavior).map {
       "schema, line \($0.line): \($0.kind) \($0.name) is left out: \($0.reason)"
     }
-    warnings += (transactions.flatMap(\.quotedStrings) + quotedStringsOfInvariants).distinct.map {
+    let quoted =
+      transactions.flatMap(\.quotedStrings) + initialResults.flatMap(\.result.quotedStrings)
+    warnings += quoted.distinct.map {
       "\"\($0)\" is not a column, so SQLite reads it as a string. Write strings in single quotes"
     }
     if let database, InterleavedKeys.areNeeded(in: database, options),
@@ -304,6 +306,17 @@ package struct SQLWorkload: Workload {
     for (index, turn) in zip(first..., written) where turn.steps.count > 1 {
       times[index] = transactions[index].stepsOfRequests.map { turn.steps[$0].at }
     }
+  }
+
+  /// Returns the workload with a script of these calls in the place of its own.
+  package func following(calls: [(client: Int, call: NamedCall)]) -> SQLWorkload {
+    var copy = self
+    copy.script = [:]
+    for (client, call) in calls {
+      let index = transactions.firstIndex { $0.name == call.name }
+      copy.script[client, default: []].append(index.map { ($0, call.arguments) })
+    }
+    return copy
   }
 
   /// Returns nil after an error. A transaction that has an error of its own is missing from `transactions`.

@@ -14,10 +14,7 @@ extension SQLChecks {
     guard invariant.isStated, let example = final.results.first?.result else {
       return verdict(on: invariant, final) { rowsAnomaly(invariant, $0, $1) }
     }
-    let initial = try? FinalTables(
-      evidence.record.rows, registers: [:], now: recording.load.lowerBound.nanoseconds
-    )
-    .query(invariant.sql, limit: Invariant.mostRows, seed: recording.seed, explains: false)
+    let initial = scenario.sql?.initialResults.first { $0.name == invariant.name }?.result
     let test = test(of: invariant, startsEmpty: initial?.rows == [["NULL"]])
     let watch = { [evidence] in try RuleWatch(tables: example.allTables, evidence, test: test) }
     let isUnmetAtStart =
@@ -26,7 +23,8 @@ extension SQLChecks {
     let cost = 20 + (example.work + (initial?.work ?? 0)) / 2
 
     var verdict = verdict(on: invariant, final) { offence, conclusion in
-      let view = isUnmetAtStart ? nil : history?.view(of: evidence.regions[offence.database].id)
+      let explains = !isUnmetAtStart && scenario.stateBudget == nil
+      let view = explains ? history?.view(of: evidence.regions[offence.database].id) : nil
       let found = try? view.flatMap {
         try anomaly(of: invariant, watch(), in: $0, at: $0.transactionEnds, cost: cost, conclusion)
       }
@@ -36,12 +34,12 @@ extension SQLChecks {
     guard verdict.validity == .holds else { return verdict }
     if let reason = lackOfChanges(in: example.allTables) { return verdict.doubted(because: reason) }
     verdict.reading?.course = .held
-    guard invariant.when != .atEnd else { return verdict }
+    guard invariant.when != .atEnd, cost < scenario.stateBudget ?? .max else { return verdict }
 
     let course = try RuleCourse(
       watch(), clientViews, until: end, cost: (cost, budget(for: invariant)))
     guard let onset = course.onset, let reading = course.reading else {
-      guard let gap = course.gap else { return verdict }
+      guard let gap = course.gap, scenario.stateBudget == nil else { return verdict }
       let reason = "it held in the end, but \(gap)"
       if invariant.when == .always { return verdict.doubted(because: reason) }
       verdict.reading?.course = .sampled
@@ -62,6 +60,7 @@ extension SQLChecks {
 
   /// The work, in rows, that the checks of one invariant before the end may take. It grows with the run, and with the initial data.
   private func budget(for invariant: Invariant) -> Int {
+    if let budget = scenario.stateBudget { return budget }
     let rows = evidence.record.rows.database.rows.reduce(0) { $0 + $1.count }
     let events = recording.simulation?.events ?? 0
     if invariant.when == .always { return 10_000_000 + 100 * events + 1_000 * rows }

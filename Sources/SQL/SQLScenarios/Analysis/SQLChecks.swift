@@ -19,11 +19,11 @@ final class SQLChecks {
   let databases: [(regions: String, tables: FinalTables)]
   /// Whether rules that do not say `when: always` get their whole budget.
   let isThorough: Bool
-  private let scenario: Scenario
+  let scenario: Scenario
   private(set) lazy var history: RowHistory? = RowHistory(recording, of: scenario)
   private(set) lazy var clientViews: (views: [RowHistory.View], gap: String?) =
     history?.clientViews ?? ([], "the earlier states of real servers are not recorded")
-  var checksEveryState: Bool { scenario.checksEveryState && recording.simulation != nil }
+  var checksEveryState: Bool { scenario.stateBudget != 0 && recording.simulation != nil }
   /// The time at which the last violation must have ended.
   var end: Instant {
     clientViews.views.compactMap(\.changes.last?.at).reduce(recording.load.upperBound, max)

@@ -36,6 +36,10 @@ extension SQLWorkload: TableWorkload {
     return warnings(with: strategy.sqlOptions) + strategy.warnings(for: database?.tables ?? [])
   }
 
+  package func following(_ turns: [ClientTurn]) -> SQLWorkload {
+    following(calls: turns.compactMap { turn in turn.call.map { (turn.client, $0) } })
+  }
+
   package var tableVersions: [[SQLTable]] {
     schemas.map { all in (0..<all.count).map { all[$0].tables } } ?? database.map { [$0.tables] }
       ?? []
@@ -65,18 +69,9 @@ extension Scenario {
   ) -> Scenario {
     var scenario: Scenario = self
     (scenario.workload.workload, scenario.script) = (sql, script)
-    scenario.checksEveryState = false
+    scenario.stateBudget = 0
     scenario.invariants =
       invariant.map { [Invariant(name: $0.name, sql: $0.sql, mark: source.mark)] } ?? []
-    return scenario
-  }
-
-  /// Returns the scenario with other faults and another duration. Its `source` stays as it was.
-  package func running(faults: [Setting], for duration: Duration) -> Scenario {
-    var scenario = self
-    scenario.duration = duration
-    scenario.faults = FaultPlan.list(
-      Setting(list: faults), catalog, topology: topology, duration: duration, Problems())
     return scenario
   }
 

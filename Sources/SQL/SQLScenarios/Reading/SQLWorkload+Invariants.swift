@@ -22,7 +22,7 @@ extension SQLWorkload {
         sql = responses.sql(with: [])
       }
       do {
-        quotedStringsOfInvariants += try tables.query(sql, limit: 1).quotedStrings
+        initialResults.append((invariant.name, try tables.query(sql, limit: Invariant.mostRows)))
       } catch {
         let last: UserDatabase? = changesSchema ? schemas.map { $0[$0.count - 1] } : nil
         if (try? last.map(FinalTables.init)?.query(sql, limit: 1)) != nil { continue }

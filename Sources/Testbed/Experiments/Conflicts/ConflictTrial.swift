@@ -56,8 +56,33 @@ struct ConflictTrial: Sendable, Hashable {
     ConflictTrial(steps: steps.filter(isKept), partition: partition)
   }
 
+  /// The rows that a trial may process to check one rule before the end. The merge of both sides is mostly the final state.
+  private static let stateBudget: Int = 4_000
+
   /// Returns a scenario's settings with the trial's `duration`, `faults` and `script`.
   func settings(in base: Scenario) -> Setting {
+    let (turns, faults, duration) = timetable(in: base)
+    let tree = base.scripted(turns, seed: base.seed).with("duration", .word("\(duration)"))
+    return faults.isEmpty ? tree : tree.with("faults", Setting(.list(faults)))
+  }
+
+  private func scenario(in base: Scenario) throws -> Scenario {
+    let (turns, faults, duration) = timetable(in: base)
+    var scenario = base
+    if let workload = base.tableWorkload, turns.allSatisfy({ $0.call != nil }) {
+      scenario = base.running(faults: faults, for: duration)
+      scenario.script = turns
+      scenario.workload.workload = workload.following(turns)
+    } else {
+      scenario = try base.changed(to: settings(in: base))
+    }
+    scenario.stateBudget = Self.stateBudget
+    return scenario
+  }
+
+  private func timetable(in base: Scenario) -> (
+    turns: [ClientTurn], faults: [Setting], duration: Duration
+  ) {
     let ids = base.topology.ids
     let latency =
       ids.flatMap { from in
@@ -86,13 +111,13 @@ struct ConflictTrial: Sendable, Hashable {
     let end = add(
       .after, at: healed + gap + (hasAfter ? rounded(base.workload.load.timeout) : .zero),
       every: gap)
-    let tree = base.scripted(turns, seed: base.seed).with("duration", .word("\(end)"))
-    guard let partition, rounds > 0 else { return tree }
+    turns.sort { $0.at < $1.at }
+    guard let partition, rounds > 0 else { return (turns, [], end) }
     let fault = Setting(.map([])).with("at", .word("\(start)")).with(
       "for", .word("\(healed - start)")
     )
     .with("isolate", .word(base.topology.name(of: partition.region)))
-    return tree.with("faults", Setting(.list([fault])))
+    return (turns, [fault], end)
   }
 
   func run(in base: Scenario) -> Outcome {
@@ -100,7 +125,7 @@ struct ConflictTrial: Sendable, Hashable {
     options.judgesDemandsAlone = true
     var outcome = Outcome()
     do {
-      let run = try Runner.run(base.changed(to: settings(in: base)), seed: base.seed, options).run
+      let run = try Runner.run(scenario(in: base), seed: base.seed, options).run
       for check in run.checks where check.isRule {
         if check.verdict.reading?.course == .unmetAtStart {
           outcome.goals.insert(check.name)
