@@ -175,7 +175,8 @@ import Testing
       try design("fast", [[.rto: 2, .cost: 500, .availability: 0.99]]))
     let table = ComparisonTable(comparison, file: "t.yaml")
     #expect(table.text().contains(/monthly cost +\$100.00 +\$500.00/))
-    #expect(!table.text().contains(/[Bb]est|Lowest/) && !table.html(command: "").contains("lead holds"))
+    #expect(
+      !table.text().contains(/[Bb]est|Lowest/) && !table.html(command: "").contains("lead holds"))
   }
 
   @Test func sensitivityCurvesUseTheSameSeedsAtEveryPoint() throws {

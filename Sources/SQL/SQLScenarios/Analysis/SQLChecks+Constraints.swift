@@ -85,7 +85,8 @@ extension SQLChecks {
     let writers = onset.keys.compactMap { key in changes.first { $0.key == key }?.after?.writer }
     let rivals = changes.filter { onset.keys.contains($0.key) }.compactMap(\.call)
     let anomaly = evidence.anomaly(
-      names.anomaly, rows: onset.keys, calls: writers + rivals.prefix(2), Self.conclusion(of: reading)
+      names.anomaly, rows: onset.keys, calls: writers + rivals.prefix(2),
+      Self.conclusion(of: reading)
     ) { _ in
       "The constraint first failed in \(onset.view.name) at \(time(onset.state.at)) s"
     }

@@ -49,7 +49,9 @@ struct RuleFixes {
     guard let workload = scenario.tableWorkload, !broken.isEmpty, run.events <= Remedy.mostEvents
     else { return nil }
     // One seed can miss a conflict, so a search confirms the fix of a violation that the scenario does not predict.
-    let searches = !broken.allSatisfy { run.statedChecks.contains($0.name) }
+    let searches = broken.contains {
+      scenario.source["expect"]?[$0.name] == nil || $0.outcome != .holds
+    }
     func remedy(_ changes: [String]) -> Remedy? {
       self.remedy(changes, for: scenario, after: run, searches: searches)
     }
