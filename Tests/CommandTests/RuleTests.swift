@@ -52,10 +52,36 @@ import Testing
     #expect(fixed.status == 0 && fixed.output.contains(/not\s+a\s+proof/))
   }
 
+  /// The counterexample of this run also has a deposit.
+  @Test(.slow) func aFixCoordinatesOnlyTheTransactionsInConflict() throws {
+    let result = try Workspace([:]).run("splitbrain run balance --variant 'crdt counters'")
+    #expect(result.output.contains("'strategy.coordinated=[transfer]'"), "\(result)")
+  }
+
+  @Test(.slow) func exploreSaysThatAReaderIsInNoConflict() throws {
+    let reader = "transactions:\n    - {name: look, sql: SELECT count(*) FROM members}"
+    let result = try Workspace(["s.yaml": Self.handles.replacing("transactions:", with: reader)])
+      .run("splitbrain explore s.yaml --variant local")
+    #expect(result.output.contains("No conflict was found for look."), "\(result)")
+  }
+
+  @Test(.slow) func aCurveReportsAGuaranteeThatTheScenarioNames() throws {
+    let scenario = """
+      regions: [a, b]
+      strategy: {kind: crdt}
+      workload: {kind: register, keys: 1}
+      duration: 1s
+      expect: {linearizable: violated}
+      """
+    let result = try Workspace(["s.yaml": scenario]).run(
+      "splitbrain curve s.yaml --vary network.scale=1,2 --seeds 1")
+    #expect(result.status == 0 && result.output.contains(/broke\s+"linearizable"/), "\(result)")
+  }
+
   @Test(.slow) func aShrunkScriptKeepsTheNamesThatItsRulesNeed() throws {
     let workspace = try Workspace([:])
     _ = try workspace.run(
-      "splitbrain shrink \(Self.fixture) --set 'strategy.coordinated=[peek]' --check 'one order' --runs 150 --out small.yaml"
+      "splitbrain shrink \(Self.fixture) --set 'strategy.coordinated=[peek]' --check 'one order' --runs 600 --out small.yaml"
     )
     let small = try workspace.run("cat small.yaml").output
     #expect(small.ranges(of: "transaction: withdraw").count == 2, "\(small)")

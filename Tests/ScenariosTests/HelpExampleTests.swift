@@ -46,7 +46,7 @@ struct HelpPage {
           kill $server
           wait $server
           [ $? = 143 ] ;;
-        " audit "*) "$tool" "$@"; [ $? -le 1 ] ;;
+        " audit "* | " explore usernames "*) "$tool" "$@"; [ $? -le 1 ] ;;
         " decide decision.yaml "* | " decide scenarios/architectures/"*)
           "$tool" "$@" --seeds 1 --flip-seeds 0 \#(smallerDecision) ;;
         " decide "*) "$tool" "$@" --seeds 1 --flip-seeds 0 ;;

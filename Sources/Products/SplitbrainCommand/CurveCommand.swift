@@ -14,7 +14,7 @@ struct CurveCommand: ParsableCommand {
       The designs are the scenario's variants. The first --vary is the x axis. Each further --vary \
       adds a line for each of its values. The report says up to which value each design meets the \
       requirements and its strategy's guarantees, and what fails first. The scenario's expect \
-      section is ignored, because it describes the unchanged scenario.
+      section decides nothing, because it describes the unchanged scenario.
 
       --max-rate finds the highest request rate at which each design meets the scenario's latency \
       requirements (default: a p99 of 1 s), with all regions and after the worst loss of one. The scenario's own rate, \

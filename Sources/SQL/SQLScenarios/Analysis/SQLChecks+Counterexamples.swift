@@ -39,7 +39,7 @@ extension SQLChecks {
         invariant.sql, limit: Invariant.mostRows, seed: recording.seed))
     let stored = calls(storedBy: failure.changes)
     let causes = stored.isEmpty ? failure.changes.compactMap { $0.before?.writer }.distinct : stored
-    let relapse = turns.dropFirst().last.map { state in
+    let relapse = turns.last { $0.at > first.at }.map { state in
       ". It held again, and has failed since \(time(state.at)) s"
         + (calls(storedBy: view.changes[state.changes]).first.map {
           ", after \(evidence.describe(call: $0))"

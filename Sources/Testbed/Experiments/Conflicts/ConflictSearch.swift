@@ -64,9 +64,10 @@ package struct ConflictSearch: Sendable {
         ? .holds : .unknown
   }
 
-  /// The transactions that are in no conflict, although they changed rows.
+  /// The transactions that are in no conflict, although they changed rows, and those that only read.
   package var free: [String] {
-    transactions.filter { name in
+    let readers = base.tableWorkload?.drawnTransactions.filter(\.isReadOnly).map(\.name) ?? []
+    return (transactions + readers).distinct.filter { name in
       !idle.contains(name) && !pairs.contains { $0.transactions.contains(name) }
     }
   }

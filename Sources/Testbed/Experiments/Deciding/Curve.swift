@@ -1,8 +1,9 @@
-// Figures over a setting: designs on equal seeds at each of its values. What the scenario file expects is of the file as it
-// is, and does not count; what a design promises does, wherever it stands.
+// Runs designs on the same seeds at each value of a setting. A design's promises count at every value. The scenario's
+// expectations do not, because they describe the unchanged file.
 
 import Analysis
 import Checking
+import Histories
 import Running
 import ScenarioFile
 import Simulation
@@ -40,7 +41,9 @@ package struct Curve: Sendable {
     var points: [Candidate] = []
     for design in designs {
       let isFree = design.scenario.expectations.isEmpty
-      let free = isFree ? design : try design.changed(by: "expect={}", named: design.name)
+      let free =
+        isFree
+        ? design : try design.changed(by: Self.judged(in: design.scenario), named: design.name)
       for value in axis.values {
         points.append(try free.changed(by: "\(axis.path)=\(value)", named: design.name))
       }
@@ -48,6 +51,17 @@ package struct Curve: Sendable {
     comparison = Comparison(name: base.name, points, seeds: base.seeds)
 
     comparison.sharesLoad = false
+  }
+
+  /// Replaces `expect:`. The guarantees that it names are still reported, but decide nothing. Rules are checked anyway.
+  private static func judged(in scenario: Scenario) -> String {
+    let rules =
+      scenario.invariants.map(\.name) + (Guarantee.ofSchema + [.noLostWrites]).map(\.rawValue)
+    let named = scenario.guaranteesAskedFor.filter {
+      !$0.isApplicationRule && !rules.contains($0.rawValue)
+    }
+    return
+      "expect={\(named.map { "\(Setting.word($0.rawValue).flow): judged" }.joined(separator: ", "))}"
   }
 
   /// Each design with its runs.

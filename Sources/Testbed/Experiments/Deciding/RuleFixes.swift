@@ -154,6 +154,10 @@ struct RuleFixes {
         tried.run.sql?.transaction(in: anomaly.operations.origin(of: $0))
       }
     }
+    // A counterexample can also show a transaction that is in no conflict.
+    if !searches, shown.distinct.count > 1 {
+      return culprits(changes, in: scenario, seed: seed, searches: true)
+    }
     return (named.isEmpty ? shown : named).distinct.sorted()
   }
 }

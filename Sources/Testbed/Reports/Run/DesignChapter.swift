@@ -76,10 +76,11 @@ struct DesignChapter {
     let reason =
       check.role == .invariant ? CheckRecord(check).reading.message : check.verdict.explanation
     let anomaly = check.verdict.anomalies.first
+    let end = check.verdict.reading?.course == .healed ? ". It held in the end" : ""
     // The last sentence of a self-contained counterexample is in the heading already.
     return [
       .paragraph(
-        "\(check.outcome == .violated ? "✗" : "?") \(check.name): \(check.verdict.validity.rawValue)\(wanted): \(reason)"
+        "\(check.outcome == .violated ? "✗" : "?") \(check.name): \(check.verdict.validity.rawValue)\(wanted): \(reason.oneLine)\(end)"
       )
     ]
       + explanation(of: anomaly, dropping: anomaly?.isSelfContained == true ? 1 : 0)
