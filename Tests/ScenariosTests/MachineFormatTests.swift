@@ -179,9 +179,8 @@ import Testing
     let rows = text.split(separator: "\n").filter {
       $0.hasPrefix("| one, two |") || $0.hasPrefix("| sets |")
     }
-    #expect(rows[0].hasPrefix("| one, two | ✓ |"))
-    #expect(rows[2].hasPrefix("| one, two | failed, 1 requirement not met |"))
-    #expect(rows[3].hasPrefix("| sets | 1 requirement not met |"))
+    #expect(rows.count == 2 && rows.first?.hasPrefix("| one, two | ✓ |") == true)
+    #expect(text.contains("one, two: linearizable failed in 2 of 2 runs. sets did not meet"))
     #expect(text.contains("splitbrain run t.yaml --variant one, two --seed 1\n```"))
   }
 
