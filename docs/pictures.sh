@@ -18,7 +18,7 @@ screenshot() { # NAME HEIGHT
 screenshot decision 1500
 
 "$tool" run balance --html balance.html >/dev/null
-screenshot balance 990
+screenshot balance 1680
 
 "$tool" run quickstart --html run.html >/dev/null
 screenshot run 1990

@@ -58,6 +58,19 @@ import Testing
     #expect(result.output.contains("'strategy.coordinated=[transfer]'"), "\(result)")
   }
 
+  /// An isolated region cannot commit a coordinated transaction, but a lost one still takes local writes with it.
+  @Test(
+    .slow,
+    arguments: [
+      ("for: 3s, isolate: a", "rto: \">= 3s\""), ("outage: a", "rpo-exposure: \">= 1ms\""),
+    ])
+  func recoveryIsThatOfTheWorseKindOfTransaction(fault: String, expectation: String) throws {
+    let result = try Workspace(["s.yaml": Self.handles]).run(
+      "splitbrain run s.yaml --variant ordered --set duration=10s --set 'faults=[{at: 2s, \(fault)}]' --set 'expect={\(expectation)}'"
+    )
+    #expect(result.status == 0, "\(result)")
+  }
+
   @Test(.slow) func exploreSaysThatAReaderIsInNoConflict() throws {
     let reader = "transactions:\n    - {name: look, sql: SELECT count(*) FROM members}"
     let result = try Workspace(["s.yaml": Self.handles.replacing("transactions:", with: reader)])

@@ -142,7 +142,10 @@ import Testing
           "raft", rules: "{name: floor, sql: '\(slow)', expect: '>= 0'\(when)}", accounts: 700,
           script: script))
     }
-    #expect(try run(", when: always").verdict == .unknown)
+    // The budget of `always` takes half a minute to run out.
+    if SampleSize.isFull {
+      #expect(try run(", when: always").verdict == .unknown)
+    }
     let unstated = try run("")
     #expect(unstated.verdict == .holds)
     #expect(RunReport([(unstated, nil)], replay: "x").text().contains("✓ at end"))

@@ -98,7 +98,12 @@ struct Repetitions {
       return TracerRecord(
         unknownReason: "the strategy has no view `items` that selects from tables")
     }
-    return try run(.tracers(TracerPlan(keys, scenario, measured)), seed: measured.seed) {
+    // Tracers stand for the local transactions, whose writes are the exposed ones.
+    let isMixed = scenario.source["strategy"]?["coordinated"]?.elements.isEmpty == false
+    let local = isMixed ? try scenario.changed(by: ["strategy.coordinated=[]"]) : scenario
+    return try Repetitions(local, options, notice: notice).run(
+      .tracers(TracerPlan(keys, local, measured)), seed: measured.seed
+    ) {
       $0.playTracers()
     }
   }

@@ -31,10 +31,10 @@ extension SQLChecks {
         let own = Dictionary(tables.values(of: response)) { $1 }
         return found.contains { own[$0.0] != nil } && found.allSatisfy { own[$0] ?? $1 == $1 }
       }
-      let calls = (matching.isEmpty ? responses : matching).prefix(3).map(\.call.number)
+      let calls = (matching.isEmpty ? responses.suffix(3) : matching.prefix(3)).map(\.call.number)
       return evidence.anomaly("invariant", rows: [], calls: calls, conclusion) { _ in
         matching.isEmpty && responses.count > 3
-          ? "These are the first of \(grouped(responses.count)) responses" : nil
+          ? "These are the last of \(grouped(responses.count)) responses" : nil
       }
     }
     guard verdict.validity == .holds else { return verdict }

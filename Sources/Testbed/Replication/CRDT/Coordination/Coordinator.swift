@@ -215,16 +215,17 @@ extension CRDT.Member {
     _ node: inout Node<CRDT.Message>
   ) -> CRDT.Decision? {
     let view = CRDT.TentativeStore(over: node.store)
-    guard let sql = view.sql, let call = Call(node.stamped(request.operation)) else { return nil }
     var seen = included
     var rows = CRDT.Rows(view)
     for entry in leadership.logged.flatMap(\.effect) where entry.sequence > seen[origin] {
       _ = types.effect(entry, on: &rows)
       seen[origin] = entry.sequence
     }
-    let (execution, number) = sql.execute(call, on: view)
+    // A probe is no call. It waits for a majority, and changes nothing.
+    let result = Call(node.stamped(request.operation)).flatMap { view.sql?.execute($0, on: view) }
+    let hasFailed = result?.0.failure != nil
     var effect: [CRDT.Entry] = []
-    if execution.failure == nil, let first = execution.writes.first {
+    if let (execution, _) = result, !hasFailed, let first = execution.writes.first {
       var entry = CRDT.Entry(
         origin: origin, sequence: seen[origin] + 1, kind: .transaction, key: first.key,
         value: .null,
@@ -239,7 +240,7 @@ extension CRDT.Member {
       from: leadership.shipped, upTo: included, limit: .max, isCausal: false, in: node.store)
     leadership.shipped.merge(included)
     let decision = CRDT.Decision(
-      id: request.id, execution: execution.failure == nil ? Int64(number) : nil, seen: seen,
+      id: request.id, execution: hasFailed ? nil : Int64(result?.1 ?? 0), seen: seen,
       effect: effect,
       dependencies: lacked.entries)
     leadership.logged.append(decision)
