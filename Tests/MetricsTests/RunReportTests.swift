@@ -21,17 +21,14 @@ import Testing
   @Test(.slow) func runShowsRequirementsAndKeepsItsExitStatus() throws {
     let runs = try scenarios(Self.designs).map { try Runner.run($0, seed: 1).run }
     #expect(runs.allSatisfy { $0.verdict == .holds })
-    let story = RunReport(runs.map { ($0, nil) }, replay: "x").text(width: 100)
-    #expect(story.contains("requirements: 0 of 2 met\n    rto <= 10s: not met (never)"))
-    #expect(story.contains("requirements: 2 of 2 met"))
-    #expect(story.contains("rto <= 10s: unknown (the run has no faults. Add failures:"))
-    #expect(story.contains("2 requirements not met"))
-    let table = story.split(separator: "\n").map { $0.split(separator: /\s{2,}/) }
-    #expect(table.contains(["chain", "crdt", "calm"]))
-    #expect(table.contains(["RTO", "never", "0 s", "no fault"]))
-    let metrics = table.compactMap(\.first)
-    #expect(
-      ["lost writes", "discarded writes", "RPO"].allSatisfy { metrics.contains($0) })
+    let summary = RunReport(runs.map { ($0, nil) }, replay: "x").text()
+    #expect(summary.contains("chain did not meet rto <= 10s and survive region."))
+    let table = summary.split(separator: "\n").map { $0.split(separator: /\s{2,}/) }
+    #expect(table[1...4].map { String($0[$0.count - 2]) } == ["RTO", "✗ never", "0 s", "-"])
+    let details = runs.map { TextReport(replay: "x").text($0) }
+    #expect(details[0].contains("requirements: 0 of 2 met\n    rto <= 10s: not met (never)"))
+    #expect(details[1].contains("requirements: 2 of 2 met"))
+    #expect(details[2].contains("rto <= 10s: unknown (the run has no faults. Add failures:"))
 
     #expect(TextReport(replay: "x").text(runs[0]).contains("survive region: not met"))
     #expect(
@@ -42,12 +39,10 @@ import Testing
     #expect(sweep.text(replay: "x").contains("requirement rto <= 10s: met in 0 of 1 runs"))
   }
 
-  @Test func theHeadlineNamesLowAvailability() throws {
+  @Test func theScorecardHasTheAvailability() throws {
     let run = try run(
       "regions: [a]\nstrategy: {kind: raft}\nduration: 20s\nfaults: [{at: 1s, for: 16s, crash: a}]")
-    #expect(
-      RunReport([(run, nil)], replay: "x").text().contains(
-        /acknowledged writes, with 20\.00 % availability/))
+    #expect(RunReport([(run, nil)], replay: "x").text().contains(/raft +✓ +20\.00 %/))
   }
 
   @Test func conflictsAreEvidenceOfConcurrency() throws {
