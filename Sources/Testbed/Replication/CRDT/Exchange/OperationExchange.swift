@@ -87,7 +87,9 @@ extension CRDT.Member {
     for entry in entries {
       switch options.delivery {
       case .causal:
-        guard !included.includes(entry.sequence, of: entry.origin) else { continue }
+        guard entry.origin.index < log.origins.count,
+          !included.includes(entry.sequence, of: entry.origin)
+        else { continue }
         buffer.add(entry)
         while let next = buffer.next(after: included) {
           buffer.remove(next.sequence, of: next.origin)
