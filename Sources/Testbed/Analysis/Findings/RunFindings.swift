@@ -73,8 +73,11 @@ package struct RunFindings: Sendable {
     for measure in Self.metrics { values[measure] = value(measure) }
     for check in checks {
       if check.subject == .guarantee {
+        var reading: Reading = check.reading
+        // JSON has six decimals. A run that is read from it must show the same digits.
+        reading.seconds = reading.seconds.map { ($0 * 1e6).rounded() / 1e6 }
         rules.append(
-          Rule(name: check.name, role: check.role, verdict: check.overall, reading: check.reading))
+          Rule(name: check.name, role: check.role, verdict: check.overall, reading: reading))
       } else if check.name == RunCheck.evidence.rawValue, check.verdict != .holds {
         isConclusive = false
       } else if check.name == RunCheck.assumptions.rawValue {
