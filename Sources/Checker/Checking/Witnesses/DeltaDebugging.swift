@@ -25,7 +25,8 @@ func neighbours<Item>(in items: [Item], _ suffices: ([Item]) -> Bool?) -> [Item]
   var (start, end) = (0, items.count)
   var fewest = 0
   while fewest < end {
-    let middle = (fewest + end) / 2
+    // A trial costs as much as it has items, so the lengths double until one suffices.
+    let middle = min((fewest + end) / 2, 2 * fewest + 32)
     guard let isEnough = suffices(Array(items[..<middle])) else { return items }
     if isEnough { end = middle } else { fewest = middle + 1 }
   }

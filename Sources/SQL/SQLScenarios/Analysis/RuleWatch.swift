@@ -92,16 +92,24 @@ final class RuleWatch {
   static func count(of states: [[State]]) -> Int { Set(states.joined().map(\.fingerprint)).count }
 
   /// Checks every `stride`th state, and more as described above, until the work of all checks reaches a limit.
-  func check(_ states: [State], of view: RowHistory.View, stride: Int, limit: Int) throws -> [(
-    state: State, finding: Finding
-  )] {
+  ///
+  /// - Parameter strideAfterFailure: If set, it alone chooses the states after the first one that is broken.
+  func check(
+    _ states: [State], of view: RowHistory.View, stride: Int, limit: Int,
+    strideAfterFailure: Int? = nil
+  ) throws -> [(state: State, finding: Finding)] {
     var results: [(index: Int, finding: Finding)] = []
+    var laterStride: Int?
     for (index, state) in states.enumerated() {
-      let isDue =
-        index % stride == 0 && work < limit || state.followsConflict && work < limit / 2
-        || index == 0 || index == states.count - 1 || findings[state.fingerprint] != nil
-      guard isDue else { continue }
+      let isSampled =
+        index % (laterStride ?? stride) == 0 && work < limit
+        || laterStride == nil && state.followsConflict && work < limit / 2
+      guard
+        isSampled || index == 0 || index == states.count - 1
+          || findings[state.fingerprint] != nil
+      else { continue }
       var later = [(index: index, finding: try finding(on: state, of: view))]
+      if later[0].finding.isBroken { laterStride = strideAfterFailure }
       while let before = results.last, let after = later.last, after.index - before.index > 1,
         before.finding.isBroken != after.finding.isBroken
       {

@@ -28,7 +28,8 @@ extension SQLChecks {
     let states = watch.states(of: view, at: positions)
     let stride = 1 + states.count * cost / Self.searchBudget
     let results = try watch.check(
-      states, of: view, stride: stride, limit: stride > 1 ? Self.searchBudget * 3 : .max)
+      states, of: view, stride: stride, limit: stride > 1 ? Self.searchBudget * 3 : .max,
+      strideAfterFailure: stride > 1 ? 4 * stride : 1)
     let turns = zip(results, results.dropFirst()).filter {
       !$0.finding.isBroken && $1.finding.isBroken
     }.map(\.1.state)
