@@ -81,6 +81,29 @@ import Testing
     #expect(abs(run["availability"] - (1 - 0.5 * 0.5 * 0.25)) < 0.008)
   }
 
+  /// One client in three is cut off for half of the run. Only its coordinated transactions fail.
+  @Test(arguments: [0, 1, 3]) func localTransactionsCountByTheirShare(weight: Int) throws {
+    let local = "{name: local, weight: \(weight), sql: UPDATE t SET n = n + 1 WHERE id = 2}"
+    let run = try run(
+      """
+      regions: [a, b, c]
+      network: {latency: 5ms}
+      strategy: {kind: crdt, coordinated: [strict]}
+      workload:
+        kind: sql
+        clients-per-region: 1
+        think: 50ms
+        timeout: 500ms
+        schema: CREATE TABLE t (id integer PRIMARY KEY, n integer)
+        data: INSERT INTO t VALUES (1, 0), (2, 0)
+        transactions: [{name: strict, sql: UPDATE t SET n = n + 1 WHERE id = 1}\(weight > 0 ? ", " + local : "")]
+      duration: 20s
+      faults: [{at: 5s, for: 10s, isolate: c}]
+      """)
+    let down = try #require(run.measures.places.last).errorSeconds
+    #expect(abs(down * Double(1 + weight) / 10 - 1) < 0.25, "\(down)")
+  }
+
   @Test func isUnknownWithoutProbes() throws {
     let text = """
       regions: [a, b]

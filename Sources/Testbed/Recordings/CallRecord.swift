@@ -20,9 +20,18 @@ package protocol CallRecord: Sendable {
 
   /// The execution of a history row's call.
   func execution(of row: Int) -> Execution?
+  /// Whether a history row's call needs only its own region. Nil unless the strategy coordinates some transactions and not others.
+  func isLocal(_ row: Int) -> Bool?
   /// The reads and writes of a history row's call.
   func steps(of row: Int, isAcknowledged: Bool) -> [Step]
   /// Writes a region's tables to a SQLite file.
   func export(
     _ region: Region.ID, of recording: Recording, _ strategy: any Strategy, to path: String) throws
+}
+
+extension Recording {
+  /// Whether a read, and not a write, is the recovery probe that stands for a history row's request.
+  package func isServedLikeRead(_ row: Int) -> Bool {
+    callRecord?.isLocal(row) ?? clients.history.isReadOnly(row)
+  }
 }

@@ -45,7 +45,7 @@ struct ProbePlan {
 
   /// See `ProbeRecord.groups`.
   private(set) var groups: [ProbeRecord.Group] = []
-  /// Whether the workload has requests that only read.
+  /// Whether the workload has requests for which a read is the probe.
   let hasReads: Bool
 
   var shardCount: Int { shards.count }
@@ -59,7 +59,7 @@ struct ProbePlan {
     let strategy = scenario.strategy.strategy
     (self.strategy, topology) = (strategy, scenario.topology)
     let rows = 0..<clients.history.calls.partition { $0 >= measured.load.upperBound.nanoseconds }
-    hasReads = rows.contains(where: clients.history.isReadOnly)
+    hasReads = rows.contains(where: measured.isServedLikeRead)
     var keys = clients.history.keysRead
     var used: [Kind] = []
     for write in clients.writes where write.row >= 0 {

@@ -44,6 +44,11 @@ package struct SQLRecord: CallRecord {
     }
   }
 
+  package func isLocal(_ row: Int) -> Bool? {
+    guard !options.coordinated.isEmpty, calls.indices.contains(row) else { return nil }
+    return !options.coordinated.contains { $0.name == transactions[calls[row].transaction].name }
+  }
+
   package func execution(of row: Int) -> Execution? {
     chosen.indices.contains(row) && chosen[row] >= 0 ? executions[chosen[row]] : nil
   }

@@ -32,6 +32,9 @@ struct ServiceTime {
     }
   }
 
+  /// The periods in which the probes explain the failures of a location: of any request, and of a transaction that stays local.
+  private typealias Explained = (any: [Range<Int64>], local: [Range<Int64>])
+
   /// The probes run in a repetition, whose outages can begin and end a little apart from those of the measured run.
   private static let margin: Int64 = 250_000_000
   /// The failure rate is computed for slices of this many requests, so it can change during a long fault.
@@ -75,19 +78,26 @@ struct ServiceTime {
     let staying = numbers.filter { $0.key.count == 1 }.values.sorted()
     for group in staying where members[group].outages.count == 1 {
       let probed = members[group].outages[0]
-      let writes = probed.writes.map { shortened($0, of: group, recording.clients) }
+      let writes = probed.writes.map { shortened($0, of: group, recording) }
       members[group].outages = [RecoveryTimes.ShardOutages(writes: writes, reads: probed.reads)]
     }
     // A client and its probes can change regions at different times, so an outage of any client explains its neighbours' failures.
-    let explained = (0...(homes.max() ?? 0)).map { location in
-      members.filter { $0.location == location }.flatMap(\.outages).flatMap { $0.reads + $0.writes }
-        .map { $0.lowerBound - Self.margin..<$0.upperBound + Self.margin }.merged
+    let explained = (0...(homes.max() ?? 0)).map { location -> Explained in
+      let all = members.filter { $0.location == location }.flatMap(\.outages)
+      func widened(_ periods: [Range<Int64>]) -> [Range<Int64>] {
+        periods.map { $0.lowerBound - Self.margin..<$0.upperBound + Self.margin }.merged
+      }
+      return (widened(all.flatMap { $0.reads + $0.writes }), widened(all.flatMap(\.reads)))
     }
     let others = otherFailures(recording, scenario, recoveries, end, besides: explained)
     let rows = history.rows(calledIn: load)
     let silences = silences(recording, scenario, end, locations: explained.count)
     let readShare =
-      rows.isEmpty ? 0 : history.readShare(of: rows, stated: RunSize(scenario).readShare)
+      rows.isEmpty
+      ? 0
+      : recording.callRecord == nil
+        ? history.readShare(of: rows, stated: RunSize(scenario).readShare)
+        : Double(rows.count(where: recording.isServedLikeRead)) / Double(rows.count)
     groups = members.map { location, outages in
       [true, false].flatMap { isRead -> [Requests] in
         var needs = (recording.probes?.groups ?? []).filter { $0.isRead == isRead }.map {
@@ -109,12 +119,13 @@ struct ServiceTime {
 
   /// Probes add traffic, which can prolong an outage on a full link. It has ended where all further writes of its clients succeed,
   /// if they are many.
-  private func shortened(_ outage: Range<Int64>, of group: Int, _ clients: ClientRecord)
+  private func shortened(_ outage: Range<Int64>, of group: Int, _ recording: Recording)
     -> Range<Int64>
   {
-    let history = clients.history
+    let (clients, history) = (recording.clients, recording.clients.history)
     let writes = history.rows(calledIn: outage).reversed().lazy.filter { [groupOfClient] row in
-      groupOfClient.dropFirst(Int(clients.askers[row])).first == group && !history.isReadOnly(row)
+      groupOfClient.dropFirst(Int(clients.askers[row])).first == group
+        && !recording.isServedLikeRead(row)
     }
     let ends = writes.prefix { history.completions[$0] == .ok }.map { history.returns[$0] }
     guard ends.count >= 10, let end = ends.min(), end + 4 * Self.margin < outage.upperBound else {
@@ -148,7 +159,7 @@ struct ServiceTime {
   /// Returns the failures that no outage explains: for each location those of writes, and then those of reads.
   private func otherFailures(
     _ recording: Recording, _ scenario: Scenario, _ recoveries: RecoveryTimes, _ end: LoadEnd,
-    besides explained: [[Range<Int64>]]
+    besides explained: [Explained]
   ) -> [[Shortfall]] {
     let (clients, history) = (recording.clients, recording.clients.history)
     let rows = history.rows(calledIn: load)
@@ -158,10 +169,14 @@ struct ServiceTime {
     else { return requests.map { _ in [] } }
     let faults = recording.faultTimes.map(\.window)
     let starts = faults.map(\.lowerBound.nanoseconds).sorted()
+    let changes = recording.roles.map(\.at.nanoseconds).filter { $0 > starts.first ?? .max }
+    var turns = (faults + recoveries.partialOutages).flatMap { [$0.lowerBound, $0.upperBound] }
+      .map(\.nanoseconds)
     for row in rows where Int(clients.askers[row]) < clients.homes.count && !end.hides(row) {
       let (location, call) = (clients.homes[Int(clients.askers[row])], history.calls[row])
       let over = min(history.returns[row], call + scenario.workload.load.timeout.nanoseconds)
-      let outages = explained[location]
+      let isLocal: Bool = recording.callRecord?.isLocal(row) == true
+      let outages = isLocal ? explained[location].local : explained[location].any
       let next = outages.partition { $0.upperBound > call }
       guard next == outages.count || outages[next].lowerBound > over else { continue }
       let failed =
@@ -170,12 +185,17 @@ struct ServiceTime {
       // A request that was in flight when a fault began has met that fault.
       let fault = failed ? starts.dropFirst(starts.partition { $0 > call }).first : nil
       let at = fault.flatMap { $0 <= over && $0 < load.upperBound ? $0 : nil } ?? call
-      requests[2 * location + (history.isReadOnly(row) ? 1 : 0)].append((at, failed))
+      requests[2 * location + (recording.isServedLikeRead(row) ? 1 : 0)].append((at, failed))
+      // A planned change of the primary can fall between two probes. A failure there says nothing about the time around it.
+      if failed,
+        let change = changes.first(where: {
+          (call - Self.margin...max(call, over) + Self.margin).contains($0)
+        })
+      {
+        turns += [at - Self.margin, max(at, change) + Self.margin]
+      }
     }
-    let turns = (faults + recoveries.partialOutages).flatMap { [$0.lowerBound, $0.upperBound] }
-    let bounds = Set(
-      turns.map(\.nanoseconds).filter(load.contains) + [load.lowerBound, load.upperBound]
-    ).sorted()
+    let bounds = Set(turns.filter(load.contains) + [load.lowerBound, load.upperBound]).sorted()
     requests = requests.map { $0.sorted { $0.at < $1.at } }
     return requests.indices.map { kind in
       zip(bounds, bounds.dropFirst()).flatMap { start, end in
