@@ -65,6 +65,23 @@ import Testing
     #expect(run.lost == lost && run["discarded-writes"] == 0)
   }
 
+  /// Removes and inserts of one element take turns in a region that is cut off and then destroyed.
+  @Test(arguments: [1, 3, 5]) func everyWriteOfADestroyedRegionIsLost(count: Int) throws {
+    let turns = (0..<count).map {
+      "{at: \(2_200 + 100 * $0)ms, client: b/0, op: \($0 % 2 == 0 ? "remove" : "insert"), key: t, value: 1}"
+    }
+    let run = try run(
+      """
+      regions: [a, b]
+      strategy: {kind: crdt}
+      workload: {kind: shared-set, clients-per-region: 1}
+      duration: 5s
+      faults: [{at: 2s, for: 1100ms, isolate: b}, {at: 3s, outage: b}]
+      script: [{at: 1s, client: a/0, op: insert, key: t, value: 1}, \(turns.joined(separator: ", "))]
+      """)
+    #expect(run.lost == Double(count))
+  }
+
   @Test func aRemoveOfAnUnseenInsertIsDiscarded() throws {
     let run = try run(
       """

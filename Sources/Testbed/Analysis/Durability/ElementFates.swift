@@ -64,6 +64,19 @@ struct ElementFates {
         writes[place].fate = .lostToEarlierWrite
       }
     }
+    // The last write of a region that failed for good can be missing, and hide that its earlier ones never left the region either.
+    for places in byElement where places.count > 1 {
+      guard let last = places.last(where: { evidence[$0] == .missing }),
+        writes[last].fate > .lostToEarlierWrite, let region = writes[last].origin?.region,
+        !regions.survives(region)
+      else { continue }
+      let earlier: [Int] = Array(places).reversed().filter {
+        $0 < last && evidence[$0] != nil && writes[$0].origin?.region == region
+      }
+      for place in earlier.prefix(while: { holders[$0] & regions.survivors == 0 }) {
+        (evidence[place], writes[place].fate) = (.missing, writes[last].fate)
+      }
+    }
     decideCancelled(&writes, evidence)
   }
 
