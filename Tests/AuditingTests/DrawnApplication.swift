@@ -9,8 +9,8 @@ struct DrawnApplication {
   enum Filter: CaseIterable { case owner, otherPerson, number, flag, all }
   enum Place: CaseIterable { case before, after, function }
 
-  /// What the log shows of requests: a connection for each, nothing, their routes, or their IDs in a pool.
-  enum Tagging: CaseIterable { case connections, none, routes, identifiers }
+  /// What the log shows of requests: a connection for each, nothing, their routes, their IDs in a pool, or a pool alone.
+  enum Tagging: CaseIterable { case connections, none, routes, identifiers, pool }
 
   /// The transactions of a request. A receipt is a new row of a table that no request reads.
   enum Layout: CaseIterable {
@@ -135,7 +135,7 @@ struct DrawnApplication {
     for row in 0..<8 {
       let comment =
         switch tagging {
-        case .connections, .none: ""
+        case .connections, .none, .pool: ""
         case .routes: " /*route='%2Ft\(row / 4)'*/"
         case .identifiers: " /*traceparent='00-a\(row)-b\(entries.count)-01'*/"
         }
@@ -148,7 +148,9 @@ struct DrawnApplication {
         }) {
           own.write = entries.count + 1
         }
-        let process = tagging == .connections ? 1 + row : tagging == .identifiers ? 1 + place : 1
+        let process =
+          tagging == .connections
+          ? 1 + row : [.identifiers, .pool].contains(tagging) ? 1 + place : 1
         entries +=
           (["BEGIN ISOLATION LEVEL SERIALIZABLE"] + transaction.map { $0 + comment } + ["COMMIT"])
           .map { (process, $0) }

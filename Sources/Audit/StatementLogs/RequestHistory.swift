@@ -1,5 +1,7 @@
 // What the comments and the connections of a log say about its requests, without a look at the schema.
 
+import Support
+
 /// The transactions that can belong to the request of each one that writes.
 package struct RequestHistory {
   /// An earlier transaction of the same connection, or with the same comment. The nearest comes first.
@@ -9,6 +11,8 @@ package struct RequestHistory {
     package let isJoined: Bool
     /// The number of writing transactions between the two.
     package let between: Int
+    /// Whether it only came just before, on another connection of a pool.
+    package var isPooled: Bool = false
   }
 
   /// The most writers between two transactions that no comment joins, and between two that only their order links.
@@ -26,10 +30,13 @@ package struct RequestHistory {
   private let transactions: [LoggedTransaction]
   private let kinds: [Int?]
   private let comments: [(id: String?, route: String?)]
+  private var lastWriters: [Int] = []
   private var byConnection: [Int: [Int]] = [:]
   private var byComment: [String: [Int]] = [:]
   /// The number of writers of each kind, and of those with an adjacent predecessor of another kind.
   private var counts: [[Int?]: Int] = [:]
+  /// The latter, with the predecessors on other connections too.
+  private var pooledCounts: [[Int?]: Int] = [:]
   /// The connections on which no kind of writer returns, if several connections write.
   private var singleUse: Set<Int> = []
 
@@ -82,7 +89,7 @@ package struct RequestHistory {
   ) {
     guard earlier.between <= Self.reach.adjacent else { return (false, false, false) }
     let pair: [Int?] = [kinds[earlier.index], kinds[later]]
-    let count: Int = counts[pair, default: 0]
+    let count: Int = (earlier.isPooled ? pooledCounts : counts)[pair, default: 0]
     let isUsual: Bool = pair.contains { 2 * count > counts[[$0], default: 0] }
     return (isUsual, isUsual && count > 1, singleUse.contains(transactions[later].connection))
   }
@@ -104,11 +111,22 @@ package struct RequestHistory {
       let known: Set<Int> = Set(all.map(\.index))
       all += walk(alike, from: index).filter { !known.contains($0.index) }
     }
+    // Without comments, a request can have changed its connection, if this one was open already.
+    if requests[index] == nil, let opened = own.first {
+      let known: Set<Int> = Set(all.map(\.index))
+      all += lastWriters.reversed().filter {
+        $0 > opened && kinds[$0] != kinds[index] && !known.contains($0) && requests[$0] == nil
+          && transactions[$0].connection != transactions[index].connection
+      }.map { Predecessor(index: $0, isJoined: false, between: 0, isPooled: true) }
+    }
+    lastWriters = lastWriters.suffix(Self.reach.adjacent) + [index]
     predecessors[index] = all
     counts[[kinds[index]], default: 0] += 1
-    for kind in Set(all.filter { $0.between <= Self.reach.adjacent }.compactMap { kinds[$0.index] })
+    for other in all.filter({ $0.between <= Self.reach.adjacent }).distinct(by: { kinds[$0.index] })
     {
-      counts[[kind, kinds[index]], default: 0] += 1
+      guard let kind = kinds[other.index] else { continue }
+      pooledCounts[[kind, kinds[index]], default: 0] += 1
+      if !other.isPooled { counts[[kind, kinds[index]], default: 0] += 1 }
     }
   }
 

@@ -39,7 +39,7 @@ extension Auditor {
       ),
       warning(
         "row-count", deleting.filter { routing?.isAtHome[$0] == false }.map(groups.name),
-        "Two regions can both delete the same row, and each reports one row. The verdict assumes that this count decides nothing on another connection, or outside the database."
+        "Two regions can both delete the same row, and each reports one row. The verdict assumes that this count decides nothing that the log does not show."
       ),
       warning(
         "listing", listings.map(\.shape),

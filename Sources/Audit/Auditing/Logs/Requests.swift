@@ -45,7 +45,7 @@ struct Requests {
   private let history: RequestHistory
   private var queries: [[Query]] = []
   /// The queries of the last transactions that only read.
-  private var recent: ArraySlice<(step: Int, query: Query)> = []
+  private var recent: ArraySlice<(step: Int, connection: Int, query: Query)> = []
 
   init(_ variants: [[LogReplay.Entry]], _ replay: LogReplay) {
     var steps: [Step] = replay.rolledBack.map { ($0, nil) }
@@ -73,7 +73,7 @@ struct Requests {
     let own: [LoggedStatement] = transaction.statements
     queries.append(own.compactMap(query))
     guard let place = steps[step].place else {
-      recent += queries[step].map { (step, $0) }
+      recent += queries[step].map { (step, transaction.connection, $0) }
       recent.removeFirst(max(0, recent.count - Self.reach.values))
       return []
     }
@@ -104,6 +104,7 @@ struct Requests {
           query.keys.isEmpty ? isChanged : sharesRow(query) && (isChanged || writes == nil)
         let isNearest: Bool = isRelated && shapes.insert(query.statement.shape).inserted
         isSuggested = isSuggested || isNearest
+        if other.isPooled { continue }
         if other.isJoined || isLastRead && seeksNewRow(query) {
           checks.append((query.statement, .once))
         } else if isNearest || isLastRead {
@@ -116,20 +117,21 @@ struct Requests {
       let isBlind: Bool = queries[step].first?.statement.template !== own[0].template
       guard let first = steps[other.index].place,
         case let order = history.order(of: other, before: step),
-        other.isJoined || isSuggested || order.isAlone || order.isUsual && isBlind
+        other.isPooled
+          ? isSuggested && order.isUsual
+          : other.isJoined || isSuggested || order.isAlone || order.isUsual && isBlind
       else { continue }
-      let (isStated, isCertain) = (other.isJoined, other.isJoined || order.recurs)
-      for (own, other) in [(first, place), (place, first)] {
+      let isCertain: Bool = other.isJoined || order.recurs && !other.isPooled
+      for (own, mate) in [(first, place), (place, first)] {
         variants[own.variant][own.index].request.partners.append(
-          Partner(variant: other.0, isLater: own == first, isStated: isStated, isCertain: isCertain)
-        )
+          Partner(
+            variant: mate.0, isLater: own == first, isStated: other.isJoined, isCertain: isCertain))
       }
     }
-    for (age, (other, query)) in recent.reversed().enumerated() where !history.areApart(other, step)
-    {
-      let isNear = age < Self.reach.keys && steps[other].0.connection != transaction.connection
-      guard seeksNewRow(query) || isNear && sharesRow(query) else { continue }
-      checks.append((query.statement, seeksNewRow(query) ? .once : .always))
+    for (age, other) in recent.reversed().enumerated() where !history.areApart(other.step, step) {
+      let isNear = age < Self.reach.keys && other.connection != transaction.connection
+      guard seeksNewRow(other.query) || isNear && sharesRow(other.query) else { continue }
+      checks.append((other.query.statement, seeksNewRow(other.query) ? .once : .always))
     }
     if checks.isEmpty { return [] }
     var seen = Dictionary(grouping: own, by: \.shape).mapValues { Set($0.map(\.values)) }

@@ -18,7 +18,7 @@ extension Array {
   }
 
   /// The elements, followed by all others that can be reached from them, the nearest first.
-  func reaching(_ neighbours: (Element) -> [Element]) -> [Element] where Element: Hashable {
+  package func reaching(_ neighbours: (Element) -> [Element]) -> [Element] where Element: Hashable {
     var all = self
     var seen = Set(self)
     var next = 0
