@@ -9,13 +9,16 @@ import Support
 struct RegionTables {
   private static let mostRows: Int = 8
   private static let mostTables: Int = 4
+  private static let mostColumns: Int = 3
 
   let topology: Topology
   let invariants: [Invariant]
 
   func markup(_ sample: DataSeries.Sample, isFinal: Bool) -> Markup {
-    let names = sample.rows.map(\.table).distinct
-    let tables = names.prefix(Self.mostTables).map { name -> [DataSeries.Row] in
+    let (names, words) = (sample.rows.map(\.table).distinct, words)
+    let tables = (names.filter { words.contains($0.lowercased()) } + names).distinct.prefix(
+      Self.mostTables
+    ).map { name -> [DataSeries.Row] in
       let rows = sample.rows.filter { $0.table == name }
       let differing = rows.indices.filter { Set(rows[$0].cells).count > 1 }
       return (differing + rows.indices).distinct.prefix(Self.mostRows).map { rows[$0] }
@@ -45,21 +48,41 @@ struct RegionTables {
     return (Int(first) ?? 0, first)
   }
 
+  /// Three regions must fit side by side. The first column comes first, then those that differ, and then those that a rule names.
+  private func shownColumns(of rows: [DataSeries.Row]) -> [Int] {
+    let all = rows[0].columns.indices
+    let differing = all.filter { column in
+      rows.contains { Set($0.cells.compactMap { $0?.dropFirst(column).first }).count > 1 }
+    }
+    let named = all.filter { words.contains(rows[0].columns[$0].lowercased()) }
+    return (all.prefix(1) + differing + named + all).distinct.prefix(Self.mostColumns).sorted()
+  }
+
+  /// The words in the queries of the rules.
+  private var words: [String] {
+    invariants.flatMap { $0.sql.lowercased().split { !$0.isLetter && !$0.isNumber && $0 != "_" } }
+      .map(String.init)
+  }
+
   private func table(_ rows: [DataSeries.Row], in region: Int) -> Markup {
-    let columns = rows[0].columns
+    let columns: [Int] = shownColumns(of: rows)
     let lines = rows.map { row -> Markup in
       guard let cells = row.cells[region] else {
         return "<tr><td colspan=\"\(columns.count)\"><mark>no row</mark></td></tr>"
       }
-      let texts = cells.enumerated().map { column, text -> Markup in
+      let texts = columns.filter(cells.indices.contains).map { column -> Markup in
+        let text: String = cells[column]
         let differs = row.cells.contains { $0?.dropFirst(column).first != text }
-        let short = text.cut(to: 14)
+        // Keys and times often differ only at their ends.
+        let short = text.count > 14 ? "\(text.prefix(4))…\(text.suffix(9))" : text
         let title: Markup = short == text ? "" : " title=\"\(text.cut(to: 200))\""
         return differs ? "<td\(title)><mark>\(short)</mark></td>" : "<td\(title)>\(short)</td>"
       }
       return "<tr>\(texts)</tr>"
     }
-    let head = columns.map { name -> Markup in "<th scope=\"col\">\(name)</th>" }
-    return "<table><caption>\(rows[0].table)</caption><tr>\(head)</tr>\(lines)</table>"
+    let names: [String] = rows[0].columns
+    let head = columns.map { column -> Markup in "<th scope=\"col\">\(names[column])</th>" }
+    let part = columns.count < names.count ? ", \(columns.count) of \(names.count) columns" : ""
+    return "<table><caption>\(rows[0].table)\(part)</caption><tr>\(head)</tr>\(lines)</table>"
   }
 }
