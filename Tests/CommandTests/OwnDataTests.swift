@@ -89,6 +89,71 @@ import Testing
     #expect(result.status == 0 && result.errors.isEmpty, "\(result.output)\(result.errors)")
   }
 
+  private static let mysqlSchema =
+    "CREATE TABLE `books` (`id` int NOT NULL AUTO_INCREMENT, `title` varchar(40), PRIMARY KEY (`id`)) ENGINE=InnoDB;\n"
+  private static let mysqlRows = #"""
+    LOCK TABLES `books` WRITE;
+    /*!40000 ALTER TABLE `books` DISABLE KEYS */;
+    INSERT IGNORE INTO `shop`.`books` VALUES (101,'a\'b;'),
+    (102,"c\\\nd");
+    UNLOCK TABLES;
+    """#
+
+  /// Each source has the rows 101 and 102, with titles of four characters.
+  @Test(arguments: [
+    "mysql.sql", "my-schema.sql --data my-rows.sql", "my", "folder",
+    "folder/1.sql --data folder/2.sql",
+    "folder/1.sql --data books.csv", "folder/1.sql --data restart.sql",
+  ])
+  func initFindsTheRows(in source: String) throws {
+    let inserts = "INSERT INTO books VALUES (101, 'a''b;'), (102, 'four');"
+    let workspace = try Workspace([
+      "mysql.sql": Self.mysqlSchema + Self.mysqlRows, "my-schema.sql": Self.mysqlSchema,
+      "my-rows.sql": Self.mysqlRows, "books.csv": "id,title\n101,four\n102,five\n",
+      "1.sql": "CREATE TABLE books (id serial PRIMARY KEY, title text)", "2.sql": inserts,
+      "restart.sql": "ALTER SEQUENCE books_id_seq RESTART WITH 2000;\n" + inserts,
+    ])
+    let result = try workspace.run(
+      """
+      mkdir folder my && cp my-schema.sql my/1.sql && cp my-rows.sql my/2.sql && mv 1.sql 2.sql folder && splitbrain init s.yaml --from-schema \(source) && \
+      splitbrain run s.yaml --variant raft --set faults=[] --set duration=1s --set 'workload.transactions=[{name: touch, params: {t: {choice: [aaaa, bbbb]}}, sql: "UPDATE books SET title = :t WHERE id = 101"}]' \
+      --set 'invariants=[{sql: "SELECT sum(id + length(title)) FROM books", expect: "== 211", when: always}]'
+      """)
+    #expect(result.status == 0 && result.errors.isEmpty, "\(result.output)\(result.errors)")
+  }
+
+  /// Only `sell` must be coordinated for the invariant, so `rename` still loses updates.
+  @Test(.slow) func aFixNamesTheRequirementThatItLeavesBroken() throws {
+    let text = """
+      regions: [a, b, c]
+      network: {latency: 10ms}
+      strategy: {kind: crdt, delta-columns: [stock.n]}
+      workload:
+        kind: sql
+        clients-per-region: 1
+        think: 100ms
+        schema: CREATE TABLE stock (id integer PRIMARY KEY, n integer); CREATE TABLE names (id integer PRIMARY KEY, name text)
+        data: INSERT INTO stock VALUES (1, 12); INSERT INTO names VALUES (1, 'a')
+        transactions:
+          - {name: sell, sql: "SELECT n FROM stock WHERE id = 1; ABORT IF :n < 1; UPDATE stock SET n = n - 1 WHERE id = 1"}
+          - {name: rename, params: {new: uuid}, sql: "UPDATE names SET name = :new WHERE id = 1"}
+      duration: 5s
+      faults: [{at: 100ms, for: 3s, isolate: a}]
+      invariants: [{name: not oversold, sql: SELECT * FROM stock WHERE n < 0}]
+      requirements: {consistency: [no-lost-updates]}
+      """
+    let output = try Workspace(["s.yaml": text]).run("splitbrain run s.yaml").output
+    #expect(output.contains("\"no-lost-updates\" is still broken"), "\(output)")
+    #expect(!output.contains("every rule held"), "\(output)")
+  }
+
+  @Test func mysqlRowsDoNotFireALaterTrigger() throws {
+    let trigger = "\nCREATE TRIGGER t AFTER INSERT ON books FOR EACH ROW DELETE FROM books;"
+    let result = try Workspace(["d.sql": Self.mysqlSchema + Self.mysqlRows + trigger]).run(
+      "splitbrain init s.yaml --from-schema d.sql")
+    #expect(result.status == 0 && result.errors.contains("has generated rows"), "\(result.errors)")
+  }
+
   @Test(arguments: ["postgresql", "sqlite"])
   func anUnknownColumnIsReportedAtTheHeader(dialect: String) throws {
     let result = try run(data: "books.csv", dialect: dialect, files: ["books.csv": "id,titel\n1,a"])

@@ -52,6 +52,7 @@ struct InitCommand: ParsableCommand {
       throw ValidationError("--from-schema cannot be combined with --template")
     }
     if log.log != nil, fromSchema == nil { throw ValidationError("--log needs --from-schema") }
+    if log.data != nil, fromSchema == nil { throw ValidationError("--data needs --from-schema") }
     if replay, log.log == nil { throw ValidationError("--replay needs --log") }
     if replay, log.redact {
       throw ValidationError(
@@ -83,18 +84,15 @@ struct InitCommand: ParsableCommand {
         "the scenario would exceed the limit of \(Limits.fileBytes / 1_000_000) MB. Use a part of the log"
       )
     }
-    try WholeFile.write("# yaml-language-server: $schema=\(Self.schemaFile)\n" + text, to: path)
-    let schema = URL(fileURLWithPath: path).deletingLastPathComponent().appendingPathComponent(
-      Self.schemaFile
-    ).path
-    let hasSchema = FileManager.default.fileExists(atPath: schema)
-    if !hasSchema { try WholeFile.write(ScenarioSchema(ScenarioInput.catalog).text, to: schema) }
-    Terminal.out(
-      "Wrote \(path)\(hasSchema ? "" : ", and \(Self.schemaFile) for your editor"). Next:\n  \(next)\n"
-    )
+    try WholeFile.write(Self.editorLines + text, to: path)
+    Terminal.out("Wrote \(path). Next:\n  \(next)\n")
   }
 
-  private static let schemaFile: String = "splitbrain.schema.json"
+  private static let editorLines: String = """
+    # yaml-language-server: $schema=splitbrain.schema.json
+    # For completion in your editor, run `splitbrain schema > splitbrain.schema.json`.
+
+    """
 }
 
 extension InitCommand.Template {

@@ -11,14 +11,10 @@ struct LogOptions: ParsableArguments {
   var log: String?
   @Option(
     help: ArgumentHelp(
-      "The rows before the log, from pg_dump. Default: empty tables.", valueName: "file"
+      "The rows of the tables, before any log. Default: empty tables.", valueName: "file"
     ),
     completion: .file())
   var data: String?
   @Flag(help: "Keep the values of the log and the data out of every output.") var redact: Bool =
     false
-
-  func validate() throws {
-    if data != nil, log == nil { throw ValidationError("--data needs --log") }
-  }
 }

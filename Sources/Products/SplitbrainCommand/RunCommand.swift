@@ -140,9 +140,7 @@ struct RunCommand: ParsableCommand {
     if enforceRequirements, scenarios.allSatisfy(\.requirements.isEmpty) {
       throw ValidationError("--enforce-requirements needs a scenario with requirements:")
     }
-    for scenario in scenarios {
-      for warning in scenario.warnings { Terminal.error("\(scenario.title): \(warning)") }
-    }
+    Terminal.warn(of: scenarios)
     let folders = RunFolders(
       out: out, historyFormat ?? .jsonLines, databases: keepDatabases, scenarios, among: all,
       manySeeds: (seeds ?? 1) > 1)

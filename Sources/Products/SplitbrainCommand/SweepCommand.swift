@@ -86,9 +86,7 @@ struct SweepCommand: ParsableCommand {
     var outputs = OutputPaths(reading: [scenario])
     try outputs.tryFiles(["--out": out, "--html": html])
     let scenarios = try ScenarioInput.load(scenario, overrides.settings, variant: variant)
-    for scenario in scenarios {
-      for warning in scenario.warnings { Terminal.error("\(scenario.title): \(warning)") }
-    }
+    Terminal.warn(of: scenarios)
     if swarm || guided, scenarios.contains(where: { $0.duration < .milliseconds(100) }) {
       throw ValidationError("--swarm and --guided need a duration of at least 100ms")
     }

@@ -218,3 +218,14 @@ enum Terminal {
     }
   }
 }
+
+extension Terminal {
+  /// Prints the warnings of some designs. One that several share is printed once.
+  static func warn(of scenarios: [Scenario]) {
+    for warning in scenarios.flatMap(\.warnings).distinct {
+      let own = scenarios.filter { $0.warnings.contains(warning) }
+      let names = own.count == scenarios.count && own.count > 1 ? [own[0].name] : own.map(\.title)
+      error("\(names.joined(separator: ", ")): \(warning)")
+    }
+  }
+}

@@ -26,6 +26,8 @@ package protocol TableWorkload: Workload {
   var tableVersions: [[SQLTable]] { get }
   /// The isolation levels of the transactions, the weakest first. Empty if they run one at a time.
   var isolationLevels: [IsolationChoice] { get }
+  /// The number of rows in all tables at the start.
+  var initialRowCount: Int { get }
 
   /// The transactions that clients draw.
   var drawnTransactions: [(name: String, isReadOnly: Bool)] { get }

@@ -26,36 +26,35 @@ package struct ScenarioDraft {
     return (head + list + ["  sql: \(Escape.yamlBlock(sql, indent: 8))"]).map { "    " + $0 }
   }
 
-  /// Returns the texts that take their rows from the schema's file, the simplest first. Only loading them shows which one works.
-  package func textsWithOwnRows(name: String, path: String) -> [String] {
+  /// Returns the text with the rows of the user's files. Without files of the schema, the scenario contains the DDL.
+  package func text(name: String, files: (schema: [String], data: [String])) -> String {
     var draft: ScenarioDraft = self
     draft.origin =
       "The rows are those of your file. The transactions are generated: replace them with your application's."
-    draft.data = nil
-    let named: String = draft.text(name: name, path: path)
-    draft.data = Escape.json(path)
-    return [named, draft.text(name: name, path: nil)]
+    draft.data = Self.value(of: files.data)
+    return draft.text(name: name, paths: files.schema)
   }
 
-  /// Returns the text of the file.
-  ///
-  /// - Parameters:
-  ///   - name: The scenario's name.
-  ///   - schemaPath: Relative to the scenario. If it is nil, or if a scenario would refuse that file, the scenario contains the DDL.
+  private static func value(of paths: [String]) -> String? {
+    paths.count > 1
+      ? "[\(paths.map(Escape.json).joined(separator: ", "))]" : paths.first.map(Escape.json)
+  }
+
+  /// Returns the text of the file. It contains the DDL if the schema's relative path is nil, or if a scenario would refuse that file.
   package func text(name: String, schemaPath: String?) -> String {
-    text(name: name, path: schema.isAcceptedAsWritten ? schemaPath : nil)
+    text(name: name, paths: schemaPath.flatMap { schema.isAcceptedAsWritten ? [$0] : nil } ?? [])
   }
 
-  private func text(name: String, path: String?) -> String {
+  private func text(name: String, paths: [String]) -> String {
     let note: String =
-      path != nil
-      ? "The path is relative to this file."
-      : "`splitbrain audit` lists any parts of the schema that were left out."
+      paths.isEmpty
+      ? "`splitbrain audit` lists any parts of the schema that were left out."
+      : "The path is relative to this file."
     let settings: [String?] = [
       schema.runnable.map { _ in "dialect: postgresql" },
       startTime.map { "start-time: \(Escape.json($0))" },
       "clients-per-region: 2", "rate: 10/s               # total over all clients", "# \(note)",
-      "schema: \(path.map(Escape.json) ?? Escape.yamlBlock(schema.slice(schema.tables.indices, names: objects), indent: 4))",
+      "schema: \(Self.value(of: paths) ?? Escape.yamlBlock(schema.slice(schema.tables.indices, names: objects), indent: 4))",
       data.map { "# The initial rows of every region: a file, or the SQL itself.\n  data: \($0)" },
     ]
     return """

@@ -26,8 +26,8 @@ public struct SchemaSource: Sendable {
   package private(set) var files: [(path: String, linesBefore: Int)] = []
   /// The offset of each line feed.
   private var lineEnds: [Int] = []
-  /// Whether a scenario that names its path gets the same text.
-  package private(set) var isOneFile: Bool = true
+  /// Whether a scenario that names its files gets the same text.
+  package private(set) var isVerbatim: Bool = true
   /// Whether the text was read from a database file of SQLite.
   private(set) var isSQLiteDatabase: Bool = false
   /// The paths that were read without their rows.
@@ -55,7 +55,7 @@ public struct SchemaSource: Sendable {
           let forward: String = Self.withoutDownSection(text)
           append(forward, from: file)
           isSQLiteDatabase = isSQLiteDatabase || SQLFile.isSQLiteDatabase(file)
-          isOneFile = migrations == nil && files.count == 1 && forward.utf8.count == text.utf8.count
+          isVerbatim = isVerbatim && forward.utf8.count == text.utf8.count
         } catch { throw AuditError(error, in: file) }
       }
     }
@@ -63,10 +63,8 @@ public struct SchemaSource: Sendable {
 
   /// Whether the files may put rows into tables.
   package var hasRows: Bool {
-    isSQLiteDatabase
-      || ["copy ", "insert into "].contains {
-        text.range(of: $0, options: .caseInsensitive) != nil
-      }
+    let load: String = #"(?i)copy |insert\s+(\w+\s+){0,2}into|replace\s+into"#
+    return isSQLiteDatabase || text.range(of: load, options: .regularExpression) != nil
   }
 
   /// A migration needs its `INSERT` statements.

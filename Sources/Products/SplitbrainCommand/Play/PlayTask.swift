@@ -33,7 +33,8 @@ struct PlayTask {
         ? "\(megabytes) MB (--memory-limit)" : "\(seconds) s (--time-limit)"
       send(
         PlaygroundUpdate.failure(
-          "The run was stopped at the limit of \(limit). Use a shorter duration or a smaller load.")
+          "The run was stopped at the limit of \(limit). Use a shorter duration, a smaller load or fewer rows."
+        )
       )
       _exit(Status.unknown.rawValue)
     }

@@ -159,6 +159,7 @@
     }
 
     mutating func validate() throws {
+      if log.data != nil, log.log == nil { throw ValidationError("--data needs --log") }
       let recording = ["schema.sql", "before.sql", "postgresql.log"].map { name in
         let path = schema[0] + (schema[0].hasSuffix("/") ? "" : "/") + name
         return [path, path + ".gz"].first(where: FileManager.default.fileExists)

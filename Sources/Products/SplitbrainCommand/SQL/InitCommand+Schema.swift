@@ -15,10 +15,16 @@
     ) throws -> String {
       let schema: AuditSchema = try AuditSchema(
         SchemaSource(paths: [file]), reading: log.log == nil ? .detected : .postgreSQL)
-      let schemaPath: String? =
-        schema.source.isOneFile && ScenarioInput.isFile(file)
-        ? Self.relativePath(of: file, from: path) : nil
-      if let omission = schema.omissions.first(where: \.affectsBehavior) {
+      let files: [String] = schema.source.files.map(\.path)
+      let paths: [String] =
+        schema.source.isVerbatim && files.allSatisfy(ScenarioInput.isFile)
+        ? files.map { Self.relativePath(of: $0, from: path) } : []
+      let schemaPath: String? = files == [file] ? paths.first : nil
+      let dataPath: String? = log.data.map { Self.relativePath(of: $0, from: path) }
+      // A scenario loads the rows that the audit's reader leaves out.
+      if let omission = schema.omissions.first(where: {
+        $0.affectsBehavior && !$0.name.hasPrefix("insert ")
+      }) {
         let place: (path: String, line: Int) = schema.source.position(ofLine: omission.line)
         Terminal.error(
           "warning: parts of the schema are left out, such as at \(place.path):\(place.line): \(omission.reason)"
@@ -27,10 +33,17 @@
       guard let logPath = log.log else {
         let draft: ScenarioDraft
         do { draft = try ProposedScenario(schema).draft } catch { throw schema.source.error(error) }
-        guard let schemaPath, schema.source.hasRows else {
-          return draft.text(name: name, schemaPath: schemaPath)
-        }
-        return Self.text(of: draft, name: name, dump: schemaPath, at: path)
+        let generated: String = draft.text(name: name, schemaPath: schemaPath)
+        guard schema.source.hasRows || dataPath != nil else { return generated }
+        // The simplest comes first. A script of rows can also change the schema, as with ALTER SEQUENCE.
+        let data: [String] = dataPath.map { [$0] } ?? []
+        let sources: [([String], [String])] = [
+          (paths, data), ([], data.isEmpty ? paths : data), (paths.isEmpty ? [] : paths + data, []),
+        ]
+        // Generated rows can fill a table that the dump leaves empty.
+        return Self.choice(
+          among: sources.map { draft.text(name: name, files: $0) },
+          orElse: [generated, draft.text(name: name, schemaPath: nil)], at: path)
       }
       let workload: LoggedWorkload = try LoggedWorkload(
         schema, log: logPath, data: log.data, redacts: log.redact, progress: progress)
@@ -41,7 +54,6 @@
           "warning: \(logPath):\(problem.line): left out, with \(problem.count - 1) more like it: \(problem.reason)"
         )
       }
-      let dataPath: String? = log.data.map { Self.relativePath(of: $0, from: path) }
       guard !replay else {
         return workload.script(name: name, schemaPath: schemaPath, dataPath: dataPath)
       }
@@ -65,27 +77,25 @@
       return draft.text(name: name, schemaPath: schemaPath)
     }
 
-    /// Returns a scenario that uses a dump's own rows if they load. Otherwise it warns, and uses generated rows.
-    private static func text(of draft: ScenarioDraft, name: String, dump: String, at path: String)
+    /// Returns the first scenario with the user's own rows that loads. Otherwise it warns, and returns one with generated rows.
+    private static func choice(among own: [String], orElse generated: [String], at path: String)
       -> String
     {
       func problem(_ text: String) -> String? {
-        do { _ = try Scenario.load(text.utf8, file: path, catalog: ScenarioInput.catalog) } catch {
-          return error.lines[0]
-        }
-        return nil
+        do {
+          let all = try Scenario.load(text.utf8, file: path, catalog: ScenarioInput.catalog)
+          return all[0].tableWorkload?.initialRowCount == 0 ? "no row was loaded" : nil
+        } catch { return error.lines[0] }
       }
       var reasons: [String] = []
-      for text in draft.textsWithOwnRows(name: name, path: dump) {
+      for text in own {
         guard let reason = problem(text) else { return text }
         reasons.append(reason)
       }
       Terminal.error(
         "warning: the scenario has generated rows, because it does not load with only those of the file: \(reasons[0])"
       )
-      // Generated rows can fill a table that the dump leaves empty.
-      let mixed: String = draft.text(name: name, schemaPath: dump)
-      return problem(mixed) == nil ? mixed : draft.text(name: name, schemaPath: nil)
+      return generated[problem(generated[0]) == nil ? 0 : 1]
     }
 
     /// The path of a file as seen from the folder of a scenario.

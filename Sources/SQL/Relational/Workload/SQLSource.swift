@@ -90,7 +90,7 @@ package struct SQLSource: Sendable {
     "\(originPrefix)\(line) \(Escape.terminal(file ?? ""))\n"
   }
 
-  private static let originPrefix: String = " --splitbrain-line "
+  private static let originPrefix: String = " -- splitbrain-line "
 
   private func origin(ofLine line: Int) -> (file: String?, line: Int) {
     let before = text.utf8.split(separator: 10, omittingEmptySubsequences: false).prefix(line - 1)

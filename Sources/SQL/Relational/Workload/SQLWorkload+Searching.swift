@@ -48,6 +48,8 @@ extension SQLWorkload {
     return NamedCall(name: name, arguments: arguments)
   }
 
+  package var initialRowCount: Int { database?.rows.reduce(0) { $0 + $1.count } ?? 0 }
+
   /// The numeric columns, as `table.column`, to which a statement assigns a sum or a difference.
   package var addedColumns: [String] {
     let tables = database?.tables ?? []

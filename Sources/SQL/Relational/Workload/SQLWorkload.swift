@@ -69,7 +69,7 @@ package struct SQLWorkload: Workload {
     )
     let schema = options.setting(
       "schema", "sql",
-      "a file with the schema, relative to the scenario, or the DDL itself: SQLite, PostgreSQL or MySQL"
+      "a file with the schema, relative to the scenario, a list of files, or the DDL itself: SQLite, PostgreSQL or MySQL"
     )
     let data = options.setting(
       "data", "sql",
@@ -171,8 +171,13 @@ package struct SQLWorkload: Workload {
 
   /// What the SQL does that its author may not expect, a line each.
   package func warnings(with options: SQLOptions) -> [String] {
-    var warnings: [String] = (database?.omissions ?? []).filter(\.affectsBehavior).map {
-      "schema, line \($0.line): \($0.kind) \($0.name) is left out: \($0.reason)"
+    let omissions = (database?.omissions ?? []).filter(\.affectsBehavior)
+    var warnings: [String] = omissions.distinct(by: \.reason).map { first in
+      let others = omissions.filter { $0.reason == first.reason }.dropFirst().map { "\($0.line)" }
+      return "schema, line \(first.line): \(first.kind) \(first.name) is left out: \(first.reason)"
+        + (others.isEmpty
+          ? ""
+          : " The same applies to line\(others.count > 1 ? "s" : "") \(others.joined(separator: ", ")).")
     }
     let quoted =
       transactions.flatMap(\.quotedStrings) + initialResults.flatMap(\.result.quotedStrings)

@@ -121,7 +121,7 @@ enum RowFiles {
     return "COPY \(clauses);" + SQLSource.originComment(file: path, line: 1) + rows + ending + "\\."
   }
 
-  private static func quoted(_ text: String, _ quote: String) -> String {
+  static func quoted(_ text: String, _ quote: String) -> String {
     quote + text.replacingOccurrences(of: quote, with: quote + quote, options: .literal) + quote
   }
 }

@@ -174,14 +174,24 @@ package enum SQLFile {
     let schema = section["schema"]?.scalarText.flatMap { isSQL($0) ? nil : $0 }
     let data = section["data"].flatMap { $0.isNull ? nil : $0 }
     var schemaPart = Part.schema
-    if let schema, data == nil || data?.scalarText == schema, isSQLiteDatabase(path(schema)) {
+    let hasNoOtherData = data == nil || schema != nil && data?.scalarText == schema
+    if let schema, hasNoOtherData, isSQLiteDatabase(path(schema)) {
       schemaPart = isPostgreSQL ? .schema : .all
       workload = isPostgreSQL ? workload.with("data", .word(schema)) : workload.without(["data"])
     }
+    var isMySQL: Bool {
+      !isPostgreSQL
+        && SQLDialect.detect(
+          workload["schema"]?["sql"]?.scalarText ?? workload["schema"]?.scalarText ?? "") == .mysql
+    }
     func statements(_ key: String, _ setting: Setting, _ name: String) -> String {
       do {
-        return try self.statements(
+        let text = try self.statements(
           in: path(name), part: key == "data" ? .rows : schemaPart, isPostgreSQL: isPostgreSQL)
+        let translates =
+          key == "data" && !RowFiles.isTable(name) && !isSQLiteDatabase(path(name))
+          && MySQLRows.recognizes(text) && isMySQL
+        return translates ? try MySQLRows(text).rows : text
       } catch {
         let position = (error.line, error.column) == (1, 1) ? "" : ":\(error.line):\(error.column)"
         problems.report(setting.mark, "\(key): \(path(name))\(position): \(error.message)")
@@ -192,7 +202,7 @@ package enum SQLFile {
       guard let setting = workload[key], !setting.isNull else { continue }
       let empty = Setting(.map([]), mark: setting.mark)
       let names = setting.elements.compactMap(\.scalarText)
-      if key == "data", !names.isEmpty, names.count == setting.elements.count {
+      if !names.isEmpty, names.count == setting.elements.count {
         let parts = zip(setting.elements, names).map {
           SQLSource.originComment(file: path($1), line: 1) + statements(key, $0, $1)
         }
@@ -207,6 +217,15 @@ package enum SQLFile {
           if text != sql { workload = workload.with(key, empty.with("sql", .word(text))) }
         } catch { SQLSource(sql, mark: setting.mark).report(error, problems) }
       }
+    }
+    // The rows of a MySQL dump are the initial data too. If they cannot load, the translation of the schema warns that it leaves them out.
+    if let source = workload["schema"], let text = source["sql"]?.scalarText,
+      hasNoOtherData, isMySQL, let parts = try? MySQLRows(text),
+      !parts.isEmpty
+    {
+      let rest = source.without(["sql"])
+      workload = workload.with("schema", rest.with("sql", .word(parts.schema)))
+        .with("data", rest.with("sql", .word(parts.rows)))
     }
     return problems.all.count == earlier ? workload : nil
   }

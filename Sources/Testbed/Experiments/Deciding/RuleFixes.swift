@@ -17,6 +17,9 @@ struct RuleFixes {
     var search: ConflictSearch?
   }
 
+  /// A search has hundreds of runs, and each loads the rows again.
+  private static let mostSearchedRows: Int = 1_000
+
   private var attempts: [String: Attempt] = [:]
   private let designs: [Scenario]
 
@@ -46,7 +49,8 @@ struct RuleFixes {
       $0.isRule && $0.verdict.wasBroken && $0.verdict.reading?.course != .unmetAtStart
         && ($0.role == .invariant || Guarantee(rawValue: $0.name).isApplicationRule)
     }
-    guard let workload = scenario.tableWorkload, !broken.isEmpty, run.events <= Remedy.mostEvents
+    guard let workload = scenario.tableWorkload, !broken.isEmpty,
+      run.events + 10 * workload.initialRowCount <= Remedy.mostEvents
     else { return nil }
     // One seed can miss a conflict, so a search confirms the fix of a violation that the scenario does not predict.
     let searches = broken.contains {
@@ -109,7 +113,8 @@ struct RuleFixes {
     if attempts[identity] == nil, let run = try? Runner.run(changed, seed: seed, options).run {
       attempts[identity] = Attempt(run: run)
     }
-    if searches, attempts[identity]?.search == nil {
+    let rows: Int = changed.tableWorkload?.initialRowCount ?? 0
+    if searches, rows <= Self.mostSearchedRows, attempts[identity]?.search == nil {
       attempts[identity]?.search = try? ConflictSearch(changed, threads: 1, isQuick: true)
     }
     return attempts[identity]

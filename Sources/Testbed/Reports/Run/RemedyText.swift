@@ -20,7 +20,12 @@ extension Remedy {
   var effect: String {
     guard let rules else { return effectOnWrites }
     let test = rules.isSearched ? ", and a search found no conflict" : " on this seed"
-    return "With the fix every rule held\(test). \(costs)"
+    guard let rest = stillBroken else { return "With the fix every rule held\(test). \(costs)" }
+    return "With the fix the invariants held\(test), \(rest). \(costs)"
+  }
+
+  private var stillBroken: String? {
+    DesignScore(run).harms.compactMap(\.rule).first.map { "but \"\($0)\" is still broken" }
   }
 
   /// The fixes of several designs. Those that one of the file's own designs fixes share a sentence.
@@ -39,9 +44,7 @@ extension Remedy {
       title, measure in
       run.measures.amount(of: measure).map { "\(title) \(measure.text($0))" }
     }
-    let rule = DesignScore(run).harms.compactMap(\.rule).prefix(1).map {
-      "but \"\($0)\" is still broken"
-    }
+    let rule = [stillBroken].compactMap(\.self)
     return "With the fix: " + (["no lost writes"] + metrics + rule).joined(separator: ", ") + "."
   }
 

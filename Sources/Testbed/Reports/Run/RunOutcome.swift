@@ -39,7 +39,7 @@ struct RunOutcome {
   func requirementSentence(subject: String) -> String? {
     let clauses = [
       missed.isEmpty ? nil : "did not meet \(Phrase.list(missed))",
-      unknown.isEmpty ? nil : "could not be checked for \(Phrase.list(unknown))",
+      unknown.isEmpty ? nil : "has too little evidence for the requirement \(Phrase.list(unknown))",
     ].compactMap { $0 }
     return clauses.isEmpty ? nil : "\(subject) \(clauses.joined(separator: ", and "))."
   }
