@@ -27,6 +27,9 @@ package struct RequestHistory {
   /// For the last writer of a request or of a connection, the later transactions.
   package private(set) var successors: [[Int]]
 
+  /// For each writer that stores a poller's position, the transactions that polled.
+  package let polls: [Int: [Int]]
+
   private let transactions: [LoggedTransaction]
   private let kinds: [Int?]
   private let comments: [(id: String?, route: String?)]
@@ -45,6 +48,7 @@ package struct RequestHistory {
   ///   - kinds: For each one that commits a write, a number that all with the same statements share.
   package init(_ transactions: [LoggedTransaction], kinds: [Int?]) {
     (self.transactions, self.kinds) = (transactions, kinds)
+    polls = StoredPositions(transactions, kinds: kinds).polls
     comments = transactions.map(\.statements).map { all in
       (all.lazy.compactMap(\.comment?.request).first, all.lazy.compactMap(\.comment?.route).first)
     }

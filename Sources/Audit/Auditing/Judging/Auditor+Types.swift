@@ -35,7 +35,7 @@ extension Auditor {
     return [
       warning(
         "key-order", ranges.map(\.shape),
-        "A later row can get a lower key in another region. A reader that stores its position outside the database then misses that row."
+        "A later row can get a lower key in another region. A reader that continues from a stored position then misses that row. The verdict assumes that this query only fills a page."
       ),
       warning(
         "row-count", deleting.filter { routing?.isAtHome[$0] == false }.map(groups.name),

@@ -265,7 +265,7 @@ final class LogReplay {
     if [.foreignKey, .unique].contains(failure.condition) {
       reason +=
         refusedWrites.isEmpty
-        ? "; --data must have the rows from before the log"
+        ? "; --data must have the rows from before the log, and inserts must not overlap"
         : "; an earlier write that could not be run may be the cause"
     }
     let key: [String] = [statement.template.shape, "\(writes)"]

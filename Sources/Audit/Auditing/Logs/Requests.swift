@@ -89,7 +89,8 @@ struct Requests {
         && (query.asked.count > 1
           || query.asked.contains { !entry.insertedRows(of: $0.root.table).isEmpty })
     }
-    var (checks, shapes): ([Check], Set<String>) = ([], [])
+    let polls: [Query] = history.polls[step, default: []].flatMap { queries[$0] }
+    var (checks, shapes): ([Check], Set<String>) = (polls.map { ($0.statement, .usually) }, [])
     for other in history.predecessors[step] {
       let writes: [Access]? = steps[other.index].place.map { self.writes[$0.variant] }
       let isLastRead: Bool = writes == nil && other.between == 0
