@@ -41,7 +41,8 @@ final class RequestRule {
       }
     }
     let needed = rule.any([proof, rule.all(returning)])?.distinct ?? []
-    let text = "other transactions of their requests take part, unless request IDs part them"
+    let text =
+      "the conflict needs other transactions of their requests, which request IDs may rule out"
     return returning.isEmpty
       ? nil : Collision(race: .skew, table: table, assumptions: needed, explanation: text)
   }

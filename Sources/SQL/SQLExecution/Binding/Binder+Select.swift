@@ -43,9 +43,11 @@ extension Binder {
     for (name, own) in zip(names, stored) where queryDepth > 1 {
       resultOrigins[name] = Set(resultOrigins[name, default: []] + own).sorted()
     }
-    // A key after a time only breaks ties.
-    let sorted = order.prefix { ![.timestamp, .timestamptz].contains(columns[$0].type.kind) }
-      .flatMap { stored[$0] }
+    // A key after a time only breaks ties, unless rows can lack that time.
+    let sorted = order.prefix { index in
+      ![.timestamp, .timestamptz].contains(columns[index].type.kind)
+        || stored[index].contains { !schema.tables[$0.table].columns[$0.column].isNotNull }
+    }.filter { ![.timestamp, .timestamptz].contains(columns[$0].type.kind) }.flatMap { stored[$0] }
     usage.sortedColumns.formUnion(sorted)
     if query.limit != nil || listed?.isEmpty == false { usage.rangedColumns.formUnion(sorted) }
     scope.grouping?.allowsWindows = false
