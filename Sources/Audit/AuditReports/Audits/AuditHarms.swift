@@ -169,18 +169,18 @@ extension AuditReport {
   func harms(_ all: [Damage], most: Int) -> Document.Section {
     let leading: [Int] = Array(all.indices).distinct { all[$0].severity }
     let shown: [Int] = (leading + all.indices).distinct.prefix(most).sorted()
-    let items: [String] = shown.enumerated().map { number, index in
+    let items: [(text: String, code: [String])] = shown.map { index in
       let damage: Damage = all[index]
       let text: String = sentence(on: damage)
       let cure: String =
         damage.harm.race == .oneServer ? cures(for: damage.entries) : damage.harm.race.change
-      return "\(number + 1). \(text.prefix(1).uppercased())\(text.dropFirst()). \(cure)."
+      return ("\(text.prefix(1).uppercased())\(text.dropFirst()). \(cure).", [])
     }
     let rest: [Damage] = all.indices.filter { !shown.contains($0) }.map { all[$0] }
     let more: String =
       "And \(rest.count) more, in \(Phrase.list(rest.flatMap(\.tables).distinct, most: 2))."
     return .init(
-      "The harm, worst first", .main, [.list(items), .paragraph(rest.isEmpty ? "" : more)])
+      "The harm, worst first", .main, [.steps(items), .paragraph(rest.isEmpty ? "" : more)])
   }
 
   /// Such as `Use --serializable for 5 pairs`.

@@ -38,7 +38,7 @@ extension AuditReport {
     return .paragraph(
       "\(Self.name(of: finding).cut(to: 200)): \(trial.race.rawValue). Under \(finding.preset): \(trial.outcome.rawValue)."
     )
-      + sides(of: trial, most: 12) + Self.evidence(of: trial)
+      + sides(of: trial, most: 12) + .details("The run, step by step", Self.evidence(of: trial))
   }
 
   func pageSections(_ causes: [Cause]) -> [Document.Section] {

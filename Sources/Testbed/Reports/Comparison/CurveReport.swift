@@ -66,7 +66,7 @@ package struct CurveReport {
       Document.Section("The first failures", .summary, [.replays(reaches.compactMap(\.replay))]),
     ]
     var document = Document(
-      title: "\(curve.comparison.name): \(curve.axis.path)", headline: lead,
+      title: "\(curve.comparison.name): \(settingName)", headline: lead,
       verdict: max(verdicts.min() ?? .unknown, harm.isFound ? .unknown : .holds),
       about: about, sections: sections, scope: "\(curve.comparison.name): \(scope)",
       command: command)

@@ -4,11 +4,25 @@ import Experiments
 import ScenarioFile
 
 extension CurveReport {
+  private static let latencies: [Measure] = [.p99, .responseP99, .writeP99]
+
+  /// The setting in words, if its path is only the position of a fault.
+  var settingName: String {
+    let parts = curve.axis.path.split(separator: ".")
+    guard parts.count == 3, parts[0] == "faults", let number = Int(parts[1]), number >= 0,
+      let word = ["for": "length", "at": "start"][parts[2]],
+      let faults = curve.comparison.candidates.first?.scenario.faults
+    else { return curve.axis.path }
+    return "the \(word) of \(faults.count > 1 ? "fault \(number + 1)" : "the fault")"
+  }
+
   var charts: Markup {
     let key =
       "Lines are medians (\(Phrase.seeds(curve.comparison.seeds))). With 6 or more seeds, "
       + "whiskers are 95 % confidence intervals. The tested values are evenly spaced on the x axis."
-    return figures.isEmpty ? "" : .paragraph(key) + .figures(figures.map { chart($0).figure })
+    // Without reads or queues, the percentiles of latency are one chart.
+    let shown = figures.distinct { Self.latencies.contains($0) ? rows($0) : [[$0.name]] }
+    return shown.isEmpty ? "" : .paragraph(key) + .figures(shown.map { chart($0).figure })
   }
 
   /// A chart of the worst value of each invariant that a design broke.
@@ -35,7 +49,7 @@ extension CurveReport {
       let values = series.flatMap(\.points).compactMap(\.y)
       guard !values.isEmpty else { return "" }
       return Chart(
-        caption: "\(name) against \(curve.axis.path)", x: settingAxis,
+        caption: "\(name) against \(settingName)", x: settingAxis,
         y: Chart.Axis(label: "value", scale: ChartScale(around: values + limits.map(\.value))),
         series: series, limits: limits
       ).figure
@@ -80,7 +94,7 @@ extension CurveReport {
       isLowerBound ? "Some items have no price, so some costs are lower bounds." : nil,
     ]
     return Chart(
-      caption: "\(MetricText.heading(measure)) against \(curve.axis.path)", x: settingAxis,
+      caption: "\(MetricText.heading(measure)) against \(settingName)", x: settingAxis,
       y: Chart.Axis(metric: measure, covering: values.compactMap { $0 }), series: series,
       limits: limit.map { [Chart.Limit(required: $0, of: measure)] } ?? [],
       note: notes.compactMap { $0 }.joined(separator: " "))
