@@ -41,6 +41,7 @@ export SPLITBRAIN_WHOLE_MODULE = $(if $(INCREMENTAL),0,1)
 DEBUG = --disable-index-store -Xswiftc -gnone
 DEBUG_TESTS = SPLITBRAIN_TESTS="$(ONLY)" SPLITBRAIN_TEST_INDEX="$$($(SWIFT) build --show-bin-path)/index/store"
 # The tests use the internal declarations of the optimized modules too. Line tables would add 7 % to the time of this build.
+# -Osize would save little build time, and would slow sweeps and checks.
 RELEASE = -c release -Xswiftc -enable-testing -Xswiftc -gnone -j $(BUILD_JOBS)
 # One more than there are cores, so that small modules do not hold up those on which all others depend.
 BUILD_JOBS := $(shell expr $$(nproc 2>/dev/null || getconf _NPROCESSORS_ONLN) + 1)
