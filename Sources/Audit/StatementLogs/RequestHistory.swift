@@ -80,6 +80,14 @@ package struct RequestHistory {
     return one.route != nil && other.route != nil && one.route != other.route
   }
 
+  /// Whether a request without comments can have moved from the connection of one transaction to that of a later one.
+  package func isPooled(_ earlier: Int, before later: Int) -> Bool {
+    let connection: Int = transactions[later].connection
+    return requests[earlier] == nil && requests[later] == nil
+      && transactions[earlier].connection != connection
+      && byConnection[connection]?.first ?? later < earlier
+  }
+
   package func opensConnection(_ index: Int) -> Bool {
     byConnection[transactions[index].connection]?.first == index
   }
@@ -115,14 +123,10 @@ package struct RequestHistory {
       let known: Set<Int> = Set(all.map(\.index))
       all += walk(alike, from: index).filter { !known.contains($0.index) }
     }
-    // Without comments, a request can have changed its connection, if this one was open already.
-    if requests[index] == nil, let opened = own.first {
-      let known: Set<Int> = Set(all.map(\.index))
-      all += lastWriters.reversed().filter {
-        $0 > opened && kinds[$0] != kinds[index] && !known.contains($0) && requests[$0] == nil
-          && transactions[$0].connection != transactions[index].connection
-      }.map { Predecessor(index: $0, isJoined: false, between: 0, isPooled: true) }
-    }
+    let known: Set<Int> = Set(all.map(\.index))
+    all += lastWriters.reversed().filter {
+      kinds[$0] != kinds[index] && !known.contains($0) && isPooled($0, before: index)
+    }.map { Predecessor(index: $0, isJoined: false, between: 0, isPooled: true) }
     lastWriters = lastWriters.suffix(Self.reach.adjacent) + [index]
     predecessors[index] = all
     counts[[kinds[index]], default: 0] += 1

@@ -21,13 +21,6 @@ package struct TableHarm: Hashable, Sendable {
 }
 
 extension TableHarm {
-  init(_ collision: Collision, _ schema: AuditSchema) {
-    let own: AuditTable = schema.tables[collision.table]
-    (race, table) = (collision.race, own.name)
-    columns = collision.columns.filter { $0 < own.columns.count }.map { own.columns[$0].name }
-    parent = collision.reference.map { schema.tables[$0.parent].name }
-  }
-
   static func all(of example: Candidate, _ type: TypeProfile, tolerated: Set<Int>) -> [TableHarm] {
     let updates = example.traces.map { $0.changes.filter { $0.access.kind == .update } }
     // Two deletes of a row do harm only through what their requests conclude.
@@ -39,8 +32,11 @@ extension TableHarm {
     return all.compactMap { own in
       if own.race == .skew, own.isDoubtful || direct.contains(own.table) { return nil }
       if own.race.family == .updates, tolerated.contains(own.table) { return nil }
-      var harm = TableHarm(own, type.replay.schema)
-      for place in own.race == .updates ? type.replay.schema.places(of: own.table) : [] {
+      let (schema, table) = (type.replay.schema, type.replay.schema.tables[own.table])
+      var harm = TableHarm(race: own.race, table: table.name)
+      harm.columns = own.columns.filter { $0 < table.columns.count }.map { table.columns[$0].name }
+      harm.parent = own.reference.map { schema.tables[$0.parent].name }
+      for place in own.race == .updates ? schema.places(of: own.table) : [] {
         let sides = updates.map { $0.first { $0.table == own.table && $0.changes([place.column]) } }
         guard let change = sides[0], sides[1] != nil else { continue }
         harm.numbers += numbers(at: place, change, example.traces[0].steps.map(\.statement), type)

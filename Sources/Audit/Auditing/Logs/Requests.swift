@@ -31,11 +31,11 @@ struct Requests {
   private typealias Step = (transaction: LoggedTransaction, place: (variant: Int, index: Int)?)
 
   /// How often a query must precede a variant to be certain. Unless they are usual, a listing is left out, and so is a probe, the
-  /// first query of a connection, if it never finds a row. A page is always left out.
-  private enum Evidence { case once, usually, always, listing, probe, page }
+  /// first query of a connection, if it never finds a row. A page is always left out. A query of a pool is never certain, and must be usual.
+  private enum Evidence { case once, usually, always, listing, probe, page, pool }
 
-  /// The numbers of recent queries of all connections that can look for a new row, and for a key. And the most queries of one shape.
-  private static let reach: (values: Int, keys: Int, alike: Int) = (100, 10, 20)
+  /// The numbers of recent queries of all connections that can look for a new row, for a key, and for anything. And the most of one shape.
+  private static let reach: (values: Int, keys: Int, any: Int, alike: Int) = (100, 10, 2, 20)
 
   private(set) var variants: [[LogReplay.Entry]]
   private let replay: LogReplay
@@ -130,9 +130,12 @@ struct Requests {
       }
     }
     for (age, other) in recent.reversed().enumerated() where !history.areApart(other.step, step) {
+      let (query, statement) = (other.query, other.query.statement)
       let isNear = age < Self.reach.keys && other.connection != transaction.connection
-      guard seeksNewRow(other.query) || isNear && sharesRow(other.query) else { continue }
-      checks.append((other.query.statement, seeksNewRow(other.query) ? .once : .always))
+      let isPooled = age < Self.reach.any && history.isPooled(other.step, before: step)
+      let isKnown = seeksNewRow(query) || isNear && sharesRow(query)
+      guard isKnown || isPooled && listing(statement, entry) == nil else { continue }
+      checks.append((statement, !isKnown ? .pool : seeksNewRow(query) ? .once : .always))
     }
     if checks.isEmpty { return [] }
     var seen = Dictionary(grouping: own, by: \.shape).mapValues { Set($0.map(\.values)) }
@@ -188,8 +191,8 @@ struct Requests {
         let isIdle = evidence == .listing || !isCertain && evidence == .probe && findsNothing(query)
         if evidence == .page || isIdle && !isCertain {
           part.listings.append(query)
-        } else {
-          part.earlier.append((query, isCertain))
+        } else if evidence != .pool || count > 1 && 2 * count > same.count {
+          part.earlier.append((query, isCertain && evidence != .pool))
         }
       }
       variants[variant][index].request = part
