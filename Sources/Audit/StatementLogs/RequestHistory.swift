@@ -166,13 +166,23 @@ package struct RequestHistory {
 }
 
 extension LoggedStatement {
+  /// Whether it reduces several rows to one, as a check of a limit or of the newest row does.
+  package var summarizesRows: Bool {
+    template.calls.contains(where: ["count", "sum", "min", "max"].contains)
+      || template.names.contains("exists") || template.names.contains("order") && limit == 1
+  }
+
   /// For a query that sorts or limits all rows of its tables, its limit, which is `.max` if there is none. Nil for any other query.
   package var lengthOfListing: Int? {
     let names: [String] = template.names
     guard !names.contains("where"), names.contains("order") || names.contains("limit"),
       !template.calls.contains(where: ["count", "sum", "min", "max"].contains)
     else { return nil }
+    return limit ?? .max
+  }
+
+  private var limit: Int? {
     let words = text.lowercased().split { !$0.isLetter && !$0.isNumber }
-    return words.drop { $0 != "limit" }.dropFirst().first.flatMap { Int($0) } ?? .max
+    return words.drop { $0 != "limit" }.dropFirst().first.flatMap { Int($0) }
   }
 }

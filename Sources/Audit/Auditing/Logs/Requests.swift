@@ -134,7 +134,7 @@ struct Requests {
       let isNear = age < Self.reach.keys && other.connection != transaction.connection
       let isPooled = age < Self.reach.any && history.isPooled(other.step, before: step)
       let isKnown = seeksNewRow(query) || isNear && sharesRow(query)
-      guard isKnown || isPooled && listing(statement, entry) == nil else { continue }
+      guard isKnown || isPooled && statement.summarizesRows else { continue }
       checks.append((statement, !isKnown ? .pool : seeksNewRow(query) ? .once : .always))
     }
     if checks.isEmpty { return [] }

@@ -169,7 +169,9 @@ struct ServiceTime {
     else { return requests.map { _ in [] } }
     let faults = recording.faultTimes.map(\.window)
     let starts = faults.map(\.lowerBound.nanoseconds).sorted()
-    let changes = recording.roles.map(\.at.nanoseconds).filter { $0 > starts.first ?? .max }
+    let changes =
+      recording.probes == nil
+      ? [] : recording.roles.map(\.at.nanoseconds).filter { $0 > starts.first ?? .max }
     var turns = (faults + recoveries.partialOutages).flatMap { [$0.lowerBound, $0.upperBound] }
       .map(\.nanoseconds)
     for row in rows where Int(clients.askers[row]) < clients.homes.count && !end.hides(row) {
