@@ -47,7 +47,7 @@ struct MySQLRows {
 
   /// Whether a file of rows for a MySQL schema is MySQL's too. Otherwise it is SQLite's.
   static func recognizes(_ text: String) -> Bool {
-    SQLDialect.detect(text) == .mysql || text.prefix(4_000).contains("`")
+    SQLDialect.detect(text) == .mysql || text.prefix(4_000).lowercased().contains("into `")
   }
 
   private static func text(at index: Int, in tokens: [Lexeme], _ bytes: [UInt8]) -> String {
