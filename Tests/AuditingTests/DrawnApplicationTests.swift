@@ -7,8 +7,9 @@ import Testing
 @Suite struct DrawnApplicationTests {
   @Test(.slow) func aPassIsNeverWrong() throws {
     var counts = (broken: 0, sound: 0, falseAlarms: 0, passingPlans: 0)
-    // The plan of seed 198 adds a primary key. The other three have a check on another connection of a pool.
-    let seeds = Set(1...SampleSize.of(quick: 20, full: 600)).union([114, 198, 335, 469]).sorted()
+    // The plan of seed 198 adds a primary key. The others have a check on another connection of a pool.
+    let seeds = Set(1...SampleSize.of(quick: 20, full: 600)).union([114, 198, 335, 469, 579])
+      .sorted()
     for seed in seeds {
       let application = DrawnApplication(seed)
       let folder = Folder()

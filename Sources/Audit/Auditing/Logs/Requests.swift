@@ -116,12 +116,11 @@ struct Requests {
       }
       // Order alone says little of a transaction that starts with a check of its own.
       let isBlind: Bool = queries[step].first?.statement.template !== own[0].template
-      guard let first = steps[other.index].place,
-        case let order = history.order(of: other, before: step),
-        other.isPooled
-          ? isSuggested && order.isUsual
-          : other.isJoined || isSuggested || order.isAlone || order.isUsual && isBlind
-      else { continue }
+      let order = history.order(of: other, before: step)
+      let check = recent.last.flatMap { $0.step < other.index ? $0.query.statement : nil }
+      let inPool = order.isUsual && (isSuggested || check?.summarizesRows == true)
+      let inTurn = other.isJoined || isSuggested || order.isAlone || order.isUsual && isBlind
+      guard let first = steps[other.index].place, other.isPooled ? inPool : inTurn else { continue }
       let isCertain: Bool = other.isJoined || order.recurs && !other.isPooled
       for (own, mate) in [(first, place), (place, first)] {
         variants[own.variant][own.index].request.partners.append(
@@ -191,7 +190,7 @@ struct Requests {
         let isIdle = evidence == .listing || !isCertain && evidence == .probe && findsNothing(query)
         if evidence == .page || isIdle && !isCertain {
           part.listings.append(query)
-        } else if evidence != .pool || count > 1 && 2 * count > same.count {
+        } else if evidence != .pool || count > 1 && isCertain {
           part.earlier.append((query, isCertain && evidence != .pool))
         }
       }
