@@ -163,7 +163,7 @@ def fix(page: Page, expect: Expect, folder: Path) -> None:
 
 def files(page: Page, expect: Expect, tool: str, work: Path) -> None:
     original = (work / "money.yaml").read_text()
-    expect(len(list(work.iterdir())) == 2, "play: nothing was written before Save")
+    expect(len(list(work.iterdir())) == 1, "play: nothing was written before Save")
     page.find("#save").click()
     page.until(lambda: "Saved" in page.find("#status").text)
     expect((work / "money.yaml").read_text() == page.text, "play: Save writes the text")
