@@ -147,6 +147,12 @@ import Testing
     #expect(!output.contains("every rule held"), "\(output)")
   }
 
+  @Test func initRefusesDataThatDoesNotLoad() throws {
+    let result = try Workspace(["s.sql": Self.schema]).run(
+      "splitbrain init s.yaml --from-schema s.sql --data missing.sql")
+    #expect(result.status == 65 && result.errors.contains("missing.sql"), "\(result.errors)")
+  }
+
   @Test func mysqlRowsDoNotFireALaterTrigger() throws {
     let trigger = "\nCREATE TRIGGER t AFTER INSERT ON books FOR EACH ROW DELETE FROM books;"
     let result = try Workspace(["d.sql": Self.mysqlSchema + Self.mysqlRows + trigger]).run(

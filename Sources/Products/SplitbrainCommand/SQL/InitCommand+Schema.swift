@@ -41,9 +41,10 @@
           (paths, data), ([], data.isEmpty ? paths : data), (paths.isEmpty ? [] : paths + data, []),
         ]
         // Generated rows can fill a table that the dump leaves empty.
-        return Self.choice(
+        return try Self.choice(
           among: sources.map { draft.text(name: name, files: $0) },
-          orElse: [generated, draft.text(name: name, schemaPath: nil)], at: path)
+          orElse: dataPath == nil ? [generated, draft.text(name: name, schemaPath: nil)] : [],
+          at: path)
       }
       let workload: LoggedWorkload = try LoggedWorkload(
         schema, log: logPath, data: log.data, redacts: log.redact, progress: progress)
@@ -78,8 +79,10 @@
     }
 
     /// Returns the first scenario with the user's own rows that loads. Otherwise it warns, and returns one with generated rows.
+    ///
+    /// - Throws: If none loads, and `generated` is empty.
     private static func choice(among own: [String], orElse generated: [String], at path: String)
-      -> String
+      throws -> String
     {
       func problem(_ text: String) -> String? {
         do {
@@ -92,6 +95,7 @@
         guard let reason = problem(text) else { return text }
         reasons.append(reason)
       }
+      if generated.isEmpty { throw AuditError("the rows of --data do not load: \(reasons[0])") }
       Terminal.error(
         "warning: the scenario has generated rows, because it does not load with only those of the file: \(reasons[0])"
       )
