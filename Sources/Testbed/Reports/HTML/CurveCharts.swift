@@ -20,8 +20,12 @@ extension CurveReport {
     let key =
       "Lines are medians (\(Phrase.seeds(curve.comparison.seeds))). With 6 or more seeds, "
       + "whiskers are 95 % confidence intervals. The tested values are evenly spaced on the x axis."
-    // Without reads or queues, the percentiles of latency are one chart.
-    let shown = figures.distinct { Self.latencies.contains($0) ? rows($0) : [[$0.name]] }
+    // Without reads or queues, the percentiles of latency are one chart. A metric with a required limit has its own.
+    let shown = figures.distinct { measure -> [[String]] in
+      let canMerge =
+        Self.latencies.contains(measure) && curve.comparison.requiredLimit(of: measure) == nil
+      return canMerge ? rows(measure) : [[measure.name]]
+    }
     return shown.isEmpty ? "" : .paragraph(key) + .figures(shown.map { chart($0).figure })
   }
 
