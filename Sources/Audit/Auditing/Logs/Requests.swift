@@ -31,10 +31,11 @@ struct Requests {
   private typealias Step = (transaction: LoggedTransaction, place: (variant: Int, index: Int)?)
 
   /// How often a query must precede a variant to be certain. Unless they are usual, a listing is left out, and so is a probe, the
-  /// first query of a connection, if it never finds a row. A page is always left out. A query of a pool is never certain, and must be usual.
+  /// first query of a connection, if it never finds a row. A page is always left out.
+  /// An aggregate on another connection of a pool counts only if it is usual, and is never certain.
   private enum Evidence { case once, usually, always, listing, probe, page, pool }
 
-  /// The numbers of recent queries of all connections that can look for a new row, for a key, and for anything. And the most of one shape.
+  /// How many recent queries are searched for a check of a new row, of a key, and for an aggregate. `alike` limits the checks of one shape.
   private static let reach: (values: Int, keys: Int, any: Int, alike: Int) = (100, 10, 2, 20)
 
   private(set) var variants: [[LogReplay.Entry]]
