@@ -61,7 +61,8 @@ extension SQLRecord {
     for call in workload.calls {
       guard let result = results[call.number] else { continue }
       var execution: Execution = Execution()
-      if case .failed(let reason, let isConflict) = result {
+      if case .failed(let reason, let isConflict, let isDeclined) = result {
+        execution.isDeclined = isDeclined
         (execution.failure, execution.progress) = (reason, isConflict ? .conflict : .ended)
       }
       run.add(execution, of: call)

@@ -74,7 +74,8 @@ struct ObservedRun {
       case (nil, .committed(hasWritten: true)?):
         throw LiveError.failed("call \(call.number) committed, but is in no server's journal")
       case (nil, .committed?): break
-      case (nil, .failed(let reason, let isConflict)?):
+      case (nil, .failed(let reason, let isConflict, let isDeclined)?):
+        execution.isDeclined = isDeclined
         (execution.failure, execution.progress) = (reason, isConflict ? .conflict : .ended)
       case (nil, nil): continue
       }

@@ -10,7 +10,7 @@ import Synchronization
 final class CallResults: Sendable {
   enum Result {
     case committed(hasWritten: Bool)
-    case failed(String, isConflict: Bool)
+    case failed(String, isConflict: Bool, isDeclined: Bool)
   }
 
   private let results = Mutex<[Int64: Result]>([:])
@@ -94,7 +94,11 @@ final class PostgresSession: Session, @unchecked Sendable {
       pendingError = cause
       if schema.canRecover(after: call) { return .ok(.done, nil) }
       open = nil
-      calls.set(.failed(cause.description, isConflict: refusal == .aborted), of: call)
+      // These are the states of RAISE, which also stands for ABORT IF, and of a CHECK.
+      let isDeclined: Bool = ["P0001", "23514"].contains(cause.state)
+      calls.set(
+        .failed(cause.description, isConflict: refusal == .aborted, isDeclined: isDeclined),
+        of: call)
       // An error releases only the locks that were taken since the last savepoint.
       if call.step != nil, schema.hasSavepoint(call) {
         _ = try? connection.query([["ROLLBACK"]], isAbandoned: isAbandoned)

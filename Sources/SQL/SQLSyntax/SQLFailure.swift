@@ -20,7 +20,7 @@ package struct SQLFailure: Error, Sendable {
     case serialization = "serialization_failure"
     case deadlock = "deadlock_detected"
     case lockNotAvailable = "lock_not_available"
-    /// From `RAISE`, which can give its error any name.
+    /// From `ABORT IF`, or from `RAISE`, which can give its error any name.
     case raised = ""
   }
 
@@ -39,6 +39,9 @@ package struct SQLFailure: Error, Sendable {
   ) {
     (self.kind, self.message, self.offset, self.condition) = (kind, message, offset, condition)
   }
+
+  /// Whether the application's own rule has refused the transaction.
+  package var isDeclined: Bool { condition == .raised || condition == .check }
 
   /// Returns the error "`feature` is not supported".
   package static func unsupported(_ feature: String, at offset: Int? = nil) -> SQLFailure {

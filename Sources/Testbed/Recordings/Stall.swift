@@ -175,7 +175,10 @@ package final class StallSearch {
           region: Region.ID(Int(history.regions[row])), succeeded: succeeded))
     }
     let isServed = recording.clients.isServed(row) || aborted.contains(row)
-    if isServed { add(.refusals, succeeded: history.completions[row] == .ok) }
+    // The application's own refusal is an answer, and says nothing about the database.
+    if isServed, history.completions[row] == .ok || !isDeclined(row) {
+      add(.refusals, succeeded: history.completions[row] == .ok)
+    }
     if ofRefusalsOnly { return }
     add(.service(nil), succeeded: isServed)
     guard !isRead else { return }
@@ -190,6 +193,11 @@ package final class StallSearch {
     } else {
       add(.service(history.keys[row]), succeeded: isServed)
     }
+  }
+
+  private func isDeclined(_ row: Int) -> Bool {
+    recording.clients.refusedByCondition[row]
+      && recording.callRecord?.execution(of: row)?.isDeclined == true
   }
 
   // MARK: The test

@@ -193,6 +193,7 @@ final class RegionSessions: SQLSessions {
     let failure: SQLFailure = engine.note(error, in: transaction.definition)
     var execution: Execution = Execution(
       failure.condition == .serialization || failure.condition == .deadlock ? .conflict : .ended)
+    execution.isDeclined = failure.isDeclined
     if failure.condition == .serialization { run.contention.serializationFailures += 1 }
     (execution.failure, execution.reads) = (failure.message, RowUse.distinctReads(transaction.uses))
     engine.cache.discardEdits()

@@ -50,7 +50,9 @@ extension PostgreSQLEngine {
       if run.keepsResults { execution.results = program.results(among: variables) }
       try RowCache.requireFewEdits(session.changes.count)
     } catch {
-      execution.failure = note(error, in: transaction).message
+      let failure: SQLFailure = note(error, in: transaction)
+      execution.failure = failure.message
+      execution.isDeclined = failure.isDeclined
       return execution
     }
     do { try storage.record(session.changes, of: call, in: &execution) } catch {

@@ -8,7 +8,13 @@ import Storage
 /// The engine of one region. SQLite itself runs each statement.
 final class SQLiteEngine: RegionEngine {
   /// A transaction that rolled back.
-  private struct Rollback: Error { let reason: String }
+  private struct Rollback: Error {
+    let reason: String
+    var isDeclined: Bool = false
+  }
+
+  /// SQLITE_CONSTRAINT_CHECK and SQLITE_CONSTRAINT_TRIGGER, whose macros Swift does not import.
+  private static let declining: [Int32] = [1, 7].map { SQLITE_CONSTRAINT | $0 << 8 }
 
   private let front: Session
   private var statements: [[Statement]]
@@ -44,6 +50,9 @@ final class SQLiteEngine: RegionEngine {
       execution.sequences = sequences.draws.advanced
     } catch {
       execution.failure = reason(error, in: transaction)
+      execution.isDeclined =
+        (error as? Rollback)?.isDeclined
+        ?? Self.declining.contains((error as? SQLiteError)?.code ?? 0)
       cache.sandbox.allow(steps: Sandbox.transactionSteps)
       front.rollBack()
       cache.discardEdits()
@@ -106,7 +115,7 @@ final class SQLiteEngine: RegionEngine {
         if let abortsIf = plan.abortsIf,
           (sqlite3_column_double(statement.handle, 0) != 0) == abortsIf
         {
-          throw Rollback(reason: plan.text)
+          throw Rollback(reason: plan.text, isDeclined: true)
         }
         for (table, columns) in plan.reads.keyColumns
         where !columns.contains(where: { statement.datum($0) == .null }) {

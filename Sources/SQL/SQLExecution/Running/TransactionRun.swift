@@ -91,7 +91,7 @@ package struct TransactionRun {
   /// No savepoint can catch the application's own decision to roll back.
   private mutating func abort(_ reason: String) throws {
     savepoints = []
-    throw SQLFailure(reason)
+    throw SQLFailure(reason, condition: .raised)
   }
 
   private func position(of name: String) throws -> Int {

@@ -120,6 +120,8 @@ package struct Execution: Sendable {
   package var results: [Datum] = []
   /// Why it rolled back, or nil if it committed.
   package var failure: String?
+  /// Whether the application's own rule rolled it back: `ABORT IF`, a `CHECK` or a `RAISE`.
+  package var isDeclined: Bool = false
 
   package init(_ progress: Progress = .ended) { self.progress = progress }
 }
