@@ -15,10 +15,10 @@ import Testing
   @Test func soManyAttempts() {
     var retries = Retries(rules { $0.attempts = 4 }, clients: 1, seed: 1)
     retries.begin(0)
-    #expect((0..<5).map { _ in retries.pause(0) != nil } == [true, true, true, false, false])
+    #expect((1...5).map { retries.pause(0, after: $0) != nil } == [true, true, true, false, false])
     #expect(retries.retries == 3 && retries.exhausted == 2 && retries.requests == 1)
     retries.begin(0)
-    #expect(retries.pause(0) != nil)
+    #expect(retries.pause(0, after: 1) != nil)
   }
 
   @Test func pausesGrow() {
@@ -29,7 +29,7 @@ import Testing
         $0.longestBackoff = .milliseconds(1_000)
       }, clients: 1, seed: 1)
     retries.begin(0)
-    let pauses = (0..<6).compactMap { _ in retries.pause(0) }
+    let pauses = (1...6).compactMap { retries.pause(0, after: $0) }
     #expect(pauses == [100, 200, 400, 800, 1_000, 1_000].map { .milliseconds($0) })
   }
 
@@ -39,7 +39,7 @@ import Testing
     var pauses: [Duration] = []
     for client in 0..<2_000 {
       retries.begin(client)
-      if let pause = retries.pause(client) { pauses.append(pause) }
+      if let pause = retries.pause(client, after: 1) { pauses.append(pause) }
     }
     let mean = pauses.reduce(0) { $0 + $1.milliseconds } / 2_000
     #expect(abs(mean - 50) < 2)
@@ -57,7 +57,7 @@ import Testing
     for _ in 0..<1_000 {
       for client in 0..<10 {
         retries.begin(client)
-        while retries.pause(client) != nil {}
+        _ = (1...).first { retries.pause(client, after: $0) == nil }
       }
     }
     #expect(retries.requests == 10_000)
@@ -75,7 +75,7 @@ import Testing
         $0.saves = 3
       }, clients: 1, seed: 1)
     for _ in 0..<500 { retries.begin(0) }
-    #expect((0..<5).map { _ in retries.pause(0) != nil } == [true, true, true, false, false])
+    #expect((1...5).map { retries.pause(0, after: $0) != nil } == [true, true, true, false, false])
     #expect(retries.denied == 2)
   }
 }

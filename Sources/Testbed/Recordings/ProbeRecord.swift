@@ -11,6 +11,8 @@ package struct ProbeRecord: Sendable {
     /// When it succeeded, was refused or timed out; nil if the run ended first.
     package var ended: Instant?
     package var succeeded = false
+    /// Whether the region of its path left its outcome unknown.
+    package var metSilence: Bool = false
 
     package init(sent: Instant) { self.sent = sent }
   }

@@ -27,6 +27,8 @@ final class Clients {
   @exclusivity(unchecked) private(set) var outstanding = 0
   /// What was sent again, if clients do that.
   @exclusivity(unchecked) private(set) var retries: Retries?
+  /// Nil unless clients go on to the next region.
+  @exclusivity(unchecked) private(set) var rotation: RegionRotation?
   /// By region, when it last acknowledged a write of the workload.
   @exclusivity(unchecked) private(set) var lastAcknowledged: [Instant?]
   /// False in a run that is only made for its recovery probes or tracer writes.
@@ -37,6 +39,8 @@ final class Clients {
   private let load: Load
   @exclusivity(unchecked) private var clients: [Client] = []
   @exclusivity(unchecked) private var processes: Int32 = 0
+  /// The retries of recovery probes, which are not counted with those of the workload.
+  @exclusivity(unchecked) private var probeRetries: Retries?
 
   /// For whom a client works. Only workers and final readers are in the history.
   enum Role: Equatable {
@@ -54,6 +58,8 @@ final class Clients {
     let completion: Completion
     /// Nil unless it is ok.
     let answer: Answer?
+    /// The region that its last request went to, unless a router directs the client.
+    let region: Region.ID
   }
 
   private struct Client {
@@ -81,6 +87,8 @@ final class Clients {
     /// The position of its present request in `record.writes`, if that request writes.
     var write: Int?
     var failures = 0
+    /// How often its present operation was started, with the retries.
+    var attempts: Int = 1
     /// Nil unless its operation is a SQL transaction that it sends statement by statement.
     var cursor: StatementCursor?
   }
@@ -91,6 +99,10 @@ final class Clients {
     record = ClientRecord(homes: workers.map { $0.place ?? $0.home.index })
     lastAcknowledged = scenario.topology.ids.map { _ in nil }
     retries = load.retries.map { Retries($0, clients: workers.count, seed: seed) }
+    if let rules = load.retries, rules.goesOn {
+      rotation = RegionRotation(scenario.topology)
+      probeRetries = Retries(rules, clients: 1, seed: seed)
+    }
     router = scenario.traffic.map {
       TrafficRouter(
         $0.routing, regions: scenario.topology.count, clientsAt: workers.compactMap(\.place),
@@ -169,10 +181,13 @@ final class Clients {
   ) {
     clients[client].isOneRequest = intent.procedure.isOneRequest
     clients[client].firstAttempt = nil
-    clients[client].region = away ?? clients[client].home
+    let home: Region.ID = clients[client].home
+    clients[client].region = away ?? (client < workers ? rotation?[home.index] : nil) ?? home
+    clients[client].attempts = 1
     clients[client].operation += 1
     outstanding += 1
     if client < workers { retries?.begin(client) }
+    if probeRetries != nil, clients[client].role == .recoveryProbe { probeRetries?.begin(0) }
     let region = direct(client, world.now)
     clients[client].firstRegion = region ?? clients[client].region
     let role = clients[client].role
@@ -275,11 +290,13 @@ final class Clients {
     return nil
   }
 
-  /// Nobody told how a request ended: the client sends it again if that is its way.
+  /// Handles a request with an unknown outcome. The client repeats it if its workload allows that.
   private func giveUp(_ client: Int, isLate: Bool, _ world: inout some ClientHost & ~Copyable)
     -> Ending?
   {
     if isLate { noteFailure(client) }
+    let location: Int = clients[client].home.index
+    if client < workers { rotation?.noteSilence(of: clients[client].region, at: location) }
     guard isLoadOn, let operation = clients[client].intent?.procedure.retry() else {
       if clients[client].asked?.isReadOnly == true, sendLater(client, &world) { return nil }
       return end(client, .info, at: world.now)
@@ -287,6 +304,7 @@ final class Clients {
     if clients[client].intent?.procedure.keepsRequestID == true, clients[client].request > 0 {
       clients[client].firstAttempt = clients[client].request
     }
+    if client < workers, let rotation { clients[client].region = rotation[location] }
     if isLate { setTimeout(client, &world) }
     ask(operation, client, &world)
     return nil
@@ -316,7 +334,9 @@ final class Clients {
       clients[client].process = processes
       processes += 1
     }
-    return Ending(client: client, intent: intent, completion: completion, answer: answer)
+    return Ending(
+      client: client, intent: intent, completion: completion, answer: answer,
+      region: clients[client].region)
   }
 
   // MARK: Statements
@@ -358,13 +378,19 @@ final class Clients {
 
   /// Has a client send its present request again after a pause; false if it does not.
   private func sendLater(_ client: Int, _ world: inout some ClientHost & ~Copyable) -> Bool {
-    guard isLoadOn, client < workers, let pause = retries?.pause(client) else { return false }
+    guard isLoadOn, let pause = pauseBeforeRetry(of: client) else { return false }
+    clients[client].attempts += 1
     clients[client].cursor?.restart()
-    if load.retries?.goesOn == true {
-      clients[client].region = Region.ID((clients[client].region.index + 1) % world.topology.count)
-    }
+    if let rotation { clients[client].region = rotation.next(after: clients[client].region) }
     sendLater(client, after: pause, &world)
     return true
+  }
+
+  /// Probes retry only where a retry chooses the region. All of them share one retry budget.
+  private func pauseBeforeRetry(of client: Int) -> Duration? {
+    let attempts: Int = clients[client].attempts
+    if client < workers { return retries?.pause(client, after: attempts) }
+    return clients[client].role == .recoveryProbe ? probeRetries?.pause(0, after: attempts) : nil
   }
 
   private func sendLater(

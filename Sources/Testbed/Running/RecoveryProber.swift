@@ -67,8 +67,6 @@ struct RecoveryProber {
   private var plan: ProbePlan
   private let clients: Clients
   private let hasPlaces: Bool
-  /// Whether a client whose request fails tries the next region.
-  private let triesNextRegion: Bool
   /// When faults act, ascending.
   private let actions: [Instant]
   private let end: Instant
@@ -78,17 +76,15 @@ struct RecoveryProber {
   /// Probing clients without a request in flight, by location.
   private var idle: [IntegerKey: [Int]] = [:]
   private var firstShadow: Int?
-  /// The region of each client that no router directs.
-  private var regions: [Region.ID]
-  private let regionCount: Int
+  /// A copy of the clients' rotation, which only probes move.
+  private var rotation: RegionRotation?
   /// When each client last reacted to a failure. A client has one request in flight, so earlier probes do not move it again.
   private var lastMoves: [Instant]
   private var lastSwitch = Instant.zero
   private var sent: Int64 = 0
   /// When it sends its first probe. Until then it only follows the clients' paths, with the failed probes of earlier runs.
   let start: Instant
-  private var earlierFailures: ArraySlice<(path: ProbeRecord.Path, sent: Instant, ended: Instant)> =
-    []
+  private var earlierFailures: ArraySlice<(path: ProbeRecord.Path, probe: ProbeRecord.Probe)> = []
   /// Whether nothing is left to find: the faults are over, and every shard has recovered on every path.
   var isDone: Bool { record.hasRecovered }
 
@@ -100,20 +96,19 @@ struct RecoveryProber {
     (self.plan, self.clients, self.actions, self.end) = (plan, clients, actions.sorted(), end)
     timeout = scenario.workload.load.timeout
     hasPlaces = scenario.traffic != nil
-    triesNextRegion = scenario.workload.load.retries?.goesOn == true
-    regions = (0..<clients.workers).map(clients.home)
-    regionCount = scenario.topology.count
-    lastMoves = regions.map { _ in .zero }
+    lastMoves = Array(repeating: .zero, count: clients.workers)
     start = plan.earlier?.until ?? actions.min() ?? .never
-    record.routes = regions.map { _ in [] }
+    record.routes = Array(repeating: [], count: clients.workers)
     record.series = plan.earlier?.series ?? [:]
     record.groups = plan.groups
     for (path, shards) in record.series {
       for probe in shards.flatMap(\.writes) where !probe.succeeded {
-        earlierFailures.append((path, probe.sent, probe.ended ?? .never))
+        earlierFailures.append((path, probe))
       }
     }
-    earlierFailures.sort { ($0.ended, $0.sent) < ($1.ended, $1.sent) }
+    earlierFailures.sort {
+      ($0.probe.ended ?? .never, $0.probe.sent) < ($1.probe.ended ?? .never, $1.probe.sent)
+    }
     if let first = self.actions.first { world.setAlarm(RunDriver.proberAlarm, 0, at: first) }
   }
 
@@ -121,15 +116,16 @@ struct RecoveryProber {
   mutating func wake(_ world: inout some ClientHost & ~Copyable) {
     let now = world.now
     if firstShadow == nil { firstShadow = clients.router?.addShadows(at: now) }
-    while let failure = earlierFailures.first, failure.ended <= now {
-      moveClients(from: failure.path, afterFailureOf: failure.sent, at: failure.ended)
+    if rotation == nil { rotation = clients.rotation }
+    while let failure = earlierFailures.first, failure.probe.ended ?? .never <= now {
+      moveClients(from: failure.path, after: failure.probe)
       earlierFailures.removeFirst()
     }
     let next = actions.partition { $0 > now }
     let sinceAction = now - actions[next - 1]
     // Each path in use, and whether a client has just switched to it.
     var paths: [(path: ProbeRecord.Path, isNew: Bool)] = []
-    for client in regions.indices {
+    for client in 0..<clients.workers {
       let path = path(of: client, at: now)
       let isNew = record.routes[client].last?.path != path
       if isNew { record.routes[client].append(ProbeRecord.Route(since: now, path: path)) }
@@ -163,7 +159,7 @@ struct RecoveryProber {
   mutating func ended(_ ending: Clients.Ending, at now: Instant) {
     guard let flight = flights.removeValue(forKey: IntegerKey(ending.client)) else { return }
     idle[IntegerKey(flight.path.location), default: []].append(ending.client)
-    finish(flight, succeeded: ending.completion == .ok, at: now)
+    finish(flight, ending, at: now)
   }
 
   /// Whether every shard on a path has served a probe that was sent a second or more after an instant.
@@ -187,7 +183,7 @@ struct RecoveryProber {
       if let firstShadow {
         clients.router?.region(forShadow: firstShadow + client, at: now)
       } else {
-        Optional(regions[client])
+        Optional(rotation?[clients.home(of: client).index] ?? clients.home(of: client))
       }
     return ProbeRecord.Path(location: clients.record.homes[client], region: region)
   }
@@ -201,7 +197,8 @@ struct RecoveryProber {
     for write in clients.record.writes where write.sent + timeout < actions[0] {
       let client = Int(write.id.client)
       guard client < clients.workers, clients.record.homes[client] == path.location,
-        write.region == path.region, write.completion != .fail || write.refusal == .notServing,
+        write.region == path.region || rotation != nil,
+        write.completion != .fail || write.refusal == .notServing,
         let shard = write.operation.keys.first.flatMap(plan.position)
       else { continue }
       isServed[shard] = isServed[shard] || write.completion == .ok
@@ -269,10 +266,12 @@ struct RecoveryProber {
     clients.begin(intent, for: client, at: region, &world)
   }
 
-  private mutating func finish(_ flight: Flight, succeeded: Bool, at now: Instant) {
+  private mutating func finish(_ flight: Flight, _ ending: Clients.Ending, at now: Instant) {
     let (path, shard) = (flight.path, flight.shard)
+    let succeeded: Bool = ending.completion == .ok
     func complete(_ probe: inout ProbeRecord.Probe) -> Instant {
       (probe.ended, probe.succeeded) = (now, succeeded)
+      probe.metSilence = ending.completion == .info && ending.region == path.region
       return probe.sent
     }
     guard var lane = lanes[path]?[shard], let place = record.series.index(forKey: path) else {
@@ -287,25 +286,24 @@ struct RecoveryProber {
     }
     let sent = complete(&record.series.values[place][shard].writes[flight.index])
     lane.ended(flight.number, succeeded: succeeded, sent: sent, at: now)
-    if !succeeded { moveClients(from: path, afterFailureOf: sent, at: now) }
+    if !succeeded {
+      moveClients(from: path, after: record.series.values[place][shard].writes[flight.index])
+    }
     lanes[path]?[shard] = lane
   }
 
-  /// Clients react to a failed request as they would to their own: they close the connection, or try the next region.
-  private mutating func moveClients(
-    from path: ProbeRecord.Path, afterFailureOf sent: Instant, at now: Instant
-  ) {
-    guard firstShadow != nil || triesNextRegion else { return }
-    for client in regions.indices {
-      guard let route = record.routes[client].last, route.path == path, route.since <= sent,
-        lastMoves[client] < sent
+  /// Reports a failed probe to the copies of the clients' rotation and DNS caches.
+  private mutating func moveClients(from path: ProbeRecord.Path, after probe: ProbeRecord.Probe) {
+    if probe.metSilence, let region = path.region {
+      rotation?.noteSilence(of: region, at: path.location)
+    }
+    guard let firstShadow, let ended = probe.ended else { return }
+    for client in 0..<clients.workers {
+      guard let route = record.routes[client].last, route.path == path, route.since <= probe.sent,
+        lastMoves[client] < probe.sent
       else { continue }
-      lastMoves[client] = now
-      if let firstShadow {
-        clients.router?.failed(firstShadow + client)
-      } else {
-        regions[client] = Region.ID((regions[client].index + 1) % regionCount)
-      }
+      lastMoves[client] = ended
+      clients.router?.failed(firstShadow + client)
     }
   }
 }

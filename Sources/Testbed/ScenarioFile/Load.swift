@@ -134,7 +134,8 @@ extension RetryRules {
       "with a budget, the maximum number of retries that a client can accumulate")
     goesOn = options.flag(
       "next-region", default: goesOn,
-      "whether a retry goes to the next region; not available with traffic:")
+      "whether a retry goes to the next region; after a request without an answer, the location's "
+        + "later requests start there too; not available with traffic:")
     options.finish()
     if options.has("saves"), budget == nil {
       options.reject("saves", "saves: has no effect without a retry budget; add budget:")

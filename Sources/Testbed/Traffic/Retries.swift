@@ -43,7 +43,6 @@ package struct Retries: Sendable {
   private var clients: [Client]
 
   private struct Client {
-    var sent = 0
     /// In billionths.
     var tokens: Int64
     var random: Random
@@ -62,15 +61,15 @@ package struct Retries: Sendable {
   /// A client sends a request for the first time.
   package mutating func begin(_ client: Int) {
     requests += 1
-    clients[client].sent = 1
     guard let budget = rules.budget else { return }
     clients[client].tokens = min(
       clients[client].tokens + budget.partsPerBillion, Int64(rules.saves) * Self.token)
   }
 
-  /// A request failed: how long its client pauses before it sends it again; nil: it does not.
-  package mutating func pause(_ client: Int) -> Duration? {
-    let sent = clients[client].sent
+  /// Returns the pause before a failed request is sent again, or nil if the client gives up.
+  ///
+  /// - Parameter sent: The number of attempts so far.
+  package mutating func pause(_ client: Int, after sent: Int) -> Duration? {
     guard sent < rules.attempts else {
       exhausted += 1
       return nil
@@ -83,7 +82,6 @@ package struct Retries: Sendable {
       clients[client].tokens -= Self.token
     }
     retries += 1
-    clients[client].sent += 1
     var longest = min(rules.backoff, rules.longestBackoff)
     for _ in 1..<max(1, sent) where longest < rules.longestBackoff {
       longest = min(longest * 2, rules.longestBackoff)
