@@ -53,6 +53,8 @@ package struct Reading: Sendable, Hashable {
 
   /// The query's one value, or the number of its rows. Nil if it has neither.
   package let value: String?
+  /// Whether `value` is a number of rows. Nil in the files of releases before 0.7.0.
+  package var countsRows: Bool?
   /// How far the value is from the limit. Of two violations, the greater distance is worse.
   package let distance: Double
   /// The result in the scenario's own words, if it has any.
@@ -62,9 +64,11 @@ package struct Reading: Sendable, Hashable {
   package var seconds: Double?
 
   package init(
-    value: String?, distance: Double, message: String, course: Course? = nil, seconds: Double? = nil
+    value: String?, countsRows: Bool? = nil, distance: Double, message: String,
+    course: Course? = nil, seconds: Double? = nil
   ) {
     self.value = value
+    self.countsRows = countsRows
     self.distance = distance
     self.message = message
     self.course = course

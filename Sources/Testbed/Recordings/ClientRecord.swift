@@ -18,8 +18,8 @@ package struct ClientRecord: Sendable {
   package private(set) var finalValues: [Key: [(region: Region.ID, answer: Answer)]] = [:]
   /// The keys that a final read asked for and got no response about.
   package var unreadableKeys: Set<Key> = []
-  /// When the open-loop arrivals were due that had found no free client when the load stopped.
-  package var neverBegun: [Int64] = []
+  /// The arrivals that were still waiting for a client when the load stopped.
+  package var neverBegun: [(due: Int64, location: Int)] = []
   /// The new attempts of SQL transactions after a serialization failure or a deadlock.
   package var transactionRetries: Int = 0
   /// Whether a strategy refused a request as one that it does not support.

@@ -44,6 +44,10 @@ package struct FaultTime: Sendable {
   package let regions: Set<Region.ID>?
   /// Whether clients could not reach those regions.
   package let stopsService: Bool
+  /// Whether it loses or delays single packets at random.
+  package var isRandom: Bool = false
+  /// Whether the scenario says how long it lasts. Otherwise only the end of the load heals it.
+  package var hasEnd: Bool = false
 
   package var at: Instant { window.lowerBound }
 

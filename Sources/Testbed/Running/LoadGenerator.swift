@@ -125,7 +125,10 @@ struct LoadGenerator {
   /// Lets no further operation begin.
   mutating func close() {
     clients.isLoadOn = false
-    clients.record.neverBegun = backlogs.flatMap(\.self) + (openLoop?.close() ?? [])
+    let turns = zip(backlogs, clients.record.homes).flatMap { backlog, location in
+      backlog.map { (due: $0, location: location) }
+    }
+    clients.record.neverBegun = turns + (openLoop?.close() ?? [])
     backlogs = backlogs.map { _ in [] }
   }
 

@@ -58,10 +58,12 @@ struct OpenLoop {
     return nil
   }
 
-  /// Drops the waiting arrivals, and returns when they were due.
-  mutating func close() -> [Int64] {
+  /// Drops the waiting arrivals, and returns them.
+  mutating func close() -> [(due: Int64, location: Int)] {
     defer { waiting = waiting.map { _ in [] } }
-    return waiting.joined().map(\.due.nanoseconds)
+    return waiting.indices.flatMap { location in
+      waiting[location].map { ($0.due.nanoseconds, location) }
+    }
   }
 
   /// Later arrivals come at other times.

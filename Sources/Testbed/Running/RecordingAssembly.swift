@@ -107,13 +107,19 @@ extension Scenario {
       return fault.windows.map { window in
         let begun = actions.filter { $0.at == window.lowerBound }.map(\.action)
         let regions = begun.map(\.region)
-        return FaultTime(
+        var time = FaultTime(
           text: fault.text,
           window: (start + (window.lowerBound - .zero))..<(start + (window.upperBound - .zero)),
           concernsChecks: type(of: fault.fault).concernsChecks,
           isOfTraffic: type(of: fault.fault).needsTraffic,
           regions: regions.contains(nil) || regions.isEmpty ? nil : Set(regions.compactMap { $0 }),
           stopsService: begun.contains(where: \.stopsService))
+        time.hasEnd = fault.hasEnd
+        time.isRandom = begun.contains { action in
+          guard case .install(let rule, _, _) = action else { return false }
+          return rule is Delay || (rule as? Lose).map { $0.share != .always } == true
+        }
+        return time
       }
     }
   }

@@ -19,6 +19,8 @@ package struct FaultPlan: Sendable {
 
   /// Whether it destroys its regions for good: an `outage` without `for`.
   package let isPermanent: Bool
+  /// Whether the scenario says how long it lasts.
+  package let hasEnd: Bool
 
   /// How often it starts. Each cycle of a flapping partition counts.
   private var occurrences: Int {
@@ -122,7 +124,8 @@ package struct FaultPlan: Sendable {
         "as-of",
         "as-of: \(asOf) is after the restore at \(first - Instant.zero); use an earlier time")
     }
-    isPermanent = fault is Outage && !timing.has("for")
+    hasEnd = timing.has("for")
+    isPermanent = fault is Outage && !hasEnd
     text = setting.flow
     mark = setting.mark
     self.stream = stream

@@ -26,6 +26,8 @@ package struct SteadyLoad: Sendable {
   private let all: LatencySummary?
   private let reads: LatencySummary?
   private let writes: LatencySummary?
+  /// The same three over all requests, with the unanswered ones as infinitely slow.
+  private let due: (all: LatencySummary?, reads: LatencySummary?, writes: LatencySummary?)
 
   /// Returns nil if too few requests were sent.
   ///
@@ -43,6 +45,17 @@ package struct SteadyLoad: Sendable {
     all = LatencyFigures(clients, rows)?.service
     reads = LatencyFigures(clients, rows.filter(history.isReadOnly))?.service
     writes = LatencyFigures(clients, rows.filter { !history.isReadOnly($0) })?.service
+    func summary(ofDue rows: [Int]) -> LatencySummary? {
+      LatencySummary(
+        rows.map { clients.isServed($0) ? history.returns[$0] - history.calls[$0] : .max })
+    }
+    due =
+      served == 1
+      ? (nil, nil, nil)
+      : (
+        summary(ofDue: Array(rows)), summary(ofDue: rows.filter(history.isReadOnly)),
+        summary(ofDue: rows.filter { !history.isReadOnly($0) })
+      )
 
     let grid = TimeGrid(queue.period, step: (queue.period.upperBound - queue.period.lowerBound) / 3)
     let lags = ReplicationLag.series(recording, scenario, grid).map {
@@ -54,6 +67,17 @@ package struct SteadyLoad: Sendable {
 
   /// One of `metrics`, in seconds; nil if no such request was answered. The wait for an idle client is never included.
   package subscript(measure: Measure) -> Double? {
+    Self.seconds(of: measure, all: all, reads: reads, writes: writes)
+  }
+
+  /// Whether a limit on one of `metrics` is missed once the unanswered requests count as too slow.
+  package func missesWithUnanswered(_ limit: Double, on measure: Measure) -> Bool {
+    Self.seconds(of: measure, all: due.all, reads: due.reads, writes: due.writes) ?? 0 > limit
+  }
+
+  private static func seconds(
+    of measure: Measure, all: LatencySummary?, reads: LatencySummary?, writes: LatencySummary?
+  ) -> Double? {
     let milliseconds: Double? =
       switch measure {
       case .p50, .steadyP50: all?.p50

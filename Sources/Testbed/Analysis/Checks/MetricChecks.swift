@@ -12,9 +12,16 @@ extension Judge {
       guard case .measure(let measure, let comparison, let limit) = expectation.subject else {
         return nil
       }
-      let amount = measures.amount(of: measure)
-      let explanation =
-        amount.map { measure.text($0, besides: limit) } ?? measures.unknownReason(of: measure) ?? ""
+      let measured: Int64? = measures.amount(of: measure)
+      // A lower bound decides only if it is beyond the limit, and the metric is not.
+      let bound: Int64? = measures.lowerBound(of: measure).flatMap {
+        $0 > limit && measured ?? .min <= limit ? $0 : nil
+      }
+      let amount: Int64? = bound ?? measured
+      let explanation: String =
+        bound.map { text(ofBound: $0, on: measure, limit: limit) }
+        ?? amount.map { measure.text($0, besides: limit) } ?? measures.unknownReason(of: measure)
+        ?? ""
       let isMet = amount.map { comparison.holds($0, limit) }
       let verdict = Verdict(
         checker: expectation.name, judged: amount == nil ? 0 : 1,
@@ -27,6 +34,13 @@ extension Judge {
         verdict: verdict,
         outcome: verdict.validity)
     }
+  }
+
+  private func text(ofBound bound: Int64, on measure: Measure, limit: Int64) -> String {
+    let value: String = measure.text(bound, besides: limit)
+    guard let percentile = measures.duePercentiles[measure] else { return "at least \(value)" }
+    return bound == .max
+      ? percentile.unansweredText : "\(value), because \(percentile.unansweredText)"
   }
 
   /// Why a value within its limit does not prove an expectation; nil if it does.

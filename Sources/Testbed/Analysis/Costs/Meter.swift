@@ -195,7 +195,7 @@ extension Meter {
     let window = from.at.nanoseconds..<to.at.nanoseconds
     var (operations, writes) = (0, 0)
     var served = clients.homes.map { _ in 0 }
-    var due = clients.neverBegun.count { window.contains($0) }
+    var due = clients.neverBegun.count { window.contains($0.due) }
     for row in 0..<history.count where !history.finals[row] {
       if window.contains(clients.intended[row]) { due += 1 }
       // An operation counts when it completes, because a queued operation has used nothing yet.

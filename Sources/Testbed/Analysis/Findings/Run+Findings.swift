@@ -15,10 +15,12 @@ extension Run {
     context.acknowledgedWrites = measures.acknowledgedWrites
     context.clients = measures.places.reduce(0) { $0 + $1.clients }
     context.clientsNeverRecovered =
-      measures.recovery.times?.never ?? (hasUnreadableKeys ? context.clients : 0)
+      measures.recovery.times == nil && hasUnreadableKeys
+      ? context.clients : measures.strandedClients
+    context.service = service
     if isSimulated, sql?.levels.isEmpty == true {
       context.assumptions = [
-        "Assumes that a region runs all statements of a transaction in one step."
+        "A region runs each transaction in one step, unless workload.isolation is set."
       ]
     }
     if measures.emulatesCounters {
@@ -45,6 +47,20 @@ extension Run {
 
   /// Whether a repetition shows this run. A node that is not deterministic gives another one.
   package var isRepeatable: Bool { nondeterminism == nil }
+
+  private var service: RunFindings.Service {
+    var service = RunFindings.Service(
+      loss: measures.lostService, clientsInLostRegions: measures.tiedClients)
+    service.otherRecoverySeconds = measures.otherRecovery.flatMap { times in
+      (times.clients == 0 ? .zero : times.most).map { ($0.seconds * 1e6).rounded() / 1e6 }
+    }
+    if !faults.isEmpty, measures.hasAvailability, let reason = measures.unknownRecovery {
+      service.remark = "the RTO is unknown, because \(reason)."
+    } else if measures.strandedClients > 0, measures.hasLastingFault {
+      service.remark = "a fault had not ended when the load stopped, so clients may recover later."
+    }
+    return service
+  }
 
   private var setting: String {
     let regions = "\(topology.count) region\(topology.count == 1 ? "" : "s")"

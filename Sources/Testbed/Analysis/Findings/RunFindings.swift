@@ -34,6 +34,18 @@ package struct RunFindings: Sendable {
     package let reading: Reading
   }
 
+  /// What happened to the clients, besides the metrics.
+  package struct Service: Sendable, Codable {
+    /// Nil if no client lost service, apart from `clientsInLostRegions`.
+    package var loss: LostService?
+    /// The clients that never recovered because they cannot leave a region that is down.
+    package var clientsInLostRegions: Int = 0
+    /// The RTO without those clients. Nil if there are none, or if it is `never` or unknown.
+    package var otherRecoverySeconds: Double?
+    /// Why the RTO is unknown, or what a reader must know about an RTO of `never`.
+    package var remark: String?
+  }
+
   /// The facts that are neither checks nor metrics. Releases before 0.6.0 did not store them.
   package struct Context: Sendable, Decodable {
     /// Such as "15 s in 3 regions, with us-east-1 isolated for 7 s".
@@ -42,6 +54,8 @@ package struct RunFindings: Sendable {
     package var acknowledgedWrites: Int?
     package var clients: Int = 0
     package var clientsNeverRecovered: Int = 0
+    /// Nil for a run of a release before 0.7.0.
+    package var service: Service?
     /// What the simulation takes for granted, a sentence each.
     package var assumptions: [String] = []
     /// What else a reader must know to understand the results, a sentence each.

@@ -1,23 +1,27 @@
-// Where the load ends, clients still wait for answers, and faults that last are over. What is answered only for that was not
-// served; of who had not waited long nobody can say.
+// Decides which of the requests that were due got an answer. The end of the load heals every fault,
+// so an answer that needed the healing does not count. A request that was still young then has no
+// known outcome.
 
 import Histories
 import Recordings
 import Simulation
 
-/// The end of a run's load, as figures see it.
+/// The outcomes of a run's requests, as every metric of service counts them.
 struct LoadEnd {
-  /// Answers that came later do not count: the end, if faults lasted until then.
+  /// Later answers do not count. It is the end of the load, if a fault lasted until then.
   let latest: Int64
   /// The longest that a client waited for an answer while no fault began or ended.
   let longestWait: Int64
+  /// The arrivals that never found a client, without those that had only just begun to wait.
+  let abandoned: [(due: Int64, location: Int)]
+  let timeout: Int64
 
   private let record: ClientRecord
 
   /// - Parameter rows: The operations of the load.
   init(
     _ clients: ClientRecord, _ rows: some Sequence<Int>, faults: [Range<Instant>],
-    until end: Instant
+    timeout: Duration, until end: Instant
   ) {
     let record = clients
     let (calls, returns) = (record.history.calls, record.history.returns)
@@ -29,7 +33,10 @@ struct LoadEnd {
       else { return longest }
       return returns[row] - calls[row]
     }
+    let patience: Int64 = min(timeout.nanoseconds, 4 * longestWait)
+    abandoned = record.neverBegun.filter { $0.due < end.nanoseconds - patience }
     self.latest = latest
+    self.timeout = timeout.nanoseconds
     self.record = record
   }
 
@@ -38,7 +45,12 @@ struct LoadEnd {
     record.isServed(row) && record.history.returns[row] <= latest
   }
 
-  /// Whether an operation was under way at the end, and no longer than others.
+  /// Whether an operation waited longer than a timeout for a client. Its user has given up by then.
+  func hasBegunLate(_ row: Int) -> Bool {
+    record.history.calls[row] - record.intended[row] > timeout
+  }
+
+  /// Whether an operation was in flight at the end, and for no longer than others took.
   func hides(_ row: Int) -> Bool {
     record.history.returns[row] > latest && latest - record.history.calls[row] <= longestWait
   }

@@ -52,6 +52,19 @@ public struct Measures: Sendable {
   /// False if the run had faults and no recovery probes. `availability` then only reflects the requests that were sent.
   private(set) var hasAvailability: Bool = true
   private(set) var service: ServiceTime?
+  /// Nil if no client lost service, apart from `tiedClients`.
+  private(set) var lostService: LostService?
+  /// The percentiles of latency that the scenario limits, if some of their requests got no answer.
+  package private(set) var duePercentiles: [Measure: DuePercentile] = [:]
+  /// The recovery times so far, if the run ended too soon to show them.
+  private(set) var leastRecovery: ClientTimes?
+  /// The clients that never recovered, and those of them that cannot leave a lost region.
+  private(set) var strandedClients: Int = 0
+  private(set) var tiedClients: Int = 0
+  /// The recovery times without `tiedClients`. Nil if there are no such clients, or if it is unknown.
+  private(set) var otherRecovery: ClientTimes?
+  /// Whether a fault without an end, other than a permanent loss, lasted until the load stopped.
+  private(set) var hasLastingFault: Bool = false
   /// Availability in the last quarter of the load, which shows whether the system has recovered.
   public private(set) var finalAvailability: Double = 0
   /// The share of scheduled operations that were answered in time. A failed condition counts as an answer.
@@ -218,7 +231,7 @@ extension Measures {
     let faults = recording.faultTimes
     let timeout = scenario.workload.load.timeout
     let windows = faults.map(\.window)
-    let loadEnd = LoadEnd(clients, rows, faults: windows, until: end)
+    let loadEnd = LoadEnd(clients, rows, faults: windows, timeout: timeout, until: end)
     let served = ServedLoad(
       clients, rows, loadEnd, faults: windows, timeout: timeout, until: end)
     neverBegun = served.neverBegun
@@ -231,9 +244,7 @@ extension Measures {
       clients, named: plan?.places.places.map(\.name) ?? scenario.topology.regions, rows: rows)
     let router = plan?.clientsMove == true ? recording.router : nil
     let paths = router.map { ClientPaths($0, until: end) }
-    let recoveries = RecoveryTimes(
-      recording, timeout: timeout, longestWait: loadEnd.longestWait,
-      shortages: TierShortage.all(in: recording, of: scenario))
+    let recoveries = RecoveryTimes(recording, of: scenario, longestWait: loadEnd.longestWait)
     let service = ServiceTime(recording, of: scenario, recoveries, loadEnd)
     self.service = service
     hasAvailability = faults.isEmpty || recording.probes != nil || recording.simulation == nil
@@ -256,12 +267,35 @@ extension Measures {
     recovery = Recovery(
       times: recoveries.summary(), slowestPlace: Self.slowest(places),
       rpoOperations: losses.count, rpoSeconds: rpo.seconds)
-    unknownRecovery =
-      recovery.times == nil ? recording.nondeterminism ?? recoveries.unknownReason : nil
-    openOutage = recoveries.longestOpenOutage
-    (longestOutages, hasBacklog) = (recoveries.longestOutages, recoveries.hasBacklog)
+    measureOutages(recoveries, of: recording, scenario)
+    lostService = LostService(
+      service, recording, names: residents.names,
+      excluded: tiedClients > 0 ? recoveries.tiedClients : [])
+    duePercentiles = DuePercentile.all(in: recording, of: scenario, loadEnd, recoveries)
     outages = (recording.probes?.downtimes ?? recording.downtimes).filter(\.hadEffect).map {
       RegionLoss($0, recording, recoveries, of: scenario, locations: residents.names)
+    }
+  }
+
+  /// Describes the outages that had not ended when the load stopped.
+  private mutating func measureOutages(
+    _ recoveries: RecoveryTimes, of recording: Recording, _ scenario: Scenario
+  ) {
+    openOutage = recoveries.longestOpenOutage
+    longestOutages = recoveries.longestOutages
+    hasBacklog = recoveries.hasBacklog
+    hasLastingFault =
+      recording.lostRegions.isEmpty
+      && recording.faultTimes.contains { !$0.hasEnd && !$0.window.isEmpty }
+    guard recovery.times != nil else {
+      unknownRecovery = recording.nondeterminism ?? recoveries.unknownReason
+      leastRecovery = openOutage == nil ? nil : recoveries.lowerBounds
+      return
+    }
+    strandedClients = recoveries.strandedClients
+    tiedClients = recoveries.summary(recoveries.tiedClients.contains)?.never ?? 0
+    if tiedClients > 0 {
+      otherRecovery = recoveries.summary { !recoveries.tiedClients.contains($0) }
     }
   }
 

@@ -4,6 +4,7 @@
 
 import Histories
 import Recordings
+import ScenarioFile
 import Simulation
 
 /// When each client could not write.
@@ -37,6 +38,8 @@ struct RecoveryTimes {
 
   private let record: ProbeRecord?
   private let faults: [Range<Instant>]
+  /// The windows of the faults that lose or delay packets at random.
+  private let randomFaults: [Range<Instant>]
   private let timeout: Duration
   private let longestWait: Int64
   private let end: Instant
@@ -48,16 +51,26 @@ struct RecoveryTimes {
   /// The clients that could write again, but whose location fell further and further behind its arrivals.
   private var backlogged: Set<Int> = []
 
+  /// Whether the load ended so soon after a fault that an open outage could still have ended.
+  private let hasEndedTooSoon: Bool
+  /// The clients that cannot leave a region which is down for good, or until the end of the load.
+  let tiedClients: Set<Int>
+
   /// Why recovery is unknown for such clients.
   static let backlogReason =
     "after the fault, requests arrived faster than the clients completed them. Add clients to see whether the design keeps up"
 
   /// - Parameter longestWait: The latency of the slowest request that no fault delayed, in nanoseconds.
-  init(_ recording: Recording, timeout: Duration, longestWait: Int64, shortages: [TierShortage]) {
-    (self.shortages, self.longestWait) = (shortages, longestWait)
+  init(_ recording: Recording, of scenario: Scenario, longestWait: Int64) {
+    self.longestWait = longestWait
+    shortages = TierShortage.all(in: recording, of: scenario)
+    randomFaults = recording.faultTimes.filter(\.isRandom).map(\.window)
+    hasEndedTooSoon = recording.endsTooSoon(toRecoverIn: scenario)
+    tiedClients = recording.clientsTiedToLostRegions(in: scenario)
     record = recording.probes
     faults = recording.faultTimes.map(\.window).sorted { $0.lowerBound < $1.lowerBound }
-    (self.timeout, end) = (timeout, recording.load.upperBound)
+    timeout = scenario.workload.load.timeout
+    end = recording.load.upperBound
     hasPermanentLoss = !recording.lostRegions.isEmpty
     stalls = findStalls(in: recording)
     var known: [[ProbeRecord.Route]: Client] = [:]
@@ -74,8 +87,15 @@ struct RecoveryTimes {
 
   /// The recovery times of the affected clients among some; nil if they are unknown.
   func summary(_ isIncluded: (Int) -> Bool = { _ in true }) -> ClientTimes? {
-    let included = clients.indices.filter(isIncluded).map { clients[$0] }
+    let numbers: [Int] = clients.indices.filter(isIncluded)
+    let included = numbers.map { clients[$0] }
     let times = included.compactMap(\.recoveryTime)
+    // The clients of a lost region never recover, however long the run is.
+    if hasEndedTooSoon, numbers.count(where: tiedClients.contains) * 20 <= times.count,
+      numbers.contains(where: isCutOff)
+    {
+      return nil
+    }
     let undecided = included.count { $0.isUndecided && $0.outages.isEmpty }
     // The 95th percentile needs all but 5 % of the clients.
     guard included.contains(where: \.isEverServed) else { return nil }
@@ -84,6 +104,28 @@ struct RecoveryTimes {
       return nil
     }
     return undecided * 20 > times.count + undecided ? nil : ClientTimes(times)
+  }
+
+  /// Whether the run ended too soon to show the end of a client's outage.
+  func isCutOff(_ client: Int) -> Bool {
+    hasEndedTooSoon && !tiedClients.contains(client)
+      && clients[client].outages.contains { $0.until == nil }
+  }
+
+  /// The number of clients that never recovered, although the run gave them the time.
+  var strandedClients: Int {
+    clients.indices.count { clients[$0].recoveryTime == .some(nil) && !isCutOff($0) }
+  }
+
+  /// The recovery times if every open outage had ended with the run. The true ones are no shorter.
+  var lowerBounds: ClientTimes {
+    ClientTimes(clients.compactMap { $0.outages.map { ($0.until ?? end) - $0.from }.max() })
+  }
+
+  /// When the last outage ended that ended within a period, or else the start of the period.
+  func lastRecovery(within period: Range<Instant>) -> Instant {
+    clients.flatMap(\.outages).compactMap(\.until).filter(period.contains).max()
+      ?? period.lowerBound
   }
 
   /// The longest outage of each client in seconds, and whether the run ended before it did.
@@ -254,6 +296,7 @@ struct RecoveryTimes {
         next += 1
       }
       let failures = probes[first..<next].count { $0.ended != nil && !$0.succeeded }
+      if isChance(first..<next, failures: failures, among: probes) { continue }
       let served = first > 0 ? probes[first - 1].sent : .zero
       let (noticed, failed) = (probes[first].sent, probes[first].ended ?? .zero)
       // A probe that was in flight when a fault started met that fault.
@@ -261,9 +304,13 @@ struct RecoveryTimes {
         outages.append(
           Outage(noticed: max(noticed, fault.lowerBound), from: fault.lowerBound, until: until))
       } else if failures > 1 {
-        // One failure long after a fault's start is a lost packet. More are an outage, such as when a lease expires. It counts from
-        // the fault's start unless the client has already recovered from that fault.
-        let fault = faults.last { $0.lowerBound <= noticed && noticed <= $0.upperBound + timeout }
+        // One failure long after a fault's start is a lost packet. More are an outage, such as when
+        // a lease expires. It counts from the fault's start, unless the client has already recovered
+        // from that fault, or the fault strikes at random.
+        let fault = faults.last {
+          $0.lowerBound <= noticed && noticed <= $0.upperBound + timeout
+            && !randomFaults.contains($0)
+        }
         let start = fault.map(\.lowerBound).flatMap {
           $0 > outages.last?.noticed ?? .zero ? $0 : nil
         }
@@ -273,6 +320,25 @@ struct RecoveryTimes {
       }
     }
     return outages
+  }
+
+  /// Whether a random fault explains a streak of failed probes, given how many other probes it
+  /// failed. Such a streak is no outage, and availability counts the workload's failures instead.
+  private func isChance(_ streak: Range<Int>, failures: Int, among probes: [ProbeRecord.Probe])
+    -> Bool
+  {
+    let first: ProbeRecord.Probe = probes[streak.lowerBound]
+    guard
+      let fault = randomFaults.last(where: {
+        $0.lowerBound <= first.ended ?? end && first.sent < $0.upperBound
+      })
+    else { return false }
+    let start: Int = probes.partition { $0.sent >= fault.lowerBound }
+    let others = (start..<probes.partition { $0.sent >= fault.upperBound }).filter {
+      !streak.contains($0) && probes[$0].ended != nil
+    }
+    let share = Double(others.count { !probes[$0].succeeded } + 1) / Double(others.count + 2)
+    return repeatElement(share, count: failures).reduce(1, *) > 1e-6
   }
 }
 
@@ -288,6 +354,11 @@ extension RecoveryTimes {
   /// The periods in which some requests fail and others succeed.
   var partialOutages: [Range<Instant>] {
     shortages.map(\.period) + stalls.map { $0.failures.lowerBound..<($0.nextServed ?? .never) }
+  }
+
+  /// Whether a location's clients fell further and further behind its arrivals after a fault.
+  func isBacklogged(location: Int, homes: [Int]) -> Bool {
+    backlogged.contains { homes[$0] == location }
   }
 
   /// Whether the database refuses a location's usual transactions, as when a sequence is behind.

@@ -42,8 +42,7 @@ extension RegionLoss {
       return
     }
     let down = probes.downtimes.filter { $0.window.overlaps(downtime.window) }.map(\.region)
-    let canMove =
-      scenario.traffic?.clientsMove == true || scenario.workload.load.retries?.goesOn == true
+    let canMove: Bool = scenario.clientsCanMove
     // The probes cover every shard. After a permanent failure, the final reads also cover every key that was written.
     let isUnreadable =
       recording.lostRegions.contains(downtime.region) && !recording.clients.unreadableKeys.isEmpty

@@ -25,14 +25,9 @@ struct ServedLoad {
     let history = clients.history
     let intended = clients.intended
     let ownTime = Duration(nanoseconds: loadEnd.longestWait)
-    // Who waited for a free client when the load stopped might have found one, unless he had waited long.
-    let patience = min(timeout, ownTime * 4)
-    let late = clients.neverBegun.filter { $0 < (end - patience).nanoseconds }
+    let late: [Int64] = loadEnd.abandoned.map(\.due)
     neverBegun = late.count
-    // Who waited a time-out's length for a free client had given up, as those had who never began.
-    func hasBegunLate(_ row: Int) -> Bool {
-      history.calls[row] - intended[row] > timeout.nanoseconds
-    }
+    let hasBegunLate = loadEnd.hasBegunLate
     let served = rows.count { loadEnd.isServed($0) && !hasBegunLate($0) }
     let asked = rows.count { !loadEnd.hides($0) } + late.count
     share = asked == 0 ? 1 : Double(served) / Double(asked)

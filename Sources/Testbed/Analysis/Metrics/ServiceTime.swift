@@ -1,6 +1,6 @@
 // For how long each client was without service. The outages are those that the recovery probes found for RTO, so they do not depend
 // on how often clients send requests. Outside of them, requests can still fail now and then, as with packet loss or overload. The
-// share of the workload's requests that failed there counts as a share of that time.
+// share of the workload's requests that failed there, or waited a timeout for a client, counts as a share of that time.
 
 import Histories
 import Recordings
@@ -10,13 +10,15 @@ import Simulation
 /// When clients were without service during the load.
 struct ServiceTime {
   /// A period in which a share of some requests fails.
-  private struct Shortfall {
+  struct Shortfall {
     let period: Range<Int64>
     let share: Double
   }
 
   /// The requests of one kind that need the same shards, for a group of clients.
-  private struct Requests {
+  struct Requests {
+    /// Whether a read is the probe that stands for them.
+    let isRead: Bool
     /// Their share of all requests.
     let weight: Double
     let outages: [Range<Int64>]
@@ -32,6 +34,23 @@ struct ServiceTime {
     }
   }
 
+  /// The arrivals of one location that wait for a client. They are given to it in order.
+  private struct Queue {
+    let outages: [Range<Int64>]
+    /// Whether the queue is left over from an outage, and a larger pool would not have had it.
+    private(set) var isDraining: Bool = false
+    private var isLong: Bool = false
+
+    init(outages: [Range<Int64>]) { self.outages = outages }
+
+    /// Whether an arrival is lost by waiting, and no outage accounts for that.
+    mutating func losesRequest(due: Int64, isLate: Bool) -> Bool {
+      if isLate != isLong { isDraining = isLate && outages.meets(due...due) }
+      isLong = isLate
+      return isLate && !isDraining
+    }
+  }
+
   /// The periods in which the probes explain the failures of a location: of any request, and of a transaction that stays local.
   private typealias Explained = (any: [Range<Int64>], local: [Range<Int64>])
 
@@ -42,8 +61,8 @@ struct ServiceTime {
 
   let load: Range<Int64>
   /// Clients with the same location and routes form a group.
-  private var groups: [[Requests]] = []
-  private var groupOfClient: [Int] = []
+  private(set) var groups: [[Requests]] = []
+  private(set) var groupOfClient: [Int] = []
 
   /// The time that each client was without service within a part of the load, in nanoseconds.
   func without(within part: Range<Int64>) -> [Double] {
@@ -89,7 +108,6 @@ struct ServiceTime {
       }
       return (widened(all.flatMap { $0.reads + $0.writes }), widened(all.flatMap(\.reads)))
     }
-    let others = otherFailures(recording, scenario, recoveries, end, besides: explained)
     let rows = history.rows(calledIn: load)
     let silences = silences(recording, scenario, end, locations: explained.count)
     let readShare =
@@ -98,6 +116,7 @@ struct ServiceTime {
       : recording.callRecord == nil
         ? history.readShare(of: rows, stated: RunSize(scenario).readShare)
         : Double(rows.count(where: recording.isServedLikeRead)) / Double(rows.count)
+    let others = otherFailures(recording, recoveries, end, readShare, besides: explained)
     groups = members.map { location, outages in
       [true, false].flatMap { isRead -> [Requests] in
         var needs = (recording.probes?.groups ?? []).filter { $0.isRead == isRead }.map {
@@ -107,7 +126,7 @@ struct ServiceTime {
         let count = Double(needs.reduce(0) { $0 + $1.1 })
         return needs.map { shards, requests in
           Requests(
-            weight: (isRead ? readShare : 1 - readShare) * Double(requests) / count,
+            isRead: isRead, weight: (isRead ? readShare : 1 - readShare) * Double(requests) / count,
             outages: (shards.filter(outages.indices.contains)
               .flatMap { isRead ? outages[$0].reads : outages[$0].writes } + silences[location])
               .merged,
@@ -158,14 +177,17 @@ struct ServiceTime {
 
   /// Returns the failures that no outage explains: for each location those of writes, and then those of reads.
   private func otherFailures(
-    _ recording: Recording, _ scenario: Scenario, _ recoveries: RecoveryTimes, _ end: LoadEnd,
+    _ recording: Recording, _ recoveries: RecoveryTimes, _ end: LoadEnd, _ readShare: Double,
     besides explained: [Explained]
   ) -> [[Shortfall]] {
     let (clients, history) = (recording.clients, recording.clients.history)
     let rows = history.rows(calledIn: load)
     var requests = Array(repeating: [(at: Int64, failed: Bool)](), count: 2 * explained.count)
     guard
-      rows.contains(where: { history.completions[$0] != .ok || history.returns[$0] > end.latest })
+      !end.abandoned.isEmpty
+        || rows.contains(where: {
+          history.completions[$0] != .ok || history.returns[$0] > end.latest || end.hasBegunLate($0)
+        })
     else { return requests.map { _ in [] } }
     let faults = recording.faultTimes.map(\.window)
     let starts = faults.map(\.lowerBound.nanoseconds).sorted()
@@ -174,20 +196,31 @@ struct ServiceTime {
       ? [] : recording.roles.map(\.at.nanoseconds).filter { $0 > starts.first ?? .max }
     var turns = (faults + recoveries.partialOutages).flatMap { [$0.lowerBound, $0.upperBound] }
       .map(\.nanoseconds)
+    var queues: [Queue] = explained.indices.map { location in
+      let isGrowing: Bool = recoveries.isBacklogged(location: location, homes: clients.homes)
+      return Queue(outages: isGrowing ? [] : explained[location].any)
+    }
     for row in rows where Int(clients.askers[row]) < clients.homes.count && !end.hides(row) {
       let (location, call) = (clients.homes[Int(clients.askers[row])], history.calls[row])
-      let over = min(history.returns[row], call + scenario.workload.load.timeout.nanoseconds)
+      let kind: Int = 2 * location + (recording.isServedLikeRead(row) ? 1 : 0)
+      let due: Int64 = clients.intended[row]
+      if queues[location].losesRequest(due: due, isLate: end.hasBegunLate(row)) {
+        requests[kind].append((due, true))
+        continue
+      }
+      let over = min(history.returns[row], call + end.timeout)
       let isLocal: Bool = recording.callRecord?.isLocal(row) == true
       let outages = isLocal ? explained[location].local : explained[location].any
-      let next = outages.partition { $0.upperBound > call }
-      guard next == outages.count || outages[next].lowerBound > over else { continue }
+      guard !outages.meets(call...over) else { continue }
       let failed =
         !end.isServed(row)
         || history.completions[row] != .ok && recoveries.isStalledByRefusals(location, at: call)
       // A request that was in flight when a fault began has met that fault.
       let fault = failed ? starts.dropFirst(starts.partition { $0 > call }).first : nil
-      let at = fault.flatMap { $0 <= over && $0 < load.upperBound ? $0 : nil } ?? call
-      requests[2 * location + (recording.isServedLikeRead(row) ? 1 : 0)].append((at, failed))
+      let at =
+        fault.flatMap { $0 <= over && $0 < load.upperBound ? $0 : nil }
+        ?? (failed || queues[location].isDraining ? call : due)
+      requests[kind].append((at, failed))
       // A planned change of the primary can fall between two probes. A failure there says nothing about the time around it.
       if failed,
         let change = changes.first(where: {
@@ -196,6 +229,12 @@ struct ServiceTime {
       {
         turns += [at - Self.margin, max(at, change) + Self.margin]
       }
+    }
+    // An arrival that never found a client has no kind, so it counts by the workload's mix.
+    for (number, arrival) in end.abandoned.enumerated()
+    where queues[arrival.location].losesRequest(due: arrival.due, isLate: true) {
+      let isRead: Bool = Int(Double(number + 1) * readShare) > Int(Double(number) * readShare)
+      requests[2 * arrival.location + (isRead ? 1 : 0)].append((arrival.due, true))
     }
     let bounds = Set(turns.filter(load.contains) + [load.lowerBound, load.upperBound]).sorted()
     requests = requests.map { $0.sorted { $0.at < $1.at } }
@@ -227,6 +266,12 @@ struct ServiceTime {
 }
 
 extension [Range<Int64>] {
+  /// Whether one of these disjoint, ascending periods overlaps a span.
+  func meets(_ span: ClosedRange<Int64>) -> Bool {
+    let next: Int = partition { $0.upperBound > span.lowerBound }
+    return next < count && self[next].lowerBound <= span.upperBound
+  }
+
   /// The same instants as disjoint periods in ascending order.
   fileprivate var merged: [Range<Int64>] {
     sorted { $0.lowerBound < $1.lowerBound }.reduce(into: []) { all, period in

@@ -26,7 +26,8 @@ extension Measure {
     "Recovery time: for each client, the time from the start of a fault until a write to any key that it uses would succeed "
       + "again. Probes measure it, whether or not the client tried. An outage lasts while the workload's own writes "
       + "still fail far more often than usual. It is the 95th percentile over the clients for which a "
-      + "write would have failed or timed out, and never if the run ends first."
+      + "write would have failed or timed out. It is never if they had the time to recover and did not, "
+      + "and unknown if the run ended too soon after a fault."
   ) { $0.recovered(\.most) }
 
   /// Recovery time (see rto) of the first client that could write again. Scenarios call it `rto-first`.
@@ -75,9 +76,10 @@ extension Measure {
     "availability", in: .share, better: .higher,
     """
     The share of time with service, averaged over clients. A client is without service while a \
-    request sent at that moment would fail or time out. The outages are those of rto, and reads \
-    and writes count by their shares of the load. A client whose request is lost in a short \
-    fault waits longer than this metric shows; see served-requests.
+    request that is due at that moment would fail, time out, or wait a timeout for an idle \
+    client. The outages are those of rto, and reads and writes count by their shares of the \
+    load. A client whose request is lost in a short fault waits longer than this metric shows; \
+    see served-requests.
     """
   ) { $0.wasAsked && $0.hasAvailability ? share($0.availability) : nil }
 
@@ -255,7 +257,8 @@ extension Measure {
   /// `p99`.
   public static let p99 = Measure(
     "p99", in: .time, better: .lower,
-    "The 99th percentile of service time, from request to response, of all answered operations."
+    "The 99th percentile of service time, from request to response, of all answered operations. "
+      + "A limit on any percentile counts an unanswered request as too slow."
   ) { time($0.overall?.service.p99) }
 
   /// The maximum service time, from request to response. Scenarios call it `max`.
@@ -369,6 +372,20 @@ extension Measures {
       default: String?.none
       }
     return reason ?? "nothing to measure"
+  }
+
+  /// The least value that a limit on a metric has to admit, where the metric does not show it: a
+  /// percentile with the unanswered requests, or a recovery time that the run was too short to show.
+  package func lowerBound(of measure: Measure) -> Int64? {
+    let time: Duration? =
+      switch measure {
+      case .rto: leastRecovery?.most
+      case .rtoFirst: leastRecovery?.first
+      case .rtoP50: leastRecovery?.half
+      case .rtoLast: leastRecovery?.last
+      default: nil
+      }
+    return time?.nanoseconds ?? duePercentiles[measure]?.amount
   }
 
   fileprivate var steady: PhaseFigures? { phases.first { $0.phase == .before } }

@@ -193,6 +193,9 @@ struct RateSearch {
       guard let value = load[measure], value > limit else { continue }
       return .design("\(measure.name) is \(timeText(value)), over the limit of \(timeText(limit))")
     }
+    if let missed = limits.first(where: { load.missesWithUnanswered($0.seconds, on: $0.measure) }) {
+      return .design("\(missed.measure.name) is over its limit, with the unanswered requests")
+    }
     let span = load.queue.span
     if load.queue.isOverloaded {
       return .design("latency keeps growing, by \(timeText(load.queue.rise / span)) a second")

@@ -19,6 +19,8 @@ public struct Finding: Sendable, Hashable {
   public let obstacle: String?
   /// The metric's worst value over the runs; nil if it was not measured.
   public let worst: Double?
+  /// The share of the requests without an answer, in words, if they are why a percentile is missed.
+  package private(set) var unanswered: String?
   /// The cell of the run with `seed`.
   package let cell: CellName?
   /// The number of runs that tested it, that met it, and that missed it.
@@ -83,6 +85,9 @@ public struct Finding: Sendable, Hashable {
     }
     (self.verdict, self.evidence, self.obstacle) = (verdict, evidence, obstacle)
     (seed, cell) = (cause?.seed, cause?.evidence.cell)
+    if verdict == .violated, case .figure(let measure, _) = requirement.subject {
+      unanswered = tested.lazy.compactMap { $0.unanswered[measure] }.first
+    }
   }
 }
 

@@ -37,7 +37,7 @@ extension Requirement {
       if sample.hasRunAtP95, !measure.isOfNormalOperation { return false }
       // A cell may give no occasion for a metric, such as a failover.
       return sample.evidence.cell == nil || sample[measure] != nil
-        || sample.evidence.vendor.bounds[measure] != nil
+        || sample.lowerBounds[measure] != nil || sample.evidence.vendor.bounds[measure] != nil
     }
   }
 
@@ -45,7 +45,7 @@ extension Requirement {
     switch subject {
     case .guarantee: false
     case .survives: !sample.evidence.flaws.isEmpty
-    case .figure(let measure, _): sample[measure] != nil
+    case .figure(let measure, _): sample[measure] != nil || sample.lowerBounds[measure] != nil
     }
   }
 
@@ -113,6 +113,9 @@ extension Requirement {
     }
     // The data from before the run is lost too, however old it is.
     if sample.lostEveryNode, measure == .rpo || measure == .rpoExposure { return .infinity }
+    if let bound = sample.lowerBounds[measure], !isMet(by: bound) {
+      return max(bound, sample[measure] ?? 0)
+    }
     guard measure == .rpo else { return sample[measure] }
     // Without an acknowledged write, nothing can have been lost.
     let (observed, exposure) = (
@@ -228,7 +231,7 @@ extension Requirement {
       !sample.lostEveryNode, sample.evidence.cell?.isLong != true
     else { return nil }
     if case .figure(let measure, _) = subject {
-      return sample[measure] == .infinity ? waited : nil
+      return sample[measure] ?? .infinity == .infinity ? waited : nil
     }
     return sample.outages.allSatisfy(\.isSurvived) ? nil : waited
   }

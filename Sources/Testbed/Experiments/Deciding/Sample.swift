@@ -45,6 +45,10 @@ package struct Sample: Sendable {
   /// The figures of its catalog.
   package let measures: [Measure]
   private var figures: [Figure: Double]
+  /// See `Measures.lowerBound(of:)`.
+  private(set) var lowerBounds: [Measure: Double] = [:]
+  /// For each percentile that too many requests got no answer for, their share in words.
+  package private(set) var unanswered: [Measure: String] = [:]
   /// Why each metric without a value has none.
   package private(set) var unknownReasons: [Measure: String] = [:]
   /// How long clients that never recovered had been waiting at the end of the run; nil if all recovered.
@@ -213,6 +217,7 @@ package struct Sample: Sendable {
       && vendor.survival == nil
     self.isUnaffected = isUnaffected
     findings = run.findings
+    noteLowerBounds(of: measures)
     (races, events) = (Races(run), run.events)
     isStrained = measures.isStrained
     requests = (measures.ok, measures.acknowledgedWrites)
@@ -231,6 +236,14 @@ package struct Sample: Sendable {
       seed: run.seed, digest: run.digest, outcome: run.isBelievable ? .holds : .unknown,
       hasFaults: true, measures: run.measures.all, figures: figures, evidence: run.evidence)
     (requests, events) = ((run.measures.ok, run.measures.acknowledgedWrites), run.events)
+    noteLowerBounds(of: run.measures)
+  }
+
+  private mutating func noteLowerBounds(of measured: Measures) {
+    for measure in measures {
+      lowerBounds[measure] = measured.lowerBound(of: measure).map(measure.value)
+    }
+    unanswered = measured.duePercentiles.filter { $1.amount == .max }.mapValues(\.unansweredText)
   }
 
   /// A run with the metrics that it measured, in place of those for the real load and the real product.

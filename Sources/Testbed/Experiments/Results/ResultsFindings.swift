@@ -21,7 +21,8 @@ extension ResultsFile {
       let runs = try rows(
         """
         SELECT seed, complaints, coalesce(setting, ''), faults, acknowledged_writes, clients,
-          clients_never_recovered, coalesce(assumptions, ''), coalesce(remarks, ''), \(metrics)
+          clients_never_recovered, coalesce(assumptions, ''), coalesce(remarks, ''),
+          coalesce(service, ''), \(metrics)
         FROM runs WHERE variant = ? AND seed > ? ORDER BY seed LIMIT ?
         """, [.text(variant), .integer(last), .integer(Int64(min(Self.batch, most - start)))])
       guard let end = runs.last.flatMap({ Int64($0[0]) }) else { return }
@@ -29,6 +30,7 @@ extension ResultsFile {
       for row in runs {
         var context = RunFindings.Context()
         context.setting = row[2]
+        context.service = try StoredJSON.value(from: row[9])
         context.faults = Int(row[3]) ?? 0
         context.acknowledgedWrites = Int(row[4])
         context.clients = Int(row[5]) ?? 0
@@ -37,7 +39,7 @@ extension ResultsFile {
         context.remarks = row[8].split(separator: "\n").map(String.init)
         let findings = RunFindings(
           checks: checks[row[0]] ?? [], isBelievable: row[1].isEmpty, context: context
-        ) { RunFindings.metrics.firstIndex(of: $0).flatMap { Double(row[9 + $0]) } }
+        ) { RunFindings.metrics.firstIndex(of: $0).flatMap { Double(row[10 + $0]) } }
         body(UInt64(row[0]) ?? 0, findings)
       }
       last = end
@@ -69,13 +71,14 @@ extension ResultsFile {
     for row in try rows(
       """
       SELECT seed, name, subject, coalesce(role, ''), basis, verdict, coalesce(result, ''), distance,
-        coalesce(message, explanation, ''), course, seconds
+        coalesce(message, explanation, ''), course, seconds, counts_rows
       FROM checks WHERE variant = ? AND seed > ? AND seed <= ?
         AND name IN (\(names.map { _ in "?" }.joined(separator: ", "))) ORDER BY seed, number
       """, [.text(variant), .integer(after), .integer(through)] + names.map(Datum.text))
     {
       let reading = Reading(
-        value: row[6].isEmpty ? nil : row[6], distance: Double(row[7]) ?? 0, message: row[8],
+        value: row[6].isEmpty ? nil : row[6], countsRows: Int(row[11]).map { $0 == 1 },
+        distance: Double(row[7]) ?? 0, message: row[8],
         course: Reading.Course(rawValue: row[9]), seconds: Double(row[10]))
       checks[row[0], default: []].append(
         CheckRecord(

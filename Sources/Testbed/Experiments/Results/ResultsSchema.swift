@@ -43,6 +43,7 @@ package enum ResultsSchema {
       drawn TEXT NOT NULL,          -- the --set arguments that --swarm drew for this seed, one per line
       unjudged TEXT NOT NULL,       -- promised guarantees that the workload does not test
       overloaded INTEGER NOT NULL,  -- 1 if the metrics exclude many unsent or unanswered requests
+      service TEXT,                 -- who lost service and for how long, in JSON; NULL before 0.7.0
       -- Releases before 0.6.0 did not write the next seven columns.
       setting TEXT,                 -- the length, regions and faults, in words
       faults INTEGER, acknowledged_writes INTEGER, clients INTEGER, clients_never_recovered INTEGER,
@@ -75,6 +76,7 @@ package enum ResultsSchema {
       message TEXT,                 -- what was found, or why the verdict is unknown
       course TEXT,                  -- with SQL: held, sampled (not every state was checked), healed or unmet-at-start
       seconds REAL,                 -- how long a rule that healed was broken
+      counts_rows INTEGER,          -- 1 if result is a number of rows, 0 if it is a value; NULL before 0.7.0
       PRIMARY KEY (variant, seed, number)) WITHOUT ROWID;
 
     -- The coverage that --guided recorded for each run in which the strategy's assumptions held.

@@ -209,6 +209,7 @@ package struct Invariant: Sendable, Hashable {
     let isViolated = check(rows).validity == .violated
     return Reading(
       value: amount.map { _ in countsRows ? String(rows.count) : rows[0][0] },
+      countsRows: amount.map { _ in countsRows },
       distance: amount.map { abs($0 - (limit ?? 0)) } ?? 0,
       message: isViolated
         ? violation(rows, columns: columns)

@@ -1,0 +1,49 @@
+// Decides what an outage means that is still open when the load ends: it is `never` only if a longer
+// run would not have ended it.
+
+import Recordings
+import ScenarioFile
+import Simulation
+
+extension Recording {
+  /// The time that an election or a restart gets after the last change of a fault.
+  private static let leastRecoveryTime: Duration = .seconds(5)
+
+  /// Whether a fault began or ended too late for the run to show the recovery from it.
+  ///
+  /// The cell of a failure is never too short, because `decide` repeats it with a longer run.
+  func endsTooSoon(toRecoverIn scenario: Scenario) -> Bool {
+    guard scenario.cell?.failure == nil else { return false }
+    // A cache that ignores the TTL can stay with a lost region for ever.
+    let rerouting: Duration? = (scenario.traffic?.routing).map {
+      min($0.failoverDelay, $0.health.longestDetection + $0.health.propagation + $0.ttl)
+    }
+    let needed = max(Self.leastRecoveryTime, (rerouting ?? .zero) + scenario.workload.load.timeout)
+    return faultTimes.contains {
+      ($0.hasEnd ? $0.window.upperBound : $0.at) + needed > load.upperBound
+    }
+  }
+
+  /// The clients that cannot leave their region, if a fault without an end has that region down.
+  func clientsTiedToLostRegions(in scenario: Scenario) -> Set<Int> {
+    guard !scenario.clientsCanMove else { return [] }
+    let down = (probes?.downtimes ?? downtimes).filter { downtime in
+      downtime.window.upperBound >= load.upperBound
+        && faultTimes.contains { !$0.hasEnd && $0.at == downtime.window.lowerBound }
+    }
+    let lost: [Region.ID] = lostRegions + down.map(\.region)
+    let own: [Region.ID] = scenario.traffic?.places.geography.own ?? Array(scenario.topology.ids)
+    return Set(
+      clients.homes.indices.filter { client in
+        let probed: Region.ID? = probes?.routes.dropFirst(client).first?.last?.path.region
+        return lost.contains(probed ?? own[clients.homes[client]])
+      })
+  }
+}
+
+extension Scenario {
+  /// Whether anything sends clients to another region when theirs fails.
+  package var clientsCanMove: Bool {
+    traffic?.clientsMove == true || workload.load.retries?.goesOn == true
+  }
+}
