@@ -17,9 +17,20 @@ import Testing
     for band in text.components(separatedBy: "\n\n").dropFirst().prefix(while: {
       $0.hasPrefix("  ")
     }) {
-      let rows = band.split(separator: "\n").map { $0.split(separator: /\s{2,}/).map(String.init) }
-      for row in rows.dropFirst() {
-        for (title, cell) in zip(rows[0], row.dropFirst()) {
+      let lines = band.split(separator: "\n").map(String.init)
+      // A heading can take two lines, and its words start in its column.
+      let headings = lines.prefix { $0.hasPrefix("    ") }
+      let (last, words) = (headings.last ?? "", /\S+(?: \S+)*/)
+      let titles = last.matches(of: words).map { title in
+        let start = last[..<title.range.lowerBound].count
+        return headings.compactMap { $0.dropFirst(start).prefixMatch(of: words)?.0 }
+          .joined(separator: " ")
+      }
+      let rows = lines.dropFirst(headings.count).map {
+        $0.split(separator: /\s{2,}/).map(String.init)
+      }
+      for row in rows where row[0] != "+ fix" {
+        for (title, cell) in zip(titles, row.dropFirst()) {
           let painted = cell.wholeMatch(of: /\e\[(\d+)m(.*)\e\[0m/)
           cells[row[0], default: [:]][title] =
             painted.map { "\($0.2)|\(Self.colours[String($0.1)] ?? "")" } ?? cell + "|"
@@ -33,7 +44,7 @@ import Testing
     let table = page.firstMatch(of: /(?s)<div class="scorecard">.*?<\/table>/)?.0 ?? ""
     let titles = table.matches(of: /<th [^>]*>(.*?)<\/th>/).dropFirst().map { String($0.1) }
     var cells: Cells = [:]
-    for row in table.matches(of: /<tr><td>(.*?)<\/td>(.*)<\/tr>/) {
+    for row in table.matches(of: /<tr><td>(.*?)<\/td>(.*)<\/tr>/) where !row.1.hasSuffix("+ fix") {
       let own = row.2.matches(of: /class="(?:badge (\w+)|unbroken)">(.*?)</).map {
         "\($0.2)|\($0.1 ?? "")"
       }
@@ -113,19 +124,22 @@ import Testing
     let folder = try Workspace(["s.yaml": text])
     let seeds = "--seeds \(seed.isMultiple(of: 4) ? 2 : 1) --store memory"
     func output(_ command: String) throws -> String { try folder.run(command).output }
-    let run = try output("splitbrain run s.yaml \(seeds) --color always --html p.html --out saved")
+    // On a narrower terminal, a worst value can stand on a line of its own.
+    let run = try output(
+      "COLUMNS=130 splitbrain run s.yaml \(seeds) --color always --html p.html --out saved")
     let expected = cells(inText: run)
     try #require(expected.count == 2 && expected["one"]?["acknowledged writes"] != nil, "\(run)")
+    #expect(cells(inPage: try output("cat p.html")) == expected, "\(text)")
+    // Only `run` has the rows of fixes, and the sentences on them.
+    _ = try output("splitbrain compare s.yaml \(seeds) --html p.html")
     let page = try output("cat p.html")
-    #expect(cells(inPage: page) == expected, "\(text)")
 
     for command in [
-      "run s.yaml \(seeds)", "sweep s.yaml \(seeds) --out r.db", "results r.db",
+      "sweep s.yaml \(seeds) --out r.db", "results r.db",
       "compare s.yaml \(seeds)",
     ] {
-      let hasPage = !command.hasPrefix("run")
       let shown = try output(
-        "splitbrain \(command) --color always \(hasPage ? "--html p.html" : "")")
+        "COLUMNS=130 splitbrain \(command) --color always --html p.html")
       #expect(cells(inText: shown) == expected, "\(command)\n\(text)")
       let other = try output("cat p.html")
       #expect(cells(inPage: other) == expected, "\(command)\n\(text)")
@@ -154,7 +168,7 @@ import Testing
     // A curve has each harm in its headline, in the same colour, and the matrix of `decide` has the same cells for the rules.
     _ = try output("splitbrain curve s.yaml --vary network.scale=1,2 \(seeds) --html c.html")
     let curve = sentences(inPage: try output("cat c.html"))
-    for harm in sentences(inPage: page) where harm.contains(/^(one|two)\s/) {
+    for harm in sentences(inPage: page) where harm.contains(/^(one|two)\s(?!and)/) {
       let parts = harm.split(separator: "|")
       #expect(
         curve.contains {
@@ -208,7 +222,7 @@ import Testing
     ])
     let result = try folder.run("splitbrain run s.yaml")
     let scorecard = try #require(
-      result.output.firstMatch(of: /(?s).*in one step\./), "\(result.errors)"
+      result.output.firstMatch(of: /(?s).*in one step,/), "\(result.errors)"
     ).0
     for line in scorecard.split(separator: "\n") {
       #expect(line.count + line.count { "規則".contains($0) } <= 80, "\(line)")
@@ -216,9 +230,9 @@ import Testing
     #expect(scorecard.matches(of: /✗ 6/).count == 12 && scorecard.contains(" name A\n"))
   }
 
-  @Test(.slow) func theReportOfBalanceHasThirtyLinesAtMost() throws {
+  @Test(.slow) func theReportOfBalanceHasThirtyFourLinesAtMost() throws {
     let text = try Workspace().run("splitbrain run balance").output
-    #expect(text.count { $0 == "\n" } <= 30 && text.matches(of: /Assumes that/).count == 1)
+    #expect(text.count { $0 == "\n" } <= 34 && text.matches(of: /in one step/).count == 1)
     #expect(text.contains("crdt broke \"total\": the accounts hold ") && !text.contains("no-lost-"))
   }
 
@@ -231,6 +245,15 @@ import Testing
       #expect(row["total"] == "✗|bad" && row["no overdraft"] == "✓|good")
       #expect(row["acknowledged writes"] == "! 31 discarded|open" && page.contains("855 of 800"))
     }
+  }
+
+  @Test func aSavedRunWithoutItsLostServiceHasAYellowMark() throws {
+    let fixtures = URL(fileURLWithPath: #filePath).deletingLastPathComponent().path + "/../Fixtures"
+    let folder = try Workspace()
+    _ = try folder.run("cp -r '\(fixtures)/saved-a7ca9727' saved")
+    let page = try served(["runs/balance-quorum-1"], in: folder)[0]
+    #expect(cells(inPage: page)["quorum"]?["available"]?.contains(/^! 8\d\.\d\d %\|open$/) == true)
+    #expect(page.contains(/Clients had no service for 1\d % of the time/))
   }
 
   @Test func aSweepDoesNotSayThatALostWriteHadNoFault() throws {

@@ -42,7 +42,7 @@ import Testing
   @Test func theScorecardHasTheAvailability() throws {
     let run = try run(
       "regions: [a]\nstrategy: {kind: raft}\nduration: 20s\nfaults: [{at: 1s, for: 16s, crash: a}]")
-    #expect(RunReport([(run, nil)], replay: "x").text().contains(/raft +✓ +(19\.9|20\.0)\d %/))
+    #expect(RunReport([(run, nil)], replay: "x").text().contains(/raft +✓ +! (19\.9|20\.0)\d %/))
   }
 
   @Test func conflictsAreEvidenceOfConcurrency() throws {

@@ -137,6 +137,20 @@ import Testing
     }
   }
 
+  @Test func aFileWithAStoredScorecardOpensWithIt() throws {
+    let path = try copy("results-a7ca9727.db")
+    let stored = try contents(path)
+    #expect(try contents(ResultsFile(path: path).connection) == stored)
+    let merged = try merge(path, path)
+    #expect(try contents(merged) == stored)
+    for file in [path, merged] {
+      let report = try CommandLineTests.run("results", file).output.replacing(/\s+/, with: " ")
+      #expect(report.contains("primary ✓ ✓ ✗ 25 of 105 lost"), "\(report)")
+      #expect(report.contains("crdt counters ✓ ✗ -66 ✓") && report.contains("hold 666 of 800"))
+      #expect(report.contains("raft ! 83.29 % 378 ms 7.18 s") && report.contains("lost service"))
+    }
+  }
+
   @Test(arguments: [0o644, 0o444])
   func readingDoesNotModifyTheFile(permissions: Int) throws {
     let path = try copy(applying: "ALTER TABLE runs DROP COLUMN availability; DROP TABLE figures")

@@ -84,7 +84,7 @@ struct CandidateOptions: ParsableArguments {
     progress.end()
     if Terminal.isInterrupted, isTable, comparison.runs > 0 {
       Terminal.out(
-        ComparisonTable(comparison, file: scenario).text(TextStyle(width: Terminal.width)))
+        ComparisonTable(comparison, file: scenario).text(TextStyle(width: Terminal.width ?? 80)))
     }
     try Terminal.endIfInterrupted(after: comparison.runs, of: progress.total)
     for complaint in comparison.complaints { Terminal.error(complaint) }

@@ -27,7 +27,9 @@ package struct Remedy: Sendable {
   /// Returns for each design the fix of its broken rules, or else that of its lost writes.
   package static func all(for designs: [(scenario: Scenario, run: Run)]) -> [Remedy?] {
     var fixes = RuleFixes(designs.filter { $0.scenario.tableWorkload != nil })
-    return designs.map { fixes.fix(for: $0, after: $1) ?? best(for: $0, after: $1) }
+    return designs.map {
+      (fixes.fix(for: $0, after: $1) ?? best(for: $0, after: $1))?.priced(in: $0)
+    }
   }
 
   /// Runs that take longer are not repeated.

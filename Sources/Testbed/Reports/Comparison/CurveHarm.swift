@@ -22,7 +22,10 @@ struct CurveHarm {
     scorecard = Scorecard(curve.comparison.name, scores.flatMap(\.self))
   }
 
-  var isFound: Bool { scores.joined().contains { !scorecard.harms(of: $0).isEmpty } }
+  /// Whether any data was harmed.
+  var isFound: Bool {
+    scores.joined().contains { scorecard.harms(of: $0).contains { $0.kind != .lostService } }
+  }
 
   /// The names of the invariants that a design broke.
   var brokenInvariants: [String] {

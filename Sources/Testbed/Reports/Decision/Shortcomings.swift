@@ -84,6 +84,7 @@ extension Decision.Entry {
   /// Returns the worst value of all runs, or nil if the requirement has no metric.
   func worstValue(_ finding: Finding) -> String? {
     guard case .figure(let measure, let limit) = finding.requirement.subject else { return nil }
+    if let unanswered = finding.unanswered { return "never (\(unanswered))" }
     // A share that misses its limit must not be rounded up to it.
     if measure.unit == .share, finding.verdict == .violated, let worst = finding.worst,
       measure.text(worst) == measure.text(limit)
@@ -173,7 +174,8 @@ extension Decision.Entry {
         ? "no node was left" : "some keys were unavailable in \(Phrase.list(places))"
     case .figure(let measure, _):
       let value = requirement.value(in: run)
-      return MetricText.value(value, measure, isBillComplete: candidate.isBillWhole)
+      return run.unanswered[measure].map { "never (\($0))" }
+        ?? MetricText.value(value, measure, isBillComplete: candidate.isBillWhole)
     }
   }
 }

@@ -7,6 +7,8 @@ import Support
 package struct TextStyle {
   /// The columns of a line; nil for no limit.
   package var width: Int?
+  /// The columns that the scorecard's table can use, if prose is narrower than the terminal.
+  var terminalWidth: Int?
   package var isColored: Bool = false
   package var showsDetails: Bool = false
   /// Whether a name that is wider than a line is cut, and loses its control characters.

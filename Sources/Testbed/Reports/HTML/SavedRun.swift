@@ -10,6 +10,7 @@ package struct SavedRun: Decodable, Sendable {
   struct Check: Decodable {
     struct Finding: Decodable {
       let value: String?
+      let countsRows: Bool?
       let distance: Double?
       let message: String
       let course: String?
@@ -76,7 +77,8 @@ package struct SavedRun: Decodable, Sendable {
         name: check.name, subject: check.role == nil && isOfRun ? .evidence : .guarantee,
         role: check.role, basis: check.basis, verdict: check.verdict,
         reading: Reading(
-          value: check.finding?.value, distance: check.finding?.distance ?? 0,
+          value: check.finding?.value, countsRows: check.finding?.countsRows,
+          distance: check.finding?.distance ?? 0,
           message: check.finding?.message ?? check.explanation ?? "",
           course: check.finding?.course.flatMap(Reading.Course.init),
           seconds: check.finding?.seconds))

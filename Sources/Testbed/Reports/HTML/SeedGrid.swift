@@ -60,7 +60,7 @@ struct SeedGrid {
     let keys = [
       ("failed", "failed"), ("lossy", "lost writes, a broken rule or no recovery"),
       ("unsure", "inconclusive"),
-      ("harmed", "discarded writes or lost updates"), ("fine", "no harm"),
+      ("harmed", "discarded writes, lost updates or lost service"), ("fine", "no harm"),
     ].map { style, label -> Markup in "<li><i class=\"\(style)\"></i>\(label)</li>" }
     let isCut: Bool = designs.contains { design in
       design.runs > design.cells.count

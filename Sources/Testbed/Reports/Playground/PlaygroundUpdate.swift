@@ -46,7 +46,9 @@ package enum PlaygroundUpdate {
   package static func scorecard(_ runs: [Run], isComplete: Bool) -> JSON {
     var scorecard = Scorecard(runs)
     scorecard.isClear = scorecard.isClear && isComplete
-    let failures = runs.compactMap { run in run.failureSummary.map { "\(run.designName): \($0)." } }
+    let failures = runs.compactMap { run in
+      run.failureBesidesScorecard.map { "\(run.designName): \($0)." }
+    }
     return update(
       "scorecard",
       [
@@ -109,7 +111,7 @@ package enum PlaygroundUpdate {
       try fixed?.dropExpectations(of: search.scenario.variant)
     } catch { fixed = nil }
     let report = ConflictReport(search, file: "", words: [])
-    let fix = remedy.map { "Fix: set \(Phrase.list($0.changes)). \($0.effect)" }
+    let fix = remedy.map { "Fix: set \(Phrase.list($0.changes)). \($0.summary)" }
     return update(
       "advice",
       [

@@ -12,6 +12,8 @@ struct DesignChapter {
   var showsTimeline: Bool = true
   /// Whether a violation that fails no check gets its counterexample too.
   var showsExample: Bool = true
+  /// Whether the title names the design's harm again, as a page needs for a folded section.
+  var repeatsHarm: Bool = false
   private let run: Run
   private let width: Int
 
@@ -37,11 +39,14 @@ struct DesignChapter {
       run.unfinished.isEmpty ? [] : ["Did not quiesce: " + run.unfinished.joined(separator: "; ")]
     blocks += ([run.expectedSummary ?? ""] + unfinished + run.complaints).map(
       Document.Block.paragraph)
-    if blocks.allSatisfy(\.isEmpty) { blocks = [.paragraph("No check failed.")] }
+    if blocks.allSatisfy(\.isEmpty), wrong.isEmpty { blocks = [.paragraph("No check failed.")] }
     let strategy = run.designName == run.strategy ? "" : " (\(run.strategy))"
-    return Document.Section(
-      "\(run.designName)\(strategy): \(RunOutcome(run).text)", prominence, blocks + [.html(figures)]
-    )
+    let outcome = RunOutcome(run)
+    let isStated: Bool =
+      outcome.harm != nil && outcome.requirements == .holds && run.failureBesidesScorecard == nil
+    let title =
+      "\(run.designName)\(strategy)" + (isStated && !repeatsHarm ? "" : ": \(outcome.text)")
+    return Document.Section(title, prominence, blocks + [.html(figures)])
   }
 
   private var timeline: Document.Block {
@@ -58,16 +63,20 @@ struct DesignChapter {
       list(events.prefix(12)) + .details(Phrase.count(rest.count, "more event"), list(rest)))
   }
 
+  /// The cause of lost service that no fault explains. The scorecard has its amount.
   private var overload: String {
     guard Measures.isOverloaded(run.measures.unasked) else { return "" }
-    let text = Measures.overloadText(run.measures.unasked, isStrained: run.measures.isStrained)
+    let cause: String =
+      run.measures.isStrained
+      ? "Overloaded: requests found no free client or got no response."
+      : "Requests got no response without a fault, while the servers were idle."
     let advice =
       if run.measures["lock-waits"] ?? 0 > 0 {
         "Statements waited for locks, which can be the cause."
       } else if run.measures.isStrained { "Add clients or capacity, or lower the rate." } else {
         "Check the strategy's options and workload.timeout."
       }
-    return "\(text.prefix(1).uppercased())\(text.dropFirst()). The metrics exclude them. \(advice)"
+    return "\(cause) Latency excludes them. \(advice)"
   }
 
   /// A check that failed or is inconclusive, with its counterexample.
@@ -77,13 +86,21 @@ struct DesignChapter {
       check.role == .invariant ? CheckRecord(check).reading.message : check.verdict.explanation
     let anomaly = check.verdict.anomalies.first
     let end = check.verdict.reading?.course == .healed ? ". It held in the end" : ""
-    // The last sentence of a self-contained counterexample is in the heading already.
+    // The last sentence of a self-contained counterexample is in the heading or the scorecard.
+    let example = explanation(of: anomaly, dropping: anomaly?.isSelfContained == true ? 1 : 0)
+    if check.role == .invariant, check.verdict.validity == .violated {
+      return example.allSatisfy(\.isEmpty)
+        ? []
+        : [
+          .paragraph(
+            "Counterexample to \(check.name)\(end.isEmpty ? "" : ", which held in the end"):")
+        ] + example
+    }
     return [
       .paragraph(
         "\(check.outcome == .violated ? "✗" : "?") \(check.name): \(check.verdict.validity.rawValue)\(wanted): \(reason.oneLine)\(end)"
       )
-    ]
-      + explanation(of: anomaly, dropping: anomaly?.isSelfContained == true ? 1 : 0)
+    ] + example
   }
 
   /// One event often violates several guarantees, so at most one counterexample is shown.

@@ -58,6 +58,7 @@ public enum JSONReport {
     json("acknowledgedWrites") { $0.acknowledgedWrites }
     json("clients") { $0.clients }
     json("clientsNeverRecovered") { $0.clientsNeverRecovered }
+    json.optional("service?", \.service, fields: service)
     json("assumptions") { $0.assumptions }
     json("remarks") { $0.remarks }
   }
@@ -184,6 +185,24 @@ public enum JSONReport {
     json("checkSeconds") { $0.checkSeconds }
   }
 
+  private static func service(_ json: JSONFields<RunFindings.Service>) {
+    json.optional("loss", \.loss, "The worst loss of service. Null if there was none.") { json in
+      json("requests") { $0.requests }
+      json("locations", "The client locations that lost most. Empty if all did.") { $0.locations }
+      json("seconds", "The longest time for a client of those locations.") { $0.seconds }
+      json("leastSeconds", "The shortest time for such a client.") { $0.leastSeconds }
+      json("share", "The share of the requests that failed in that time.") { $0.share }
+      json("otherSeconds", "The longest outage at any other location.") { $0.otherSeconds }
+    }
+    json("clientsInLostRegions", "The clients that cannot leave a region that stays down.") {
+      $0.clientsInLostRegions
+    }
+    json("otherRecoverySeconds", "The RTO without those clients, if there are any.") {
+      $0.otherRecoverySeconds
+    }
+    json("remark", "Why the RTO is unknown, or what limits an RTO of never.") { $0.remark }
+  }
+
   private static func check(_ json: JSONFields<Check>) {
     json.define("check-of-run")
     json("name") { $0.name }
@@ -207,6 +226,7 @@ public enum JSONReport {
       "An invariant's value in its worst region, its distance from the limit, and what was found."
     ) { json in
       json("value") { $0.value }
+      json("countsRows?", "Whether `value` is a number of rows.") { $0.countsRows }
       json("distance") { $0.distance }
       json("message") { $0.message }
       json(
@@ -258,6 +278,7 @@ public enum JSONReport {
 
 extension RunFindings.Role: JSONValue {}
 extension Reading.Course: JSONValue {}
+extension LostService.Requests: JSONValue {}
 
 extension LatencySummary: JSONObject {
   package static func declare(_ json: JSONFields<Self>) {

@@ -37,7 +37,7 @@ extension Run {
       let finding = Finding(requirement, [sample])
       var detail = finding.obstacle
       if detail == nil, case .figure(let measure, _) = requirement.subject {
-        detail = finding.worst.map { measure.text($0) }
+        detail = finding.unanswered ?? finding.worst.map { measure.text($0) }
       }
       return RequirementResult(
         text: requirement.text, verdict: finding.verdict, detail: detail, finding: finding)

@@ -27,10 +27,11 @@ package struct RunReport {
     self.about = about
   }
 
-  /// Lines are wrapped at `width`, but at no fewer than 40 and no more than 80 columns.
+  /// The scorecard's table uses all of `width`. Other lines have at least 40 and at most 80 columns.
   package func text(width: Int = 80, isColored: Bool = false) -> String {
-    let width = max(40, min(width, 80))
-    return document(width: width)?.text(TextStyle(width: width, isColored: isColored)) ?? ""
+    var style = TextStyle(width: max(40, min(width, 80)), isColored: isColored)
+    style.terminalWidth = max(40, width)
+    return document(width: style.width ?? 80)?.text(style) ?? ""
   }
 
   /// Returns the scorecard, and then every check, counterexample and metric.
@@ -41,7 +42,8 @@ package struct RunReport {
     let chapters = designs.filter { !omitsPassed || !$0.run.hasPassed }.map { run, remedy in
       TextTable.fitted(report.details(run, fix: remedy?.lines(after: run) ?? []), to: style.width)
     }
-    let scorecard = Scorecard(runs).lines(style).map { $0 + "\n" }.joined()
+    let scorecard = Scorecard(runs, fixes: designs.map(\.remedy?.row)).lines(style)
+      .map { $0 + "\n" }.joined()
     return ([scorecard] + chapters).joined(separator: "\n")
   }
 
@@ -60,15 +62,17 @@ package struct RunReport {
     let command = "\(replay) --seed \(first.seed)"
     let advice =
       first.isSimulated && runs.contains(where: \.breaksUnexpectedly) ? ReplayLine.further : ""
-    let scorecard = Scorecard(runs)
-    let remedies = designs.compactMap { run, remedy in remedy.map { (run: run, remedy: $0) } }
     // Beside many designs, the summary has room only for the fixes of rules.
     let hasRoom =
-      runs.count <= Self.mostDesignsWithChapters || remedies.allSatisfy { $0.remedy.rules == nil }
+      runs.count <= Self.mostDesignsWithChapters || designs.allSatisfy { $0.remedy?.rules == nil }
+    let remedies: [Remedy?] = designs.map {
+      hasRoom || figures != nil || $0.remedy?.rules != nil ? $0.remedy : nil
+    }
+    let scorecard = Scorecard(runs, fixes: remedies.map { $0?.row })
     let fixes = Remedy.lines(
-      for: remedies.filter { hasRoom || figures != nil || $0.remedy.rules != nil }
+      for: zip(runs, remedies).compactMap { run, remedy in remedy.map { (run: run, remedy: $0) } }
     ).map(Document.Block.paragraph)
-    var sections = figures?.opening(runs, scorecard) ?? []
+    var sections = figures?.opening(runs, Scorecard(runs)) ?? []
     sections += chapters(figures, width: width)
     sections += [
       Document.Section(figures == nil ? "" : "Fixes", .summary, fixes),
@@ -99,7 +103,7 @@ package struct RunReport {
   private var problems: String {
     runs.flatMap { run in
       [
-        run.failureSummary.map { "\(run.designName): \($0)." },
+        run.failureBesidesScorecard.map { "\(run.designName): \($0)." },
         RunOutcome(run).requirementSentence(subject: run.designName),
       ]
     }.compactMap(\.self).joined(separator: " ")
@@ -126,6 +130,7 @@ package struct RunReport {
       let faults = events.filter(\.isFault).map { "\($0.at) \($0.text)" }
       chapter.showsTimeline = !events.allSatisfy(\.isFault) || faults != previous
       if prominence != .detail { previous = faults }
+      chapter.repeatsHarm = figures != nil
       chapter.showsExample = figures == nil && !isBrief
       return chapter.section(prominence, figures?.details(of: run, index: index) ?? "")
     }

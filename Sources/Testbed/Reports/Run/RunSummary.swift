@@ -32,7 +32,19 @@ extension Run {
   }
 
   /// The reason why the run failed or is inconclusive; nil if it passed.
-  var failureSummary: String? {
+  var failureSummary: String? { failureSummary(of: checks) }
+
+  /// The same without the broken rules, which the scorecard states, unless `expect:` names them.
+  var failureBesidesScorecard: String? {
+    let summary: String? = failureSummary(
+      of: checks.filter {
+        !($0.subject == .guarantee && $0.role <= .promised && $0.verdict.validity == .violated)
+          || statedChecks.contains($0.name)
+      })
+    return summary == "" ? nil : summary
+  }
+
+  private func failureSummary(of checks: [Check]) -> String? {
     guard isBelievable else { return "Inconclusive: a bug invalidated this run" }
     guard verdict != .holds else { return nil }
     let wrong = checks.filter { $0.outcome == verdict }

@@ -34,6 +34,8 @@ struct DesignScore {
   }
 
   let name: String
+  /// Whether it is the run of another design with its fix.
+  var isFix: Bool = false
   private(set) var runs: Int = 0
   private(set) var rules: [Rule] = []
   private(set) var lost: Total = Total()
@@ -46,6 +48,15 @@ struct DesignScore {
   /// The clients that never recovered, and all clients of the runs in which some did not.
   private(set) var stranded: Total = Total()
   private(set) var clientsBesideStranded: Total = Total()
+  /// The stranded clients that cannot leave a lost region, and the RTO of the others in each run.
+  private(set) var tied: Total = Total()
+  private(set) var otherRecoveries: [Double] = []
+  /// The runs in which other clients than those never recovered.
+  private(set) var runsWithOthersStranded: Int = 0
+  /// The worst loss of service, and the number of runs that lost any.
+  private(set) var lostService: LostService?
+  private(set) var runsWithLostService: Int = 0
+  private(set) var recoveryRemarks: [String] = []
   private(set) var hasFaults: Bool = false
   /// The first two distinct settings, which show whether all runs share one.
   private(set) var settings: [String] = []
@@ -75,10 +86,7 @@ struct DesignScore {
       context.acknowledgedWrites.map { sum + min(max($0, 0), 1 << 40) }
     }
     runsWithUnknownLosses += run.values[.lostAcknowledgedWrites] == nil ? 1 : 0
-    if context.clientsNeverRecovered > 0 || run.values[.rto] == .infinity {
-      stranded.add(Double(max(1, context.clientsNeverRecovered)))
-      clientsBesideStranded.add(Double(context.clients))
-    }
+    addService(of: run)
     hasFaults = hasFaults || context.faults > 0 || run.values[.rto] ?? 0 > 0
     if settings.count < 2, !settings.contains(context.setting) { settings.append(context.setting) }
     assumptions += context.assumptions.filter { !assumptions.contains($0) }
@@ -87,6 +95,29 @@ struct DesignScore {
     for (measure, value) in run.values where value == .infinity || abs(value) < 1e15 {
       values[measure, default: []].append(value)
     }
+  }
+
+  private mutating func addService(of run: RunFindings) {
+    let context: RunFindings.Context = run.context
+    let inLostRegions: Int = context.service?.clientsInLostRegions ?? 0
+    if context.clientsNeverRecovered > 0 || run.values[.rto] == .infinity {
+      let count: Int = max(1, context.clientsNeverRecovered)
+      stranded.add(Double(count))
+      clientsBesideStranded.add(Double(context.clients))
+      tied.add(Double(min(count, inLostRegions)))
+      runsWithOthersStranded += count > inLostRegions ? 1 : 0
+    }
+    let others = inLostRegions > 0 ? context.service?.otherRecoverySeconds : run.values[.rto]
+    if let others, (0..<1e15).contains(others) { otherRecoveries.append(others) }
+    if let remark = context.service?.remark, !recoveryRemarks.contains(remark) {
+      recoveryRemarks.append(remark)
+    }
+    // An earlier release stored only the availability, and so does a vendor's statement.
+    let missing: Double = context.service == nil ? 1 - (run.values[.availability] ?? 1) : 0
+    guard let loss = context.service?.loss ?? LostService(unavailability: missing), loss.isValid
+    else { return }
+    runsWithLostService += 1
+    if loss.size > lostService?.size ?? -1 { lostService = loss }
   }
 
   private mutating func add(_ result: RunFindings.Rule, isConclusive: Bool) {
@@ -109,8 +140,9 @@ struct DesignScore {
 
   subscript(rule name: String) -> Rule? { rules.first { $0.name == name } }
 
-  /// A metric's median over the runs that measured it.
-  func median(_ measure: Measure) -> Double? { Spread(values[measure] ?? []).median }
+  /// A metric over the runs that measured it.
+  func spread(_ measure: Measure) -> Spread { Spread(values[measure] ?? []) }
+  func median(_ measure: Measure) -> Double? { spread(measure).median }
 
   /// " in 2 of 5 runs", or nothing if there is only one run.
   func share(_ count: Int) -> String {
@@ -131,6 +163,7 @@ extension DesignScore {
       for measure in RunFindings.metrics { findings.values[measure] = sample[measure] }
       findings.context.acknowledgedWrites = nil
       if sample[.rto] != .infinity { findings.context.clientsNeverRecovered = 0 }
+      if sample.evidence.vendor.bounds[.availability] != nil { findings.context.service = nil }
       add(findings)
     }
     for measure in RunFindings.metrics { values[measure] = design.spread(measure).values }

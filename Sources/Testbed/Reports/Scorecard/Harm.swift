@@ -1,4 +1,4 @@
-// Decides what counts as harm, and says it in a sentence. No other file does either.
+// Decides what counts as harm, and says it in a sentence. No other file decides that.
 
 import Analysis
 import Checking
@@ -15,15 +15,20 @@ struct Harm {
     case brokenGuarantee = "broken guarantee"
     case discardedWrites = "discarded writes"
     case lostUpdates = "lost updates"
+    case lostService = "lost service"
 
-    /// Conflicts are a cost that a design accepts, so they are yellow.
-    var tone: Validity { self == .discardedWrites || self == .lostUpdates ? .unknown : .violated }
+    /// Conflicts and outages are costs that a design accepts, so they are yellow.
+    var tone: Validity {
+      [.discardedWrites, .lostUpdates, .lostService].contains(self) ? .unknown : .violated
+    }
   }
 
   let kind: Kind
   /// The name of the rule that was broken.
   var rule: String?
   let sentence: String
+  /// The sentence without the design's name, if several designs can share it.
+  var shared: String?
 }
 
 extension DesignScore {
@@ -43,7 +48,7 @@ extension DesignScore {
     var harms = chosen { $1 <= .workload }.map {
       Harm(kind: .brokenRule, rule: $0.name, sentence: sentence(on: $0))
     }
-    harms += [lostWrites, outage].compactMap(\.self)
+    harms += [lostWrites, outage, lostRegion].compactMap(\.self)
     // One event often violates several guarantees, so they share a sentence.
     let guarantees =
       chosen { $1 == .named || $1 == .schema } + chosen { $1 > .schema && $0.role == .promised }
@@ -53,7 +58,7 @@ extension DesignScore {
       harms.append(
         Harm(kind: .brokenGuarantee, rule: first.name, sentence: sentence(on: first) + more))
     }
-    return harms + [conflicts].compactMap(\.self)
+    return harms + [conflicts, interruption].compactMap(\.self)
   }
 
   private func sentence(on rule: Rule) -> String {
@@ -86,33 +91,69 @@ extension DesignScore {
       let runs = share(rule.runs[.violated] ?? 0)
       return Harm(kind: .lostWrites, sentence: "\(name) lost acknowledged writes\(runs).")
     }
-    return lost.count == 0
-      ? nil : Harm(kind: .lostWrites, sentence: "\(name) lost \(writes(lost))\(share(lost.runs)).")
+    guard lost.count > 0 else { return nil }
+    let updates: String =
+      hasMoreLostUpdates ? ", and \(Phrase.count(lostUpdates.count, "update")) in all" : ""
+    return Harm(
+      kind: .lostWrites, sentence: "\(name) lost \(writes(lost))\(share(lost.runs))\(updates).")
   }
 
-  /// Lost updates are mostly among the lost and discarded writes, so they are counted only if there are none of those.
+  /// Lost updates are mostly among the lost and discarded writes, so they show only if they are more.
+  var hasMoreLostUpdates: Bool { lostUpdates.count > lost.count + discarded.count }
+
   private var conflicts: Harm? {
-    if discarded.count > 0 {
-      return Harm(
-        kind: .discardedWrites,
-        sentence: "\(name) discarded \(writes(discarded)) in conflicts\(share(discarded.runs)).")
+    let updates: String? =
+      hasMoreLostUpdates && lost.count == 0
+      ? "lost \(Phrase.count(lostUpdates.count, "update"))" : nil
+    guard discarded.count > 0 else {
+      return updates.map {
+        Harm(
+          kind: .lostUpdates,
+          sentence: "\(name) \($0) to concurrent transactions\(share(lostUpdates.runs)).")
+      }
     }
-    guard lostUpdates.count > 0, lost.count == 0 else { return nil }
+    let more: String = updates.map { ", and \($0)" } ?? ""
     return Harm(
-      kind: .lostUpdates,
+      kind: .discardedWrites,
       sentence:
-        "\(name) lost \(Phrase.count(lostUpdates.count, "update")) to concurrent transactions\(share(lostUpdates.runs))."
-    )
+        "\(name) discarded \(writes(discarded)) in conflicts\(share(discarded.runs))\(more).")
   }
 
+  /// The clients that never recovered, although they were not tied to a lost region.
   private var outage: Harm? {
-    guard stranded.count > 0 else { return nil }
-    let clients =
-      stranded.count >= clientsBesideStranded.count
-      ? ""
-      : " for \(grouped(stranded.count)) of \(Phrase.count(clientsBesideStranded.count, "client"))"
+    let count: Int = stranded.count - tied.count
+    guard count > 0 else { return nil }
+    let all: Int = clientsBesideStranded.count - tied.count
+    let clients: String =
+      count >= all ? "" : " for \(grouped(count)) of \(Phrase.count(all + tied.count, "client"))"
     return Harm(
-      kind: .neverRecovered, sentence: "\(name) never recovered\(clients)\(share(stranded.runs)).")
+      kind: .neverRecovered,
+      sentence: "\(name) never recovered\(clients)\(share(runsWithOthersStranded)).")
+  }
+
+  private var lostRegion: Harm? {
+    guard tied.count > 0 else { return nil }
+    let clients: String =
+      runs == 1
+      ? "\(grouped(tied.count)) of \(Phrase.count(clientsBesideStranded.count, "client"))"
+      : "Clients"
+    let text =
+      "\(clients) never recovered\(share(tied.runs)), because they cannot leave a lost region."
+    return Harm(kind: .neverRecovered, sentence: "\(name): \(text)", shared: text)
+  }
+
+  private var interruption: Harm? {
+    lostService.map {
+      Harm(kind: .lostService, sentence: sentence(on: $0, of: name))
+    }
+  }
+
+  /// - Parameter subject: The designs that lost it, or nil if all of a report's designs did.
+  func sentence(on loss: LostService, of subject: String?) -> String {
+    guard runs > 1 else { return (subject.map { "\($0) lost service. " } ?? "") + loss.sentence }
+    let worst: String = runsWithLostService > 1 ? " in the worst run" : ""
+    return (subject.map { "\($0) lost service" } ?? "Service was lost")
+      + "\(share(runsWithLostService)). \(loss.sentence.dropLast())\(worst)."
   }
 }
 

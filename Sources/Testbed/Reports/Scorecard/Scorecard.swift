@@ -30,9 +30,15 @@ struct Scorecard {
     roles = designs.reduce(into: [:]) { $0.merge($1.roles, uniquingKeysWith: min) }
   }
 
-  init(_ runs: [Run]) {
-    self.init(
-      runs.first?.scenario ?? "", runs.map(DesignScore.init), isClear: runs.allSatisfy(\.hasPassed))
+  /// - Parameter fixes: For each run, the run with its fix, if that gets a row below it.
+  init(_ runs: [Run], fixes: [Run?] = []) {
+    let designs: [DesignScore] = runs.indices.flatMap { index -> [DesignScore] in
+      guard index < fixes.count, let fixed = fixes[index] else { return [DesignScore(runs[index])] }
+      var fix = DesignScore("\(runs[index].designName) + fix", [fixed.findings])
+      fix.isFix = true
+      return [DesignScore(runs[index]), fix]
+    }
+    self.init(runs.first?.scenario ?? "", designs, isClear: runs.allSatisfy(\.hasPassed))
   }
 
   /// Such as "15 s in 3 regions, with us-east-1 isolated for 7 s". It has what all runs share.
@@ -52,9 +58,10 @@ struct Scorecard {
 
   // MARK: Columns
 
-  var columns: [Column] {
-    ruleColumns + [promises, writes].compactMap(\.self) + metrics
-  }
+  var columns: [Column] { dataColumns + serviceColumns }
+
+  /// What happened to the data.
+  var dataColumns: [Column] { ruleColumns + [promises, writes].compactMap(\.self) }
 
   /// The names of the rules that have a column. A guarantee that held has one only if the scenario has no invariants.
   var ruleNames: [String] {
@@ -90,16 +97,19 @@ struct Scorecard {
 
   var writes: Column { Column(title: "acknowledged writes", cells: designs.map(\.writesCell)) }
 
-  private var metrics: [Column] {
-    func column(_ title: String, _ measure: Measure) -> Column {
-      Column(
-        title: title,
-        cells: designs.map { Cell($0.median(measure).map { measure.text($0) } ?? "-") })
+  /// What happened to the clients.
+  var serviceColumns: [Column] {
+    func column(_ title: String, _ cell: (DesignScore) -> Cell) -> Column {
+      Column(title: title, cells: designs.map(cell))
     }
-    let recovery = Column(title: "RTO", cells: designs.map(\.recoveryCell))
-    return [column("available", .availability), column("write p99", .writeP99)]
-      + (designs.contains { $0.hasFaults || $0.stranded.count > 0 } ? [recovery] : [])
-      + [column("throughput", .throughput)]
+    let hasRecovery: Bool = designs.contains { $0.hasFaults || $0.stranded.count > 0 }
+    let hasOthers: Bool = designs.contains {
+      $0.tied.count > 0 && $0.tied.count < $0.clientsBesideStranded.count
+    }
+    return [column("available", \.availabilityCell), column("write p99") { $0.cell(.writeP99) }]
+      + (hasRecovery ? [column("RTO", \.recoveryCell)] : [])
+      + (hasOthers ? [column("RTO of others", \.otherRecoveryCell)] : [])
+      + [column("throughput") { $0.cell(.throughput) }]
   }
 
   // MARK: Sentences
@@ -109,14 +119,18 @@ struct Scorecard {
   /// A sentence for each harm and for each rule that could not be checked, or else one that says that there was no harm.
   var sentences: [Cell] {
     let names = ruleNames
-    let all = designs.flatMap { design -> [Cell] in
-      let unknown = names.compactMap { design[rule: $0] }.filter { $0.runs.keys.max() == .unknown }
-      return harms(of: design).map { Cell($0.sentence, $0.kind.tone) }
-        + unknown.map {
-          let runs = design.share($0.runs[.unknown] ?? 0)
-          return Cell("\(design.name): \"\($0.name)\" is unknown\(runs)\($0.clause)", .unknown)
+    let all =
+      designs.flatMap { design -> [Cell] in
+        let unknown = names.compactMap { design[rule: $0] }.filter {
+          $0.runs.keys.max() == .unknown
         }
-    }.distinct(by: \.text)
+        return harms(of: design).filter { $0.shared == nil && $0.kind != .lostService }
+          .map { Cell($0.sentence, $0.kind.tone) }
+          + unknown.map {
+            let runs = design.share($0.runs[.unknown] ?? 0)
+            return Cell("\(design.name): \"\($0.name)\" is unknown\(runs)\($0.clause)", .unknown)
+          }
+      }.distinct(by: \.text) + sharedHarms + lostService
     guard all.isEmpty, isClear, designs.allSatisfy({ $0.conclusiveRuns > 0 }) else { return all }
     let facts = [
       names.isEmpty ? nil : names.count == 1 ? "\"\(names[0])\" held" : "every rule held",
@@ -126,17 +140,50 @@ struct Scorecard {
     return designs.isEmpty ? [] : [Cell("No harm was found\(detail).", .holds)]
   }
 
+  /// The names of some designs, or nil if they are all.
+  private func subject(_ applies: (DesignScore) -> Bool) -> String? {
+    designs.allSatisfy(applies) ? nil : Phrase.list(designs.filter(applies).map(\.name))
+  }
+
+  private var sharedHarms: [Cell] {
+    designs.flatMap(harms).filter { $0.shared != nil }.distinct(by: \.shared).map { harm in
+      let names: String? = subject { harms(of: $0).contains { $0.shared == harm.shared } }
+      return Cell((names.map { "\($0): " } ?? "") + (harm.shared ?? ""), harm.kind.tone)
+    }
+  }
+
+  /// A sentence for each group of designs that lost service alike.
+  private var lostService: [Cell] {
+    var groups: [(loss: LostService, designs: [DesignScore])] = []
+    for design in designs {
+      guard let loss = design.lostService else { continue }
+      let index: Int? = groups.firstIndex {
+        $0.designs[0].share($0.designs[0].runsWithLostService)
+          == design.share(design.runsWithLostService) && $0.loss.joined(with: loss) != nil
+      }
+      if let index, let both = groups[index].loss.joined(with: loss) {
+        groups[index] = (both, groups[index].designs + [design])
+      } else {
+        groups.append((loss, [design]))
+      }
+    }
+    return groups.map { loss, members in
+      let names: String? = members.count == designs.count ? nil : Phrase.list(members.map(\.name))
+      return Cell(members[0].sentence(on: loss, of: names), Harm.Kind.lostService.tone)
+    }
+  }
+
   /// The remarks and assumptions. Each is there once, however many designs share it.
   var notes: [String] {
-    func subject(_ applies: (DesignScore) -> Bool) -> String? {
-      designs.allSatisfy(applies) ? nil : Phrase.list(designs.filter(applies).map(\.name))
-    }
     func labelled(_ text: String, _ applies: (DesignScore) -> Bool) -> String {
       subject(applies).map { "\($0): \(text)" } ?? text.prefix(1).uppercased() + text.dropFirst()
     }
-    let remarks = designs.flatMap(\.remarks).distinct.map { text in
-      let isOfSeveral = designs.contains { $0.remarks.contains(text) && $0.runs > 1 }
-      return labelled(isOfSeveral ? "in one run, \(text)" : text) { $0.remarks.contains(text) }
+    let remarks = designs.flatMap { $0.remarks + $0.recoveryRemarks }.distinct.map { text in
+      let applies = { (design: DesignScore) in
+        (design.remarks + design.recoveryRemarks).contains(text)
+      }
+      let isOfSeveral = designs.contains { applies($0) && $0.runs > 1 }
+      return labelled(isOfSeveral ? "in at least one run, \(text)" : text, applies)
     }
     let assumptions = designs.flatMap(\.assumptions).distinct.map { text in
       labelled(text) { $0.assumptions.contains(text) }
@@ -147,64 +194,18 @@ struct Scorecard {
     }
     let isUnmeasured = { (design: DesignScore) in
       design.hasFaults && design.stranded.count == 0 && design.median(.rto) == nil
+        && design.recoveryRemarks.isEmpty
     }
     let unknown = [
       ("the fate of some writes is unknown.", { (design: DesignScore) in design.hasUnknownWrites }),
       ("recovery was not measured.", isUnmeasured),
     ].filter { designs.contains(where: $0.1) }.map(labelled)
+    // The sentence on a fix says how it was tested.
     let hasHeld = designs.contains {
-      $0.rules.contains { $0.verdict == .holds && $0.reading?.course == .held }
+      !$0.isFix && $0.rules.contains { $0.verdict == .holds && $0.reading?.course == .held }
     }
     return remarks + unknown + broken + assumptions
       + (hasHeld ? ["A ✓ is only for these runs. splitbrain explore searches for conflicts."] : [])
       + (designs.contains { $0.runs > 1 } ? ["Counts are sums, and metrics are medians."] : [])
-  }
-}
-
-extension DesignScore {
-  /// " in 2 of 5", or nothing if it was so in every run.
-  private func briefShare(_ count: Int) -> String {
-    count == runs ? "" : " in \(grouped(count)) of \(grouped(runs))"
-  }
-
-  /// Nothing bad was found, which counts only if a run was conclusive.
-  fileprivate var cellWithoutFinding: Document.Cell {
-    conclusiveRuns > 0 ? Document.Cell("✓", .holds) : Document.Cell("?", .unknown)
-  }
-
-  fileprivate var hasUnknownWrites: Bool { runsWithUnknownLosses > 0 && uncountedLoss == nil }
-
-  func cell(rule name: String) -> Document.Cell {
-    guard let rule = self[rule: name] else { return Document.Cell("-") }
-    let runs = rule.runs[rule.verdict].map(briefShare) ?? ""
-    switch rule.verdict {
-    case .holds: return Document.Cell("✓", .holds)
-    case .unknown:
-      return Document.Cell(rule.reading?.course == .sampled ? "✓ at end" : "?\(runs)", .unknown)
-    case .violated:
-      let value = rule.reading?.value.map { " " + $0.oneLine.cut(to: 16) } ?? ""
-      let length = rule.reading?.seconds.map { " for \(timeText($0))" } ?? ""
-      return Document.Cell("✗\(value)\(length)\(runs)", .violated)
-    }
-  }
-
-  var writesCell: Document.Cell {
-    let all = acknowledged.map { " of \(grouped($0))" } ?? ""
-    if lost.count > 0 { return Document.Cell("✗ \(grouped(lost.count))\(all) lost", .violated) }
-    if uncountedLoss != nil { return Document.Cell("✗ lost", .violated) }
-    if discarded.count > 0 {
-      return Document.Cell("! \(grouped(discarded.count))\(all) discarded", .unknown)
-    }
-    if lostUpdates.count > 0 {
-      return Document.Cell("! \(Phrase.count(lostUpdates.count, "update")) lost", .unknown)
-    }
-    if hasUnknownWrites { return Document.Cell("?\(briefShare(runsWithUnknownLosses))", .unknown) }
-    return acknowledged == 0 ? Document.Cell("none") : cellWithoutFinding
-  }
-
-  fileprivate var recoveryCell: Document.Cell {
-    if stranded.count > 0 { return Document.Cell("✗ never\(briefShare(stranded.runs))", .violated) }
-    return median(.rto).map { Document.Cell(Measure.rto.text($0)) }
-      ?? (hasFaults ? Document.Cell("?", .unknown) : Document.Cell("-"))
   }
 }

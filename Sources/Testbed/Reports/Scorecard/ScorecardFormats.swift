@@ -4,48 +4,89 @@ import Checking
 import Support
 
 extension Scorecard {
-  /// The widest name of a design, and the widest heading above narrower cells. Longer ones take more lines.
+  /// The widest name of a design. A longer one takes more lines.
   private static let nameWidth: Int = 26
+  /// The widest heading above narrower cells. A longer one takes more lines.
   private static let headingWidth: Int = 19
+
+  /// How far a table is narrowed to fit the terminal.
+  private enum Layout: CaseIterable {
+    case wide
+    /// A heading is only as wide as its cells, or as its longest word.
+    case narrowHeadings
+    /// The worst value also stands below the median, instead of beside it.
+    case stacked
+  }
 
   private var title: String { [scenario, setting].filter { !$0.isEmpty }.joined(separator: ": ") }
 
-  /// The lines for a terminal. Columns that do not fit follow below.
+  /// The lines for a terminal.
   func lines(_ style: TextStyle) -> [String] {
     guard !designs.isEmpty else { return [] }
     let width = style.width ?? 80
     func wrapped(_ text: String) -> [String] {
       TextTable.broken(text.oneLine, width: width, indent: 2)
     }
-    return wrapped(title).map(style.bold) + [""] + table(style, width: width - 2) + [""]
+    return wrapped(title).map(style.bold) + [""] + tables(style) + [""]
       + sentences.flatMap { cell in wrapped(cell.text).map { style.painted($0, cell.verdict) } }
       + notes.flatMap(wrapped)
   }
 
-  private func table(_ style: TextStyle, width: Int) -> [String] {
-    let columns = columns
-    let headings = columns.map { column in
-      let widest = column.cells.map(\.text.terminalWidth).reduce(Self.headingWidth, max)
-      return TextTable.broken(column.title.oneLine, width: widest)
+  /// One table if it fits, and otherwise one for the data and one for the service.
+  private func tables(_ style: TextStyle) -> [String] {
+    let width: Int = (style.terminalWidth ?? style.width ?? 80) - 2
+    func fitting(_ columns: [Column], _ layouts: [Layout]) -> [[Cell]]? {
+      layouts.lazy.map { rows(of: columns, $0, width: width) }.first {
+        TextTable.lines($0.map { $0.map(\.text) }).allSatisfy { $0.terminalWidth <= width }
+      }
+    }
+    let tables: [[[Cell]]] =
+      fitting(columns, [.wide, .narrowHeadings]).map { [$0] }
+      ?? [dataColumns, serviceColumns].map {
+        fitting($0, Layout.allCases) ?? rows(of: $0, .wide, width: width)
+      }
+    let lines = Array(
+      tables.map { rows in
+        TextTable.lines(rows.map { $0.map(\.text) }, width: width) {
+          style.painted($2, rows[$0][$1].verdict)
+        }
+      }.joined(separator: [""]))
+    // Many rules need several bands. A band whose headings are short has empty lines above them.
+    return lines.indices.filter { !lines[$0].isEmpty || $0 > 0 && !lines[$0 - 1].isEmpty }.map {
+      lines[$0].isEmpty ? "" : "  " + lines[$0]
+    }
+  }
+
+  private func rows(of columns: [Column], _ layout: Layout, width: Int) -> [[Cell]] {
+    // For each column and design, the lines of its cell.
+    let cells: [[[Cell]]] = columns.map { column in
+      column.cells.map { cell in
+        layout == .stacked
+          ? cell.text.split(separator: ", ").map { Cell(String($0), cell.verdict) } : [cell]
+      }
+    }
+    let headings: [[String]] = zip(columns, cells).map { column, cells in
+      let title: String = column.title.oneLine
+      let word: Int = title.split(separator: " ").map { String($0).terminalWidth }.max() ?? 1
+      let least: Int = layout == .wide ? Self.headingWidth : min(word, Self.headingWidth)
+      return TextTable.broken(
+        title, width: cells.joined().map(\.text.terminalWidth).reduce(least, max))
     }
     let depth = headings.map(\.count).max() ?? 1
-    // Headings end on one line, and a design's cells stand beside the first line of its name.
+    // Headings end on one line, and a design's cells begin beside the first line of its name.
     var rows: [[Cell]] = (0..<depth).map { line in
       [Cell("")] + headings.map { Cell($0.count < depth - line ? "" : $0[$0.count - depth + line]) }
     }
     for (index, design) in designs.enumerated() {
-      let name = TextTable.broken(
-        design.name.oneLine, width: min(Self.nameWidth, width / 3), indent: 2)
-      rows.append([Cell(name.first ?? "")] + columns.map { $0.cells[index] })
-      rows += name.dropFirst().map { [Cell($0)] }
+      let name: [String] = TextTable.broken(
+        design.isFix ? "+ fix" : design.name.oneLine, width: min(Self.nameWidth, width / 3),
+        indent: 2)
+      let parts: [[Cell]] = [name.map { Cell($0) }] + cells.map { $0[index] }
+      rows += (0..<(parts.map(\.count).max() ?? 1)).map { line in
+        parts.map { line < $0.count ? $0[line] : Cell("") }
+      }
     }
-    let lines = TextTable.lines(rows.map { $0.map(\.text) }, width: width) {
-      style.painted($2, rows[$0][$1].verdict)
-    }
-    // A band whose headings are short has empty lines above them.
-    return lines.indices.filter { !lines[$0].isEmpty || $0 > 0 && !lines[$0 - 1].isEmpty }.map {
-      lines[$0].isEmpty ? "" : "  " + lines[$0]
-    }
+    return rows
   }
 
   /// The lines of each paragraph.

@@ -1,0 +1,77 @@
+// Words a loss of service, and decides which losses can share a sentence.
+
+import Analysis
+import Support
+
+extension LostService {
+  /// A loss of which only the share of the run is known. Nil if that is none.
+  init?(unavailability: Double) {
+    guard unavailability > 1e-9 else { return nil }
+    self.init(
+      requests: .all, locations: [], seconds: 0, leastSeconds: 0, share: min(1, unavailability),
+      otherSeconds: 0)
+  }
+
+  /// A file can hold any number.
+  var isValid: Bool {
+    [seconds, leastSeconds, otherSeconds].allSatisfy((0..<1e12).contains) && (0...1).contains(share)
+  }
+
+  /// Such as "For 7.1 s, the clients of us-east-1 could not write."
+  var sentence: String {
+    let clients: String =
+      locations.isEmpty ? "clients" : "clients of \(Phrase.list(locations, most: 4))"
+    let percent: String = share < 0.095 ? percentText(share) : "\(Int((100 * share).rounded())) %"
+    guard seconds > 0 else { return "Clients had no service for \(percent) of the time." }
+    let (least, most) = (Self.text(leastSeconds), Self.text(seconds))
+    let from: String =
+      least.hasSuffix(" s") && most.hasSuffix(" s") ? "\(least.dropLast(2))" : least
+    let time: String = least == most ? most : "\(from) to \(most)"
+    guard share == 1 else {
+      let place: String = locations.isEmpty ? "" : " from \(Phrase.list(locations, most: 4))"
+      return "For \(time), \(percent) of the \(requests.noun)\(place) failed or got no answer."
+    }
+    let others: String = otherSeconds > 0 ? ", and others for \(Self.text(otherSeconds))" : ""
+    return "For \(time), the \(clients) could not \(requests.verb)\(others)."
+  }
+
+  /// Returns one loss that covers both, or nil if they differ in more than a little time.
+  func joined(with other: LostService) -> LostService? {
+    func isAlike(_ first: Double, _ second: Double) -> Bool {
+      max(first, second) <= 1.5 * min(first, second)
+    }
+    guard requests == other.requests, locations == other.locations,
+      share == other.share
+        || max(share, other.share) < 1 && abs(share - other.share) < 0.05 * share,
+      isAlike(seconds, other.seconds), isAlike(otherSeconds, other.otherSeconds)
+    else { return nil }
+    var both: LostService = size < other.size ? other : self
+    both.seconds = max(seconds, other.seconds)
+    both.leastSeconds = min(leastSeconds, other.leastSeconds)
+    both.otherSeconds = max(otherSeconds, other.otherSeconds)
+    return both
+  }
+
+  private static func text(_ seconds: Double) -> String {
+    (1..<100).contains(seconds) ? "\(fixed(seconds, 1)) s" : timeText(seconds)
+  }
+}
+
+extension LostService.Requests {
+  fileprivate var noun: String {
+    switch self {
+    case .reads, .writes: rawValue
+    case .all: "requests"
+    case .coordinated: "coordinated transactions"
+    }
+  }
+
+  fileprivate var verb: String {
+    switch self {
+    case .reads: "read"
+    case .writes: "write"
+    case .all: "read or write"
+    case .coordinated: "run coordinated transactions"
+    }
+  }
+}
