@@ -107,4 +107,70 @@ import Testing
     let run = try run("regions: [a, b]\nnetwork: {latency: 150ms}\nduration: 8s\n" + design)
     #expect(abs(run["replication-lag"] - 0.85) < 0.01)
   }
+
+  /// Both sides count down alike, so their rows are equal while nothing crosses the partition.
+  @Test(arguments: seeds) func equalValuesAreNoArrival(seed: UInt64) throws {
+    var random = Random(seed: seed, stream: "equal")
+    let first = 1_100 + random.below(900)
+    let times = [first, first + 100 + random.below(900), 4_800, 4_900]
+    let designs = ["operation", "delta", "state"].map {
+      (
+        "crdt, exchange: \($0), delta-columns: [t.n]",
+        "{kind: sql, schema: 'CREATE TABLE t (id integer PRIMARY KEY, n integer)', data: 'INSERT INTO t VALUES (1, 9)'}",
+        "sql: UPDATE t SET n = n - 1"
+      )
+    }
+    let counter = ("quorum, r: 1, w: 1", "{kind: counter}", "op: add, key: k, value: 1")
+    for (strategy, workload, step) in designs + [counter] {
+      let script = zip(times, ["a", "b", "a", "b"]).map {
+        "{at: \($0)ms, client: \($1)/0, \(step)}"
+      }
+      let run = try run(
+        """
+        regions: [a, b]
+        network: {latency: 10ms}
+        strategy: {kind: \(strategy)}
+        workload: \(workload)
+        duration: 6s
+        faults: [{at: 1s, for: 4s, isolate: b}]
+        script: [\(script.joined(separator: ", "))]
+        """, seed: seed)
+      let untilHealed = Double(5_000 - first) / 1_000
+      #expect((-0.01...2.5).contains(run["replication-lag"] - untilHealed), "\(strategy)")
+    }
+  }
+
+  @Test(arguments: [4, 9], ["", ", {at: 3500ms, outage: a}"])
+  func aWriteThatOnlyTheFinalReadsRepairNeverArrives(seconds: Int, outage: String) throws {
+    let run = try run(
+      """
+      regions: [a, b, c]
+      network: {latency: 10ms}
+      strategy: {kind: quorum, hinted-handoff: false}
+      workload: {kind: register}
+      duration: \(seconds)s
+      script: [{at: 2s, client: a/0, op: write, key: k, value: 1}]
+      faults: [{at: 1s, for: 2s, crash: c}\(outage)]
+      """)
+    #expect(run["replication-lag"] == .infinity)
+  }
+
+  /// The link needs 80 s or 800 s for 20 writes, which is longer than the harness's own limits.
+  @Test(arguments: [2_000, 200]) func theRunWaitsForABacklog(bitsPerSecond: Int) throws {
+    let script = (0..<20).map {
+      "{at: \(100 + $0 * 10)ms, client: a/0, op: write, key: k\($0), value: 1}"
+    }
+    let run = try run(
+      """
+      regions: [a, b]
+      network: {latency: 20ms, links: [{from: a, to: b, bandwidth: \(bitsPerSecond)bps}]}
+      strategy: {kind: crdt}
+      workload: {kind: register, record: 1kB}
+      duration: 1s
+      script: [\(script.joined(separator: ", "))]
+      """)
+    #expect(run.verdict == .holds && run.unfinished == [])
+    #expect(
+      run["replication-lag"].isFinite && run["replication-lag"] > 150_000 / Double(bitsPerSecond))
+  }
 }

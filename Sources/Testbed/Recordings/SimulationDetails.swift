@@ -66,6 +66,8 @@ package struct SimulationDetails: Sendable {
   package var declinedRows: RowChanges = RowChanges()
   /// The number of rows that a replica lacked after the regions had quiesced, and got from the harness's reads.
   package var rowsRepairedByReads: Int = 0
+  /// When replication had ended by itself, before the final reads. `.never` if that is not known.
+  package var quiescedAt: Instant = .never
   /// The messages that were delivered from regions whose data a fault destroys.
   package var messages: [DeliveredMessage] = []
 

@@ -79,6 +79,7 @@ extension RunExecution {
     details.rowChanges = world.journal?.changes ?? RowChanges()
     details.declinedRows = world.journal?.declined ?? RowChanges()
     details.rowsRepairedByReads = rowsRepairedByReads
+    details.quiescedAt = quiescedAt
     details.lockCounts = world.occupancies.map(\.lockCounts)
     details.messages = world.retainedMessages
     return details

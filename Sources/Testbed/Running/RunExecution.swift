@@ -52,6 +52,7 @@ struct RunExecution: ~Copyable {
   var meterTimes: [Duration] = []
   private(set) var unfinished: [String] = []
   private(set) var rowsRepairedByReads: Int = 0
+  private(set) var quiescedAt: Instant = .never
   private var silent: [String] = []
   private(set) var defects: [String] = []
   /// Faults whose operator took longer than the clients worked.
@@ -250,6 +251,7 @@ struct RunExecution: ~Copyable {
     // Whatever still waits to be admitted would change something after the final reads.
     wait(atMost: .seconds(3_600)) { [tiers] _ in tiers?.isEmpty ?? true }
     unfinished = quiesce()
+    if unfinished.isEmpty, !mayConvergeLater { quiescedAt = world.now }
     let before = (
       changes: world.journal?.changes.count ?? 0, contents: world.journal?.contentCount ?? 0
     )
@@ -302,9 +304,30 @@ struct RunExecution: ~Copyable {
     // Survivors keep work for a lost region for ever, so they have quiesced once their data stops changing.
     let lagging = max(.seconds(30), (strategy.shippingLag ?? .zero) * 4)
     let longest = max(patience * 20, scenario.duration * 2, lagging * 2)
-    let settling = world.settle(
-      within: hasLostRegion ? lagging : max(patience, lagging), whileProgressing: longest)
+    let bound: Duration = hasLostRegion ? lagging : max(patience, lagging)
+    // A backlog ends once each change has reached each region. More changes than that are a loop.
+    let most: Int = ((world.journal?.changes.count ?? 0) + 1) * (scenario.topology.count + 1)
+    var settling = world.settle(within: bound, whileProgressing: longest)
+    while !settling.unfinished.isEmpty, let journal = world.journal, journal.changes.count < most,
+      !world.isFlooded, !isOverBudget
+    {
+      let since: Instant = world.now - bound
+      drainLinks()
+      guard journal.changes.count > 0, journal.changes[journal.changes.count - 1].at > since else {
+        break
+      }
+      settling = world.settle(within: bound, whileProgressing: longest)
+    }
     return hasLostRegion && settling.isStalled ? [] : settling.unfinished
+  }
+
+  /// Waits for the packets that are queued on narrow links, if they need longer than a heartbeat.
+  private mutating func drainLinks() {
+    let arrival: Instant = world.network.lastArrival
+    guard arrival > world.now + .seconds(5) else { return }
+    while world.now < arrival, !world.isFlooded, !isOverBudget {
+      world.run(until: min(arrival, world.now + .seconds(5)))
+    }
   }
 
   /// Runs on while clients work, and reads the meters for `usage`.
@@ -428,6 +451,11 @@ struct RunExecution: ~Copyable {
     let limit = world.now + .seconds(60)
     while !world.silentLinks.isEmpty, world.now < limit {
       world.probe()
+      world.run(until: world.now + .milliseconds(500))
+    }
+    // A probe that waits behind a backlog is still on its way.
+    let arrival: Instant = world.network.lastArrival
+    while !world.silentLinks.isEmpty, world.now < arrival, !world.isFlooded, !isOverBudget {
       world.run(until: world.now + .milliseconds(500))
     }
     for link in world.silentLinks {

@@ -12,7 +12,7 @@ enum ReplicationLag {
   {
     var largest = [Duration?](repeating: nil, count: grid.count)
     var replicas = Replicas(recording, scenario)
-    replay(recording, scenario) { version, target, until in
+    replay(recording, scenario, until: .never) { version, target, until in
       let created = version.at.nanoseconds
       let end = until.nanoseconds
       guard until != .never, created <= end, end > grid.load.lowerBound,
@@ -46,7 +46,9 @@ enum ReplicationLag {
     var replicas = Replicas(recording, scenario)
     var longest: Int64 = -1
     let all = recording.clients.writes
-    replay(recording, scenario) { version, target, until in
+    // The final reads are the harness's, so what they repair would never have arrived.
+    let end: Instant = recording.simulation?.quiescedAt ?? .never
+    replay(recording, scenario, until: end) { version, target, until in
       guard (until - version.at).nanoseconds > longest,
         let number = numbers.number(of: hash(version.key, version.at))
       else { return }
@@ -59,10 +61,10 @@ enum ReplicationLag {
 
   /// Calls `observe` for each version and each other region, with the time of its arrival there.
   private static func replay(
-    _ recording: Recording, _ scenario: Scenario,
+    _ recording: Recording, _ scenario: Scenario, until end: Instant,
     _ observe: (_ version: RowVersions.RowVersion, _ target: Region.ID, _ until: Instant) -> Void
   ) {
-    let rows = RowVersions(recording, scenario)
+    let rows = RowVersions(recording, scenario, until: end)
     for (number, version) in rows.versions.enumerated() {
       for region in 0..<scenario.topology.count where region != version.origin.index {
         observe(version, Region.ID(region), rows.arrival(of: number, in: region))

@@ -17,6 +17,8 @@ struct RowVersions {
     fileprivate let row: Int32
     /// The previous version with the same content.
     fileprivate let earlier: Int32
+    /// The position in the journal of the change that created it.
+    fileprivate let birth: Int32
     /// The regions that have processed it on their present disks, a bit each.
     fileprivate var holders: UInt64 = 0
     /// When its origin replaced or lost it, and what took its place.
@@ -32,8 +34,12 @@ struct RowVersions {
   private let regions: Int
   /// By version and region.
   private var arrivals: [Instant] = []
-  /// By the same positions: when a region first had the same value from another version.
+  /// By the same positions: when a region first had a copy of the version with other metadata.
   private var agreements: [Int: Instant] = [:]
+  /// The positions at which a version arrived only through the final reads.
+  private var repaired: Set<Int> = []
+  private let changes: RowChanges
+  private var equalWrites: EqualWrites
   /// By row and region.
   private var held: [Int32] = []
   /// The newest version with each content.
@@ -46,21 +52,27 @@ struct RowVersions {
   /// When a version reached a region; `.never` if it did not. A version stops travelling when either region fails permanently.
   func arrival(of version: Int, in region: Int) -> Instant { arrivals[version * regions + region] }
 
-  init(_ recording: Recording, _ scenario: Scenario) {
+  /// - Parameter end: The changes after this instant are no arrivals.
+  init(_ recording: Recording, _ scenario: Scenario, until end: Instant) {
     regions = scenario.topology.count
+    changes = recording.simulation?.rowChanges ?? RowChanges()
+    equalWrites = EqualWrites(recording.clients.writes, timeout: scenario.workload.load.timeout)
     guard let simulation = recording.simulation, regions > 1 else { return }
     byWriter = recording.callRecord == nil ? nil : [:]
     if simulation.dataTables.contains(where: { $0.elementColumn != nil }) {
       noteRemoves(recording.clients.writes, timeout: scenario.workload.load.timeout)
     }
-    let changes = simulation.rowChanges
     // For each change, the version that its row had before it.
     var before: [Int32] = []
     var wiped: Set<Int> = []
     for change in changes {
+      guard change.at <= end else {
+        noteRepair(change)
+        continue
+      }
       switch change.kind {
       case .put, .delete:
-        before.append(store(change))
+        before.append(store(change, at: before.count))
         continue
       case .undo(let position):
         undo(changes[Int(position)], to: before[Int(position)], at: change.at)
@@ -70,7 +82,7 @@ struct RowVersions {
       }
       before.append(Self.none)
     }
-    for change in simulation.declinedRows {
+    for change in simulation.declinedRows where change.at <= end {
       let named = change.value.integer.map { byWriter?[Self.name(change.row, $0)] ?? Self.none }
       guard let version = (named ?? byContent[change.content]).position else { continue }
       let place = version * regions + change.region.index
@@ -93,8 +105,15 @@ struct RowVersions {
     UInt64(truncatingIfNeeded: writer) &* 0x9e37_79b9_7f4a_7c15 &+ UInt64(row)
   }
 
+  private mutating func noteRepair(_ change: RowChange) {
+    guard change.kind == .put, change.content < byContent.count,
+      let version = byContent[change.content].position
+    else { return }
+    repaired.insert(version * regions + change.region.index)
+  }
+
   /// Returns the version that the change replaces.
-  private mutating func store(_ change: RowChange) -> Int32 {
+  private mutating func store(_ change: RowChange, at position: Int) -> Int32 {
     while held.count <= change.row * regions {
       held.append(contentsOf: repeatElement(Self.none, count: regions))
     }
@@ -105,7 +124,9 @@ struct RowVersions {
     var new =
       image.map { byWriter?[Self.name(change.row, $0.writer)] ?? Self.none }
       ?? sent(change, over: old)
-    if new == Self.none, change.kind == .put || isRemove(change) { new = create(change, image) }
+    if new == Self.none, change.kind == .put || isRemove(change) {
+      new = create(change, at: position, image)
+    }
     held[place] = new
     if let version = new.position {
       versions[version].holders |= change.region.bit
@@ -113,21 +134,31 @@ struct RowVersions {
       arrivals[slot] = min(arrivals[slot], change.at)
     }
     if old != new { replace(old, by: new, in: change.region, at: change.at) }
-    noteAgreements(on: change.row, in: change.region.index, at: change.at)
+    // A SQL version names its transaction, so a copy needs no recognizing by its value.
+    if byWriter == nil { noteAgreements(on: change.row, in: change.region.index, at: change.at) }
     return old
   }
 
-  /// Compares a region's row with those of the others.
+  /// Compares a region's row with those of the others. Equal values of two writes are no arrival.
   private mutating func noteAgreements(on row: Int, in region: Int, at now: Instant) {
     let (own, value) = (held[row * regions + region], value(of: row, in: region))
     for other in 0..<regions {
       let theirs = held[row * regions + other]
       guard theirs != own, self.value(of: row, in: other) == value else { continue }
+      if let own = birth(of: own), let theirs = birth(of: theirs),
+        equalWrites.explain(own, and: theirs)
+      {
+        continue
+      }
       for (version, target) in [(own, other), (theirs, region)] where version != Self.none {
         let slot = Int(version) * regions + target
         agreements[slot] = agreements[slot] ?? now
       }
     }
+  }
+
+  private func birth(of version: Int32) -> RowChange? {
+    version.position.map { changes[Int(versions[$0].birth)] }
   }
 
   /// The version that a change copies. A row without a version number can return to an earlier content, so it is the oldest one that
@@ -148,7 +179,7 @@ struct RowVersions {
       ?? false
   }
 
-  private mutating func create(_ change: RowChange, _ image: RowImage?) -> Int32 {
+  private mutating func create(_ change: RowChange, at position: Int, _ image: RowImage?) -> Int32 {
     var hash = Digest()
     if let image {
       for value in image.values { value.eachWord { hash.mix($0) } }
@@ -159,7 +190,7 @@ struct RowVersions {
     let version = RowVersion(
       at: change.at, key: change.key, origin: change.region,
       value: change.kind == .delete ? Self.absent : UInt32(truncatingIfNeeded: hash.short) | 1,
-      row: Int32(change.row), earlier: byContent[change.content])
+      row: Int32(change.row), earlier: byContent[change.content], birth: Int32(position))
     let number = Int32(versions.count)
     versions.append(version)
     for _ in 0..<regions { arrivals.append(.never) }
@@ -208,7 +239,9 @@ struct RowVersions {
         let slot = number * regions + region
         if arrivals[slot] == .never {
           let arrival = impliedArrival(of: number, in: region)
-          arrivals[slot] = min(arrival, lostAt[version.origin.index])
+          // A version that a read could repair had outlived its origin.
+          arrivals[slot] =
+            repaired.contains(slot) ? arrival : min(arrival, lostAt[version.origin.index])
         }
         arrivals[slot] = min(arrivals[slot], lostAt[region])
       }
