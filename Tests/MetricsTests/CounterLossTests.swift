@@ -96,4 +96,36 @@ import Testing
       """)
     #expect(run.lost == 0 && run["discarded-writes"] == 1)
   }
+
+  /// Every increment adds 1, so the final value counts those that were not lost.
+  @Test(arguments: seeds) func everyMissingWriteBackIsALostUpdate(seed: UInt64) throws {
+    var random = Random(seed: seed, stream: "write-backs")
+    let times = (0..<12).map { 100 + 100 * ($0 / 3) + random.below(40) }
+    let script = times.enumerated().map {
+      "{at: \($1)ms, client: \(["a", "b", "c"][$0 % 3])/0, op: add, key: k, value: 1}"
+    }
+    let run = try run(
+      """
+      regions: [a, b, c]
+      network: {latency: 10ms}
+      strategy: {kind: \(random.pick(["quorum", "quorum, r: 1, w: 1", "quorum, linearizable: true"]))}
+      workload: {kind: counter}
+      duration: 1s
+      script: [\(script.joined(separator: ", "))]
+      """, seed: seed)
+    let history = run.history
+    let final = try #require(history.number(of: history.values[history.count - 1]))
+    #expect(final < 12 && run["lost-updates"] == Double(12 - final))
+  }
+
+  @Test(arguments: ["counter", "bank"]) func oneClientLosesNoUpdate(workload: String) throws {
+    let run = try run(
+      """
+      regions: [a]
+      strategy: {kind: quorum}
+      workload: {kind: \(workload), clients-per-region: 1}
+      duration: 2s
+      """)
+    #expect(run["lost-updates"] == 0)
+  }
 }

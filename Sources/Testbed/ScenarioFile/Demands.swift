@@ -70,7 +70,9 @@ struct Demands {
       return hasFaults
         ? nil : "\(name) is measured from a fault, and the scenario has none; add faults:"
     case .updates:
-      return checked.contains(.noLostUpdates)
+      let writesBack: Bool =
+        checked.contains(.counter) && !strategy.strategy.supports(.increment(0, by: 1, floor: nil))
+      return checked.contains(.noLostUpdates) || writesBack
         ? nil : "\(name): workload \(workload.name) has no read-modify-write updates"
     case .isolation:
       return workload.workload is any TableWorkload

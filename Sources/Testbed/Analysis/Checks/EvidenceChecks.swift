@@ -69,12 +69,8 @@ extension Judge {
     let kinds = faults.map(\.kind).reduce(into: [String]()) { kinds, kind in
       if !kinds.contains(kind) { kinds.append(kind) }
     }
-    // A server that is lost for good need not meet any request to destroy a write.
     let idle = kinds.filter { kind in
-      faults.allSatisfy {
-        $0.kind != kind
-          || $0.effect == 0 && !$0.isLate && !($0.isPermanent && measures.isLostByFailure)
-      }
+      faults.allSatisfy { $0.kind != kind || $0.effect == 0 && !$0.isLate }
     }
     if !scenario.hasRandomFaults || idle == kinds {
       missing += idle.map { "fault \($0) had no effect" }

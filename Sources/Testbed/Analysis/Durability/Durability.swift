@@ -15,6 +15,8 @@ struct Durability {
   let discarded: Int
   /// Whether a failure, as opposed to conflict resolution, destroyed an acknowledged write.
   let isLostByFailure: Bool
+  /// See `FaultLosses.faults`.
+  let faults: [FaultReport]
   let rpo: Duration
   /// See `ReplicationLag.longest`.
   let replicationLag: Int64?
@@ -94,6 +96,7 @@ struct Durability {
     }
     discarded = worst.count { $0 == .discarded }
     isLostByFailure = lost.values.contains { $0.fate > .lostToEarlierWrite }
+    faults = FaultLosses(Array(lost.values), recording).faults
     rpo = losses.isEmpty ? .zero : RecoveryPoint(writes, recording, regions).largest
     unknownReason = unknown
     replicationLag = ReplicationLag.longest(of: writes, in: recording, scenario)

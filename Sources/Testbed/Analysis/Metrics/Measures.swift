@@ -93,6 +93,8 @@ public struct Measures: Sendable {
   public let discardedWrites: Int?
   /// Whether a failure, as opposed to conflict resolution, destroyed an acknowledged write.
   let isLostByFailure: Bool
+  /// See `FaultLosses.faults`.
+  let faults: [FaultReport]
   /// Why lost writes, discarded writes and RPO are unknown; nil if they are known. `losses` is a lower bound otherwise.
   package let unknownLosses: String?
   /// In nanoseconds, and `.max` if a replica never gets a write. Nil if no acknowledged write was replicated.
@@ -163,6 +165,7 @@ extension Measures {
     let unmodelled = scenario.unmodelledMerges(in: recording)
     discardedWrites = durability.unknownReason ?? unmodelled == nil ? durability.discarded : nil
     isLostByFailure = durability.isLostByFailure
+    faults = durability.faults
     unknownLosses = durability.unknownReason ?? unmodelled
     replicationLag = durability.replicationLag
     exposure = Exposure(recording)
@@ -176,6 +179,7 @@ extension Measures {
       workload.checksTables
       ? (unmodelled == nil ? workload.lostUpdates : nil)
       : Self.lostUpdates(history, scenario.workload.workload.facts, scenario)
+        ?? WriteBacks(recording.clients)?.lostUpdates
 
     let rows = history.rows(calledIn: recording.loadSpan)
     measureOperations(rows, of: recording)

@@ -217,7 +217,8 @@ extension Measure {
   public static let lostUpdates = Measure(
     "lost-updates", in: .count, better: .lower, needs: .updates,
     "Acknowledged updates that read the same value as another update, so that one of the two "
-      + "missed the other. With SQL, every update on a losing branch of a row's versions counts."
+      + "missed the other. With SQL, every update on a losing branch of a row's versions counts. "
+      + "If clients read a counter and write it back, every update that its final value lacks counts."
   ) { measures in
     measures.lostUpdates.map { Int64($0) }
   }
