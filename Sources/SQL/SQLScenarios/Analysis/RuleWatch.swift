@@ -44,7 +44,8 @@ final class RuleWatch {
   /// The number of the view that `registers` are of, and the number of its changes that they have.
   private var loaded: (view: Int, count: Int) = (0, 0)
   private var findings: [UInt64: Finding] = [:]
-  private var work: Int = 0
+  /// The cost of all checks so far, in rows.
+  private(set) var work: Int = 0
 
   init(
     tables watched: [Int], _ evidence: SQLEvidence, enforcesUniqueness: Bool = false,
@@ -57,7 +58,7 @@ final class RuleWatch {
     tables = try FinalTables(rows, registers: [:], enforcesUniqueness: enforcesUniqueness)
   }
 
-  private func isWatched(_ key: Key) -> Bool {
+  func isWatched(_ key: Key) -> Bool {
     watchedTables?.contains(evidence.record.rows.initial[Int(key)].table) ?? true
   }
 
@@ -127,11 +128,25 @@ final class RuleWatch {
     return results.map { (states[$0.index], $0.finding) }
   }
 
-  private func finding(on state: State, of view: RowHistory.View) throws -> Finding {
+  func finding(on state: State, of view: RowHistory.View) throws -> Finding {
     if let known = findings[state.fingerprint] { return known }
     let (finding, cost) = try test(tables, load(state, of: view))
     findings[state.fingerprint] = finding
     work += cost
+    return finding
+  }
+
+  /// Checks a state as it would be without some of the changes that led to it.
+  func finding(on state: State, of view: RowHistory.View, without changes: [RowHistory.Change])
+    throws -> Finding
+  {
+    let replaced = try load(state, of: view)
+    let keys: [Key] = changes.map(\.key).distinct
+    var altered = registers
+    for change in changes.reversed() { altered[change.key] = change.before?.value }
+    let (finding, _) = try test(tables, replaced + tables.update(keys, from: altered))
+    // A test can look only at the rows that were replaced, so it must see them return.
+    _ = try test(tables, tables.update(keys, from: registers))
     return finding
   }
 

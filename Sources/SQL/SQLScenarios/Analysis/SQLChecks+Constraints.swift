@@ -95,31 +95,52 @@ extension SQLChecks {
 
   func verdict(on constraint: Constraint) throws -> Verdict {
     let (names, mergesRows) = (constraint.names, evidence.options.mergesRows)
-    let found = try databases.flatMap { database in
+    var found = try databases.flatMap { database in
       try constraint.violations(in: database.tables, among: nil, mergesRows: mergesRows).map {
-        (database.regions, $0)
+        (regions: database.regions, violation: $0)
       }
     }
+    let onset = try? firstFailure(of: constraint, among: found.map(\.violation))
+    let isFirst = { (violation: FinalTables.Violation) in
+      onset.map { Set($0.keys) == Set(violation.keys) } == true
+    }
+    found = found.filter { isFirst($0.violation) } + found.filter { !isFirst($0.violation) }
     let verdict = verdict(
       names.guarantee.rawValue, found, judged: databases.count, unknown: missingRows,
       summary:
         "\(names.plural) checked in each region: \(tables.map(constraint.count).reduce(0, +))"
     ) { regions, violation in
-      evidence.anomaly(
+      let conclusion = "in \(regions), \(violation.description)"
+      if let onset, isFirst(violation) { return onset.anomaly(conclusion) }
+      return evidence.anomaly(
         names.anomaly, rows: violation.keys,
-        calls: constraint == .unique ? authors(ofUniqueValuesIn: violation.keys) : nil,
-        "in \(regions), \(violation.description)")
+        calls: constraint == .unique ? authors(ofUniqueValuesIn: violation.keys) : nil, conclusion)
     }
-    let own = tables.indices.filter {
-      constraint.count(in: tables[$0]) > 0
-    }
-    guard verdict.validity == .holds, checksEveryState, !own.isEmpty, canBreak(constraint) else {
-      return verdict
-    }
+    guard verdict.validity == .holds, checksEveryState,
+      tables.contains(where: { constraint.count(in: $0) > 0 }), canBreak(constraint)
+    else { return verdict }
 
+    let course = try RuleCourse(
+      watch(constraint), clientViews, until: end, cost: (0, constraintBudget))
+    guard let start = course.onset, let reading = course.reading else { return verdict }
+    let conclusion = Self.conclusion(of: reading)
+    let anomaly =
+      try counterexample(to: constraint, watch(constraint), in: states(within: start))?
+      .anomaly(conclusion) ?? evidence.anomaly(names.anomaly, rows: start.keys, conclusion)
+    return healed(verdict, course, anomaly, fails: false)
+  }
+
+  private var constraintBudget: Int { 20_000 + (recording.simulation?.events ?? 0) }
+
+  /// - Parameter lasting: If set, only violations by these sets of rows count.
+  private func watch(_ constraint: Constraint, among lasting: Set<Set<Key>>? = nil) throws
+    -> RuleWatch
+  {
+    let own = tables.indices.filter { constraint.count(in: tables[$0]) > 0 }
     let parents = constraint == .foreignKey ? tables.flatMap(\.foreignKeys).map(\.parent) : []
+    let mergesRows = evidence.options.mergesRows
     var suspects: [Key] = []
-    let watch = try RuleWatch(
+    return try RuleWatch(
       tables: own + parents, evidence, enforcesUniqueness: constraint == .unique
     ) { tables, replaced in
       let children =
@@ -127,25 +148,55 @@ extension SQLChecks {
       let keys = (suspects + replaced.map(\.key) + children).distinct
       let found = try constraint.violations(in: tables, among: keys, mergesRows: mergesRows)
       suspects = found.flatMap(\.keys)
-      guard let first = found.first else { return (.holds, 0) }
       // Only the rows that stay broken make the work grow faster than the run.
+      guard let first = found.first(where: { lasting?.contains(Set($0.keys)) ?? true }) else {
+        return (.holds, found.count)
+      }
       return (
         .broken(Reading(value: nil, distance: 0, message: first.description), keys: first.keys),
         found.count
       )
     }
-    let budget = 20_000 + (recording.simulation?.events ?? 0)
-    let course = try RuleCourse(watch, clientViews, until: end, cost: (0, budget))
-    guard let onset = course.onset, let reading = course.reading else { return verdict }
-    let changes = Array(onset.view.changes[..<onset.state.changes.upperBound].reversed())
-    let writers = onset.keys.compactMap { key in changes.first { $0.key == key }?.after?.writer }
-    let rivals = changes.filter { onset.keys.contains($0.key) }.compactMap(\.call)
-    let anomaly = evidence.anomaly(
-      names.anomaly, rows: onset.keys, calls: writers + rivals.prefix(2),
-      Self.conclusion(of: reading)
-    ) { _ in
-      "The constraint first failed in \(onset.view.name) at \(time(onset.state.at)) s"
-    }
-    return healed(verdict, course, anomaly, fails: false)
+  }
+
+  /// The rows with which a constraint first failed, and their counterexample for a conclusion.
+  private typealias Counterexample = (keys: [Key], anomaly: (String) -> Anomaly)
+
+  /// Explains the earliest of the violations that lasted. One that healed has other causes, such as
+  /// a child that arrived before its parent.
+  private func firstFailure(of constraint: Constraint, among lasting: [FinalTables.Violation])
+    throws -> Counterexample?
+  {
+    guard !lasting.isEmpty, case let views = regionStates, !views.isEmpty else { return nil }
+    return try counterexample(
+      to: constraint, watch(constraint, among: Set(lasting.map { Set($0.keys) })), in: views)
+  }
+
+  private func counterexample(
+    to constraint: Constraint, _ watch: RuleWatch,
+    in views: [(view: RowHistory.View, positions: [Int])]
+  ) throws -> Counterexample? {
+    var search = FirstFailure(watch, in: views)
+    try search.scan(budget: constraintBudget)
+    guard let failure = search.first,
+      case .broken(let reading, let keys) = try watch.finding(on: failure.state, of: failure.view)
+    else { return nil }
+    let causes = try FailureCauses(failure, watch, reading: (keys, [], reading.message), self)
+    // Without a rival, the other row of the violation is explained by its last writer.
+    let writers: [Int64] =
+      causes.all.count > 1
+      ? []
+      : keys.filter { $0 < evidence.record.rows.count }.dropFirst().flatMap { key in
+        evidence.regions.indices.map { evidence.row(key, in: $0).writer }
+      }
+    let verb: String = search.isCertain ? "first failed" : "stopped holding"
+    return (
+      keys,
+      { [self] conclusion in
+        evidence.anomaly(
+          constraint.names.anomaly, rows: keys, calls: causes.all + writers, conclusion
+        ) { "For these rows, the constraint \(verb) \(moment(of: failure, causes, shown: $0))" }
+      }
+    )
   }
 }

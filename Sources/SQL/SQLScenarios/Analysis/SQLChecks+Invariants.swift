@@ -22,22 +22,24 @@ extension SQLChecks {
       ?? false
     let cost = 20 + (example.work + (initial?.work ?? 0)) / 2
 
-    var verdict = verdict(on: invariant, final) { offence, conclusion in
-      let explains = !isUnmetAtStart && scenario.stateBudget == nil
-      let view = explains ? history?.view(of: evidence.regions[offence.database].id) : nil
-      let found = try? view.flatMap {
-        try anomaly(of: invariant, watch(), in: $0, at: $0.transactionEnds, cost: cost, conclusion)
-      }
-      return found ?? rowsAnomaly(invariant, offence, conclusion)
+    // The start does not matter to `when: at-end`, unless a search runs too little to reach the goal.
+    let blamesStart = isUnmetAtStart && (invariant.when != .atEnd || scenario.stateBudget != nil)
+    let isViolated = final.results.contains {
+      invariant.check($0.result.rows).validity == .violated
     }
-    if isUnmetAtStart, let initial { return unmet(invariant, by: initial, verdict) }
+    let views = isViolated && !blamesStart ? regionStates : []
+    let costs = (each: cost, budget: budget(for: invariant))
+    let explained =
+      views.isEmpty ? nil : try? counterexample(to: invariant, watch(), in: views, cost: costs)
+
+    var verdict = verdict(on: invariant, final) { explained?($1) ?? rowsAnomaly(invariant, $0, $1) }
+    if blamesStart, let initial { return unmet(invariant, by: initial, verdict) }
     guard verdict.validity == .holds else { return verdict }
     if let reason = lackOfChanges(in: example.allTables) { return verdict.doubted(because: reason) }
     verdict.reading?.course = .held
     guard invariant.when != .atEnd, cost < scenario.stateBudget ?? .max else { return verdict }
 
-    let course = try RuleCourse(
-      watch(), clientViews, until: end, cost: (cost, budget(for: invariant)))
+    let course = try RuleCourse(watch(), clientViews, until: end, cost: costs)
     guard let onset = course.onset, let reading = course.reading else {
       guard let gap = course.gap, scenario.stateBudget == nil else { return verdict }
       let reason = "it held in the end, but \(gap)"
@@ -46,13 +48,9 @@ extension SQLChecks {
       verdict.reading?.message = reason
       return verdict
     }
-    // The step can have many transactions, and only one of them crosses the limit.
-    let step = onset.state.changes
-    let inner = onset.view.transactionEnds.filter { step.contains($0) && $0 > step.lowerBound }
     let conclusion = Self.conclusion(of: reading)
-    let found = try anomaly(
-      of: invariant, watch(), in: onset.view, at: [step.lowerBound] + inner + [step.upperBound],
-      cost: cost, conclusion)
+    let found = try counterexample(to: invariant, watch(), in: states(within: onset), cost: costs)?(
+      conclusion)
     return healed(
       verdict, course, found ?? evidence.anomaly("invariant", rows: [], conclusion),
       fails: invariant.when == .always)

@@ -173,12 +173,32 @@ struct SQLEvidence: Sendable {
     record.rows.describe(row, unlike: other)
   }
 
+  /// Such as `stock(1).units 20 -> 19`.
   func describe(_ write: RowWrite) -> String {
     let name = record.rows.name(of: write.key)
     guard write.before.exists else { return "inserted \(name) \(describe(write.after))" }
     guard write.after.exists else { return "deleted \(name) \(describe(write.before))" }
-    return "changed \(name) from \(describe(write.before, unlike: write.after)) to "
-      + describe(write.after, unlike: write.before)
+    let (old, new) = (write.before, write.after)
+    guard old.layout == new.layout else {
+      return "changed \(name) from \(describe(old)) to \(describe(new))"
+    }
+    let columns: [String] = old.values.indices.filter { old.values[$0] != new.values[$0] }.map {
+      var changed = old
+      changed.values[$0] = new.values[$0]
+      let (before, after) = (assignment(old, unlike: changed), assignment(changed, unlike: old))
+      return "\(before.column) \(before.value) -> \(after.value)"
+    }
+    return columns.isEmpty
+      ? "left \(name) at \(describe(new))" : "\(name).\(columns.joined(separator: ", "))"
+  }
+
+  /// The one column in which a row differs from another, as `describe` writes it.
+  private func assignment(_ row: RowImage, unlike other: RowImage) -> (
+    column: Substring, value: Substring
+  ) {
+    let text: Substring = describe(row, unlike: other).dropFirst().dropLast()
+    let column: Substring = text.prefix { $0 != "=" }
+    return (column, text.dropFirst(column.count + 1))
   }
 
   /// The conflict, its rule and the effect.

@@ -1,0 +1,113 @@
+// A counterexample has the first failure in any region, and the concurrent transactions behind it.
+
+import Analysis
+import Checking
+import Reports
+import Simulation
+import TestSupport
+import Testing
+
+@Suite struct CounterexampleTests {
+  private static func anomaly(_ name: String, in run: Run) throws -> Anomaly {
+    try #require(run.checks.first { $0.name == name }?.verdict.anomalies.first)
+  }
+
+  /// Each sale takes 200 ms to another region, so the time at which a region has too many is known.
+  @Test(arguments: 0..<SampleSize.of(quick: UInt64(3), full: 100))
+  func theFirstFailureIsTheEarliestOfAllRegions(seed: UInt64) throws {
+    var random = Random(seed: seed, stream: "sales")
+    let names = ["a", "b", "c"]
+    // No sale of another region arrives before the last one has begun.
+    let sales = (0..<4).map { (at: 1_000 + 40 * $0, region: names[$0 < 3 ? $0 : random.below(3)]) }
+    let stock = 2 + random.below(2)
+    let failures = names.map { name in
+      (at: sales.map { $0.at + ($0.region == name ? 0 : 200) }.sorted()[stock], region: name)
+    }
+    let earliest = try #require(failures.map(\.at).min())
+    let script = sales.map {
+      "{at: \($0.at)ms, client: \($0.region)/0, sql: UPDATE t SET n = n - 1}"
+    }
+    for regions in ["a, b, c", "c, b, a", "b, c, a"] {
+      let run = try simulate(
+        """
+        regions: [\(regions)]
+        network: {latency: 200ms}
+        strategy: {kind: crdt, delta-columns: [t.n]}
+        workload:
+          kind: sql
+          schema: CREATE TABLE t (id integer PRIMARY KEY, n integer)
+          data: INSERT INTO t VALUES (1, \(stock))
+        duration: 2s
+        script: [\(script.joined(separator: ", "))]
+        invariants: [{name: floor, sql: SELECT n FROM t, expect: ">= 0"}]
+        """, seed: seed)
+      let anomaly = try Self.anomaly("floor", in: run)
+      let text = anomaly.explanation.joined(separator: "\n")
+      let match = try #require(text.firstMatch(of: /first failed in (\w) at ([\d.]+) s/), "\(text)")
+      #expect(failures.contains { $0 == (earliest, String(match.1)) }, "\(text)")
+      #expect(abs((Double(match.2) ?? 0) * 1_000 - Double(earliest)) < 20, "\(text)")
+      #expect(Set(anomaly.rows.map { run.history.regions[$0] }).count == 2, "\(text)")
+      #expect(anomaly.rows.count == 2)
+    }
+  }
+
+  /// Calls 1 and 2 are the pair. The others are concurrent bystanders, and a later change of the orphan.
+  @Test(
+    arguments: SampleSize.cases(
+      oneIn: 3,
+      of: ["sqlite", "postgresql"].flatMap { dialect in
+        ["", " ON DELETE CASCADE"].flatMap { action in
+          ["crdt", "multi-writer"].map { [dialect, action, $0] }
+        }
+      }), [true, false])
+  func aDeletedParentIsShownWithItsChild(setting: [String], deletesFirst: Bool) throws {
+    let pair = ["DELETE FROM teams WHERE code = 10", "INSERT INTO players VALUES (7, 10, 0)"]
+    let (first, second) = deletesFirst ? (0, 1) : (1, 0)
+    let run = try simulate(
+      """
+      regions: [a, b]
+      network: {latency: 200ms}
+      strategy: {kind: \(setting[2])}
+      workload:
+        kind: sql
+        dialect: \(setting[0])
+        schema: |
+          CREATE TABLE teams (id integer PRIMARY KEY, code integer UNIQUE);
+          CREATE TABLE players (
+            id integer PRIMARY KEY, team integer REFERENCES teams (code)\(setting[1]), goals integer);
+        data: INSERT INTO teams VALUES (1, 10), (2, 20)
+      duration: 3s
+      script:
+        - {at: 1000ms, client: a/0, sql: "\(pair[first])"}
+        - {at: 1020ms, client: b/0, sql: "\(pair[second])"}
+        - {at: 1040ms, client: a/0, sql: "INSERT INTO players VALUES (8, 20, 0)"}
+        - {at: 1060ms, client: b/0, sql: "INSERT INTO players VALUES (9, 20, 0)"}
+        - {at: 2s, client: a/0, sql: "UPDATE players SET goals = 1"}
+      invariants:
+        - name: no orphans
+          sql: SELECT count(*) FROM players WHERE team NOT IN (SELECT code FROM teams)
+          expect: 0
+      """)
+    for name in ["no orphans", "foreign-keys"] {
+      let anomaly = try Self.anomaly(name, in: run)
+      #expect(anomaly.rows == [0, 1], "\(anomaly.explanation)")
+      #expect(anomaly.explanation.contains { $0.contains("first failed in") })
+    }
+  }
+
+  @Test func aGoalAtTheEndIgnoresTheInitialData() throws {
+    let run = try simulate(
+      """
+      regions: [a, b]
+      strategy: {kind: multi-writer}
+      workload: {kind: sql, schema: "CREATE TABLE t (id integer PRIMARY KEY, body text)"}
+      duration: 2s
+      script:
+        - {at: 1s, client: a/0, sql: "INSERT INTO t (body) VALUES ('one')"}
+        - {at: 1s, client: b/0, sql: "INSERT INTO t (body) VALUES ('two')"}
+      invariants: [{name: both, sql: SELECT count(*) FROM t, expect: "== 2", when: at-end}]
+      """)
+    #expect(try Self.anomaly("both", in: run).rows == [0, 1] && run.verdict == .violated)
+    #expect(!RunReport([(run, nil)], replay: "x").text().contains("initial data"))
+  }
+}
