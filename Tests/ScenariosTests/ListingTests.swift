@@ -26,6 +26,19 @@ import Testing
     #expect(listing.explanation(of: name)?.contains(expected) == true)
   }
 
+  @Test func knowsTheWordsOfTheScorecard() {
+    let code = TidyTests.sources("Sources/Testbed/Reports/Scorecard").map(\.code).joined()
+    let titles = code.matches(of: /[cC]olumn\(\s*(?:title: )?"([^"\\]+)"/).map { "\($0.1)" }
+    #expect(titles.count >= 5 && titles.contains("write p99"))
+    let terms = [
+      "lost", "discarded", "lost updates", "updates lost", "never", "harm", "scorecard",
+      "lost service", "gap", "fix", "own promises", "unique-constraints", "converged", "✗",
+    ]
+    let spellings = (titles + terms).flatMap { [$0, $0.lowercased(), $0.uppercased()] }
+    #expect(spellings.filter { listing.explanation(of: $0) == nil } == [])
+    #expect(listing.explanation(of: "lost")?.contains("lost-acknowledged-writes") == true)
+  }
+
   @Test func doesNotInventForms() {
     #expect(listing.explanation(of: "two-holders-realtime") == nil)
   }

@@ -7,11 +7,12 @@ struct ExplainCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "explain", abstract: "Explain a name from a report or a scenario file.",
     discussion: """
-      Knows scenario sections and keys, strategies, workloads, faults, metrics, consistency \
-      models, anomalies, presets, built-in scenarios and traffic providers.
+      Knows the words of the scorecard, scenario sections and keys, strategies, workloads, faults, \
+      metrics, consistency models, anomalies, presets, built-in scenarios and traffic providers.
 
       Examples:
         splitbrain explain rto
+        splitbrain explain write p99
         splitbrain explain traffic
         splitbrain explain traffic.ttl
         splitbrain explain G2-item
@@ -21,10 +22,11 @@ struct ExplainCommand: ParsableCommand {
   /// ArgumentParser creates a command many times to print one help page, so the names are listed once.
   private static let names: [String] = Listing(ScenarioInput.catalog).names
 
-  @Argument(help: "The name to explain.", completion: .list(names))
-  var name: String
+  @Argument(help: "The name to explain. It can have several words.", completion: .list(names))
+  var name: [String]
 
   func run() throws {
+    let name: String = name.flatMap { $0.split(separator: " ") }.joined(separator: " ")
     let listing = Listing.forTerminal
     let respelled = { listing.names.first { $0.lowercased() == name.lowercased() } }
     guard let text = listing.explanation(of: name) ?? respelled().flatMap(listing.explanation)

@@ -97,13 +97,12 @@ package struct Listing {
     let terms = Glossary.terms(named: name).map {
       Entry(name: $0.name, kind: "term", paragraphs: [$0.meaning])
     }
-    if found.isEmpty { found = terms + keyEntries(name) }
+    // A report writes `lost-updates` as "lost updates".
+    let key = name.lowercased().replacing(" ", with: "-")
+    if found.isEmpty { found = entries.filter { $0.name == key } }
+    found += found.isEmpty ? terms + keyEntries(name) : terms
     if found.isEmpty { found = scenarioEntries(name) }
-    guard !found.isEmpty else {
-      // A report writes `lost-updates` as "lost updates".
-      let key = name.lowercased().replacing(" ", with: "-")
-      return key == name ? nil : explanation(of: key)
-    }
+    guard !found.isEmpty else { return key == name ? nil : explanation(of: key) }
     return found.map { text($0, heading: "\($0.name) (\($0.kind))") }.joined(separator: "\n")
   }
 
