@@ -95,6 +95,31 @@ import Testing
     #expect(expected ~= exposure, "\(name)")
   }
 
+  /// A coordinated write survives the loss of a minority. A local one is exposed for the lag and
+  /// the one-way latency.
+  @Test(
+    .enabled(if: canRun(sql)),
+    arguments: [
+      ("add", "", 0.0), ("add, drop", "", 0), ("drop", "", 0.55),
+      ("add", "transaction: drop", 0.55), ("add", "transaction: add", 0),
+      ("add", "sql: DELETE FROM notes", 0.55), ("script", "sql: DELETE FROM notes", 0),
+    ])
+  func exposureIsThatOfTheTransactionsInUse(
+    coordinated: String, step: String, seconds: Double
+  ) throws {
+    let workload = """
+      kind: sql, clients-per-region: 1, schema: "CREATE TABLE notes (id text PRIMARY KEY);", \
+      transactions: [{name: add, params: {id: uuid}, sql: "INSERT INTO notes VALUES (:id)"}, \
+      {name: drop, weight: 0, sql: DELETE FROM notes}, {name: count, sql: SELECT count(*) FROM notes}]
+      """
+    let text = Self.scenario(
+      "kind: crdt, lag: 500ms, coordinated: [\(coordinated)]", Self.lossOfA,
+      workload: workload + (step.isEmpty ? ", think: 2s" : ""),
+      more: step.isEmpty ? "" : "script: [{at: 1s, client: a/0, \(step)}]")
+    let expected = seconds == 0 ? 0...0 : (seconds - 0.005)...(seconds * 1.07 + 0.02)
+    #expect(try expected ~= run(text)["rpo-exposure"])
+  }
+
   @Test func zonesWithAlmostNoLatencyAreStillExposed() throws {
     let text = Self.scenario(Self.standby, Self.lossOfA, network: "latency: 100us")
     #expect(try (0.001...0.005).contains(run(text)["rpo-exposure"]))

@@ -100,12 +100,9 @@ struct Repetitions {
 
   /// Meters what the regions do without any request or health check.
   func meterHeartbeats(of measured: Recording) throws -> [MeterReading] {
-    let changes = [
-      "faults=[]", "expect={}",
-      "traffic.health-check.depth=endpoint",
-    ]
     let isDeep = scenario.traffic?.routing.health.depth == .database
-    let quiet = isDeep ? try? scenario.changed(by: changes) : nil
+    let quiet =
+      isDeep ? try? scenario.withoutFaults(and: ["traffic.health-check.depth=endpoint"]) : nil
     return try Repetitions(quiet ?? scenario, options, notice: notice).meterIdleTraffic(
       of: measured)
   }
@@ -128,12 +125,7 @@ struct Repetitions {
     if let reason = scenario.externalStrategy?.tracerObstacle {
       return TracerRecord(unknownReason: reason)
     }
-    // Tracers stand for the local transactions, whose writes are the exposed ones.
-    let isMixed = scenario.source["strategy"]?["coordinated"]?.elements.isEmpty == false
-    let local = isMixed ? try scenario.changed(by: ["strategy.coordinated=[]"]) : scenario
-    return try Repetitions(local, options, notice: notice).run(
-      .tracers(TracerPlan(keys, local, measured)), seed: measured.seed
-    ) {
+    return try run(.tracers(TracerPlan(keys, scenario, measured)), seed: measured.seed) {
       $0.playTracers()
     }
   }

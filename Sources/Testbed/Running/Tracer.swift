@@ -150,7 +150,7 @@ struct Tracer {
       }
       let client = idle.popLast() ?? clients.add(.tracer, at: region, living: plan.place)
       flights[IntegerKey(client)] = record.writes.count
-      let operation = plan.keys.tracer(key, value: Self.firstValue + Int64(record.writes.count))
+      let operation = plan.write(of: Self.firstValue + Int64(record.writes.count), to: key)
       record.writes.append(
         TracerRecord.Write(region: region, shard: shard, gap: gap, nextTick: nextTick))
       let intent = Intent(function: .write, key: 0, procedure: Procedure(.single(operation)))

@@ -1,5 +1,6 @@
 // Prepares the run with tracer writes: where clients write and when, and how its failures differ from those of the measured run.
 
+import Histories
 import Recordings
 import ScenarioFile
 import Simulation
@@ -20,10 +21,15 @@ struct TracerPlan {
   /// When a client starts (+1) or stops (-1) using a region, ascending.
   private var moves: ArraySlice<(at: Instant, region: Region.ID, change: Int)> = []
   private var clientCounts: [Int]
+  private let sqlStrategy: (any SQLStrategy)?
+  /// The SQL transactions that the tracers stand for.
+  private let transactions: [String]
 
   /// - Parameter measured: The recording of the measured run, with its recovery probes.
   init(_ keys: ProbePlan, _ scenario: Scenario, _ measured: Recording) {
     self.keys = keys
+    sqlStrategy = scenario.strategy.strategy as? any SQLStrategy
+    transactions = scenario.writingTransactionsInUse
     promotions = measured.promotions.map(\.at)
     livePromotions = promotions.filter { at in
       !measured.downtimes.contains { $0.window.contains(at) }
@@ -56,6 +62,12 @@ struct TracerPlan {
           }
         }
       }
+  }
+
+  /// Returns a write that leaves a value under an unused key, and is as exposed as the workload's.
+  func write(of value: Int64, to key: Key) -> Operation {
+    sqlStrategy?.exposedWrite(of: value, to: key, for: transactions)
+      ?? keys.tracer(key, value: value)
   }
 
   /// A client location without latency, so that a response is never in flight when its region fails.

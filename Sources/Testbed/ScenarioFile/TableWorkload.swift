@@ -31,6 +31,10 @@ package protocol TableWorkload: Workload {
 
   /// The transactions that clients draw.
   var drawnTransactions: [(name: String, isReadOnly: Bool)] { get }
+  /// The names of all transactions that can write, also those that only a script calls.
+  var writingTransactions: [String] { get }
+  /// The name of the transactions that are a script's own SQL.
+  static var scriptName: String { get }
   /// Whether the script has DDL.
   var changesSchema: Bool { get }
   /// The numeric columns, as `table.column`, to which the transactions add.
@@ -44,6 +48,16 @@ package protocol TableWorkload: Workload {
 
 extension Scenario {
   package var tableWorkload: (any TableWorkload)? { workload.workload as? any TableWorkload }
+
+  /// The names of the transactions that can write, and that the load draws or a script calls.
+  package var writingTransactionsInUse: [String] {
+    guard let workload = tableWorkload else { return [] }
+    let turns: [ClientTurn] = script ?? sideScript
+    let draws: Bool = script == nil || turns.contains { $0.sql == nil && $0.call == nil }
+    let used: Set<String> = Set(turns.compactMap(\.call?.name) + [type(of: workload).scriptName])
+      .union(draws ? workload.drawnTransactions.map(\.name) : [])
+    return workload.writingTransactions.filter(used.contains)
+  }
 
   /// The SQL files that the scenario was read from.
   package var sqlFiles: [(file: String, text: String)] {

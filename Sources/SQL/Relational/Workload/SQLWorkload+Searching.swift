@@ -11,6 +11,10 @@ extension SQLWorkload {
     zip(transactions, weights).filter { $1 > 0 }.map { ($0.0.name, $0.0.isReadOnly) }
   }
 
+  package var writingTransactions: [String] {
+    transactions.filter { !$0.isReadOnly }.map(\.name).distinct
+  }
+
   package var changesSchema: Bool { transactions.contains { !$0.migration.isEmpty } }
 
   /// Draws a call whose parameters are among those that the workload can draw for a client.

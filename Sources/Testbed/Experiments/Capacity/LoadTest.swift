@@ -26,8 +26,7 @@ struct LoadTest {
     (self.scenario, lostRegion, pool) = (scenario, region, ClientPool(scenario))
     var lost: [Region.ID] = []
     if let region {
-      let failing = try scenario.changed(
-        by: ["expect={}", "faults=[{at: 0s, outage: \"\(region)\"}]"])
+      let failing = try scenario.withFaults(["{at: 0s, outage: \"\(region)\"}"])
       lost = failing.faults[0].actions(on: scenario.topology, seed: 0).compactMap(\.action.region)
     }
     self.lost = lost

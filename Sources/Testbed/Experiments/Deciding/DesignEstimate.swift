@@ -19,8 +19,8 @@ package struct DesignEstimate: Sendable {
     let scenario = design.scenario
     let duration = Duration.seconds(5) + scenario.lagOfCells * 2
     guard scenario.script == nil,
-      let short = try? scenario.changed(by: ["faults=[]", "expect={}", "duration=\(duration)"])
-        .cell(CellName(.normal)),
+      let short = try? scenario.withoutFaults(and: ["duration=\(duration)"]).cell(
+        CellName(.normal)),
       let run = try? Runner.run(short, seed: 2, .forDecisions).run
     else { return nil }
     name = design.name

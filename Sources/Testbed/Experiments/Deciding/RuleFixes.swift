@@ -1,5 +1,6 @@
 // Finds the cheapest design in which broken rules hold. The changes are tried in the order of the coordination that they add: merge rules
-// need none, an isolation level stays in one region, `coordinated` slows some transactions, and consensus slows all.
+// need none, an isolation level stays in one region, coordination slows some transactions, and consensus slows all.
+// Each strategy names its own option for a `StrategyFix`.
 
 import Analysis
 import Checking
@@ -39,8 +40,22 @@ struct RuleFixes {
       + scenario.source.without(["strategy", "expect", "name", "about"]).document
   }
 
-  private static func list(_ names: [String]) -> String {
-    Setting(.list(names.map(Setting.word))).flow
+  /// Returns a strategy's option for a fix as `--set` takes it, or no change if it has none.
+  private static func changes(for fix: StrategyFix, of strategy: (any SQLStrategy)?) -> [String] {
+    strategy?.option(for: fix).map { ["strategy.\($0.name)=\($0.value.flow)"] } ?? []
+  }
+
+  /// Returns the scenario's strategy if that can coordinate some transactions. Otherwise it returns
+  /// the first one of the catalog that can, with its default options.
+  private static func coordinatingStrategy(for scenario: Scenario) -> (any SQLStrategy)? {
+    let others: [any Strategy] = scenario.catalog.strategies.filter { $0 is any SQLStrategy.Type }
+      .map { type in
+        var defaults = Options.defaults(in: scenario.topology)
+        return type.init(&defaults)
+      }
+    return ([scenario.strategy.strategy] + others).compactMap { $0 as? any SQLStrategy }.first {
+      $0.option(for: .coordinate(transactions: [])) != nil
+    }
   }
 
   /// Returns nil if the run broke no rule, or if no change helps.
@@ -60,17 +75,14 @@ struct RuleFixes {
       self.remedy(changes, for: scenario, after: run, searches: searches)
     }
 
-    let stated =
-      scenario.source["strategy"]?["delta-columns"]?.elements.compactMap(\.scalarText) ?? []
-    let columns = (stated + workload.addedColumns).distinct
-    let counters = columns.isEmpty ? [] : ["strategy.delta-columns=\(Self.list(columns))"]
-    let own = columns == stated ? [] : counters
+    let strategy = scenario.strategy.strategy as? any SQLStrategy
+    let stated: [String] = strategy?.sqlOptions.deltaColumns ?? []
+    let columns: [String] = (stated + workload.addedColumns).distinct
+    let own = columns == stated ? [] : Self.changes(for: .addUp(columns: columns), of: strategy)
     let hasWideRows = workload.tableVersions.joined().contains {
       $0.columns.count > $0.key.count + 1
     }
-    let units = scenario.strategy.changes(in: scenario.topology).joined().filter {
-      hasWideRows && ($0.hasPrefix("conflict-unit=") || $0.hasPrefix("granularity="))
-    }.map { ["strategy.\($0)"] }
+    let unit = hasWideRows ? Self.changes(for: .switchConflictUnit, of: strategy) : []
     let levels =
       workload.isolationLevels.isEmpty
       ? [] : ["repeatable-read", "serializable"].map { ["workload.isolation=\($0)"] }
@@ -79,20 +91,26 @@ struct RuleFixes {
       ? Remedy.changes(for: scenario).prefix(2).map { $0.map { "strategy.\($0)" } } : []
     let serial =
       scenario.source["workload"]?["isolation"] == nil ? [] : ["workload.isolation=serial"]
-    let canCoordinate = (try? scenario.changed(by: ["strategy.coordinated=[]"])) != nil
-    let merging = canCoordinate ? own : ["strategy={kind: crdt}"] + counters + serial
-    for changes in [own] + units + units.map({ own + $0 }) + levels + durable + [merging] {
+    let coordinating = Self.coordinatingStrategy(for: scenario)
+    var merging: [String] = own
+    if let coordinating, case let kind = type(of: coordinating).name, kind != scenario.strategy.name
+    {
+      let counters =
+        columns.isEmpty ? [] : Self.changes(for: .addUp(columns: columns), of: coordinating)
+      merging = ["strategy={kind: \(kind)}"] + counters + serial
+    }
+    for changes in [own, unit, own + unit] + levels + durable + [merging] where !changes.isEmpty {
       if let remedy = remedy(changes) { return remedy }
     }
 
     let ofFile = designs.compactMap {
-      $0.source["strategy"]?["coordinated"]?.elements.compactMap(\.scalarText)
-    }
+      $0.strategy.strategy.sqlEngineOptions?.coordinated.map(\.name)
+    }.filter { !$0.isEmpty }
     var names =
       ofFile.min { $0.count < $1.count }
       ?? culprits(merging, in: scenario, seed: run.seed, searches: searches)
     for _ in 0..<4 where !names.isEmpty {
-      let changes = merging + ["strategy.coordinated=\(Self.list(names))"]
+      let changes = merging + Self.changes(for: .coordinate(transactions: names), of: coordinating)
       if let remedy = remedy(changes) { return remedy }
       let more = culprits(changes, in: scenario, seed: run.seed, searches: searches).filter {
         !names.contains($0)
@@ -149,7 +167,11 @@ struct RuleFixes {
     _ changes: [String], in scenario: Scenario, seed: UInt64, searches: Bool
   ) -> [String] {
     let entries = scenario.script ?? []
-    if !entries.isEmpty, entries.allSatisfy({ $0.sql != nil }) { return ["script"] }
+    if let workload = scenario.tableWorkload, !entries.isEmpty,
+      entries.allSatisfy({ $0.sql != nil })
+    {
+      return [type(of: workload).scriptName]
+    }
     guard let tried = attempt(changes, in: scenario, seed: seed, searches: searches) else {
       return []
     }

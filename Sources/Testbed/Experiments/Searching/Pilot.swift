@@ -25,10 +25,8 @@ struct Pilot: Sendable {
   private static func shortened(
     _ scenario: Scenario, to duration: String, operations: Int, _ faults: [String]
   ) -> Scenario? {
-    try? scenario.changed(by: [
-      "expect={}", "requirements={}", "duration=\(duration)", "workload.operations=\(operations)",
-      "faults=[\(faults.joined(separator: ", "))]",
-    ])
+    try? scenario.withFaults(
+      faults, and: ["requirements={}", "duration=\(duration)", "workload.operations=\(operations)"])
   }
 
   /// The primary is lost twice.

@@ -66,7 +66,7 @@ struct Swarm: Sendable {
     self.scenario = scenario
     // Its own faults are not drawn, and may be about regions that are not.
     func allows(_ changes: String...) -> Bool {
-      (try? scenario.changed(by: ["expect={}", "faults=[]"] + changes)) != nil
+      (try? scenario.withoutFaults(and: changes)) != nil
     }
     let own = scenario.topology.regions
     let all = own + Swarm.spareRegions.filter { !own.contains($0) }

@@ -88,8 +88,9 @@ extension CRDT {
     package mutating func handle(_ request: Request, _ node: inout Node<Message>) {
       guard rebuilding == nil else { return node.reply(to: request.id, .fail(.notServing)) }
       guard !request.operation.isCall else { return runCall(request, &node) }
-      // With SQL, a plain write is a recovery probe. A region has recovered only when its coordinated transactions can commit.
-      guard coordinator == nil || request.operation.isReadOnly else { return ask(request, &node) }
+      // With `coordinated`, a plain write is a probe, a health check or a tracer that stands for the
+      // coordinated transactions.
+      if coordinator != nil, case .write = request.operation { return ask(request, &node) }
       switch request.operation {
       case .read(let key, let type):
         let (answer, version) = types.read(key, type, in: node.store)

@@ -119,6 +119,7 @@ package struct MultiWriter: LinkedStrategy {
     sqlOptions.sequences = sequences == .local ? .local : .interleaved
     sqlOptions.interleavesTransactions = true
     sqlOptions.refusesKeylessUpdates = keyless == .refuseUpdates
+    sqlOptions.deltaColumns = policy.deltaColumns.names
     sqlOptions.mergesRows = policy.granularity == .column || !policy.deltaColumns.isEmpty
     // The stamps and the deltas of columns go by their positions.
     if sqlOptions.mergesRows { sqlOptions.ddl = .unknown }
@@ -167,6 +168,15 @@ extension MultiWriter: AuditableStrategy {
       ["atomic-copy", "ddl", "drop-needs-cascade", "new-tables", "replicate-ddl-command"]
     ),
   ]
+
+  package func option(for fix: StrategyFix) -> OptionChange? {
+    let other: ConflictPolicy.Granularity = policy.granularity == .row ? .column : .row
+    return switch fix {
+    case .addUp(let columns): DeltaColumns.change(to: columns)
+    case .switchConflictUnit: OptionChange("granularity", word: other.rawValue)
+    case .coordinate: nil
+    }
+  }
 
   package func warnings(for tables: [SQLTable]) -> [String] {
     guard unsupported.contains(.nullableKey) else { return [] }

@@ -5,14 +5,19 @@ import Simulation
 
 /// The numeric columns whose changes are added up.
 struct DeltaColumns: Sendable {
-  private let names: [String]
+  private static let option: String = "delta-columns"
+
+  let names: [String]
 
   init(_ options: inout Options) {
     names = options.names(
-      "delta-columns",
+      Self.option,
       "numeric columns, as table.column, whose changes are added up instead of overwritten"
     ).map(\.name)
   }
+
+  /// Returns the option with these columns.
+  static func change(to columns: [String]) -> OptionChange { OptionChange(option, words: columns) }
 
   var isEmpty: Bool { names.isEmpty }
 

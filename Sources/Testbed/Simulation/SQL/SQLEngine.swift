@@ -123,6 +123,13 @@ package protocol SQLStrategy: Strategy {
   /// The parts of a schema that it runs, although the real product would not.
   func warnings(for tables: [SQLTable]) -> [String]
   var rowVisibility: RowVisibility { get }
+  /// Returns the option that makes a fix. The default is nil, which means that it has none.
+  func option(for fix: StrategyFix) -> OptionChange?
+  /// Returns a write that is as exposed to a failure as the least durable of some transactions.
+  /// It must store `value` under the unused `key`. RPO exposure is measured with such writes.
+  ///
+  /// The default is nil, which means that a plain write is as durable as every transaction.
+  func exposedWrite(of value: Int64, to key: Key, for transactions: [String]) -> Operation?
 }
 
 extension Strategy {
@@ -171,6 +178,12 @@ extension SQLStrategy {
   package var sqlOptions: SQLOptions { SQLOptions() }
   package var rowVisibility: RowVisibility { .region }
   package func validationErrors(for tables: [SQLTable]) -> [String] { [] }
+  package func option(for fix: StrategyFix) -> OptionChange? { nil }
+
+  package func exposedWrite(of value: Int64, to key: Key, for transactions: [String]) -> Operation?
+  {
+    nil
+  }
 
   package func warnings(for tables: [SQLTable]) -> [String] {
     tables.filter(\.isUnlogged).map {
@@ -248,6 +261,8 @@ package struct SQLOptions: Sendable {
   package var skipsUnchangedRows = false
   /// Whether concurrent versions of a row are combined, so that its versions have no single order.
   package var mergesRows = false
+  /// The columns, as `table.column`, whose concurrent changes are added up.
+  package var deltaColumns: [String] = []
   /// The transactions that the strategy's option `coordinated` names.
   package var coordinated: [(name: String, mark: Mark)] = []
 

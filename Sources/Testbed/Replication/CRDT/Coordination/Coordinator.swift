@@ -222,29 +222,43 @@ extension CRDT.Member {
       _ = types.effect(entry, on: &rows)
       seen[origin] = entry.sequence
     }
-    // A recovery probe is not a SQL call. It waits for a majority, and changes nothing.
-    let result = Call(node.stamped(request.operation)).flatMap { view.sql?.execute($0, on: view) }
-    let hasFailed = result?.0.failure != nil
-    var effect: [CRDT.Entry] = []
-    if let (execution, _) = result, !hasFailed, let first = execution.writes.first {
-      var entry = CRDT.Entry(
-        origin: origin, sequence: seen[origin] + 1, kind: .transaction, key: first.key,
-        value: .null,
-        timestamp: timestamp(of: seen[origin] + 1, &node), seen: seen)
-      types.sql.prepare(&entry, with: execution.writes, in: view)
-      seen[origin] = entry.sequence
-      effect = [entry]
-    }
+    let (execution, effect) = run(request.operation, after: seen, on: view, &node)
+    if let effect { seen[origin] = effect.sequence }
     leadership.shipped.merge(peers.stable(included, in: region))
     leadership.shipped[origin] = seen[origin]
     let lacked = log.missing(
       from: leadership.shipped, upTo: included, limit: .max, isCausal: false, in: node.store)
     leadership.shipped.merge(included)
     let decision = CRDT.Decision(
-      id: request.id, execution: hasFailed ? nil : Int64(result?.1 ?? 0), seen: seen,
-      effect: effect,
+      id: request.id, execution: execution, seen: seen, effect: effect.map { [$0] } ?? [],
       dependencies: lacked.entries)
     leadership.logged.append(decision)
     return decision
+  }
+
+  /// Runs a SQL call or a plain write on the leader's tentative rows, and changes nothing.
+  ///
+  /// - Returns: `Decision.execution`, and the effect, which is nil if the call wrote nothing.
+  private mutating func run(
+    _ operation: Operation, after seen: VersionVector, on view: CRDT.TentativeStore,
+    _ node: inout Node<CRDT.Message>
+  ) -> (execution: Int64?, effect: CRDT.Entry?) {
+    let sequence: Int64 = seen[origin] + 1
+    guard let call = Call(node.stamped(operation)) else {
+      guard case .write(let key, let value) = operation else { return (nil, nil) }
+      var entry = CRDT.Entry(
+        origin: origin, sequence: sequence, kind: .write, key: key, value: value,
+        timestamp: timestamp(of: sequence, &node), seen: seen)
+      _ = types.prepare(&entry, on: CRDT.Rows(view))
+      return (max(0, value.integer ?? 0), entry)
+    }
+    guard let (execution, number) = view.sql?.execute(call, on: view), execution.failure == nil
+    else { return (nil, nil) }
+    guard let first = execution.writes.first else { return (Int64(number), nil) }
+    var entry = CRDT.Entry(
+      origin: origin, sequence: sequence, kind: .transaction, key: first.key, value: .null,
+      timestamp: timestamp(of: sequence, &node), seen: seen)
+    types.sql.prepare(&entry, with: execution.writes, in: view)
+    return (Int64(number), entry)
   }
 }

@@ -8,6 +8,7 @@ extension CRDT {
   struct Decision: Hashable {
     let id: Request.ID
     /// The number by which the answer identifies the execution. Nil if the transaction rolled back.
+    /// For a plain write it is the value, by which a tracer is found in the log of a follower.
     let execution: Int64?
     /// The updates that the call saw, and its own effect.
     let seen: VersionVector

@@ -10,8 +10,29 @@ extension CRDT: MergingStrategy {
     options.sequences = .interleaved
     options.mergesRows = true
     options.storesDuplicates = true
+    options.deltaColumns = deltaColumns.names
     options.coordinated = coordinated
     return options
+  }
+
+  package func option(for fix: StrategyFix) -> OptionChange? {
+    let other: ConflictUnit = fieldsPerRow > 1 ? .field : .row
+    return switch fix {
+    case .addUp(let columns): DeltaColumns.change(to: columns)
+    case .switchConflictUnit: OptionChange("conflict-unit", word: other.rawValue)
+    case .coordinate(let transactions): OptionChange("coordinated", words: transactions)
+    }
+  }
+
+  /// With `coordinated`, a plain write waits for a majority, and an insert into a set stays local.
+  package func exposedWrite(of value: Int64, to key: Key, for transactions: [String]) -> Operation?
+  {
+    let areAllCoordinated: Bool = !transactions.isEmpty && transactions.allSatisfy(coordinates)
+    return coordinated.isEmpty || areAllCoordinated ? nil : .insert(key, .integer(value))
+  }
+
+  func coordinates(_ transaction: String) -> Bool {
+    coordinated.contains { $0.name == transaction }
   }
 
   package func validationErrors(for tables: [SQLTable]) -> [String] {
@@ -55,9 +76,7 @@ extension CRDT.Member {
     guard let store = node.store as? any SQLStore, let sql = store.sql,
       let call = Call(node.stamped(request.operation))
     else { return node.reply(to: request.id, .fail(.unsupported)) }
-    if options.coordinated.contains(where: { $0.name == sql.name(of: call) }) {
-      return ask(request, &node)
-    }
+    if options.coordinates(sql.name(of: call)) { return ask(request, &node) }
     guard call.isReadOnly || context.isNew(request.id, in: store) else { return }
     let (execution, number) = sql.execute(call, on: store)
     guard execution.failure == nil else {
