@@ -124,6 +124,8 @@ public struct Run: Sendable {
   var hasUnreadableKeys: Bool = false
   /// The facts that the evidence for its requirements rests on.
   package var evidence = RunEvidence()
+  /// The parts of the input that the run did not model as written.
+  package var gaps: [InputGap] = []
 
   /// The worst outcome of all checks, which is `holds` if everything was as expected. It is unknown if nothing was
   /// checked, or if `isBelievable` is false.

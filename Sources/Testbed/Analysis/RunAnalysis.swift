@@ -89,6 +89,7 @@ extension Run {
       hasUnreadableKeys: !recording.lostRegions.isEmpty
         && !recording.clients.unreadableKeys.isEmpty,
       evidence: judge.evidence(from: checks))
+    gaps = judge.gaps(touching: checks)
   }
 }
 

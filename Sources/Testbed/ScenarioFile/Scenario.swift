@@ -67,6 +67,8 @@ public struct Scenario: Sendable {
   package internal(set) var hasSpareClients: Bool = false
   /// The time before the first request, in which a load test lets clients recover from its failure.
   package internal(set) var loadDelay: Duration = .zero
+  /// The parts of the input that its runs do not model as written.
+  package var gaps: [InputGap] = []
   /// The catalog from which the scenario's parts and checkers come.
   public internal(set) var catalog: Catalog
   /// The settings from which the scenario was decoded, including overrides.
@@ -110,8 +112,12 @@ public struct Scenario: Sendable {
         where: limits)
   }
 
-  /// One message for each setting that is valid but probably unintended.
-  public var warnings: [String] {
+  /// One message for each setting that is valid but probably unintended, and for each part of the
+  /// input that is not modeled as written.
+  public var warnings: [String] { gaps.map(\.text) + advice }
+
+  /// The warnings that cannot change a verdict, because the run does what the scenario says.
+  private var advice: [String] {
     // A managed product's options are not the user's to change.
     let isManaged = presetUse?.preset.isManaged == true
     var warnings = (isManaged ? [] : strategy.strategy.warnings(in: topology)) + ringWarnings
@@ -145,7 +151,7 @@ public struct Scenario: Sendable {
     {
       warnings.append("clients-per-region has no effect, because every place sets its own clients")
     }
-    warnings += (tableWorkload?.warnings(under: strategy.strategy) ?? []).map {
+    warnings += (tableWorkload?.advice(under: strategy.strategy) ?? []).map {
       Escape.terminal($0)
     }
     warnings += invariants.compactMap(\.warning) + (presetUse?.preset.warnings(in: topology) ?? [])

@@ -20,7 +20,7 @@ package protocol TableWorkload: Workload {
   /// Checks the workload against the scenario's strategy, script and invariants, and completes the scenario's copy of it.
   func prepare(_ scenario: inout Scenario, _ problems: Problems)
   /// One message for each effect that the workload's author may not expect.
-  func warnings(under strategy: any Strategy) -> [String]
+  func advice(under strategy: any Strategy) -> [String]
 
   /// The tables at the start, and after each change of the schema. Empty if the schema has an error.
   var tableVersions: [[SQLTable]] { get }

@@ -29,8 +29,8 @@ struct Judge {
   var unaskedBudget: Budget { options.budget.unasked(operations: history.count) }
 
   func checks(_ defects: inout [String]) throws -> [Check] {
-    let checks = try (guarantees(&defects) + invariants() + figures() + runbook()).map(withinModel)
-      .map(excusing).map(withRole)
+    let found = try (guarantees(&defects) + invariants() + figures() + runbook()).map(withinModel)
+    let checks = allowingForGaps(found).map(excusing).map(withRole)
     return checks + versions() + determinism() + assumptions(beside: checks) + [
       withinModel(quiescence()), evidence(),
     ]

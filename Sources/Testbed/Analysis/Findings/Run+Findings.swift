@@ -11,6 +11,7 @@ extension Run {
   package var findings: RunFindings {
     var context = RunFindings.Context()
     context.setting = setting
+    context.gaps = gaps
     context.faults = faults.count
     context.acknowledgedWrites = measures.acknowledgedWrites
     context.clients = measures.places.reduce(0) { $0 + $1.clients }

@@ -60,6 +60,8 @@ package struct RunFindings: Sendable {
     package var assumptions: [String] = []
     /// What else a reader must know to understand the results, a sentence each.
     package var remarks: [String] = []
+    /// The ledger of gaps. Nil for a run of a release before 0.7.0.
+    package var gaps: [InputGap]?
 
     package init() {}
   }

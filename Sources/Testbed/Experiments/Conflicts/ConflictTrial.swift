@@ -81,6 +81,8 @@ struct ConflictTrial: Sendable, Hashable {
       scenario = try base.changed(to: settings(in: base))
     }
     scenario.stateBudget = Self.stateBudget
+    // A trial has only some transactions, but the search makes its claim for all of them.
+    scenario.gaps = base.gaps
     return scenario
   }
 

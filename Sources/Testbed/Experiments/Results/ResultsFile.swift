@@ -290,6 +290,7 @@ extension RunRecord {
       ("clients_never_recovered", .integer(Int64(context.clientsNeverRecovered))),
       ("assumptions", .text(context.assumptions.joined(separator: "\n"))),
       ("remarks", .text(context.remarks.joined(separator: "\n"))),
+      ("gaps", .text(StoredJSON.text(of: context.gaps ?? []))),
     ]
     let metrics: NamedValues = figures.map { ($0.column, $0.value.map(Datum.real) ?? .null) }
     return fixed + metrics

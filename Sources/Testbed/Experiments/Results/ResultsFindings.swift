@@ -22,7 +22,7 @@ extension ResultsFile {
         """
         SELECT seed, complaints, coalesce(setting, ''), faults, acknowledged_writes, clients,
           clients_never_recovered, coalesce(assumptions, ''), coalesce(remarks, ''),
-          coalesce(service, ''), \(metrics)
+          coalesce(service, ''), coalesce(gaps, ''), \(metrics)
         FROM runs WHERE variant = ? AND seed > ? ORDER BY seed LIMIT ?
         """, [.text(variant), .integer(last), .integer(Int64(min(Self.batch, most - start)))])
       guard let end = runs.last.flatMap({ Int64($0[0]) }) else { return }
@@ -37,9 +37,10 @@ extension ResultsFile {
         context.clientsNeverRecovered = Int(row[6]) ?? 0
         context.assumptions = row[7].split(separator: "\n").map(String.init)
         context.remarks = row[8].split(separator: "\n").map(String.init)
+        context.gaps = try StoredJSON.value(from: row[10])
         let findings = RunFindings(
           checks: checks[row[0]] ?? [], isBelievable: row[1].isEmpty, context: context
-        ) { RunFindings.metrics.firstIndex(of: $0).flatMap { Double(row[10 + $0]) } }
+        ) { RunFindings.metrics.firstIndex(of: $0).flatMap { Double(row[11 + $0]) } }
         body(UInt64(row[0]) ?? 0, findings)
       }
       last = end

@@ -49,6 +49,7 @@ package enum ResultsSchema {
       faults INTEGER, acknowledged_writes INTEGER, clients INTEGER, clients_never_recovered INTEGER,
       assumptions TEXT,             -- what the simulation takes for granted, one per line
       remarks TEXT,                 -- what else the scorecard says, one per line
+      gaps TEXT,                    -- input that was not modeled as written, in JSON; NULL before 0.7.0
     \(Measure.standard.map { "  \(column($0)) REAL" }.joined(separator: ",\n")),
       PRIMARY KEY (variant, seed)) WITHOUT ROWID;
 

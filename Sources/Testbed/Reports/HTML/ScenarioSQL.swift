@@ -39,7 +39,9 @@ struct ScenarioSQL {
     let invariants = scenario.invariants.map {
       Part(title: "Rule \"\($0.name)\" must return \($0.expectation)", sql: $0.sql)
     }
-    let tables = [part("Tables", workload?["schema"]), part("Initial rows", workload?["data"])]
+    let files = (workload?["data"]?.elements ?? []).map { part("Initial rows", $0) }
+    let tables =
+      [part("Tables", workload?["schema"]), part("Initial rows", workload?["data"])] + files
     return (tables + transactions).compactMap(\.self) + script + invariants
   }
 

@@ -61,6 +61,16 @@ public enum JSONReport {
     json.optional("service?", \.service, fields: service)
     json("assumptions") { $0.assumptions }
     json("remarks") { $0.remarks }
+    json.list("gaps?", { $0.gaps ?? [] }, gapsDefinition, fields: gap)
+  }
+
+  static let gapsDefinition: String = "The parts of the input that are not modeled as written."
+
+  static func gap(_ json: JSONFields<InputGap>) {
+    json("place") { $0.place }
+    json("reason") { $0.reason }
+    json("tables", "The tables that it affects directly. Empty if it can affect any.") { $0.tables }
+    json("rules", "The checks that it can touch. None of them can hold.") { $0.rules }
   }
 
   private static func metrics(_ json: JSONFields<Run>) {

@@ -61,6 +61,7 @@ struct DesignScore {
   /// The first two distinct settings, which show whether all runs share one.
   private(set) var settings: [String] = []
   private(set) var assumptions: [String] = []
+  private(set) var gaps: [InputGap] = []
   /// The remarks of the first run that has any.
   private(set) var remarks: [String] = []
   /// The number of runs that broke each assumption of the strategy.
@@ -90,6 +91,7 @@ struct DesignScore {
     hasFaults = hasFaults || context.faults > 0 || run.values[.rto] ?? 0 > 0
     if settings.count < 2, !settings.contains(context.setting) { settings.append(context.setting) }
     assumptions += context.assumptions.filter { !assumptions.contains($0) }
+    gaps += (context.gaps ?? []).filter { !gaps.contains($0) }
     if remarks.isEmpty { remarks = context.remarks }
     for text in run.brokenAssumptions { brokenAssumptions[text, default: 0] += 1 }
     for (measure, value) in run.values where value == .infinity || abs(value) < 1e15 {

@@ -204,7 +204,7 @@ struct Scorecard {
     let hasHeld = designs.contains {
       !$0.isFix && $0.rules.contains { $0.verdict == .holds && $0.reading?.course == .held }
     }
-    return remarks + unknown + broken + assumptions
+    return designs.flatMap(\.gaps).notes + remarks + unknown + broken + assumptions
       + (hasHeld ? ["A ✓ is only for these runs. splitbrain explore searches for conflicts."] : [])
       + (designs.contains { $0.runs > 1 } ? ["Counts are sums, and metrics are medians."] : [])
   }

@@ -116,7 +116,7 @@ package struct ConflictReport {
       search.isInterrupted ? "The search was interrupted." : nil,
       "This is a search of \(Phrase.count(search.runs, "run")) for \(quoted(search.checks)), and not a proof."
         + (search.pairs.isEmpty ? "" : hint),
-    ].compactMap(\.self)
+    ].compactMap(\.self) + search.scenario.gaps.notes
   }
 
   package var json: JSON { Self.jsonResult.json(of: self) }
@@ -159,6 +159,8 @@ package struct ConflictReport {
       json("unsearchedChecks", "The invariants that the initial data does not meet.") {
         $0.search.goals
       }
+      json.list(
+        "gaps?", \.search.scenario.gaps, JSONReport.gapsDefinition, fields: JSONReport.gap)
       json("runs") { $0.search.runs }
     }
   }
