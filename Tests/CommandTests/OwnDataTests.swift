@@ -62,7 +62,8 @@ import Testing
 
   @Test(arguments: [
     ("books.csv", "6,x\n", "books.csv:6:1: expected 3 columns, found 2"),
-    ("books.csv", "6,\"x,1\n", "books.csv:6:3: this quote is not closed"),
+    ("books.csv", "6,\"x,1\n", "books.csv:6:3: this quoted cell has no closing quote"),
+    ("books.csv", "6,x,NA\n", "books.csv:6:5: column copies: "),
     ("load.sql", "6,x,many\n", "books.csv:6:1: "), ("load.sql", "", "load.sql:3:13: "),
     ("[books.csv, load.sql]", "", "books.csv:2:1: duplicate key"),
   ])
@@ -156,14 +157,48 @@ import Testing
   @Test func mysqlRowsDoNotFireALaterTrigger() throws {
     let trigger = "\nCREATE TRIGGER t AFTER INSERT ON books FOR EACH ROW DELETE FROM books;"
     let result = try Workspace(["d.sql": Self.mysqlSchema + Self.mysqlRows + trigger]).run(
-      "splitbrain init s.yaml --from-schema d.sql")
-    #expect(result.status == 0 && result.errors.contains("has generated rows"), "\(result.errors)")
+      "splitbrain init s.yaml --from-schema d.sql && cat s.yaml")
+    #expect(result.errors.isEmpty && result.output.contains("The rows are those of your file"))
+  }
+
+  @Test func generatedRowsInThePlaceOfADumpAreAGap() throws {
+    let dump = "\\c shop\n\(Self.schema);\nINSERT INTO books VALUES (1, 'a', 'many');"
+    let result = try Workspace(["d.sql": dump]).run(
+      """
+      splitbrain init s.yaml --from-schema d.sql && splitbrain run s.yaml --variant raft --set faults=[] \
+      --set duration=1s --set 'invariants=[{sql: "SELECT * FROM books WHERE id < 0"}]' --store memory
+      """)
+    #expect(result.status == 2 && result.output.contains("Gap at d.sql"), "\(result.output)")
+  }
+
+  @Test func aGapIsInEveryFormOfARun() throws {
+    let scenario = """
+      regions: [a, b]
+      strategy: {kind: crdt}
+      duration: 1s
+      workload:
+        kind: sql
+        schema: CREATE TABLE t (id integer PRIMARY KEY)
+        gaps: [{place: "d.sql:7", reason: A trigger is missing.}]
+      script: [{at: 10ms, client: a/0, sql: INSERT INTO t VALUES (1)}]
+      invariants: [{name: small, sql: SELECT * FROM t WHERE id > 5}]
+      """
+    let workspace = try Workspace(["s.yaml": scenario])
+    for command in [
+      "splitbrain run s.yaml --format json",
+      "splitbrain run s.yaml --out o > /dev/null; cat o/*.html",
+      "splitbrain sweep s.yaml --seeds 1 --out r.db > /dev/null; splitbrain results r.db",
+      "splitbrain explore s.yaml",
+    ] {
+      let output = try workspace.run(command).output
+      #expect(output.contains("A trigger is missing"), "\(command): \(output.prefix(2_000))")
+    }
   }
 
   @Test(arguments: ["postgresql", "sqlite"])
   func anUnknownColumnIsReportedAtTheHeader(dialect: String) throws {
     let result = try run(data: "books.csv", dialect: dialect, files: ["books.csv": "id,titel\n1,a"])
-    #expect(result.errors.hasPrefix("books.csv:1:1: ") && result.errors.contains("titel"))
+    #expect(result.errors.hasPrefix("books.csv:1:4: ") && result.errors.contains("titel"))
   }
 
   @Test func aRenamedInvariantIsNamedInTheError() throws {

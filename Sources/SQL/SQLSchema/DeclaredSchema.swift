@@ -66,6 +66,7 @@ package struct DeclaredSchema: Sendable {
   /// Those of them that PostgreSQL's dialect runs.
   package internal(set) var seeds: SeedRows = SeedRows()
 
+  private var dump: DumpExtent = DumpExtent()
   /// The position of each table, by its folded name.
   var positions: [String: Int] = [:]
   /// The schema or database whose name is dropped from the names of its objects.
@@ -110,6 +111,7 @@ package struct DeclaredSchema: Sendable {
     if statement.created?.kind == "subscription" {
       subscribedNames.formUnion(statement.text.tokens.drop { $0.key != "publication" }.map(\.text))
     }
+    let isDumped: Bool = dump.contains(statement, in: source)
     var role: Statement.Role = .inert
     let objects: [(kind: String, name: String)] =
       [statement.created].compactMap(\.self) + statement.tablespaces.map { ("tablespace", $0) }
@@ -140,7 +142,7 @@ package struct DeclaredSchema: Sendable {
     default:
       role = .data
       data.append(statement)
-      if dialect == .postgres { seeds.add(statement, tables: tables) }
+      if dialect == .postgres { seeds.add(statement, tables: tables, isDumped: isDumped) }
     }
   }
 

@@ -8,19 +8,18 @@ package struct SeedRows: Sendable {
   /// Set if a definition would change the effect of an earlier statement.
   package private(set) var obstacle: SQLFailure?
 
-  /// The names that occur in `COPY` statements (`copied`) and in all other statements (`written`).
-  private var (written, copied): (Set<String>, Set<String>) = ([], [])
+  /// The first bytes of the statements that pg_dump wrote. They fire no trigger.
+  package private(set) var dumped: Set<Int> = []
+
+  /// The names that occur in the statements.
+  private var written: Set<String> = []
   private var hasStar: Bool = false
   /// Whether a statement fired a trigger, which can use any table.
   private var firedTrigger: Bool = false
 
-  mutating func add(_ statement: Syntax.Statement, tables: [DeclaredTable]) {
+  mutating func add(_ statement: Syntax.Statement, tables: [DeclaredTable], isDumped: Bool) {
     let tokens: [Lexeme] = statement.text.tokens
     let names = Set(tokens.filter(\.isName).map(\.text))
-    if case .copy = statement.kind {
-      copied.formUnion(names)
-      return statements.append(statement)
-    }
     if case .query(let query) = statement.kind, case .write(let write) = query.body,
       write.kind != .insert, query.with.isEmpty, !isUsed(write.table.last),
       tables.contains(where: { $0.unqualifiedName == write.table.last })
@@ -31,7 +30,8 @@ package struct SeedRows: Sendable {
     hasStar = hasStar || tokens.contains { $0.key == "*" }
     firedTrigger =
       firedTrigger
-      || tables.contains { !$0.triggers.isEmpty && names.contains($0.unqualifiedName) }
+      || !isDumped && tables.contains { !$0.triggers.isEmpty && names.contains($0.unqualifiedName) }
+    if isDumped { dumped.insert(statement.range.lowerBound) }
     statements.append(statement)
   }
 
@@ -47,7 +47,7 @@ package struct SeedRows: Sendable {
   }
 
   private func isUsed(_ name: String) -> Bool {
-    firedTrigger || written.contains(name) || copied.contains(name)
+    firedTrigger || written.contains(name)
   }
 
   private func changesEffect(
@@ -61,7 +61,8 @@ package struct SeedRows: Sendable {
         return isUsed(name.last) && !isHarmless(clause.action)
       }
     case .unlessDuplicate(let inner): return changesEffect(inner, functions)
-    case .createTrigger(let table, _): return firedTrigger || written.contains(table.last)
+    // Rows do not fire a later trigger, but that can replace a trigger that they fired.
+    case .createTrigger: return firedTrigger
     case .createFunction(let name, let function):
       return (firedTrigger || !function.returnsTrigger) && functions[name.text] != nil
     case .drop(let object, let names, _, _, _):

@@ -9,6 +9,8 @@ final class SchemaWriter {
   let printer: SQLDialect = .sqlite
   private(set) var statements: [(sql: String, offset: Int)] = []
   private(set) var omissions: [Syntax.Caveat] = []
+  /// For the position of an omission, the table that it belongs to.
+  private(set) var owners: [Int: String] = [:]
   /// Tables, views and indexes share one namespace.
   private var names: OutputNames = OutputNames()
   private var triggerNames: OutputNames = OutputNames()
@@ -23,13 +25,23 @@ final class SchemaWriter {
     for index in indices where !declared.tables[index].qualifier.isEmpty { assignNames(in: index) }
     let viewNames = declared.views.map { names.claimObject($0.name) }
     for (index, table) in declared.tables.enumerated() {
+      let first: Int = omissions.count
       omitClauses(of: table)
       guard let relation = schema.tables[index] else { continue }
       statements.append((definition(of: relation, table), table.offset))
       for key in table.constraints where key.needsIndex { write(key, of: relation) }
+      assignOmissions(from: first, to: relation)
     }
     writeViews(Array(zip(declared.views, viewNames)))
-    for index in indices { if let relation = schema.tables[index] { writeTriggers(of: relation) } }
+    for relation in indices.compactMap({ schema.tables[$0] }) {
+      let first: Int = omissions.count
+      writeTriggers(of: relation)
+      assignOmissions(from: first, to: relation)
+    }
+  }
+
+  private func assignOmissions(from first: Int, to table: Relation) {
+    for index in first..<omissions.count { owners[index] = table.outputName }
   }
 
   func omit(
@@ -79,9 +91,11 @@ final class SchemaWriter {
         let reason = "Data changes are not run, because tables start empty."
         omit("statement", tokens.summary, at: start, reason, affectsBehavior: false)
       } else {
-        let isBookkeeping = tokens.prefix(5).contains { $0.text.hasSuffix("migrations") }
-        let reason = tokens[0].key == "select" ? "Queries are not run." : "Rows are not imported."
-        omit("statement", tokens.summary, at: start, reason, affectsBehavior: !isBookkeeping)
+        var isHarmless = tokens.prefix(5).contains { $0.text.hasSuffix("migrations") }
+        if case .copy(_, _, let rows) = statement.kind, rows.isEmpty { isHarmless = true }
+        let reason =
+          tokens[0].key == "select" ? "Queries are not run." : TranslatedSchema.rowsAreOmitted
+        omit("statement", tokens.summary, at: start, reason, affectsBehavior: !isHarmless)
       }
     }
     for sequence in schema.declared.sequences {

@@ -21,6 +21,10 @@ package struct TranslatedSchema: Sendable {
     package let reason: String
     /// False for privileges, comments, session settings, storage options and the like.
     package let affectsBehavior: Bool
+    /// Its first byte in the source.
+    package fileprivate(set) var offset: Int = 0
+    /// The table that it belongs to, by its name in SQLite.
+    package fileprivate(set) var table: String?
 
     package init(
       _ position: (line: Int, column: Int), kind: String, name: String, reason: String,
@@ -33,7 +37,12 @@ package struct TranslatedSchema: Sendable {
     }
   }
 
+  /// The reason for leaving out a statement that inserts rows.
+  package static let rowsAreOmitted: String = "Rows are not imported."
+
   package let dialect: SQLDialect
+  /// Nil for SQLite's dialect, which is not translated.
+  package private(set) var source: SourceSchema?
   /// The statements, in the order in which they must run.
   package private(set) var statements: [Statement] = []
   /// The omissions, in source order.
@@ -48,6 +57,7 @@ package struct TranslatedSchema: Sendable {
     let bytes = Array(text.utf8)
     self.dialect = dialect ?? SQLDialect.detect(text)
     var caveats: [Syntax.Caveat] = []
+    var owners: [Int: String] = [:]
     if self.dialect == .sqlite {
       var splitter = StatementSplitter(bytes, dialect: .sqlite)
       while let statement = try splitter.next() {
@@ -70,13 +80,22 @@ package struct TranslatedSchema: Sendable {
       }
       let writer = SchemaWriter(declared)
       (statements, caveats) = (writer.statements.map(Statement.init), writer.omissions)
+      owners = writer.owners
+      source = SourceSchema(
+        declared: declared,
+        outputNames: declared.tables.indices.map { writer.schema.tables[$0]?.outputName })
     }
     var lines = SourceLines(bytes)
-    omissions = caveats.sorted { $0.failure.offset ?? 0 < $1.failure.offset ?? 0 }.map { caveat in
-      Omission(
-        lines.position(of: caveat.failure.offset ?? 0), kind: caveat.kind, name: caveat.name,
+    let offsets: [Int] = caveats.map { $0.failure.offset ?? 0 }
+    omissions = caveats.indices.sorted { offsets[$0] < offsets[$1] }.map { index in
+      let caveat: Syntax.Caveat = caveats[index]
+      var omission = Omission(
+        lines.position(of: offsets[index]), kind: caveat.kind, name: caveat.name,
         reason: Unsupported(because: caveat.failure).reason,
         affectsBehavior: caveat.effect == .behavior || caveat.effect == .translation)
+      omission.offset = offsets[index]
+      omission.table = owners[index]
+      return omission
     }
   }
 

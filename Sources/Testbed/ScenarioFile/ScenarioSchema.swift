@@ -368,9 +368,8 @@ package struct ScenarioSchema {
       return SchemaText.any([.words(["none", "some"]).orNull, .string] + values).titled(kind)
     case "list of words": return .list(of: .string)
     case "sql":
-      return .any([
-        .string, .list(of: .string), .properties([("file", .string), ("sql", .string)]),
-      ])
+      let file = SchemaText.properties([("file", .string), ("sql", .string), ("format", .string)])
+      return .any([.string, .list(of: .any([.string, file])), file])
     case "list of transactions":
       return .list(
         of: object(

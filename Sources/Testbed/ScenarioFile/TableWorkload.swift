@@ -61,7 +61,8 @@ extension Scenario {
 
   /// The SQL files that the scenario was read from.
   package var sqlFiles: [(file: String, text: String)] {
-    ["schema", "data"].compactMap { source["workload"]?[$0] }.compactMap { setting in
+    let settings: [Setting] = ["schema", "data"].compactMap { source["workload"]?[$0] }
+    return (settings + settings.flatMap(\.elements)).compactMap { setting in
       guard let file = setting["file"]?.scalarText, let text = setting["sql"]?.scalarText else {
         return nil
       }

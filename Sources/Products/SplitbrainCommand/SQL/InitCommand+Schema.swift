@@ -7,14 +7,22 @@
 
   extension InitCommand {
     func proposal(for file: String, name: String, at path: String) throws -> String {
-      try LogOptions.reading { try proposal(for: file, name: name, at: path, progress: $0) }
+      try LogOptions.reading { progress in
+        let schema: AuditSchema = try AuditSchema(
+          SchemaSource(paths: [file]), reading: log.log == nil ? .detected : .postgreSQL)
+        var gaps: StatedGaps = StatedGaps()
+        let text: String = try proposal(
+          for: file, schema, name: name, at: path, gaps: &gaps, progress: progress)
+        // A scenario that names the schema's file finds these gaps itself.
+        if text.contains("\n  schema: |") { gaps.addOmissions(of: schema) }
+        return gaps.inserted(into: text)
+      }
     }
 
     private func proposal(
-      for file: String, name: String, at path: String, progress: (String, Double) -> Void
+      for file: String, _ schema: AuditSchema, name: String, at path: String,
+      gaps: inout StatedGaps, progress: (String, Double) -> Void
     ) throws -> String {
-      let schema: AuditSchema = try AuditSchema(
-        SchemaSource(paths: [file]), reading: log.log == nil ? .detected : .postgreSQL)
       let files: [String] = schema.source.files.map(\.path)
       let paths: [String] =
         schema.source.isVerbatim && files.allSatisfy(ScenarioInput.isFile)
@@ -44,7 +52,7 @@
         return try Self.choice(
           among: sources.map { draft.text(name: name, files: $0) },
           orElse: dataPath == nil ? [generated, draft.text(name: name, schemaPath: nil)] : [],
-          at: path)
+          at: path, rowsOf: file, gaps: &gaps)
       }
       let workload: LoggedWorkload = try LoggedWorkload(
         schema, log: logPath, data: log.data, redacts: log.redact, progress: progress)
@@ -81,9 +89,10 @@
     /// Returns the first scenario with the user's own rows that loads. Otherwise it warns, and returns one with generated rows.
     ///
     /// - Throws: If none loads, and `generated` is empty.
-    private static func choice(among own: [String], orElse generated: [String], at path: String)
-      throws -> String
-    {
+    private static func choice(
+      among own: [String], orElse generated: [String], at path: String, rowsOf file: String,
+      gaps: inout StatedGaps
+    ) throws -> String {
       func problem(_ text: String) -> String? {
         do {
           let all = try Scenario.load(text.utf8, file: path, catalog: ScenarioInput.catalog)
@@ -99,6 +108,7 @@
       Terminal.error(
         "warning: the scenario has generated rows, because it does not load with only those of the file: \(reasons[0])"
       )
+      gaps.addReplacedRows(of: file, in: own[0], at: path, because: reasons[0])
       return generated[problem(generated[0]) == nil ? 0 : 1]
     }
 

@@ -26,7 +26,8 @@ extension SQLTable {
   package init(_ model: TableModel) {
     self.init(name: model.name)
     columns = model.columns.map { declared in
-      var column = Column(name: declared.name, type: declared.type.storageClass)
+      let prefix: String = declared.type.kind == .boolean ? "BOOLEAN " : ""
+      var column = Column(name: declared.name, type: prefix + declared.type.storageClass)
       column.isNotNull = declared.isNotNull
       column.hasEquality = declared.type.kind.hasEquality
       column.scale = declared.type.isStoredAsReal ? declared.type.scale : nil

@@ -117,7 +117,7 @@ package struct RowDirectory: Sendable {
     }
     let shown = differing?.isEmpty == false ? differing ?? [] : own.isEmpty ? table.key : own
     let values = shown.map { column in
-      let text = row.values[column].literal
+      let text = table.columns[column].literal(of: row.values[column])
       return "\(table.columns[column].name)=\(text.count > 60 ? text.prefix(57) + "..." : text)"
     }
     return "(\(values.joined(separator: ", ")))"
@@ -137,7 +137,8 @@ package struct RowDirectory: Sendable {
       return "\(table.name)(row \(call == 0 ? "" : "\(call).")\(number))"
     }
     let values = (table.key.count == 1 ? nil : identity.key.unpacked?.values) ?? [identity.key]
-    return "\(table.name)(\(values.map(\.literal).joined(separator: ", ")))"
+    let texts: [String] = zip(table.key, values).map { table.columns[$0].literal(of: $1) }
+    return "\(table.name)(\(texts.joined(separator: ", ")))"
   }
 }
 

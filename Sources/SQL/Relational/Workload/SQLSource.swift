@@ -70,17 +70,17 @@ package struct SQLSource: Sendable {
     }
     let place = origin(ofLine: error.line)
     if let file = place.file {
-      // The row of a CSV file has become an INSERT, whose columns are not those of the file.
-      let own = text.utf8.split(separator: 10, omittingEmptySubsequences: false)
-      let isRow =
-        [".csv", ".tsv"].contains { file.lowercased().contains($0) }
-        && own.dropFirst(error.line - 1).first?.starts(with: "INSERT INTO ".utf8) == true
-      problems.report(
-        mark, error.message, origin: "\(file):\(place.line):\(isRow ? 1 : error.column)")
+      problems.report(mark, error.message, origin: "\(file):\(place.line):\(error.column)")
     } else {
       let own = SQLError(line: place.line, column: error.column, error.message)
       problems.report(position(of: own, text: error.line, in: problems.source), error.message)
     }
+  }
+
+  /// Returns the file and line of one of its lines, or else the line in a setting.
+  func place(ofLine line: Int, in setting: String) -> String {
+    let place = origin(ofLine: line)
+    return place.file.map { "\($0):\(place.line)" } ?? "\(setting), line \(place.line)"
   }
 
   /// Returns a comment that ends a line, and says where the following lines come from.

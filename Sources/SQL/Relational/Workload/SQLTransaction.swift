@@ -48,6 +48,8 @@ package struct SQLTransaction: Sendable {
   private(set) var produced: [(name: String, statement: Int, column: Int32)] = []
   /// In SQLite's dialect, the tables that it can change, in lower case.
   private var changedTables: Set<String> = []
+  /// The same for the tables that it reads, also through views and triggers.
+  private var readTables: Set<String> = []
   /// The tree of each statement.
   package private(set) var syntax: [Syntax.Statement] = []
   /// Nil in SQLite's dialect.
@@ -66,6 +68,11 @@ package struct SQLTransaction: Sendable {
   package func writes(_ table: Int, of tables: [SQLTable]) -> Bool {
     program?.prepared.usage.tableWrites.contains { $0.table == table }
       ?? changedTables.contains(tables[table].name.lowercased())
+  }
+
+  func reads(_ table: Int, of tables: [SQLTable]) -> Bool {
+    program?.prepared.usage.tables.contains(table)
+      ?? readTables.contains(tables[table].name.lowercased())
   }
 
   /// Whether it can go on after a statement has violated a constraint, with `ROLLBACK TO` or SQLite's `OR IGNORE`.
@@ -176,6 +183,7 @@ package struct SQLTransaction: Sendable {
       step.updatedKeylessTable =
         tables.first { !$0.hasPrimaryKey && guarded.updates.contains($0.name.lowercased()) }?.name
       isReadOnly = isReadOnly && guarded.statement.isReadOnly
+      readTables.formUnion(guarded.reads)
       changedTables.formUnion(guarded.updates.union(guarded.inserts))
       for (column, name) in guarded.statement.columns.enumerated() where !isAbort {
         produced.append((name, statements.count, Int32(column)))
@@ -228,7 +236,10 @@ package struct SQLTransaction: Sendable {
     guard name != SQLWorkload.scriptName else {
       return statements.map(\.text).joined(separator: "; ")
     }
-    return
-      "\(name)(\(zip(parameters, arguments).map { "\($0)=\($1.literal)" }.joined(separator: ", ")))"
+    let values: [String] = zip(parameters.indices, arguments).map { index, value in
+      let isBoolean: Bool = program?.parameterTypes[index].kind == .boolean
+      return "\(parameters[index])=\(isBoolean ? value.booleanLiteral : value.literal)"
+    }
+    return "\(name)(\(values.joined(separator: ", ")))"
   }
 }

@@ -30,6 +30,10 @@ package struct SQLWorkload: Workload {
   package var initialResults: [(name: String, result: FinalTables.QueryResult)] = []
   /// What the invariants do that their author may not expect, a line each.
   package var invariantWarnings: [String] = []
+  /// The schema, and then each data file.
+  private(set) var sources: [SQLSource] = []
+  /// The entries of `gaps`.
+  private(set) var statedGaps: [SQLGap] = []
   /// The name of each client's region.
   package var clientRegions: [String] = []
   /// Nil if each region runs one transaction at a time.
@@ -75,6 +79,10 @@ package struct SQLWorkload: Workload {
       "data", "sql",
       "the initial rows: INSERT statements or a file of them, a SQLite database, a CSV file with the name of its table, or a list of files; with dialect: postgresql, also COPY and the output of pg_dump"
     )
+    let gaps = options.setting(
+      "gaps", "list of values",
+      "the input that init could not put into the scenario, each with place, reason and perhaps table; a rule that a gap can touch is unknown"
+    )
     let list = options.setting(
       "transactions", "list of transactions",
       "the transactions that clients draw from; not needed with script")
@@ -100,14 +108,15 @@ package struct SQLWorkload: Workload {
       return
     }
     guard let schema = SQLSource(schema, named: "schema", problems) else { return }
-    let rows = data.flatMap { SQLSource($0, named: "data", problems) }
-    do { database = try Self.load(schema.text, rows?.text ?? "", dialect, startTime) } catch {
-      let isDump =
-        dialect == .sqlite && error.isInData && rows?.text.contains(" FROM stdin;") == true
+    statedGaps = gaps.map { SQLGap.all(in: $0, topology: options.topology, problems) } ?? []
+    let files: [(SQLSource, DataFile)] = data.map { DataFile.all(in: $0, problems) } ?? []
+    self.sources = [schema] + files.map(\.0)
+    do { database = try Self.load(schema.text, files.map(\.1), dialect, startTime) } catch {
+      let source: SQLSource = error.file.map { files[$0].0 } ?? schema
+      let isDump = dialect == .sqlite && error.isInData && source.text.contains(" FROM stdin;")
       let message =
         error.error.message + (isDump ? "; for the output of pg_dump, set dialect: postgresql" : "")
-      (error.isInData ? rows ?? schema : schema)
-        .report(SQLError(line: error.error.line, column: error.error.column, message), problems)
+      source.report(SQLError(line: error.error.line, column: error.error.column, message), problems)
     }
     guard let list else { return }
     guard case .list(let entries) = list.content, !entries.isEmpty else {
@@ -170,33 +179,12 @@ package struct SQLWorkload: Workload {
   }
 
   /// What the SQL does that its author may not expect, a line each.
-  package func warnings(with options: SQLOptions) -> [String] {
-    let omissions = (database?.omissions ?? []).filter(\.affectsBehavior)
-    var warnings: [String] = omissions.distinct(by: \.reason).map { first in
-      let others = omissions.filter { $0.reason == first.reason }.dropFirst().map { "\($0.line)" }
-      return "schema, line \(first.line): \(first.kind) \(first.name) is left out: \(first.reason)"
-        + (others.isEmpty
-          ? ""
-          : " The same applies to line\(others.count > 1 ? "s" : "") \(others.joined(separator: ", ")).")
-    }
+  package var advice: [String] {
     let quoted =
       transactions.flatMap(\.quotedStrings) + initialResults.flatMap(\.result.quotedStrings)
-    warnings += quoted.distinct.map {
+    return quoted.distinct.map {
       "\"\($0)\" is not a column, so SQLite reads it as a string. Write strings in single quotes"
-    }
-    if let database, InterleavedKeys.areNeeded(in: database, options),
-      let obstacle = InterleavedKeys.obstacle(in: database, transactions)
-    {
-      warnings.append("INTEGER PRIMARY KEY is not interleaved, because the SQL uses \(obstacle)")
-    }
-    if let database, DuplicateRows.arePossible(in: database, options),
-      let obstacle = DuplicateRows.obstacle(in: database, transactions)
-    {
-      warnings.append(
-        "transactions see only one of two rows that break a UNIQUE constraint, because the SQL uses \(obstacle). The checks see both. Use dialect: postgresql to avoid this"
-      )
-    }
-    return warnings + invariantWarnings
+    } + invariantWarnings
   }
 
   /// Reads one entry of `transactions`.
@@ -230,17 +218,19 @@ package struct SQLWorkload: Workload {
   }
 
   /// Variants, sweeps and shrinking read the same schema and data many times.
-  private static let lastLoaded = Mutex<(schema: String, data: String, database: UserDatabase)?>(
+  private static let lastLoaded = Mutex<
+    (schema: String, data: [DataFile], database: UserDatabase)?
+  >(
     nil)
 
   private static func load(
-    _ schema: String, _ data: String, _ dialect: Dialect, _ startTime: Int64?
+    _ schema: String, _ data: [DataFile], _ dialect: Dialect, _ startTime: Int64?
   ) throws(UserDatabase
     .Failure)
     -> UserDatabase
   {
     if let last = lastLoaded.withLock({ $0 }), last.schema.utf8.elementsEqual(schema.utf8),
-      last.data.utf8.elementsEqual(data.utf8),
+      last.data.elementsEqual(data, by: { $0.isSame(as: $1) }),
       last.database.startTime == startTime ?? UserDatabase.defaultStartTime,
       last.database.runsPostgreSQL == (dialect == .postgresql)
     {
@@ -248,8 +238,8 @@ package struct SQLWorkload: Workload {
     }
     let database =
       dialect == .postgresql
-      ? try UserDatabase(postgreSQL: schema, data: data, startTime: startTime)
-      : try UserDatabase(schema: schema, data: data)
+      ? try UserDatabase(postgreSQL: schema, files: data, startTime: startTime)
+      : try UserDatabase(schema: schema, files: data)
     lastLoaded.withLock { $0 = (schema, data, database) }
     return database
   }

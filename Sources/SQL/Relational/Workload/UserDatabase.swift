@@ -29,7 +29,10 @@ package final class UserDatabase: Sendable {
   /// An error in the schema or in the data.
   package struct Failure: Error, Sendable {
     package let error: SQLError
-    package var isInData = false
+    /// The position of the data file that has the error, or nil for the schema.
+    package var file: Int?
+
+    package var isInData: Bool { file != nil }
   }
 
   /// The default start of simulated time, 2026-01-01 UTC, in microseconds since 1970.
@@ -46,6 +49,8 @@ package final class UserDatabase: Sendable {
   /// In the order of their creation.
   package let objects: [Object]
   package let omissions: [Omission]
+  /// The omissions and the altered values that can change a result.
+  let gaps: [SQLGap]
   /// The initial rows of each table, in key order.
   package let rows: [[[Datum]]]
   /// The same by identity.
@@ -63,8 +68,15 @@ package final class UserDatabase: Sendable {
   ///   - schema: DDL for SQLite, PostgreSQL or MySQL.
   ///   - data: SQLite statements that insert the initial rows.
   ///   - isLenient: Whether a statement that is refused or unsupported becomes an omission instead of an error.
-  package init(schema: String, data: String = "", isLenient: Bool = false) throws(Failure) {
-    var isInData = false
+  package convenience init(schema: String, data: String = "", isLenient: Bool = false)
+    throws(Failure)
+  {
+    try self.init(schema: schema, files: [DataFile(data)], isLenient: isLenient)
+  }
+
+  /// With `isLenient`, the rows in a MySQL schema are omissions too.
+  init(schema: String, files: [DataFile], isLenient: Bool = false) throws(Failure) {
+    var file: Int?
     do {
       let sandbox = Sandbox()
       var sequences: [String: Int64] = [:]
@@ -75,7 +87,9 @@ package final class UserDatabase: Sendable {
         sequences[name] = max(largest, sequences[name] ?? 0) &+ 1
         return sequences[name, default: 0]
       }
-      let translated = try TranslatedSchema(schema)
+      let detected: SQLDialect = SQLDialect.detect(schema)
+      let ownRows: MySQLRows? = detected == .mysql && !isLenient ? MySQLRows(schema) : nil
+      let translated = try TranslatedSchema(ownRows?.withoutRows() ?? schema, dialect: detected)
       sequences = translated.sequenceStarts
       (dialect, model, startTime) = (translated.dialect, nil, Self.defaultStartTime)
       omissions = try Self.run(
@@ -88,11 +102,16 @@ package final class UserDatabase: Sendable {
       let tables = try declared.layouts(roundsNumbers: dialect != .sqlite)
       guard !tables.isEmpty else { throw SQLError("the schema creates no table") }
       if dialect == .mysql { largestKeys = Self.autoIncrements(in: declared, tables) }
-      isInData = true
       try connection.execute("PRAGMA foreign_keys = ON; BEGIN; PRAGMA defer_foreign_keys = ON")
-      _ = try Self.run(
-        TranslatedSchema(data, dialect: .sqlite), of: data, [], on: connection, sandbox)
+      let loader = SQLiteLoader(connection, sandbox, tables, translated.source)
+      try ownRows?.load(into: loader)
+      // A dump can be given as both the schema and the data.
+      for (index, data) in files.enumerated() where !data.text.utf8.elementsEqual(schema.utf8) {
+        file = index
+        try loader.load(data, at: index)
+      }
       try connection.execute("COMMIT")
+      gaps = isLenient ? [] : SQLGap.all(in: translated, text: schema, files, loader)
       let rows = try tables.map { try connection.values($0.selectAll) }
       for (name, query) in largestKeys {
         sequences[name] = max(connection.integer(query) ?? 0, sequences[name] ?? 0)
@@ -105,31 +124,37 @@ package final class UserDatabase: Sendable {
       initial = Self.index(rows, tables)
       template = try Self.copy(objects, tables, rows, isForRegions: true) { try $0.serialized() }
     } catch let error as SQLError {
-      throw Failure(error: error, isInData: isInData)
+      throw Failure(error: error, file: file)
     } catch let error as SQLFailure {
-      throw Failure(error: SQLError(error, in: isInData ? data : schema), isInData: isInData)
+      throw Failure(error: SQLError(error, in: file.map { files[$0].text } ?? schema), file: file)
     } catch {
       let message = (error as? SQLiteError)?.message ?? "\(error)"
-      throw Failure(error: SQLError(message), isInData: isInData)
+      throw Failure(error: SQLError(message), file: file)
     }
   }
 
   /// Reads a schema and its data in PostgreSQL's dialect.
-  package convenience init(postgreSQL schema: String, data: String, startTime: Int64? = nil)
-    throws(Failure)
+  convenience init(postgreSQL schema: String, files: [DataFile], startTime: Int64?) throws(Failure)
   {
     let model: DatabaseSchema
     do { model = try DatabaseSchema(DeclaredSchema(Array(schema.utf8), dialect: .postgres)) } catch
     {
       throw Failure(error: SQLError(error, in: schema))
     }
-    try self.init(model, data: data, startTime: startTime)
+    try self.init(model, files: files, startTime: startTime)
   }
 
   /// Loads data into a schema that is already resolved.
-  package init(_ schema: DatabaseSchema, data: String, startTime: Int64?) throws(Failure) {
+  package convenience init(_ schema: DatabaseSchema, data: String, startTime: Int64?)
+    throws(Failure)
+  {
+    try self.init(schema, files: [DataFile(data)], startTime: startTime)
+  }
+
+  private init(_ schema: DatabaseSchema, files: [DataFile], startTime: Int64?) throws(Failure) {
+    gaps = []
     self.startTime = startTime ?? Self.defaultStartTime
-    let loaded = try InitialData(schema, data: data, now: self.startTime)
+    let loaded = try InitialData(schema, files: files, now: self.startTime)
     (dialect, model, omissions, largestKeys) = (.postgres, loaded.schema, [], [:])
     declared = schema.declared
     (tables, rows, sequences) = (
@@ -153,6 +178,7 @@ package final class UserDatabase: Sendable {
     throws
   {
     (dialect, model, omissions, largestKeys) = (.postgres, schema, [], [:])
+    gaps = []
     declared = schema.declared
     (self.tables, startTime, sequences) = (tables, base.startTime, base.sequences)
     rows = tables.indices.map { keepsRows && $0 < base.rows.count ? base.rows[$0] : [] }
@@ -220,10 +246,15 @@ package final class UserDatabase: Sendable {
   }
 
   /// Runs statements, and returns what was left out.
-  private static func run(
+  ///
+  /// - Parameters:
+  ///   - skipped: The beginnings of statements that are not run.
+  ///   - observe: Is called with each statement that has run.
+  static func run(
     _ text: TranslatedSchema, of source: String, _ keywords: [String], on connection: Connection,
     _ sandbox: Sandbox,
-    isLenient: Bool = false
+    isLenient: Bool = false, skipping skipped: [String] = [],
+    observe: (GuardedStatement) -> Void = { _ in }
   ) throws -> [Omission] {
     var (omissions, lines) = (text.omissions, SourceLines(Array(source.utf8)))
     // Dumps and migrations turn foreign keys off. That is ignored, and other settings are refused.
@@ -234,11 +265,14 @@ package final class UserDatabase: Sendable {
         line: omission.line, column: omission.column,
         "PRAGMA is not allowed: SQL cannot change SQLite's settings")
     }
-    for statement in text.statements {
+    // `.dump` also prints the statistics of the query planner.
+    let skipped: [String] = skipped + ["ANALYZE sqlite_", "INSERT INTO sqlite_stat"]
+    for statement in text.statements where !skipped.contains(where: statement.sql.hasPrefix) {
       do {
-        try GuardedStatement(
-          statement.sql, beginningWith: keywords + GuardedStatement.dataKeywords, on: connection
-        ).statement.execute(connection)
+        let guarded = try GuardedStatement(
+          statement.sql, beginningWith: keywords + GuardedStatement.dataKeywords, on: connection)
+        try guarded.statement.execute(connection)
+        observe(guarded)
       } catch let error as SQLiteError {
         let (message, isOwnText) = (sandbox.message(error), text.dialect == .sqlite)
         // `.schema` prints the tables that SQLite creates by itself.

@@ -13,7 +13,6 @@ struct RowWriting {
   var assigned: [Int] = []
   /// Those of them that are set to themselves.
   var copied: [Int] = []
-  var firesTriggers = true
   var movesPartition: Bool = false
 
   var kind: Syntax.Write.Kind { old == nil ? .insert : new == nil ? .delete : .update }
@@ -103,7 +102,7 @@ extension SQLSession {
   }
 
   func fires(_ trigger: TriggerModel, on write: RowWriting) throws -> Bool {
-    try write.firesTriggers && !mutesTriggers && trigger.syntax.events.contains(write.kind)
+    try !mutesTriggers && !isLoadingDump && trigger.syntax.events.contains(write.kind)
       && (write.kind != .update || trigger.columns.isEmpty
         || trigger.columns.contains(where: write.assigned.contains))
       && trigger.procedure.applies(old: write.old?.values, new: write.new, in: self)

@@ -29,16 +29,16 @@ extension SQLSession {
       case .truncate(let names, let cascades):
         try truncate(TruncatePlan(names, cascades: cascades, schema))
       case .begin, .commit, .ignored, .setConstraints, .setTransaction, .setTimeout, .lock: break
-      // Every dump starts by emptying the search path.
-      case .use(schema: nil): isLoadingDump = true
+      // A dump already has the effects of triggers, so its rows fire none.
+      case .use(schema: nil): isLoadingDump = isLoadingDump || statement.opensDump
+      case .use(schema: "public"): break
       case .setReplicationRole(let isReplica): mutesTriggers = isReplica
       case .definition(.alterTable(_, let clauses, _)) where clauses.allSatisfy(\.switchesTriggers):
         mutesTriggers = clauses.contains {
           if case .setTriggerMode(_, .disabled) = $0.action { true } else { false }
         }
-      // A whole dump repeats the schema, and creates its triggers after its rows.
-      case .definition where isLoadingDump, .unparsed where isLoadingDump && statement.isDDL:
-        mutesTriggers = true
+      // A whole dump repeats the schema.
+      case .definition where isLoadingDump, .unparsed where isLoadingDump && statement.isDDL: break
       case .unparsed(let failure): throw failure
       case .definition:
         throw SQLFailure("the data cannot change the schema; write it with pg_dump")
@@ -48,10 +48,22 @@ extension SQLSession {
     }
   }
 
+  /// Makes the following rows fire triggers again.
+  package func endDump() { (isLoadingDump, mutesTriggers) = (false, false) }
+
+  /// Loads rows of text into some columns, as `COPY` does. Nil stands for NULL.
+  package func load(_ rows: [(fields: [String?], offset: Int)], into table: Int, columns: [Int])
+    throws
+  {
+    (isLoading, stepsLeft) = (true, Self.mostSteps * 10)
+    try insert(into: table, columns, Binder(schema)) { add in
+      for row in rows { try add(row.fields, row.offset) }
+    }
+  }
+
   /// Checks the foreign keys and the deferred constraints.
   package func finishLoading() throws { try setConstraints([], isDeferred: false) }
 
-  /// A dump already has the effects of triggers, so `COPY` fires none.
   private func copy(
     _ rows: Syntax.CopiedRows, into table: Int, _ names: [Syntax.Name]?,
     _ binder: Binder
@@ -75,6 +87,15 @@ extension SQLSession {
         throw SQLFailure("the header must be \(expected.joined(separator: ", "))", at: offset)
       }
     }
+    try insert(into: table, targets, binder) { add in try rows.each(add) }
+  }
+
+  /// - Parameter each: Passes the fields and the first byte of each row to its argument.
+  private func insert(
+    into table: Int, _ targets: [Int], _ binder: Binder,
+    each: (([String?], Int) throws -> Void) throws -> Void
+  ) throws {
+    let columns = schema.tables[table].columns
     let slot = binder.newSlot()
     let values = try columns.indices.map { column in
       guard let index = targets.firstIndex(of: column) else {
@@ -88,14 +109,14 @@ extension SQLSession {
     }
     let frame = Frame(self, slots: binder.slotCount)
     try command(in: frame) {
-      try rows.each { fields, offset in
+      try each { fields, offset in
         try SQLFailure.locating(at: offset) {
           guard fields.count == targets.count else {
             throw SQLFailure("expected \(targets.count) columns, found \(fields.count)")
           }
           frame.rows[slot] = TableRow(fields.map { $0.map(SQLValue.text) ?? .null })
           try perform(
-            RowWriting(table: table, new: frame.values(of: values), firesTriggers: false),
+            RowWriting(table: table, new: frame.values(of: values)),
             command: frame.command)
         }
       }

@@ -80,7 +80,7 @@ package final class SQLSession {
   var modes: [(name: String?, isDeferred: Bool)] = []
   /// Whether initial rows are loaded, in any order. Every foreign key is then checked at the end.
   var isLoading = false
-  /// Whether the initial rows come from pg_dump, and whether they already have the effects of triggers.
+  /// Whether the initial rows come from pg_dump, and whether a statement has disabled triggers.
   var (isLoadingDump, mutesTriggers): (Bool, Bool) = (false, false)
   /// Whether a condition on an opaque value counts as true. Otherwise it is not supported.
   package var guesses: Bool = false

@@ -101,7 +101,7 @@ struct TableReader: DataReader {
     let table = record.rows.versions.table(of: first)
     return DataSeries.Row(
       table: table.name, columns: table.columns.map(\.name),
-      cells: rows.map { $0.exists ? $0.values.map(\.literal) : nil })
+      cells: rows.map { $0.exists ? table.literals(of: $0.values) : nil })
   }
 
   func describe(_ key: Key, _ data: [[Datum]?]) -> (name: String, texts: [String]) {

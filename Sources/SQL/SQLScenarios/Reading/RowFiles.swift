@@ -1,4 +1,4 @@
-// Puts the rows of CSV files into the SQL that loads them, so that a scenario is complete without the files.
+// Puts the rows of the files that `COPY` names into its SQL, so that a scenario is complete without them.
 
 import Foundation
 import Relational
@@ -8,57 +8,6 @@ enum RowFiles {
   /// Whether a path names a table of comma- or tab-separated values.
   static func isTable(_ path: String) -> Bool {
     [".csv", ".tsv", ".csv.gz", ".tsv.gz"].contains(where: path.lowercased().hasSuffix)
-  }
-
-  /// Returns SQL that loads a CSV file into the table that has the file's name, with underscores for hyphens. The first line names the columns.
-  static func statements(loading path: String, isPostgreSQL: Bool) throws(SQLError) -> String {
-    var text = try SQLFile.read(path, isSQL: false)
-    while text.last?.isNewline == true { text.removeLast() }
-    guard !text.isEmpty else {
-      throw SQLError("the file is empty; its first line must name the columns")
-    }
-    let header = text.prefix { !$0.isNewline }
-    let delimiter: Character =
-      header.contains("\t") ? "\t" : header.contains(";") && !header.contains(",") ? ";" : ","
-    let name = URL(fileURLWithPath: path).lastPathComponent.split(separator: ".")
-      .dropLast(path.lowercased().hasSuffix(".gz") ? 2 : 1)
-    let table = name.map { quoted($0.lowercased().replacing("-", with: "_"), "\"") }
-      .joined(separator: ".")
-    if isPostgreSQL {
-      let options = "(FORMAT csv, HEADER names, DELIMITER '\(delimiter)')"
-      // An error in the table's name is shown at the first line of the file.
-      return SQLSource.originComment(file: path, line: 1)
-        + copy("\(table) FROM stdin \(options)", text, from: path) + "\n"
-    }
-    var format = Syntax.CSVFormat()
-    format.delimiter = delimiter.asciiValue ?? format.delimiter
-    do {
-      return try inserts(Syntax.CopiedRows(csv: text, format), into: table, from: path)
-    } catch {
-      let failure = error as? SQLFailure
-      throw SQLError(at: failure?.offset ?? 0, in: text, failure?.message ?? "\(error)")
-    }
-  }
-
-  /// SQLite has no `COPY`. Each statement is on the line of its row.
-  private static func inserts(_ rows: Syntax.CopiedRows, into table: String, from path: String)
-    throws -> String
-  {
-    let columns = try rows.headerRow()?.names ?? []
-    let head =
-      "INSERT INTO \(table) (\(columns.map { quoted($0, "\"") }.joined(separator: ", "))) VALUES ("
-    // The statement on the header's line inserts nothing, and checks the names.
-    let nulls = columns.map { _ in "NULL" }.joined(separator: ", ")
-    var sql = SQLSource.originComment(file: path, line: 1)
-    sql += "\(head.dropLast("VALUES (".count))SELECT \(nulls) WHERE 0;\n"
-    try rows.each { fields, offset in
-      guard fields.count == columns.count else {
-        throw SQLFailure("expected \(columns.count) columns, found \(fields.count)", at: offset)
-      }
-      sql +=
-        head + fields.map { $0.map { quoted($0, "'") } ?? "NULL" }.joined(separator: ", ") + ");\n"
-    }
-    return sql
   }
 
   /// Replaces each `\copy ... FROM 'FILE'` and `COPY ... FROM 'FILE'` with a `COPY` that has the file's rows.
@@ -119,9 +68,5 @@ enum RowFiles {
   private static func copy(_ clauses: String, _ rows: String, from path: String) -> String {
     let ending = rows.isEmpty || rows.utf8.last == 10 ? "" : "\n"
     return "COPY \(clauses);" + SQLSource.originComment(file: path, line: 1) + rows + ending + "\\."
-  }
-
-  static func quoted(_ text: String, _ quote: String) -> String {
-    quote + text.replacingOccurrences(of: quote, with: quote + quote, options: .literal) + quote
   }
 }

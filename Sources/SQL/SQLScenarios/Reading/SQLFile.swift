@@ -72,8 +72,7 @@ package enum SQLFile {
     }
     if skipsRows { bytes = withoutRows(bytes) }
     guard !bytes.contains(0), let text = String(validating: bytes, as: UTF8.self) else {
-      throw SQLError(
-        "the file is not \(isSQL ? "SQL " : "")text in UTF-8 or UTF-16; save it as UTF-8")
+      throw encodingError(in: bytes, isSQL: isSQL)
     }
     // Databases take a no-break space for a part of a name, and would silently lose the words around it.
     if isSQL, bytes.contains(0xa0),
@@ -84,6 +83,22 @@ package enum SQLFile {
         "this word contains a no-break space (U+00A0); replace it with a space")
     }
     return text
+  }
+
+  /// Returns the error for a file that is not text. In rows, it points to the first wrong byte.
+  private static func encodingError(in bytes: [UInt8], isSQL: Bool) -> SQLError {
+    let text: String = String(decoding: bytes, as: UTF8.self)
+    let offset: Int = zip(bytes, text.utf8).prefix { $0 == $1 && $0 != 0 }.count
+    // Saving such a dump in another encoding would change its keys.
+    if isSQL, bytes[..<offset].firstRange(of: " INTO `".utf8) != nil {
+      return SQLError(
+        at: offset, in: text,
+        "this value is not text in UTF-8; write the dump with --hex-blob --default-character-set=utf8mb4"
+      )
+    }
+    return SQLError(
+      at: isSQL ? 0 : offset, in: text,
+      "the file is not \(isSQL ? "SQL " : "")text in UTF-8 or UTF-16; save it as UTF-8")
   }
 
   private static let onlyFolder: Mutex<[String]?> = Mutex(nil)
@@ -100,12 +115,10 @@ package enum SQLFile {
     return URL(fileURLWithPath: String(cString: real)).pathComponents
   }
 
-  /// Returns the SQL that a file stands for in a scenario, with the rows of any CSV files.
+  /// Returns the text that a file stands for in a scenario, with the rows of files that `COPY` names.
   static func statements(in path: String, part: Part, isPostgreSQL: Bool) throws(SQLError) -> String
   {
-    if part == .rows, RowFiles.isTable(path) {
-      return try RowFiles.statements(loading: path, isPostgreSQL: isPostgreSQL)
-    }
+    if part == .rows, RowFiles.isTable(path) { return try read(path, isSQL: false) }
     let text = try read(path, part: part)
     return isPostgreSQL ? try RowFiles.including(in: text, from: folder(of: path)) : text
   }
@@ -160,7 +173,8 @@ package enum SQLFile {
     return nil
   }
 
-  /// Replaces a path under `workload.schema` or `workload.data` with `{file: PATH, sql: TEXT}`, and a list of paths with `{sql: TEXT}`.
+  /// Replaces a path under `workload.schema` or `workload.data` with `{file: PATH, sql: TEXT}`. A data
+  /// file can also have a `format`. The files of a schema are joined to `{sql: TEXT}`.
   ///
   /// - Returns: Nil if a file cannot be read.
   static func inlined(_ section: Setting, file: String, _ problems: Problems) -> Setting? {
@@ -179,53 +193,45 @@ package enum SQLFile {
       schemaPart = isPostgreSQL ? .schema : .all
       workload = isPostgreSQL ? workload.with("data", .word(schema)) : workload.without(["data"])
     }
-    var isMySQL: Bool {
-      !isPostgreSQL
-        && SQLDialect.detect(
-          workload["schema"]?["sql"]?.scalarText ?? workload["schema"]?.scalarText ?? "") == .mysql
-    }
     func statements(_ key: String, _ setting: Setting, _ name: String) -> String {
       do {
-        let text = try self.statements(
+        return try self.statements(
           in: path(name), part: key == "data" ? .rows : schemaPart, isPostgreSQL: isPostgreSQL)
-        let translates =
-          key == "data" && !RowFiles.isTable(name) && !isSQLiteDatabase(path(name))
-          && MySQLRows.recognizes(text) && isMySQL
-        return translates ? try MySQLRows(text).rows : text
       } catch {
         let position = (error.line, error.column) == (1, 1) ? "" : ":\(error.line):\(error.column)"
         problems.report(setting.mark, "\(key): \(path(name))\(position): \(error.message)")
         return ""
       }
     }
+    func entry(_ key: String, _ setting: Setting, _ name: String) -> Setting {
+      let entry: Setting = Setting(.map([]), mark: setting.mark).with("file", .word(path(name)))
+        .with("sql", .word(statements(key, setting, name)))
+      let format: DataFile.Format =
+        key != "data"
+        ? .sql : RowFiles.isTable(name) ? .csv : isSQLiteDatabase(path(name)) ? .dump : .sql
+      return format == .sql ? entry : entry.with("format", .word(format.rawValue))
+    }
     for key in ["schema", "data"] {
       guard let setting = workload[key], !setting.isNull else { continue }
       let empty = Setting(.map([]), mark: setting.mark)
       let names = setting.elements.compactMap(\.scalarText)
-      if !names.isEmpty, names.count == setting.elements.count {
+      let isList: Bool = !names.isEmpty && names.count == setting.elements.count
+      if isList, key == "data" {
+        let entries: [Setting] = zip(setting.elements, names).map { entry(key, $0, $1) }
+        workload = workload.with(key, Setting(.list(entries), mark: setting.mark))
+      } else if isList {
         let parts = zip(setting.elements, names).map {
           SQLSource.originComment(file: path($1), line: 1) + statements(key, $0, $1)
         }
         workload = workload.with(key, empty.with("sql", .word(parts.joined(separator: "\n;"))))
       } else if let name = setting.scalarText, !isSQL(name) {
-        let text = statements(key, setting, name)
-        workload = workload.with(
-          key, empty.with("file", .word(path(name))).with("sql", .word(text)))
+        workload = workload.with(key, entry(key, setting, name))
       } else if let sql = setting.scalarText, isPostgreSQL {
         do {
           let text = try RowFiles.including(in: sql, from: folder)
           if text != sql { workload = workload.with(key, empty.with("sql", .word(text))) }
         } catch { SQLSource(sql, mark: setting.mark).report(error, problems) }
       }
-    }
-    // The rows of a MySQL dump are the initial data too. If they cannot load, the translation of the schema warns that it leaves them out.
-    if let source = workload["schema"], let text = source["sql"]?.scalarText,
-      hasNoOtherData, isMySQL, let parts = try? MySQLRows(text),
-      !parts.isEmpty
-    {
-      let rest = source.without(["sql"])
-      workload = workload.with("schema", rest.with("sql", .word(parts.schema)))
-        .with("data", rest.with("sql", .word(parts.rows)))
     }
     return problems.all.count == earlier ? workload : nil
   }

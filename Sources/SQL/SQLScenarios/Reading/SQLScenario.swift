@@ -37,10 +37,10 @@ extension SQLWorkload: TableWorkload {
     scenario.prepare(self, problems)
   }
 
-  package func warnings(under strategy: any Strategy) -> [String] {
-    guard let options = strategy.sqlEngineOptions else { return [] }
-    return warnings(with: options)
-      + ((strategy as? any SQLStrategy)?.warnings(for: database?.tables ?? []) ?? [])
+  /// A strategy's warnings about UNLOGGED tables are gaps.
+  package func advice(under strategy: any Strategy) -> [String] {
+    let tables: [SQLTable] = database?.tables.filter { !$0.isUnlogged } ?? []
+    return advice + ((strategy as? any SQLStrategy)?.warnings(for: tables) ?? [])
   }
 
   package func following(_ turns: [ClientTurn]) -> SQLWorkload {
@@ -60,14 +60,17 @@ extension Scenario {
   package var sql: SQLWorkload? { workload.workload as? SQLWorkload }
 
   /// Returns the scenario with other settings, and with a loaded database in the place of their schema and data.
+  /// It has no gaps, because an audit has its own ledger.
   package func changed(to tree: Setting?, by texts: [String] = [], on database: UserDatabase?)
     throws(ScenarioError) -> Scenario
   {
-    try changed(to: tree, by: texts) { workload in
+    var scenario: Scenario = try changed(to: tree, by: texts) { workload in
       guard var sql = workload as? SQLWorkload, let database else { return workload }
       sql.database = database
       return sql
     }
+    scenario.gaps = []
+    return scenario
   }
 
   /// Returns the scenario with another SQL workload, which already has the script's transactions. Its `source` stays as it was.
@@ -185,6 +188,7 @@ extension Scenario {
       sql.checkBulkChanges(calls: duration.seconds / every.seconds, problems)
     }
     sql.prepare(invariants, at: source["invariants"]?.elements ?? [], problems)
+    gaps = GapLedger.gaps(of: sql, under: strategy.strategy, invariants)
     workload.workload = sql
   }
 }

@@ -8,7 +8,11 @@ import Simulation
 extension SQLWorkload {
   /// Reports the queries that cannot run, and notes the warnings. `entries` has the setting of each invariant.
   mutating func prepare(_ invariants: [Invariant], at entries: [Setting], _ problems: Problems) {
-    guard let database, !invariants.isEmpty, let tables = try? FinalTables(database) else { return }
+    guard let database, let first = invariants.first else { return }
+    let tables: FinalTables
+    do { tables = try FinalTables(database) } catch {
+      return problems.report(first.mark, "invariants: the initial rows cannot be queried: \(error)")
+    }
     for (invariant, entry) in zip(invariants, entries) where !invariant.sql.isEmpty {
       let source = SQLSource(invariant.sql, mark: entry["sql"]?.mark ?? invariant.mark)
       var sql = invariant.sql

@@ -3,14 +3,12 @@
 extension Syntax {
   /// The dialect of a CSV text. The defaults are PostgreSQL's.
   package struct CSVFormat: Sendable {
-    package var delimiter: UInt8 = UInt8(ascii: ",")
+    var delimiter: UInt8 = UInt8(ascii: ",")
     var quote: UInt8 = UInt8(ascii: "\"")
     /// Nil if a quote is escaped by a second quote.
     var escape: UInt8?
     /// The unquoted text that stands for NULL.
     var null: String = ""
-
-    package init() {}
   }
 
   /// The lines that follow `COPY ... FROM stdin`. They are decoded only when they are read.
@@ -19,7 +17,7 @@ extension Syntax {
       case absent, ignored
       /// The first row must name the target columns in their order.
       case match
-      /// The first row selects the target columns. PostgreSQL has no such option. It serves a CSV file that is given as the data.
+      /// The first row selects the target columns. PostgreSQL has no such option. Scenarios that release 0.6.0 saved use it.
       case names
     }
 
@@ -27,6 +25,8 @@ extension Syntax {
     /// Nil for the text format.
     var csv: CSVFormat?
     package internal(set) var header: Header = .absent
+
+    package var isEmpty: Bool { lines.position == lines.end }
 
     /// Returns the names in the header and its first byte, or nil if there is no header.
     package func headerRow() throws -> (names: [String], offset: Int)? {
@@ -56,13 +56,6 @@ extension Syntax {
       guard let line = lexer.line() else { return nil }
       return try lexer.copyFields(of: line)
     }
-  }
-}
-
-extension Syntax.CopiedRows {
-  /// The rows of a CSV file with a header.
-  package init(csv text: String, _ format: Syntax.CSVFormat) {
-    self.init(lines: Lexer(Array(text.utf8), dialect: .postgres), csv: format, header: .names)
   }
 }
 

@@ -52,14 +52,28 @@ package struct StatementSplitter {
     }
     guard !tokens.isEmpty else { return nil }
     let hasRows = tokens[0].key == "copy" && tokens.contains { $0.key == "stdin" }
-    return StatementText(tokens: tokens, rows: hasRows ? copiedRows() : nil)
+    return StatementText(tokens: tokens, rows: hasRows ? copiedRows(of: tokens) : nil)
   }
 
-  private mutating func copiedRows() -> Syntax.CopiedRows? {
+  /// A quoted field of CSV can contain the end marker. If no marker follows the field, its quote
+  /// is not closed, and reading the rows reports that.
+  private mutating func copiedRows(of tokens: [Lexeme]) -> Syntax.CopiedRows? {
     _ = lexer.line()
     let start = lexer.position
+    let hasQuotes: Bool =
+      tokens.contains { $0.text == "csv" }
+      && !tokens.contains { ["quote", "escape"].contains($0.key) }
+    if hasQuotes, let rows = copiedRows(skippingQuotes: true) { return rows }
+    lexer.position = start
+    return copiedRows(skippingQuotes: false)
+  }
+
+  private mutating func copiedRows(skippingQuotes: Bool) -> Syntax.CopiedRows? {
+    let start = lexer.position
+    var quotes: Int = 0
     while let line = lexer.line() {
-      guard line.count == 2, lexer.text(line) == "\\." else { continue }
+      if skippingQuotes { quotes += lexer.bytes[line].count { $0 == UInt8(ascii: "\"") } }
+      guard quotes % 2 == 0, line.count == 2, lexer.text(line) == "\\." else { continue }
       return Syntax.CopiedRows(
         lines: Lexer(lexer.bytes, in: start..<line.lowerBound, dialect: lexer.dialect))
     }

@@ -1,0 +1,70 @@
+// The input that `init --from-schema` could not put into its scenario. The scenario lists it, so
+// that its runs cannot pass without it.
+
+#if SQL
+  import Splitbrain
+
+  /// The entries of `workload.gaps`.
+  struct StatedGaps {
+    /// The tables in which migration tools record their progress. No rule is about them.
+    private static let bookkeeping: [String] = [
+      "migration", "alembic_version", "ar_internal_metadata", "databasechangelog", "db_version",
+      "schema_history",
+    ]
+
+    private var lines: [String] = []
+
+    private mutating func add(place: String, reason: String, table: String? = nil) {
+      let own: String = table.map { " table: \(Escape.json($0))," } ?? ""
+      lines.append("    - {place: \(Escape.json(place)),\(own) reason: \(Escape.json(reason))}")
+    }
+
+    mutating func addOmissions(of schema: AuditSchema) {
+      // SQL that uses a missing view or function is refused. `addReplacedRows` covers the rows.
+      let rows: [String] = ["insert ", "replace ", "copy ", "select"]
+      for omission in schema.omissions
+      where omission.affectsBehavior && !["view", "function", "name"].contains(omission.kind)
+        && !(omission.kind == "statement" && rows.contains(where: omission.name.hasPrefix))
+      {
+        let place: (path: String, line: Int) = schema.source.position(ofLine: omission.line)
+        let isLocal: Bool = !["trigger", "rule", "foreign key"].contains(omission.kind)
+        let reason: String = omission.reason + (omission.reason.hasSuffix(".") ? "" : ".")
+        add(
+          place: "\(place.path):\(place.line)",
+          reason: "\(omission.kind) \(omission.name) is left out: \(reason)",
+          table: isLocal ? omission.table.map { schema.tableNames[$0] } : nil)
+      }
+    }
+
+    /// Notes that generated rows replace those of a file, unless it has no rows of the application.
+    ///
+    /// - Parameter scenario: The scenario with the file's own rows.
+    mutating func addReplacedRows(
+      of file: String, in scenario: String, at path: String, because reason: String
+    ) {
+      let probe: [Scenario]? = try? Scenario.load(
+        scenario.utf8, file: path, catalog: ScenarioInput.catalog,
+        overrides: ["workload.transactions=[{sql: SELECT 1}]"]
+      )
+      let database: UserDatabase? = (probe?.first?.tableWorkload as? SQLWorkload)?.database
+      let hasRows: Bool =
+        database.map { database in
+          zip(database.tables, database.rows).contains { table, rows in
+            !rows.isEmpty && !Self.bookkeeping.contains { table.name.lowercased().contains($0) }
+          }
+        } ?? true
+      if hasRows { add(place: file, reason: "generated rows replace its rows: \(reason).") }
+    }
+
+    func inserted(into scenario: String) -> String {
+      guard !lines.isEmpty else { return scenario }
+      let start: String = "\nworkload:\n  kind: sql\n"
+      let head: [String] = [
+        "  # A rule that one of these gaps can touch is unknown. Delete a gap to accept it.",
+        "  gaps:",
+      ]
+      return scenario.replacing(
+        start, with: start + (head + lines).joined(separator: "\n") + "\n", maxReplacements: 1)
+    }
+  }
+#endif

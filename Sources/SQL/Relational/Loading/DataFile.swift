@@ -1,0 +1,46 @@
+// One file of a workload's initial rows, as the user wrote it.
+
+import Histories
+import Simulation
+
+/// The text of a data file, and how to read it.
+package struct DataFile: Sendable {
+  package enum Format: String, Sendable, CaseIterable {
+    case sql
+    /// Comma- or tab-separated values, for the table that has the file's name.
+    case csv
+    /// Statements whose rows already have the effects of triggers.
+    case dump
+  }
+
+  let text: String
+  let format: Format
+  let path: String
+
+  init(_ text: String, format: Format = .sql, path: String = "") {
+    self.text = text
+    self.format = format
+    self.path = path
+  }
+
+  /// Compares bytes, because `==` ignores the Unicode form of a text.
+  func isSame(as other: DataFile) -> Bool {
+    format == other.format && path == other.path && text.utf8.elementsEqual(other.text.utf8)
+  }
+
+  /// Reads the value of `data`, which is one entry or a list.
+  static func all(in setting: Setting, _ problems: Problems) -> [(SQLSource, DataFile)] {
+    var entries: [Setting] = [setting]
+    if case .list(let elements) = setting.content { entries = elements }
+    return entries.compactMap { entry in
+      guard let source = SQLSource(entry, named: "data", problems) else { return nil }
+      let name: String = entry["format"]?.scalarText ?? Format.sql.rawValue
+      guard let format = Format(rawValue: name) else {
+        let known: [String] = Format.allCases.map(\.rawValue)
+        problems.report(entry.mark, "data: " + unknownName(name, "format", among: known))
+        return nil
+      }
+      return (source, DataFile(source.text, format: format, path: source.file ?? ""))
+    }
+  }
+}

@@ -1,0 +1,103 @@
+// Decides which rules each gap of a SQL workload can touch, and makes the scenario's ledger.
+
+import Checking
+import Histories
+import Relational
+import ScenarioFile
+import Simulation
+import Support
+
+/// The gaps of one workload under one strategy.
+struct GapLedger {
+  /// Gaps that are equal in these fields touch the same rules.
+  private struct Reach: Hashable {
+    let kind: String
+    let tables: [String]
+    let onset: SQLGap.Onset
+    let column: String?
+  }
+
+  /// The kind of a gap for a table that the strategy replicates, although PostgreSQL would not.
+  private static let unlogged: String = "unlogged"
+
+  private let workload: SQLWorkload
+  private let invariants: [Invariant]
+  private let tables: [SQLTable]
+  private let flow: TableFlow
+
+  /// Returns one entry for each reason. A dump can repeat a reason for thousands of statements.
+  static func gaps(
+    of workload: SQLWorkload, under strategy: any Strategy, _ invariants: [Invariant]
+  )
+    -> [InputGap]
+  {
+    guard let database = workload.database, let options = strategy.sqlEngineOptions else {
+      return []
+    }
+    var gaps: [SQLGap] = workload.gaps(with: options)
+    for table in database.tables where table.isUnlogged {
+      for reason in (strategy as? any SQLStrategy)?.warnings(for: [table]) ?? [] {
+        gaps.append(
+          SQLGap(.named("workload"), kind: unlogged, reason: reason + ".", tables: [table.name]))
+      }
+    }
+    guard !gaps.isEmpty else { return [] }
+    let ledger = GapLedger(
+      workload: workload, invariants: invariants, tables: database.tables,
+      flow: TableFlow(workload.transactions, database, queries: invariants.map(\.sql)))
+    var known: [Reach: [String]] = [:]
+    var groups: [String: [(gap: SQLGap, rules: [String])]] = [:]
+    for gap in gaps {
+      let reach = Reach(kind: gap.kind, tables: gap.tables, onset: gap.onset, column: gap.column)
+      let rules: [String] = known[reach] ?? ledger.rules(touchedBy: gap)
+      known[reach] = rules
+      groups[gap.reason, default: []].append((gap, rules))
+    }
+    return gaps.map(\.reason).distinct.compactMap { groups[$0].map(ledger.entry) }
+  }
+
+  private func entry(for group: [(gap: SQLGap, rules: [String])]) -> InputGap {
+    let first: SQLGap = (group.first { !$0.rules.isEmpty } ?? group[0]).gap
+    let others: Int = first.subject.isEmpty ? 0 : group.count - 1
+    let reason: String =
+      (first.subject.isEmpty ? "" : first.subject + ": ") + first.reason
+      + (others == 0 ? "" : " The same applies to \(grouped(others)) more.")
+    var entry = InputGap(
+      place: Escape.terminal(workload.text(of: first.place)), reason: Escape.terminal(reason),
+      tables: group.contains { $0.gap.tables.isEmpty } ? [] : group.flatMap(\.gap.tables).distinct,
+      rules: group.flatMap(\.rules).distinct)
+    if first.kind == SQLGap.duplicates { entry.condition = .duplicates }
+    if first.kind == Self.unlogged { entry.condition = .faults }
+    return entry
+  }
+
+  private func rules(touchedBy gap: SQLGap) -> [String] {
+    let affected: Set<Int> = flow.tables(affectedBy: gap)
+    guard !affected.isEmpty else { return [] }
+    let touched: [Invariant] = invariants.filter { invariant in
+      guard let result = workload.initialResults.first(where: { $0.name == invariant.name })?.result
+      else { return true }
+      return !affected.isDisjoint(with: result.allTables)
+        || invariant.subject == .responses && flow.changesResponses(affected)
+    }
+    return touched.map(\.name) + guarantees(touchedBy: gap, affected).map(\.rawValue)
+  }
+
+  /// A guarantee is about the rows that a run writes.
+  private func guarantees(touchedBy gap: SQLGap, _ affected: Set<Int>) -> [Guarantee] {
+    guard !affected.isDisjoint(with: flow.written) else { return [] }
+    if gap.kind == Self.unlogged { return [.noLostWrites] }
+    func concerns(_ kinds: String..., or hasConstraint: (SQLTable) -> Bool) -> Bool {
+      gap.kind == "statement" || kinds.contains(gap.kind)
+        || affected.contains { hasConstraint(tables[$0]) }
+    }
+    let constraints: [Guarantee: Bool] = [
+      .uniqueConstraints: concerns("unique", "index", "exclusion", "primary key", "collation") {
+        !$0.uniques.isEmpty || !$0.exclusions.isEmpty
+      },
+      .foreignKeys: concerns("foreign key") { !$0.foreignKeys.isEmpty },
+      .checkConstraints: concerns("check", "type") { !$0.checks.isEmpty },
+    ]
+    return SQLWorkload.guarantees.filter { constraints[$0] ?? true }
+  }
+}
