@@ -186,7 +186,7 @@ import Testing
     let workspace = try Workspace(["s.yaml": scenario])
     for command in [
       "splitbrain run s.yaml --format json",
-      "splitbrain run s.yaml --out o > /dev/null; cat o/*.html",
+      "splitbrain run s.yaml --html p.html > /dev/null; cat p.html",
       "splitbrain sweep s.yaml --seeds 1 --out r.db > /dev/null; splitbrain results r.db",
       "splitbrain explore s.yaml",
     ] {

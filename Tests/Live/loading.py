@@ -171,7 +171,7 @@ def outcome(tool: str, export: Export) -> str:
         "regions": ["a"],
         "strategy": {"kind": "async-primary"},
         "duration": "1s",
-        "workload": {**workload, "data": list(export.data)},
+        "workload": {**workload, "data": list(export.data) or None},
         "script": [{"at": "10ms", "client": "a/0", "sql": "UPDATE totals SET n = n"}],
     }
     files = {"s.yaml": json.dumps(scenario).encode(), "schema.sql": export.schema}

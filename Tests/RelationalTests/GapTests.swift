@@ -43,6 +43,20 @@ import Testing
     #expect(gaps.last?.tables == ["orders", "stock"])
   }
 
+  @Test func aMissingTriggerFiresAnother() throws {
+    let second = """
+
+      CREATE TRIGGER tell AFTER UPDATE ON stock FOR EACH ROW BEGIN
+        DECLARE one int DEFAULT 1;
+        INSERT INTO notes (id) VALUES (one);
+      END;;
+      """
+    let loaded = LoadedFiles(
+      files: ["schema.sql": Self.schema + second], sql: Self.order, invariant: "SELECT * FROM notes"
+    )
+    #expect(try loaded.run().validity(of: "rule") == "unknown")
+  }
+
   @Test(arguments: [("INSERT INTO `orders` VALUES (7);", "unknown"), ("", "holds")])
   func initialRowsCanLackTheEffectsOfATrigger(data: String, verdict: String) throws {
     let loaded = LoadedFiles(

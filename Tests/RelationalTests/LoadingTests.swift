@@ -22,6 +22,7 @@ import Testing
       ("id\tname\n1\t{\"k\":1}\n2\t\"a\"\n", #"1|'{"k":1}'|NULL|NULL 2|'"a"'|NULL|NULL"#),
       ("id\tname\n1\t\"a\tb\"\n", "1|'a\tb'|NULL|NULL"),
       ("id,name\r\n1, a \r\n2,\"\n\\.\n\"", "1|' a '|NULL|NULL 2|'\n\\.\n'|NULL|NULL"),
+      ("id, name\n1, a\n2, \n", "1|'a'|NULL|NULL 2|NULL|NULL|NULL"),
       ("id;n;sold;\n1; 20;TRUE;\n;;;\n2;\"\";f;\n", "1|NULL|20|1 2|NULL|NULL|0"),
     ])
   func cellsLoad(dialect: String, file: (text: String, rows: String)) throws {

@@ -29,7 +29,7 @@ public struct SchemaSource: Sendable {
   /// Whether a scenario that names its files gets the same text.
   package private(set) var isVerbatim: Bool = true
   /// Whether the text was read from a database file of SQLite.
-  private(set) var isSQLiteDatabase: Bool = false
+  package private(set) var isSQLiteDatabase: Bool = false
   /// The paths that were read without their rows.
   private var abridged: [String] = []
 

@@ -49,10 +49,12 @@
           (paths, data), ([], data.isEmpty ? paths : data), (paths.isEmpty ? [] : paths + data, []),
         ]
         // Generated rows can fill a table that the dump leaves empty.
-        return try Self.choice(
+        let (text, problem): (String, String?) = try Self.choice(
           among: sources.map { draft.text(name: name, files: $0) },
           orElse: dataPath == nil ? [generated, draft.text(name: name, schemaPath: nil)] : [],
-          at: path, rowsOf: file, gaps: &gaps)
+          at: path)
+        if let problem { gaps.addReplacedRows(of: file, schema, because: problem) }
+        return text
       }
       let workload: LoggedWorkload = try LoggedWorkload(
         schema, log: logPath, data: log.data, redacts: log.redact, progress: progress)
@@ -86,13 +88,12 @@
       return draft.text(name: name, schemaPath: schemaPath)
     }
 
-    /// Returns the first scenario with the user's own rows that loads. Otherwise it warns, and returns one with generated rows.
+    /// Returns the first scenario with the user's own rows that loads. Otherwise it warns, and returns one with generated rows and the reason.
     ///
     /// - Throws: If none loads, and `generated` is empty.
-    private static func choice(
-      among own: [String], orElse generated: [String], at path: String, rowsOf file: String,
-      gaps: inout StatedGaps
-    ) throws -> String {
+    private static func choice(among own: [String], orElse generated: [String], at path: String)
+      throws -> (text: String, problem: String?)
+    {
       func problem(_ text: String) -> String? {
         do {
           let all = try Scenario.load(text.utf8, file: path, catalog: ScenarioInput.catalog)
@@ -101,15 +102,14 @@
       }
       var reasons: [String] = []
       for text in own {
-        guard let reason = problem(text) else { return text }
+        guard let reason = problem(text) else { return (text, nil) }
         reasons.append(reason)
       }
       if generated.isEmpty { throw AuditError("the rows of --data do not load: \(reasons[0])") }
       Terminal.error(
         "warning: the scenario has generated rows, because it does not load with only those of the file: \(reasons[0])"
       )
-      gaps.addReplacedRows(of: file, in: own[0], at: path, because: reasons[0])
-      return generated[problem(generated[0]) == nil ? 0 : 1]
+      return (generated[problem(generated[0]) == nil ? 0 : 1], reasons[0])
     }
 
     /// The path of a file as seen from the folder of a scenario.

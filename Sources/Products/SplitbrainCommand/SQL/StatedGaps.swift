@@ -37,23 +37,14 @@
     }
 
     /// Notes that generated rows replace those of a file, unless it has no rows of the application.
-    ///
-    /// - Parameter scenario: The scenario with the file's own rows.
-    mutating func addReplacedRows(
-      of file: String, in scenario: String, at path: String, because reason: String
-    ) {
-      let probe: [Scenario]? = try? Scenario.load(
-        scenario.utf8, file: path, catalog: ScenarioInput.catalog,
-        overrides: ["workload.transactions=[{sql: SELECT 1}]"]
-      )
-      let database: UserDatabase? = (probe?.first?.tableWorkload as? SQLWorkload)?.database
+    mutating func addReplacedRows(of file: String, _ schema: AuditSchema, because reason: String) {
+      // The schema's text lacks the statements that are not valid UTF-8.
       let hasRows: Bool =
-        database.map { database in
-          zip(database.tables, database.rows).contains { table, rows in
-            !rows.isEmpty && !Self.bookkeeping.contains { table.name.lowercased().contains($0) }
-          }
-        } ?? true
-      if hasRows { add(place: file, reason: "generated rows replace its rows: \(reason).") }
+        schema.source.isSQLiteDatabase || reason.contains("--hex-blob")
+        || DataFile.insertions(in: schema.source.text).contains { statement in
+          !Self.bookkeeping.contains { statement.lowercased().contains($0) }
+        }
+      if hasRows { add(place: file, reason: "generated rows replace its rows (\(reason)).") }
     }
 
     func inserted(into scenario: String) -> String {

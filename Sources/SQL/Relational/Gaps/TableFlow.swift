@@ -40,6 +40,12 @@ package struct TableFlow {
     for (table, named) in triggerTables(in: database) {
       links.append(Link(cause: table, uses: named.union([table]), writes: named.union([table])))
     }
+    // A missing trigger can fire another one that is missing too.
+    for gap in database.gaps where ["trigger", "rule", "foreign key"].contains(gap.kind) {
+      guard case .write(let causes) = gap.onset else { continue }
+      let named: Set<Int> = positions(of: gap.tables)
+      links += positions(of: causes).map { Link(cause: $0, uses: named, writes: named) }
+    }
     for (child, table) in tables.enumerated() {
       for key in table.foreignKeys { add(key, of: child, in: database) }
     }

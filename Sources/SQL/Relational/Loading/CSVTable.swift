@@ -32,7 +32,10 @@ struct CSVTable {
     let hasEmptyRows: Bool = layout.declaredColumns.indices.allSatisfy {
       named.contains($0) && !layout.columns[$0].isNotNull
     }
-    for record in records.dropFirst() {
+    // The header shows whether a space belongs to the separator, as in `id, name`.
+    let isSpaced: Bool = header.count > 1 && header.dropFirst().allSatisfy(\.startsWithSpace)
+    for whole in records.dropFirst() {
+      let record: [Cell] = isSpaced ? [whole[0]] + whole.dropFirst().map(\.withoutSpace) : whole
       if record.allSatisfy(\.isBlank), !hasEmptyRows || record.count < width { continue }
       guard record.count >= width, record.dropFirst(named.count).allSatisfy(\.isBlank) else {
         throw SQLFailure("expected \(width) columns, found \(record.count)", at: record[0].offset)

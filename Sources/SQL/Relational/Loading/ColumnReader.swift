@@ -41,7 +41,7 @@ struct ColumnReader {
   func value(of text: String) throws -> Datum {
     if kind == .text || kind == .blob { return .text(text) }
     let word: String = text.trimmingSpaces
-    if let whole = Int64(word) { return .integer(whole) }
+    if kind != .date, let whole = Int64(word) { return .integer(whole) }
     let real: Double? = Self.number(word)
     func refusal(_ expected: String) -> SQLFailure {
       SQLFailure("expected \(expected), found \"\(text.cut(to: 60))\"")
@@ -60,7 +60,11 @@ struct ColumnReader {
       return Int64(Self.withoutTrailingZeros(word)).map(Datum.integer) ?? rounded(real, word)
     case .date:
       let bytes: [UInt8] = Array(word.utf8.prefix(8))
-      guard real != nil || bytes.count == 8 && bytes[4] == 45 && bytes[7] == 45 else {
+      // SQLite counts Julian days or seconds. A spreadsheet counts days since 1900.
+      guard
+        real.map({ $0 == 0 || $0 > 1e6 }) == true
+          || bytes.count == 8 && bytes[4] == 45 && bytes[7] == 45
+      else {
         throw refusal("a date such as 2026-03-01")
       }
       return .text(word)

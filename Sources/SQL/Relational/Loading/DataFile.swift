@@ -1,6 +1,7 @@
 // One file of a workload's initial rows, as the user wrote it.
 
 import Histories
+import SQLSyntax
 import Simulation
 
 /// The text of a data file, and how to read it.
@@ -26,6 +27,18 @@ package struct DataFile: Sendable {
   /// Compares bytes, because `==` ignores the Unicode form of a text.
   func isSame(as other: DataFile) -> Bool {
     format == other.format && path == other.path && text.utf8.elementsEqual(other.text.utf8)
+  }
+
+  /// Returns the first words of each statement that inserts rows. Those name its table.
+  package static func insertions(in sql: String) -> [String] {
+    var parser = SQLParser(Array(sql.utf8), dialect: SQLDialect.detect(sql))
+    var found: [String] = []
+    while let statement = try? parser.next() {
+      if case .copy(_, _, let rows) = statement.kind, rows.isEmpty { continue }
+      let tokens: [Lexeme] = statement.text.tokens
+      if ["insert", "replace", "copy"].contains(tokens[0].key) { found.append(tokens.summary) }
+    }
+    return found
   }
 
   /// Reads the value of `data`, which is one entry or a list.

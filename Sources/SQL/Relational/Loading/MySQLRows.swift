@@ -16,7 +16,7 @@ struct MySQLRows {
     "insert", "replace", "update", "delete", "truncate", "load",
   ]
   private static let sessionVerbs: Set<String> = [
-    "set", "lock", "unlock", "use", "start", "begin", "commit", "analyze", "flush",
+    "lock", "unlock", "start", "begin", "commit", "analyze", "flush",
   ]
 
   private let bytes: [UInt8]
@@ -46,13 +46,18 @@ struct MySQLRows {
       isData && ["SQL Dump", "SQL dump", "DB dump", "/*M!"].contains { head.contains($0) }
     // A dump has `DISABLE KEYS` and `ENABLE KEYS` around the rows of each table.
     var hasDisabledKeys: Bool = false
+    var storesZero: Bool = false
     var database: String?
     var splitter = StatementSplitter(bytes, dialect: .mysql)
     while let tokens = try splitter.next()?.tokens {
       let verb: String = tokens[0].key
       if Self.verbs.contains(verb) || isData && (verb == "with" || verb == "select") {
         let statement = MySQLStatement(tokens, bytes, database: database, loader)
-        try statement.load(isDumped: isDump || hasDisabledKeys)
+        let isDumped: Bool = isDump || hasDisabledKeys
+        try statement.load(isDumped: isDumped, storesZero: storesZero || isDumped)
+      } else if verb == "set" {
+        storesZero =
+          storesZero || tokens.contains { $0.text.uppercased().contains("NO_AUTO_VALUE_ON_ZERO") }
       } else if verb == "use" {
         database = tokens.last?.text
       } else if verb == "alter", tokens.last?.key == "keys" {

@@ -34,8 +34,10 @@ struct MySQLStatement {
     target = found.flatMap { own in loader.tables.table(named: own.name).map { ($0, own.table) } }
   }
 
-  /// - Parameter isDumped: Whether its rows already have the effects of triggers.
-  func load(isDumped: Bool) throws {
+  /// - Parameters:
+  ///   - isDumped: Whether its rows already have the effects of triggers.
+  ///   - storesZero: Whether AUTO_INCREMENT replaces only NULL, and not also 0.
+  func load(isDumped: Bool, storesZero: Bool) throws {
     let isInSchema: Bool = loader.file == nil
     // The schema has dropped the table since then, and created it again.
     if isInSchema, let target, target.declared.offset > start { return }
@@ -83,8 +85,7 @@ struct MySQLStatement {
         if layout.isGenerated || cell.count == 1 && cell.first?.key == "default" { continue }
         let isBits: Bool = target.declared.columns[column].type.name == "bit"
         let value: Datum? = try self.value(of: cell, target.table, column, isBits: isBits)
-        // AUTO_INCREMENT replaces NULL. It also replaces 0, which a dump turns off.
-        if value == .null || value == .integer(0) && !isDumped,
+        if value == .null || value == .integer(0) && !storesZero,
           layout.defaultValue?.contains("nextval(") == true
         {
           continue

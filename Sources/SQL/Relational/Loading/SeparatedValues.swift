@@ -12,6 +12,11 @@ struct SeparatedValues {
     let offset: Int
 
     var isBlank: Bool { text.utf8.allSatisfy { $0 == 32 } }
+    var startsWithSpace: Bool { !isQuoted && text.utf8.first == 32 }
+    var withoutSpace: Cell {
+      guard startsWithSpace else { return self }
+      return Cell(text: text[bytes: 1..<text.utf8.count], isQuoted: false, offset: offset + 1)
+    }
   }
 
   private static let tab: UInt8 = 9

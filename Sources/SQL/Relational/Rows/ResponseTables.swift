@@ -62,7 +62,9 @@ package struct ResponseTables {
 
   /// The values of a response by column, as SQL literals.
   package func values(of response: Response) -> [(name: String, literal: String)] {
-    cells(of: transactions[response.call.transaction], response).map { ($0.name, $0.value.literal) }
+    cells(of: transactions[response.call.transaction], response).map {
+      ($0.name, $0.type?.kind == .boolean ? $0.value.booleanLiteral : $0.value.literal)
+    }
   }
 
   /// Of two cells with one name, the later one counts. Without a response, all values are null.

@@ -30,8 +30,10 @@ extension SQLSession {
         try truncate(TruncatePlan(names, cascades: cascades, schema))
       case .begin, .commit, .ignored, .setConstraints, .setTransaction, .setTimeout, .lock: break
       // A dump already has the effects of triggers, so its rows fire none.
-      case .use(schema: nil): isLoadingDump = isLoadingDump || statement.opensDump
-      case .use(schema: "public"): break
+      case .use(schema: nil), .use(schema: "public"):
+        hasSetSearchPath = true
+        isLoadingDump = isLoadingDump || statement.opensDump
+      case .definition(.createTable) where hasSetSearchPath: isLoadingDump = true
       case .setReplicationRole(let isReplica): mutesTriggers = isReplica
       case .definition(.alterTable(_, let clauses, _)) where clauses.allSatisfy(\.switchesTriggers):
         mutesTriggers = clauses.contains {
@@ -49,7 +51,11 @@ extension SQLSession {
   }
 
   /// Makes the following rows fire triggers again.
-  package func endDump() { (isLoadingDump, mutesTriggers) = (false, false) }
+  package func endDump() {
+    isLoadingDump = false
+    mutesTriggers = false
+    hasSetSearchPath = false
+  }
 
   /// Loads rows of text into some columns, as `COPY` does. Nil stands for NULL.
   package func load(_ rows: [(fields: [String?], offset: Int)], into table: Int, columns: [Int])

@@ -82,6 +82,8 @@ package final class SQLSession {
   var isLoading = false
   /// Whether the initial rows come from pg_dump, and whether a statement has disabled triggers.
   var (isLoadingDump, mutesTriggers): (Bool, Bool) = (false, false)
+  /// Whether the initial rows have set the search path, as dumps of other tools do too.
+  var hasSetSearchPath: Bool = false
   /// Whether a condition on an opaque value counts as true. Otherwise it is not supported.
   package var guesses: Bool = false
   /// Is called before each search, with the values of each of its key columns.

@@ -24,6 +24,7 @@ struct GapLedger {
   private let invariants: [Invariant]
   private let tables: [SQLTable]
   private let flow: TableFlow
+  private let hasLinks: Bool
 
   /// Returns one entry for each reason. A dump can repeat a reason for thousands of statements.
   static func gaps(
@@ -44,7 +45,8 @@ struct GapLedger {
     guard !gaps.isEmpty else { return [] }
     let ledger = GapLedger(
       workload: workload, invariants: invariants, tables: database.tables,
-      flow: TableFlow(workload.transactions, database, queries: invariants.map(\.sql)))
+      flow: TableFlow(workload.transactions, database, queries: invariants.map(\.sql)),
+      hasLinks: strategy is any LinkedStrategy)
     var known: [Reach: [String]] = [:]
     var groups: [String: [(gap: SQLGap, rules: [String])]] = [:]
     for gap in gaps {
@@ -91,13 +93,14 @@ struct GapLedger {
       gap.kind == "statement" || kinds.contains(gap.kind)
         || affected.contains { hasConstraint(tables[$0]) }
     }
-    let constraints: [Guarantee: Bool] = [
+    let applies: [Guarantee: Bool] = [
       .uniqueConstraints: concerns("unique", "index", "exclusion", "primary key", "collation") {
         !$0.uniques.isEmpty || !$0.exclusions.isEmpty
       },
+      .noStoppedLinks: hasLinks,
       .foreignKeys: concerns("foreign key") { !$0.foreignKeys.isEmpty },
       .checkConstraints: concerns("check", "type") { !$0.checks.isEmpty },
     ]
-    return SQLWorkload.guarantees.filter { constraints[$0] ?? true }
+    return SQLWorkload.guarantees.filter { applies[$0] ?? true }
   }
 }
