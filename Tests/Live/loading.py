@@ -140,8 +140,9 @@ def of_python(draw: random.Random) -> Iterator[Export]:
     for name, delimiter in (("csv", ","), ("csv with ;", ";"), ("tsv", "\t")):
         quotes_all = draw.random() < 0.3
         text = io.StringIO()
-        quoting = csv.QUOTE_ALL if quotes_all else csv.QUOTE_MINIMAL
-        writer = csv.writer(text, delimiter=delimiter, quoting=quoting)
+        writer = csv.writer(
+            text, delimiter=delimiter, quoting=csv.QUOTE_ALL if quotes_all else csv.QUOTE_MINIMAL
+        )
         writer.writerow(table.names)
         expected: Rows = []
         for row in table.rows:
@@ -192,7 +193,7 @@ def outcome(tool: str, export: Export) -> str:
     for row, drawn in zip(rows, export.rows, strict=True):
         for loaded, item in zip(row, drawn, strict=True):
             if not is_same(loaded, item):
-                return f"row {row[0]} has {loaded!r} for {item!r}"
+                return f"row {row[0]!r} has {loaded!r} for {item!r}"
     return "loaded"
 
 

@@ -106,7 +106,7 @@ class Table:
     def script(self, server: str) -> str:
         names = ", ".join(["id", *self.names[2:]])
         inserts = [
-            f"INSERT INTO t ({names}) VALUES ({row[0]}, "
+            f"INSERT INTO t ({names}) VALUES ({row[0]!r}, "
             + ", ".join(literal(*pair, server) for pair in zip(row[2:], self.kinds, strict=True))
             + ");\n"
             for row in self.rows
