@@ -57,7 +57,7 @@ import Testing
         "async-primary", faults: "{at: 1s, for: 4s, crash: \(region)}", more: place)
       sweep.add(try run(text.replacing("clients-per-region: 1, ", with: "")))
     }
-    let text = sweep.text(replay: "x").replacing(/\s+/, with: " ")
+    let text = sweep.text(replay: "x", TextStyle(width: 130)).replacing(/\s+/, with: " ")
     #expect(text.contains(/! 100\.00 %, worst (59|60)\./) && text.contains(/0 s, worst 4\.\d\d s/))
     #expect(text.contains("Service was lost in 1 of 3 runs. For 4."), "\(text)")
   }

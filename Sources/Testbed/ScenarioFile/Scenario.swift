@@ -82,6 +82,11 @@ public struct Scenario: Sendable {
   /// Whether a client can change regions during a run. See `Guarantee.toMovingClients(_:)` for the effect on promises.
   public var clientsMove: Bool { traffic?.clientsMove ?? false || workload.load.roams }
 
+  /// Whether anything sends clients to another region when theirs fails.
+  package var clientsFailOver: Bool {
+    traffic?.clientsMove == true || workload.load.retries?.goesOn == true
+  }
+
   /// The strategy, if its replicas are programs outside the simulator.
   package var externalStrategy: (any ExternalStrategy)? {
     strategy.strategy as? any ExternalStrategy

@@ -13,7 +13,7 @@ extension Scenario {
     }
     // An outage shorter than the client timeout has an unknown recovery time.
     let lasting = faults.filter { fault in
-      guard fault.windows.count == 1, let window = fault.windows.first else { return false }
+      guard !fault.hasEnd, let window = fault.windows.first else { return false }
       return window.upperBound == .zero + duration
         && window.upperBound - window.lowerBound > workload.load.timeout
     }

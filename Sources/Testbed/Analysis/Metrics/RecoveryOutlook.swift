@@ -26,24 +26,18 @@ extension Recording {
 
   /// The clients that cannot leave their region, if a fault without an end has that region down.
   func clientsTiedToLostRegions(in scenario: Scenario) -> Set<Int> {
-    guard !scenario.clientsCanMove else { return [] }
+    guard !scenario.clientsFailOver else { return [] }
     let down = (probes?.downtimes ?? downtimes).filter { downtime in
       downtime.window.upperBound >= load.upperBound
         && faultTimes.contains { !$0.hasEnd && $0.at == downtime.window.lowerBound }
     }
-    let lost: [Region.ID] = lostRegions + down.map(\.region)
+    let named = faultTimes.filter { !$0.hasEnd && $0.stopsService }.flatMap { $0.regions ?? [] }
+    let lost: [Region.ID] = lostRegions + down.map(\.region) + named
     let own: [Region.ID] = scenario.traffic?.places.geography.own ?? Array(scenario.topology.ids)
     return Set(
       clients.homes.indices.filter { client in
         let probed: Region.ID? = probes?.routes.dropFirst(client).first?.last?.path.region
         return lost.contains(probed ?? own[clients.homes[client]])
       })
-  }
-}
-
-extension Scenario {
-  /// Whether anything sends clients to another region when theirs fails.
-  package var clientsCanMove: Bool {
-    traffic?.clientsMove == true || workload.load.retries?.goesOn == true
   }
 }

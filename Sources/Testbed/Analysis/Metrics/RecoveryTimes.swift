@@ -119,7 +119,10 @@ struct RecoveryTimes {
 
   /// The recovery times if every open outage had ended with the run. The true ones are no shorter.
   var lowerBounds: ClientTimes {
-    ClientTimes(clients.compactMap { $0.outages.map { ($0.until ?? end) - $0.from }.max() })
+    let times: [Duration] = clients.compactMap { client in
+      client.outages.map { ($0.until ?? end) - $0.from }.max()
+    }
+    return ClientTimes(times)
   }
 
   /// When the last outage ended that ended within a period, or else the start of the period.

@@ -42,7 +42,7 @@ extension RegionLoss {
       return
     }
     let down = probes.downtimes.filter { $0.window.overlaps(downtime.window) }.map(\.region)
-    let canMove: Bool = scenario.clientsCanMove
+    let canMove: Bool = scenario.clientsFailOver
     // The probes cover every shard. After a permanent failure, the final reads also cover every key that was written.
     let isUnreadable =
       recording.lostRegions.contains(downtime.region) && !recording.clients.unreadableKeys.isEmpty

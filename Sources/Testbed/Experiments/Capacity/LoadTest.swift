@@ -41,7 +41,7 @@ struct LoadTest {
   /// For each client location, whether its clients remain. Clients that cannot move are lost with their region.
   private var remains: [Bool] {
     let canMove =
-      scenario.traffic?.clientsMove == true || scenario.workload.load.retries?.goesOn == true
+      scenario.clientsFailOver
     return pool.regions.map { canMove || !lost.contains($0) }
   }
 
