@@ -33,7 +33,7 @@ import Testing
   }
 
   @Test func aHarmlessCrashIsNotCreditedWithALaterLoss() throws {
-    let faults = "{at: 1200ms, for: 1ms, crash: a}, {at: 1500ms, outage: a}"
+    let faults = "{at: 1200ms, for: 1ms, crash: b}, {at: 1500ms, outage: a}"
     let run = try run(Self.scenario("multi-writer", durability: "after-sync", faults: faults))
     #expect(run.lost == 4 && run.faults.map { $0.effect > 0 } == [false, true])
   }

@@ -140,7 +140,7 @@ import Testing
     }
   }
 
-  @Test(arguments: [4, 9], ["", ", {at: 3500ms, outage: a}"])
+  @Test(arguments: [7, 12], ["", ", {at: 6500ms, outage: a}"])
   func aWriteThatOnlyTheFinalReadsRepairNeverArrives(seconds: Int, outage: String) throws {
     let run = try run(
       """
@@ -150,7 +150,7 @@ import Testing
       workload: {kind: register}
       duration: \(seconds)s
       script: [{at: 2s, client: a/0, op: write, key: k, value: 1}]
-      faults: [{at: 1s, for: 2s, crash: c}\(outage)]
+      faults: [{at: 1s, for: 5s, crash: c}\(outage)]
       """)
     #expect(run["replication-lag"] == .infinity)
   }
@@ -172,5 +172,29 @@ import Testing
     #expect(run.verdict == .holds && run.unfinished == [])
     #expect(
       run["replication-lag"].isFinite && run["replication-lag"] > 150_000 / Double(bitsPerSecond))
+  }
+
+  /// Region b merges the others' changes into its row, which does not bring its own to them.
+  @Test(arguments: ["operation", "delta", "state"])
+  func aMergeAtTheOriginIsNoArrival(exchange: String) throws {
+    let script = [(1_100, "b"), (1_200, "a"), (1_300, "c"), (4_900, "b")].map {
+      "{at: \($0)ms, client: \($1)/0, sql: UPDATE t SET n = n - 1}"
+    }
+    let run = try run(
+      """
+      regions: [a, b, c]
+      network: {latency: 10ms}
+      strategy: {kind: crdt, exchange: \(exchange), delta-columns: [t.n]}
+      workload:
+        kind: sql
+        schema: CREATE TABLE t (id integer PRIMARY KEY, n integer)
+        data: INSERT INTO t VALUES (1, 9)
+      duration: 6s
+      faults:
+        - {at: 1s, for: 4s, one-way: {from: b, to: a}}
+        - {at: 1s, for: 4s, one-way: {from: b, to: c}}
+      script: [\(script.joined(separator: ", "))]
+      """)
+    #expect((3.89...7).contains(run["replication-lag"]))
   }
 }

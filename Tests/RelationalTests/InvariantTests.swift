@@ -172,8 +172,9 @@ import Testing
         steps: statements.enumerated().map { (1_000 + 1_200 * $0, "a", $1) },
         invariants: [("SELECT sum(balance) FROM accounts", "== 300")]))
     let anomaly = try #require(run.checks.first { $0.name == "rule 0" }?.verdict.anomalies.first)
+    // A leader in another region stores the transaction first.
     #expect(
-      anomaly.rows == [1] && anomaly.explanation.contains { $0.contains("first failed in a") },
+      anomaly.rows == [1] && anomaly.explanation.contains { $0.contains(/first failed in . at 2/) },
       "\(anomaly.explanation)")
   }
 

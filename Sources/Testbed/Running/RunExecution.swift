@@ -312,8 +312,11 @@ struct RunExecution: ~Copyable {
       !world.isFlooded, !isOverBudget
     {
       let since: Instant = world.now - bound
-      drainLinks()
-      guard journal.changes.count > 0, journal.changes[journal.changes.count - 1].at > since else {
+      let wasIdle: Bool = world.unfinished.isEmpty
+      let hasDrained: Bool = drainLinks()
+      guard journal.changes.last?.at ?? .zero > since else {
+        // The backlog held only what the regions had already.
+        if wasIdle, hasDrained, world.unfinished.isEmpty { return [] }
         break
       }
       settling = world.settle(within: bound, whileProgressing: longest)
@@ -322,12 +325,14 @@ struct RunExecution: ~Copyable {
   }
 
   /// Waits for the packets that are queued on narrow links, if they need longer than a heartbeat.
-  private mutating func drainLinks() {
+  /// Returns whether there were any, and all have arrived.
+  private mutating func drainLinks() -> Bool {
     let arrival: Instant = world.network.lastArrival
-    guard arrival > world.now + .seconds(5) else { return }
+    guard arrival > world.now + .seconds(5) else { return false }
     while world.now < arrival, !world.isFlooded, !isOverBudget {
       world.run(until: min(arrival, world.now + .seconds(5)))
     }
+    return world.now >= arrival
   }
 
   /// Runs on while clients work, and reads the meters for `usage`.

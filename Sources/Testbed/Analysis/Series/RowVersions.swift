@@ -24,6 +24,8 @@ struct RowVersions {
     /// When its origin replaced or lost it, and what took its place.
     fileprivate var replacedAt: Instant = .never
     fileprivate var successor: Int32 = RowVersions.none
+    /// If rows merge, its origin's next version of the row.
+    fileprivate var nextOwn: Int32 = RowVersions.none
   }
 
   private static let none: Int32 = -1
@@ -46,6 +48,9 @@ struct RowVersions {
   private var byContent: [Int32] = []
   /// The same by row and SQL transaction, because a region that merges a change stores other content. Nil without SQL.
   private var byWriter: [UInt64: Int32]?
+  /// By row and region, the region's last own version. Nil unless rows merge, in which case only a
+  /// later version of the same region brings an earlier one along.
+  private var lastOwn: [Int: Int32]?
   /// When clients removed each element. Other deletes only collect tombstones or make room for a snapshot.
   private var removes: [KeyAndValue: [ClosedRange<Instant>]] = [:]
 
@@ -59,6 +64,7 @@ struct RowVersions {
     equalWrites = EqualWrites(recording.clients.writes, timeout: scenario.workload.load.timeout)
     guard let simulation = recording.simulation, regions > 1 else { return }
     byWriter = recording.callRecord == nil ? nil : [:]
+    lastOwn = byWriter != nil && scenario.strategy.strategy is any MergingStrategy ? [:] : nil
     if simulation.dataTables.contains(where: { $0.elementColumn != nil }) {
       noteRemoves(recording.clients.writes, timeout: scenario.workload.load.timeout)
     }
@@ -126,6 +132,11 @@ struct RowVersions {
       ?? sent(change, over: old)
     if new == Self.none, change.kind == .put || isRemove(change) {
       new = create(change, at: position, image)
+      if let last = lastOwn?.updateValue(new, forKey: place),
+        versions[Int(last)].holders & change.region.bit != 0
+      {
+        versions[Int(last)].nextOwn = new
+      }
     }
     held[place] = new
     if let version = new.position {
@@ -238,7 +249,7 @@ struct RowVersions {
       for region in 0..<regions {
         let slot = number * regions + region
         if arrivals[slot] == .never {
-          let arrival = impliedArrival(of: number, in: region)
+          let arrival = impliedArrival(of: number, in: region, wasWiped: wiped.contains(region))
           // A version that a read could repair had outlived its origin.
           arrivals[slot] =
             repaired.contains(slot) ? arrival : min(arrival, lostAt[version.origin.index])
@@ -259,8 +270,10 @@ struct RowVersions {
     }
   }
 
-  private func impliedArrival(of number: Int, in region: Int) -> Instant {
+  private func impliedArrival(of number: Int, in region: Int, wasWiped: Bool) -> Instant {
     let version = versions[number]
+    // A region that copies a whole database does not say which versions are merged in its rows.
+    if let next = version.nextOwn.position, !wasWiped { return arrival(of: next, in: region) }
     let successor =
       version.successor > number ? arrival(of: Int(version.successor), in: region) : .zero
     return min(agreements[number * regions + region] ?? .never, max(version.replacedAt, successor))

@@ -95,7 +95,13 @@ extension CRDT {
         let key = Key(touched.key[0])
         let row = state(of: key, sql, in: rows.store)
         let arrived = row.updates.enumerated().filter { $1.sequence > included[Region.ID($0)] }
-        derive(key, from: row, writer: arrived.map(\.element.call).max() ?? 0, sql, in: rows.store)
+        let calls: [Int64] = arrived.map(\.element.call).sorted()
+        derive(key, from: row, writer: calls.last ?? 0, sql, in: rows.store)
+        // A register names one writer, but the replication lag of the others ends too.
+        for call in calls.dropLast() {
+          let image = RowImage(table: sql.initialRow(key).table, writer: call, values: [])
+          rows.store.decline(registers, [Int64(key)], Row(image.packed))
+        }
         if row.concurrent.count > 1 { conflicts += 1 }
       }
       return conflicts
