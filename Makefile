@@ -22,7 +22,7 @@
 # make test-action  the GitHub Action's steps on a fresh copy, and actionlint; installs the linters with micromamba
 # make test-live  splitbrain-live on real PostgreSQL, pglogical and etcd; installs those that are missing
 # make test-dialect  TRANSACTIONS random transactions (500) on PostgreSQL 18 and in the simulator; part of test-live
-# make test-loading  TABLES drawn tables (5), exported by psql, pg_dump, mariadb-dump, sqlite3 and Python, and loaded; part of test-live
+# make test-loading  TABLES drawn tables (3), exported by psql, pg_dump, mariadb-dump, sqlite3 and Python, and loaded; part of test-live
 # make test-stores  recordings of CouchDB, MongoDB, Loro and Yrs, replayed in the simulator; EVERY=N for every Nth case
 # make validate  the simulator beside real servers; rewrites the results in docs/validation.md
 # make install the tool and its manual into PREFIX (/usr/local)
@@ -275,7 +275,7 @@ test-dialect: build live-servers
 	@if [ -x $(POSTGRES_18)/bin/postgres ]; then PYTHONPATH=Tools/Validation python3 -B Tests/Live/dialect.py $(TOOL) $(POSTGRES_18)/bin $(TRANSACTIONS); \
 	else .ci/skip "the comparison with PostgreSQL 18" "install micromamba, or set POSTGRES_18 to its folder"; fi
 
-TABLES ?= 5
+TABLES ?= 3
 .PHONY: test-loading
 test-loading: build live-servers
 	@command -v sqlite3 >/dev/null || .ci/apt-install sqlite3

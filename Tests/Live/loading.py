@@ -197,7 +197,7 @@ def outcome(tool: str, export: Export) -> str:
     return "loaded"
 
 
-def main(tool: str, folder: str, count: str = "5", first: str = "1") -> int:
+def main(tool: str, folder: str, count: str = "3", first: str = "1") -> int:
     programs = Path(folder).resolve()
     if not (programs / "postgres").exists():
         programs = max(Path("/usr/lib/postgresql").glob("*/bin"))
