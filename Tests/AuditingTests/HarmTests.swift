@@ -70,6 +70,36 @@ import Testing
     #expect(planned.obstacles.first?.cause.statement.hasPrefix("update ") == true)
   }
 
+  /// `COLUMN` stands for the column's name, `KEY` for a row's key, and `VALUE` for a new value.
+  @Test(
+    arguments: SampleSize.cases(
+      oneIn: 3,
+      of: [
+        ("margin_left", "", "COLUMN = VALUE WHERE id = KEY", "overwrite each other"),
+        ("stock", "CHECK (COLUMN >= 0)", "COLUMN = VALUE WHERE id = KEY", "overwrite each other"),
+        ("total", "", "COLUMN = id + VALUE WHERE id = KEY", "overwrite each other"),
+        ("stock", "", "COLUMN = COLUMN - 1 WHERE id = KEY", "update of the counter"),
+        ("seats", "CHECK (COLUMN >= 0)", "COLUMN = COLUMN + 1 WHERE id = KEY", "the counter"),
+        ("step", "", "COLUMN = coalesce(COLUMN, 0) + 1 WHERE id = KEY", "the counter"),
+        ("depth", "CHECK (COLUMN >= 0)", "COLUMN = COLUMN - 1 WHERE id = KEY", "the last item"),
+        ("x", "CHECK (COLUMN <= 200)", "COLUMN = COLUMN + 1 WHERE id = KEY", "the last item"),
+        ("x", "", "COLUMN = COLUMN - 1 WHERE id = KEY AND COLUMN > 0", "the last item"),
+      ]))
+  func onlyEvidenceWordsAHarm(column: String, check: String, update: String, words: String) throws {
+    let updates: [(Int, String)] = (1...4).map { number in
+      let text = update.replacing("COLUMN", with: column).replacing(
+        "KEY", with: "\(1 + number % 2)")
+      return (number, "UPDATE boxes SET " + text.replacing("VALUE", with: "\(50 - number * 7)"))
+    }
+    let result = try audit(
+      "CREATE TABLE boxes (id int PRIMARY KEY, \(column) int \(check.replacing("COLUMN", with: column)));",
+      data: "INSERT INTO boxes VALUES (1, 90), (2, 90);", log: log(updates))
+    let headline = AuditReport(result, file: "s.sql").text(TextStyle(width: 200)).prefix {
+      $0 != "\n"
+    }
+    #expect(headline.contains(words), "\(headline)")
+  }
+
   @Test(.slow) func anInsertIsNotRoutedByTheKeyThatItDraws() throws {
     let (_, plan, planned) = try search(
       [1, 51].flatMap { key in

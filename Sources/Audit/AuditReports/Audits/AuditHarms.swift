@@ -5,13 +5,15 @@ import Histories
 import Reports
 
 /// A harm in which a lost update of a counter, and an overdrawn stock, are told from an overwritten row.
+///
+/// Only the statements and the constraints decide its wording. The names of columns change only its place in the list.
 struct WeighedHarm {
   private static let stocks: Set<Substring> = [
     "stock", "allocated", "reserved", "available", "remaining", "left", "balance", "capacity",
     "inventory", "sold", "seats", "credit", "credits", "quota",
   ]
   private static let counters: Set<Substring> = [
-    "count", "total", "views", "likes", "hits", "downloads", "score",
+    "count", "total", "views", "likes", "hits", "downloads", "score", "quantity",
   ]
   /// The last words of the names of numbers that count nothing.
   private static let marks: Set<Substring> = [
@@ -22,28 +24,35 @@ struct WeighedHarm {
   let table: String
   private(set) var columns: [String] = []
   private(set) var parent: String?
-  /// Whether a counter is a stock: something bounds it, it falls, or its name says so.
-  private(set) var isLimit: Bool
+  /// The role that the evidence shows for `columns`.
+  private(set) var role: TableHarm.Number.Role
+  /// The worst role that the evidence or a name suggests.
+  private(set) var suspectedRole: TableHarm.Number.Role
 
   /// For a test of the schema, which changes a counter only to break its CHECK.
   init(_ race: AuditCase.Race, in table: String) {
-    (self.race, self.table, isLimit) = (race, table, true)
+    self.race = race
+    self.table = table
+    role = race == .increments ? .limit : .value
+    suspectedRole = role
   }
 
   init(_ harm: TableHarm) {
-    (race, table, columns, parent, isLimit) = (
-      harm.race, harm.table, harm.columns, harm.parent, false
-    )
-    for number in harm.numbers where !isLimit {
-      let words: [Substring] = number.name.lowercased().split(separator: "_")
-      let isStock: Bool = !Self.stocks.isDisjoint(with: words)
-      let isCounter: Bool = !Self.counters.isDisjoint(with: words) || number.name.hasPrefix("num")
-      guard !Self.marks.contains(words.last ?? ""),
-        isStock || isCounter || number.isComputed || words.contains("quantity")
-      else { continue }
-      isLimit = isStock || number.isBounded || number.falls && !isCounter
-      if isLimit || race != .increments { (race, columns) = (.increments, [number.name]) }
-    }
+    let worst: TableHarm.Number.Role = harm.numbers.map(\.role).max() ?? .value
+    race = worst == .value ? harm.race : .increments
+    table = harm.table
+    columns = worst == .value ? harm.columns : harm.numbers.filter { $0.role == worst }.map(\.name)
+    parent = harm.parent
+    role = worst
+    suspectedRole = harm.numbers.map(Self.suspectedRole(of:)).max() ?? .value
+  }
+
+  private static func suspectedRole(of number: TableHarm.Number) -> TableHarm.Number.Role {
+    let words: [Substring] = number.name.lowercased().split(separator: "_")
+    if marks.contains(words.last ?? "") { return .value }
+    if !stocks.isDisjoint(with: words) { return .limit }
+    let isCounter: Bool = !counters.isDisjoint(with: words) || number.name.hasPrefix("num")
+    return max(number.role, isCounter ? .counter : .value)
   }
 }
 
@@ -68,12 +77,13 @@ extension AuditReport {
         switch harm.race {
         case .product, .loneWrite, .contradiction: .replication
         case .guarded: .limit
-        case .increments: harm.isLimit ? .limit : .counter
+        case .increments, .updates:
+          harm.suspectedRole == .limit ? .limit : harm.suspectedRole == .counter ? .counter : .row
         case .duplicateInserts, .duplicateUpdates, .sameKey, .overlap, .columns, .orphan, .skew,
           .keyOrder:
           .constraint
         case .countedKeys, .randomKeys, .inserts, .firing, .wholeLog: .keys
-        case .updates, .updateAndDelete: .row
+        case .updateAndDelete: .row
         case .oneServer: .oneServer
         }
       let isDisposable: Bool = tables.allSatisfy { table in
@@ -108,11 +118,12 @@ extension AuditReport {
       let isOfKey: Bool = hasLog && [.sameKey, .duplicateUpdates].contains(harm.race)
       return [(isOfKey ? .duplicateInserts : harm.race).id, spansTables ? "" : harm.table]
     }.map { same in
-      func weight(_ own: (harm: WeighedHarm, entry: Entry)) -> (Int, Int, Int, AuditOutcome, Int) {
+      func weight(_ own: (harm: WeighedHarm, entry: Entry))
+        -> (Int, TableHarm.Number.Role, TableHarm.Number.Role, Int, AuditOutcome, Int)
+      {
         let types: [Int] = own.entry.finding.types
         return (
-          types.count, own.harm.race == .increments && own.harm.isLimit ? 1 : 0,
-          Set(types).count == 1 ? 1 : 0,
+          types.count, own.harm.role, own.harm.suspectedRole, Set(types).count == 1 ? 1 : 0,
           own.entry.trial.outcome, audit.transactions(in: [own.entry.trial])
         )
       }
@@ -136,7 +147,9 @@ extension AuditReport {
   func sentence(on damage: Damage) -> String {
     let (harm, (finding, trial)): (WeighedHarm, Entry) = (damage.harm, damage.entries[0])
     let tables: String = Phrase.list(damage.tables, most: 2)
-    let names: [String] = finding.types.map { "\"\(audit.transactionTypes[$0].name.cut(to: 48))\"" }
+    let names: [String] = finding.types.map {
+      "\"\(Self.shortened(audit.transactionTypes[$0].name))\""
+    }
     guard names.count == 2, harm.race != .countedKeys else {
       let isOfKey: Bool =
         [.primaryKey, .wholeLog, nil].contains(finding.kind) || damage.tables.count > 1
@@ -146,11 +159,12 @@ extension AuditReport {
       return "\(harm.race.rawValue), in \(tables)\(subject): \(result)"
     }
     let both: String =
-      names[0] == names[1] ? "two \(names[0]) requests" : "\(names[0]) and \(names[1])"
+      finding.types[0] == finding.types[1]
+      ? "two \(names[0]) requests" : "\(names[0]) and \(names[1])"
     let columns: String = harm.columns.joined(separator: ", ")
     let key: String = harm.table + (columns.isEmpty ? "" : " (\(columns.cut(to: 60)))")
     return switch harm.race {
-    case .increments where harm.isLimit: "\(both) can both take the last item of \(key)"
+    case .increments where harm.role == .limit: "\(both) can both take the last item of \(key)"
     case .increments: "\(both) lose an update of the counter in \(key)"
     case .updates: "\(both) overwrite each other's update of a row of \(harm.table)"
     case .updateAndDelete: "\(both) both change a row of \(harm.table), and one deletes it"
@@ -163,6 +177,11 @@ extension AuditReport {
     case .oneServer: "\(both) already race on one server, in \(tables)"
     default: "\(both): \(harm.race.rawValue), in \(harm.table)"
     }
+  }
+
+  /// Long routes share their start, so a name loses its middle.
+  private static func shortened(_ name: String) -> String {
+    name.count > 48 ? "\(name.prefix(15))\u{2026}\(name.suffix(32))" : name
   }
 
   /// The worst of each severity, and then the next worst, each with its remedy.

@@ -61,6 +61,8 @@ struct Footprint {
   private(set) var newRows: [Int: NewRows] = [:]
   private(set) var accesses: Set<Access> = []
   private(set) var orders: [Order] = []
+  /// The usage of each of its statements and triggers.
+  private(set) var usages: [Usage] = []
   /// Whether the row count of a write can decide on a later write: one of its request, or one of its transaction with other values.
   let usesRowCount: Bool
   /// Whether it only deletes rows whose keys never come back, returns none, and ignores their count. Two such deletes of a row end
@@ -80,6 +82,7 @@ struct Footprint {
     var queried: Set<Int> = []
     var orders: [Order] = []
     func add(_ usage: Usage, _ shape: String) {
+      usages.append(usage)
       let findsSeveral = usage.searches.contains { schema.uniqueKey(of: $0) == nil }
       for place in usage.rangedColumns.union(usage.sortedColumns).sorted() where findsSeveral {
         let (key, isRange) = (statements.root(of: place), usage.rangedColumns.contains(place))

@@ -7,9 +7,18 @@ import StatementLogs
 package struct TableHarm: Hashable, Sendable {
   /// A column of numbers that both change in one row.
   package struct Number: Hashable, Sendable {
+    /// The use of the column, as the statements and the constraints show it. Its name has no part in that.
+    package enum Role: Comparable, Sendable {
+      /// Its new value is not known to follow from the old one, or it is the version of an optimistic lock.
+      case value
+      /// The transaction adds to it or subtracts from it.
+      case counter
+      /// A counter that a condition or a CHECK bounds.
+      case limit
+    }
+
     package let name: String
-    /// Whether its new value follows from the old one, whether a condition or a CHECK bounds it, and whether it falls.
-    package let isComputed, isBounded, falls: Bool
+    package let role: Role
   }
 
   package let race: AuditCase.Race
@@ -55,14 +64,34 @@ extension TableHarm {
       statements.values(of: own).filter { $0.place == place && $0.use == .assigned }
         .map { type.dependences.byRole[SlotRole(own.template, $0.slot)]?.kind ?? .same }
     }
-    // Frameworks give every counter a CHECK that it is not negative.
-    let isChecked: Bool = table.checks(of: place.column).contains { !$0.text.contains(">= 0") }
-    let isGuarded: Bool = all.map(\.template).contains {
-      statements[$0].prepared?.usage.rangedColumns.contains(place) == true
-        && $0.shape.split(separator: " where ").dropFirst().joined().contains(name)
-    }
+    let usages: [Usage] = type.footprint.usages
+    let isComputed: Bool =
+      usages.contains { $0.addedColumns.contains(place) }
+      || !origins.isEmpty && !origins.contains(.same) && !origins.contains(.unexplained)
     let falls: Bool = change.row[place.column].compare(change.before?[place.column] ?? .null) < 0
-    let adds: Bool = !origins.contains(.same) && !origins.contains(.unexplained)
-    return [Number(name: name, isComputed: adds, isBounded: isGuarded || isChecked, falls: falls)]
+    func searches(in usage: Usage) -> [TableSearch] {
+      usage.searches.filter { $0.table == place.table }
+    }
+    let isVersion: Bool =
+      !falls && usages.flatMap(searches).contains { $0.keyColumns.contains(place.column) }
+    // Without a key, a range only selects the rows, as when the positions in a list move up.
+    let isGuarded: Bool = usages.contains { usage in
+      usage.rangedColumns.contains(place)
+        && searches(in: usage).contains { type.replay.schema.uniqueKey(of: $0) != nil }
+    }
+    let isChecked: Bool = table.checks(of: place.column).contains { $0.bounds(falling: falls) }
+    let role: Number.Role =
+      !isComputed ? .value : isGuarded || isChecked ? .limit : isVersion ? .value : .counter
+    return [Number(name: name, role: role)]
+  }
+}
+
+extension Clause {
+  /// Whether a CHECK can stop a number that falls, or one that rises. Frameworks give every counter
+  /// a CHECK that it is not negative.
+  fileprivate func bounds(falling: Bool) -> Bool {
+    let words: [Substring] = text.lowercased().split(separator: " ")
+    let comparisons: [Substring] = ["between"] + (falling ? [">", ">="] : ["<", "<="])
+    return Set(outline.columns).count > 1 || words.contains(where: comparisons.contains)
   }
 }

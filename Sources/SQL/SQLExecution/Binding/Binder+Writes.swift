@@ -110,6 +110,7 @@ extension Binder {
         let place = ColumnPlace(table: table, column: column)
         let onlyAdds =
           !usage.columns.contains(place) && assignment.value.adds(to: assignment.column.last)
+        if assignment.value.hasSum(of: assignment.column.last) { usage.addedColumns.insert(place) }
         defer { if onlyAdds { usage.columns.remove(place) } }
         return (column, try value(assignment.value, for: schema.tables[table].columns[column]))
       }.sorted { $0.0 < $1.0 }
@@ -233,6 +234,15 @@ extension Syntax.Expression {
     let amount = Outline([operands[1]])
     return !amount.searches && !amount.columns.contains(column)
       && !operands[1].nodes.contains { if case .call = $0.kind { true } else { false } }
+  }
+
+  fileprivate func hasSum(of column: String) -> Bool {
+    nodes.contains { node in
+      guard case .operation(let symbol) = node.kind, ["+", "-"].contains(symbol) else {
+        return false
+      }
+      return node.operands.count == 2 && node.nodes.contains { $0.columnName == column }
+    }
   }
 
   fileprivate var usesRowVersions: Bool {

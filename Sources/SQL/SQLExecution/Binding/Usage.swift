@@ -22,6 +22,8 @@ package struct Usage: Sendable {
   package internal(set) var searchedTables: Set<Int> = []
   /// The columns whose values it reads, other than to add to them as in `SET n = n + 1`.
   package internal(set) var columns: Set<ColumnPlace> = []
+  /// The columns to which it assigns a sum or a difference that contains their old value.
+  package internal(set) var addedColumns: Set<ColumnPlace> = []
   /// The columns whose order decides which rows it finds: in a range, in `min` or `max`, or in `ORDER BY` with a limit.
   package internal(set) var rangedColumns: Set<ColumnPlace> = []
   /// The columns by which it sorts rows, with or without a limit.
@@ -53,6 +55,7 @@ package struct Usage: Sendable {
     for table in other.tables { add(table: table) }
     searchedTables.formUnion(other.searchedTables)
     columns.formUnion(other.columns)
+    addedColumns.formUnion(other.addedColumns)
     rangedColumns.formUnion(other.rangedColumns)
     sortedColumns.formUnion(other.sortedColumns)
     searches += other.searches
