@@ -26,6 +26,8 @@ package struct LoggedStatement: Sendable {
   package let comment: QueryLabel?
   /// The name of the query or of the request, from its comment.
   package var label: String? { comment?.name }
+  /// Its label up to release 0.6.0, which several routes can share.
+  package var shortLabel: String? { comment?.shortName }
 
   init(_ lifted: StatementLifter.Lifted, at position: Int) {
     comment = lifted.label

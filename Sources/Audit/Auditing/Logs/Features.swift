@@ -11,7 +11,8 @@ import Support
 struct Features {
   /// What the variants of a feature have in common.
   struct Start: Hashable {
-    let label: String?
+    /// The most frequent `shortLabel`.
+    var label: String?
     /// The first write, or the first table of a variant that only reads.
     let action: String
     /// For an update, the columns that it assigns.
@@ -76,14 +77,25 @@ struct Features {
     return names
   }
 
-  private static func start(of variant: TypeProfile) -> Start {
+  /// Returns the most frequent label of the statements that decide a variant's type.
+  static func label(of variant: TypeProfile, _ label: (LoggedStatement) -> String?) -> String? {
+    decidingStatements(of: variant).map(label).grouped { $0 }.max {
+      ($0.count, $1[0] ?? "") < ($1.count, $0[0] ?? "")
+    }?[0]
+  }
+
+  /// The first write of each transaction, or else its first statement.
+  private static func decidingStatements(of variant: TypeProfile) -> [LoggedStatement] {
     let statements = variant.statements
-    let deciding = variant.entries.map(\.transaction.statements).map { all in
+    return variant.entries.map(\.transaction.statements).map { all in
       all.first { statements[$0.template].prepared?.usage.tableWrites.isEmpty == false } ?? all[0]
     }
-    let label = deciding.grouped(by: \.label).max {
-      ($0.count, $1[0].label ?? "") < ($1.count, $0[0].label ?? "")
-    }?[0].label
+  }
+
+  private static func start(of variant: TypeProfile) -> Start {
+    let statements = variant.statements
+    let deciding: [LoggedStatement] = decidingStatements(of: variant)
+    let label: String? = Self.label(of: variant, \.shortLabel)
     guard let write = variant.statedWrites.first else {
       let own = variant.entries[0].transaction.statements.map { statements[$0.template] }
       let verb = own.contains(where: \.mayWrite) ? deciding[0].template.verb : "read"

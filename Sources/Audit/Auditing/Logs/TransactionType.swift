@@ -43,7 +43,8 @@ struct TypeGroups {
   let features: Features
   /// The variants that each name and ID stands for.
   private(set) var named: [String: [Int]]
-  /// The variants of each name of 0.5.0. A type then also had the variants that write only some of its tables.
+  /// The variants of each earlier name. A type of 0.5.0 also had the variants that write only some of its tables, and one of
+  /// 0.6.0 had all routes with the same `shortLabel`.
   private var released: [String: [Int]] = [:]
   /// The names that each type could have in another log.
   private var aliases: [Set<String>] = []
@@ -66,8 +67,10 @@ struct TypeGroups {
       return Set(writes.map { variants[own].replay.schema.tables[$0.table].name }).sorted()
     }
     /// A name of an earlier release must not come to mean other transactions.
-    func choices(_ own: [Int], id: String, released: [String: [Int]]) -> [String] {
-      let (profiles, start) = (own.map { variants[$0] }, features.starts[own[0]])
+    func choices(_ own: [Int], id: String, label: String?, released: [String: [Int]]) -> [String] {
+      let profiles: [TypeProfile] = own.map { variants[$0] }
+      var start: Features.Start = features.starts[own[0]]
+      start.label = label
       let all = Self.names(of: profiles, start, id: id, prefersInsert: !released.isEmpty)
       func isFree(_ name: String) -> Bool {
         released[name].map { own.allSatisfy($0.contains) }
@@ -77,7 +80,10 @@ struct TypeGroups {
     }
     let families = features.members.grouped(by: identity).map { $0.joined().sorted() }
     let oldIDs = families.map { Array(identity($0).utf8).checksum }
-    let oldNames = zip(families, oldIDs).map { choices($0, id: $1, released: [:]) }
+    let shortLabels: [String?] = features.starts.map(\.label)
+    let oldNames = zip(families, oldIDs).map {
+      choices($0, id: $1, label: shortLabels[$0[0]], released: [:])
+    }
     var (released, idOf): ([String: [Int]], [Int: String]) = ([:], [:])
     for (family, (id, name)) in zip(families, zip(oldIDs, Features.distinguished(oldNames))) {
       (released[id], released[name]) = (family, family)
@@ -86,26 +92,44 @@ struct TypeGroups {
         idOf[own] = tables(own) == widest ? id : Array((id + tables(own).joined()).utf8).checksum
       }
     }
+    // A label that 0.6.0 shortened has a type and an ID of its own. The names of 0.6.0 still find it.
+    let labels: [String?] = variants.map { Features.label(of: $0, \.label) }
+    if labels != shortLabels {
+      let merged: [[Int]] = Array(variants.indices).grouped { idOf[$0] }.sorted(by: precedes)
+      let names: [[String]] = merged.map {
+        choices($0, id: idOf[$0[0]] ?? "", label: shortLabels[$0[0]], released: released)
+      }
+      for (own, name) in zip(merged, Features.distinguished(names)) {
+        let id: String = idOf[own[0]] ?? ""
+        for key in [name, id] where released[key] == nil { released[key] = own }
+        for variant in own where labels[variant] != shortLabels[variant] {
+          idOf[variant] = Array((id + (labels[variant] ?? "")).utf8).checksum
+        }
+      }
+    }
     members = Array(variants.indices).grouped { idOf[$0] }.sorted(by: precedes)
     (self.features, self.released) = (features, released)
     named = features.named.merging(released) { $1 }.merging(["all": Array(variants.indices)]) { $1 }
     typeOf = Array(variants.indices)
     let ids = members.map { idOf[$0[0]] ?? "" }
-    let choices = zip(members, ids).map { choices($0, id: $1, released: released) }
+    let choices = zip(members, ids).map {
+      choices($0, id: $1, label: labels[$0[0]], released: released)
+    }
     for (index, name) in Features.distinguished(choices).enumerated() {
       let own = members[index].map { variants[$0] }
       for variant in members[index] { typeOf[variant] = index }
       for key in [name, ids[index]] { named[key] = members[index] }
-      let labels = own.flatMap(\.entries).compactMap { entry in
-        entry.transaction.statements.first { own[0].statements[$0.template].mayWrite }?.label
+      let firstWrites: [LoggedStatement] = own.flatMap(\.entries).compactMap { entry in
+        entry.transaction.statements.first { own[0].statements[$0.template].mayWrite }
       }
       otherLabels.append(
-        Set(labels).sorted().filter { $0 != features.starts[members[index][0]].label })
+        Set(firstWrites.compactMap(\.label)).sorted().filter { $0 != labels[members[index][0]] })
       aliases.append(
         own[0].writes
           ? Set(
             choices[index] + [Self.stem(of: name)] + otherLabels[index]
-              + members[index].map { features.starts[$0].action }) : [])
+              + members[index].map { features.starts[$0].action }
+          ).union(firstWrites.compactMap(\.shortLabel)) : [])
       types.append(
         TransactionType(
           name: name,
