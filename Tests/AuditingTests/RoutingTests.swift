@@ -156,6 +156,50 @@ import Testing
     #expect(try audit(Self.schema, log: text).transactionTypes.map(\.name) == [name])
   }
 
+  private static let longRoute = String(repeating: "/projects", count: 7)
+
+  /// Release 0.6.0 had one type for both routes, and its plans have the name of that type.
+  @Test(
+    arguments: SampleSize.cases(
+      oneIn: 2,
+      of: [
+        ("'\(longRoute)", longRoute, String(longRoute.prefix(60))), ("'%2F*%2F", "/*/", "/"),
+        (#"'it\'s%2F"#, "it's/", #"it\"#), ("'GET ", "GET ", "GET"), ("'a,b=", "a,b=", "a"),
+      ]))
+  func routesThatStartAlikeAreTwoTypes(written: String, start: String, released: String) throws {
+    let text = log([
+      (1, "UPDATE tractors SET hours = 1 WHERE id = 1 /*route=\(written)move',db='x'*/"),
+      (2, "INSERT INTO events (note) VALUES ('a') /*route=\(written)add',db='x'*/"),
+    ])
+    let result = try audit(Self.schema, data: Self.data, log: text)
+    #expect(result.transactionTypes.map(\.name) == [start + "move", start + "add"])
+    #expect(Set(result.transactionTypes.map(\.id)).count == 2)
+    #expect(result.groups.variants(named: [start + "add"]).count == 1)
+    #expect(result.groups.named[released]?.count == 2)
+  }
+
+  /// The count precedes one of four updates on its own connection, and two on another one.
+  @Test(arguments: [(2, AuditOutcome.notTested), (1, .notSerializable)])
+  func queriesOfOtherConnectionsDoNotMakeACheckUsual(connection: Int, outcome: AuditOutcome) throws
+  {
+    let schema = """
+      CREATE TABLE topics (id int PRIMARY KEY, position int);
+      CREATE TABLE posts (id uuid PRIMARY KEY DEFAULT gen_random_uuid(), topic_id int REFERENCES topics);
+      """
+    let count = "SELECT count(*) FROM posts WHERE topic_id = 1"
+    let post = "SELECT position FROM topics WHERE id = 1; INSERT INTO posts (topic_id) VALUES (1)"
+    func move(_ topic: Int, to position: Int) -> (Int, String) {
+      (1, "UPDATE topics SET position = \(position) WHERE id = \(topic)")
+    }
+    let text = log([
+      (3, post), (1, count), move(1, to: 5), (connection, count), move(1, to: 7),
+      (connection, count), move(1, to: 4), move(2, to: 9),
+    ])
+    let result = try audit(schema, data: "INSERT INTO topics VALUES (1, 0), (2, 0);", log: text)
+    let mixed = result.openPairs.filter { Set($0.key) == ["insert posts", "update topics"] }
+    #expect(Array(mixed.values) == [outcome])
+  }
+
   @Test func variantsThatWriteTheSameTablesAreOneType() throws {
     let (note, work) = (
       "INSERT INTO events (note) VALUES ('a')", "UPDATE tractors SET hours = 1 WHERE id = 1"

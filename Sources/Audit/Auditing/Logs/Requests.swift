@@ -33,7 +33,8 @@ struct Requests {
   /// How often a query must precede a variant to be certain. Unless they are usual, a listing is left out, and so is a probe, the
   /// first query of a connection, if it never finds a row. A page is always left out.
   /// An aggregate on another connection of a pool counts only if it is usual, and is never certain.
-  private enum Evidence { case once, usually, always, listing, probe, page, pool }
+  /// A `nearby` query only shares a key, on another connection. Few keys make that common, so it must always precede the variant.
+  private enum Evidence { case once, usually, always, nearby, listing, probe, page, pool }
 
   /// How many recent queries are searched for a check of a new row, of a key, and for an aggregate. `alike` limits the checks of one shape.
   private static let reach: (values: Int, keys: Int, any: Int, alike: Int) = (100, 10, 2, 20)
@@ -135,7 +136,7 @@ struct Requests {
       let isPooled = age < Self.reach.any && history.isPooled(other.step, before: step)
       let isKnown = seeksNewRow(query) || isNear && sharesRow(query)
       guard isKnown || isPooled && statement.summarizesRows else { continue }
-      checks.append((statement, !isKnown ? .pool : seeksNewRow(query) ? .once : .always))
+      checks.append((statement, !isKnown ? .pool : seeksNewRow(query) ? .once : .nearby))
     }
     if checks.isEmpty { return [] }
     var seen = Dictionary(grouping: own, by: \.shape).mapValues { Set($0.map(\.values)) }
@@ -177,6 +178,21 @@ struct Requests {
     }
     let later = same.map { history.successors[$0].flatMap { queries[$0].map(\.statement) } }
     let (before, after) = (counts(same.map { checks[$0].map(\.statement) }), counts(later))
+    func countsOfChecks(without weak: [Evidence]) -> [String: Int] {
+      counts(same.map { checks[$0].filter { !weak.contains($0.evidence) }.map(\.statement) })
+    }
+    // If an application has few kinds of query, one of them is the last before every write.
+    let related: [String: Int] = countsOfChecks(without: [.pool])
+    let linked: [String: Int] = countsOfChecks(without: [.pool, .nearby])
+    func recurs(_ query: LoggedStatement, _ evidence: Evidence) -> Bool {
+      let isAlways: Bool = related[query.shape] == max(2, same.count)
+      return switch evidence {
+      case .once: true
+      case .always, .nearby: isAlways
+      case .usually: isAlways || 2 * linked[query.shape, default: 0] > same.count
+      case .listing, .probe, .page, .pool: 2 * before[query.shape, default: 0] >= same.count
+      }
+    }
     for (step, later) in zip(same, later) {
       guard let (variant, index) = steps[step].place else { continue }
       var part: RequestPart = variants[variant][index].request
@@ -186,12 +202,11 @@ struct Requests {
           || isUsual && statements[$0.template].calls("count", "sum")
       }
       for (query, evidence) in checks[step] {
-        let count: Int = evidence == .once ? .max / 2 : before[query.shape, default: 0]
-        let isCertain = evidence == .always ? count == max(2, same.count) : 2 * count >= same.count
+        let isCertain: Bool = recurs(query, evidence)
         let isIdle = evidence == .listing || !isCertain && evidence == .probe && findsNothing(query)
         if evidence == .page || isIdle && !isCertain {
           part.listings.append(query)
-        } else if evidence != .pool || count > 1 && isCertain {
+        } else if evidence != .pool || before[query.shape, default: 0] > 1 && isCertain {
           part.earlier.append((query, isCertain && evidence != .pool))
         }
       }
