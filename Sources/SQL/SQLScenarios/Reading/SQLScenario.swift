@@ -15,7 +15,11 @@ extension SQLWorkload: TableWorkload {
   }
 
   package static func file(_ path: String, has text: String) -> Bool {
-    SQLFile.Part.allCases.contains { part in
+    // Releases before 0.7.0 stored the SQL that loads a CSV file, so there is nothing to compare.
+    if RowFiles.isTable(path), text.hasPrefix(SQLSource.originComment(file: path, line: 1)) {
+      return true
+    }
+    return SQLFile.Part.allCases.contains { part in
       [true, false].contains {
         (try? SQLFile.statements(in: path, part: part, isPostgreSQL: $0)) == text
       }

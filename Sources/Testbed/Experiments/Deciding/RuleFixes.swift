@@ -148,7 +148,9 @@ struct RuleFixes {
       found.search?.pairs.isEmpty != false
     else { return nil }
     var remedy = Remedy(changes: changes, run: found.run)
-    remedy.rules = Remedy.Rules(design: found.design, isSearched: found.search != nil)
+    // A search that left a rule undecided, or did not cover it, confirms nothing.
+    let isSearched: Bool = found.search?.verdict == .holds && found.search?.goals.isEmpty == true
+    remedy.rules = Remedy.Rules(design: found.design, isSearched: isSearched)
     return remedy
   }
 

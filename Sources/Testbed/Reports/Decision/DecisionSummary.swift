@@ -155,7 +155,8 @@ extension Decision {
       let unknown = nearest.findings.filter { $0.verdict == .unknown }.map(\.requirement.text)
       return "\(name) fails no requirement, but "
         + (unknown.isEmpty
-          ? "a run could not be simulated." : "its result for \(Phrase.list(unknown)) is unknown.")
+          ? (nearest.untestedRules.isEmpty ? "a run could not be simulated." : "a rule is unknown.")
+          : "its result for \(Phrase.list(unknown)) is unknown.")
     }
     let changes = nearest.findings.filter { $0.verdict == .violated }.map { finding in
       guard case .figure(let measure, _) = finding.requirement.subject, measure.unit == .money,
