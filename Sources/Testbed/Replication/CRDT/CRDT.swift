@@ -174,6 +174,8 @@ package struct CRDT: Strategy {
   let rowRule: RowRule
   /// The SQL transactions that a Raft group orders.
   let coordinated: [(name: String, mark: Simulation.Mark)]
+  /// The preferred leader of that group. Nil if any region may lead.
+  let preferred: Region.ID?
   let set: SetPolicy
   let tombstones: TombstonePolicy
   let compactsLog: Bool

@@ -93,6 +93,10 @@ extension CRDT {
       "coordinated",
       "SQL transactions that are serializable among themselves, and wait for a majority; the others stay local"
     )
+    preferred = options.setting(
+      "preferred", "a region",
+      "the preferred leader of the coordinated transactions (default: any region)"
+    ).flatMap { options.region($0) }
     set = options.choice(
       "set", default: .addWins,
       "whether the insert or the remove wins when they are concurrent. In SQL, an update counts as an insert"
@@ -124,6 +128,7 @@ extension CRDT {
     if hasTransactions, exchange == .operation, delivery != .causal {
       options.reject("transactions", "transactions needs delivery: causal")
     }
+    options.needs("preferred", !coordinated.isEmpty, "coordinated")
     if !coordinated.isEmpty {
       options.needs("coordinated", exchange == .operation, "exchange: operation")
       options.needs(

@@ -51,7 +51,7 @@ extension CRDT {
       if !options.coordinated.isEmpty {
         var defaults = Options.defaults(in: topology)
         let common = Raft(&defaults, reads: .log, certifies: nil, isGroup: true)
-        let group = Raft(groupOf: DecisionMachine(), preferred: nil, common)
+        let group = Raft(groupOf: DecisionMachine(), preferred: options.preferred, common)
         coordinator = Coordinator(raft: group.makeReplica(for: region, in: topology))
       }
       _clock = OneOfSeveral(
@@ -139,7 +139,7 @@ extension CRDT {
       }
       switch message.content {
       case .consensus(let inner): coordinate(&node) { $0.receive(inner, from: sender, &$1) }
-      case .coordinate(let proposal): admit(proposal, at: node.now)
+      case .coordinate(let proposal): admit(proposal, from: sender, at: node.now)
       case .rebuild(let wantsRows): return giveRows(wantsRows, to: sender, &node)
       case .whole(let snapshot, let hasRows):
         return acceptRows(snapshot, hasRows, from: sender, &node)
@@ -267,6 +267,7 @@ extension CRDT {
 
     /// Applies an update, and stores that it is included. Returns true if it conflicts with a concurrent update.
     mutating func apply(_ entry: Entry, _ node: inout Node<Message>) -> Bool {
+      mergeIntoTentativeRows(entry, over: node.store)
       var rows = Rows(node.store)
       let isConflict = types.effect(entry, on: &rows)
       clock.merge(entry.timestamp)

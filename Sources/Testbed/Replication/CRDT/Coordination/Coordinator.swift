@@ -27,45 +27,16 @@ extension CRDT {
 
   /// A region's part in the order of the coordinated transactions.
   struct Coordinator: Hashable {
-    /// A call of one of this region's clients.
-    struct Asked: Hashable {
-      let proposal: Proposal
-      let since: Instant
-      var sent: Attempt?
-      var decision: Decision?
-    }
-
-    struct Attempt: Hashable {
-      let leader: Region.ID
-      let at: Instant
-    }
-
-    /// Volatile leader state, reset at each election.
-    struct Leadership: Hashable {
-      let term: Int64
-      /// The calls whose causal dependencies have not arrived, each with its deadline.
-      var waiting: [Waiting] = []
-      /// The logged calls whose effects are not in the leader's rows yet.
-      var logged: [Decision] = []
-      /// The operations that this term's records have carried so far.
-      var shipped: VersionVector = VersionVector()
-    }
-
-    struct Waiting: Hashable {
-      let proposal: Proposal
-      let until: Instant
-    }
-
     var raft: Raft.Member
-    /// In the order of their arrival.
-    var asked: [Asked] = []
+    var calls: OpenCalls = OpenCalls()
     var leadership: Leadership?
 
     /// The numbers of the group's timers start here.
     static let firstTimer: Int64 = 16
 
     var unfinished: String? {
-      raft.unfinished ?? (asked.isEmpty ? nil : "\(asked.count) coordinated requests are pending")
+      raft.unfinished
+        ?? (calls.count == 0 ? nil : "\(calls.count) coordinated requests are pending")
     }
   }
 
@@ -119,91 +90,82 @@ extension CRDT.Member {
     for decision in decisions {
       // A region without rows gets these operations with the rows, or from anti-entropy.
       if rebuilding?.hasRows != false { accept(decision.dependencies + decision.effect, &node) }
-      if let place = coordinator?.asked.firstIndex(where: { $0.proposal.request.id == decision.id })
-      {
-        coordinator?.asked[place].decision = decision
-      }
+      coordinator?.calls.note(decision)
     }
   }
 
   // MARK: The client's region
 
   mutating func ask(_ request: Request, _ node: inout Node<CRDT.Message>) {
-    guard coordinator?.asked.contains(where: { $0.proposal.request.id == request.id }) == false,
-      !CRDT.DecisionMachine.hasDecided(request.id, in: groupStore(node.store))
-    else { return }
+    guard !CRDT.DecisionMachine.hasDecided(request.id, in: groupStore(node.store)) else { return }
     let proposal = CRDT.Proposal(request: request, seen: included)
-    coordinator?.asked.append(.init(proposal: proposal, since: node.now))
+    coordinator?.calls.add(proposal, at: node.now)
     coordinate(&node)
   }
 
   /// Sends each open call to a new leader, and again after an election timeout.
   private mutating func route(_ node: inout Node<CRDT.Message>) {
-    guard let raft = coordinator?.raft, let leader = raft.leader else { return }
-    for (place, call) in (coordinator?.asked ?? []).enumerated() where call.decision == nil {
-      if let sent = call.sent, sent.leader == leader,
-        node.now - sent.at <= raft.plan.electionTimeout
-      {
-        continue
-      }
-      coordinator?.asked[place].sent = .init(leader: leader, at: node.now)
+    guard let leader = coordinator?.raft.leader,
+      let timeout = coordinator?.raft.plan.electionTimeout,
+      let due = coordinator?.calls.takeDue(for: leader, at: node.now, resendingAfter: timeout)
+    else { return }
+    for proposal in due {
       if leader == region {
-        admit(call.proposal, at: node.now)
+        admit(proposal, from: region, at: node.now)
       } else {
-        node.send(message(.coordinate(call.proposal)), to: leader)
+        node.send(message(.coordinate(proposal)), to: leader)
       }
     }
   }
 
   private mutating func answer(_ node: inout Node<CRDT.Message>) {
-    guard let timeout = coordinator?.raft.plan.requestTimeout else { return }
-    let (now, included) = (node.now, included)
-    coordinator?.asked.removeAll { call in
-      let id = call.proposal.request.id
-      if let decision = call.decision, included.includes(decision.seen) {
-        node.reply(to: id, decision.outcome)
-        return true
-      }
-      guard now - call.since > timeout else { return false }
-      // A call that was sent to a leader can still commit.
-      if call.sent == nil { node.reply(to: id, .fail(.notServing)) }
-      return true
-    }
+    let included: VersionVector = included
+    guard let timeout = coordinator?.raft.plan.requestTimeout,
+      let due = coordinator?.calls.takeResponses(
+        including: included, at: node.now, timeout: timeout)
+    else { return }
+    for (id, outcome) in due { node.reply(to: id, outcome) }
   }
 
   // MARK: The leader
 
-  mutating func admit(_ proposal: CRDT.Proposal, at now: Instant) {
+  mutating func admit(_ proposal: CRDT.Proposal, from sender: Region.ID, at now: Instant) {
     guard let raft = coordinator?.raft, raft.role == .leader else { return }
     if coordinator?.leadership?.term != raft.term {
-      coordinator?.leadership = .init(term: raft.term)
+      let leadership = CRDT.Leadership(term: raft.term, in: topology)
+      coordinator?.leadership = leadership
     }
-    coordinator?.leadership?.waiting.append(
-      .init(proposal: proposal, until: now + raft.plan.requestTimeout))
+    coordinator?.leadership?.admit(proposal, from: sender, until: now + raft.plan.requestTimeout)
+  }
+
+  /// Shows a local transaction to the leader's later calls. Call it before the region applies it.
+  mutating func mergeIntoTentativeRows(_ entry: CRDT.Entry, over store: any Store) {
+    guard coordinator?.leadership?.tentativeRows.isEmpty == false, entry.kind == .transaction,
+      entry.origin != origin, var leadership = coordinator?.leadership.take()
+    else { return }
+    let rows = types.rows(writtenBy: entry, over: store, replacing: leadership.tentativeRows)
+    leadership.merge(rows)
+    coordinator?.leadership = leadership
   }
 
   /// Runs and logs the next call that can run. Returns false if there is none.
   private mutating func lead(_ node: inout Node<CRDT.Message>) -> Bool {
-    guard let raft = coordinator?.raft, var leadership = coordinator?.leadership.take(),
-      raft.role == .leader, leadership.term == raft.term
+    guard var leadership = coordinator?.leadership.take(), coordinator?.raft.role == .leader,
+      coordinator?.raft.term == leadership.term
     else { return false }
-    let (now, store) = (node.now, groupStore(node.store))
-    leadership.logged.removeAll {
-      included.includes($0.seen) && CRDT.DecisionMachine.hasDecided($0.id, in: store)
-    }
-    leadership.waiting.removeAll { $0.until < now }
+    let store: Raft.GroupStore = groupStore(node.store)
+    leadership.forgetDelivered(including: included, in: store)
     // After a snapshot of the log, the effects of earlier terms come by anti-entropy.
-    guard let place = leadership.waiting.firstIndex(where: { included.includes($0.proposal.seen) }),
-      raft.takesWork, rebuilding == nil, included[origin] >= CRDT.DecisionMachine.effects(in: store)
+    guard coordinator?.raft.takesWork == true, rebuilding == nil,
+      included[origin] >= CRDT.DecisionMachine.effects(in: store),
+      let request = leadership.takeReady(including: included, at: node.now)
     else {
       coordinator?.leadership = leadership
       return false
     }
-    let request = leadership.waiting.remove(at: place).proposal.request
-    let isNew =
-      !CRDT.DecisionMachine.hasDecided(request.id, in: store)
-      && !leadership.logged.contains { $0.id == request.id }
-    let decision = isNew ? decide(request, &leadership, &node) : nil
+    let isNew: Bool =
+      !CRDT.DecisionMachine.hasDecided(request.id, in: store) && !leadership.hasLogged(request.id)
+    let decision: CRDT.Decision? = isNew ? decide(request, &leadership, &node) : nil
     coordinator?.leadership = leadership
     if let record = decision?.record(log, origin) {
       runGroup(&node) { $0.add(.record(record), &$1) }
@@ -212,17 +174,12 @@ extension CRDT.Member {
   }
 
   private mutating func decide(
-    _ request: Request, _ leadership: inout CRDT.Coordinator.Leadership,
-    _ node: inout Node<CRDT.Message>
-  ) -> CRDT.Decision? {
-    let view = CRDT.TentativeStore(over: node.store)
-    var seen = included
-    var rows = CRDT.Rows(view)
-    for entry in leadership.logged.flatMap(\.effect) where entry.sequence > seen[origin] {
-      _ = types.effect(entry, on: &rows)
-      seen[origin] = entry.sequence
-    }
-    let (execution, effect) = run(request.operation, after: seen, on: view, &node)
+    _ request: Request, _ leadership: inout CRDT.Leadership, _ node: inout Node<CRDT.Message>
+  ) -> CRDT.Decision {
+    var seen: VersionVector = included
+    seen[origin] = max(included[origin], leadership.lastSeen[origin])
+    let (execution, effect) = run(
+      request.operation, after: seen, replacing: leadership.tentativeRows, &node)
     if let effect { seen[origin] = effect.sequence }
     leadership.shipped.merge(peers.stable(included, in: region))
     leadership.shipped[origin] = seen[origin]
@@ -232,7 +189,10 @@ extension CRDT.Member {
     let decision = CRDT.Decision(
       id: request.id, execution: execution, seen: seen, effect: effect.map { [$0] } ?? [],
       dependencies: lacked.entries)
-    leadership.logged.append(decision)
+    let rows = decision.effect.flatMap {
+      types.rows(writtenBy: $0, over: node.store, replacing: leadership.tentativeRows)
+    }
+    leadership.log(decision, writing: rows)
     return decision
   }
 
@@ -240,9 +200,10 @@ extension CRDT.Member {
   ///
   /// - Returns: `Decision.execution`, and the effect, which is nil if the call wrote nothing.
   private mutating func run(
-    _ operation: Operation, after seen: VersionVector, on view: CRDT.TentativeStore,
+    _ operation: Operation, after seen: VersionVector, replacing rows: [CRDT.RowID: Row],
     _ node: inout Node<CRDT.Message>
   ) -> (execution: Int64?, effect: CRDT.Entry?) {
+    let view = CRDT.TentativeStore(over: node.store, replacing: rows)
     let sequence: Int64 = seen[origin] + 1
     guard let call = Call(node.stamped(operation)) else {
       guard case .write(let key, let value) = operation else { return (nil, nil) }

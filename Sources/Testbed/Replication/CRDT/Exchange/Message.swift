@@ -105,7 +105,8 @@ extension CRDT {
 extension CRDT.Message {
   package var work: MessageWork? {
     switch content {
-    case .update, .state, .whole, .coordinate: .apply(1)
+    case .update, .state, .whole: .apply(1)
+    case .coordinate(let proposal): .request(isReadOnly: proposal.request.operation.isReadOnly)
     case .consensus(let message): message.work
     case .answer(let entries, _, _, _): .apply(entries.count)
     case .delta(let snapshot, _, _): .apply(snapshot.items.count)
