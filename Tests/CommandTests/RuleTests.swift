@@ -65,7 +65,9 @@ import Testing
       ("for: 3s, isolate: a", "rto: \">= 3s\""), ("outage: a", "rpo-exposure: \">= 1ms\""),
     ])
   func recoveryIsThatOfTheWorseKindOfTransaction(fault: String, expectation: String) throws {
-    let result = try Workspace(["s.yaml": Self.handles]).run(
+    let local = "transactions:\n    - {name: leave, sql: DELETE FROM members}"
+    let scenario: String = Self.handles.replacing("transactions:", with: local)
+    let result = try Workspace(["s.yaml": scenario]).run(
       "splitbrain run s.yaml --variant ordered --set duration=10s --set 'faults=[{at: 2s, \(fault)}]' --set 'expect={\(expectation)}'"
     )
     #expect(result.status == 0, "\(result)")
