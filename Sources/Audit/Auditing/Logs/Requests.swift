@@ -34,7 +34,7 @@ struct Requests {
   /// first query of a connection, if it never finds a row. A page is always left out.
   /// An aggregate on another connection of a pool counts only if it is usual, and is never certain.
   /// A `nearby` query only shares a key, on another connection. Few keys make that common, so it must always precede the variant.
-  private enum Evidence { case once, usually, always, nearby, listing, probe, page, pool }
+  private enum Evidence { case once, usually, always, nearby, poll, listing, probe, page, pool }
 
   /// How many recent queries are searched for a check of a new row, of a key, and for an aggregate. `alike` limits the checks of one shape.
   private static let reach: (values: Int, keys: Int, any: Int, alike: Int) = (100, 10, 2, 20)
@@ -92,7 +92,7 @@ struct Requests {
           || query.asked.contains { !entry.insertedRows(of: $0.root.table).isEmpty })
     }
     let polls: [Query] = history.polls[step, default: []].flatMap { queries[$0] }
-    var (checks, shapes): ([Check], Set<String>) = (polls.map { ($0.statement, .usually) }, [])
+    var (checks, shapes): ([Check], Set<String>) = (polls.map { ($0.statement, .poll) }, [])
     for other in history.predecessors[step] {
       let writes: [Access]? = steps[other.index].place.map { self.writes[$0.variant] }
       let isLastRead: Bool = writes == nil && other.between == 0
@@ -190,7 +190,7 @@ struct Requests {
       case .once: true
       case .always, .nearby: isAlways
       case .usually: isAlways || 2 * linked[query.shape, default: 0] > same.count
-      case .listing, .probe, .page, .pool: 2 * before[query.shape, default: 0] >= same.count
+      case .poll, .listing, .probe, .page, .pool: 2 * before[query.shape, default: 0] >= same.count
       }
     }
     for (step, later) in zip(same, later) {
