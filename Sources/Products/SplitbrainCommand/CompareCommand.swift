@@ -146,7 +146,7 @@ struct CompareCommand: ParsableCommand {
     }
     options.output.print(
       json: table.json.text, markdown: table.markdown(command: options.command("compare"))
-    ) { table.text($0) }
+    ) { table.text(TextStyle(width: $0.width ?? 80, isColored: $0.isColored)) }
     if comparison.verdict != .holds { throw Status.of(comparison.verdict) }
   }
 }

@@ -10,7 +10,7 @@ struct DecideCommand: ParsableCommand {
     abstract: "Recommend the design that best meets the requirements.",
     discussion: """
       splitbrain decide scenarios/architectures/aws.yaml --seeds 1
-      splitbrain decide scenarios/bank.yaml --set requirements.p99=1s --html d.html
+      splitbrain decide scenarios/bank.yaml --set requirements.steady-p99=1s --html d.html
 
       The designs are the scenario's variants. The scenario states the requirements and the failures:
 

@@ -29,8 +29,8 @@ package struct DuePercentile: Sendable {
   package let amount: Int64
   package let unansweredShare: Double
 
-  /// Such as "84.00 % got no answer".
-  package var unansweredText: String { "\(percentText(unansweredShare)) got no answer" }
+  /// Such as "84.00 % got no answer in time".
+  package var unansweredText: String { "\(percentText(unansweredShare)) got no answer in time" }
 
   /// Returns the percentiles that the scenario limits, if some of their requests got no answer.
   static func all(

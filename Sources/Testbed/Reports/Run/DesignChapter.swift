@@ -85,6 +85,11 @@ struct DesignChapter {
     let reason =
       check.role == .invariant ? CheckRecord(check).reading.message : check.verdict.explanation
     let anomaly = check.verdict.anomalies.first
+    if check.subject == .figure, let anomaly, anomaly.name == check.name,
+      anomaly.explanation.count == 1
+    {
+      return [.paragraph("✗ \(check.name): \(anomaly.explanation[0].oneLine)\(wanted)")]
+    }
     let end = check.verdict.reading?.course == .healed ? ". It held in the end" : ""
     // The last sentence of a self-contained counterexample is in the heading or the scorecard.
     let example = explanation(of: anomaly, dropping: anomaly?.isSelfContained == true ? 1 : 0)

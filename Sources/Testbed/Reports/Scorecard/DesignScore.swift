@@ -119,7 +119,11 @@ struct DesignScore {
     guard let loss = context.service?.loss ?? LostService(unavailability: missing), loss.isValid
     else { return }
     runsWithLostService += 1
-    if loss.size > lostService?.size ?? -1 { lostService = loss }
+    // Availability also weighs how many clients a loss affects.
+    let isWorst: Bool =
+      run.values[.availability].map { $0 < values[.availability]?.min() ?? 1 }
+      ?? (loss.size > lostService?.size ?? 0)
+    if lostService == nil || isWorst { lostService = loss }
   }
 
   private mutating func add(_ result: RunFindings.Rule, isConclusive: Bool) {

@@ -66,11 +66,15 @@ extension Scorecard {
       }
     }
     let headings: [[String]] = zip(columns, cells).map { column, cells in
-      let title: String = column.title.oneLine
+      // A narrow heading can also break after a hyphen.
+      let breaksNames: Bool = layout != .wide && !column.title.contains(" ")
+      let title: String = column.title.oneLine.replacing("-", with: breaksNames ? "- " : "-")
       let word: Int = title.split(separator: " ").map { String($0).terminalWidth }.max() ?? 1
       let least: Int = layout == .wide ? Self.headingWidth : min(word, Self.headingWidth)
-      return TextTable.broken(
-        title, width: cells.joined().map(\.text.terminalWidth).reduce(least, max))
+      let widest: Int = cells.joined().map(\.text.terminalWidth).reduce(least, max)
+      return TextTable.broken(title, width: widest).map {
+        breaksNames ? $0.replacing("- ", with: "-") : $0
+      }
     }
     let depth = headings.map(\.count).max() ?? 1
     // Headings end on one line, and a design's cells begin beside the first line of its name.
