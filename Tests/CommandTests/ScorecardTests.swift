@@ -227,7 +227,7 @@ import Testing
     for line in scorecard.split(separator: "\n") {
       #expect(line.count + line.count { "規則".contains($0) } <= 80, "\(line)")
     }
-    #expect(scorecard.matches(of: /✗ 6/).count == 12 && scorecard.contains(" name A\n"))
+    #expect(scorecard.matches(of: /✗ value 6/).count == 12 && scorecard.contains(" name A\n"))
   }
 
   @Test(.slow) func theReportOfBalanceHasThirtyFourLinesAtMost() throws {
@@ -243,7 +243,7 @@ import Testing
     for page in try served(["", "runs/money-crdt-1"], in: folder) {
       let row = try #require(cells(inPage: page)["crdt"])
       #expect(row["total"] == "✗|bad" && row["no overdraft"] == "✓|good")
-      #expect(row["acknowledged writes"] == "! 31 discarded|open" && page.contains("855 of 800"))
+      #expect(row["acknowledged writes"] == "! 41 updates lost|open" && page.contains("855 of 800"))
     }
   }
 

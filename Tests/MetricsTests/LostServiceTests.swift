@@ -101,7 +101,8 @@ import Testing
     #expect(run["write-p99"] < 0.1 && run.verdict(of: "write-p99") == .violated)
     #expect(run.verdict(of: "steady-write-p99") == .holds)
     let text = TextReport(replay: "x").text(run)
-    #expect(text.contains(/write-p99 <= 100ms: not met \(\d+\.\d+ % got no answer\)/), "\(text)")
+    #expect(
+      text.contains(/write-p99 <= 100ms: not met \(\d+\.\d+ % got no answer in time\)/), "\(text)")
   }
 
   /// The stock sells out after the partition, and at another time than in a run without it.

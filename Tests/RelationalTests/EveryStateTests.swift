@@ -69,7 +69,7 @@ import Testing
       let verdict = try check("floor", in: run).verdict
       #expect(verdict.reading?.value == "-60" && abs((verdict.reading?.seconds ?? 0) - 4) < 0.01)
       #expect(verdict.anomalies.first?.explanation.count { $0.contains("n=-80") } == 2)
-      #expect(RunReport([(run, nil)], replay: "x").text().contains("✗ -60 for 4.00 s"))
+      #expect(RunReport([(run, nil)], replay: "x").text().contains("✗ value -60 for 4.00 s"))
       #expect(run.evidence.flaws.map(\.kind) == [.breaksInvariant])
     }
     #expect(try check("floor", in: atEnd).verdict.reading?.course == .held)

@@ -36,7 +36,7 @@ import Testing
     let script = SQLScript(
       strategy: interleaved, steps: [("a", "UPDATE t SET x = 5 WHERE rowid = 1")])
     #expect(try script.rows("SELECT x FROM t") == ["5"])
-    #expect(try script.warnings().contains { $0.hasSuffix("the SQL uses rowid") })
+    #expect(try script.warnings().contains { $0.hasSuffix("the SQL uses rowid.") })
   }
 
   @Test(arguments: ["postgres-streaming", "galera"])

@@ -30,8 +30,14 @@ import Testing
   }
 
   @Test func aRunWithoutHarmIsGreen() throws {
-    let page = try page(["strategy={kind: raft}"])
+    let page = try page(["strategy={kind: raft}", "faults=[]"])
     #expect(page.contains("class=\"lead holds\"") && page.contains(": passed</summary>"))
+  }
+
+  @Test func lostServiceIsYellow() throws {
+    let page = try page(["strategy={kind: raft}"])
+    #expect(page.contains("class=\"lead unknown\"") && page.contains(": lost service</summary>"))
+    #expect(!page.contains("lead holds"))
   }
 
   @Test func eachSeedThatLostWritesLeadsToItsTimeline() throws {

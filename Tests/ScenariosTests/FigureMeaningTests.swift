@@ -175,7 +175,7 @@ import Testing
   }
 
   /// Clients that are too few for the load leave most of it unasked, whatever the rest says.
-  @Test func aLoadThatWasNotAskedProvesNothing() throws {
+  @Test func aLoadThatWasNotAskedMissesItsLimits() throws {
     let text = """
       regions: [a, b, c]
       strategy: {kind: quorum}
@@ -186,12 +186,11 @@ import Testing
     let run = try run(text)
     #expect(run.measures.unasked > 0.5)
     #expect((run.measures.amount(of: .servedRequests) ?? 0) < 500_000_000)
-    #expect(RunReport([(run, nil)], replay: "x").text().contains("overloaded: "))
+    #expect(RunReport([(run, nil)], replay: "x").text().contains("Overloaded: "))
     let scenario = try Scenario.load(Array(text.utf8), file: "f.yaml", catalog: .standard)[0]
     let sample = Sample(run)
     for requirement in scenario.requirements {
-      #expect(requirement.judge(sample) == .unknown)
-      #expect(requirement.obstacle(sample).contains("found no free client"))
+      #expect(requirement.judge(sample) == .violated)
     }
   }
 

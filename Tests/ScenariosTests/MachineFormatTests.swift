@@ -96,7 +96,7 @@ import Testing
   @Test func whatStandsNowhereHasNoPlace() throws {
     let scenarios = try Scenario.load(
       Array(Self.text.utf8), file: "t.yaml",
-      overrides: ["expect.write-p99=< 1us", "expect.p99=>= 1h"])
+      overrides: ["expect.write-p99=< 1us", "expect.p50=>= 1h"])
     var report = SweepReport()
     report.add(try Runner.run(scenarios[1], seed: 1).run)
     for isFile in [true, false] {

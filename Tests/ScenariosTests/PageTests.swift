@@ -125,8 +125,9 @@ import Testing
     for run in try Self.runs("linearizable: violated") { report.add(run) }
     let text = report.html(
       Provenance(file: "t.yaml", [], seed: 1, seeds: 1) { "one \($0 ?? "")" })
-    #expect(text.contains("one one --seed 1"))
-    #expect(!text.contains("one two --seed 1"))
+    // The second design only lost service, so its command is in its timeline, and not a failure.
+    #expect(text.ranges(of: "one one --seed 1").count == 2)
+    #expect(text.ranges(of: "one two --seed 1").count == 1)
   }
 
   /// Names are shown as their user knows them, numbers that are too large for a column too, and the witness stands out.

@@ -206,7 +206,7 @@ import Testing
     return scenario.requirements[0].judge(Sample(run))
   }
 
-  /// Of a region that is asked more than it can serve, the few that were answered tell nothing.
+  /// Of a region that is asked more than it can serve, the unanswered requests count as too slow.
   @Test(.slow) func whoTimesOutHasALatency() throws {
     let verdict = try judge(
       """
@@ -215,7 +215,7 @@ import Testing
       capacity: {replicas: 1, rate: 50/s, service: fixed}
       duration: 40s
       """, "p99: 1s")
-    #expect(verdict == .unknown)
+    #expect(verdict == .violated)
   }
 
   /// A time before the first fault has nothing of it.
