@@ -69,6 +69,21 @@ import Testing
     #expect(values.allSatisfy { abs($0 - (1 - 5.0 / 60)) < 0.005 }, "\(values)")
   }
 
+  /// A probe that timed out in one partition is sent again just in time for the next.
+  @Test(arguments: 1...SampleSize.of(quick: UInt64(2), full: 20))
+  func partitionsAsLongAsTheTimeoutAreSeparateOutages(seed: UInt64) throws {
+    let run = try run(
+      """
+      regions: [us-east-1, us-west-2, eu-west-1]
+      network: {preset: aws}
+      strategy: {kind: async-primary}
+      workload: {kind: register, keys: 50, clients-per-region: 3, rate: 15/s}
+      duration: 32s
+      faults: [{at: 4s, for: 20s, flap: [[eu-west-1], [us-east-1, us-west-2]], period: 4s}]
+      """, seed: seed)
+    #expect((2...2.5).contains(run["rto"]) && abs(run["availability"] - (1 - 10.0 / 96)) < 0.02)
+  }
+
   @Test func readsThatGoOnCountByTheirShare() throws {
     let run = try run(
       """

@@ -123,6 +123,13 @@ struct RecoveryProber {
     }
     let next = actions.partition { $0 > now }
     let sinceAction = now - actions[next - 1]
+    // A write that fails in two separate outages does not show that only its key is unavailable.
+    for path in Array(lanes.keys) where sinceAction == .zero {
+      for shard in 0..<plan.shardCount {
+        lanes[path]?[shard].isPartial = false
+        lanes[path]?[shard].firstSuccess = nil
+      }
+    }
     // Each path in use, and whether a client has just switched to it.
     var paths: [(path: ProbeRecord.Path, isNew: Bool)] = []
     for client in 0..<clients.workers {

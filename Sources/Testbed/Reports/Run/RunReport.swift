@@ -106,6 +106,10 @@ package struct RunReport {
         run.failureBesidesScorecard.map { "\(run.designName): \($0)." },
         RunOutcome(run).requirementSentence(subject: run.designName),
       ]
+        // The scorecard's percentile can be within the limit, because it omits these requests.
+        + run.requirementResults.compactMap(\.finding.unanswered).prefix(1).map {
+          runs.count > Self.mostDesignsWithChapters ? "Of its requests, \($0)." : nil
+        }
     }.compactMap(\.self).joined(separator: " ")
   }
 

@@ -45,8 +45,9 @@ extension DesignScore {
     func chosen(_ isChosen: (Rule, RunFindings.Role) -> Bool) -> [Rule] {
       broken.filter { isChosen($0, roles[$0.name] ?? $0.role) }
     }
-    var harms = chosen { $1 <= .workload }.map {
-      Harm(kind: .brokenRule, rule: $0.name, sentence: sentence(on: $0))
+    var harms = chosen { $1 <= .workload }.map { rule in
+      let doubt = gaps.contains { $0.rules.contains(rule.name) } ? " A gap can be the cause." : ""
+      return Harm(kind: .brokenRule, rule: rule.name, sentence: sentence(on: rule) + doubt)
     }
     harms += [lostWrites, outage, lostRegion].compactMap(\.self)
     // One event often violates several guarantees, so they share a sentence.
