@@ -21,7 +21,9 @@ final class CallResults: Sendable {
 
   func set(_ result: Result, of call: Call) {
     results.withLock { $0[call.number] = result }
-    if case .failed(let reason, _) = result { failures.withLock { $0[call.transaction] = reason } }
+    if case .failed(let reason, _, _) = result {
+      failures.withLock { $0[call.transaction] = reason }
+    }
   }
 
   /// The last error of one of the workload's transactions.
