@@ -18,9 +18,22 @@ extension Recording {
     let rerouting: Duration? = (scenario.traffic?.routing).map {
       min($0.failoverDelay, $0.health.longestDetection + $0.health.propagation + $0.ttl)
     }
-    let needed = max(Self.leastRecoveryTime, (rerouting ?? .zero) + scenario.workload.load.timeout)
+    let waiting: Duration = haveClientsLeftFaults ? .zero : rerouting ?? .zero
+    let needed = max(Self.leastRecoveryTime, waiting + scenario.workload.load.timeout)
     return faultTimes.contains {
       ($0.hasEnd ? $0.window.upperBound : $0.at) + needed > load.upperBound
+    }
+  }
+
+  /// Whether no fault will end, and every client has left the regions that the faults hit.
+  /// Health checks then have nobody left to move.
+  private var haveClientsLeftFaults: Bool {
+    let used: [Region.ID?] = probes?.routes.map { $0.last?.path.region } ?? []
+    return faultTimes.allSatisfy { fault in
+      guard !fault.hasEnd else { return false }
+      if fault.isOfTraffic { return true }
+      guard let hit = fault.regions else { return false }
+      return used.allSatisfy { region in region.map { !hit.contains($0) } ?? false }
     }
   }
 
