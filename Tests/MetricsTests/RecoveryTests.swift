@@ -91,6 +91,22 @@ import Testing
     #expect(run.measures.unknownReason(of: .rto) == "the run ended too soon after a fault")
   }
 
+  /// The health checks would need 10 minutes, but an operator has moved every client to an overloaded region.
+  @Test func slowChecksDoNotExcuseClientsThatHaveMoved() throws {
+    let run = try run(
+      """
+      regions: [a, b]
+      strategy: {kind: crdt}
+      places: [{name: west, near: a, clients: 20}, {name: east, near: b, clients: 20}]
+      traffic: {provider: custom, policy: latency, ttl: 1s, health-check: {interval: 30s, threshold: 20, checkers: 1}}
+      capacity: {replicas: 1, rate: 10/s, service: fixed}
+      workload: {kind: register, keys: 5, rate: 16/s, timeout: 1s, sessions: false}
+      duration: 40s
+      faults: [{at: 5s, outage: a}, {at: 6s, route-away: a}]
+      """)
+    #expect(Sample(run)[.rto] == .infinity)
+  }
+
   /// The last isolation begins 3 s before the load ends, and may strike a region that no earlier one did.
   @Test(arguments: 1...SampleSize.of(quick: 2, full: 10))
   func aRepeatingFaultAtTheEndIsNotNever(seed: Int) throws {
