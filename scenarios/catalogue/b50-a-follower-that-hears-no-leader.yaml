@@ -18,7 +18,8 @@ duration: 20s
 faults:
   - {at: 2s, for: 16s, one-way: {from: us-east-1, to: eu-west-1}}
   - {at: 2s, for: 16s, one-way: {from: eu-west-1, to: us-east-1}}
-expect: {write-p99: "> 400ms", linearizable: holds}
+# The follower serves nobody in either design, which leaves 1 - 16 s / 20 s / 3 = 73 %.
+expect: {availability: "< 70%", linearizable: holds}
 twin:
   strategy: {kind: raft, preferred: us-east-1}
-  expect: {write-p99: "< 300ms", linearizable: holds}
+  expect: {availability: "> 72%", linearizable: holds}
