@@ -18,12 +18,12 @@ screenshot() { # NAME HEIGHT
 screenshot decision 1450
 
 "$tool" run balance --html balance.html >/dev/null
-screenshot balance 1680
+screenshot balance 1830
 
 "$tool" play --port 0 >address &
 server=$!
 until [ -s address ]; do sleep 0.1; done
-chromium --headless --no-sandbox --hide-scrollbars --window-size=1400,1240 --virtual-time-budget=10000 \
+chromium --headless --no-sandbox --hide-scrollbars --window-size=1480,1240 --virtual-time-budget=10000 \
   --screenshot="$docs/playground.png" "$(cut -d ' ' -f 1 address)#crdt" 2>/dev/null
 kill "$server"
 
