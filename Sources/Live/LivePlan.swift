@@ -220,7 +220,7 @@ struct LivePlan: Sendable {
         problems.report(mark, "\(key): \(reason); remove it for a live run")
       }
     }
-    refuse(["places", "traffic", "capacity", "cost"], in: source, "is only simulated")
+    refuse(["places", "traffic", "homes", "capacity", "cost"], in: source, "is only simulated")
     if let runbook = scenario.runbook?.runbook {
       let orders = runbook.parts.flatMap(\.steps).flatMap {
         [$0.order, $0.rollback?.order ?? $0.order]

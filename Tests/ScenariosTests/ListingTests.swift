@@ -70,7 +70,8 @@ import Testing
   @Test(arguments: ["variants", "twin"])
   func theSectionExamplesAreValidTogether(without omitted: String) throws {
     #expect(sections.filter { !$0.keys.isEmpty && $0.example == nil }.map(\.key.path) == [])
-    let text = sections.filter { $0.key.path != omitted }.compactMap(\.example)
+    // Only a SQL workload has homes.
+    let text = sections.filter { ![omitted, "homes"].contains($0.key.path) }.compactMap(\.example)
       .joined(separator: "\n")
     #expect(
       try Scenario.load(Array(text.utf8), file: "examples.yaml").count

@@ -28,6 +28,7 @@ struct ExecPlan: Sendable {
     let problems = Problems()
     let ignored = [
       "workload", "script", "invariants", "expect", "requirements", "failures", "operator",
+      "homes",
     ].filter { written[$0] != nil }
     var scenario: Scenario
     do {

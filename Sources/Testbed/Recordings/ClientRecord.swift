@@ -20,6 +20,8 @@ package struct ClientRecord: Sendable {
   package var unreadableKeys: Set<Key> = []
   /// The arrivals that were still waiting for a client when the load stopped.
   package var neverBegun: [(due: Int64, location: Int)] = []
+  /// The failovers of `homes` and their ends, in the order of time.
+  package var homeMoves: [HomeMove] = []
   /// The new attempts of SQL transactions after a serialization failure or a deadlock.
   package var transactionRetries: Int = 0
   /// Whether a strategy refused a request as one that it does not support.

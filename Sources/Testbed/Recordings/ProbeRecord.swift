@@ -39,6 +39,8 @@ package struct ProbeRecord: Sendable {
     package var reads: [Probe] = []
     /// Whether these writes fail even without a fault.
     package var isNeverServed = false
+    /// Whether no request on its path needs it, because `homes` sends none to its region.
+    package var isUnused: Bool = false
 
     package init() {}
   }
@@ -57,13 +59,15 @@ package struct ProbeRecord: Sendable {
     package let shards: [Int]
     package let isRead: Bool
     package var count: Int = 0
+    /// The only location that sends these requests. Nil if all locations do.
+    package var location: Int?
 
     package init(shards: [Int], isRead: Bool) { (self.shards, self.isRead) = (shards, isRead) }
   }
 
-  /// A sample of the workload. It is empty if all keys are in one shard.
+  /// A sample of the workload. It is empty if all keys are in one shard, and have no home.
   package var groups: [Group] = []
-  /// For each path, a series for each shard.
+  /// For each path, a series for each shard. With `homes`, those of each home follow each other.
   package var series: [Path: [Series]] = [:]
   /// For each client, its paths in the order of time.
   package var routes: [[Route]] = []

@@ -20,9 +20,31 @@ package protocol ClientHost: ~Copyable {
     _ operation: Operation, from client: UInt32, living place: Int?, at region: Region.ID,
     again: Int64?
   ) -> Request.ID
+  /// Sends a request that the region `entry` passes on to the region `home`.
+  mutating func request(
+    _ operation: Operation, from client: UInt32, living place: Int?, through entry: Region.ID,
+    to home: Region.ID
+  ) -> Request.ID
+  /// Returns how long a region has been unreachable from another, or nil if it is reachable.
+  mutating func timeUnreachable(_ region: Region.ID, from observer: Region.ID) -> Duration?
   mutating func setAlarm(_ client: UInt32, _ token: Int64, at instant: Instant)
   /// Reports a response that does not fit its request.
   mutating func blame(answering request: Request.ID, _ what: String)
+}
+
+/// Only the simulator runs a scenario with `homes`.
+extension ClientHost where Self: Copyable {
+  package mutating func request(
+    _ operation: Operation, from client: UInt32, living place: Int?, through entry: Region.ID,
+    to home: Region.ID
+  ) -> Request.ID {
+    request(operation, from: client, living: place, at: home, again: nil)
+  }
+
+  package mutating func timeUnreachable(_ region: Region.ID, from observer: Region.ID) -> Duration?
+  {
+    nil
+  }
 }
 
 extension World: ClientHost {

@@ -37,6 +37,7 @@ final class Clients {
   let workers: Int
 
   private let load: Load
+  private let homePlan: HomePlan?
   @exclusivity(unchecked) private var clients: [Client] = []
   @exclusivity(unchecked) private var processes: Int32 = 0
   /// The retries of recovery probes, which are not counted with those of the workload.
@@ -91,10 +92,15 @@ final class Clients {
     var attempts: Int = 1
     /// Nil unless its operation is a SQL transaction that it sends statement by statement.
     var cursor: StatementCursor?
+    /// The home of the key of its present operation, if `homes` routes that.
+    var keyHome: Region.ID?
+    /// The region that passes its present attempt on to another region, if one does.
+    var entry: Region.ID?
   }
 
   init(_ scenario: Scenario, workers: [(home: Region.ID, place: Int?)], seed: UInt64) {
     load = scenario.workload.load
+    homePlan = scenario.homes
     self.workers = workers.count
     record = ClientRecord(homes: workers.map { $0.place ?? $0.home.index })
     lastAcknowledged = scenario.topology.ids.map { _ in nil }
@@ -189,19 +195,21 @@ final class Clients {
     if client < workers { retries?.begin(client) }
     if probeRetries != nil, clients[client].role == .recoveryProbe { probeRetries?.begin(0) }
     let region = direct(client, world.now)
-    clients[client].firstRegion = region ?? clients[client].region
+    clients[client].keyHome = intent.home
+    let first: Region.ID = destination(of: client, from: region ?? clients[client].region, &world)
+    clients[client].firstRegion = first
     let role = clients[client].role
     if recordsHistory, role != .setup, role != .runbook, !isProbe(UInt32(client)) {
       clients[client].row = record.begin(
-        intent, by: client, process: clients[client].process, at: region ?? clients[client].region,
-        world.now, intendedAt: intendedAt ?? world.now.nanoseconds,
+        intent, by: client, process: clients[client].process, at: first, world.now,
+        intendedAt: intendedAt ?? world.now.nanoseconds,
         isFinal: role == .reader(isFinal: true))
     }
     setTimeout(client, &world)
     clients[client].cursor = intent.statements.map(StatementCursor.init)
-    let first = nextStatement(of: client, at: world.now) ?? intent.procedure.begin()
+    let operation = nextStatement(of: client, at: world.now) ?? intent.procedure.begin()
     clients[client].intent = consume intent
-    ask(first, client, at: region, &world)
+    ask(operation, client, at: region, &world)
   }
 
   /// An alarm of an operation goes off; gives its ending, if that is it.
@@ -366,8 +374,12 @@ final class Clients {
     _ operation: Operation, _ client: Int, at region: Region.ID,
     _ world: inout some ClientHost & ~Copyable
   ) {
-    let id: Request.ID = world.request(
-      operation, from: UInt32(client), living: nil, at: region, again: nil)
+    let id: Request.ID =
+      if let entry = clients[client].entry {
+        world.request(operation, from: UInt32(client), living: nil, through: entry, to: region)
+      } else {
+        world.request(operation, from: UInt32(client), living: nil, at: region, again: nil)
+      }
     (clients[client].asked, clients[client].request) = (operation, id.number)
     guard let write = clients[client].write, !operation.has(.staysOpen) else { return }
     record.writes[write] = WriteRequest(
@@ -429,6 +441,25 @@ final class Clients {
     return router?.region(for: client, at: now)
   }
 
+  /// Returns the region that runs a client's operation, given the region that receives it. Each
+  /// region decides by itself whether a home has failed, so two regions can own one key.
+  @inline(__always) private func destination(
+    of client: Int, from entry: Region.ID, _ world: inout some ClientHost & ~Copyable
+  ) -> Region.ID {
+    guard let home = clients[client].keyHome else { return entry }
+    guard let plan = homePlan, let failover = plan.failover else { return home }
+    var owner: Region.ID = home
+    for next in plan.successors(of: home) {
+      guard let time = world.timeUnreachable(owner, from: entry), time >= failover else { break }
+      owner = next
+    }
+    // A region that is down passes nothing on.
+    if client < workers, world.timeUnreachable(entry, from: entry) == nil {
+      record.note(HomeMove(at: world.now, home: home, owner: owner, entry: entry))
+    }
+    return owner
+  }
+
   /// A request was refused or not answered: a client that was directed closes its connection.
   private func noteFailure(_ client: Int) {
     if isRouted(client) { router?.failed(client) }
@@ -460,15 +491,25 @@ final class Clients {
     clients[client].asked = operation
     clients[client].cursor?.region = region
     clients[client].cursor?.deadline = world.now + load.timeout
-    guard let region else {
+    guard let entry = region else {
       // A lookup in vain takes its time; then the client is told that there is no such name.
       clients[client].request = -1
       set(.noRegion, client, after: Self.lookup, &world)
       return
     }
-    let id = world.request(
-      operation, from: UInt32(client), living: clients[client].place, at: region,
-      again: clients[client].firstAttempt)
+    let region: Region.ID = destination(of: client, from: entry, &world)
+    let place: Int? = clients[client].place
+    let id: Request.ID
+    if region == entry {
+      clients[client].entry = nil
+      id = world.request(
+        operation, from: UInt32(client), living: place, at: region,
+        again: clients[client].firstAttempt)
+    } else {
+      clients[client].entry = entry
+      clients[client].cursor?.region = region
+      id = world.request(operation, from: UInt32(client), living: place, through: entry, to: region)
+    }
     clients[client].request = id.number
     guard clients[client].firstAttempt == nil else { return }
     let isRecorded = (client < workers || clients[client].role == .setup) && !operation.isReadOnly

@@ -48,7 +48,25 @@ struct ProbePlan {
   /// Whether the workload has requests for which a read is the probe.
   let hasReads: Bool
 
+  /// Nil without `homes`.
+  private var shares: HomeShares?
+
   var shardCount: Int { shards.count }
+  /// The homes to probe. Nil stands for the region that receives a probe.
+  private var homes: [Region.ID?] { shares?.homes ?? [nil] }
+  /// The number of series on a path, which is one for each home and shard.
+  var seriesCount: Int { homes.count * shards.count }
+
+  func home(ofSeries series: Int) -> Region.ID? { homes[series / shards.count] }
+
+  func isUsed(series: Int, from location: Int) -> Bool {
+    shares?.sends(from: location, to: home(ofSeries: series)) ?? true
+  }
+
+  /// Returns the series of a key's shard, one for each home.
+  func series(of key: Key) -> [Int] {
+    position(of: key).map { shard in homes.indices.map { $0 * shards.count + shard } } ?? []
+  }
 
   /// Nil if the workload used no key, or the strategy offers no write.
   ///
@@ -78,9 +96,17 @@ struct ProbePlan {
       shards.append((shard(of: key), key))
     }
     if shards.count > 1 { groups = sample(rows, of: clients) }
+    if scenario.homes != nil {
+      shares = HomeShares(scenario, measured)
+      for isRead in [true, false] where !groups.contains(where: { $0.isRead == isRead }) {
+        groups.append(ProbeRecord.Group(shards: Array(shards.indices), isRead: isRead))
+        groups[groups.count - 1].count = 1
+      }
+      groups = shares?.dividing(groups, shards: shards.count) ?? []
+    }
     if scenario.hasRandomFaults {
       let eventsPerRound =
-        Self.eventsPerWriteAndRegion * topology.count * topology.count * shards.count
+        Self.eventsPerWriteAndRegion * topology.count * topology.count * seriesCount
       shortestGap = scenario.duration / max(8, (measured.simulation?.events ?? 0) / eventsPerRound)
     }
   }
@@ -125,9 +151,11 @@ struct ProbePlan {
     earlier = (series, divergence.resumeAt)
   }
 
-  /// Unused keys for each shard. A shard that has no unused keys nearby is probed on a key of the workload.
+  /// Unused keys for each series. A shard that has no unused keys nearby is probed on a key of the workload.
   mutating func takeKeys() -> [[Key]] {
-    zip(takeUnusedKeys(), shards).map { $0.isEmpty ? [$1.key] : $0 }
+    var keys: [[Key]] = []
+    for _ in homes { keys += zip(takeUnusedKeys(), shards).map { $0.isEmpty ? [$1.key] : $0 } }
+    return keys
   }
 
   /// Unused keys for each shard; none for a shard that has no unused keys nearby.

@@ -125,7 +125,7 @@ struct RecoveryProber {
     let sinceAction = now - actions[next - 1]
     // A write that fails in two separate outages does not show that only its key is unavailable.
     for path in Array(lanes.keys) where sinceAction == .zero {
-      for shard in 0..<plan.shardCount {
+      for shard in 0..<plan.seriesCount {
         lanes[path]?[shard].isPartial = false
         lanes[path]?[shard].firstSuccess = nil
       }
@@ -150,7 +150,8 @@ struct RecoveryProber {
     let readsToo = plan.hasReads || world.isAnyRegionDown
     for (path, isNew) in paths {
       if lanes[path] == nil { open(path) }
-      for shard in 0..<plan.shardCount where now >= start {
+      for shard in 0..<plan.seriesCount
+      where now >= start && plan.isUsed(series: shard, from: path.location) {
         probe(
           path, shard, isUrgent: isNew || sinceAction == .zero, readsToo: readsToo, &world)
       }
@@ -173,6 +174,7 @@ struct RecoveryProber {
   private func hasRecovered(_ path: ProbeRecord.Path, since instant: Instant) -> Bool {
     guard let lanes = lanes[path], let series = record.series[path] else { return false }
     return zip(lanes, series).allSatisfy { lane, series in
+      if series.isUnused { return true }
       guard lane.failing == nil, let success = lane.success, success.sent > instant + .seconds(1)
       else {
         return false
@@ -198,19 +200,28 @@ struct RecoveryProber {
   private mutating func open(_ path: ProbeRecord.Path) {
     lanes[path] = plan.takeKeys().map { Lane(keys: $0) }
     guard record.series[path] == nil else { return }
-    var series = Array(repeating: ProbeRecord.Series(), count: plan.shardCount)
+    var series = Array(repeating: ProbeRecord.Series(), count: plan.seriesCount)
     // Some writes fail with or without a fault: at a standby that does not forward, or with a timeout shorter than the round trip.
     var isServed = series.map { _ in false }
     for write in clients.record.writes where write.sent + timeout < actions[0] {
       let client = Int(write.id.client)
       guard client < clients.workers, clients.record.homes[client] == path.location,
-        write.region == path.region || rotation != nil,
         write.completion != .fail || write.refusal == .notServing,
-        let shard = write.operation.keys.first.flatMap(plan.position)
+        let key = write.operation.keys.first
       else { continue }
-      isServed[shard] = isServed[shard] || write.completion == .ok
-      series[shard].isNeverServed = !isServed[shard]
+      for shard in plan.series(of: key) {
+        let home: Region.ID? = plan.home(ofSeries: shard)
+        guard write.region == home ?? path.region || home == nil && rotation != nil else {
+          continue
+        }
+        isServed[shard] = isServed[shard] || write.completion == .ok
+        series[shard].isNeverServed = !isServed[shard]
+      }
       if !isServed.contains(false) { break }
+    }
+    for shard in series.indices where !plan.isUsed(series: shard, from: path.location) {
+      series[shard].isUnused = true
+      series[shard].isNeverServed = true
     }
     record.series[path] = series
   }
@@ -268,8 +279,9 @@ struct RecoveryProber {
       ?? clients.add(.recoveryProbe, at: region, living: hasPlaces ? path.location : nil)
     flights[IntegerKey(client)] = Flight(
       path: path, shard: shard, isRead: isRead, index: index, number: number)
-    let intent = Intent(
+    var intent = Intent(
       function: isRead ? .read : .write, key: 0, procedure: Procedure(.single(operation)))
+    intent.home = plan.home(ofSeries: shard)
     clients.begin(intent, for: client, at: region, &world)
   }
 

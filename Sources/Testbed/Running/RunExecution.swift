@@ -108,6 +108,7 @@ struct RunExecution: ~Copyable {
     case .faultFree: break
     case .probes, .tracers: driver.clients.recordsHistory = false
     }
+    if scenario.homes?.failover != nil { world.watchReachability() }
     world.recordBytes = scenario.workload.load.recordBytes ?? 0
     world.objectionToMessage = options.objectionToMessage
     world.checksInvariants =

@@ -3,6 +3,7 @@
 
 import Simulation
 import Support
+import Workloads
 
 /// A validated test, with its regions, network, strategy, workload, faults and expected results.
 public struct Scenario: Sendable {
@@ -35,6 +36,8 @@ public struct Scenario: Sendable {
   package internal(set) var procedure: [ProcedureEntry] = []
   /// Where clients live and how they find a region; nil: each beside the region that it asks.
   package internal(set) var traffic: TrafficPlan?
+  /// Where the calls on each key run; nil if they run in the region that receives them.
+  package internal(set) var homes: HomePlan?
   /// What regions' app tiers can serve; nil: whatever comes.
   package internal(set) var capacity: CapacityPlan?
   /// The length of the load phase, during which faults are injected.

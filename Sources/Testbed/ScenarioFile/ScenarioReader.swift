@@ -77,6 +77,10 @@ package struct ScenarioReader {
     scenario.preset = preset
     scenario.presetUse = presetUse
     scenario.procedure = procedure
+    scenario.homes = sections.homes.map {
+      var options = section($0, topology)
+      return HomePlan(&options, witness: scenario.strategy.strategy.witness)
+    }
     prepareWorkload(of: &scenario, script: sections.script)
     scenario.checkLinkOrders(problems)
     scenario.checkMemberChanges(problems)
@@ -221,6 +225,9 @@ package struct ScenarioReader {
     }
     if let first = (scenario.strategy.strategy as? any SQLStrategy)?.sqlOptions.coordinated.first {
       problems.report(first.mark, "coordinated: needs a workload with kind: sql")
+    }
+    if let homes = scenario.homes {
+      problems.report(homes.mark, "homes: needs a workload with kind: sql")
     }
     for invariant in scenario.invariants
     where invariant.when == .always || invariant.subject == .responses {

@@ -92,6 +92,7 @@ package struct ScenarioSchema {
       ("clocks", object(fields { _ = ClockPlan(&$0) })),
       ("places", .list(of: object(place, required: ["name"], .place), from: 1)),
       ("traffic", object(traffic, .traffic)),
+      ("homes", object(fields { _ = HomePlan(&$0) }, required: ["by"])),
       ("capacity", object(fields { _ = CapacityPlan(&$0, load: Load.standard) }, .capacity)),
       ("workload", .any(catalog.workloads.map { workload($0) })),
       ("strategy", .any(catalog.strategies.map { strategy($0) } + [presetStrategy])),
@@ -272,7 +273,7 @@ package struct ScenarioSchema {
     case "regions", "network", "machine", "clocks", "strategy", "workload", "faults",
       "invariants", "expect", "variants", "twin", "bug", "preset", "places", "traffic",
       "capacity", "cost", "requirements", "compute", "runbook", "script", "procedure", "failures",
-      "operator":
+      "operator", "homes":
       return .reference(kind)
     case "latency", "a duration or {min: duration, max: duration}":
       let ends = SchemaText.properties([("min", .duration), ("max", .duration)])
@@ -314,7 +315,7 @@ package struct ScenarioSchema {
         ("type", .text("object")),
         ("additionalProperties", .object([("type", .text("integer"))])),
       ])
-    case "region per location":
+    case "region per location", "parameter per transaction":
       return .object([("type", .text("object")), ("additionalProperties", .string)])
     case "degrees": return .object([("type", .text("number"))])
     case "two regions": return .list(of: .region, from: 2, to: 2)

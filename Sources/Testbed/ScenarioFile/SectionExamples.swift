@@ -1,6 +1,7 @@
 // An example of each section of a scenario, for `splitbrain explain` and the reference pages.
 
-/// Examples that are valid together, except that a file has either `variants` or `twin`.
+/// Examples that are valid together, except that a file has either `variants` or `twin`, and that
+/// `homes` needs a SQL workload.
 enum SectionExamples {
   /// The YAML of each section, by its top-level key.
   static let all: [String: String] = [
@@ -28,6 +29,7 @@ enum SectionExamples {
       ttl: 60s
       health-check: {interval: 10s, threshold: 3}
     """,
+    "homes": "homes: {by: {transfer: payer}, local: 90%, failover: 30s}",
     "capacity": """
     capacity:
       replicas: 6

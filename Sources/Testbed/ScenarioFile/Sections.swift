@@ -40,6 +40,7 @@ struct Sections {
   let workload: Setting?
   let places: Setting?
   let traffic: Setting?
+  let homes: Setting?
   let capacity: Setting?
   let script: Setting?
   let faults: Setting?
@@ -61,6 +62,8 @@ struct Sections {
     places = top.setting(
       "places", "places", "client locations (default: clients are in the regions)")
     traffic = top.setting("traffic", "traffic", "how clients are routed to regions")
+    homes = top.setting(
+      "homes", "homes", "with a SQL workload, the home region that runs the calls on each key")
     capacity = top.setting("capacity", "capacity", "the capacity of each region's app tier")
     script = top.setting(
       "script", "script",

@@ -7,7 +7,7 @@ import Support
 struct Variant {
   static let keys = [
     "regions", "duration", "settle", "requirements", "strategy", "workload", "network", "machine",
-    "clocks", "places", "traffic", "capacity",
+    "clocks", "places", "traffic", "homes", "capacity",
     "faults", "invariants", "expect", "cost", "runbook", "script", "procedure", "failures",
     "operator",
   ]

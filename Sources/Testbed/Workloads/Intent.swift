@@ -23,6 +23,8 @@ public struct Intent: Sendable {
   public var procedure: Procedure
   /// For a SQL transaction that is sent statement by statement, the requests that replace those of `procedure`.
   package var statements: StatementPlan?
+  /// The home of its key, if `homes` routes it.
+  package var home: Region.ID?
 
   public init(
     function: Function, key: Key, value: Datum = 0, extra: Datum = 0, steps: [Operation] = [],

@@ -36,6 +36,8 @@ package struct SQLWorkload: Workload {
   private(set) var statedGaps: [SQLGap] = []
   /// The name of each client's region.
   package var clientRegions: [String] = []
+  /// The scenario's `homes`, and the region of each client of the load.
+  package var routing: (homes: HomePlan, clients: [Region.ID])?
   /// Nil if each region runs one transaction at a time.
   package private(set) var isolation: IsolationOptions?
   /// What the options say, before the strategy is known.
@@ -419,20 +421,46 @@ package struct SQLWorkload: Workload {
     }
   }
 
-  func caller(_ client: Int, after serial: Int64) -> SQLParameter.Caller {
+  private func caller(_ client: Int, after serial: Int64) -> SQLParameter.Caller {
     let region = clientRegions.isEmpty ? "" : clientRegions[client % clientRegions.count]
     return SQLParameter.Caller(client: client, region: region, serial: serial)
   }
 
-  private mutating func call(
-    _ transaction: Int, given: [NamedCall.Argument] = [], client: Int, _ random: inout Random
-  ) -> Call {
+  private mutating func draw(
+    _ transaction: Int, given: [NamedCall.Argument], client: Int, _ random: inout Random
+  ) -> [Datum] {
     var caller = caller(client, after: serial)
     var arguments: [Datum] = parameters[transaction].map { $0.draw(for: &caller, &random) }
     serial = caller.serial
     for argument in given {
       if let place = transactions[transaction].parameters.firstIndex(of: argument.name) {
         arguments[place] = argument.value
+      }
+    }
+    return arguments
+  }
+
+  /// Returns the region that runs a call, or nil if `homes` does not route it.
+  package func home(of transaction: Int, _ arguments: [Datum]) -> Region.ID? {
+    guard let homes = routing?.homes,
+      let name = homes.parameter(of: transactions[transaction].name),
+      let place = transactions[transaction].parameters.firstIndex(of: name)
+    else { return nil }
+    return homes.home(of: arguments[place])
+  }
+
+  private mutating func call(
+    _ transaction: Int, given: [NamedCall.Argument] = [], client: Int, _ random: inout Random
+  ) -> Call {
+    var arguments: [Datum] = draw(transaction, given: given, client: client, &random)
+    if let routing, let share = routing.homes.local, client < routing.clients.count,
+      home(of: transaction, arguments) != nil
+    {
+      let isLocal: Bool = random.chance(share)
+      // Some parameters have no value with such a home.
+      for _ in 0..<64 * routing.homes.regions.count {
+        if (home(of: transaction, arguments) == routing.clients[client]) == isLocal { break }
+        arguments = draw(transaction, given: given, client: client, &random)
       }
     }
     let call = Call(
@@ -457,6 +485,7 @@ package struct SQLWorkload: Workload {
     let steps: [Operation] = call.isReadOnly ? [] : [.write(0, .integer(call.number))]
     var intent: Intent = Intent(
       function: .transaction, key: 0, steps: steps, procedure: Procedure(.single(call.operation)))
+    intent.home = home(of: call.transaction, call.arguments)
     guard let isolation else { return intent }
     // A hot standby takes no row locks, and refuses serializable transactions.
     let needsPrimary: Bool =

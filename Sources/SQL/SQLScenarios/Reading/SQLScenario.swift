@@ -108,6 +108,24 @@ extension Scenario {
     return sql.isolationChoice.level
   }
 
+  /// Reports the names in `homes` that the workload does not have.
+  private func checkHomes(of sql: SQLWorkload, _ problems: Problems) {
+    let named: [SQLTransaction] = sql.transactions.filter { $0.name != SQLWorkload.scriptName }
+    for route in homes?.routes ?? [] {
+      guard let known = named.first(where: { $0.name == route.transaction })?.parameters else {
+        let error: String = unknownName(route.transaction, "transaction", among: named.map(\.name))
+        problems.report(route.transactionMark, "homes: " + error)
+        continue
+      }
+      guard !known.contains(route.parameter) else { continue }
+      let error: String =
+        known.isEmpty
+        ? "\(route.transaction) has no parameter; add its key to params"
+        : unknownName(route.parameter, "parameter of \(route.transaction)", among: known)
+      problems.report(route.parameterMark, "homes: " + error)
+    }
+  }
+
   /// Reports the first DDL that the design cannot run.
   private func checkDDL(of sql: SQLWorkload, _ options: SQLOptions, _ problems: Problems) {
     let design: String = presetUse?.name ?? strategy.name
@@ -186,6 +204,8 @@ extension Scenario {
     where problems.all.count == earlier && !names.contains(name) {
       problems.report(mark, "coordinated: " + unknownName(name, "transaction", among: names))
     }
+    if problems.all.count == earlier { checkHomes(of: sql, problems) }
+    sql.routing = homes.map { ($0, clientRegions) }
     checkDDL(of: sql, options, problems)
     sql.tryTransactions(problems)
     if script == nil, case .open(let every) = workload.load.arrival {

@@ -25,7 +25,7 @@ package struct SQLRecord: CallRecord {
   private let traces: [TransactionTrace?]
   let mergedWrites: [MergedWrite]
   private let options: SQLOptions
-  /// Whether the strategy or an invariant refers to transactions by their names.
+  /// Whether the strategy, `homes` or an invariant refers to transactions by their names.
   let needsNames: Bool
 
   package var keyNames: [String] { (0..<Key(rows.count)).map(rows.name) + transactions.map(\.name) }
@@ -37,7 +37,7 @@ package struct SQLRecord: CallRecord {
       workload.isolationLevels, run.isolation == nil ? nil : run.contention, run.traces
     )
     options = run.options
-    needsNames = run.keepsResults || !options.coordinated.isEmpty
+    needsNames = run.keepsResults || !options.coordinated.isEmpty || workload.routing != nil
     mergedWrites = run.mergedWrites
     chosen = zip(calls, workload.answers).map { call, answer in
       answer ?? (call.number < run.lastExecutions.count ? run.lastExecutions[Int(call.number)] : -1)

@@ -29,7 +29,9 @@ extension Judge {
     if recording.emulatesUpdates {
       promises.subtract(Guarantee.orders + [.linearizable, .strictSerializable, .noLostUpdates])
     }
-    if scenario.clientsMove { promises = Guarantee.toMovingClients(promises) }
+    if scenario.clientsMove || scenario.homes != nil {
+      promises = Guarantee.toMovingClients(promises)
+    }
     return Guarantee.withConsequences(of: promises.subtracting(scenario.workload.workload.forgoes))
   }
 

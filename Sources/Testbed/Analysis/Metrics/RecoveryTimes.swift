@@ -169,7 +169,7 @@ struct RecoveryTimes {
   /// How long after the start of a period a client could read and write in every shard again; nil if not within the period.
   func fullService(of client: Int, within period: Range<Instant>) -> Duration? {
     var restored = period.lowerBound
-    for series in series(on: record?.routes[client] ?? []) {
+    for series in series(on: record?.routes[client] ?? []) where !series.isUnused {
       for probes in [series.writes, series.reads] {
         // The first success after the last failure.
         let sent = probes.filter {
@@ -212,6 +212,7 @@ struct RecoveryTimes {
     return first.indices.map { shard in
       var joined = ProbeRecord.Series()
       joined.isNeverServed = first[shard].isNeverServed
+      joined.isUnused = first[shard].isUnused
       for (place, route) in routes.enumerated() {
         guard let series = all[route.path]?[shard] else { continue }
         let until = place + 1 < routes.count ? routes[place + 1].since : .never

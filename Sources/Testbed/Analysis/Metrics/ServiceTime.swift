@@ -119,9 +119,9 @@ struct ServiceTime {
     let others = otherFailures(recording, recoveries, end, readShare, besides: explained)
     groups = members.map { location, outages in
       [true, false].flatMap { isRead -> [Requests] in
-        var needs = (recording.probes?.groups ?? []).filter { $0.isRead == isRead }.map {
-          ($0.shards, $0.count)
-        }
+        var needs = (recording.probes?.groups ?? []).filter {
+          $0.isRead == isRead && $0.location ?? location == location
+        }.map { ($0.shards, $0.count) }
         if needs.isEmpty { needs = [(Array(outages.indices), 1)] }
         let count = Double(needs.reduce(0) { $0 + $1.1 })
         return needs.map { shards, requests in

@@ -25,8 +25,11 @@ package struct RunSeries: Sendable {
   /// Lost writes, by the time of the acknowledgement. Nil if the number of lost writes is unknown.
   package let lostWrites: [Int]?
   /// For each region, the number of clients whose latest request went there, at the end of each interval.
+  /// With `homes`, a client counts for the region that receives its calls.
   package let clients: [[Int]]
   package let faults: FaultEffects
+  /// The periods in which a region sent the calls on one home's keys to another owner.
+  package let homeMoves: [(move: HomeMove, from: Duration, until: Duration)]
   /// Nil without snapshots, or if the strategy's views cannot be read.
   package let data: DataSeries?
 
@@ -63,7 +66,18 @@ package struct RunSeries: Sendable {
     availability = (0..<grid.count).map {
       measures.service?.availability(within: grid.range(of: $0)) ?? 1
     }
-    clients = Self.clients(record, rows: rows, paths, grid, regions: scenario.topology.count)
+    clients =
+      scenario.homes != nil && paths == nil
+      ? scenario.topology.ids.map { region in
+        Array(repeating: scenario.clientRegions.count { $0 == region }, count: grid.count)
+      } : Self.clients(record, rows: rows, paths, grid, regions: scenario.topology.count)
+    homeMoves = record.homeMoves.enumerated().filter { $1.owner != $1.home }.map { index, move in
+      let next: HomeMove? = record.homeMoves.dropFirst(index + 1).first {
+        $0.home == move.home && $0.entry == move.entry
+      }
+      let start: Instant = recording.load.lowerBound
+      return (move, move.at - start, (next?.at ?? end) - start)
+    }
 
     let latency = LatencySeries(record, rows: rows, of: scenario, grid)
     (readP99, writeP99) = (latency.reads, latency.writes)

@@ -101,6 +101,8 @@ struct Swarm: Sendable {
     let tuning =
       [("clocks.skew", skews ?? ["0s", "50ms", "1s"])]
       + open.map { ("strategy.\($0.key)", $0.value) }
+      // A swarm's faults are short, and a home must move during some of them.
+      + (scenario.homes?.failover == nil ? [] : [("homes.failover", ["0s", "100ms", "1s"])])
     knobs = (Swarm.knobs + tuning + Swarm.loadKnobs)
       .filter { isOpen($0.0) }
       .map { path, values in values.map { "\(path)=\($0)" }.filter { allows($0) } }

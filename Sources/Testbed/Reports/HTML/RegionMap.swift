@@ -45,6 +45,9 @@ struct RegionMap {
     }
     let hasZones = designs.contains { $0.run.topology.cloudRegions.count < $0.run.topology.count }
     let zones = hasZones ? " A wide link joins two zones of one region." : ""
+    let homes: String =
+      designs.contains { $0.series.scenario.homes != nil }
+      ? " With homes, each region lists the first integer keys that it owns." : ""
     return """
       <div class="maps" data-changes="\(changes.map(JSON.decimal).joined(separator: " "))" \
       data-unit="\(time.unit.name)" data-unit-seconds="\(time.unit.seconds)">
@@ -60,7 +63,7 @@ struct RegionMap {
       \(isPlayground ? maps.map(\.playground).joined() : Markup.figures(maps.map(\.figure)))
       <p class="note">A link's label is its round-trip time.\(zones) A dashed red link is partitioned. \
       A dotted yellow link drops, delays or duplicates some packets. \
-      A region is marked as primary while it considers itself the primary.</p>
+      A region is marked as primary while it considers itself the primary.\(homes)</p>
       </div>
       """
   }
@@ -93,10 +96,11 @@ struct RegionMap {
     run.primaryPeriods(until: series.scenario.duration).filter { $0.from.seconds < end }
   }
 
-  /// The times at which a fault or a primary changes.
+  /// The times at which a fault, a primary or a home changes.
   private var changes: [Double] {
     conditions.flatMap(\.spans).flatMap { [$0.from, $0.until] }
       + primaries.flatMap { [$0.from.seconds, $0.until.seconds] }
+      + series.homeMoves.flatMap { [$0.from.seconds, $0.until.seconds] }
   }
 
   private var figure: Markup {
@@ -146,12 +150,20 @@ struct RegionMap {
     let states = conditions.map { condition, spans -> Markup in
       "<li\(during(spans))>\(description(of: condition))</li>"
     }
+    let moves = series.homeMoves.map { move, from, until -> Markup in
+      let (entry, home, owner) = (
+        run.topology.name(of: move.entry), run.topology.name(of: move.home),
+        run.topology.name(of: move.owner)
+      )
+      return
+        "<li\(during([(from.seconds, until.seconds)]))>\(entry) has moved the keys of \(home) to \(owner)</li>"
+    }
     return """
       <svg class="map" viewBox="\(-half) \(top) \(2 * half) \(height)" role="\(role)" \
       aria-label="Regions and links of \(run.designName)">
       \(pairs.map { line($0.0, $0.1, style(ofLink: $0)) })\(faults)\(roundTrips)\(links)\
       \(centres.indices.map(node))\(regions)</svg>
-      <ul class="states">\(states)</ul>
+      <ul class="states">\(states)\(moves)</ul>
       """
   }
 
@@ -292,13 +304,17 @@ struct RegionMap {
       "<g\(during(state.spans))>\(box(state.style, state.label))</g>"
     }
     let isWitness = series.scenario.strategy.strategy.witness?.index == region
+    let homes: [Region.ID] = series.scenario.homes?.regions ?? []
+    let role: String? = homes.firstIndex(of: Region.ID(region)).map {
+      "home of \($0), \($0 + homes.count), …"
+    }
     let name = run.topology.regions[region]
     // Only the suffix distinguishes the zones of a region.
     let parent = run.topology.cloudRegion(of: Region.ID(region))
     let suffix = String(name.dropFirst(parent.count))
     return """
       <g transform="translate(\(centres[region].x) \(centres[region].y))"><title>\(name)</title>\
-      \(box("up", isWitness ? "witness" : "up"))\(boxes)\
+      \(box("up", isWitness ? "witness" : role ?? "up"))\(boxes)\
       <text class="name" y="-11">\(parent.cut(to: 18 - suffix.count) + suffix)</text>\(clients(of: region))</g>
 
       """

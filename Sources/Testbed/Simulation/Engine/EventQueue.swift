@@ -11,7 +11,8 @@ import HeapModule
 @usableFromInline struct Event: Sendable {
   @usableFromInline enum Kind: UInt8, Sendable {
     case message, request, reply, timer, release, flush, alarm, fault, probe, check, checked,
-      admission, segment, connectionTimer, queuedMessage, backup, heartbeat, departure
+      admission, segment, connectionTimer, queuedMessage, backup, heartbeat, departure,
+      relayedRequest, relayedReply
   }
   @usableFromInline var kind: Kind
   /// The region concerned.

@@ -154,6 +154,7 @@ extension World {
       }
       return
     }
+    if hasRelays, relay(request: slot, at: region) { return }
     // The statements of an open transaction come from the app tier itself.
     if admission != nil, let request = requests.peek(slot), !request.operation.has(.continues) {
       messageTrace?.keep(request.id)

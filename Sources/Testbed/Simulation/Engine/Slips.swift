@@ -34,7 +34,11 @@ package struct WorkMark {
 /// A request in a replica's hands.
 struct Entrusted {
   let client: UInt32
-  let region: UInt8
+  var region: UInt8
+  /// The region that passes it on, if it is relayed.
+  var entry: UInt8?
+  /// Whether a later request continues its relayed transaction.
+  var staysOpen: Bool = false
   /// The life of the region's replica that it was given to last; 0 before it was given to any.
   var incarnation: UInt32 = 0
   /// How often it was given to that and not yet answered.

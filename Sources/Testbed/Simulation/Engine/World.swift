@@ -135,6 +135,10 @@ public struct World: ~Copyable {
   let mark = StableBox(WorkMark())
   /// Where each client lives, plus one; 0 beside its region. Shorter if nobody lives elsewhere.
   var clientPlaces: [UInt8] = []
+  /// Whether a region has been asked to pass a request on.
+  var hasRelays: Bool = false
+  /// For each link between regions, since when its far end is unreachable. Empty unless it is watched.
+  var unreachableSince: [Instant?] = []
 
   /// A world at time zero, its regions not yet booted.
   package init(
@@ -298,8 +302,19 @@ public struct World: ~Copyable {
     _ request: Request.ID, _ outcome: Outcome, from region: Int
   ) {
     servers[region].outstanding -= 1
-    let client = Int(request.client)
-    let origin = client < clientPlaces.count ? clientPlaces[client] : 0
+    if hasRelays, relay(outcome, to: request, from: region) { return }
+    reply(outcome, to: request, from: region, origin: origin(of: request.client))
+  }
+
+  /// Returns a client's place plus one, or 0 if it is beside its region.
+  @inline(__always) func origin(of client: UInt32) -> UInt8 {
+    Int(client) < clientPlaces.count ? clientPlaces[Int(client)] : 0
+  }
+
+  /// Sends an answer over the link from a region to its client.
+  @inline(__always) mutating func reply(
+    _ outcome: Outcome, to request: Request.ID, from region: Int, origin: UInt8
+  ) {
     let link = downlink(from: region, to: origin)
     let arrivals = network.send(
       outcome.wireBytes + outcome.records * recordBytes, over: link, at: now)
@@ -387,7 +402,13 @@ public struct World: ~Copyable {
     case .departure: depart(event)
     case .flush: flush(region, incarnation: event.token)
     case .alarm: driver.alarm(event.token, event.payload, &self)
-    case .fault: perform(Int(event.payload))
+    case .fault:
+      perform(Int(event.payload))
+      if !unreachableSince.isEmpty { noteReachability() }
+    case .relayedRequest:
+      let link = network.link(from: Int(event.peer), to: region)
+      arrive(request: Int(event.payload), over: link, at: region)
+    case .relayedReply: arrive(relayedReply: event)
     case .backup: takeBackup(for: Int(event.payload))
     case .heartbeat: sendHeartbeat(event)
     case .probe: arrive(probeOver: Int(event.payload))
@@ -421,6 +442,8 @@ public struct World: ~Copyable {
         "\(topology.regions[Int(event.peer)]) -> \(place): \(label(of: event))"
     case .request: what = "client \(event.token) -> \(place): request"
     case .reply: what = "\(place) -> client \(event.token): answer"
+    case .relayedRequest: what = "\(topology.regions[Int(event.peer)]) -> \(place): request"
+    case .relayedReply: what = "\(topology.regions[Int(event.peer)]) -> \(place): answer"
     case .timer: what = "\(place): timer \(event.payload)"
     case .release: what = "\(place): batch on disk"
     case .departure: what = "\(place): an output leaves"

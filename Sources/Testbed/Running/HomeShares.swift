@@ -1,0 +1,72 @@
+// How `homes` divides the calls of each client location among the regions. The shares come from
+// draws of the workload, because a client that is blocked sends too few calls to count them.
+
+import Histories
+import Recordings
+import ScenarioFile
+import Simulation
+import Workloads
+
+/// The number of drawn calls for each location, kind of request and home.
+struct HomeShares {
+  private struct Kind: Hashable {
+    let location: Int
+    let isRead: Bool
+    let home: Region.ID?
+  }
+
+  private static let draws: Int = 12_000
+
+  /// The homes in use. Nil stands for the calls that are not routed.
+  private(set) var homes: [Region.ID?] = []
+  private var counts: [Kind: Int] = [:]
+  private let locations: [Int]
+
+  init(_ scenario: Scenario, _ measured: Recording) {
+    let clients: [Int] = Array(measured.clients.homes.prefix(scenario.clientNames.count))
+    locations = clients.distinct
+    let calls: [Call] = measured.callRecord?.calls ?? []
+    let readers: Set<Int> = Set(
+      calls.indices.lazy.filter(measured.isServedLikeRead).map { calls[$0].transaction })
+    let first: [Int] = locations.compactMap(clients.firstIndex)
+    let callers: [Int] =
+      scenario.script?.map(\.client)
+      ?? first.flatMap { repeatElement($0, count: max(200, Self.draws / first.count)) }
+    var workload: any Workload = scenario.workload.workload
+    var random: Random = Random(seed: 0, stream: "homes")
+    for client in callers {
+      let intent: Intent = workload.next(for: client, { _ in true }, &random)
+      let call: Call? = Call(intent.procedure.begin())
+      let isRead: Bool = call.map { $0.isReadOnly || readers.contains($0.transaction) } ?? false
+      counts[Kind(location: clients[client], isRead: isRead, home: intent.home), default: 0] += 1
+    }
+    let used: Set<Region.ID?> = Set(counts.keys.map(\.home))
+    homes = ([nil] + scenario.topology.ids.map(Optional.some)).filter(used.contains)
+  }
+
+  /// Whether a location has calls for a home.
+  func sends(from location: Int, to home: Region.ID?) -> Bool {
+    [true, false].contains { counts[Kind(location: location, isRead: $0, home: home)] != nil }
+  }
+
+  /// Divides each group of requests by location and home.
+  ///
+  /// - Parameter shards: The number of shards. The series of each home follow each other.
+  func dividing(_ groups: [ProbeRecord.Group], shards: Int) -> [ProbeRecord.Group] {
+    var divided: [ProbeRecord.Group] = []
+    for location in locations {
+      for (index, home) in homes.enumerated() {
+        for group in groups {
+          guard let count = counts[Kind(location: location, isRead: group.isRead, home: home)]
+          else { continue }
+          var part: ProbeRecord.Group = ProbeRecord.Group(
+            shards: group.shards.map { index * shards + $0 }, isRead: group.isRead)
+          part.count = count * group.count
+          part.location = location
+          divided.append(part)
+        }
+      }
+    }
+    return divided
+  }
+}

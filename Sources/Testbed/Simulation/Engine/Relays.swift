@@ -1,0 +1,119 @@
+// Requests that one region passes on to another, as `homes` does with a call on a remote key.
+//
+// Such a request and its answer cross the link between the two regions, so they suffer its latency
+// and its faults. The statements of a transaction run beside the second region. Only the first
+// request and the last answer cross the link.
+
+import Histories
+
+extension World {
+  /// Sends a request that the region `entry` passes on to the region `home`.
+  package mutating func request(
+    _ operation: Operation, from client: UInt32, living place: Int?, through entry: Region.ID,
+    to home: Region.ID
+  ) -> Request.ID {
+    let id: Request.ID =
+      operation.has(.continues)
+      ? request(operation, from: client, at: home)
+      : request(operation, from: client, living: place, at: entry)
+    hasRelays = true
+    entrusted[id.place].region = home.raw
+    entrusted[id.place].entry = entry.raw
+    entrusted[id.place].staysOpen = operation.has(.staysOpen)
+    return id
+  }
+
+  /// Passes on a request that has reached a running region. Returns false if it is for that region.
+  mutating func relay(request slot: Int, at region: Int) -> Bool {
+    guard let request = requests.peek(slot),
+      entrusted[request.id.place].entry.map(Int.init) == region
+    else { return false }
+    let home: Int = Int(entrusted[request.id.place].region)
+    requests.discard(slot)
+    servers[region].outstanding -= 1
+    guard !servers[region].isPaused else {
+      faults.countPaused(region)
+      return true
+    }
+    let bytes: Int = request.operation.wireBytes + request.operation.recordsWritten * recordBytes
+    for arrival in cross(from: region, to: home, bytes: bytes, label: "call") {
+      schedule(.relayedRequest, slot: requests.insert(request, uses: 1), region, home, at: arrival)
+    }
+    return true
+  }
+
+  /// Sends an answer on the way that its request came. Returns false if that was not relayed.
+  mutating func relay(_ outcome: Outcome, to request: Request.ID, from region: Int) -> Bool {
+    guard entrusted.indices.contains(request.place),
+      let entry = entrusted[request.place].entry.map(Int.init), entry != region
+    else { return false }
+    if case .ok = outcome, entrusted[request.place].staysOpen {
+      reply(outcome, to: request, from: region, origin: 0)
+      return true
+    }
+    let bytes: Int = outcome.wireBytes + outcome.records * recordBytes
+    for arrival in cross(from: region, to: entry, bytes: bytes, label: outcome.label) {
+      let slot: Int = answers.insert((request, outcome), uses: 1)
+      schedule(.relayedReply, slot: slot, region, entry, at: arrival)
+    }
+    return true
+  }
+
+  /// An answer reaches the region that passed its request on.
+  mutating func arrive(relayedReply event: Event) {
+    let region: Int = Int(event.node)
+    guard let (request, outcome) = answers.take(Int(event.payload)),
+      admits(region, arrivingOver: network.link(from: Int(event.peer), to: region))
+    else { return }
+    reply(outcome, to: request, from: region, origin: origin(of: request.client))
+  }
+
+  private mutating func cross(from: Int, to: Int, bytes: Int, label: String) -> Arrivals {
+    let link: Link.ID = network.link(from: from, to: to)
+    let arrivals: Arrivals = network.send(bytes, over: link, at: now)
+    if isTraced {
+      traceSending(
+        .message, from: .region(Region.ID(from)), to: .region(Region.ID(to)), label,
+        isLost: arrivals.first == nil, over: link)
+    }
+    return arrivals
+  }
+
+  private mutating func schedule(
+    _ kind: Event.Kind, slot: Int, _ from: Int, _ to: Int, at arrival: Instant
+  ) {
+    let event: Event = Event(kind, node: UInt8(to), peer: UInt8(from), payload: Int64(slot))
+    queue.schedule(event, at: arrival.nanoseconds)
+    if isTraced { messageTrace?.expect(event, at: arrival) }
+  }
+}
+
+// MARK: Reachability
+
+extension World {
+  /// Makes `timeUnreachable` count from the start of each fault.
+  package mutating func watchReachability() {
+    unreachableSince = Array(repeating: nil, count: topology.count * topology.count)
+  }
+
+  /// Returns how long a region has been down, paused or cut off, as another region sees it. Returns
+  /// nil if it is reachable.
+  package mutating func timeUnreachable(_ region: Region.ID, from observer: Region.ID) -> Duration?
+  {
+    let there: Link.ID = network.link(from: observer.index, to: region.index)
+    let back: Link.ID = network.link(from: region.index, to: observer.index)
+    guard there.index < unreachableSince.count else { return nil }
+    let isCut: Bool = region != observer && (network.isCut(there) || network.isCut(back))
+    let isReachable: Bool = isUp(region) && !isPaused(region) && !isCut
+    let since: Instant? = isReachable ? nil : unreachableSince[there.index] ?? now
+    unreachableSince[there.index] = since
+    guard let since else { return nil }
+    return now - since
+  }
+
+  mutating func noteReachability() {
+    for region in topology.ids {
+      for observer in topology.ids { _ = timeUnreachable(region, from: observer) }
+    }
+  }
+}
