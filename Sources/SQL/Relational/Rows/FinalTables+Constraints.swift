@@ -43,7 +43,7 @@ extension FinalTables {
       let table = tables[row.table]
       let rivals = try table.uniques.filter { !$0.hasExpression }.flatMap { unique in
         try values(
-          "\(table.select) WHERE \(table.matching(unique.columns))",
+          "\(table.select) WHERE \(table.matching(unique.columns)) AND (\(unique.predicate ?? "1")\n)",
           unique.columns.map { row.values[$0] })
       }.map { name($0, in: row.table) }
       let other = rivals.first?.name ?? "another row"
