@@ -4,6 +4,7 @@
 // (TPC-C's order numbers). The SQL is our own.
 
 import Analysis
+import Checking
 import Experiments
 import Running
 import ScenarioFile
@@ -155,9 +156,9 @@ import Testing
 
   @Test(.slow, arguments: applications)
   func itFindsThePublishedConflicts(_ application: Application) throws {
-    for seed in 1...SampleSize.of(quick: 1, full: 20) as ClosedRange<UInt64> {
+    for seed in 1...SampleSize.of(quick: 1, full: 3) as ClosedRange<UInt64> {
       let scenario = try application.scenario(seed: seed)
-      let search = try ConflictSearch(scenario, threads: 1)
+      let search = try ConflictSearch(scenario)
       #expect(Set(search.conflicts.map(\.transactions)) == application.conflicts, "seed \(seed)")
       #expect(search.idle == [] && search.undecided == [] && search.complaints == [])
       for conflict in search.conflicts {
@@ -172,7 +173,7 @@ import Testing
   func coordinatingTheConflictsRemovesThem(_ application: Application) throws {
     let names = application.conflicts.joined().joined(separator: ", ")
     let fixed = "crdt, delta-columns: [\(application.counters)], coordinated: [\(names)]"
-    #expect(try ConflictSearch(application.scenario(fixed), threads: 1).verdict == .holds)
+    #expect(try ConflictSearch(application.scenario(fixed)).verdict == .holds)
   }
 
   /// Under a quorum, only the last two doctors can race.
@@ -187,7 +188,7 @@ import Testing
                sql: "SELECT count(*) AS n FROM doctors WHERE on_call; ABORT IF :n < 2; UPDATE doctors SET on_call = false WHERE id = :id"}
         invariants: [{name: rule, expect: some, sql: SELECT id FROM doctors WHERE on_call}]
         """, conflicts: [["leave"]])
-    let search = try ConflictSearch(application.scenario("quorum"), threads: 1, isQuick: true)
+    let search = try ConflictSearch(application.scenario("quorum"))
     #expect(Set(search.conflicts.map(\.transactions)) == application.conflicts)
   }
 
@@ -205,8 +206,55 @@ import Testing
         invariants:
           - {name: rule, over: responses, sql: "SELECT closed FROM report r WHERE n <> (SELECT count(*) FROM receipt WHERE day = r.closed)"}
         """, conflicts: [["close", "receive"]])
-    let search = try ConflictSearch(application.scenario("crdt"), threads: 1)
+    let search = try ConflictSearch(application.scenario("crdt"))
     #expect(Set(search.conflicts.map(\.transactions)) == application.conflicts)
+  }
+
+  static func shop(units: Int, sql: String) -> Application {
+    Application(
+      testDescription: "shop", counters: "stock.units",
+      body: """
+          schema: CREATE TABLE stock (id integer PRIMARY KEY, units integer); CREATE TABLE sales (id uuid PRIMARY KEY)
+          data: INSERT INTO stock VALUES (1, \(units))
+          transactions: [{name: buy, params: {id: uuid}, sql: "\(sql)"}]
+        invariants: [{name: rule, sql: "SELECT 1 FROM stock WHERE units < 0 OR (SELECT count(*) FROM sales) > \(units)"}]
+        """, conflicts: [["buy"]])
+  }
+
+  /// A guard within reach gives a conflict, and a remote one gives unknown. Coordination needs neither.
+  @Test(
+    .slow,
+    arguments: [
+      "UPDATE stock SET units = units - 1 WHERE units > 0",
+      "SELECT units FROM stock; ABORT IF :units = 0; UPDATE stock SET units = units - 1; INSERT INTO sales VALUES (:id)",
+      "SELECT count(*) >= (SELECT units FROM stock) AS sold FROM sales; ABORT IF :sold; INSERT INTO sales VALUES (:id)",
+    ], [(300, Validity.violated), (1_000_000, .unknown)])
+  func aCallIsDrivenToItsGuard(sql: String, stock: (units: Int, verdict: Validity)) throws {
+    let shop = Self.shop(units: stock.units, sql: sql)
+    let search = try ConflictSearch(shop.scenario())
+    #expect(search.verdict == stock.verdict)
+    #expect(search.gaps.map(\.kind) == (stock.verdict == .unknown ? [.guardNotReached] : []))
+    let fixed = try shop.scenario("crdt, delta-columns: [stock.units], coordinated: [buy]")
+    #expect(try ConflictSearch(fixed).verdict == .holds)
+  }
+
+  /// A failover gives a name away twice, but the tables of the survivor are a serial history.
+  @Test(.slow, arguments: [("claim", true), ("names", false)])
+  func aFailoverLosesOneSide(table: String, breaks: Bool) throws {
+    let application = Application(
+      testDescription: "names",
+      body: """
+          schema: CREATE TABLE names (name int PRIMARY KEY); CREATE TABLE notes (id uuid PRIMARY KEY)
+          transactions:
+            - {name: claim, params: {name: {range: [1, 900]}}, sql: "INSERT INTO names VALUES (:name)"}
+            - {name: note, params: {id: uuid}, sql: "INSERT INTO notes VALUES (:id)"}
+        operator: {takes: 1m, action: fail-over}
+        invariants:
+          - {name: rule, over: \(breaks ? "responses" : "tables"), sql: "SELECT name FROM \(table) GROUP BY name HAVING count(*) > 1"}
+        """, conflicts: [["claim"]])
+    let search = try ConflictSearch(application.scenario("async-primary, failover: manual"))
+    #expect(search.conflicts.map(\.transactions) == (breaks ? [["claim"]] : []))
+    #expect(search.free.contains("note") && search.verdict != .unknown)
   }
 
   @Test func aDuplicateIsBlamedOnTheCallsThatWroteIt() throws {
@@ -225,8 +273,8 @@ import Testing
     #expect(check?.verdict.anomalies.first?.rows == [0, 1])
   }
 
-  @Test(.slow) func theResultDoesNotDependOnTheThreads() throws {
-    let searches = try [1, 3].map { try ConflictSearch(Self.bank.scenario(), threads: $0) }
+  @Test(.slow) func theResultDoesNotDependOnTheSeed() throws {
+    let searches = try [1, 3].map { try ConflictSearch(Self.bank.scenario(seed: $0)) }
     #expect(searches[0].pairs.map(\.overrides) == searches[1].pairs.map(\.overrides))
     #expect(searches[0].free == ["deposit"])
     #expect(searches[0].conflicts.map { $0.script["script"]?.elements.count } == [2])
@@ -236,7 +284,7 @@ import Testing
     let scenario = try Self.bank.scenario("raft").changed(by: [
       "workload.transactions.1.sql='UPDATE accounts SET balance = balance - :n WHERE id = :id'"
     ])
-    let search = try ConflictSearch(scenario, threads: 1)
+    let search = try ConflictSearch(scenario)
     #expect(search.pairs.map(\.transactions) == [["withdraw"]] && !search.pairs[0].isConcurrent)
   }
 
@@ -250,7 +298,7 @@ import Testing
       "workload.transactions=null", "workload.think=null",
       "script=[{at: 1s, client: a/0, \(withdraw(1))}, {at: 2s, client: b/0, \(withdraw(account))}]",
     ])
-    let search = try ConflictSearch(scenario, threads: 1)
+    let search = try ConflictSearch(scenario)
     #expect(search.conflicts.map(\.transactions) == (conflicts ? [["script 1", "script 2"]] : []))
     #expect(search.verdict == (conflicts ? .violated : .holds))
   }

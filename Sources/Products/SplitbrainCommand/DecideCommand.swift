@@ -72,6 +72,7 @@ struct DecideCommand: ParsableCommand {
       Terminal.error(
         comparison.candidates.compactMap(DesignEstimate.init).text(TextStyle(width: width)))
     }
+    comparison.isDecision = true
     comparison.savesSeeds = options.givenSeeds == nil
     try options.carryOut(&comparison, .forDecisions)
     let decision = Decision(comparison.candidates)

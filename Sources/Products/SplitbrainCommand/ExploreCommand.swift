@@ -164,7 +164,7 @@ struct ExploreCommand: ParsableCommand {
     }
     let search: ConflictSearch
     do {
-      search = try ConflictSearch(design, threads: cores.threads) { Terminal.isInterrupted }
+      search = try ConflictSearch(design, isInterrupted: { Terminal.isInterrupted })
     } catch {
       Terminal.error("\(scenario): \(design.title): \(error)")
       throw Status.badInput

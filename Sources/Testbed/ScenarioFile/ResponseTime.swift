@@ -124,5 +124,5 @@ extension [OptionField] {
 
 extension Setting {
   var integer: Int? { scalarText.flatMap(Quantity.integer) }
-  var seconds: Double? { Quantity.duration(self, "", Problems())?.seconds }
+  package var seconds: Double? { Quantity.duration(self, "", Problems())?.seconds }
 }

@@ -1,4 +1,4 @@
-// A call of one of the user's SQL transactions with given arguments, as a script states it and a search draws it.
+// A call of one of the user's SQL transactions with given arguments, as a script states it and a search chooses it.
 
 import Histories
 import Simulation
@@ -59,30 +59,6 @@ package struct NamedCall: Sendable, Hashable {
       return scalar.map { Setting.Entry(name: argument.name, value: Setting($0)) }
     }
     return Setting(.map(entries))
-  }
-}
-
-/// How a search draws parameters, so that the calls of one trial use the same keys and reach their limits.
-package struct Narrowing: Sendable {
-  /// How many values a narrowed key has.
-  package let width: Int
-  /// If set, only one key of each transaction is narrowed: that at this position, counted in a cycle with one place for none.
-  package let focus: Int?
-  /// Whether the narrowed keys are the first values of their ranges, instead of drawn ones.
-  package let usesFirstKeys: Bool
-  /// Whether every amount has its largest value.
-  package let usesLargestAmounts: Bool
-  /// The values that narrowed keys have had so far. Other parameters reuse those that are in their range.
-  package var keys: [Datum] = []
-  package var serial: Int64 = 0
-  /// If set, keys are taken in turn instead of drawn, and this many have been taken.
-  package var turn: Int?
-
-  package init(width: Int, focus: Int?, usesFirstKeys: Bool, usesLargestAmounts: Bool) {
-    self.width = width
-    self.focus = focus
-    self.usesFirstKeys = usesFirstKeys
-    self.usesLargestAmounts = usesLargestAmounts
   }
 }
 

@@ -112,8 +112,8 @@ struct PlayTask {
       return Self.send(
         PlaygroundUpdate.failure("Only a workload of kind sql has transactions to coordinate."))
     }
-    let search = try ConflictSearch(scenario, threads: Self.threads) { false }
-    // If this seed shows no harm, the fix is that of a conflict's script. Without `expect:`, a search confirms it.
+    let search = try ConflictSearch(scenario)
+    // If this seed shows no harm, the fix is that of a conflict's script.
     var remedy: Remedy?
     for changes in [["expect={}"]] + search.conflicts.prefix(1).map(\.overrides) where remedy == nil
     {

@@ -20,10 +20,10 @@ final class RegionSequences {
   /// Those of the transaction that runs.
   var draws: Draws = Draws(call: 0)
   private let run: SQLRun
-  private let region: Int64
-  private let regions: Int64
+  private var region: Int64
+  private var regions: Int64
   /// Sequences that are not replicated. Like PostgreSQL's, they survive crashes and rollbacks.
-  private var local: [String: (start: Int64, count: Int64)] = [:]
+  private(set) var local: [String: (start: Int64, count: Int64)] = [:]
   /// The sequences that DDL has created or altered. A statement is the same in every region, so it does not interleave them.
   private var spacings: [String: (stride: Int64, offset: Int64)] = [:]
   /// What a primary has in memory: the last value that it issued, and the last one that it may issue without a new register.
@@ -33,6 +33,11 @@ final class RegionSequences {
 
   init(_ run: SQLRun, region: Int, of regions: Int) {
     (self.run, self.region, self.regions) = (run, Int64(region), Int64(regions))
+  }
+
+  /// Continues from another state of the interleaved sequences, as a region with another offset.
+  func assume(_ counts: [String: (start: Int64, count: Int64)], offset: Int64, stride: Int64) {
+    (local, region, regions) = (counts, offset, stride)
   }
 
   func begin(_ call: Call) { draws = Draws(call: call.number) }

@@ -130,6 +130,20 @@ package struct TableFlow {
     usedNames?.formUnion(names.filter { !defined.insert($0).inserted })
   }
 
+  /// Returns the tables that a transaction can use and write, also through triggers and foreign keys.
+  package func footprint(of transaction: Int) -> (uses: Set<Int>, writes: Set<Int>) {
+    var (uses, writes): (Set<Int>, Set<Int>) = (links[transaction].uses, links[transaction].writes)
+    var count: Int = -1
+    while writes.count > count {
+      count = writes.count
+      for link in links where link.cause.map(writes.contains) == true {
+        uses.formUnion(link.uses)
+        writes.formUnion(link.writes)
+      }
+    }
+    return (uses.union(writes), writes)
+  }
+
   /// Returns the tables whose rows can differ because of a gap.
   package func tables(affectedBy gap: SQLGap) -> Set<Int> {
     switch gap.onset {

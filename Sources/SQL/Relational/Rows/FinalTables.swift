@@ -83,6 +83,16 @@ package final class FinalTables {
     return replaced
   }
 
+  /// Takes the numbers of the rows that a run has touched since these tables were made.
+  package func adopt(_ rows: RowDirectory) {
+    let versions: SchemaVersions = run.rows.versions
+    run.rows = rows
+    run.rows.versions = versions
+  }
+
+  /// Frees the prepared queries.
+  package func forgetQueries() { (prepared, guarded) = ([:], [:]) }
+
   func values(_ sql: String, _ bindings: [Datum] = []) throws -> [[Datum]] {
     cache.sandbox.allow(steps: .max)
     return try cache.loader.values(sql, bindings)

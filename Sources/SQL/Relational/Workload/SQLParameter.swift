@@ -190,48 +190,27 @@ package struct SQLParameter: Sendable {
   }
 }
 
-// MARK: Narrowing
+// MARK: Searching
 
 extension SQLParameter {
-  private var range: ClosedRange<Int64>? {
-    switch source {
-    case .range(let first, let chooser): first...(first + Int64(chooser.count) - 1)
-    case .wideRange(let range): range
-    default: nil
+  /// - Parameter isAmount: Whether the transaction computes with it or compares its size.
+  func domain(isAmount: Bool) -> ParameterDomain {
+    func domain(_ role: ParameterDomain.Role, _ values: ParameterDomain.Values = .list([]))
+      -> ParameterDomain
+    {
+      ParameterDomain(role: role, values: values, format: formatted)
     }
-  }
-
-  private var list: [Datum]? { if case .values(let values, _) = source { values } else { nil } }
-
-  /// Whether it is drawn by itself from a range or a list.
-  var canBeNarrowed: Bool { range != nil || list != nil }
-
-  /// Nil unless its values are numbers.
-  var largest: Datum? {
-    func number(_ value: Datum) -> Double? {
-      if case .real(let real) = value { real } else { value.integer.map(Double.init) }
+    let role: ParameterDomain.Role = isAmount ? .amount : .key
+    return switch source {
+    case .uuid: domain(.uuid)
+    case .serial: domain(.serial(first: Self.firstSerial))
+    case .client: domain(.client)
+    case .region: domain(.region)
+    case .range(let first, let chooser): domain(role, .range(first, count: Int(chooser.count)))
+    case .wideRange(let range):
+      domain(role, .range(range.lowerBound, count: Int(range.upperBound - range.lowerBound) + 1))
+    case .values(let values, _): domain(role, .list(isAmount ? values.sorted() : values.distinct))
+    case .together(let values): domain(.together, .list(values))
     }
-    let numbers = range.map { [.integer($0.upperBound)] } ?? list?.filter { number($0) != nil }
-    return numbers?.max { number($0) ?? 0 < number($1) ?? 0 }.map(formatted)
-  }
-
-  /// Draws one of a few values, which the other keys of a trial share.
-  func drawKey(_ narrowing: inout Narrowing, for caller: inout Caller, _ random: inout Random)
-    -> Datum
-  {
-    func isOwn(_ value: Datum) -> Bool {
-      list?.contains(value) ?? (value.integer.flatMap { range?.contains($0) } == true)
-    }
-    for place in 0..<narrowing.width where narrowing.keys.count(where: isOwn) < narrowing.width {
-      let first =
-        list.map { $0[place % $0.count] } ?? .integer((range?.lowerBound ?? 0) &+ Int64(place))
-      let value =
-        narrowing.usesFirstKeys && isOwn(first) ? first : plainValue(for: &caller, &random)
-      if !narrowing.keys.contains(value) { narrowing.keys.append(value) }
-    }
-    let own = narrowing.keys.filter(isOwn)
-    guard let turn = narrowing.turn else { return formatted(random.pick(own)) }
-    narrowing.turn = turn + 1
-    return formatted(own[turn % own.count])
   }
 }

@@ -1,9 +1,9 @@
 // What the search for conflicts, and that for a fix, ask of the user's transactions.
 
 import Histories
+import SQLSchema
 import SQLSyntax
 import Simulation
-import Workloads
 
 extension SQLWorkload {
   /// The transactions that clients draw.
@@ -17,44 +17,25 @@ extension SQLWorkload {
 
   package var changesSchema: Bool { transactions.contains { !$0.migration.isEmpty } }
 
-  /// Draws a call whose parameters are among those that the workload can draw for a client.
-  package func call(
-    of name: String, by client: Int, _ narrowing: inout Narrowing, _ random: inout Random
-  ) -> NamedCall {
-    guard let index = transactions.firstIndex(where: { $0.name == name }) else {
-      return NamedCall(name: name, arguments: [])
+  /// Returns the values of each parameter of a transaction.
+  package func domains(of transaction: Int) -> [ParameterDomain] {
+    let amounts: Set<String> = transactions[transaction].amounts
+    return zip(transactions[transaction].parameters, parameters[transaction]).map {
+      $1.domain(isAmount: amounts.contains($0))
     }
-    let declared = Array(zip(transactions[index].parameters, parameters[index]))
-    let amounts = transactions[index].amounts
-    let keys = declared.filter { $1.canBeNarrowed && !amounts.contains($0) }.map(\.0)
-    let narrowed =
-      narrowing.focus.map { keys.dropFirst($0 % (keys.count + 1)).prefix(1) } ?? keys[...]
-    // The key in focus then names one group of rows, and the other keys take its rows in turn.
-    let takesTurnsInGroup = narrowing.turn != nil && narrowing.focus != nil
-    var caller = caller(client, after: narrowing.serial)
-    // Values that are drawn together have one position for all calls of a narrow trial.
-    if narrowing.focus == nil { caller.position = UInt64(random.below(narrowing.width)) }
-    let arguments = declared.map { name, parameter -> NamedCall.Argument in
-      let largest = narrowing.usesLargestAmounts && amounts.contains(name) ? parameter.largest : nil
-      if takesTurnsInGroup, narrowed.contains(name) {
-        var first = narrowing
-        first.turn = 0
-        return NamedCall.Argument(
-          name: name, value: parameter.drawKey(&first, for: &caller, &random))
-      }
-      let value: Datum =
-        narrowed.contains(name) || takesTurnsInGroup && keys.contains(name)
-        ? parameter.drawKey(&narrowing, for: &caller, &random)
-        : largest ?? parameter.draw(for: &caller, &random)
-      return NamedCall.Argument(name: name, value: value)
-    }
-    narrowing.serial = caller.serial
-    return NamedCall(name: name, arguments: arguments)
+  }
+
+  package func keyParameters(of name: String) -> [String] {
+    guard let index = transactions.firstIndex(where: { $0.name == name }) else { return [] }
+    return zip(transactions[index].parameters, domains(of: index)).filter {
+      [.key, .together].contains($1.role) && $1.count > 1
+    }.map(\.0)
   }
 
   package var initialRowCount: Int { database?.rows.reduce(0) { $0 + $1.count } ?? 0 }
 
-  /// The numeric columns, as `table.column`, to which a statement assigns a sum or a difference.
+  /// The numeric columns, as `table.column`, to which a statement or a trigger assigns a sum or a
+  /// difference.
   package var addedColumns: [String] {
     let tables = database?.tables ?? []
     var names: [String] = []
@@ -70,14 +51,43 @@ extension SQLWorkload {
         }
       }
     }
+    for tokens in database?.routines ?? [] {
+      let words: [String] = tokens.map { $0.isName ? $0.text.lowercased() : $0.key }
+      for (index, word) in words.enumerated() {
+        // `n = n + ...` or `n = posts.n + ...`
+        var rest: [String] = Array(words.dropFirst(index + 1).prefix(5))
+        if rest.count == 5, rest[2] == "." { rest.removeSubrange(1...2) }
+        guard rest.starts(with: ["=", word, "+"]) || rest.starts(with: ["=", word, "-"]) else {
+          continue
+        }
+        for table in tables where words.contains(table.name.lowercased()) {
+          guard let place = table.column(named: word), !table.key.contains(place) else { continue }
+          names.append("\(table.name).\(table.columns[place].name)")
+        }
+      }
+    }
     return names.distinct
+  }
+}
+
+extension UserDatabase {
+  /// The tokens of each function's body in PostgreSQL's dialect, or else those of each trigger.
+  package var routines: [[Lexeme]] {
+    guard runsPostgreSQL else {
+      return objects.filter { $0.kind == "trigger" }.map {
+        Lexeme.all(in: $0.sql, dialect: .sqlite)
+      }
+    }
+    return declared.functions.sorted { $0.key < $1.key }.compactMap(\.value.body).map {
+      Lexeme.all(in: $0.text, dialect: .postgres)
+    }
   }
 }
 
 extension SQLTransaction {
   /// The parameters that stand beside an arithmetic operator or an inequality. The others count as keys.
   fileprivate var amounts: Set<String> {
-    let operators: Set<String> = ["+", "-", "*", "<", ">", "<=", ">="]
+    let operators: Set<String> = ["+", "-", "*", "<", ">", "<=", ">=", "between"]
     let tokens = syntax.flatMap(\.text.tokens)
     let pairs = zip(tokens, tokens.dropFirst()).flatMap { [($0, $1), ($1, $0)] }
     return Set(pairs.filter { $0.kind == .parameter && operators.contains($1.key) }.map(\.0.text))

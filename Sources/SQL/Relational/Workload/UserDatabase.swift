@@ -190,6 +190,20 @@ package final class UserDatabase: Sendable {
       : try Self.copy(objects, tables, rows, isForRegions: false, model) { try $0.serialized() }
   }
 
+  /// The same database, with rows only in some tables.
+  package init(_ base: UserDatabase, rowsOf kept: Set<Int>) throws {
+    (dialect, startTime, model, declared) = (
+      base.dialect, base.startTime, base.model, base.declared
+    )
+    (tables, objects, omissions, gaps) = (base.tables, base.objects, base.omissions, base.gaps)
+    (sequences, largestKeys) = (base.sequences, base.largestKeys)
+    rows = base.rows.enumerated().map { kept.contains($0) ? $1 : [] }
+    initial = Self.index(rows, tables)
+    template = try Self.copy(objects, tables, rows, isForRegions: base.model == nil, base.model) {
+      try $0.serialized()
+    }
+  }
+
   /// A time as the option `start-time` takes it.
   package static func text(ofTime time: Int64) -> String {
     (try? SQLType.Kind.timestamptz.text(of: .integer(time))) ?? ""

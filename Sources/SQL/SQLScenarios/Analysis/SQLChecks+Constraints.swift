@@ -10,7 +10,7 @@ extension SQLChecks {
   enum Constraint {
     case unique, foreignKey, check
 
-    fileprivate var names: (guarantee: Guarantee, anomaly: String, plural: String) {
+    var names: (guarantee: Guarantee, anomaly: String, plural: String) {
       switch self {
       case .unique: (.uniqueConstraints, "duplicate-row", "UNIQUE constraints")
       case .foreignKey: (.foreignKeys, "orphan-row", "foreign keys")
@@ -18,7 +18,7 @@ extension SQLChecks {
       }
     }
 
-    fileprivate func count(in table: SQLTable) -> Int {
+    func count(in table: SQLTable) -> Int {
       switch self {
       case .unique: table.uniques.count + table.exclusions.count
       case .foreignKey: table.foreignKeys.count
@@ -27,7 +27,7 @@ extension SQLChecks {
     }
 
     /// - Parameter mergesRows: Whether a row can have values that no transaction wrote.
-    fileprivate func violations(in tables: FinalTables, among keys: [Key]?, mergesRows: Bool) throws
+    func violations(in tables: FinalTables, among keys: [Key]?, mergesRows: Bool) throws
       -> [FinalTables.Violation]
     {
       switch self {

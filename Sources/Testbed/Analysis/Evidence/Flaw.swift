@@ -48,6 +48,13 @@ extension Guarantee {
   /// Whether the loss of an acknowledged write in a failover can violate it.
   package var dependsOnDurability: Bool {
     self != .converged && self != .noStoppedLinks && !Flaw.invariants.contains(self)
+      || isBrokenByAnyLoss
+  }
+
+  /// Whether it is a rule on what clients were granted. After a lost write, a second client can get
+  /// the same name, number, lock or unit of stock.
+  package var isBrokenByAnyLoss: Bool {
+    [.uniqueness, .uniqueIDs, .mutualExclusion, .stock].contains(self)
   }
 }
 

@@ -1,6 +1,6 @@
-// Finds the transactions of a SQL workload that break a rule together, and so must be coordinated. Two sides start from one valid state,
-// run without seeing each other, and merge. That tests invariant confluence (Bailis et al., "Coordination Avoidance in Database
-// Systems", VLDB 2014) by examples, so it can miss a conflict. Each one that it reports is a run.
+// Finds the transactions of a SQL workload that break a rule together, and so must be coordinated.
+// The workload walks its states and merges them in memory, and the simulator replays each
+// counterexample. The search is bounded, so it can miss a conflict. Each one that it reports is a run.
 
 import Analysis
 import Checking
@@ -18,6 +18,8 @@ package struct ConflictSearch: Sendable {
     package let transactions: [String]
     /// False if the rule breaks although no two transactions overlap.
     package let isConcurrent: Bool
+    /// Whether its script has a partition.
+    package let needsFault: Bool
     /// What the check found.
     package let message: String
     /// The `duration`, `faults` and `script` that show it.
@@ -31,89 +33,108 @@ package struct ConflictSearch: Sendable {
     package let description: String
   }
 
-  private static let mostShrinkRuns: Int = 30
-
   package let scenario: Scenario
   package let transactions: [String]
-  /// The invariants, and the constraints that the schema has.
-  package private(set) var checks: [String] = []
-  /// Every pair that breaks a rule, also if one of the two breaks it alone.
-  package private(set) var pairs: [Conflict] = []
-  /// The invariants that the initial data does not meet. They are not searched.
-  package private(set) var goals: [String] = []
-  /// The checks that no trial could decide, and the transactions that never changed a row.
-  package private(set) var undecided: [String] = []
-  package private(set) var idle: [String] = []
-  package private(set) var runs: Int = 0
-  package private(set) var complaints: [String] = []
-  package private(set) var isInterrupted: Bool = false
-
-  /// The scenario without its load, faults and demands, and the overrides that make it.
-  private let base: Scenario
-  private let overrides: [String]
-  private let isQuick: Bool
-  private var outcomes: [ConflictTrial: ConflictTrial.Outcome] = [:]
+  /// The invariants that were searched, and the constraints that the schema has.
+  package let checks: [String]
+  /// Every set of concurrent transactions that breaks a rule, also if a part of it does so alone.
+  package let pairs: [Conflict]
+  package let coverage: SearchCoverage
+  /// The number of simulated runs.
+  package let runs: Int
+  package let complaints: [String]
+  package let isInterrupted: Bool
 
   /// The smallest sets of transactions that break each rule.
   package var conflicts: [Conflict] { pairs.filter { isSmallest($0.transactions, for: $0.check) } }
 
+  /// The invariants that the initial data does not meet. They are not searched.
+  package var goals: [String] { coverage.goals }
+
+  /// The number of merges in memory, and of simulated runs.
+  package var trials: Int { coverage.merges + runs }
+
+  /// The transactions that never changed a row.
+  package var idle: [String] { coverage.gaps.filter { $0.kind == .idle }.compactMap(\.transaction) }
+
+  /// The checks that have no conflict, and no evidence either.
+  package var undecided: [String] { checks.filter { verdict(on: $0) == .unknown } }
+
+  /// The gaps that leave something open. One whose rules all have a conflict does not.
+  package var gaps: [SearchCoverage.Gap] {
+    coverage.gaps.filter { gap in
+      gap.kind == .idle || gap.rules.contains { verdict(on: $0) == .unknown }
+    }
+  }
+
   package var verdict: Validity {
-    !pairs.isEmpty
-      ? .violated
-      : undecided.isEmpty && idle.isEmpty && complaints.isEmpty && !isInterrupted
-        ? .holds : .unknown
+    !pairs.isEmpty ? .violated : undecided.isEmpty && idle.isEmpty ? .holds : .unknown
+  }
+
+  /// Returns unknown for a rule that was not searched.
+  package func verdict(on check: String) -> Validity {
+    if pairs.contains(where: { $0.check == check }) { return .violated }
+    let isOpen: Bool = coverage.gaps.contains { $0.rules.contains(check) }
+    return checks.contains(check) && !isOpen && complaints.isEmpty && !isInterrupted
+      ? .holds : .unknown
   }
 
   /// The transactions that are in no conflict, although they changed rows, and those that only read.
   package var free: [String] {
-    let readers = base.tableWorkload?.drawnTransactions.filter(\.isReadOnly).map(\.name) ?? []
+    let readers = scenario.tableWorkload?.drawnTransactions.filter(\.isReadOnly).map(\.name) ?? []
+    let untested: [String] = gaps.compactMap(\.transaction)
     return (transactions + readers).distinct.filter { name in
-      !idle.contains(name) && !pairs.contains { $0.transactions.contains(name) }
+      !untested.contains(name) && !pairs.contains { $0.transactions.contains(name) }
     }
   }
 
-  /// Runs the search. With `isQuick`, it has fewer trials and shrinks nothing.
+  /// Runs the search.
   package init(
-    _ scenario: Scenario, threads: Int, isQuick: Bool = false, isInterrupted: () -> Bool = { false }
+    _ scenario: Scenario, stopsAtFirstConflict: Bool = false,
+    isInterrupted: @escaping () -> Bool = { false }
   ) throws(Refusal) {
     self.scenario = scenario
-    self.isQuick = isQuick
-    (base, overrides) = try Self.base(of: scenario)
-    guard let workload = base.tableWorkload, !workload.changesSchema,
+    var (base, overrides): (Scenario, [String]) = try Self.base(of: scenario)
+    guard let workload = base.tableWorkload?.withoutUnreadRows(base.invariants),
+      !workload.changesSchema,
       scenario.tableWorkload?.changesSchema == false
     else {
       throw Refusal(description: "explore cannot search a script with DDL. Use audit --migration")
     }
-    let longest =
-      scenario.faults.flatMap(\.windows).map { $0.upperBound - $0.lowerBound }.max() ?? .zero
-    var plan = TrialPlan(
-      base, workload, failoverTime: min(max(longest, .seconds(10)), .seconds(120)))
-    guard !plan.isOfScript || plan.names.count <= TrialPlan.longestScript else {
+    base.workload.workload = workload
+    let script: ScriptTrials? = ScriptTrials(base)
+    guard script?.names.count ?? 0 <= ScriptTrials.longest else {
       throw Refusal(
         description:
-          "explore searches scripts of up to \(TrialPlan.longestScript) transactions. Use workload.transactions"
+          "explore searches scripts of up to \(ScriptTrials.longest) transactions. Use workload.transactions"
       )
     }
-    transactions = plan.names
-    checks =
+    let readsMatter: Bool = base.invariants.contains { $0.subject == .responses }
+    let drawn: [String] = workload.drawnTransactions.filter { readsMatter || !$0.isReadOnly }.map(
+      \.name)
+    transactions =
+      script?.names
+      ?? (drawn + base.writingTransactionsInUse).distinct.filter {
+        $0 != type(of: workload).scriptName
+      }
+    let all: [String] =
       scenario.invariants.map(\.name)
       + Guarantee.ofSchema.filter { Self.applies($0, to: base) }.map(\.rawValue)
-
-    let serial = plan.serialTrials
-    run(serial, threads: threads, isInterrupted: isInterrupted)
-    for trial in serial { if let outcome = outcomes[trial] { plan.learn(from: trial, outcome) } }
-    run(plan.concurrentTrials(isQuick: isQuick), threads: threads, isInterrupted: isInterrupted)
-
-    let all = Array(outcomes.values)
-    goals = checks.filter { check in all.contains { $0.goals.contains(check) } }
-    checks.removeAll(where: goals.contains)
-    undecided = checks.filter { check in
-      !all.contains { $0.held.contains(check) || $0.broken[check] != nil }
+    let judge: TrialReplays = TrialReplays(
+      scenario, base: base, overrides: overrides, checks: all,
+      stopsAtFirstConflict: stopsAtFirstConflict, isInterrupted: isInterrupted)
+    script?.search(for: all, judge: judge)
+    var coverage: SearchCoverage =
+      script == nil ? workload.searchStates(of: base, for: all, judge: judge) : SearchCoverage()
+    coverage.goals = all.filter { coverage.goals.contains($0) || judge.goals.contains($0) }
+    checks = all.filter { [goals = coverage.goals] in !goals.contains($0) }
+    let unchecked: [String] = checks.filter { !judge.checked.contains($0) }
+    if !unchecked.isEmpty {
+      coverage.add(SearchCoverage.Gap(.other, rules: unchecked, "no simulated run could check it"))
     }
-    let writers =
-      plan.isOfScript ? [] : workload.drawnTransactions.filter { !$0.isReadOnly }.map(\.name)
-    idle = writers.filter { name in !all.contains { $0.active.contains(name) } }
-    outcomes = [:]
+    pairs = judge.conflicts.filter { [goals = coverage.goals] in !goals.contains($0.check) }
+    (self.coverage, runs, complaints) = (coverage, judge.runs, judge.complaints)
+    self.isInterrupted = isInterrupted()
   }
 
   private static func base(of scenario: Scenario) throws(Refusal) -> (Scenario, overrides: [String])
@@ -121,16 +142,23 @@ package struct ConflictSearch: Sendable {
     let source = scenario.source
     // The instances of `cost` decide where traffic goes.
     let unused =
-      ["faults", "procedure", "expect", "requirements", "failures", "runbook", "capacity"]
+      [
+        "faults", "procedure", "expect", "requirements", "failures", "runbook", "capacity",
+        "operator",
+      ]
       + (scenario.traffic == nil ? ["cost"] : []) + (scenario.sideScript.isEmpty ? [] : ["script"])
     var overrides = unused.filter { source[$0] != nil }.map { "\($0)=null" }
     overrides += Load.pace.filter { source["workload"]?[$0] != nil }.map { "workload.\($0)=null" }
     let clients = scenario.workload.load.clientsPerRegion
-    let needsNeighbour = clients == 1 && scenario.tableWorkload?.isolationLevels.isEmpty == false
+    // Clients of one region can miss each other at an isolation level, and under a quorum.
+    let needsNeighbours: Bool =
+      scenario.tableWorkload?.isolationLevels.isEmpty == false
+      || (scenario.strategy.strategy as? any SQLStrategy)?.rowMerging?.commitsLocally == false
     if scenario.script == nil, source["places"] == nil,
-      needsNeighbour || clients > 16 || source["workload"]?["clients-per-region"] == nil
+      needsNeighbours && clients < 3 || clients > 16
+        || source["workload"]?["clients-per-region"] == nil
     {
-      overrides.append("workload.clients-per-region=2")
+      overrides.append("workload.clients-per-region=\(needsNeighbours ? 3 : 2)")
     }
     for overrides in [overrides, overrides + ["cost=null"]] {
       guard var base = try? scenario.changed(by: overrides), !base.clientRegions.isEmpty else {
@@ -156,93 +184,19 @@ package struct ConflictSearch: Sendable {
   private func isSmallest(_ names: [String], for check: String) -> Bool {
     !pairs.contains { $0.check == check && Set($0.transactions).isStrictSubset(of: names) }
   }
-
-  // MARK: Trials
-
-  /// A rule that breaks without concurrency would break in any trial, so later trials are not asked about it.
-  private mutating func run(_ trials: [ConflictTrial], threads: Int, isInterrupted: () -> Bool) {
-    Workers.run(
-      trials.count, threads: threads, isInterrupted: isInterrupted,
-      work: { [base] index, _ in trials[index].run(in: base) }, each: { note($1, of: trials[$0]) })
-    for trial in trials where !isInterrupted() {
-      for check in checks where outcomes[trial]?.broken[check] != nil {
-        let known = pairs.filter { $0.check == check }
-        guard
-          !known.contains(where: {
-            $0.transactions == trial.transactions || trial.isConcurrent && !$0.isConcurrent
-          })
-        else { continue }
-        let small = shrunk(trial, breaking: check)
-        if !known.contains(where: { $0.transactions == small.transactions }) {
-          pairs.append(conflict(small, check))
-        }
-      }
-    }
-    self.isInterrupted = isInterrupted()
-  }
-
-  private mutating func note(_ outcome: ConflictTrial.Outcome, of trial: ConflictTrial) {
-    outcomes[trial] = outcome
-    runs += 1
-    complaints = (complaints + outcome.complaints).distinct
-  }
-
-  private mutating func breaks(_ trial: ConflictTrial, _ check: String) -> Bool {
-    guard !trial.steps.isEmpty else { return false }
-    if outcomes[trial] == nil { note(trial.run(in: base), of: trial) }
-    return outcomes[trial]?.broken[check] != nil
-  }
-
-  /// Leaves out calls for as long as the rule still breaks. Whether it needs both sides is always tried.
-  private mutating func shrunk(_ trial: ConflictTrial, breaking check: String) -> ConflictTrial {
-    var best = trial
-    let sides: [ConflictTrial.Phase] = trial.isConcurrent ? [.left, .right] : []
-    for side in sides {
-      let smaller = ConflictTrial(steps: best.steps.filter { $0.phase != side })
-      if breaks(smaller, check) { best = smaller }
-    }
-    guard !best.isConcurrent || !isQuick && isSmallest(best.transactions, for: check) else {
-      return best
-    }
-    let limit = runs + Self.mostShrinkRuns
-    while true {
-      let isConcurrent = best.isConcurrent
-      let candidates =
-        [ConflictTrial.Phase.after, .before].map { phase in best.keeping { $0.phase != phase } }
-        + best.steps.shorter(mostParts: 16).map {
-          ConflictTrial(steps: $0, partition: best.partition)
-        }
-      let smaller = candidates.first {
-        $0.steps.count < best.steps.count && $0.isConcurrent == isConcurrent && runs < limit
-          && breaks($0, check)
-      }
-      guard let smaller else { return best }
-      best = smaller
-    }
-  }
-
-  private func conflict(_ trial: ConflictTrial, _ check: String) -> Conflict {
-    let tree = trial.settings(in: base)
-    let entries = ["duration", "faults", "script"].compactMap { name in
-      tree[name].map { Setting.Entry(name: name, value: $0) }
-    }
-    let replaced = entries.map { "\($0.name)=null" }
-    return Conflict(
-      check: check, transactions: trial.transactions, isConcurrent: trial.isConcurrent,
-      message: outcomes[trial]?.broken[check] ?? "", script: Setting(.map(entries)),
-      overrides: overrides.filter { !replaced.contains($0) }
-        + entries.map { "\($0.name)=\($0.value.flow)" })
-  }
 }
 
 extension ConflictSearch.Conflict {
   /// Such as "if bid and close run at the same time".
   package var condition: String {
+    let names: String = [transactions.dropLast().joined(separator: ", "), transactions.last ?? ""]
+      .filter { !$0.isEmpty }.joined(separator: " and ")
     guard isConcurrent else {
-      return "after \(transactions.joined(separator: " and ")), even if no two transactions overlap"
+      return needsFault
+        ? "if a failover follows \(names)" : "after \(names), even if no two transactions overlap"
     }
     return transactions.count == 1
       ? "if \(transactions[0]) runs twice at the same time"
-      : "if \(transactions.joined(separator: " and ")) run at the same time"
+      : "if \(names) run at the same time"
   }
 }

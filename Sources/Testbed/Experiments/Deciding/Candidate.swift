@@ -37,6 +37,8 @@ public struct Candidate: Sendable {
 
   /// The conflicts among its SQL transactions. Nil unless a decision has searched for them.
   package var search: ConflictSearch?
+  /// Why a decision could not search them.
+  package var searchRefusal: String?
 
   /// The runs of the scenario as it is written, and then those of each cell.
   package var allSamples: [Sample] { samples + cells.flatMap(\.samples) }

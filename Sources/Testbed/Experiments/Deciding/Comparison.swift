@@ -25,6 +25,8 @@ public struct Comparison: Sendable {
   /// Whether seeds are left out where they cannot be expected to change the recommendation. Each cell then runs once, and only the
   /// designs that could win get further seeds.
   package var savesSeeds: Bool = false
+  /// Whether it recommends a design even without requirements, and so searches for conflicts.
+  package var isDecision: Bool = false
   /// Whether all designs are meant to serve one load, so that their bills price the same work.
   var sharesLoad = true
 
@@ -104,15 +106,8 @@ public struct Comparison: Sendable {
     }
     let first = savesSeeds ? 1 : seeds.count
     run(seeds: first) { _, _ in true }
-    for (index, design) in schedule.designs.enumerated()
-    where hasRequirements && sharesLoad && design.scenario.tableWorkload != nil
-      && design.search == nil && !design.hasFailed
-    {
-      var scenario = design.scenario
-      scenario.seed = seeds.first ?? scenario.seed
-      schedule.designs[index].search = try? ConflictSearch(
-        scenario, threads: threads, isInterrupted: isInterrupted)
-      complaints += schedule.designs[index].search?.complaints ?? []
+    if hasRequirements && sharesLoad || isDecision {
+      searchConflicts(of: &schedule.designs, threads: threads, isInterrupted: isInterrupted)
     }
     for design in candidates.indices {
       schedule.designs[design].planLoadTests()
@@ -141,6 +136,33 @@ public struct Comparison: Sendable {
     adopt(schedule.designs)
     runs += schedule.runs
     complaints += schedule.complaints
+  }
+
+  /// Searches the SQL designs that no run has ruled out.
+  private mutating func searchConflicts(
+    of designs: inout [Candidate], threads: Int, isInterrupted: () -> Bool
+  ) {
+    let open: [Int] = designs.indices.filter {
+      designs[$0].scenario.tableWorkload != nil && designs[$0].search == nil
+        && !designs[$0].hasFailed
+    }
+    let scenarios: [Scenario] = open.map { index in
+      var scenario: Scenario = designs[index].scenario
+      scenario.seed = seeds.first ?? scenario.seed
+      return scenario
+    }
+    Workers.run(
+      open.count, threads: threads, isInterrupted: isInterrupted,
+      work: { index, _ in
+        Result { () throws(ConflictSearch.Refusal) in try ConflictSearch(scenarios[index]) }
+      },
+      each: { index, result in
+        switch result {
+        case .success(let search): designs[open[index]].search = search
+        case .failure(let refusal): designs[open[index]].searchRefusal = refusal.description
+        }
+      })
+    complaints += open.flatMap { designs[$0].search?.complaints ?? [] }
   }
 
   /// The best passing design with the inconclusive ones that cost no more, and the passing designs whose bill ties with its own.

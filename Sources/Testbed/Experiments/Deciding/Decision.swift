@@ -71,9 +71,16 @@ public struct Decision: Sendable {
         unknown.map { name in
           "'\(name)' is unknown: \(samples.first?.findings?.rules.first { $0.name == name }?.reading.message ?? "no run tested it")"
         }
-        + (invariants.isEmpty ? [] : candidate.search?.idle ?? []).map {
-          "\($0) never changed a row in the search for conflicts"
+      if let search = candidate.search {
+        untestedRules += search.gaps.compactMap { gap in
+          let open: String? = gap.rules.first {
+            search.verdict(on: $0) == .unknown && !unknown.contains($0)
+          }
+          return open.map { "the search for conflicts could not decide '\($0)': \(gap.reason)" }
         }
+      } else if let refusal = candidate.searchRefusal, !invariants.isEmpty {
+        untestedRules.append("the search for conflicts did not run: \(refusal)")
+      }
       let lacked = samples.compactMap(\.evidence.lackedOperation).prefix(1)
       untestedRules += lacked.map { "a rule broke, but " + Requirement.withOwnStrategy($0) }
     }

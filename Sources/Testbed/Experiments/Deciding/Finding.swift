@@ -73,6 +73,12 @@ public struct Finding: Sendable, Hashable {
     if verdict != .violated, search?.pairs.contains(where: { $0.check == requirement.name }) == true
     {
       (verdict, cause) = (.violated, nil)
+    } else if verdict == .holds,
+      let gap = search?.gaps.first(where: { $0.rules.contains(requirement.name) })
+    {
+      (verdict, obstacle) = (
+        .unknown, "the search for conflicts could not decide it: \(gap.reason)"
+      )
     } else if verdict == .unknown {
       obstacle = cause.map(requirement.obstacle) ?? requirement.whyUntested(in: all)
     } else if verdict == .holds {

@@ -1,6 +1,7 @@
 // Measures what a fix costs. The search for a fix sends no recovery probes, so its runs have no
 // availability and no RTO.
 
+import Analysis
 import Running
 import ScenarioFile
 
@@ -10,11 +11,12 @@ extension Remedy {
     var options = RunOptions()
     options.store = .memory
     options.trustsExposure = true
-    guard rules?.design == nil, let fixed = try? scenario.changed(by: changes),
-      let measured = try? Runner.run(fixed, seed: run.seed, options).run
-    else { return self }
-    var remedy = Remedy(changes: changes, run: measured)
+    // A run that cannot be repeated keeps its rules, and shows its other metrics as unknown.
+    let fixed: Scenario? = rules?.design == nil ? try? scenario.changed(by: changes) : nil
+    let measured: Run? = fixed.flatMap { try? Runner.run($0, seed: run.seed, options).run }
+    var remedy = Remedy(changes: changes, run: measured ?? run)
     remedy.rules = rules
+    remedy.alternatives = alternatives.map { $0.priced(in: scenario) }
     return remedy
   }
 }

@@ -15,6 +15,8 @@ package struct Remedy: Sendable {
   package let run: Run
   /// Nil for the fix of lost writes.
   package internal(set) var rules: Rules?
+  /// A further fix that needs a change in the application: homes, if they hold too.
+  package internal(set) var alternatives: [Remedy] = []
 
   /// How a fix for broken rules was tested.
   package struct Rules: Sendable {
@@ -26,9 +28,9 @@ package struct Remedy: Sendable {
 
   /// Returns for each design the fix of its broken rules, or else that of its lost writes.
   package static func all(for designs: [(scenario: Scenario, run: Run)]) -> [Remedy?] {
-    var fixes = RuleFixes(designs.filter { $0.scenario.tableWorkload != nil })
+    let attempts = FixAttempts(designs.filter { $0.scenario.tableWorkload != nil })
     return designs.map {
-      (fixes.fix(for: $0, after: $1) ?? best(for: $0, after: $1))?.priced(in: $0)
+      (RuleFixes($0, after: $1, attempts)?.fix() ?? best(for: $0, after: $1))?.priced(in: $0)
     }
   }
 

@@ -89,10 +89,11 @@ extension Requirement {
 
   /// Returns the evidence of a search without conflicts, or nil if the strategy's promise is the better one.
   func evidence(from search: ConflictSearch, _ samples: [Sample]) -> RequirementEvidence? {
-    guard search.verdict != .unknown, !Self.isPromised(Guarantee(rawValue: name), samples) else {
+    guard search.verdict(on: name) == .holds, !Self.isPromised(Guarantee(rawValue: name), samples)
+    else {
       return nil
     }
-    return RequirementEvidence(level: .observed, chances: search.runs, unit: "search trial")
+    return RequirementEvidence(level: .observed, chances: search.trials, unit: "search trial")
   }
 
   private func simulatedEvidence(from samples: [Sample]) throws(LackOfEvidence)
@@ -145,7 +146,7 @@ extension Requirement {
     throws(LackOfEvidence) -> RequirementEvidence
   {
     if isPromised(guarantee, samples) { return .guaranteed }
-    if guarantee.dependsOnDurability { try requireLossWhereItIsPossible(samples) }
+    if guarantee.dependsOnDurability { try requireLossWhereItIsPossible(guarantee, samples) }
     switch guarantee {
     case .noLostWrites, .converged, .noStoppedLinks:
       if guarantee == .noLostWrites, !isFailoverTested(samples) { throw sparedPrimary }
@@ -180,12 +181,15 @@ extension Requirement {
   // MARK: Chances
 
   /// A failure that can lose writes tests a guarantee only in a run that lost some, on keys that others write too.
-  private static func requireLossWhereItIsPossible(_ samples: [Sample]) throws(LackOfEvidence) {
+  /// A rule that one lost write can break has no such test, because clients rarely ask for that key again.
+  private static func requireLossWhereItIsPossible(_ guarantee: Guarantee, _ samples: [Sample])
+    throws(LackOfEvidence)
+  {
     for sample in samples where sample.canLoseWrites {
       let isTested = samples.contains {
         $0.failure == sample.failure && $0.evidence.hasLostWrites && $0.races.writes >= fewestRaces
       }
-      guard !isTested else { continue }
+      guard !isTested || guarantee.isBrokenByAnyLoss else { continue }
       throw LackOfEvidence(
         reason: "a failure can lose acknowledged writes, which may break it. To accept that, set "
           + "failures.\(sample.failure?.kind.rawValue ?? "region").consistency: []", run: sample)

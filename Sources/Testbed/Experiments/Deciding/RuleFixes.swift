@@ -1,6 +1,8 @@
-// Finds the cheapest design in which broken rules hold. The changes are tried in the order of the coordination that they add: merge rules
-// need none, an isolation level stays in one region, coordination slows some transactions, and consensus slows all.
-// Each strategy names its own option for a `StrategyFix`.
+// Finds the cheapest design in which broken rules hold. The changes are tried in the order of the
+// coordination that they add: merge rules need none, an isolation level stays in one region,
+// coordination slows some transactions, and consensus slows all. Nothing can be taken from a fix.
+//
+// Those fixes need no change in the application. Homes do, so they come second.
 
 import Analysis
 import Checking
@@ -9,184 +11,194 @@ import Running
 import ScenarioFile
 import Simulation
 
-/// The search for the fixes of one file's designs. A design that the file has, or that was tried before, does not run again.
+/// The search for the fixes of one harmed design.
 struct RuleFixes {
-  private struct Attempt {
-    let run: Run
-    /// The name of the file's design that it is.
-    var design: String?
-    var search: ConflictSearch?
-  }
+  /// The parts of a fix. Each strategy names its own option for a `StrategyFix`.
+  private struct Plan {
+    /// The strategy of the fixed design, and the changes that select it.
+    let strategy: (any SQLStrategy)?
+    var base: [String] = []
+    /// Further changes, as `--set` takes them.
+    var options: [String] = []
+    /// The columns that add up, besides those that the scenario states.
+    var counters: [String] = []
+    var coordinated: [String] = []
+    var homes: [(transaction: String, parameter: String)] = []
 
-  /// A search has hundreds of runs, and each loads the rows again.
-  private static let mostSearchedRows: Int = 1_000
-
-  private var attempts: [String: Attempt] = [:]
-  private let designs: [Scenario]
-
-  init(_ designs: [(scenario: Scenario, run: Run)]) {
-    self.designs = designs.map(\.scenario)
-    for (scenario, run) in designs.reversed() {
-      attempts[Self.identity(of: scenario)] = Attempt(run: run, design: scenario.variant)
-    }
-  }
-
-  /// Equal for designs that differ only in their names, their expectations and the order of their options.
-  private static func identity(of scenario: Scenario) -> String {
-    let options = (scenario.source["strategy"]?.entries ?? []).map {
-      "\($0.name): \($0.value.flow)"
-    }
-    return options.sorted().joined(separator: ", ")
-      + scenario.source.without(["strategy", "expect", "name", "about"]).document
-  }
-
-  /// Returns a strategy's option for a fix as `--set` takes it, or no change if it has none.
-  private static func changes(for fix: StrategyFix, of strategy: (any SQLStrategy)?) -> [String] {
-    strategy?.option(for: fix).map { ["strategy.\($0.name)=\($0.value.flow)"] } ?? []
-  }
-
-  /// Returns the scenario's strategy if that can coordinate some transactions. Otherwise it returns
-  /// the first one of the catalog that can, with its default options.
-  private static func coordinatingStrategy(for scenario: Scenario) -> (any SQLStrategy)? {
-    let others: [any Strategy] = scenario.catalog.strategies.filter { $0 is any SQLStrategy.Type }
-      .map { type in
-        var defaults = Options.defaults(in: scenario.topology)
-        return type.init(&defaults)
+    /// The plans that lack one of its parts, the most costly part first.
+    var smaller: [Plan] {
+      func removing<Part>(_ parts: WritableKeyPath<Plan, [Part]>) -> [Plan] {
+        self[keyPath: parts].indices.map { index in
+          var plan: Plan = self
+          plan[keyPath: parts].remove(at: index)
+          return plan
+        }
       }
-    return ([scenario.strategy.strategy] + others).compactMap { $0 as? any SQLStrategy }.first {
-      $0.option(for: .coordinate(transactions: [])) != nil
+      return removing(\.coordinated) + removing(\.homes) + removing(\.counters)
+        + removing(\.options)
     }
   }
 
-  /// Returns nil if the run broke no rule, or if no change helps.
-  mutating func fix(for scenario: Scenario, after run: Run) -> Remedy? {
-    let broken = run.checks.filter {
+  /// The most choices of parameters that are tried for homes.
+  private static let mostHomes: Int = 6
+
+  private let scenario: Scenario
+  private let workload: any TableWorkload
+  private let harmed: Run
+  private let attempts: FixAttempts
+  private let statedCounters: [String]
+  /// The scenario's own strategy with all counters.
+  private let own: Plan
+  /// The same if it can coordinate some transactions, or else the first strategy that can.
+  private let coordinating: Plan
+
+  /// Returns nil if the run broke no rule, or is too long to repeat.
+  init?(_ scenario: Scenario, after run: Run, _ attempts: FixAttempts) {
+    let isBroken: Bool = run.checks.contains {
       $0.isRule && $0.verdict.wasBroken && $0.verdict.reading?.course != .unmetAtStart
         && ($0.role == .invariant || Guarantee(rawValue: $0.name).isApplicationRule)
     }
-    guard let workload = scenario.tableWorkload, !broken.isEmpty,
-      run.events + 10 * workload.initialRowCount <= Remedy.mostEvents
+    guard let workload = scenario.tableWorkload, isBroken,
+      run.events + 10 * workload.withoutUnreadRows(scenario.invariants).initialRowCount
+        <= Remedy.mostEvents
     else { return nil }
-    // One seed can miss a conflict, so a search confirms the fix of a violation that the scenario does not predict.
-    let searches = broken.contains {
-      scenario.source["expect"]?[$0.name] == nil || $0.outcome != .holds
-    }
-    func remedy(_ changes: [String]) -> Remedy? {
-      self.remedy(changes, for: scenario, after: run, searches: searches)
-    }
-
+    (self.scenario, self.workload, harmed, self.attempts) = (scenario, workload, run, attempts)
     let strategy = scenario.strategy.strategy as? any SQLStrategy
     let stated: [String] = strategy?.sqlOptions.deltaColumns ?? []
-    let columns: [String] = (stated + workload.addedColumns).distinct
-    let own = columns == stated ? [] : Self.changes(for: .addUp(columns: columns), of: strategy)
-    let hasWideRows = workload.tableVersions.joined().contains {
-      $0.columns.count > $0.key.count + 1
+    let counters: [String] = workload.addedColumns.filter { !stated.contains($0) }
+    statedCounters = stated
+    own = Plan(
+      strategy: strategy,
+      counters: strategy?.option(for: .addUp(columns: [])) == nil ? [] : counters)
+    let others: [any Strategy] = scenario.catalog.strategies.filter { $0 is any SQLStrategy.Type }
+      .map { type in
+        var defaults: Options = Options.defaults(in: scenario.topology)
+        return type.init(&defaults)
+      }
+    let other = others.compactMap { $0 as? any SQLStrategy }.first {
+      $0.option(for: .coordinate(transactions: [])) != nil
     }
-    let unit = hasWideRows ? Self.changes(for: .switchConflictUnit, of: strategy) : []
-    let levels =
+    if let other, strategy?.option(for: .coordinate(transactions: [])) == nil {
+      coordinating = Plan(
+        strategy: other, base: ["strategy={kind: \(type(of: other).name)}"] + Self.serial(scenario),
+        counters: stated + counters)
+    } else {
+      coordinating = own
+    }
+  }
+
+  private static func serial(_ scenario: Scenario) -> [String] {
+    scenario.source["workload"]?["isolation"] == nil ? [] : ["workload.isolation=serial"]
+  }
+
+  private func change(for fix: StrategyFix, in plan: Plan) -> [String] {
+    plan.strategy?.option(for: fix).map { ["strategy.\($0.name)=\($0.value.flow)"] } ?? []
+  }
+
+  private func changes(of plan: Plan) -> [String] {
+    let keepsStrategy: Bool = plan.base.isEmpty
+    let stated: [String] =
+      keepsStrategy ? plan.strategy?.sqlOptions.coordinated.map(\.name) ?? [] : []
+    var changes: [String] = Array(plan.base.prefix(1))
+    if !plan.counters.isEmpty {
+      changes += change(
+        for: .addUp(columns: (keepsStrategy ? statedCounters : []) + plan.counters), in: plan)
+    }
+    changes += plan.base.dropFirst() + plan.options
+    if !plan.coordinated.isEmpty {
+      changes += change(
+        for: .coordinate(transactions: (stated + plan.coordinated).distinct), in: plan)
+    }
+    guard !plan.homes.isEmpty else { return changes }
+    let by: Setting = plan.homes.reduce(Setting(.map([]))) {
+      $0.with($1.transaction, .word($1.parameter))
+    }
+    return changes + ["homes={by: \(by.flow), local: 100%}"]
+  }
+
+  private func remedy(_ plan: Plan) -> Remedy? {
+    let changes: [String] = changes(of: plan)
+    return changes.isEmpty ? nil : attempts.remedy(changes, for: scenario, after: harmed)
+  }
+
+  /// Returns the fix with as few parts of a plan as it needs, or nil if the plan is no fix.
+  private func minimal(_ plan: Plan) -> (plan: Plan, remedy: Remedy)? {
+    guard let whole = remedy(plan) else { return nil }
+    for smaller in plan.smaller where remedy(smaller)?.rules?.isSearched == whole.rules?.isSearched
+    {
+      return minimal(smaller)
+    }
+    return (plan, whole)
+  }
+
+  private func culprits(under plan: Plan) -> [String] {
+    attempts.culprits(changes(of: plan), in: scenario, seed: harmed.seed)
+  }
+
+  /// Returns nil if no change helps.
+  func fix() -> Remedy? {
+    if let cheap = plansWithoutCoordination.lazy.compactMap(minimal).first { return cheap.remedy }
+    if let stated = attempts.statedFix(for: scenario, after: harmed) { return stated }
+    var plan: Plan = coordinating
+    var found: Remedy?
+    while found == nil,
+      case let more = culprits(under: plan).filter({ !plan.coordinated.contains($0) }),
+      !more.isEmpty
+    {
+      plan.coordinated = (plan.coordinated + more).sorted()
+      found = minimal(plan)?.remedy
+    }
+    found =
+      found ?? remedy(Plan(strategy: nil, base: ["strategy={kind: raft}"] + Self.serial(scenario)))
+    found?.alternatives = fixWithHomes().map { [$0] } ?? []
+    return found
+  }
+
+  private var plansWithoutCoordination: [Plan] {
+    let tables: [SQLTable] = Array(workload.tableVersions.joined())
+    let unit: [String] =
+      tables.contains { $0.columns.count > $0.key.count + 1 }
+      ? change(for: .switchConflictUnit, in: own) : []
+    let rules: [[String]] = [unit, change(for: .preferDeletes, in: own)].filter { !$0.isEmpty }
+    let levels: [[String]] =
       workload.isolationLevels.isEmpty
       ? [] : ["repeatable-read", "serializable"].map { ["workload.isolation=\($0)"] }
-    let durable =
-      run.knownLostWrites > 0
+    let durable: [[String]] =
+      harmed.knownLostWrites > 0
       ? Remedy.changes(for: scenario).prefix(2).map { $0.map { "strategy.\($0)" } } : []
-    let serial =
-      scenario.source["workload"]?["isolation"] == nil ? [] : ["workload.isolation=serial"]
-    let coordinating = Self.coordinatingStrategy(for: scenario)
-    var merging: [String] = own
-    if let coordinating, case let kind = type(of: coordinating).name, kind != scenario.strategy.name
-    {
-      let counters =
-        columns.isEmpty ? [] : Self.changes(for: .addUp(columns: columns), of: coordinating)
-      merging = ["strategy={kind: \(kind)}"] + counters + serial
-    }
-    for changes in [own, unit, own + unit] + levels + durable + [merging] where !changes.isEmpty {
-      if let remedy = remedy(changes) { return remedy }
-    }
-
-    let ofFile = designs.compactMap {
-      $0.strategy.strategy.sqlEngineOptions?.coordinated.map(\.name)
-    }.filter { !$0.isEmpty }
-    var names =
-      ofFile.min { $0.count < $1.count }
-      ?? culprits(merging, in: scenario, seed: run.seed, searches: searches)
-    for _ in 0..<4 where !names.isEmpty {
-      let changes = merging + Self.changes(for: .coordinate(transactions: names), of: coordinating)
-      if let remedy = remedy(changes) { return remedy }
-      let more = culprits(changes, in: scenario, seed: run.seed, searches: searches).filter {
-        !names.contains($0)
-      }
-      names = more.isEmpty ? [] : names + more
-    }
-    return remedy(["strategy={kind: raft}"] + serial)
-  }
-
-  private mutating func attempt(
-    _ changes: [String], in scenario: Scenario, seed: UInt64, searches: Bool
-  ) -> Attempt? {
-    guard var changed = try? scenario.changed(by: changes) else { return nil }
-    changed.seed = seed
-    let identity = Self.identity(of: changed)
-    var options = RunOptions.forSearching
-    options.judgesDemandsAlone = true
-    if attempts[identity] == nil, let run = try? Runner.run(changed, seed: seed, options).run {
-      attempts[identity] = Attempt(run: run)
-    }
-    let rows: Int = changed.tableWorkload?.initialRowCount ?? 0
-    if searches, rows <= Self.mostSearchedRows, attempts[identity]?.search == nil {
-      attempts[identity]?.search = try? ConflictSearch(changed, threads: 1, isQuick: true)
-    }
-    return attempts[identity]
-  }
-
-  private mutating func remedy(
-    _ changes: [String], for scenario: Scenario, after harmed: Run, searches: Bool
-  ) -> Remedy? {
-    guard let tried = attempt(changes, in: scenario, seed: harmed.seed, searches: false),
-      tried.run.isBelievable,
-      tried.run.checks.allSatisfy({ Self.isSound($0, after: harmed) }),
-      let found = attempt(changes, in: scenario, seed: harmed.seed, searches: searches),
-      found.search?.pairs.isEmpty != false
-    else { return nil }
-    var remedy = Remedy(changes: changes, run: found.run)
-    // A search that left a rule undecided, or did not cover it, confirms nothing.
-    let isSearched: Bool = found.search?.verdict == .holds && found.search?.goals.isEmpty == true
-    remedy.rules = Remedy.Rules(design: found.design, isSearched: isSearched)
-    return remedy
-  }
-
-  /// A goal that the harmed run missed too, and a rule that it could not check either, do not count against a fix.
-  private static func isSound(_ check: Check, after harmed: Run) -> Bool {
-    guard check.isRule else { return check.basis != .promised || check.outcome == .holds }
-    let before = harmed.checks.first { $0.name == check.name }?.verdict
-    let isExcused =
-      check.verdict.validity == .unknown || check.verdict.reading?.course == .unmetAtStart
-    return isExcused && before?.validity == check.verdict.validity
-      || check.verdict.validity == .holds && !check.verdict.wasBroken
-  }
-
-  /// The transactions of the conflicts that a changed design still has, or else those of its counterexamples.
-  private mutating func culprits(
-    _ changes: [String], in scenario: Scenario, seed: UInt64, searches: Bool
-  ) -> [String] {
-    let entries = scenario.script ?? []
-    if let workload = scenario.tableWorkload, !entries.isEmpty,
-      entries.allSatisfy({ $0.sql != nil })
-    {
-      return [type(of: workload).scriptName]
-    }
-    guard let tried = attempt(changes, in: scenario, seed: seed, searches: searches) else {
-      return []
-    }
-    let named = tried.search?.pairs.flatMap(\.transactions) ?? []
-    let shown = tried.run.checks.filter(\.isRule).flatMap(\.verdict.anomalies).flatMap { anomaly in
-      (0..<anomaly.operations.count).compactMap {
-        tried.run.sql?.transaction(in: anomaly.operations.origin(of: $0))
+    let fixedHomes: [[String]] = scenario.homes?.failover == nil ? [] : [["homes.failover=null"]]
+    let bare: Plan = Plan(strategy: own.strategy)
+    func adding(_ options: [[String]], to plan: Plan) -> [Plan] {
+      options.map { options in
+        var changed: Plan = plan
+        changed.options = options
+        return changed
       }
     }
-    // A counterexample can also show a transaction that is in no conflict.
-    if !searches, shown.distinct.count > 1 {
-      return culprits(changes, in: scenario, seed: seed, searches: true)
+    // A counter can break a rule too, so the merge rules are tried with and without the counters.
+    return [own] + adding(rules, to: bare) + adding(rules + [Array(rules.joined())], to: own)
+      + adding(levels + durable + fixedHomes, to: bare) + [coordinating]
+  }
+
+  /// Gives the conflicting transactions a home each. A region that commits by itself stays as it is.
+  private func fixWithHomes() -> Remedy? {
+    guard scenario.homes == nil, scenario.topology.count > 1 else { return nil }
+    var base: Plan = own.strategy?.rowMerging?.commitsLocally == true ? own : coordinating
+    // Calls that overlap in their home can still conflict.
+    if base.base.isEmpty, workload.isolationLevels.contains(where: { $0 != .serializable }) {
+      base.options = ["workload.isolation=serializable"]
     }
-    return (named.isEmpty ? shown : named).distinct.sorted()
+    var choices: [[(transaction: String, parameter: String)]] = [[]]
+    for name in culprits(under: base) {
+      let keys: [String] = workload.keyParameters(of: name)
+      guard !keys.isEmpty else { continue }
+      choices = Array(
+        choices.flatMap { homes in keys.map { homes + [(name, $0)] } }.prefix(Self.mostHomes))
+    }
+    for homes in choices where !homes.isEmpty {
+      base.homes = homes
+      if let found = minimal(base), !found.plan.homes.isEmpty { return found.remedy }
+    }
+    return nil
   }
 }

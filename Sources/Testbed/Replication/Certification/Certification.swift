@@ -104,6 +104,11 @@ package struct Certification: Strategy {
 }
 
 extension Certification: AuditableStrategy {
+  /// Transactions that write different rows both commit, unless their reads are certified too.
+  package var rowMerging: RowMerging? {
+    certifies == .writes ? RowMerging(commitsLocally: false) : nil
+  }
+
   package static let optionRoles: [(OptionRole, Set<String>)] =
     Raft.optionRoles + [
       (.transactions, ["certify", "certify-foreign-keys", "skip-unchanged-rows"]),

@@ -169,12 +169,16 @@ extension MultiWriter: AuditableStrategy {
     ),
   ]
 
+  package var rowMerging: RowMerging? {
+    RowMerging(isByColumn: policy.granularity == .column, commitsLocally: true)
+  }
+
   package func option(for fix: StrategyFix) -> OptionChange? {
     let other: ConflictPolicy.Granularity = policy.granularity == .row ? .column : .row
     return switch fix {
     case .addUp(let columns): DeltaColumns.change(to: columns)
     case .switchConflictUnit: OptionChange("granularity", word: other.rawValue)
-    case .coordinate: nil
+    case .preferDeletes, .coordinate: nil
     }
   }
 

@@ -57,7 +57,7 @@ package struct DecisionScope {
       let rules = scenario.invariants.map(\.name).filter(search.checks.contains).map { "\"\($0)\"" }
       guard search.verdict == .holds, !rules.isEmpty else { return nil }
       return
-        "A search of \(Phrase.count(search.runs, "trial")) found no conflict for \(Phrase.list(rules, most: 4)). That is not a proof."
+        "A search of \(Phrase.count(search.trials, "trial")) found no conflict for \(Phrase.list(rules, most: 4)). That is not a proof."
     }
     return [required, search, values.isEmpty ? nil : "Assumed: \(values.joined(separator: "; "))."]
       .compactMap(\.self)

@@ -57,10 +57,8 @@ struct FailureMatrix {
         notes: [hasRequirements ? status(of: entry) : nil])
       let row = scorecard.designs.firstIndex { $0.name == entry.candidate.name }
       let verdicts: [Document.Cell] = rules.map { column in
-        let isFound = entry.candidate.search?.pairs.contains { $0.check == column.title } == true
-        let cell =
-          isFound ? Document.Cell("✗ in the search", .violated) : row.map { column.cells[$0] }
-        return cell?.marked ?? Document.Cell("-")
+        row.map { cell(of: entry.candidate, rule: column.title, inRuns: column.cells[$0]).marked }
+          ?? Document.Cell("-")
       }
       return [name] + verdicts + columns.map { cell(of: entry, in: $0) }
         + totals.map { total($0, of: entry) }
@@ -77,6 +75,18 @@ struct FailureMatrix {
     return Document.Section(
       "Designs against failures", .main,
       [.table(head: head, rows: rows), .note(notes.compactMap(\.self).joined(separator: " "))])
+  }
+
+  /// A rule on SQL has a ✓ only if the search for conflicts agrees with the runs.
+  private func cell(of design: Candidate, rule: String, inRuns cell: Document.Cell) -> Document.Cell
+  {
+    let verdict: Validity? = design.search?.verdict(on: rule)
+    if verdict == .violated { return Document.Cell("✗ in the search", .violated) }
+    guard design.scenario.tableWorkload != nil, cell.verdict == .holds, verdict != .holds else {
+      return cell
+    }
+    return Document.Cell(
+      design.search?.checks.contains(rule) == true ? "unknown" : "not searched", .unknown)
   }
 
   private func status(of entry: Decision.Entry) -> String {

@@ -112,10 +112,14 @@ package enum PlaygroundUpdate {
     } catch { fixed = nil }
     let report = ConflictReport(search, file: "", words: [])
     let fix = remedy.map { "Fix: set \(Phrase.list($0.changes)). \($0.summary)" }
+    let homes: [Markup] = (remedy?.alternatives ?? []).map {
+      .paragraph(
+        "Or with homes, if all calls are local: set \(Phrase.list($0.changes)). \($0.summary)")
+    }
     return update(
       "advice",
       [
-        ("html", .string((report.markup + Markup.paragraph(fix ?? "")).text)),
+        ("html", .string((report.markup + Markup.paragraph(fix ?? "") + homes.joined()).text)),
         ("fixedText", .optional(fixed?.text)),
       ])
   }

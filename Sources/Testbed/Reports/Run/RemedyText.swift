@@ -6,17 +6,34 @@ import ScenarioFile
 import Support
 
 extension Remedy {
-  /// The run that gets a row below the harmed design. Nil if the file has the fixed design itself.
-  var row: Run? { rules?.design == nil ? run : nil }
+  /// The runs that get a row below the harmed design. A fix that the file has as a design gets none.
+  var rows: [(label: String, run: Run)] {
+    let all: [(String, Remedy)] = [("fix", self)] + alternatives.map { ("homes", $0) }
+    return all.filter { $1.rules?.design == nil }.map { ($0, $1.run) }
+  }
 
   /// The arguments to add to the replay command of the harmed run, and how the fix was tested.
   func lines(after harmed: Run) -> [String] {
+    [command("Fix", after: harmed)] + (rules == nil ? [] : [effect])
+      + alternatives.flatMap { $0.linesAsHomes(after: harmed) }
+  }
+
+  private func linesAsHomes(after harmed: Run) -> [String] {
+    let test: String =
+      rules?.isSearched == true ? "A search found no conflict" : "The rules held on this seed"
+    return [
+      command("Or with homes", after: harmed),
+      "\(test). The application must then send each call to the home of its key, and the row shows the price if all calls are local.",
+    ]
+  }
+
+  private func command(_ label: String, after harmed: Run) -> String {
     // Other variants may not know these options, and the file may expect the harm.
     let variant = harmed.variant.map { ["--variant", $0] } ?? []
     let expects =
       run.verdict == .holds && (rules == nil || harmed.statedChecks.isEmpty) ? [] : ["expect={}"]
-    let fix = "Fix: " + ReplayLine.joined(variant + (changes + expects).flatMap { ["--set", $0] })
-    return [fix] + (rules == nil ? [] : [effect])
+    return "\(label): "
+      + ReplayLine.joined(variant + (changes + expects).flatMap { ["--set", $0] })
   }
 
   /// What the run with the fix showed, and its price, for a page that has no row for the fix.
@@ -39,10 +56,22 @@ extension Remedy {
 
   /// The fixes of several designs. Those that one of the file's own designs fixes share a sentence.
   static func lines(for designs: [(run: Run, remedy: Remedy)]) -> [String] {
-    let named = designs.compactMap(\.remedy.rules?.design).distinct.map { name in
-      let fixed: [String] = designs.filter { $0.remedy.rules?.design == name }.map(\.run.designName)
-      return "Fix for \(Phrase.list(fixed)): the design \"\(name)\"."
+    let named = designs.filter { $0.remedy.rules?.design != nil }
+    let groups = named.grouped {
+      [$0.remedy.rules?.design, $0.remedy.alternatives.first?.rules?.design]
     }
-    return named + designs.filter { $0.remedy.rules?.design == nil }.flatMap { $1.lines(after: $0) }
+    let shared: [String] = groups.flatMap { group -> [String] in
+      let remedy: Remedy = group[0].remedy
+      let homes: String = remedy.alternatives.first?.rules?.design.map { ", or \"\($0)\"" } ?? ""
+      let names: String = Phrase.list(group.map(\.run.designName))
+      return ["Fix for \(names): the design \"\(remedy.rules?.design ?? "")\"\(homes)."]
+        + group.flatMap { run, remedy in
+          remedy.alternatives.filter { $0.rules?.design == nil }.flatMap {
+            $0.linesAsHomes(after: run)
+          }
+        }
+    }
+    return shared
+      + designs.filter { $0.remedy.rules?.design == nil }.flatMap { $1.lines(after: $0) }
   }
 }

@@ -42,7 +42,7 @@ package struct RunReport {
     let chapters = designs.filter { !omitsPassed || !$0.run.hasPassed }.map { run, remedy in
       TextTable.fitted(report.details(run, fix: remedy?.lines(after: run) ?? []), to: style.width)
     }
-    let scorecard = Scorecard(runs, fixes: designs.map(\.remedy?.row)).lines(style)
+    let scorecard = Scorecard(runs, fixes: designs.map { $0.remedy?.rows ?? [] }).lines(style)
       .map { $0 + "\n" }.joined()
     return ([scorecard] + chapters).joined(separator: "\n")
   }
@@ -68,7 +68,7 @@ package struct RunReport {
     let remedies: [Remedy?] = designs.map {
       hasRoom || figures != nil || $0.remedy?.rules != nil ? $0.remedy : nil
     }
-    let scorecard = Scorecard(runs, fixes: remedies.map { $0?.row })
+    let scorecard = Scorecard(runs, fixes: remedies.map { $0?.rows ?? [] })
     let fixes = Remedy.lines(
       for: zip(runs, remedies).compactMap { run, remedy in remedy.map { (run: run, remedy: $0) } }
     ).map(Document.Block.paragraph)

@@ -34,8 +34,8 @@ struct DesignScore {
   }
 
   let name: String
-  /// Whether it is the run of another design with its fix.
-  var isFix: Bool = false
+  /// If it is the run of another design with a fix, the name of that fix.
+  var fixLabel: String?
   private(set) var runs: Int = 0
   private(set) var rules: [Rule] = []
   private(set) var lost: Total = Total()

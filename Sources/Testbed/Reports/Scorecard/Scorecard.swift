@@ -30,13 +30,15 @@ struct Scorecard {
     roles = designs.reduce(into: [:]) { $0.merge($1.roles, uniquingKeysWith: min) }
   }
 
-  /// - Parameter fixes: For each run, the run with its fix, if that gets a row below it.
-  init(_ runs: [Run], fixes: [Run?] = []) {
-    let designs: [DesignScore] = runs.indices.flatMap { index -> [DesignScore] in
-      guard index < fixes.count, let fixed = fixes[index] else { return [DesignScore(runs[index])] }
-      var fix = DesignScore("\(runs[index].designName) + fix", [fixed.findings])
-      fix.isFix = true
-      return [DesignScore(runs[index]), fix]
+  /// - Parameter fixes: For each run, the runs with its fixes, which get rows below it.
+  init(_ runs: [Run], fixes: [[(label: String, run: Run)]] = []) {
+    let designs: [DesignScore] = runs.enumerated().flatMap { index, run -> [DesignScore] in
+      let rows: [DesignScore] = (fixes.dropFirst(index).first ?? []).map { label, fixed in
+        var fix = DesignScore("\(run.designName) + \(label)", [fixed.findings])
+        fix.fixLabel = label
+        return fix
+      }
+      return [DesignScore(run)] + rows
     }
     self.init(runs.first?.scenario ?? "", designs, isClear: runs.allSatisfy(\.hasPassed))
   }
@@ -202,7 +204,8 @@ struct Scorecard {
     ].filter { designs.contains(where: $0.1) }.map(labelled)
     // The sentence on a fix says how it was tested.
     let hasHeld = designs.contains {
-      !$0.isFix && $0.rules.contains { $0.verdict == .holds && $0.reading?.course == .held }
+      $0.fixLabel == nil
+        && $0.rules.contains { $0.verdict == .holds && $0.reading?.course == .held }
     }
     return designs.flatMap(\.gaps).notes + remarks + unknown + broken + assumptions
       + (hasHeld ? ["A ✓ is only for these runs. splitbrain explore searches for conflicts."] : [])

@@ -83,7 +83,8 @@ extension Scorecard {
     }
     for (index, design) in designs.enumerated() {
       let name: [String] = TextTable.broken(
-        design.isFix ? "+ fix" : design.name.oneLine, width: min(Self.nameWidth, width / 3),
+        design.fixLabel.map { "+ \($0)" } ?? design.name.oneLine,
+        width: min(Self.nameWidth, width / 3),
         indent: 2)
       let parts: [[Cell]] = [name.map { Cell($0) }] + cells.map { $0[index] }
       rows += (0..<(parts.map(\.count).max() ?? 1)).map { line in

@@ -28,7 +28,8 @@ package struct ConflictReport {
       TextTable.broken(text.oneLine, width: width, indent: 2).map { style.painted($0, verdict) }
     }
     let count = search.conflicts.map(\.transactions).distinct.count
-    let found = count == 0 ? "no conflict found" : Phrase.count(count, "conflict")
+    let none: String = search.verdict == .holds ? "no conflict found" : "unknown, with no conflict"
+    let found = count == 0 ? none : Phrase.count(count, "conflict")
     let title =
       "\(search.scenario.title): \(found) among \(Phrase.count(search.transactions.count, "transaction"))"
     // Rules that one script breaks share it.
@@ -37,11 +38,11 @@ package struct ConflictReport {
       return own.flatMap { paragraph(Self.sentence($0), .violated) }
         + script(of: own[0], width: width)
     }
-    let parts =
+    let parts: [[String]] =
       [paragraph(title).map(style.bold), table(style, width: width)] + examples + [
         closing(hint: " --format json has a replay command for each conflict.").flatMap {
           paragraph($0)
-        }
+        }, bounds(width: width),
       ]
     return parts.filter { !$0.isEmpty }.joined(separator: [""]).joined(separator: "\n") + "\n"
   }
@@ -62,7 +63,7 @@ package struct ConflictReport {
       [row.oneLine.cut(to: 24)]
         + names.map { column in
           let checks = search.pairs.filter { Set($0.transactions) == [row, column] }.map(\.check)
-          let isIdle = search.idle.contains(row) || search.idle.contains(column)
+          let isIdle = search.gaps.contains { $0.transaction == row || $0.transaction == column }
           return checks.isEmpty
             ? (isIdle ? "?" : "none")
             : "✗ " + (checks.count > 1 ? "\(checks.count) rules" : checks[0].oneLine.cut(to: 24))
@@ -73,6 +74,26 @@ package struct ConflictReport {
       row, column, text in
       style.painted(text, row > 0 && column > 0 && text.hasPrefix("✗") ? .violated : nil)
     }.map { $0.isEmpty ? "" : "  " + $0 }
+  }
+
+  /// For each shape of the sides and each number of values, how many calls could come before them.
+  private func bounds(width: Int) -> [String] {
+    let depths: [SearchCoverage.Shape: Int] = search.coverage.depths
+    let shapes = [(2, 1), (3, 1), (2, 2)].filter { sides, calls in
+      depths.keys.contains { $0.sides == sides && $0.calls == calls }
+    }
+    guard !shapes.isEmpty else { return [] }
+    let rows: [[String]] = shapes.map { sides, calls in
+      ["\(sides) sides with \(calls == 1 ? "1 call" : "up to 2 calls") each"]
+        + (1...3).map { values in
+          let depth: Int =
+            depths[SearchCoverage.Shape(sides: sides, calls: calls, values: values)] ?? -1
+          return depth < 0 ? "unfinished" : depth == SearchCoverage.anyDepth ? "any" : "\(depth)"
+        }
+    }
+    let head: [String] = ["values of each key", "1", "2", "3"]
+    return ["The search covered all states up to this number of earlier calls:"]
+      + TextTable.lines([head] + rows, width: width - 2) { $2 }.map { "  " + $0 }
   }
 
   /// YAML that can replace the same keys of the scenario.
@@ -103,20 +124,30 @@ package struct ConflictReport {
     func sentence(_ names: [String], _ text: String) -> String? { names.isEmpty ? nil : text }
     let concurrent = search.pairs.filter(\.isConcurrent).flatMap(\.transactions)
     let named = search.transactions.filter(concurrent.contains)
-    return [
+    let count: Int = search.coverage.merges
+    let merges: String = count == 0 ? "" : "\(Phrase.count(count, "merge")) and "
+    let advice: [String?] = [
       sentence(named, "To coordinate: \(Phrase.list(named))."),
       sentence(search.free, "No conflict was found for \(Phrase.list(search.free))."),
-      sentence(
-        search.idle,
-        "Not tested: \(Phrase.list(search.idle)) never changed a row. Check the parameters and the data."
-      ),
-      sentence(search.undecided, "Not tested: no trial could check \(quoted(search.undecided))."),
+    ]
+    let gaps: [String] = search.gaps.map { gap in
+      let open: [String] = gap.rules.filter(search.undecided.contains)
+      return "Not tested\(open.isEmpty ? "" : " for \(quoted(open))"): \(gap.reason)."
+    }
+    let scope: [String?] = [
       sentence(
         search.goals, "Not searched: the initial data does not meet \(quoted(search.goals))."),
       search.isInterrupted ? "The search was interrupted." : nil,
-      "This is a search of \(Phrase.count(search.runs, "run")) for \(quoted(search.checks)), and not a proof."
+      "This is a search of \(merges)\(Phrase.count(search.runs, "run")) for \(quoted(search.checks)), and not a proof."
         + (search.pairs.isEmpty ? "" : hint),
-    ].compactMap(\.self) + search.scenario.gaps.notes
+    ]
+    return advice.compactMap(\.self) + gaps + scope.compactMap(\.self) + search.scenario.gaps.notes
+  }
+
+  private var finishedShapes: [(shape: SearchCoverage.Shape, depth: Int)] {
+    search.coverage.depths.filter { $0.value >= 0 }.map { ($0.key, $0.value) }.sorted {
+      ($0.0.calls, $0.0.sides, $0.0.values) < ($1.0.calls, $1.0.sides, $1.0.values)
+    }
   }
 
   package var json: JSON { Self.jsonResult.json(of: self) }
@@ -161,6 +192,27 @@ package struct ConflictReport {
       }
       json.list(
         "gaps?", \.search.scenario.gaps, JSONReport.gapsDefinition, fields: JSONReport.gap)
+      json.list("searchGaps", \.search.gaps, "Why some checks are undecided.") { gap in
+        gap("kind", "idle, guard-not-reached or other.") { $0.kind.rawValue }
+        gap("transaction") { $0.transaction }
+        gap("checks") { $0.rules }
+        gap("reason") { $0.reason }
+      }
+      json.list("bounds", \.finishedShapes, "The bounds that the search completed.") { bound in
+        bound("sides") { $0.shape.sides }
+        bound("callsPerSide") { $0.shape.calls }
+        bound("valuesPerKey") { $0.shape.values }
+        bound(
+          "earlierCalls",
+          "All states up to this many calls were searched. Null stands for any number."
+        ) {
+          $0.depth == SearchCoverage.anyDepth ? nil : $0.depth
+        }
+      }
+      json("states", "The number of states that the search reached.") { $0.search.coverage.states }
+      json("merges", "The number of merges that it checked in memory.") {
+        $0.search.coverage.merges
+      }
       json("runs") { $0.search.runs }
     }
   }

@@ -123,6 +123,8 @@ package protocol SQLStrategy: Strategy {
   /// The parts of a schema that it runs, although the real product would not.
   func warnings(for tables: [SQLTable]) -> [String]
   var rowVisibility: RowVisibility { get }
+  /// The default is nil, which means that the rows always come from one order of the transactions.
+  var rowMerging: RowMerging? { get }
   /// Returns the option that makes a fix. The default is nil, which means that it has none.
   func option(for fix: StrategyFix) -> OptionChange?
   /// Returns a write that is as exposed to a failure as the least durable of some transactions.
@@ -177,6 +179,7 @@ package enum OptionRole: Sendable {
 extension SQLStrategy {
   package var sqlOptions: SQLOptions { SQLOptions() }
   package var rowVisibility: RowVisibility { .region }
+  package var rowMerging: RowMerging? { nil }
   package func validationErrors(for tables: [SQLTable]) -> [String] { [] }
   package func option(for fix: StrategyFix) -> OptionChange? { nil }
 

@@ -7,6 +7,8 @@ package enum StrategyFix: Sendable {
   case addUp(columns: [String])
   /// Conflicts are resolved for each column in place of each row, or the other way round.
   case switchConflictUnit
+  /// A delete wins against a concurrent update of its row.
+  case preferDeletes
   /// These transactions get one order, and the others stay local.
   case coordinate(transactions: [String])
 }

@@ -15,11 +15,19 @@ extension CRDT: MergingStrategy {
     return options
   }
 
+  package var rowMerging: RowMerging? {
+    RowMerging(
+      isByColumn: fieldsPerRow == 1 && rowRule == .merge,
+      existence: rowPolicy.map { $0 == .removeWins ? .delete : .update } ?? .latest,
+      commitsLocally: true)
+  }
+
   package func option(for fix: StrategyFix) -> OptionChange? {
     let other: ConflictUnit = fieldsPerRow > 1 ? .field : .row
     return switch fix {
     case .addUp(let columns): DeltaColumns.change(to: columns)
     case .switchConflictUnit: OptionChange("conflict-unit", word: other.rawValue)
+    case .preferDeletes: rowPolicy == .addWins ? OptionChange("set", word: "remove-wins") : nil
     case .coordinate(let transactions): OptionChange("coordinated", words: transactions)
     }
   }

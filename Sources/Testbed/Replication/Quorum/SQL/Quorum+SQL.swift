@@ -19,6 +19,8 @@ extension Quorum: SQLStrategy {
     return options
   }
 
+  package var rowMerging: RowMerging? { RowMerging(commitsLocally: false) }
+
   package var rowVisibility: RowVisibility {
     let byRange = (0..<placement.period).map { range -> [UInt64] in
       let homes = placement.homes(of: range, among: placement.initialMembers)

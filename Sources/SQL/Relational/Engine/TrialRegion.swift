@@ -1,0 +1,70 @@
+// A region that can jump to any state of its rows, for the search for conflicts.
+
+import Histories
+import Simulation
+
+/// Runs whole calls on given rows, and retains nothing of them.
+package final class TrialRegion {
+  /// The number of values that each sequence has issued.
+  package typealias Draws = [String: (start: Int64, count: Int64)]
+
+  /// What a call did.
+  package struct Outcome {
+    package let execution: Execution
+    /// The position of the statement that ran last, if the call failed.
+    package let statement: Int
+    /// Set if the engine could not run the call as the real database would.
+    package let limit: String?
+    package let draws: Draws
+  }
+
+  private let engine: RegionEngine
+  private let region: LoneRegion
+
+  package var rows: RowDirectory { engine.run.rows }
+
+  /// - Parameter options: Those of the strategy.
+  package init(
+    _ database: UserDatabase, _ transactions: [SQLTransaction], _ options: SQLOptions,
+    keepsResults: Bool
+  ) throws {
+    var own: SQLOptions = options
+    own.sequences = .interleaved
+    own.pinsSequenceValues = false
+    own.leavesSequenceGaps = false
+    own.mergesRows = true
+    let run: SQLRun = SQLRun(database, transactions, own, seed: 0)
+    run.keepsResults = keepsResults
+    region = try LoneRegion(run)
+    engine = region.engine
+  }
+
+  /// Loads other versions of some rows. A row without a register has its initial value.
+  package func load(_ keys: [Key], from registers: [Key: Datum]) {
+    for key in keys { engine.cache.invalidate(key) }
+    engine.cache.refresh { registers[$0] }
+  }
+
+  /// Runs a call. The next `load` undoes its changes.
+  ///
+  /// - Parameter sequences: The state of the sequences, and which of their values the call gets.
+  package func execute(_ call: Call, sequences: (draws: Draws, offset: Int, stride: Int))
+    -> Outcome
+  {
+    engine.sequences.assume(
+      sequences.draws, offset: Int64(sequences.offset), stride: Int64(sequences.stride))
+    let execution: Execution = engine.execute(call)
+    return Outcome(
+      execution: execution, statement: engine.lastStatement, limit: engine.run.exceededLimit.take(),
+      draws: engine.sequences.local)
+  }
+
+  /// Returns tables for queries on this region's states.
+  ///
+  /// - Parameter isEmpty: Whether they lack the initial rows, so that a query sees only changed ones.
+  package func makeTables(isEmpty: Bool, enforcesUniqueness: Bool) throws -> FinalTables {
+    var rows: RowDirectory = rows
+    if isEmpty { rows.versions = SchemaVersions(try UserDatabase(rows.database, rowsOf: [])) }
+    return try FinalTables(rows, registers: [:], enforcesUniqueness: enforcesUniqueness)
+  }
+}

@@ -1,0 +1,196 @@
+// The ways in which a design lets calls miss each other, and the state that they leave together.
+
+import Histories
+import Relational
+import ScenarioFile
+import Simulation
+
+/// The calls that one side makes by itself.
+struct Side {
+  let caller: Caller
+  let moves: [Move]
+  /// A bit for each of its transactions, and for each table that they can use and write.
+  let transactions: UInt64
+  let uses: UInt64
+  let writes: UInt64
+
+  var end: SearchState { moves[moves.count - 1].next }
+}
+
+/// One such way.
+struct Concurrency {
+  /// A call of a side, in the order of the commits.
+  typealias Commit = (side: Int, move: Move)
+
+  let kind: ConflictTrial.Kind
+  /// One for each side.
+  let callers: [Caller]
+  private let merging: RowMerging
+  /// For each table, the columns whose changes add up.
+  private let deltas: [[Int]]
+  /// The positions of the transactions that get one order.
+  private let coordinated: Set<Int>
+  /// Whether only one region ever runs the calls on a key.
+  private let homesAreFixed: Bool
+
+  /// Returns the ways that a scenario's design has.
+  static func all(in scenario: Scenario, _ workload: SQLWorkload) -> [Concurrency] {
+    let merging: RowMerging? = (scenario.strategy.strategy as? any SQLStrategy)?.rowMerging
+    let overlaps: Bool = workload.levels.contains { $0 != .serializable }
+    let kinds: [ConflictTrial.Kind] =
+      [merging == nil ? .failover : .merge] + (overlaps ? [.overlap] : [])
+    return kinds.map { Concurrency($0, merging, scenario, workload) }.filter {
+      $0.callers.count > 1
+    }
+  }
+
+  private init(
+    _ kind: ConflictTrial.Kind, _ own: RowMerging?, _ scenario: Scenario, _ workload: SQLWorkload
+  ) {
+    let options: SQLOptions = scenario.strategy.strategy.sqlEngineOptions ?? SQLOptions()
+    let tables: [SQLTable] = workload.database?.tables ?? []
+    let regions: [Region.ID] = scenario.clientRegions
+    let apart: [Int] = regions.distinct.compactMap(regions.firstIndex)
+    let isLocal: Bool = own?.commitsLocally == true
+    let clients: [Int] =
+      kind == .overlap
+      ? Array(regions.indices) : isLocal ? apart : (apart + regions.indices).distinct
+    // One server issues each value of a sequence once. Servers that are apart can both issue it.
+    let isOneServer: Bool = kind == .overlap || kind == .merge && options.sequences == .replicated
+    let offset: Int = isOneServer ? 1_000 : options.sequences == .interleaved ? 1 : 0
+    self.kind = kind
+    callers = clients.prefix(kind == .failover ? 2 : 3).enumerated().map {
+      Caller(side: $0, client: $1, sequenceOffset: $0 * offset)
+    }
+    // An UPDATE that has waited for a lock computes its new values from the committed row.
+    merging =
+      kind == .overlap
+      ? RowMerging(isByColumn: true, existence: .delete, commitsLocally: isLocal)
+      : own ?? RowMerging(commitsLocally: false)
+    let columns = (kind == .overlap ? workload.addedColumns : options.deltaColumns).compactMap(
+      tables.column)
+    deltas = tables.indices.map { table in columns.filter { $0.table == table }.map(\.column) }
+    let names: [String] = options.coordinated.map(\.name)
+    coordinated = Set(
+      workload.transactions.indices.filter { names.contains(workload.transactions[$0].name) })
+    homesAreFixed = scenario.homes?.failover == nil
+  }
+
+  /// Whether calls of two transactions can miss each other, for some arguments.
+  func allows(_ one: Int, _ other: Int) -> Bool {
+    !coordinated.contains(one) || !coordinated.contains(other)
+  }
+
+  func allows(_ one: Side, _ other: Side) -> Bool {
+    one.moves.allSatisfy { left in other.moves.allSatisfy { allows(left.call, $0.call) } }
+  }
+
+  private func allows(_ one: TrialCall, _ other: TrialCall) -> Bool {
+    guard allows(one.transaction, other.transaction) else { return false }
+    guard merging.commitsLocally, let home = one.home, let otherHome = other.home,
+      !coordinated.contains(one.transaction), !coordinated.contains(other.transaction)
+    else { return true }
+    return kind == .overlap ? home == otherHome : home != otherHome || !homesAreFixed
+  }
+
+  // MARK: Merging
+
+  /// Returns the rows that several sides have written.
+  static func collisions(of sides: [Side]) -> [Key] {
+    var collisions: [Key] = []
+    for (index, side) in sides.enumerated() {
+      for move in side.moves {
+        for write in move.writes where !collisions.contains(write.key) {
+          let isShared: Bool = sides[..<index].contains { other in
+            other.moves.contains { $0.writes.contains { $0.key == write.key } }
+          }
+          if isShared { collisions.append(write.key) }
+        }
+      }
+    }
+    return collisions
+  }
+
+  /// Returns the orders of the commits that can give different states.
+  func orders(of sides: [Side], collide: Bool) -> [[Commit]] {
+    let own: [[Commit]] = sides.enumerated().map { index, side in side.moves.map { (index, $0) } }
+    guard kind != .failover else {
+      return [own, own.reversed()].prefix(own.count).map { Array($0.joined()) }
+    }
+    func interleavings(_ rest: [ArraySlice<Commit>]) -> [[Commit]] {
+      let open: [Int] = rest.indices.filter { !rest[$0].isEmpty }
+      guard open.count > 1 else { return [Array(rest.joined())] }
+      return open.flatMap { index -> [[Commit]] in
+        var later: [ArraySlice<Commit>] = rest
+        let first: Commit = later[index].removeFirst()
+        return interleavings(later).map { [first] + $0 }
+      }
+    }
+    return collide ? interleavings(own.map { $0[...] }) : [Array(own.joined())]
+  }
+
+  /// Returns the state that the sides leave together.
+  func merge(
+    _ sides: [Side], into base: SearchState, in order: [Commit], collisions: [Key],
+    _ runner: CallRunner
+  ) -> SearchState {
+    let state: SearchState = SearchState(like: base)
+    runner.work += 2 + base.rows.count / 16
+    state.length += order.count
+    for (side, move) in order where kind != .failover || side != order[0].side {
+      for write in move.writes { state.set(write.key, to: write.after) }
+    }
+    for side in sides {
+      for (response, hash) in side.end.responses.dropFirst(base.responses.count) {
+        state.add(response, hash: hash)
+      }
+      if !side.end.draws.isEmpty {
+        state.draws.merge(side.end.draws) { $0.count > $1.count ? $0 : $1 }
+      }
+    }
+    for key in kind == .failover ? [] : collisions {
+      let writes: [(side: Int, write: Move.Write)] = order.compactMap { side, move in
+        move.writes.first { $0.key == key }.map { (side, $0) }
+      }
+      let before: RowImage = base.rows[key]?.image ?? runner.initialRow(key)
+      state.set(
+        key, to: runner.version(merge(writes, into: before, runner.tables[before.table]), at: key))
+    }
+    return state
+  }
+
+  private func merge(
+    _ writes: [(side: Int, write: Move.Write)], into base: RowImage, _ table: SQLTable
+  )
+    -> RowImage
+  {
+    let start: [Datum] = base.exists ? base.values : table.columns.map { _ in 0 }
+    var row: RowImage = RowImage(table: base.table, writer: 1, values: start, layout: table.layout)
+    // The last values that each side has had, and whether the row exists there in the end.
+    var seen: [[Datum]] = Array(repeating: start, count: callers.count)
+    var exists: [Bool?] = Array(repeating: nil, count: callers.count)
+    for (side, write) in writes {
+      let after: [Datum] = write.after.image.values
+      exists[side] = !after.isEmpty
+      for (column, value) in after.enumerated() {
+        if deltas[base.table].contains(column),
+          let sum = row.values[column].adding(value, minus: seen[side][column])
+        {
+          row.values[column] = table.columns[column].rounded(sum)
+        } else if !merging.isByColumn || !write.before.exists
+          || write.before.values[column] != value
+        {
+          row.values[column] = value
+        }
+      }
+      if !after.isEmpty { seen[side] = after }
+    }
+    let survives: Bool =
+      switch merging.existence {
+      case .latest: writes.last?.write.after.image.exists == true
+      case .update: exists.contains(true)
+      case .delete: !exists.contains(false)
+      }
+    return survives ? row : RowImage(table: base.table, writer: 1, values: [])
+  }
+}

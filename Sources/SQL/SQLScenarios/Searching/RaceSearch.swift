@@ -1,0 +1,224 @@
+// Lets sides run from the states of a walk without seeing each other, and checks what they leave.
+
+import Histories
+import Relational
+import ScenarioFile
+import Simulation
+
+/// The races from the states of one walk.
+final class RaceSearch {
+  /// The number of calls of each side.
+  typealias Shape = [Int]
+
+  /// The most merged states that wait for later calls.
+  private static let mostMergedStates: Int = 2_000
+
+  let walk: StateWalk
+  private(set) var merges: Int = 0
+  private let checker: RuleChecker
+  private let findings: Findings
+  private var runner: CallRunner { walk.runner }
+  /// The merged states that broke no rule, but that no walk has reached.
+  private var mergedStates: [(state: SearchState, origin: Findings.Suspect)] = []
+  private var seen: Set<UInt64> = []
+  /// For each transaction of the workload, its bit and those of its tables.
+  private var bits: [Int: (own: UInt64, uses: UInt64, writes: UInt64)] = [:]
+  /// Whether a side's second call can be unrelated to its first. With several values for each key,
+  /// such sides are most of the work, and a later state has nearly all of their races.
+  private let takesAllSides: Bool
+
+  init(_ walk: StateWalk, _ checker: RuleChecker, _ findings: Findings, takesAllSides: Bool) {
+    self.takesAllSides = takesAllSides
+    (self.walk, self.checker, self.findings) = (walk, checker, findings)
+    func mask(_ tables: Set<Int>) -> UInt64 { tables.reduce(0) { $0 | 1 << UInt64($1 % 64) } }
+    for (place, transaction) in walk.group.enumerated() {
+      bits[transaction.index] = (
+        1 << UInt64(place % 64), mask(transaction.uses), mask(transaction.writes)
+      )
+    }
+  }
+
+  /// Searches one shape from each state in turn. Returns the depth up to which it has finished.
+  ///
+  /// - Parameter limits: The work at which it stops, for the initial states and for the later ones.
+  func search(_ shape: Shape, under concurrency: Concurrency, limits: (initial: Int, later: Int))
+    -> Int
+  {
+    for start in walk.starts {
+      let limit: Int = start.depth == 0 ? limits.initial : limits.later
+      let callers: [Caller] = concurrency.callers
+      // Only a parameter tells the clients apart.
+      let teams: [[Int]] =
+        shape.count != 2 || walk.callers.count == 1
+        ? [Array(shape.indices)]
+        : [[0, 1]]
+          + (shape[0] != shape[1]
+            ? [[1, 0]] : shape[0] == 1 && callers.count > 2 ? [[0, 2], [1, 2]] : [])
+      for team in teams {
+        guard runner.work < limit, !findings.isOver else { return start.depth - 1 }
+        let choices: [[Side]] = zip(shape, team).map {
+          sides(from: start.state, calls: $0, by: callers[$1], limit: limit)
+        }
+        guard runner.work < limit,
+          combine([], choices[...], from: 0, start, concurrency, limit: limit)
+        else {
+          return start.depth - 1
+        }
+      }
+    }
+    return walk.depth
+  }
+
+  /// Returns the sides of some length. Those that write the same rows with the same transactions,
+  /// results and homes count as one.
+  private func sides(from state: SearchState, calls: Int, by caller: Caller, limit: Int) -> [Side] {
+    let singles: [Move] = walk.moves(from: state, by: caller)
+    var all: [[Move]] = [[]]
+    for _ in 0..<calls {
+      all = all.flatMap { earlier -> [[Move]] in
+        guard let last = earlier.last else { return singles.map { [$0] } }
+        guard runner.work < limit else { return [] }
+        return walk.moves(from: last.next, by: caller).filter { move in
+          takesAllSides || move.depends(on: last, singles, from: state)
+        }.map { earlier + [$0] }
+      }.distinct { moves -> [Int] in
+        let keys: [Int] = moves.flatMap(\.writes).filter(\.before.exists).map { Int($0.key) }
+        let calls: [Int] = moves.map { $0.call.transaction << 8 | ($0.call.home?.index ?? 255) }
+        let end: UInt64 = moves[moves.count - 1].next.fingerprint
+        return keys.distinct.sorted() + calls.sorted() + [Int(truncatingIfNeeded: end)]
+      }
+    }
+    return all.map { moves in
+      let own = moves.compactMap { bits[$0.call.transaction] }
+      let writers = own.filter { $0.writes != 0 }
+      return Side(
+        caller: caller, moves: moves,
+        transactions: (writers.isEmpty ? own : writers).reduce(0) { $0 | $1.own },
+        uses: own.reduce(0) { $0 | $1.uses }, writes: own.reduce(0) { $0 | $1.writes })
+    }
+  }
+
+  /// Examines each way to add the remaining sides. Returns false if the work has reached the limit.
+  private func combine(
+    _ chosen: [Side], _ rest: ArraySlice<[Side]>, from first: Int, _ start: StateWalk.Start,
+    _ concurrency: Concurrency, limit: Int
+  ) -> Bool {
+    guard let choices = rest.first else {
+      examine(chosen, from: start, concurrency)
+      return true
+    }
+    for (index, side) in choices.enumerated().dropFirst(first) {
+      guard runner.work < limit, !findings.isOver else { return false }
+      if index % 16 == 0 { runner.work += 1 }
+      guard chosen.allSatisfy({ concurrency.allows($0, side) }) else { continue }
+      // Swapping two sides of equal length gives nothing new, unless their clients matter.
+      let next: [Side] = rest.dropFirst().first ?? []
+      let isMirrored: Bool =
+        walk.callers.count == 1 && next.count == choices.count
+        && next[0].moves.count == side.moves.count
+      guard
+        combine(
+          chosen + [side], rest.dropFirst(), from: isMirrored ? index : 0, start, concurrency,
+          limit: limit)
+      else { return false }
+    }
+    return true
+  }
+
+  private func examine(_ sides: [Side], from start: StateWalk.Start, _ concurrency: Concurrency) {
+    let calls: Int = sides.reduce(0) { $0 + $1.moves.count }
+    let isPair: Bool = sides.count == 2 && calls == 2
+    // A side that no other side can affect might as well run last, and one that affects none first.
+    let isEntangled: Bool = sides.indices.allSatisfy { own in
+      sides.indices.contains { $0 != own && sides[$0].writes & sides[own].uses != 0 }
+        && sides.indices.contains { $0 != own && sides[own].writes & sides[$0].uses != 0 }
+    }
+    var rules: [SearchedRule] =
+      isEntangled || concurrency.kind == .failover ? findings.openRules(for: sides) : []
+    // After a failover, the tables are those of one side.
+    if concurrency.kind == .failover { rules.removeAll { $0.responses == nil } }
+    if start.remoteGuard != nil {
+      rules.removeAll { checker.isBroken($0, inExtrapolated: start.state) }
+    }
+    let isProbed: Bool =
+      isPair && (sides[0].writes & sides[1].uses | sides[1].writes & sides[0].uses) != 0
+    runner.work += 1
+    guard isProbed || !rules.isEmpty else { return }
+    let collisions: [Key] = Concurrency.collisions(of: sides)
+    let keys: [Key] = sides.flatMap(\.moves).flatMap(\.writes).map(\.key)
+    let orders: [[Concurrency.Commit]] = concurrency.orders(of: sides, collide: !collisions.isEmpty)
+    func suspect(_ order: [Concurrency.Commit]) -> Findings.Suspect {
+      Findings.Suspect(
+        concurrency: concurrency, start: start, sides: sides, order: order, collisions: collisions)
+    }
+    for order in orders where !rules.isEmpty {
+      let state: SearchState = concurrency.merge(
+        sides, into: start.state, in: order, collisions: collisions, runner)
+      merges += 1
+      let broken: [SearchedRule] = rules.filter {
+        checker.isBroken($0, in: state, merge: (start.state, keys))
+      }
+      guard broken.isEmpty else {
+        findings.report(suspect(order), breaking: broken)
+        let open: [SearchedRule] = findings.openRules(for: sides)
+        rules.removeAll { rule in !open.contains { $0 === rule } }
+        continue
+      }
+      if sides.count == 2, sides[1].moves.count == 1, concurrency.kind != .failover,
+        start.remoteGuard == nil,
+        mergedStates.count < Self.mostMergedStates, !walk.hasReached(state),
+        seen.insert(state.fingerprint).inserted
+      {
+        mergedStates.append((state, suspect(order)))
+      }
+    }
+    if isProbed { findings.probe(suspect(orders[0])) }
+  }
+
+  /// Runs up to three more calls on the merged states that no order of the sides gives. A
+  /// conflict can show only once a later call has used its result.
+  func continueMergedStates(until limit: Int) {
+    let colliding = mergedStates.filter { !$0.origin.collisions.isEmpty }
+    var level = colliding + mergedStates.filter(\.origin.collisions.isEmpty)
+    mergedStates = []
+    for calls in 1...3 {
+      var next: [(state: SearchState, origin: Findings.Suspect)] = []
+      for (state, origin) in level {
+        guard runner.work < limit, !findings.isOver else { return }
+        guard !findings.openRules(for: origin.sides).isEmpty,
+          calls > 1
+            || !findings.serialStates(of: origin).contains(where: {
+              $0.fingerprint == state.fingerprint
+            })
+        else { continue }
+        for move in walk.serialMoves(from: state) where !walk.hasReached(move.next) {
+          var suspect: Findings.Suspect = origin
+          suspect.later.append(move.call)
+          let broken: [SearchedRule] = findings.openRules(for: origin.sides).filter {
+            checker.isBroken($0, in: move.next)
+          }
+          if !broken.isEmpty {
+            findings.report(suspect, breaking: broken)
+          } else if seen.insert(move.next.fingerprint).inserted {
+            next.append((move.next, suspect))
+          }
+        }
+      }
+      level = next
+    }
+  }
+}
+
+extension Move {
+  /// Whether it writes a row of the call before it, or has another effect without that call.
+  ///
+  /// - Parameter singles: The moves from the state before that call.
+  fileprivate func depends(on first: Move, _ singles: [Move], from state: SearchState) -> Bool {
+    let effect: UInt64 = next.fingerprint &- first.next.fingerprint
+    return writes.contains { write in first.writes.contains { $0.key == write.key } }
+      || !singles.contains {
+        $0.call.transaction == call.transaction
+          && $0.next.fingerprint &- state.fingerprint == effect
+      }
+  }
+}

@@ -1,0 +1,189 @@
+// Checks the rules on the states of the search for conflicts. A rule runs once for each content of
+// the tables that it reads.
+
+import Checking
+import Histories
+import Relational
+import SQLSyntax
+import ScenarioFile
+import Simulation
+
+/// An invariant, or one kind of constraint.
+final class SearchedRule {
+  let name: String
+  /// The tables that it reads.
+  let tables: Set<Int>
+  /// Nil unless it is over responses.
+  let responses: ResponseTables?
+  fileprivate let invariant: Invariant?
+  fileprivate let constraint: SQLChecks.Constraint?
+  /// Whether its query is an aggregate of no rows at first. No state breaks it by that.
+  fileprivate var startsEmpty: Bool = false
+  /// Whether each row decides by itself, so that the unchanged rows of a large table need no check.
+  fileprivate var readsOnlyChangedRows: Bool = false
+  /// Whether it is broken, by the hash of what it reads.
+  fileprivate var results: [UInt64: Bool] = [:]
+  /// Why it could not be checked in some state.
+  fileprivate(set) var obstacle: String?
+
+  init(_ invariant: Invariant, of workload: SQLWorkload, _ database: UserDatabase) {
+    let initial = workload.initialResults.first { $0.name == invariant.name }?.result
+    (name, self.invariant, constraint) = (invariant.name, invariant, nil)
+    tables = Set(initial?.allTables ?? Array(database.tables.indices))
+    responses =
+      invariant.subject == .responses
+      ? ResponseTables(invariant.sql, workload.transactions, in: database) : nil
+    startsEmpty = initial?.rows == [["NULL"]]
+    if responses == nil, tables.count == 1, let table = tables.first,
+      database.rows[table].count > 200
+    {
+      readsOnlyChangedRows = invariant.checksEachRow(of: database.tables[table])
+      startsEmpty = startsEmpty || readsOnlyChangedRows
+    }
+  }
+
+  /// Returns a rule for each table with such a constraint, because each connects other transactions.
+  static func all(of constraint: SQLChecks.Constraint, in tables: [SQLTable]) -> [SearchedRule] {
+    tables.indices.filter { constraint.count(in: tables[$0]) > 0 }.map { table in
+      let parents: [Int] = constraint == .foreignKey ? tables[table].foreignKeys.map(\.parent) : []
+      return SearchedRule(constraint, tables: Set([table] + parents))
+    }
+  }
+
+  init(_ constraint: SQLChecks.Constraint, tables: Set<Int>) {
+    (name, invariant, self.constraint) = (constraint.names.guarantee.rawValue, nil, constraint)
+    (self.tables, responses) = (tables, nil)
+  }
+
+  /// One rule for all tables of some rules of the same name.
+  static func joining(_ rules: [SearchedRule]) -> SearchedRule {
+    guard let constraint = rules[0].constraint else { return rules[0] }
+    return SearchedRule(constraint, tables: Set(rules.flatMap(\.tables)))
+  }
+
+  func depends(on transaction: SearchedTransaction) -> Bool {
+    !tables.isDisjoint(with: transaction.writes)
+      || responses?.names.contains(transaction.name) == true
+  }
+}
+
+/// Loads states into tables, and queries them.
+final class RuleChecker {
+  private enum Purpose { case tables, changedRows, responses, uniqueness }
+
+  private final class Database {
+    let tables: FinalTables
+    var loaded: LoadedRows = LoadedRows()
+    var knownRows: Int = 0
+
+    init(_ tables: FinalTables) { self.tables = tables }
+  }
+
+  private let runner: CallRunner
+  private var databases: [Purpose: Database] = [:]
+
+  init(_ runner: CallRunner) { self.runner = runner }
+
+  /// - Parameter merge: The state before a merge, and the rows that the sides wrote. Without a
+  ///   merge, the database itself has enforced the constraints.
+  func isBroken(
+    _ rule: SearchedRule, in state: SearchState, merge: (base: SearchState, keys: [Key])? = nil
+  ) -> Bool {
+    guard rule.invariant != nil || merge != nil else { return false }
+    var hash: UInt64 = rule.tables.reduce(0) { $0 &+ state.hashes[$1] }
+    if rule.responses != nil { hash = state.responses.reduce(hash) { $0 &+ $1.hash } }
+    if let known = rule.results[hash] { return known }
+    var isBroken: Bool = false
+    do {
+      if let invariant = rule.invariant {
+        isBroken = try breaks(invariant, of: rule, in: state)
+      } else if let constraint = rule.constraint, let merge {
+        isBroken = try breaks(constraint, of: rule, in: state, merge)
+      }
+    } catch {
+      rule.obstacle =
+        rule.obstacle ?? "its query failed: \((error as? SQLError)?.message ?? "\(error)")"
+    }
+    rule.results[hash] = isBroken
+    return isBroken
+  }
+
+  /// Checks a state that no calls have reached. What it cannot decide there is no gap.
+  func isBroken(_ rule: SearchedRule, inExtrapolated state: SearchState) -> Bool {
+    let obstacle: String? = rule.obstacle
+    defer { rule.obstacle = obstacle }
+    return isBroken(rule, in: state)
+  }
+
+  private func breaks(_ invariant: Invariant, of rule: SearchedRule, in state: SearchState) throws
+    -> Bool
+  {
+    let purpose: Purpose =
+      rule.responses != nil ? .responses : rule.readsOnlyChangedRows ? .changedRows : .tables
+    let tables: FinalTables = try load(state, for: purpose)
+    defer { if purpose == .responses { tables.forgetQueries() } }
+    let sql: String = rule.responses?.sql(with: state.responses.map(\.response)) ?? invariant.sql
+    let result = try tables.query(sql, limit: Invariant.mostRows, explains: false)
+    runner.work +=
+      6 + result.work / 5 + (purpose == .responses ? 40 + 5 * state.responses.count : 0)
+    if rule.startsEmpty, result.rows == [["NULL"]] { return false }
+    let (validity, unknown): (Validity, String?) = invariant.check(result.rows)
+    rule.obstacle = rule.obstacle ?? unknown
+    return validity == .violated
+  }
+
+  private func breaks(
+    _ constraint: SQLChecks.Constraint, of rule: SearchedRule, in state: SearchState,
+    _ merge: (base: SearchState, keys: [Key])
+  ) throws -> Bool {
+    let tables: FinalTables = try load(state, for: constraint == .unique ? .uniqueness : .tables)
+    var keys: [Key] = merge.keys.filter { rule.tables.contains(runner.initialRow($0).table) }
+    if constraint == .foreignKey {
+      keys += try keys.flatMap {
+        try tables.children(of: merge.base.rows[$0]?.image ?? runner.initialRow($0), at: $0)
+      }
+    }
+    runner.work += 4 + 4 * keys.count
+    return try !constraint.violations(in: tables, among: keys, mergesRows: true).isEmpty
+  }
+
+  private func load(_ state: SearchState, for purpose: Purpose) throws -> FinalTables {
+    let database: Database =
+      try databases[purpose]
+      ?? Database(
+        runner.region.makeTables(
+          isEmpty: purpose == .changedRows, enforcesUniqueness: purpose == .uniqueness))
+    databases[purpose] = database
+    if database.knownRows != runner.region.rows.count {
+      database.tables.adopt(runner.region.rows)
+      database.knownRows = runner.region.rows.count
+    }
+    let keys: [Key] = database.loaded.jump(to: state)
+    try database.tables.update(
+      keys, from: database.loaded.registers, now: CallRunner.time(after: state))
+    runner.work += 2 * keys.count + state.rows.count / 8
+    return database.tables
+  }
+}
+
+extension Invariant {
+  /// Whether it holds for a table exactly if it holds for each row of the table alone.
+  fileprivate func checksEachRow(of table: SQLTable) -> Bool {
+    let tokens: [Lexeme] = Lexeme.all(in: sql, dialect: .postgres)
+    let words: [String] = tokens.map { $0.isName ? $0.text.lowercased() : $0.key }
+    let isExtreme: Bool =
+      words.count > 5 && words[2] == "(" && words[4...5] == [")", "from"]
+      && (words[1] == "min" && expectation.hasPrefix(">")
+        || words[1] == "max" && expectation.hasPrefix("<"))
+    let source: ArraySlice<String> = words.drop { $0 != "from" }.prefix { $0 != "where" }
+    let combining: Set<String> = ["group", "having", "limit", "offset", "fetch", "over", "join"]
+    // Any function could be an aggregate, or read other rows.
+    let parentheses: Int = zip(words, words.dropFirst()).count {
+      $1 == "(" && !["where", "and", "or", "not", "in", "(", ""].contains($0)
+        && $0.first?.isLetter == true
+    }
+    return (isExtreme || expectation == "no rows") && parentheses == (isExtreme ? 1 : 0)
+      && words.count { $0 == "select" } == 1 && combining.isDisjoint(with: words)
+      && source.contains(table.name.lowercased()) && !source.contains(",")
+  }
+}

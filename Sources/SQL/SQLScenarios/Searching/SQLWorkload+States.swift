@@ -1,0 +1,86 @@
+// The search for conflicts on a SQL workload. It tests invariant confluence (Bailis et al.,
+// "Coordination Avoidance in Database Systems", VLDB 2014) within bounds:
+//
+//   1. `Focus` gives each key one to three values, and `StateWalk` finds the reachable states.
+//   2. `GuardDrive` adds the states just before a guard refuses a call.
+//   3. `RaceSearch` runs two or three sides from each state, and `Concurrency` merges their rows.
+//   4. `RuleChecker` queries the rules, and `Findings` has the simulator replay each suspect.
+
+import Histories
+import Relational
+import SQLSyntax
+import ScenarioFile
+import Simulation
+
+extension SQLWorkload {
+  package func searchStates(of scenario: Scenario, for names: [String], judge: any TrialJudge)
+    -> SearchCoverage
+  {
+    var coverage: SearchCoverage = SearchCoverage()
+    guard let database else { return coverage }
+    var rules: [SearchedRule] = scenario.invariants.map { SearchedRule($0, of: self, database) }
+    for constraint in [SQLChecks.Constraint.unique, .foreignKey, .check] {
+      rules += SearchedRule.all(of: constraint, in: database.tables)
+    }
+    let runner: CallRunner
+    do { runner = try CallRunner(self, database, scenario, rules) } catch {
+      coverage.add(SearchCoverage.Gap(.other, rules: names, "the rows cannot be loaded: \(error)"))
+      return coverage
+    }
+    let checker: RuleChecker = RuleChecker(runner)
+    coverage.goals = rules.filter { checker.isBroken($0, in: runner.initialState) }.map(\.name)
+    rules.removeAll { coverage.goals.contains($0.name) }
+
+    let concurrencies: [Concurrency] = Concurrency.all(in: scenario, self)
+    let used: [String] = drawnTransactions.map(\.name) + scenario.writingTransactionsInUse
+    let searched: [SearchedTransaction] = searchedTransactions(in: database).filter { own in
+      used.contains(own.name) && (!own.isReadOnly || rules.contains { $0.depends(on: own) })
+    }
+    for group in searched.groups(sharing: rules) where !judge.isOver {
+      let own: [SearchedRule] = rules.filter { group.contains(where: $0.depends) }
+      let joined: [SearchedRule] = own.map(\.name).distinct.map { name in
+        SearchedRule.joining(own.filter { $0.name == name })
+      }
+      GroupSearch(group, rules: joined, concurrencies, runner, checker, judge: judge).run(
+        adding: &coverage)
+      for rule in joined {
+        guard let obstacle = rule.obstacle else { continue }
+        coverage.add(SearchCoverage.Gap(.other, rules: [rule.name], "in some state, \(obstacle)"))
+      }
+    }
+    if let limit = runner.limit { coverage.add(SearchCoverage.Gap(.other, rules: names, limit)) }
+    return coverage
+  }
+
+  private func searchedTransactions(in database: UserDatabase) -> [SearchedTransaction] {
+    let flow: TableFlow = TableFlow(transactions, database, queries: [])
+    let routines: [[Lexeme]] = database.routines
+    return transactions.indices.filter { transactions[$0].name != Self.scriptName }.map {
+      SearchedTransaction($0, of: self, flow, routines: routines)
+    }
+  }
+
+  package func withoutUnreadRows(_ invariants: [Invariant]) -> SQLWorkload {
+    guard let database, initialRowCount > 500, initialResults.count == invariants.count else {
+      return self
+    }
+    let flow: TableFlow = TableFlow(transactions, database, queries: [])
+    let named: Set<String> = Set(database.routines.joined().map { $0.text.lowercased() })
+    var kept: Set<Int> = Set(
+      transactions.indices.flatMap { flow.footprint(of: $0).uses }
+        + initialResults.flatMap(\.result.allTables)
+        + database.tables.indices.filter { named.contains(database.tables[$0].name.lowercased()) })
+    // A row that stays needs its parents.
+    while case let parents = kept.flatMap({ database.tables[$0].foreignKeys.map(\.parent) }),
+      !kept.isSuperset(of: parents)
+    {
+      kept.formUnion(parents)
+    }
+    guard 2 * kept.reduce(0, { $0 + database.rows[$1].count }) < initialRowCount,
+      let smaller = try? UserDatabase(database, rowsOf: kept)
+    else { return self }
+    var workload: SQLWorkload = self
+    workload.database = smaller
+    return workload
+  }
+}

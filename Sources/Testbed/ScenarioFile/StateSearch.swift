@@ -1,0 +1,148 @@
+// What the two halves of the search for conflicts exchange. A workload walks its states in memory
+// and proposes trials. A judge replays each trial in the simulator, under the real design.
+
+import Simulation
+import Workloads
+
+/// Calls that set up a state, then sides that do not see each other, and then later calls.
+package struct ConflictTrial: Sendable, Hashable {
+  /// Why the sides do not see each other.
+  package enum Kind: Sendable {
+    /// They run in different places, and their rows are merged.
+    case merge
+    /// They overlap on one server, at an isolation level.
+    case overlap
+    /// A failover loses the writes of the side that runs first.
+    case failover
+  }
+
+  package enum Phase: Sendable, Hashable {
+    case before
+    case side(Int)
+    case after
+  }
+
+  package struct Step: Sendable, Hashable {
+    package var phase: Phase
+    /// The name of its transaction.
+    package let name: String
+    package let turn: ClientTurn
+    /// Whether only the turn's own client can make the call. Otherwise a replay chooses the client.
+    package let needsClient: Bool
+    package let isReadOnly: Bool
+
+    package var side: Int? { if case .side(let side) = phase { side } else { nil } }
+
+    package init(
+      _ phase: Phase, _ name: String, _ turn: ClientTurn, needsClient: Bool, isReadOnly: Bool
+    ) {
+      self.phase = phase
+      self.name = name
+      self.turn = turn
+      self.needsClient = needsClient
+      self.isReadOnly = isReadOnly
+    }
+  }
+
+  package let kind: Kind
+  /// The steps of the sides are in the order of their commits.
+  package var steps: [Step]
+
+  package init(_ kind: Kind, _ steps: [Step]) {
+    self.kind = kind
+    self.steps = steps
+  }
+
+  /// The sides, in the order in which they start.
+  package var sides: [Int] { steps.compactMap(\.side).distinct }
+  package var isConcurrent: Bool { sides.count > 1 }
+
+  /// The transactions of the sides, or else the last one. A read beside a write of its own side
+  /// only shows a conflict, and is no part of it.
+  package var transactions: [String] {
+    let own: [Step] = sides.flatMap { side -> [Step] in
+      let all: [Step] = steps.filter { $0.side == side }
+      return all.allSatisfy(\.isReadOnly) ? all : all.filter { !$0.isReadOnly }
+    }
+    return (own.isEmpty ? steps.suffix(1) : own).map(\.name).distinct.sorted()
+  }
+}
+
+/// Runs trials in the simulator, and records the conflicts that they show.
+package protocol TrialJudge: AnyObject {
+  /// The number of simulated runs so far.
+  var runs: Int { get }
+  /// Whether the search should stop.
+  var isOver: Bool { get }
+  /// Returns the rules that a trial broke.
+  ///
+  /// - Parameter predicted: The rules that it broke in memory. A trial without any is a probe for
+  ///   what only the simulator knows, such as divergence.
+  func replay(_ trial: ConflictTrial, predicted: [String]) -> Set<String>
+}
+
+/// How far a search got, and what it could not decide.
+package struct SearchCoverage: Sendable {
+  /// The shape of the concurrent calls.
+  package struct Shape: Sendable, Hashable {
+    package let sides: Int
+    /// The most calls of one side.
+    package let calls: Int
+    /// The number of values of each key.
+    package let values: Int
+
+    package init(sides: Int, calls: Int, values: Int) {
+      self.sides = sides
+      self.calls = calls
+      self.values = values
+    }
+  }
+
+  /// Why some rules are unknown.
+  package struct Gap: Sendable, Hashable {
+    package enum Kind: String, Sendable {
+      /// A transaction never changed a row.
+      case idle
+      /// A transaction was not driven to its guard.
+      case guardNotReached = "guard-not-reached"
+      case other
+    }
+
+    package let kind: Kind
+    package let transaction: String?
+    package var rules: [String]
+    /// A sentence without its full stop.
+    package let reason: String
+
+    package init(_ kind: Kind, transaction: String? = nil, rules: [String], _ reason: String) {
+      self.kind = kind
+      self.transaction = transaction
+      self.rules = rules
+      self.reason = reason
+    }
+  }
+
+  /// Stands for a search of all reachable states.
+  package static let anyDepth: Int = .max
+
+  /// For each shape, the number of earlier calls up to which all states were searched. It is -1 if
+  /// the initial state was not finished.
+  package var depths: [Shape: Int] = [:]
+  package var gaps: [Gap] = []
+  /// The invariants that the initial data does not meet. They are not searched.
+  package var goals: [String] = []
+  package var states: Int = 0
+  package var merges: Int = 0
+
+  package init() {}
+
+  /// Adds a gap, or adds its rules to an earlier gap of the same kind and transaction.
+  package mutating func add(_ gap: Gap) {
+    let earlier: Int? = gaps.firstIndex {
+      $0.kind == gap.kind && $0.transaction == gap.transaction
+        && (gap.transaction != nil || $0.reason == gap.reason)
+    }
+    guard let earlier else { return gaps.append(gap) }
+    gaps[earlier].rules = (gaps[earlier].rules + gap.rules).distinct
+  }
+}

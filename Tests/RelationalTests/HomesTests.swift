@@ -1,0 +1,140 @@
+// `homes` against closed forms, and the conflicts that homes prevent and allow.
+
+import Analysis
+import Experiments
+import Running
+import ScenarioFile
+import Scenarios
+import Simulation
+import TestSupport
+import Testing
+
+@Suite struct HomesTests {
+  /// Six accounts in three regions that are 40 ms apart.
+  static func bank(_ changes: String...) throws -> Scenario {
+    let text = """
+      regions: [a, b, c]
+      network: {latency: 40ms}
+      strategy: {kind: crdt, delta-columns: [accounts.balance]}
+      homes: {by: {withdraw: account}}
+      duration: 10s
+      workload:
+        kind: sql
+        dialect: postgresql
+        clients-per-region: 2
+        think: 100ms
+        timeout: 300ms
+        schema: CREATE TABLE accounts (id integer PRIMARY KEY, balance integer NOT NULL)
+        data: INSERT INTO accounts SELECT i, 20 FROM generate_series(0, 5) i
+        transactions:
+          - name: withdraw
+            params: {account: {range: [0, 5]}}
+            sql: |
+              SELECT balance FROM accounts WHERE id = :account;
+              UPDATE accounts SET balance = balance - 1 WHERE id = :account AND :balance > 0
+      invariants: [{name: no overdraft, sql: SELECT id FROM accounts WHERE balance < 0}]
+      """
+    return try Scenario.load(Array(text.utf8), file: "test.yaml")[0].changed(by: changes)
+  }
+
+  static func run(_ scenario: Scenario, probes: Bool = false) throws -> Run {
+    var options = RunOptions.forSearching
+    options.probesRecovery = probes
+    return try Runner.run(scenario, seed: 1, options).run
+  }
+
+  /// The completion and the latency in milliseconds of each call of the load.
+  static func calls(of run: Run) -> [(isOK: Bool, latency: Double)] {
+    let history = run.history
+    return (0..<history.count).filter { !history.finals[$0] }.map {
+      (history.completions[$0] == .ok, Double(history.returns[$0] - history.calls[$0]) / 1e6)
+    }
+  }
+
+  /// A remote call takes one more round trip, also if it runs statement by statement.
+  @Test(arguments: [("null", 1.0 / 3), ("100%", 1), ("80%", 0.8), ("0%", 0)], [false, true])
+  func aRemoteCallCostsOneRoundTrip(local: (text: String, share: Double), isStepwise: Bool) throws {
+    let scenario = try Self.bank(
+      "homes.local=\(local.text)", "strategy={kind: \(isStepwise ? "multi-writer" : "crdt")}",
+      "workload.isolation=\(isStepwise ? "read-committed" : "serial")")
+    let latencies = Self.calls(of: try Self.run(scenario)).map(\.latency)
+    #expect(latencies.allSatisfy { $0 < 15 || (80..<95).contains($0) })
+    let share = Double(latencies.count { $0 < 15 }) / Double(latencies.count)
+    #expect(
+      abs(share - local.share) <= 4
+        * (local.share * (1 - local.share) / Double(latencies.count)).squareRoot() + 1e-9)
+  }
+
+  /// The isolated region loses two homes of three, and each other region loses one.
+  @Test(arguments: [("null", 4.0 / 9), ("70%", 0.2), ("100%", 0)])
+  func aCallToAnUnreachableHomeFails(local: String, failing: Double) throws {
+    let scenario = try Self.bank(
+      "homes.local=\(local)", "faults=[{at: 0s, for: 10s, isolate: a}]", "workload.think=null",
+      "workload.rate=60/s", "workload.clients-per-region=20")
+    let run = try Self.run(scenario, probes: true)
+    let calls = Self.calls(of: run)
+    #expect(abs(Double(calls.count { !$0.isOK }) / Double(calls.count) - failing) < 0.06)
+    #expect(abs(run["availability"] - (1 - failing)) < 0.02)
+  }
+
+  @Test(arguments: [("null", 6.0), ("2s", 2.0)])
+  func serviceReturnsWithTheHomeOrWithItsFailover(failover: String, outage: Double) throws {
+    let scenario = try Self.bank(
+      "homes.failover=\(failover)", "faults=[{at: 1s, for: 6s, isolate: a}]")
+    let run = try Self.run(scenario, probes: true)
+    #expect(abs(run["rto"] - outage) < 0.3)
+    #expect(abs(run["availability"] - (1 - 4.0 / 9 * outage / 10)) < 0.02)
+  }
+
+  @Test(arguments: [
+    "{kind: crdt}", "{kind: multi-writer}", "{preset: pglogical}", "{kind: async-primary}",
+    "{kind: raft}",
+    "{kind: quorum}", "{kind: certification}", "{kind: commit-wait}",
+  ])
+  func aScriptIsRoutedUnderEachStrategy(strategy: String) throws {
+    let script = [4, 5, 0, -1].enumerated().map {
+      "{at: \($0 + 1)s, client: a/0, transaction: withdraw, params: {account: \($1)}}"
+    }
+    let run = try Self.run(
+      Self.bank(
+        "strategy=\(strategy)", "workload.think=null", "workload.timeout=2s",
+        "script=[\(script.joined(separator: ", "))]"))
+    #expect((0..<4).map(run.history.regionName) == ["b", "c", "a", "c"])
+    #expect(Self.calls(of: run).allSatisfy { $0.isOK })
+  }
+
+  @Test(arguments: [
+    ("homes.by={withdrw: account}", "did you mean 'withdraw'"),
+    ("homes.by={withdraw: acount}", "did you mean 'account'"),
+    ("homes.by=[withdraw]", "by: expected"),
+    ("workload={kind: register}", "homes: needs a workload with kind: sql"),
+  ])
+  func aWrongNameIsRefused(change: String, message: String) throws {
+    let error = #expect(throws: ScenarioError.self) {
+      try Self.bank(change, "invariants=null", "strategy={kind: crdt}")
+    }
+    #expect(
+      error?.problems.first?.message.contains(message) == true, "\(String(describing: error))")
+  }
+
+  @Test(
+    .slow,
+    arguments: [
+      ("homes.local=null", false), ("homes=null", true), ("homes.failover=30s", true),
+      // The calls of one home overlap there.
+      ("strategy={kind: multi-writer, delta-columns: [accounts.balance]}", true),
+    ])
+  func homesHoldARuleUnlessTheyMove(change: String, breaks: Bool) throws {
+    let level = change.hasPrefix("strategy") ? "read-committed" : "serial"
+    let search = try ConflictSearch(Self.bank(change, "workload.isolation=\(level)"))
+    #expect(search.verdict == (breaks ? .violated : .holds))
+  }
+
+  @Test(.slow) func homesFollowCoordinationAsASecondFix() throws {
+    let scenario = try Self.bank("homes=null", "faults=[{at: 0s, for: 5s, isolate: a}]")
+    let fix = try #require(Remedy.all(for: [(scenario, Self.run(scenario))])[0])
+    #expect(fix.changes == ["strategy.coordinated=[withdraw]"])
+    #expect(fix.alternatives.map(\.changes) == [["homes={by: {withdraw: account}, local: 100%}"]])
+    #expect(fix.alternatives[0].run["availability"] == 1 && fix.run["availability"] < 0.9)
+  }
+}
