@@ -14,7 +14,6 @@ import Testing
     let application = ModelApplication(seed: seed)
     let text = application.yaml()
     let scenario = try Scenario.load(Array(text.utf8), file: "drawn.yaml")[0]
-    print("DUMP \(seed) \(application.brokenRules().sorted()) \(text.replacing("\n", with: "~"))")  //TEMP
     let search = try ConflictSearch(scenario)
     #expect(Set(search.conflicts.map(\.check)).isSuperset(of: application.brokenRules()), "\(text)")
     #expect(search.verdict != .unknown, "\(text)")
