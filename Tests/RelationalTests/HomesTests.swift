@@ -134,7 +134,31 @@ import Testing
     let scenario = try Self.bank("homes=null", "faults=[{at: 0s, for: 5s, isolate: a}]")
     let fix = try #require(Remedy.all(for: [(scenario, Self.run(scenario))])[0])
     #expect(fix.changes == ["strategy.coordinated=[withdraw]"])
-    #expect(fix.alternatives.map(\.changes) == [["homes={by: {withdraw: account}, local: 100%}"]])
+    #expect(fix.alternatives.map(\.changes) == [["homes={by: {withdraw: account}, local: 1}"]])
     #expect(fix.alternatives[0].run["availability"] == 1 && fix.run["availability"] < 0.9)
+  }
+
+  /// Each ward has two doctors. Only the two of the last ward have different homes.
+  @Test(arguments: [2, 20]) func theSearchFindsRelatedKeysWithDifferentHomes(blocks: Int) throws {
+    let last = 6 * blocks + 1
+    let scenario = try Self.bank(
+      "workload.data=\"INSERT INTO accounts SELECT i, i / 6 * 3 + i % 3 FROM generate_series(0, \(last - 2)) i; INSERT INTO accounts VALUES (\(last - 1), 999), (\(last), 999); INSERT INTO duty SELECT id, true FROM accounts\"",
+      "workload.schema=\"CREATE TABLE accounts (id int PRIMARY KEY, ward int); CREATE TABLE duty (id int PRIMARY KEY, is_on boolean)\"",
+      "workload.transactions.0.params.account.range=[0, \(last)]",
+      "workload.transactions.0.sql=\"SELECT count(*) AS n FROM accounts JOIN duty USING (id) WHERE is_on AND ward = (SELECT ward FROM accounts WHERE id = :account); ABORT IF :n < 2; UPDATE duty SET is_on = false WHERE id = :account\"",
+      "invariants.0.sql=\"SELECT ward FROM accounts JOIN duty USING (id) GROUP BY ward HAVING NOT bool_or(is_on)\"",
+      "strategy={kind: crdt}")
+    #expect(try ConflictSearch(scenario).conflicts.map(\.transactions) == [["withdraw"]])
+  }
+
+  /// The two homes are not equally far from their quorums.
+  @Test(.slow) func theSearchFindsARaceOfTwoHomesUnderAQuorum() throws {
+    let scenario = try Self.bank(
+      "regions=[us-east-1, eu-west-1, ap-southeast-1]", "network={preset: aws}",
+      "strategy={kind: quorum}", "workload.timeout=2s",
+      "workload.transactions.0.params.account.range=[1, 2]",
+      "workload.transactions.0.sql=\"SELECT sum(balance) AS n FROM accounts; ABORT IF :n < 120; UPDATE accounts SET balance = balance - 1 WHERE id = :account\"",
+      "invariants.0.sql=\"SELECT 1 FROM accounts HAVING sum(balance) < 119\"")
+    #expect(try ConflictSearch(scenario).verdict == .violated)
   }
 }

@@ -33,7 +33,8 @@ import Testing
     #expect(
       try members(["properties"]).keys.sorted() == [
         "about", "bug", "capacity", "cell", "clocks", "cost", "duration", "expect", "failures",
-        "faults", "invariants", "machine", "name", "network", "operator", "places", "preset",
+        "faults", "homes", "invariants", "machine", "name", "network", "operator", "places",
+        "preset",
         "procedure", "random-faults", "regions", "requirements", "runbook", "script", "seed",
         "settle", "strategy",
         "traffic", "twin", "variants", "workload",

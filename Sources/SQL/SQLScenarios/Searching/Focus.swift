@@ -45,7 +45,10 @@ struct Focus: Equatable {
       var own: [Int] =
         anchor?.transaction == place.transaction ? [anchor?.positions[place.parameter] ?? 0] : []
       if domain.role == .amount {
-        own = [domain.count - 1, 0] + own + related.amounts.compactMap(domain.position).prefix(3)
+        // Two values that are next to each other give ranges that touch, such as two bookings.
+        own =
+          [domain.count - 1, 0] + (width > 2 && domain.count > 1 ? [1] : []) + own
+          + related.amounts.compactMap(domain.position).prefix(3)
       } else {
         let known: [Int] = domain.role == .key ? shared.compactMap(domain.position) : []
         own = Array((own + known + (0..<min(2, domain.count))).distinct.prefix(min(2, width)))

@@ -26,6 +26,7 @@ final class GroupSearch {
   ]
   private static let walkShare: Double = 0.1
   private static let laterCallsShare: Double = 0.12
+  private static let neighboursShare: Double = 0.1
 
   private let group: [SearchedTransaction]
   private let runner: CallRunner
@@ -35,6 +36,8 @@ final class GroupSearch {
   private let clients: [Int]
   private let budget: Int
   private var passes: [Pass] = []
+  /// The drives that ended before a guard. Any later call can still reach it.
+  private var unfinishedDrives: [(drive: GuardDrive, rules: [SearchedRule])] = []
 
   init(
     _ group: [SearchedTransaction], rules: [SearchedRule], _ concurrencies: [Concurrency],
@@ -54,6 +57,7 @@ final class GroupSearch {
     let rules: [SearchedRule] = findings.rules
     planPasses()
     for (shape, share) in Self.shapes {
+      if shape == [1, 1, 1] { searchNeighbours() }
       if shape == [2, 2] {
         for pass in passes {
           pass.races.continueMergedStates(until: limit(pass.share * Self.laterCallsShare))
@@ -72,9 +76,21 @@ final class GroupSearch {
       coverage.add(
         SearchCoverage.Gap(.idle, transaction: transaction.name, rules: rules.map(\.name), reason))
     }
+    for (drive, rules) in unfinishedDrives {
+      if let gap = drive.gap { findings.add(gap, for: rules) }
+    }
     for gap in findings.gaps { coverage.add(gap) }
     coverage.states += passes.reduce(0) { $0 + $1.races.walk.starts.count }
     coverage.merges += passes.reduce(0) { $0 + $1.races.merges }
+  }
+
+  private func searchNeighbours() {
+    guard !findings.rules.isEmpty, !findings.isOver else { return }
+    let races: RaceSearch = passes[0].races
+    let neighbours: Neighbours = Neighbours(in: races.walk, until: limit(Self.neighboursShare))
+    for concurrency in concurrencies where concurrency.kind != .failover {
+      races.search(neighbours, under: concurrency, until: limit(2 * Self.neighboursShare))
+    }
   }
 
   private func applies(_ shape: RaceSearch.Shape, under concurrency: Concurrency) -> Bool {
@@ -182,7 +198,7 @@ final class GroupSearch {
         continue
       }
       let exposed: [SearchedRule] = rules(exposedBy: group[index])
-      if let gap = drive.gap { findings.add(gap, for: exposed) }
+      if drive.gap != nil { unfinishedDrives.append((drive, exposed)) }
       for start in drive.starts {
         guard let gap = start.remoteGuard else {
           findings.check(start.state)

@@ -26,8 +26,9 @@ struct GuardDrive {
 
   /// The states just before the guards.
   private(set) var starts: [StateWalk.Start] = []
-  /// Set if a guard was not reached, and no state before it is known.
-  private(set) var gap: SearchCoverage.Gap?
+  /// Set while a guard has not been reached, and no state before it is known.
+  var gap: SearchCoverage.Gap? { isEndless && hasUntestedGuard ? remoteGuard(calls: nil) : nil }
+  private var isEndless: Bool = false
   /// False if extrapolated states lack the rows or responses that further calls would add.
   private(set) var isExact: Bool = true
 
@@ -61,9 +62,8 @@ struct GuardDrive {
     let keys: [Int] = positions.indices.filter {
       transaction.domains[$0].role == .key && transaction.domains[$0].count > 2
     }
-    var isEndless: Bool = states.count > Self.firstCalls && useUpRows(from: start, varying: nil)
+    isEndless = states.count > Self.firstCalls && useUpRows(from: start, varying: nil)
     for place in keys { isEndless = useUpRows(from: start, varying: (place, index)) || isEndless }
-    if isEndless, hasUntestedGuard { gap = remoteGuard(calls: nil) }
   }
 
   /// Whether it counts rows for a guard that has never refused a call.

@@ -88,13 +88,29 @@ final class RaceSearch {
         return keys.distinct.sorted() + calls.sorted() + [Int(truncatingIfNeeded: end)]
       }
     }
-    return all.map { moves in
-      let own = moves.compactMap { bits[$0.call.transaction] }
-      let writers = own.filter { $0.writes != 0 }
-      return Side(
-        caller: caller, moves: moves,
-        transactions: (writers.isEmpty ? own : writers).reduce(0) { $0 | $1.own },
-        uses: own.reduce(0) { $0 | $1.uses }, writes: own.reduce(0) { $0 | $1.writes })
+    return all.map { side($0, by: caller) }
+  }
+
+  private func side(_ moves: [Move], by caller: Caller) -> Side {
+    let own = moves.compactMap { bits[$0.call.transaction] }
+    let writers = own.filter { $0.writes != 0 }
+    return Side(
+      caller: caller, moves: moves,
+      transactions: (writers.isEmpty ? own : writers).reduce(0) { $0 | $1.own },
+      uses: own.reduce(0) { $0 | $1.uses }, writes: own.reduce(0) { $0 | $1.writes })
+  }
+
+  /// Examines pairs of given calls from the initial state, until the work reaches a limit.
+  func search(_ neighbours: Neighbours, under concurrency: Concurrency, until limit: Int) {
+    let start: StateWalk.Start = walk.starts[0]
+    for (one, other) in neighbours.pairs where runner.work < limit && !findings.isOver {
+      let sides: [Side] = zip([one, other], concurrency.callers).compactMap { call, caller in
+        walk.run(walk.group[call.transaction], call.positions, by: caller, on: start.state).move
+          .map { side([$0], by: caller) }
+      }
+      if sides.count == 2, concurrency.allows(sides[0], sides[1]) {
+        examine(sides, from: start, concurrency)
+      }
     }
   }
 

@@ -4,6 +4,7 @@
 //   1. `Focus` gives each key one to three values, and `StateWalk` finds the reachable states.
 //   2. `GuardDrive` adds the states just before a guard refuses a call.
 //   3. `RaceSearch` runs two or three sides from each state, and `Concurrency` merges their rows.
+//      It also runs the pairs of calls that `Neighbours` finds among many more values.
 //   4. `RuleChecker` queries the rules, and `Findings` has the simulator replay each suspect.
 
 import Histories

@@ -36,7 +36,7 @@ struct TrialScheduler {
   private(set) var regions: [Region.ID]
   private let base: Scenario
   private let clientRegions: [Region.ID]
-  private let commitsLocally: Bool
+  let commitsLocally: Bool
   /// The command of an operator, if the scenario has one.
   private let promotion: OperatorPlan.Action?
   /// A time after which an isolated region should have lost its role.
