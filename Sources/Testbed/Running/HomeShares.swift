@@ -7,7 +7,7 @@ import ScenarioFile
 import Simulation
 import Workloads
 
-/// The number of drawn calls for each location, kind of request and home.
+/// The weight of the drawn calls for each location, kind of request and home.
 struct HomeShares {
   private struct Kind: Hashable {
     let location: Int
@@ -26,8 +26,12 @@ struct HomeShares {
     let clients: [Int] = Array(measured.clients.homes.prefix(scenario.clientNames.count))
     locations = clients.distinct
     let calls: [Call] = measured.callRecord?.calls ?? []
-    let readers: Set<Int> = Set(
-      calls.indices.lazy.filter(measured.isServedLikeRead).map { calls[$0].transaction })
+    // A call that finds nothing to change is a read, so one transaction can have calls of both kinds.
+    let readPercents: [Int: Int] = Dictionary(grouping: calls.indices) { calls[$0].transaction }
+      .mapValues { rows in
+        let reads: Int = rows.count(where: measured.isServedLikeRead)
+        return reads == 0 ? 0 : max(1, 100 * reads / rows.count)
+      }
     let first: [Int] = locations.compactMap(clients.firstIndex)
     let callers: [Int] =
       scenario.script?.map(\.client)
@@ -37,8 +41,11 @@ struct HomeShares {
     for client in callers {
       let intent: Intent = workload.next(for: client, { _ in true }, &random)
       let call: Call? = Call(intent.procedure.begin())
-      let isRead: Bool = call.map { $0.isReadOnly || readers.contains($0.transaction) } ?? false
-      counts[Kind(location: clients[client], isRead: isRead, home: intent.home), default: 0] += 1
+      let reads: Int = call.map { readPercents[$0.transaction] ?? ($0.isReadOnly ? 100 : 0) } ?? 0
+      for (isRead, weight) in [(true, reads), (false, 100 - reads)] where weight > 0 {
+        counts[Kind(location: clients[client], isRead: isRead, home: intent.home), default: 0] +=
+          weight
+      }
     }
     let used: Set<Region.ID?> = Set(counts.keys.map(\.home))
     homes = ([nil] + scenario.topology.ids.map(Optional.some)).filter(used.contains)
