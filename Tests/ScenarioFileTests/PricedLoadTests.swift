@@ -57,7 +57,7 @@ import Testing
     #expect(common.map { $0.offeredRate?.rounded() } == [60, 60, 60, 10])
     // Heartbeats do not grow with the load.
     #expect(abs(dollars(common[0], "egress") / dollars(bills[0], "egress") - 1.5) < 1e-3)
-    #expect(common[0].isWhole && common[1].isWhole)
+    #expect(common[0].isComplete && common[1].isComplete)
   }
 
   @Test func everyPresetStatesItsPricing() throws {
@@ -87,7 +87,7 @@ import Testing
     let rest = "usd: 1, source: a quote, date: 2026-06-17"
     let prices =
       "[{item: storage, unit: GB, \(rest)}, {item: database, unit: hour, quantity: 9, \(rest)}]"
-    #expect(try bill(redis, "cost.prices=\(prices)").isWhole)
+    #expect(try bill(redis, "cost.prices=\(prices)").isComplete)
   }
 
   @Test(arguments: [
@@ -112,7 +112,7 @@ import Testing
     for (item, amount) in expected {
       #expect(abs(dollars(bill, item) - amount) <= amount / 20, "\(item): \(dollars(bill, item))")
     }
-    #expect(bill.isWhole)
+    #expect(bill.isComplete)
   }
 
   @Test func dynamoDBIsBilledOnceForARegionWithZones() throws {

@@ -120,7 +120,7 @@ import Testing
       "strategy: {preset: \(name)}\ncost: {provider: \(cloud ?? .aws), storage: 1GB, "
         + "compute: {price: 1, instances: {\(regions[0]): 1}}}")
     // No source was found for the prices of these products.
-    #expect(bill.isWhole == !(name.hasPrefix("cockroachdb") || name.hasPrefix("redis")))
+    #expect(bill.isComplete == !(name.hasPrefix("cockroachdb") || name.hasPrefix("redis")))
   }
 
   /// Computes every item of an Azure design from its rates and the published prices.
@@ -179,7 +179,8 @@ import Testing
     }
     #expect(bill.items.allSatisfy { item in expected.contains { item.name.hasPrefix($0.item) } })
     let total = expected.map(\.dollars).reduce(0, +)
-    #expect(bill.isWhole && abs(bill.monthly / total - 1) < 0.03, "\(bill.monthly), not \(total)")
+    #expect(
+      bill.isComplete && abs(bill.monthly / total - 1) < 0.03, "\(bill.monthly), not \(total)")
   }
 
   private func bill(regions: [String], _ rest: String, catalog: Catalog = .standard) throws -> Bill
@@ -211,7 +212,7 @@ import Testing
     let prices = bills.map { bill in
       Dictionary(uniqueKeysWithValues: bill.items.map { ($0.name, $0.price?.dollars) })
     }
-    #expect(bills.allSatisfy { $0.isWhole } && prices.allSatisfy { $0 == prices[0] })
+    #expect(bills.allSatisfy { $0.isComplete } && prices.allSatisfy { $0 == prices[0] })
     for (region, price) in storage { #expect(prices[0]["storage \(region)"] == price) }
   }
 

@@ -35,7 +35,7 @@ import Testing
   /// Each write leaves its region for each other one once, with its record.
   @Test(.slow) func egressIsForTheSizeOfRecords() throws {
     let (large, small) = (try run("{kind: crdt}"), try run("{kind: crdt}", record: "0B"))
-    #expect(large.digest == small.digest && large.bill?.isWhole == true)
+    #expect(large.digest == small.digest && large.bill?.isComplete == true)
     func gigabytes(_ run: Run) -> Double {
       let lines = run.bill?.items.filter { $0.name.hasPrefix("egress") } ?? []
       return lines.reduce(0) { $0 + $1.quantity }

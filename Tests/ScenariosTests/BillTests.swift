@@ -62,7 +62,7 @@ import Traffic
     // Two questions of each resolver in 100 s; more load behind 500 of them asks nothing more.
     #expect(near("DNS queries", 2.0 * 500 * 26_280 / 1e6 * 0.4))
     #expect(near("health checks", 2 * 1.5))
-    #expect(bill.items.count == 10 && bill.isWhole)
+    #expect(bill.items.count == 10 && bill.isComplete)
     let sum =
       262.8 * 0.02 + 131.4 * 0.09 + (4 + 2) * 730 * 0.2 + 8 + 10 + 3 + 1_000 * 26_280 / 1e6 * 0.4
     #expect(abs(bill.monthly - sum) < 1e-6)
@@ -116,7 +116,7 @@ import Traffic
     for (item, line) in zip(bill.items, expected) {
       #expect(abs((item.dollars ?? -1) - line.1) < 1e-6, "\(item.name)")
     }
-    #expect(bill.isWhole && abs(bill.monthly - expected.reduce(0) { $0 + $1.1 }) < 1e-6)
+    #expect(bill.isComplete && abs(bill.monthly - expected.reduce(0) { $0 + $1.1 }) < 1e-6)
     // 9 kB: three units of 4 kB to read, nine of 1 kB to write.
     let large = dollars(Bill(plan, meter(9_000)))
     let reads = try #require(large["reads us-east-1"] ?? nil)
@@ -139,7 +139,7 @@ import Traffic
       bill.unpriced.map(\.name) == [
         "DNS queries", "storage us-east-1", "storage eu-west-1", "compute",
       ])
-    #expect(!bill.isWhole)
+    #expect(!bill.isComplete)
   }
 
   @Test(arguments: [
@@ -266,7 +266,7 @@ import Traffic
         "egress moon-1 -> us-east-1", "records", "database server us-east-1", "storage us-east-1",
         "compute us-east-1",
       ])
-    #expect(bill.perMillionOperations == nil && !bill.isWhole)
+    #expect(bill.perMillionOperations == nil && !bill.isComplete)
   }
 
   @Test func whatAStrategyDoesNotCountIsNotWhole() throws {

@@ -82,7 +82,7 @@ import Testing
 
   @Test(.slow, arguments: 60...80)
   func theScorecardFitsTheTerminal(width: Int) {
-    let lines = Scorecard(Self.quickstart.map(\.run)).lines(TextStyle(width: width))
+    let lines = ScoreTable(Self.quickstart.map(\.run)).lines(TextStyle(width: width))
     #expect(lines.contains { $0.hasPrefix("  quorum") } && lines.allSatisfy { $0.count <= width })
   }
 

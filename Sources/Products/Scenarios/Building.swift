@@ -25,15 +25,26 @@ extension Scenario {
     _ path: String, to value: Setting,
     file: String = #fileID, line: Int = #line, column: Int = #column
   ) throws(ScenarioError) -> Scenario {
-    let mark = Mark(line: line, column: column)
+    try setting([(path, value)], file: file, at: Mark(line: line, column: column))
+  }
+
+  /// Returns the scenario with several settings replaced. They are validated together.
+  package func setting(_ changes: [(path: String, value: Setting)], file: String, at mark: Mark)
+    throws(ScenarioError) -> Scenario
+  {
     let problems = Problems()
-    let tree = Override(path: path, value: value, mark: mark).apply(to: source, problems)
+    let tree = changes.reduce(source) {
+      Override(path: $1.path, value: $1.value, mark: mark).apply(to: $0, problems)
+    }
     var changed = try Self.decode(
       tree, name: name, variant: variant, catalog: catalog, file: file, at: mark, problems)
-    if path != "seed" { changed.seed = seed }
+    if !changes.contains(where: { $0.path == "seed" }) { changed.seed = seed }
     return changed
   }
 
   /// The scenario as the text of a file that `splitbrain run` accepts.
-  public var yaml: String { source.document }
+  public var yaml: String {
+    let isStated: Bool = source["seed"]?.scalarText ?? "1" == "\(seed)"
+    return (isStated ? source : source.with("seed", .word("\(seed)"))).document
+  }
 }

@@ -18,19 +18,27 @@ extension Scenario {
       strategies: strategies)
   }
 
-  package static func contents(ofFile path: String) throws(ScenarioError) -> [UInt8] {
-    func failure(_ message: String) -> ScenarioError {
-      let problem = Problem(mark: Mark(line: 1, column: 1), message: message)
-      return ScenarioError(file: path, problems: [problem])
+  /// Reads a built-in scenario, such as `quickstart`. `splitbrain list scenarios` has their names.
+  ///
+  /// - Returns: The scenario, or one for each variant in the file's order. The array is never empty.
+  public static func load(named name: String, catalog: Catalog = .standard) throws(ScenarioError)
+    -> [Scenario]
+  {
+    guard let shipped = ShippedScenario.named(name) else {
+      throw ShippedScenario.missing(name, "a built-in scenario")
     }
+    return try load(shipped.bytes, file: name, catalog: catalog)
+  }
+
+  package static func contents(ofFile path: String) throws(ScenarioError) -> [UInt8] {
     FileGuard.recordInput(path)
     guard let file = FileHandle(forReadingAtPath: path) else {
-      throw failure("the file does not exist or is not readable")
+      throw ScenarioError("the file does not exist or is not readable", file: path)
     }
     // One byte more than allowed shows that it is too long, however long it is.
     let data: Data?
     do { data = try file.read(upToCount: Limits.fileBytes + 1) } catch {
-      throw failure("the file cannot be read; check that it is not a directory")
+      throw ScenarioError("the file cannot be read; check that it is not a directory", file: path)
     }
     return Array(data ?? Data())
   }

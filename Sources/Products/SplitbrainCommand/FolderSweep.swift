@@ -18,7 +18,9 @@ struct SeedOptions: ParsableArguments {
 
   /// As many as can wait in memory.
   static func validate(_ seeds: Int) throws {
-    if seeds < 1 || seeds > 1_000_000 { throw ValidationError("--seeds must be from 1 to 1000000") }
+    guard (1...SweepRequest.mostSeeds).contains(seeds) else {
+      throw ValidationError("--seeds must be from 1 to \(SweepRequest.mostSeeds)")
+    }
   }
 }
 

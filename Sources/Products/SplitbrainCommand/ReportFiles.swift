@@ -83,7 +83,8 @@ struct ReportWriter {
       if let path { try WholeFile.write(try text(), to: path) }
     }
     try write(files.junit, cases.text)
-    try write(files.html, source.seeds == 1 ? try page(of: shown) : report.html(source))
+    try write(
+      files.html, source.seeds == 1 ? try RunReport.page(of: shown, source) : report.html(source))
     if let svg = files.svg {
       if let drawing = shown.lazy.compactMap({ WitnessDrawing(of: $0.run) }).first {
         try WholeFile.write(drawing.svg, to: svg)
@@ -104,12 +105,6 @@ struct ReportWriter {
     source.seeds == 1
       ? RunReport(shown, replay: source.replay, about: source.about).markdown
       : report.markdown(source)
-  }
-
-  private func page(of shown: [(run: Run, remedy: Remedy?)]) throws -> String {
-    let runs = shown.compactMap { run, _ in source.scenario(run.variant).map { (run, $0) } }
-    return RunReport(shown, replay: source.replay, about: source.about).html(
-      try RunFigures(repeating: runs))
   }
 
   private func trace(of runs: [Run]) throws -> String {

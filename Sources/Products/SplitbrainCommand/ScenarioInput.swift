@@ -104,10 +104,7 @@ enum ScenarioInput {
     }
     guard !path.contains("/"), !path.contains("."), !FileManager.default.fileExists(atPath: path)
     else { return nil }
-    let hint =
-      nearest(path, among: ShippedScenario.all.map(\.name)).map { "did you mean '\($0)'?" }
-      ?? "see `splitbrain list scenarios`"
-    Terminal.error("\(path):1:1: '\(path)' is not a file or a built-in scenario; \(hint)")
+    Terminal.error(ShippedScenario.missing(path, "a file or a built-in scenario").description)
     throw Status.badInput
   }
 

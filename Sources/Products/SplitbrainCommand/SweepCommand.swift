@@ -87,9 +87,6 @@ struct SweepCommand: ParsableCommand {
     try outputs.tryFiles(["--out": out, "--html": html])
     let scenarios = try ScenarioInput.load(scenario, overrides.settings, variant: variant)
     Terminal.warn(of: scenarios)
-    if swarm || guided, scenarios.contains(where: { $0.duration < .milliseconds(100) }) {
-      throw ValidationError("--swarm and --guided need a duration of at least 100ms")
-    }
     Terminal.catchInterrupt()
     let (file, campaign) = try ResultsInput.carryOut(on: out) {
       let file = try open(scenarios)
@@ -111,32 +108,17 @@ struct SweepCommand: ParsableCommand {
 
   /// The file, with this sweep as its plan.
   private func open(_ scenarios: [Scenario]) throws -> ResultsFile {
-    let isNew = try ResultsFile.isEmpty(out)
-    guard isNew || resume else {
+    guard try resume || ResultsFile.isEmpty(out) else {
       throw ValidationError("\(out) already exists. Pass --resume to continue it")
     }
-    let old = isNew ? nil : try ResultsInput.open(out)
-    let first = seed ?? old?.plan.firstSeed ?? scenarios[0].seed
-    let seeds =
-      seeds ?? old.map { first < $0.plan.last ? Int($0.plan.last - first) + 1 : 1 } ?? 1_000
-    guard first <= UInt64(Int64.max) - UInt64(seeds) + 1 else {
-      throw ValidationError("seeds must be below 2^63, the limit of SQLite integers")
+    var request = SweepRequest(scenarios, file: scenario, tool: ToolVersion.text)
+    request.settings = try ScenarioInput.expanded(overrides.settings, variant: variant)
+    request.search = guided ? .guided : swarm ? .swarm : .plain
+    (request.firstSeed, request.seeds) = (seed, seeds)
+    request.programs = NodeOptions.hashes(of: scenarios)
+    do { return try request.open(out) } catch let refusal as SweepRequest.Refusal {
+      throw ValidationError(refusal.description)
     }
-    // The version does not cover strategies and workloads from other packages. One run of each variant does.
-    var options = RunOptions.forDecisions
-    (options.probesRecovery, options.budget.triesWitnesses) = (false, false)
-    let digests = try scenarios.map {
-      try Runner.run($0, seed: $0.seed, options, wallClock: Sweep.wallClock).run.digest
-    }
-    var plan = SweepPlan(
-      scenarios, file: scenario,
-      settings: try ScenarioInput.expanded(overrides.settings, variant: variant),
-      search: guided ? .guided : swarm ? .swarm : .plain, tool: ToolVersion.text,
-      sample: digests.joined(separator: "\n"), firstSeed: first, seeds: seeds)
-    plan.addPrograms(NodeOptions.hashes(of: scenarios))
-    guard let old else { return try ResultsFile(creating: out, plan) }
-    try old.extend(to: plan)
-    return old
   }
 
   private func carryOut(_ campaign: Campaign, _ file: ResultsFile) throws {

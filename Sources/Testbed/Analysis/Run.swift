@@ -34,7 +34,8 @@ public struct Check: Sendable {
   public let basis: Basis
   /// The expected result, such as "holds", "violated" or "< 30s"; empty if nothing is expected or promised.
   public let expectation: String
-  /// The actual result, with its counterexamples.
+  /// The actual result, with its counterexamples. It holds for an invariant that was broken for a time and held in the end.
+  /// `Run.scorecard` calls that violated.
   public let verdict: Verdict
   /// Whether the result matches the expectation. An expected violation that occurs gives `holds`.
   public let outcome: Validity
@@ -94,8 +95,8 @@ public struct Run: Sendable {
   public let roles: [RoleChange]
   /// The coverage marks that its strategy has reached, each with when that was first.
   package let marks: [String: Instant]
-  /// What it would cost; nil if the scenario does not ask.
-  package var bill: Bill? { measures.bill }
+  /// What such a system would cost. It is nil unless the scenario has `cost`.
+  public var bill: Bill? { measures.bill }
   /// The length of the run in simulated time.
   public let simulated: Duration
   /// The number of simulation events that were processed.
@@ -126,9 +127,13 @@ public struct Run: Sendable {
   package var evidence = RunEvidence()
   /// The parts of the input that the run did not model as written.
   package var gaps: [InputGap] = []
+  /// The scenario, from which the run can be repeated. It is in an array, so that copying a run stays cheap.
+  package var origin: [Scenario] = []
 
   /// The worst outcome of all checks, which is `holds` if everything was as expected. It is unknown if nothing was
   /// checked, or if `isBelievable` is false.
+  ///
+  /// It also holds if the scenario expects a violation, or if one healed. To test what happened to the data, use `scorecard`.
   public var verdict: Validity {
     isBelievable ? checks.map(\.outcome).max() ?? .unknown : .unknown
   }

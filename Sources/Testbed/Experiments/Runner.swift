@@ -22,6 +22,8 @@ public enum Runner {
       options.report(.finished, of: scenario, seed: seed)
     }
     let simulated = try SimulatedRun(scenario, seed: seed, options, notice: notice)
+    // A repetition that was cancelled has ended early.
+    if options.isCancelled?() == true { throw CancellationError() }
     options.report(.checking, of: scenario, seed: seed)
     var analysis = AnalysisOptions()
     analysis.blackBox = options.blackBox

@@ -6,6 +6,13 @@ import Synchronization
 
 /// Threads that work through numbered pieces.
 package enum Workers {
+  /// Starts a thread whose stack is large enough for a simulation.
+  package static func start(_ work: @escaping @Sendable () -> Void) {
+    let thread = Thread(block: work)
+    thread.stackSize = 16 << 20
+    thread.start()
+  }
+
   /// Does all pieces. Returns when all results are delivered, or soon after somebody interrupts it: then with what is done.
   ///
   /// - Parameters:
@@ -21,11 +28,7 @@ package enum Workers {
   ) rethrows {
     guard count > 0 else { return }
     let floor = WorkFloor(count, work)
-    for _ in 0..<max(1, min(threads, count)) {
-      let thread = Thread { floor.work(lookahead: lookahead) }
-      thread.stackSize = 16 << 20
-      thread.start()
-    }
+    for _ in 0..<max(1, min(threads, count)) { start { floor.work(lookahead: lookahead) } }
     // Whoever waits no longer, or throws, wants no more.
     defer { floor.stop() }
     var delivered = 0

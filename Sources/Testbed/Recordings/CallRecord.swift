@@ -27,6 +27,9 @@ package protocol CallRecord: Sendable {
   /// Writes a region's tables to a SQLite file.
   func export(
     _ region: Region.ID, of recording: Recording, _ strategy: any Strategy, to path: String) throws
+  /// Runs a query on a region's tables.
+  func query(_ sql: String, _ region: Region.ID, of recording: Recording, _ strategy: any Strategy)
+    throws -> [[Datum]]
 }
 
 extension Recording {

@@ -22,8 +22,14 @@ package struct WorkloadEngines {
   let stores: [any DurableStore]
   /// Returns what the calls did, given the workload at the end of the run.
   let record: (any Workload) -> (any CallRecord)?
+  /// What the engines share.
+  let shared: AnyObject
 
-  package init(stores: [any DurableStore], record: @escaping (any Workload) -> (any CallRecord)?) {
+  package init(
+    stores: [any DurableStore], shared: AnyObject,
+    record: @escaping (any Workload) -> (any CallRecord)?
+  ) {
+    self.shared = shared
     self.stores = stores
     self.record = record
   }

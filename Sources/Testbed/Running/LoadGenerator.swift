@@ -10,7 +10,7 @@ struct LoadGenerator {
   let clients: Clients
   /// The regions that have clients: all but a witness.
   let regions: [Region.ID]
-  private(set) var workload: any Workload
+  var workload: any Workload
   /// Whether some compare-and-set was a read and then a write.
   private(set) var emulatesUpdates = false
   /// The time before the first request.
@@ -120,6 +120,12 @@ struct LoadGenerator {
         for turn in turns.reversed() { clients.wake(client, to: .next, after: turn.at, &world) }
       }
     }
+  }
+
+  /// Adds a turn to the script that has begun.
+  mutating func append(_ turn: ClientTurn, after delay: Duration, _ world: inout World) {
+    player?.append(turn)
+    clients.wake(turn.client, to: .next, after: delay, &world)
   }
 
   /// Lets no further operation begin.

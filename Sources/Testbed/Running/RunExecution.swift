@@ -154,13 +154,14 @@ struct RunExecution: ~Copyable {
   }
 
   var isOverBudget: Bool {
+    if options.isCancelled?() == true { return true }
     guard let most = options.mostWork else { return false }
     let bytes: Int = world.network.links.reduce(0) { $0 + $1.bytes }
     return simulationWork(events: world.events, bytes: bytes) > most
   }
 
-  /// Boots the regions, writes the initial state, and runs the workload and the faults.
-  mutating func playLoad() {
+  /// Boots the regions, and writes the initial state. The scenario's time starts after that.
+  mutating func setUp() {
     world.boot()
     driver.startRouter(&world)
     world.settle(within: .seconds(30))
@@ -185,6 +186,11 @@ struct RunExecution: ~Copyable {
       sampler = DataSampler(scenario, schema)
     }
     driver.standbyOperator = StandbyOperator(scenario, until: end, seed: seed, &world)
+  }
+
+  /// Sets up, and runs the workload and the faults.
+  mutating func playLoad() {
+    setUp()
     switch purpose {
     case .faultFree(let until), .idle(let until): end = min(end, until)
     case .measurement, .probes, .tracers: planFaults()
@@ -370,7 +376,9 @@ struct RunExecution: ~Copyable {
     }
     let isMeasured = purpose.isMeasurement
     let step = isMeasured ? max(scenario.duration / 500, .milliseconds(1)) : .milliseconds(250)
-    let isWatched = !isMeasured || options.progress != nil || options.mostWork != nil
+    let isWatched: Bool =
+      !isMeasured || options.progress != nil || options.mostWork != nil
+      || options.isCancelled != nil
     while isWatched, world.now + step < instant {
       if isFinished || isOverBudget { return }
       world.run(until: world.now + step)

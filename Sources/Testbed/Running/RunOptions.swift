@@ -36,6 +36,8 @@ public struct RunOptions: Sendable {
   package var predictsLiveRun = false
   /// A run whose load needs more than this `work` is abandoned with `OverBudget`.
   package var mostWork: Int?
+  /// Returns true if nobody waits for the run any more. It is then abandoned with `OverBudget`.
+  package var isCancelled: (@Sendable () -> Bool)?
   /// Whether the recording has snapshots of the regions' data during the load.
   package var samplesData: Bool = false
   /// Keep the load as a script; not together with `branch`.
@@ -55,7 +57,7 @@ public struct RunOptions: Sendable {
   public init() {}
 
   private static var isDebug: Bool {
-    #if DEBUG
+    #if DEBUG && !Optimized
       true
     #else
       false
@@ -116,7 +118,7 @@ package struct Branch: Sendable, Hashable {
   }
 }
 
-/// A run exceeded `RunOptions.mostWork`.
+/// A run exceeded `RunOptions.mostWork`, or was cancelled.
 package struct OverBudget: Error {}
 
 /// A deterministic estimate of what a simulation costs, in events. Large messages take longer to handle.

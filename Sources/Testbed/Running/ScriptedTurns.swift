@@ -47,6 +47,9 @@ struct TurnPlayer {
     for turn in script.reversed() { left[turn.client].append(turn) }
   }
 
+  /// Adds a turn after a client's others.
+  mutating func append(_ turn: ClientTurn) { left[turn.client].insert(turn, at: 0) }
+
   /// A client's next operation, or what it is drawn from: an open-loop arrival, or else a position in its own stream.
   mutating func next(of client: Int) -> (step: KeyValueStep?, arrival: Int?, random: Random) {
     let turn = left[client].removeLast()

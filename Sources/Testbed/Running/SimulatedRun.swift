@@ -1,5 +1,6 @@
 // The entry point of this module: simulates a scenario with one seed and returns its recording.
 
+import Histories
 import Recordings
 import ScenarioFile
 import Simulation
@@ -130,16 +131,33 @@ package struct SimulatedRun: Sendable {
   private func exportIfAsked(_ scenario: Scenario, _ options: RunOptions) throws {
     guard let folder = options.keepDatabases?(scenario, recording.seed) else { return }
     try WholeFile.makeFolder(folder)
-    let schema = scenario.strategy.strategy.schema(in: scenario.topology)
-    let keys = recording.clients.history.keyNames
     for contents in recording.simulation?.databases ?? [] {
-      let path = "\(folder)/\(scenario.topology.name(of: contents.region)).sqlite"
-      if let record = recording.callRecord {
-        try record.export(contents.region, of: recording, scenario.strategy.strategy, to: path)
-      } else {
-        try SQLiteStore(schema, tables: contents.tables, keys: keys).export(to: path)
-      }
+      try export(
+        contents, of: scenario,
+        to: "\(folder)/\(scenario.topology.name(of: contents.region)).sqlite")
     }
+  }
+
+  /// Writes a region's final database to a SQLite file.
+  package func export(_ contents: DatabaseContents, of scenario: Scenario, to path: String) throws {
+    guard let record = recording.callRecord else {
+      return try store(contents, of: scenario).export(to: path)
+    }
+    try record.export(contents.region, of: recording, scenario.strategy.strategy, to: path)
+  }
+
+  /// Runs a query on a region's final database.
+  package func query(_ sql: String, _ contents: DatabaseContents, of scenario: Scenario) throws
+    -> [[Datum]]
+  {
+    try recording.callRecord?.query(sql, contents.region, of: recording, scenario.strategy.strategy)
+      ?? store(contents, of: scenario).values(sql)
+  }
+
+  private func store(_ contents: DatabaseContents, of scenario: Scenario) throws -> SQLiteStore {
+    try SQLiteStore(
+      scenario.strategy.strategy.schema(in: scenario.topology), tables: contents.tables,
+      keys: recording.clients.history.keyNames)
   }
 }
 

@@ -10,7 +10,7 @@ package struct FaultPlan: Sendable {
   package let kind: String
   package let fault: any Fault
   /// When it is active: once, or for each occurrence.
-  package let windows: [Range<Instant>]
+  package private(set) var windows: [Range<Instant>]
   /// The entry on one line, for reports and for scenarios that are written back.
   package let text: String
   package let mark: Mark
@@ -18,7 +18,7 @@ package struct FaultPlan: Sendable {
   package let stream: String
 
   /// Whether it destroys its regions for good: an `outage` without `for`.
-  package let isPermanent: Bool
+  package private(set) var isPermanent: Bool
   /// Whether the scenario says how long it lasts.
   package let hasEnd: Bool
 
@@ -47,6 +47,32 @@ package struct FaultPlan: Sendable {
       return fault.actions(in: window, on: topology, &random, &tags)
         .filter { !isPermanent || $0.at < window.upperBound }
     }
+  }
+
+  /// The same fault, with the same stream, in one window that ends at another time.
+  package func ending(at end: Instant) -> FaultPlan {
+    var plan: FaultPlan = self
+    (plan.windows, plan.isPermanent) = (windows.prefix(1).map { $0.lowerBound..<end }, false)
+    return plan
+  }
+
+  /// Whether it only begins and ends, and draws nothing. Adding `for` to its text then changes nothing before that end.
+  package func canEndAnyTime(on topology: Topology) -> Bool {
+    guard let window = windows.first else { return false }
+    let unused: Random = Random(seed: 0)
+    var (random, tags): (Random, Tags) = (unused, Tags())
+    let actions: [TimedAction] = fault.actions(in: window, on: topology, &random, &tags)
+    for timed in actions {
+      guard case .install(var rule, _, _) = timed.action else { continue }
+      // These two draw a number, which then decides nothing.
+      let delay: Delay? = rule as? Delay
+      let isFixedDelay: Bool =
+        delay?.share == .always && delay?.by.lowerBound == delay?.by.upperBound
+      if !isFixedDelay, (rule as? Lose)?.share != .always { _ = rule.judge(.example, &random) }
+    }
+    var fresh: Random = unused
+    return random.next() == fresh.next()
+      && actions.allSatisfy { [window.lowerBound, window.upperBound].contains($0.at) }
   }
 
   /// Whether it is an operator's command.

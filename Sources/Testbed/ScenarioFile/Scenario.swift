@@ -12,7 +12,7 @@ public struct Scenario: Sendable {
   /// A short description of what the scenario shows.
   public internal(set) var about = ""
   /// The variant's name; nil if the file has no variants.
-  public internal(set) var variant: String?
+  public package(set) var variant: String?
   /// The published failure that it reproduces, if it belongs to the catalogue.
   package internal(set) var bug: KnownBug?
   /// The managed database that it models, if it is a preset.
@@ -77,7 +77,7 @@ public struct Scenario: Sendable {
   /// The settings from which the scenario was decoded, including overrides.
   public internal(set) var source: Setting
   /// The file's bytes, as they were read.
-  package internal(set) var text: [UInt8] = []
+  package var text: [UInt8] = []
 
   /// Whether this is the fixed configuration of a known bug.
   public var isTwin: Bool { bug != nil && variant == Variant.twin }
@@ -177,6 +177,9 @@ public struct Scenario: Sendable {
       Setting(list: faults), catalog, topology: topology, duration: duration, Problems())
     return scenario
   }
+
+  /// The texts that a results file has stored for SQL files, by path. Scenarios read them instead of those files.
+  @TaskLocal package static var storedFiles: [String: String] = [:]
 
   /// Changes the settings of a variant, after the overrides and before they are validated.
   package typealias Edit = (_ variant: String?, Setting) -> Setting

@@ -19,6 +19,20 @@ public struct ScenarioError: Error, CustomStringConvertible {
     self.problems = distinct
   }
 
+  /// Reports problems of settings that a program made at one place in its source.
+  package init(_ problems: [Problem], file: String, at mark: Mark) {
+    self.init(
+      file: file,
+      problems: problems.map { problem in
+        Problem(mark: mark, message: (problem.origin.map { "\($0): " } ?? "") + problem.message)
+      })
+  }
+
+  /// One error, by default about a whole file.
+  package init(_ message: String, file: String, at mark: Mark = Mark(line: 1, column: 1)) {
+    self.init(file: file, problems: [Problem(mark: mark, message: message)])
+  }
+
   /// The maximum number of errors that `lines` lists.
   public static let most = 100
 

@@ -40,10 +40,11 @@ extension Scenario {
     // The parser rejects what a tree can express and a file cannot, such as a repeated key.
     let text = Array(settings.document.utf8)
     let reader = ScenarioReader(catalog: catalog, problems: problems, stem: name)
-    let scenario = SettingParser.parse(text, problems).flatMap(reader.read)
+    // The paths of SQL files are relative to the working directory.
+    let scenario = SettingParser.parse(text, problems)
+      .flatMap { catalog.inliningFiles(in: $0, of: "", problems) }.flatMap(reader.read)
     guard var scenario, problems.all.isEmpty else {
-      throw ScenarioError(
-        file: file, problems: problems.all.map { Problem(mark: mark, message: $0.message) })
+      throw ScenarioError(problems.all, file: file, at: mark)
     }
     (scenario.variant, scenario.text) = (variant, text)
     return scenario

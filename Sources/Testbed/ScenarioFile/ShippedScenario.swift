@@ -1,6 +1,7 @@
 // The scenarios that ship with the tool. Commands accept their names in place of a file.
 
 import EmbeddedFiles
+import Support
 
 /// A file of the repository's `scenarios` folder, compiled into the tool.
 package struct ShippedScenario: Sendable {
@@ -43,5 +44,13 @@ package struct ShippedScenario: Sendable {
     return candidates.first {
       [$0.name, $0.path].contains(name) || $0.path == "scenarios/\(name).yaml"
     } ?? candidates.first { $0.text.split(separator: "\n").contains("name: \(name)") }
+  }
+
+  /// The error for a name that no scenario has.
+  package static func missing(_ name: String, _ expected: String) -> ScenarioError {
+    let hint: String =
+      nearest(name, among: all.map(\.name)).map { "did you mean '\($0)'?" }
+      ?? "see `splitbrain list scenarios`"
+    return ScenarioError("'\(name)' is not \(expected); \(hint)", file: name)
   }
 }

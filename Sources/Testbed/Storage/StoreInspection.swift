@@ -64,6 +64,18 @@ extension SQLiteStore {
     try ask(sql, Connection.mostSteps) { try $0.rows($1) }
   }
 
+  /// Returns the rows of a user's SELECT, with their types.
+  package func values(_ sql: String) throws -> [[Datum]] {
+    var rows: [[Datum]] = []
+    try ask(sql, Connection.mostSteps) { statement, connection in
+      try statement.each(connection) {
+        rows.append($0)
+        return true
+      }
+    }
+    return rows
+  }
+
   private func ask<Answer>(
     _ sql: String, _ steps: Int, _ body: (Statement, Connection) throws -> Answer
   ) throws

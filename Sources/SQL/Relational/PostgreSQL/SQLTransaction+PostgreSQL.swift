@@ -36,6 +36,19 @@ extension SQLTransaction {
   }
 }
 
+extension SQLTransaction {
+  /// Returns the `results` of an execution by their columns. Of two columns with one name, the later one counts.
+  package func columns(of results: [Datum]) -> [String: Datum] {
+    let pairs: [(String, Datum)] =
+      program.map { program in
+        zip(program.resultFields, results).map { field, stored in
+          (field.name, (try? field.type.returned(field.type.value(of: stored))) ?? stored)
+        }
+      } ?? zip(produced, results).map { ($0.name, $1) }
+    return Dictionary(pairs) { $1 }
+  }
+}
+
 extension PostgreSQLEngine {
   /// Runs a call. Its changes reach SQLite only when the strategy stores them.
   func execute(_ program: SQLTransaction.Program, _ call: Call, on storage: RegionStorage)

@@ -41,6 +41,16 @@ extension SQLType {
     }
   }
 
+  /// Returns a value for a program. Integers, reals, blobs and NULL keep their type, and other values are text.
+  func returned(_ value: SQLValue) throws -> Datum {
+    switch value {
+    case .boolean(let truth): .text("\(truth)")
+    case .float(let float): .real(float)
+    case .numeric: .text(try kind.text(of: value))
+    default: try datum(of: value)
+    }
+  }
+
   /// Reads a stored value or a drawn parameter.
   func value(of datum: Datum) throws -> SQLValue {
     switch datum {

@@ -134,6 +134,17 @@ package final class FinalTables {
     }
   }
 
+  /// Runs a query of a program, and returns all its rows.
+  package func allRows(of sql: String) throws(SQLError) -> [[Datum]] {
+    _ = try query(sql, limit: 0, explains: false)
+    do {
+      guard let (query, storage) = prepared[sql] else { return try values(sql) }
+      return try query.run(in: storage.openSession(), observes: false).map { row in
+        try zip(query.fields, row).map { try $0.type.returned($1) }
+      }
+    } catch { throw SQLError(error, in: sql) }
+  }
+
   private func queryPostgreSQL(_ sql: String, _ model: DatabaseSchema, limit: Int, explains: Bool)
     throws -> QueryResult
   {
@@ -162,7 +173,7 @@ package final class FinalTables {
       try guarded[sql]
       ?? GuardedStatement(sql, beginningWith: ["select", "with", "values"], on: cache.loader)
     guard query.statement.isReadOnly else {
-      throw SQLiteError(refusing: "an invariant must not write", at: 0)
+      throw SQLiteError(refusing: "the query must not write", at: 0)
     }
     guarded[sql] = query
     var rows: [[Datum]] = []

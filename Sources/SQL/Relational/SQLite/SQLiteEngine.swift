@@ -17,10 +17,10 @@ final class SQLiteEngine: RegionEngine {
   private static let declining: [Int32] = [1, 7].map { SQLITE_CONSTRAINT | $0 << 8 }
 
   private let front: Session
-  private var statements: [[Statement]]
+  /// By transaction. A stepped run adds transactions.
+  private var statements: [[Statement]] = []
 
   init(_ run: SQLRun, _ base: any Store, _ cache: RowCache, region: Int, of regions: Int) throws {
-    statements = run.transactions.map { _ in [] }
     front = try Session(cache, triggers: true, foreignKeys: true)
     super.init(run, base, rows: cache, region: region, of: regions)
     cache.sandbox.nextValue = { [unowned self] name in
@@ -79,6 +79,7 @@ final class SQLiteEngine: RegionEngine {
     var reads: [(key: Key, writer: Int64)] = []
     defer { execution.reads = reads }
     if run.keepsResults { execution.results = transaction.produced.map { _ in .null } }
+    while statements.count <= call.transaction { statements.append([]) }
     if statements[call.transaction].isEmpty {
       statements[call.transaction] = try transaction.statements.map {
         try connection.prepare($0.sql)

@@ -7,12 +7,12 @@ import Simulation
 
 /// The SQL side of one run.
 package final class SQLRun {
-  let transactions: [SQLTransaction]
+  @exclusivity(unchecked) private(set) var transactions: [SQLTransaction]
   package let options: SQLOptions
   /// Nil if each region runs one transaction at a time.
   package let isolation: IsolationOptions?
   /// Whether a transaction locks whole tables. Otherwise no statement needs a lock on its tables.
-  let locksTables: Bool
+  @exclusivity(unchecked) private(set) var locksTables: Bool
   /// Whether the results of statements, and the rows that each used, are retained.
   let keepsDetails: Bool
   @exclusivity(unchecked) package internal(set) var contention: Contention = Contention()
@@ -32,12 +32,10 @@ package final class SQLRun {
   /// The transactions as they resolve against later versions of the schema, by position and version.
   private var resolved: [SIMD2<Int>: Result<SQLTransaction, SQLError>] = [:]
   /// For each transaction, whether it can commit although a constraint has rejected one of its rows.
-  private(set) lazy var survivesFailures: [Bool] = {
-    let schemaIgnores: Bool = rows.database.objects.contains { object in
-      Lexeme.all(in: object.sql, dialect: .sqlite).contains { $0.key == "ignore" }
-    }
-    return transactions.map { schemaIgnores && !$0.isReadOnly || $0.survivesFailures }
-  }()
+  private(set) lazy var survivesFailures: [Bool] = transactions.map(canSurviveFailures)
+  private lazy var schemaIgnores: Bool = rows.database.objects.contains { object in
+    Lexeme.all(in: object.sql, dialect: .sqlite).contains { $0.key == "ignore" }
+  }
   @exclusivity(unchecked) package var rows: RowDirectory
   /// Every execution, in the order of time.
   @exclusivity(unchecked) package private(set) var executions: [Execution] = []
@@ -70,6 +68,32 @@ package final class SQLRun {
     interleavesKeys =
       InterleavedKeys.areNeeded(in: database, options)
       && InterleavedKeys.obstacle(in: database, transactions) == nil
+  }
+
+  private func canSurviveFailures(_ transaction: SQLTransaction) -> Bool {
+    schemaIgnores && !transaction.isReadOnly || transaction.survivesFailures
+  }
+
+  /// Prepares for a script that is not known yet.
+  package func expectAnyScript(copiesRows: Bool) {
+    keepsResults = true
+    if copiesRows { originals = [:] }
+  }
+
+  /// Adds a transaction during the run. Throws if the regions would have stored their tables in another way for it.
+  package func add(_ transaction: SQLTransaction) throws(SQLError) {
+    let obstacle: String? =
+      (interleavesKeys ? InterleavedKeys.obstacle(in: rows.database, [transaction]) : nil)
+      ?? (acceptsDuplicates ? DuplicateRows.obstacle(in: rows.database, [transaction]) : nil)
+    if let obstacle {
+      throw SQLError(
+        "SQL with \(obstacle) changes how the regions store their tables; declare it in the workload's transactions"
+      )
+    }
+    let survives: Bool = canSurviveFailures(transaction)
+    survivesFailures.append(survives)
+    transactions.append(transaction)
+    locksTables = locksTables || transaction.program?.prepared.locksTables == true
   }
 
   /// Returns a store that can run SQL on the registers of `base`.

@@ -316,11 +316,33 @@ package struct SQLWorkload: Workload {
     return copy
   }
 
+  /// Checks the SQL of one more turn of the script. Returns nil after an error.
+  package func transaction(_ source: SQLSource, _ problems: Problems) -> SQLTransaction? {
+    var trial: SQLWorkload = self
+    (trial.transactions, trial.parameters) = ([], [[]])
+    trial.add([(Self.scriptName, source, [], nil)], problems)
+    return trial.transactions.first
+  }
+
+  /// Appends a turn that runs such a transaction to a client's script.
+  package mutating func append(_ transaction: SQLTransaction, for client: Int) {
+    script[client, default: []].append((transactions.count, []))
+    transactions.append(transaction)
+    parameters.append([])
+  }
+
+  /// Appends a call to a client's script, unless it has an error.
+  package mutating func append(_ call: NamedCall, for client: Int, _ problems: Problems) {
+    let turn: Scripted? = scripted(call, at: Mark(line: 1, column: 1), problems)
+    if problems.all.isEmpty { script[client, default: []].append(turn) }
+  }
+
   /// Returns nil after an error. A transaction that has an error of its own is missing from `transactions`.
   private func scripted(_ call: NamedCall, at mark: Mark, _ problems: Problems) -> Scripted? {
-    guard transactions.count == weights.count else { return nil }
-    guard let index = transactions.firstIndex(where: { $0.name == call.name }) else {
-      problems.report(mark, unknownName(call.name, "transaction", among: transactions.map(\.name)))
+    guard transactions.count >= weights.count else { return nil }
+    let named: ArraySlice<SQLTransaction> = transactions.prefix(weights.count)
+    guard let index = named.firstIndex(where: { $0.name == call.name }) else {
+      problems.report(mark, unknownName(call.name, "transaction", among: named.map(\.name)))
       return nil
     }
     let known = transactions[index].parameters

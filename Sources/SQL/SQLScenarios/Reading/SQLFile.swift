@@ -118,6 +118,7 @@ package enum SQLFile {
   /// Returns the text that a file stands for in a scenario, with the rows of files that `COPY` names.
   static func statements(in path: String, part: Part, isPostgreSQL: Bool) throws(SQLError) -> String
   {
+    if let stored = Scenario.storedFiles[path] { return stored }
     if part == .rows, RowFiles.isTable(path) { return try read(path, isSQL: false) }
     let text = try read(path, part: part)
     return isPostgreSQL ? try RowFiles.including(in: text, from: folder(of: path)) : text

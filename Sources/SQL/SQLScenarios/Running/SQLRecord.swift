@@ -101,14 +101,33 @@ extension SQLRecord {
       .export(to: path)
   }
 
-  /// The registers of a region that hold rows, and the version of its schema.
+  package func query(
+    _ sql: String, _ region: Region.ID, of recording: Recording, _ strategy: any Strategy
+  ) throws -> [[Datum]] {
+    try FinalTables(
+      rows, registers: RowHolders(recording, strategy).registers(of: region, self),
+      now: recording.simulation?.duration.nanoseconds ?? 0
+    ).allRows(of: sql)
+  }
+
   package func registers(of database: DatabaseContents) -> [Key: Datum] {
-    var registers = [Key: Datum](minimumCapacity: database.tables[0].count)
+    rows.registers(options) { database.tables[$0] }
+  }
+}
+
+extension RowDirectory {
+  /// The registers of a region that hold rows, and the version of its schema.
+  ///
+  /// - Parameter contents: Returns one of the strategy's tables in that region.
+  func registers(_ options: SQLOptions, contents: (Int) -> FlatRows) -> [Key: Datum] {
+    var registers: [Key: Datum] = [:]
     var versions: [Key: Int64] = [:]
     let columns = options.registerColumns
     for table in options.registerTables {
-      for row in database.tables[table]
-      where rows.isRow(row[columns.key]) || row[columns.key] == rows.schemaKey.map(Int64.init) {
+      let rows: FlatRows = contents(table)
+      registers.reserveCapacity(rows.count)
+      for row in rows
+      where isRow(row[columns.key]) || row[columns.key] == schemaKey.map(Int64.init) {
         let key = Key(row[columns.key])
         // Two shards have a row while its tablet moves.
         if options.registerTables.count > 1 {

@@ -20,7 +20,9 @@ extension SQLWorkload: EngineWorkload {
     let wrapped = try zip(stores, scenario.topology.ids).map {
       try run.store(over: $0, schema, region: $1, of: scenario.topology)
     }
-    return WorkloadEngines(stores: wrapped) { ($0 as? SQLWorkload).map { SQLRecord(run, $0) } }
+    return WorkloadEngines(stores: wrapped, shared: run) {
+      ($0 as? SQLWorkload).map { SQLRecord(run, $0) }
+    }
   }
 
   package func script(of turns: [ClientTurn], in recording: Recording, isStepped: Bool)

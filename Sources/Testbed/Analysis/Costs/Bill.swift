@@ -6,16 +6,18 @@ import ScenarioFile
 import Simulation
 import Traffic
 
-/// What a system like the one in a run would cost.
-package struct Bill: Sendable {
+/// What a system like the one in a run would cost, in US dollars.
+///
+///     if let bill = run.bill { print(bill.monthly, bill.items.map { ($0.name, $0.dollars) }) }
+public struct Bill: Sendable {
   /// One thing that is paid for.
-  package struct Item: Sendable {
+  public struct Item: Sendable {
     /// "egress us-east-1 -> eu-west-1".
-    package let name: String
+    public let name: String
     /// How much of it: a month, or in an incident more than usual.
-    package let quantity: Double
+    public let quantity: Double
     /// What `quantity` counts: "GB", "million", "instance hours".
-    package let unit: String
+    public let unit: String
     /// Nil: it is not priced.
     package let price: Price?
     /// Whether the quantity rests on an assumption that the scenario could replace.
@@ -28,7 +30,7 @@ package struct Bill: Sendable {
     /// The name without its regions, such as "storage".
     package var kind: String { String(name.prefix { $0 != " " }) }
     /// Dollars; nil if it is not priced.
-    package var dollars: Double? { price.map { quantity * $0.dollars } }
+    public var dollars: Double? { price.map { quantity * $0.dollars } }
   }
 
   /// What was used from the first fault on, beyond what as long a time before it would have used.
@@ -52,7 +54,8 @@ package struct Bill: Sendable {
   package let provider: Cloud
   package let scale: Int
   package let basis: Basis
-  package let items: [Item]
+  /// What is paid for in a month.
+  public let items: [Item]
 
   /// Operations a month.
   package let operations: Double
@@ -67,7 +70,7 @@ package struct Bill: Sendable {
   package static let hoursAMonth = 730.0
 
   /// Dollars a month, of what is priced.
-  package var monthly: Double { items.reduce(0) { $0 + ($1.dollars ?? 0) } }
+  public var monthly: Double { items.reduce(0) { $0 + ($1.dollars ?? 0) } }
   /// The dollars by which `monthly` may be off.
   package var error: Double {
     items.reduce(0) { $0 + ($1.dollars ?? 0) * ($1.sharedError + $1.samplingError) }
@@ -75,7 +78,7 @@ package struct Bill: Sendable {
   /// What has no price: the sum is short of it.
   package var unpriced: [Item] { items.filter { $0.price == nil } }
   /// Whether all that the design uses has a price.
-  package var isWhole: Bool { unpriced.isEmpty }
+  public var isComplete: Bool { unpriced.isEmpty }
   /// Dollars for a million acknowledged operations, of what is priced; nil if none was.
   package var perMillionOperations: Double? {
     operations > 0 ? monthly / operations * 1e6 : nil

@@ -33,9 +33,11 @@ extension Run {
       lateRepair,
     ]
     .compactMap(\.self)
-    return RunFindings(
+    var findings = RunFindings(
       checks: checks.map(CheckRecord.init), isBelievable: isBelievable, context: context,
       value: value(of:))
+    findings.seed = seed
+    return findings
   }
 
   /// False for a run on real servers, which has no digest and cannot be replayed.

@@ -80,6 +80,8 @@ package struct RunFindings: Sendable {
   /// A metric that is unknown has no entry.
   package var values: [Measure: Double] = [:]
   package var context: Context
+  /// Nil if its source does not say.
+  package var seed: UInt64?
 
   package init(
     checks: [CheckRecord], isBelievable: Bool, context: Context, value: (Measure) -> Double?

@@ -10,18 +10,25 @@ import Simulation
 import Support
 import Workloads
 
-/// The conflicts of one design.
-package struct ConflictSearch: Sendable {
+/// The SQL transactions of one design that break a rule together.
+///
+///     let search = try await shop.searchConflicts()
+///     for conflict in search.conflicts { print(conflict.transactions, conflict.scenario.yaml) }
+public struct ConflictSearch: Sendable {
   /// Transactions that break a rule.
-  package struct Conflict: Sendable {
-    package let check: String
-    package let transactions: [String]
+  public struct Conflict: Sendable {
+    /// The name of the invariant or constraint.
+    public let check: String
+    /// The names of the transactions.
+    public let transactions: [String]
+    /// A script of a few calls whose run breaks the rule.
+    public internal(set) var scenario: Scenario
     /// False if the rule breaks although no two transactions overlap.
     package let isConcurrent: Bool
     /// Whether its script has a partition.
     package let needsFault: Bool
     /// What the check found.
-    package let message: String
+    public let message: String
     /// The `duration`, `faults` and `script` that show it.
     package let script: Setting
     /// The overrides with which `run` shows it.
@@ -38,7 +45,7 @@ package struct ConflictSearch: Sendable {
   /// The invariants that were searched, and the constraints that the schema has.
   package let checks: [String]
   /// Every set of concurrent transactions that breaks a rule, also if a part of it does so alone.
-  package let pairs: [Conflict]
+  package private(set) var pairs: [Conflict]
   package let coverage: SearchCoverage
   /// The number of simulated runs.
   package let runs: Int
@@ -46,7 +53,7 @@ package struct ConflictSearch: Sendable {
   package let isInterrupted: Bool
 
   /// The smallest sets of transactions that break each rule.
-  package var conflicts: [Conflict] { pairs.filter { isSmallest($0.transactions, for: $0.check) } }
+  public var conflicts: [Conflict] { pairs.filter { isSmallest($0.transactions, for: $0.check) } }
 
   /// The invariants that the initial data does not meet. They are not searched.
   package var goals: [String] { coverage.goals }
@@ -67,12 +74,14 @@ package struct ConflictSearch: Sendable {
     }
   }
 
-  package var verdict: Validity {
+  /// Violated if there is a conflict, and unknown if a rule or a transaction could not be tested. The search is bounded, so
+  /// `holds` is no proof.
+  public var verdict: Validity {
     !pairs.isEmpty ? .violated : undecided.isEmpty && idle.isEmpty ? .holds : .unknown
   }
 
   /// Returns unknown for a rule that was not searched.
-  package func verdict(on check: String) -> Validity {
+  public func verdict(on check: String) -> Validity {
     if pairs.contains(where: { $0.check == check }) { return .violated }
     let isOpen: Bool = coverage.gaps.contains { $0.rules.contains(check) }
     return checks.contains(check) && !isOpen && complaints.isEmpty && !isInterrupted
@@ -80,7 +89,7 @@ package struct ConflictSearch: Sendable {
   }
 
   /// The transactions that are in no conflict, although they changed rows, and those that only read.
-  package var free: [String] {
+  public var free: [String] {
     let readers = scenario.tableWorkload?.drawnTransactions.filter(\.isReadOnly).map(\.name) ?? []
     let untested: [String] = gaps.compactMap(\.transaction)
     return (transactions + readers).distinct.filter { name in
@@ -135,6 +144,14 @@ package struct ConflictSearch: Sendable {
     pairs = judge.conflicts.filter { [goals = coverage.goals] in !goals.contains($0.check) }
     (self.coverage, runs, complaints) = (coverage, judge.runs, judge.complaints)
     self.isInterrupted = isInterrupted()
+  }
+
+  /// Replaces the scenario of each conflict, which has no script at first, by its counterexample.
+  package mutating func readCounterexamples() throws(ScenarioError) {
+    for index in pairs.indices {
+      pairs[index].scenario = try scenario.changed(by: pairs[index].overrides)
+      pairs[index].scenario.seed = scenario.seed
+    }
   }
 
   private static func base(of scenario: Scenario) throws(Refusal) -> (Scenario, overrides: [String])

@@ -67,10 +67,7 @@ final class TrialReplays: TrialJudge {
       for check in checks where outcome.broken[check] != nil && broken.insert(check).inserted {
         record(check, trial, schedule, outcome, needsAllCalls: predicted.contains(check))
       }
-      // One transaction can also start in the middle of the other.
-      for sixths in trial.kind == .overlap && index == 0 && trial.sides.count == 2
-        ? [2, -2, 4, -4, 1, -1, 3, -3] : []
-      {
+      for sixths in index == 0 ? shifts(for: trial, isSuspect: !predicted.isEmpty) : [] {
         var shifted: TrialSchedule = schedule
         shifted.offset = .microseconds(outcome.longestCall.nanoseconds / 60_000 * 10) * sixths
         schedules.append(shifted)
@@ -78,6 +75,17 @@ final class TrialReplays: TrialJudge {
       index += 1
     }
     return broken
+  }
+
+  /// How much later the second of two sides can also start, in sixths of a call. One transaction can
+  /// start in the middle of another, and a region that is far from its quorum needs a head start.
+  private func shifts(for trial: ConflictTrial, isSuspect: Bool) -> [Int] {
+    guard trial.sides.count == 2 else { return [] }
+    switch trial.kind {
+    case .overlap: return [2, -2, 4, -4, 1, -1, 3, -3]
+    case .merge: return isSuspect && !scheduler.commitsLocally ? [-1, 1, -2, 2] : []
+    case .failover: return []
+    }
   }
 
   /// The first of these trials also finds a region that accepts writes, which a standby may not.
@@ -135,8 +143,9 @@ final class TrialReplays: TrialJudge {
     let replaced: [String] = entries.map { "\($0.name)=null" }
     conflicts.append(
       ConflictSearch.Conflict(
-        check: check, transactions: trial.transactions, isConcurrent: trial.isConcurrent,
-        needsFault: schedule.partition != nil, message: outcome.broken[check] ?? "",
+        check: check, transactions: trial.transactions, scenario: base,
+        isConcurrent: trial.isConcurrent, needsFault: schedule.partition != nil,
+        message: outcome.broken[check] ?? "",
         script: Setting(.map(entries)),
         overrides: overrides.filter { !replaced.contains($0) }
           + entries.map { "\($0.name)=\($0.value.flow)" }))

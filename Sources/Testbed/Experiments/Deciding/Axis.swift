@@ -16,6 +16,8 @@ package struct Axis: Sendable, Hashable {
     package let description: String
   }
 
+  package init(path: String, values: [String]) { (self.path, self.values) = (path, values) }
+
   /// Reads "workload.rate=100/s..10000/s" or "strategy.acknowledge=local,one,majority".
   ///
   /// - Parameters:

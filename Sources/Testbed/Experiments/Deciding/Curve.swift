@@ -9,10 +9,16 @@ import ScenarioFile
 import Simulation
 
 /// Designs at each value of a setting.
-package struct Curve: Sendable {
+///
+///     let curve = try await shop.curve("network.scale", values: [1, 2, 4], seeds: 1...3)
+///     print(curve, curve.points.map { $0[.writeP99].median })
+public struct Curve: Sendable {
   package let axis: Axis
   /// Every design at every value: the values of the first, then those of the next. It has the runs.
   package var comparison: Comparison
+
+  /// The design at each value, in the order of the values.
+  public var points: [Candidate] { comparison.candidates }
 
   /// One design over all values.
   package struct Line: Sendable {

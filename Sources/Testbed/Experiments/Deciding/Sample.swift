@@ -275,5 +275,5 @@ extension [Sample] {
   package func spread(_ measure: Measure) -> Spread { spread(Figure(measure)) }
 
   /// Whether everything that would be billed has a price.
-  package var areBillsWhole: Bool { allSatisfy { $0.bill?.isWhole ?? true } }
+  package var areBillsWhole: Bool { allSatisfy { $0.bill?.isComplete ?? true } }
 }

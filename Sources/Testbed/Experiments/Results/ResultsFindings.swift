@@ -11,10 +11,14 @@ extension ResultsFile {
   private static let batch: Int = 1_000
 
   /// Passes the findings of a variant's runs to `body`, in the order of their seeds.
-  package func findings(of variant: String, most: Int = .max, _ body: (UInt64, RunFindings) -> Void)
-    throws
-  {
-    let names = try notableChecks()
+  ///
+  /// - Parameter hasAllRules: Whether they also have the guarantees that no report shows, which takes longer.
+  package func findings(
+    of variant: String, most: Int = .max, hasAllRules: Bool = false,
+    _ body: (UInt64, RunFindings) -> Void
+  ) throws {
+    let names =
+      try hasAllRules ? rows("SELECT DISTINCT name FROM checks").map { $0[0] } : notableChecks()
     let metrics = RunFindings.metrics.map(ResultsSchema.column).joined(separator: ", ")
     var last: Int64 = -1
     for start in stride(from: 0, to: most, by: Self.batch) {
@@ -38,10 +42,11 @@ extension ResultsFile {
         context.assumptions = row[7].split(separator: "\n").map(String.init)
         context.remarks = row[8].split(separator: "\n").map(String.init)
         context.gaps = try StoredJSON.value(from: row[10])
-        let findings = RunFindings(
+        var findings = RunFindings(
           checks: checks[row[0]] ?? [], isBelievable: row[1].isEmpty, context: context
         ) { RunFindings.metrics.firstIndex(of: $0).flatMap { Double(row[11 + $0]) } }
-        body(UInt64(row[0]) ?? 0, findings)
+        findings.seed = UInt64(row[0])
+        body(findings.seed ?? 0, findings)
       }
       last = end
     }

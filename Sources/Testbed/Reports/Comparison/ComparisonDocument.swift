@@ -31,8 +31,8 @@ extension ComparisonTable {
   }
 
   /// It is green only if every design is sound, and meets the requirements.
-  private var opening: Scorecard {
-    var scorecard = comparison.scorecard
+  private var opening: ScoreTable {
+    var scorecard = comparison.scoreTable
     scorecard.isClear =
       scorecard.isClear
       && Decision(comparison.candidates).entries.allSatisfy { $0.verdict == .holds }

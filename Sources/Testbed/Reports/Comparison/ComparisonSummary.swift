@@ -80,8 +80,8 @@ extension Comparison {
     }
   }
 
-  var scorecard: Scorecard {
-    Scorecard(name, candidates.map(DesignScore.init), isClear: verdict == .holds)
+  var scoreTable: ScoreTable {
+    ScoreTable(name, candidates.map(DesignScore.init), isClear: verdict == .holds)
   }
 
   /// One sentence for each design that failed a promise of its strategy or an expectation of the scenario.

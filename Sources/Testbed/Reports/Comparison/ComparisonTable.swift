@@ -61,7 +61,7 @@ package struct ComparisonTable {
       + names("Estimated quantities") { $0.isEstimate }
     let unpriced = sentences { bill in
       let names = bill.unpriced.map(\.name).distinct.joined(separator: ", ")
-      return bill.isWhole ? nil : "Not priced, and not in the totals: \(names)"
+      return bill.isComplete ? nil : "Not priced, and not in the totals: \(names)"
     }
     return basis + unpriced + marked
       + (sources.isEmpty ? [] : ["Price sources: \(sources.joined(separator: "; "))."])

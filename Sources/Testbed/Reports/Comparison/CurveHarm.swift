@@ -13,13 +13,13 @@ struct CurveHarm {
   /// For each design, its score at each value.
   let scores: [[DesignScore]]
   /// All of them in one scorecard, which selects the rules.
-  private let scorecard: Scorecard
+  private let scorecard: ScoreTable
 
   init(_ curve: Curve) {
     axis = curve.axis
     names = curve.lines.map(\.name)
     scores = curve.lines.map { $0.points.map(DesignScore.init) }
-    scorecard = Scorecard(curve.comparison.name, scores.flatMap(\.self))
+    scorecard = ScoreTable(curve.comparison.name, scores.flatMap(\.self))
   }
 
   /// Whether any data was harmed.

@@ -11,7 +11,7 @@ package enum BillReport {
   static func lines(_ bill: Bill) -> [String] {
     let cells = bill.items.map(Self.cells)
     let million = bill.perMillionOperations.map { ", \(moneyText($0)) per million operations" }
-    let short = bill.isWhole ? "" : " (incomplete: some items have no price)"
+    let short = bill.isComplete ? "" : " (incomplete: some items have no price)"
     var head = [
       "  cost          \(moneyText(bill.monthly)) a month\(short)\(million ?? "")",
       "      \(bill.provider.rawValue) prices, \(grouped(bill.scale)) × \(basis(bill))",
@@ -90,7 +90,7 @@ extension Bill: JSONObject {
     json("error?", "The dollars by which perMonth may be off.") { $0.error }
     json("perMillionOperations") { $0.perMillionOperations }
     json("operationsPerSecond") { $0.offeredRate }
-    json("isWhole", "Whether everything that is billed has a price.") { $0.isWhole }
+    json("isWhole", "Whether everything that is billed has a price.") { $0.isComplete }
     json.list("items", \.items) { item($0, sum: "perMonth?") }
     json.list("notPriced", \.unpriced) { json in
       json("name") { $0.name }

@@ -16,7 +16,7 @@ package struct DecisionReport {
   /// Whether closed forms give the sensitivity, because no search was asked for.
   package var estimatesSensitivity: Bool = false
   /// The scorecard with which `compare` opens. In `decide`, the matrix has the rules.
-  var opening: Scorecard?
+  var opening: ScoreTable?
 
   package init(_ comparison: Comparison, _ decision: Decision, _ flips: [Flip], file: String) {
     self.comparison = comparison

@@ -106,7 +106,7 @@ extension Decision {
       sentences.append("It refuses or aborts up to \(percentText(share)) of the requests.")
     }
 
-    if let bill = winner.medianBill, !bill.isWhole {
+    if let bill = winner.medianBill, !bill.isComplete {
       sentences.append("Its bill is a lower bound, with items \(bill.gaps).")
     }
     let cheaper = open.map(\.candidate).filter {

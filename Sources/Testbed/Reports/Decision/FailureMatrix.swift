@@ -48,7 +48,7 @@ struct FailureMatrix {
         measure == .cost ? $0.candidate.medianBill != nil : $0.candidate.yearlyDowntime != nil
       }
     }
-    let scorecard = Scorecard("", entries.map { DesignScore($0.candidate) })
+    let scorecard = ScoreTable("", entries.map { DesignScore($0.candidate) })
     // The cells of the failures show the guarantees that a requirement names.
     let rules = scorecard.ruleColumns.filter { scorecard.roles[$0.title] ?? .other <= .workload }
     let rows = entries.map { entry -> [Document.Cell] in

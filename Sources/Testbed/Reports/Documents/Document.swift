@@ -83,7 +83,7 @@ package struct Document {
 
   package let title: String
   /// What happened to the data of each design. It opens the report.
-  var scorecard: Scorecard?
+  var scorecard: ScoreTable?
   /// Sentences that stand before the headline, in a report without a scorecard.
   package var findings: [Cell] = []
   /// The answer, in one sentence. It can be empty if there is a scorecard or there are findings.

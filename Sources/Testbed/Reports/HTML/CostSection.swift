@@ -36,7 +36,7 @@ extension ComparisonTable {
   }
 
   private static func total(_ bill: Bill) -> String {
-    MetricText.value(bill.monthly, .cost, isBillComplete: bill.isWhole)
+    MetricText.value(bill.monthly, .cost, isBillComplete: bill.isComplete)
   }
 
   /// Empty if nothing is priced.

@@ -62,7 +62,7 @@ package struct RunFigures {
   }
 
   /// The sections that follow the scorecard, and are not folded.
-  func opening(_ runs: [Run], _ scorecard: Scorecard) -> [Document.Section] {
+  func opening(_ runs: [Run], _ scorecard: ScoreTable) -> [Document.Section] {
     let designs = paired(runs)
     let broken = scorecard.designs.flatMap(\.rules).filter {
       $0.role <= .workload && $0.verdict == .violated

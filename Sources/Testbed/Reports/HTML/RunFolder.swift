@@ -82,12 +82,12 @@ package final class RunFolder: Sendable {
   }
 
   /// A scorecard for each scenario, with its designs in the order of their names.
-  private var scorecards: [Scorecard] {
+  private var scorecards: [ScoreTable] {
     let runs = summaries(in: files).sorted { ($0.order.3, $0.name) < ($1.order.3, $1.name) }
     let scenarios = Dictionary(grouping: runs, by: \.order.1).sorted { $0.key < $1.key }
     return scenarios.prefix(Self.mostScorecards).map { scenario, runs in
       let designs = Dictionary(grouping: runs, by: \.design).sorted { $0.key < $1.key }
-      return Scorecard(
+      return ScoreTable(
         scenario, designs.map { DesignScore($0, $1.map(\.findings)) },
         isClear: runs.allSatisfy { $0.order.0 == 2 })
     }

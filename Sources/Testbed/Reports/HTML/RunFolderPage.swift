@@ -1,7 +1,7 @@
 // The index page of `serve`. runs.js fills its tables from /runs.json, and polls for new runs while the page is open.
 
 enum RunFolderPage {
-  static func text(_ scorecards: [Scorecard]) -> String {
+  static func text(_ scorecards: [ScoreTable]) -> String {
     Page(
       title: "Runs",
       opening: "<div id=\"scorecards\">\(scorecards.map { $0.markup(isTitled: true) })</div>",

@@ -80,7 +80,7 @@ struct RunTables {
       [
         name, moneyText(bill.monthly), bill.perMillionOperations.map(moneyText) ?? "-",
         bill.incident.map { Self.signed($0.extra) } ?? "-",
-        bill.isWhole ? "none" : grouped(bill.unpriced.count),
+        bill.isComplete ? "none" : grouped(bill.unpriced.count),
       ]
     }
     let head = [

@@ -132,7 +132,7 @@ package struct SavedRun: Decodable, Sendable {
       headline: problems.compactMap(\.self).joined(separator: " "), verdict: outcome.worst,
       sections: [Document.Section("Saved report", .main, [.note(note), .code([report])])] + more,
       scope: name)
-    document.scorecard = Scorecard(
+    document.scorecard = ScoreTable(
       scenario ?? name, [DesignScore(designName, [findings])], isClear: outcome.worst == .holds)
     return document.html
   }

@@ -44,7 +44,7 @@ package enum PlaygroundUpdate {
 
   /// - Parameter runs: Those that have finished.
   package static func scorecard(_ runs: [Run], isComplete: Bool) -> JSON {
-    var scorecard = Scorecard(runs)
+    var scorecard = ScoreTable(runs)
     scorecard.isClear = scorecard.isClear && isComplete
     let failures = runs.compactMap { run in
       run.failureBesidesScorecard.map { "\(run.designName): \($0)." }

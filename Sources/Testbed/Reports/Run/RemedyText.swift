@@ -28,12 +28,18 @@ extension Remedy {
   }
 
   private func command(_ label: String, after harmed: Run) -> String {
-    // Other variants may not know these options, and the file may expect the harm.
+    // Other variants may not know these options.
     let variant = harmed.variant.map { ["--variant", $0] } ?? []
-    let expects =
-      run.verdict == .holds && (rules == nil || harmed.statedChecks.isEmpty) ? [] : ["expect={}"]
     return "\(label): "
-      + ReplayLine.joined(variant + (changes + expects).flatMap { ["--set", $0] })
+      + ReplayLine.joined(variant + overrides(after: harmed).flatMap { ["--set", $0] })
+  }
+
+  /// The changes, and one that removes `expect:` if that is about the harm.
+  package func overrides(after harmed: Run) -> [String] {
+    let keepsExpectations: Bool =
+      harmed.origin[0].source["expect"] == nil
+      || run.verdict == .holds && (rules == nil || harmed.statedChecks.isEmpty)
+    return changes + (keepsExpectations ? [] : ["expect={}"])
   }
 
   /// What the run with the fix showed, and its price, for a page that has no row for the fix.

@@ -42,7 +42,7 @@ package struct RunReport {
     let chapters = designs.filter { !omitsPassed || !$0.run.hasPassed }.map { run, remedy in
       TextTable.fitted(report.details(run, fix: remedy?.lines(after: run) ?? []), to: style.width)
     }
-    let scorecard = Scorecard(runs, fixes: designs.map { $0.remedy?.rows ?? [] }).lines(style)
+    let scorecard = ScoreTable(runs, fixes: designs.map { $0.remedy?.rows ?? [] }).lines(style)
       .map { $0 + "\n" }.joined()
     return ([scorecard] + chapters).joined(separator: "\n")
   }
@@ -52,6 +52,15 @@ package struct RunReport {
   /// - Parameter more: Sections that follow the report's own.
   package func html(_ figures: RunFigures = RunFigures(), more: [Document.Section] = []) -> String {
     document(figures, more: more)?.html ?? ""
+  }
+
+  /// Returns the page of `run --html`. It repeats the runs for their maps and messages.
+  package static func page(of designs: [(run: Run, remedy: Remedy?)], _ source: Provenance) throws
+    -> String
+  {
+    let runs = designs.compactMap { run, _ in source.scenario(run.variant).map { (run, $0) } }
+    return RunReport(designs, replay: source.replay, about: source.about).html(
+      try RunFigures(repeating: runs))
   }
 
   /// Nil without runs.
@@ -68,11 +77,11 @@ package struct RunReport {
     let remedies: [Remedy?] = designs.map {
       hasRoom || figures != nil || $0.remedy?.rules != nil ? $0.remedy : nil
     }
-    let scorecard = Scorecard(runs, fixes: remedies.map { $0?.rows ?? [] })
+    let scorecard = ScoreTable(runs, fixes: remedies.map { $0?.rows ?? [] })
     let fixes = Remedy.lines(
       for: zip(runs, remedies).compactMap { run, remedy in remedy.map { (run: run, remedy: $0) } }
     ).map(Document.Block.paragraph)
-    var sections = figures?.opening(runs, Scorecard(runs)) ?? []
+    var sections = figures?.opening(runs, ScoreTable(runs)) ?? []
     sections += chapters(figures, width: width)
     sections += [
       Document.Section(figures == nil ? "" : "Fixes", .summary, fixes),

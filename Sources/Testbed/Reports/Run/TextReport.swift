@@ -19,7 +19,7 @@ public struct TextReport {
 
   /// Returns the report of a run, ending in a newline.
   public func text(_ run: Run) -> String {
-    let scorecard = Scorecard([run]).lines(TextStyle(width: 80, isColored: colours))
+    let scorecard = ScoreTable([run]).lines(TextStyle(width: 80, isColored: colours))
     return (scorecard + ["", details(run)]).joined(separator: "\n")
   }
 

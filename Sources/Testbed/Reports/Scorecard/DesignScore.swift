@@ -16,6 +16,8 @@ struct DesignScore {
     var runs: [Validity: Int] = [:]
     /// The worst violation, or else the first reason for an unknown verdict, or else the first result.
     var reading: Reading?
+    /// The first seed with the worst verdict.
+    var seed: UInt64?
 
     var verdict: Validity { runs.keys.max() ?? .unknown }
   }
@@ -24,9 +26,12 @@ struct DesignScore {
   struct Total {
     var count: Int = 0
     var runs: Int = 0
+    /// The seed of the first of those runs.
+    var seed: UInt64?
 
-    mutating func add(_ value: Double?) {
+    mutating func add(_ value: Double?, seed: UInt64? = nil) {
       guard let value, value > 0 else { return }
+      self.seed = self.seed ?? seed
       // A file can hold any number.
       count += Int(min(value.rounded(.up), 1e12))
       runs += 1
@@ -37,13 +42,14 @@ struct DesignScore {
   /// If it is the run of another design with a fix, the name of that fix.
   var fixLabel: String?
   private(set) var runs: Int = 0
+  private(set) var firstSeed: UInt64?
   private(set) var rules: [Rule] = []
   private(set) var lost: Total = Total()
   private(set) var discarded: Total = Total()
   private(set) var lostUpdates: Total = Total()
   /// Nil if a run did not record it.
   private(set) var acknowledged: Int? = 0
-  private(set) var runsWithUnknownLosses: Int = 0
+  private(set) var unknownLosses: Total = Total()
   private(set) var conclusiveRuns: Int = 0
   /// The clients that never recovered, and all clients of the runs in which some did not.
   private(set) var stranded: Total = Total()
@@ -78,15 +84,16 @@ struct DesignScore {
   mutating func add(_ run: RunFindings) {
     let context = run.context
     runs += 1
+    firstSeed = firstSeed ?? run.seed
     conclusiveRuns += run.isConclusive ? 1 : 0
-    for rule in run.rules { add(rule, isConclusive: run.isConclusive) }
-    lost.add(run.values[.lostAcknowledgedWrites])
-    discarded.add(run.values[.discardedWrites])
-    lostUpdates.add(run.values[.lostUpdates])
+    for rule in run.rules { add(rule, of: run) }
+    lost.add(run.values[.lostAcknowledgedWrites], seed: run.seed)
+    discarded.add(run.values[.discardedWrites], seed: run.seed)
+    lostUpdates.add(run.values[.lostUpdates], seed: run.seed)
     acknowledged = acknowledged.flatMap { sum in
       context.acknowledgedWrites.map { sum + min(max($0, 0), 1 << 40) }
     }
-    runsWithUnknownLosses += run.values[.lostAcknowledgedWrites] == nil ? 1 : 0
+    unknownLosses.add(run.values[.lostAcknowledgedWrites] == nil ? 1 : 0, seed: run.seed)
     addService(of: run)
     hasFaults = hasFaults || context.faults > 0 || run.values[.rto] ?? 0 > 0
     if settings.count < 2, !settings.contains(context.setting) { settings.append(context.setting) }
@@ -104,7 +111,7 @@ struct DesignScore {
     let inLostRegions: Int = context.service?.clientsInLostRegions ?? 0
     if context.clientsNeverRecovered > 0 || run.values[.rto] == .infinity {
       let count: Int = max(1, context.clientsNeverRecovered)
-      stranded.add(Double(count))
+      stranded.add(Double(count), seed: run.seed)
       clientsBesideStranded.add(Double(context.clients))
       tied.add(Double(min(count, inLostRegions)))
       runsWithOthersStranded += count > inLostRegions ? 1 : 0
@@ -126,11 +133,11 @@ struct DesignScore {
     if lostService == nil || isWorst { lostService = loss }
   }
 
-  private mutating func add(_ result: RunFindings.Rule, isConclusive: Bool) {
+  private mutating func add(_ result: RunFindings.Rule, of run: RunFindings) {
     let index = rules.firstIndex { $0.name == result.name } ?? rules.count
     if index == rules.count { rules.append(Rule(name: result.name, role: result.role)) }
     rules[index].role = min(rules[index].role, result.role)
-    guard isConclusive || result.verdict != .holds else { return }
+    guard run.isConclusive || result.verdict != .holds else { return }
     let rule = rules[index]
     // A violation that lasts is worse than one that heals.
     func rank(_ reading: Reading) -> (Int, Double, Double) {
@@ -141,6 +148,7 @@ struct DesignScore {
     if rule.runs.isEmpty || result.verdict > rule.verdict || isFurther {
       rules[index].reading = result.reading
     }
+    if rule.runs.isEmpty || result.verdict > rule.verdict { rules[index].seed = run.seed }
     rules[index].runs[result.verdict, default: 0] += 1
   }
 

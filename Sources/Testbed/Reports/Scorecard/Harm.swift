@@ -62,6 +62,18 @@ extension DesignScore {
     return harms + [conflicts, interruption].compactMap(\.self)
   }
 
+  /// The seed of a run that shows a harm.
+  func seed(of harm: Harm) -> UInt64? {
+    switch harm.kind {
+    case .brokenRule, .brokenGuarantee: harm.rule.flatMap { self[rule: $0]?.seed }
+    case .lostWrites: lost.seed ?? uncountedLoss?.seed
+    case .neverRecovered: stranded.seed
+    case .discardedWrites: discarded.seed
+    case .lostUpdates: lostUpdates.seed
+    case .lostService: nil
+    }
+  }
+
   private func sentence(on rule: Rule) -> String {
     let count = rule.runs[.violated] ?? 0
     // The conclusion of a consistency model's proof says nothing without its operations.

@@ -18,7 +18,7 @@ extension DesignScore {
     conclusiveRuns > 0 ? Document.Cell("✓", .holds) : Document.Cell("?", .unknown)
   }
 
-  var hasUnknownWrites: Bool { runsWithUnknownLosses > 0 && uncountedLoss == nil }
+  var hasUnknownWrites: Bool { unknownLosses.runs > 0 && uncountedLoss == nil }
 
   func cell(rule name: String) -> Document.Cell {
     guard let rule = self[rule: name] else { return Document.Cell("-") }
@@ -44,7 +44,7 @@ extension DesignScore {
     if discarded.count > 0 {
       return Document.Cell("! \(grouped(discarded.count))\(all) discarded", .unknown)
     }
-    if hasUnknownWrites { return Document.Cell("?\(briefShare(runsWithUnknownLosses))", .unknown) }
+    if hasUnknownWrites { return Document.Cell("?\(briefShare(unknownLosses.runs))", .unknown) }
     return acknowledged == 0 ? Document.Cell("none") : cellWithoutFinding
   }
 

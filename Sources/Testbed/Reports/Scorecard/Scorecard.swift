@@ -1,214 +1,181 @@
-// The table of designs against the user's rules, with a sentence for each harm. It opens the report of every command that runs designs.
+// The scorecard as data, for programs. `ScoreTable` is the table that reports print.
 
 import Analysis
 import Checking
-import Histories
+import Experiments
+import Foundation
 import ScenarioFile
 import Support
 
-/// The content of a scorecard. `ScorecardFormats.swift` prints it.
-struct Scorecard {
-  typealias Cell = Document.Cell
+/// What happened to the data and to the clients of each design, whether or not the scenario expected it.
+///
+/// A rule that was broken for a time is violated, even if it held in the end.
+///
+///     let scorecard = try await shop.sweep(seeds: 1...50).scorecard
+///     print(scorecard, scorecard.designs[0][.rto].median)
+///     try scorecard.require("not oversold")
+public struct Scorecard: Sendable, Equatable, Codable, CustomStringConvertible {
+  /// One row of a scorecard.
+  ///
+  ///     let design = run.scorecard.designs[0]
+  ///     print(design.name, design.harms, design[.availability].median)
+  public struct Design: Sendable, Equatable, Codable {
+    /// The name of the variant, or else that of the preset or strategy.
+    public let name: String
+    /// The number of runs.
+    public let runs: Int
+    /// A sentence for each harm to the data, and for clients that never recovered. An outage that ended is only a metric.
+    public let harms: [String]
+    /// The worst harm, or else the first thing that is unknown. Its name is the sentence that says so.
+    let outcome: Entry
+    let rules: [Entry]
+    let metrics: [String: [Amount]]
 
-  /// A heading, and the cell of each design.
-  struct Column {
-    let title: String
-    let cells: [Cell]
+    /// A metric over the runs. A scorecard has `rto`, `availability`, `writeP99`, `throughput`,
+    /// `lostAcknowledgedWrites`, `discardedWrites` and `lostUpdates`. Other metrics have no values.
+    public subscript(measure: Measure) -> Spread {
+      let known: [Double?] = (metrics[measure.name] ?? []).map(\.value)
+      return Spread(known + repeatElement(nil, count: max(0, runs - known.count)))
+    }
+
+    /// The worst verdict on an invariant or a guarantee. It is unknown if no run checked it.
+    public func verdict(on rule: String) -> Validity {
+      rules.first { $0.name == rule }?.verdict ?? .unknown
+    }
   }
 
-  let scenario: String
-  let designs: [DesignScore]
-  /// Whether the report found nothing else wrong, so that a scorecard without harm can say so in green.
-  var isClear: Bool
-  /// The most important role of each guarantee in any design.
-  let roles: [String: RunFindings.Role]
-
-  init(_ scenario: String, _ designs: [DesignScore], isClear: Bool = true) {
-    self.scenario = scenario
-    self.designs = designs.filter { $0.runs > 0 }
-    self.isClear = isClear
-    roles = designs.reduce(into: [:]) { $0.merge($1.roles, uniquingKeysWith: min) }
+  /// The error of `require`.
+  ///
+  ///     do { try scorecard.require() } catch let failure as Scorecard.Failure { print(failure.seed) }
+  public struct Failure: LocalizedError, Equatable, CustomStringConvertible {
+    /// `violated`, or `unknown` if nothing was violated.
+    public let verdict: Validity
+    /// The seed of a run that shows it. It is nil if there was no run.
+    public let seed: UInt64?
+    public let description: String
+    /// The same as `description`.
+    public var errorDescription: String? { description }
   }
 
-  /// - Parameter fixes: For each run, the runs with its fixes, which get rows below it.
-  init(_ runs: [Run], fixes: [[(label: String, run: Run)]] = []) {
-    let designs: [DesignScore] = runs.enumerated().flatMap { index, run -> [DesignScore] in
-      let rows: [DesignScore] = (fixes.dropFirst(index).first ?? []).map { label, fixed in
-        var fix = DesignScore("\(run.designName) + \(label)", [fixed.findings])
-        fix.fixLabel = label
-        return fix
+  /// A verdict, with the first seed that has it.
+  struct Entry: Sendable, Equatable, Codable {
+    let name: String
+    let verdict: Validity
+    let seed: UInt64?
+  }
+
+  /// The rows, in the order of the table.
+  public let designs: [Design]
+  /// The table and its sentences, as the command line prints them.
+  public let description: String
+
+  /// The worst verdict on an invariant or a guarantee over all designs. It is unknown for a name that no run checked.
+  public func verdict(on rule: String) -> Validity {
+    designs.map { $0.verdict(on: rule) }.max() ?? .unknown
+  }
+
+  /// Throws a `Failure` unless each of the rules held in every design. An unknown result fails too.
+  ///
+  /// Without names, it fails on any of the `harms`, and on anything about the data that is unknown.
+  public func require(_ rules: String...) throws {
+    let problems: [Entry] = designs.flatMap { design in
+      rules.isEmpty ? [design.outcome] : rules.map(design.entry)
+    }.filter { $0.verdict != .holds }
+    guard !designs.isEmpty else {
+      throw Failure(verdict: .unknown, seed: nil, description: "No run finished.")
+    }
+    guard let worst = problems.first(where: { $0.verdict == .violated }) ?? problems.first
+    else { return }
+    let lines: [String] = problems.map { problem in
+      problem.name.oneLine + (problem.seed.map { " See seed \($0)." } ?? "")
+    }
+    throw Failure(
+      verdict: worst.verdict, seed: worst.seed,
+      description: lines.joined(separator: "\n") + "\n\n" + description)
+  }
+}
+
+extension Scorecard.Design {
+  /// The verdict on a rule, with a sentence as its name.
+  fileprivate func entry(for rule: String) -> Scorecard.Entry {
+    guard let found = rules.first(where: { $0.name == rule }) else {
+      let reason: String = unknownName(rule, "rule that was checked", among: rules.map(\.name))
+      let end: String = reason.hasSuffix("?") ? "" : "."
+      return Scorecard.Entry(
+        name: "\(name): \(reason)\(end)", verdict: .unknown, seed: outcome.seed)
+    }
+    let sentence: String =
+      found.verdict == .violated ? "\(name) broke \"\(rule)\"." : "\(name): \"\(rule)\" is unknown."
+    return Scorecard.Entry(name: sentence, verdict: found.verdict, seed: found.seed)
+  }
+
+  fileprivate init(_ score: DesignScore, in table: ScoreTable, doubt: String?) {
+    let found: [Harm] = table.harms(of: score).filter { $0.kind != .lostService }
+    (name, runs, harms) = (score.name, score.runs, found.map(\.sentence))
+    rules = score.rules.map { rule in
+      Scorecard.Entry(
+        name: rule.name, verdict: doubt == nil ? rule.verdict : max(rule.verdict, .unknown),
+        seed: rule.seed ?? score.firstSeed)
+    }
+    metrics = Dictionary(
+      uniqueKeysWithValues: RunFindings.metrics.map {
+        ($0.name, score.spread($0).values.map(Scorecard.Amount.init(value:)))
+      })
+    let unknown: (text: String, seed: UInt64?)? =
+      doubt.map { ($0, score.firstSeed) } ?? score.firstUnknown(among: table.ruleNames)
+    outcome =
+      found.first.map {
+        Scorecard.Entry(
+          name: $0.sentence, verdict: .violated, seed: score.seed(of: $0) ?? score.firstSeed)
       }
-      return [DesignScore(run)] + rows
+      ?? Scorecard.Entry(
+        name: unknown.map { "\(score.name): \($0.text)." } ?? "No harm was found.",
+        verdict: unknown == nil ? .holds : .unknown, seed: unknown?.seed ?? score.firstSeed)
+  }
+}
+
+extension DesignScore {
+  /// Says why the absence of harm proves nothing. Returns nil if it does.
+  fileprivate func firstUnknown(among shown: [String]) -> (text: String, seed: UInt64?)? {
+    if conclusiveRuns == 0 { return ("no run was conclusive", firstSeed) }
+    let open: Rule? = rules.first {
+      $0.runs.keys.max() == .unknown && (shown.contains($0.name) || $0.role <= .schema)
     }
-    self.init(runs.first?.scenario ?? "", designs, isClear: runs.allSatisfy(\.hasPassed))
+    if let open { return ("\"\(open.name)\" is unknown", open.seed) }
+    return hasUnknownWrites ? ("the fate of some writes is unknown", unknownLosses.seed) : nil
+  }
+}
+
+extension Scorecard {
+  /// - Parameter doubt: Why no rule can count as held, if that is so.
+  init(_ table: ScoreTable, doubt: String? = nil) {
+    var table: ScoreTable = table
+    table.isClear = table.isClear && doubt == nil
+    designs = table.designs.map { Design($0, in: table, doubt: doubt) }
+    let warning: [String] = doubt.map { ["Nothing is certain to hold, because \($0)."] } ?? []
+    description = (table.lines(TextStyle(width: 80)) + warning).joined(separator: "\n")
   }
 
-  /// Such as "15 s in 3 regions, with us-east-1 isolated for 7 s". It has what all runs share.
-  var setting: String {
-    let settings = designs.flatMap(\.settings).distinct
-    let counts = designs.map(\.runs).distinct
-    let each = designs.count > 1 ? " of each design" : ""
-    let runs =
-      counts == [1]
-      ? ""
-      : counts.count == 1
-        ? Phrase.count(counts[0], "run") + each
-        : Phrase.count(designs.map(\.runs).reduce(0, +), "run")
-    return [settings.count == 1 ? settings[0] : "", runs].filter { !$0.isEmpty }.joined(
-      separator: "; ")
+  /// The scorecard of runs that were added up.
+  package init(_ report: SweepReport, isComplete: Bool) {
+    var table: ScoreTable = report.scoreTable
+    table.isClear = report.failures == nil
+    self.init(table, doubt: isComplete ? Self.doubt(report.complaints) : "runs are missing")
   }
 
-  // MARK: Columns
-
-  var columns: [Column] { dataColumns + serviceColumns }
-
-  /// What happened to the data.
-  var dataColumns: [Column] { ruleColumns + [promises, writes].compactMap(\.self) }
-
-  /// The names of the rules that have a column. A guarantee that held has one only if the scenario has no invariants.
-  var ruleNames: [String] {
-    let rules = designs.flatMap(\.rules).filter { !$0.isAboutLostWrites }
-    let hasInvariants = rules.contains { $0.role == .invariant }
-    let shown = rules.filter { rule in
-      let role = roles[rule.name] ?? rule.role
-      return role <= .workload || role == .named && !hasInvariants
-        || role <= .schema && rule.verdict == .violated
-    }.map(\.name).distinct
-    return RunFindings.Role.allCases.flatMap { role in shown.filter { roles[$0] == role } }
+  fileprivate static func doubt(_ complaints: [String]) -> String? {
+    complaints.first.map { "a run is unreliable (\($0))" }
   }
+}
 
-  var ruleColumns: [Column] {
-    ruleNames.map { name in Column(title: name, cells: designs.map { $0.cell(rule: name) }) }
+extension Run {
+  /// What happened to the data and to the clients in this run.
+  public var scorecard: Scorecard {
+    Scorecard(ScoreTable([self]), doubt: Scorecard.doubt(complaints))
   }
+}
 
-  /// One column for all other promises, if a design broke one.
-  private var promises: Column? {
-    let shown = ruleNames
-    let counts = designs.map { design in
-      design.rules.count {
-        $0.role == .promised && $0.verdict == .violated && !$0.isAboutLostWrites
-          && !shown.contains($0.name)
-      }
-    }
-    guard counts.contains(where: { $0 > 0 }) else { return nil }
-    let cells = zip(designs, counts).map { design, count in
-      count > 0 ? Cell("✗ \(count) broken", .violated) : design.cellWithoutFinding
-    }
-    return Column(title: "own promises", cells: cells)
-  }
-
-  var writes: Column { Column(title: "acknowledged writes", cells: designs.map(\.writesCell)) }
-
-  /// What happened to the clients.
-  var serviceColumns: [Column] {
-    func column(_ title: String, _ cell: (DesignScore) -> Cell) -> Column {
-      Column(title: title, cells: designs.map(cell))
-    }
-    let hasRecovery: Bool = designs.contains { $0.hasFaults || $0.stranded.count > 0 }
-    let hasOthers: Bool = designs.contains {
-      $0.tied.count > 0 && $0.tied.count < $0.clientsBesideStranded.count
-    }
-    return [column("available", \.availabilityCell), column("write p99") { $0.cell(.writeP99) }]
-      + (hasRecovery ? [column("RTO", \.recoveryCell)] : [])
-      + (hasOthers ? [column("RTO of others", \.otherRecoveryCell)] : [])
-      + [column("throughput") { $0.cell(.throughput) }]
-  }
-
-  // MARK: Sentences
-
-  func harms(of design: DesignScore) -> [Harm] { design.harms(roles: roles) }
-
-  /// A sentence for each harm and for each rule that could not be checked, or else one that says that there was no harm.
-  var sentences: [Cell] {
-    let names = ruleNames
-    let all =
-      designs.flatMap { design -> [Cell] in
-        let unknown = names.compactMap { design[rule: $0] }.filter {
-          $0.runs.keys.max() == .unknown
-        }
-        return harms(of: design).filter { $0.shared == nil && $0.kind != .lostService }
-          .map { Cell($0.sentence, $0.kind.tone) }
-          + unknown.map {
-            let runs = design.share($0.runs[.unknown] ?? 0)
-            return Cell("\(design.name): \"\($0.name)\" is unknown\(runs)\($0.clause)", .unknown)
-          }
-      }.distinct(by: \.text) + sharedHarms + lostService
-    guard all.isEmpty, isClear, designs.allSatisfy({ $0.conclusiveRuns > 0 }) else { return all }
-    let facts = [
-      names.isEmpty ? nil : names.count == 1 ? "\"\(names[0])\" held" : "every rule held",
-      designs.allSatisfy { $0.runsWithUnknownLosses == 0 } ? "no acknowledged write was lost" : nil,
-    ].compactMap(\.self)
-    let detail = facts.isEmpty ? "" : ": " + facts.joined(separator: ", and ")
-    return designs.isEmpty ? [] : [Cell("No harm was found\(detail).", .holds)]
-  }
-
-  /// The names of some designs, or nil if they are all.
-  private func subject(_ applies: (DesignScore) -> Bool) -> String? {
-    designs.allSatisfy(applies) ? nil : Phrase.list(designs.filter(applies).map(\.name))
-  }
-
-  private var sharedHarms: [Cell] {
-    designs.flatMap(harms).filter { $0.shared != nil }.distinct(by: \.shared).map { harm in
-      let names: String? = subject { harms(of: $0).contains { $0.shared == harm.shared } }
-      return Cell((names.map { "\($0): " } ?? "") + (harm.shared ?? ""), harm.kind.tone)
-    }
-  }
-
-  /// A sentence for each group of designs that lost service alike.
-  private var lostService: [Cell] {
-    var groups: [(loss: LostService, designs: [DesignScore])] = []
-    for design in designs {
-      guard let loss = design.lostService else { continue }
-      let index: Int? = groups.firstIndex {
-        $0.designs[0].share($0.designs[0].runsWithLostService)
-          == design.share(design.runsWithLostService) && $0.loss.joined(with: loss) != nil
-      }
-      if let index, let both = groups[index].loss.joined(with: loss) {
-        groups[index] = (both, groups[index].designs + [design])
-      } else {
-        groups.append((loss, [design]))
-      }
-    }
-    return groups.map { loss, members in
-      let names: String? = members.count == designs.count ? nil : Phrase.list(members.map(\.name))
-      return Cell(members[0].sentence(on: loss, of: names), Harm.Kind.lostService.tone)
-    }
-  }
-
-  /// The remarks and assumptions. Each is there once, however many designs share it.
-  var notes: [String] {
-    func labelled(_ text: String, _ applies: (DesignScore) -> Bool) -> String {
-      subject(applies).map { "\($0): \(text)" } ?? text.prefix(1).uppercased() + text.dropFirst()
-    }
-    let remarks = designs.flatMap { $0.remarks + $0.recoveryRemarks }.distinct.map { text in
-      let applies = { (design: DesignScore) in
-        (design.remarks + design.recoveryRemarks).contains(text)
-      }
-      let isOfSeveral = designs.contains { applies($0) && $0.runs > 1 }
-      return labelled(isOfSeveral ? "in at least one run, \(text)" : text, applies)
-    }
-    let assumptions = designs.flatMap(\.assumptions).distinct.map { text in
-      labelled(text) { $0.assumptions.contains(text) }
-    }
-    let broken = designs.flatMap { $0.brokenAssumptions.keys.sorted() }.distinct.map { text in
-      let names = subject { $0.brokenAssumptions[text] != nil }.map { " of \($0)" } ?? ""
-      return "A broken assumption waives promises\(names): \(text)."
-    }
-    let isUnmeasured = { (design: DesignScore) in
-      design.hasFaults && design.stranded.count == 0 && design.median(.rto) == nil
-        && design.recoveryRemarks.isEmpty
-    }
-    let unknown = [
-      ("the fate of some writes is unknown.", { (design: DesignScore) in design.hasUnknownWrites }),
-      ("recovery was not measured.", isUnmeasured),
-    ].filter { designs.contains(where: $0.1) }.map(labelled)
-    // The sentence on a fix says how it was tested.
-    let hasHeld = designs.contains {
-      $0.fixLabel == nil
-        && $0.rules.contains { $0.verdict == .holds && $0.reading?.course == .held }
-    }
-    return designs.flatMap(\.gaps).notes + remarks + unknown + broken + assumptions
-      + (hasHeld ? ["A ✓ is only for these runs. splitbrain explore searches for conflicts."] : [])
-      + (designs.contains { $0.runs > 1 } ? ["Counts are sums, and metrics are medians."] : [])
-  }
+extension Comparison {
+  /// What happened to the data and to the clients of each design, over all seeds and failures.
+  public var scorecard: Scorecard { Scorecard(scoreTable, doubt: Scorecard.doubt(complaints)) }
 }

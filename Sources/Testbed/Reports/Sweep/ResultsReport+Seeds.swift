@@ -52,7 +52,7 @@ extension ResultsReport {
     let outcomes = try file.rows(
       "SELECT outcome FROM runs WHERE variant = ? ORDER BY seed LIMIT \(SeedGrid.mostSeeds)",
       [.text(variant)])
-    let roles = report.scorecard.roles
+    let roles = report.scoreTable.roles
     var cells: [SeedGrid.Cell] = []
     try file.findings(of: variant, most: outcomes.count) { seed, findings in
       cells.append(

@@ -9,12 +9,12 @@ import ScenarioFile
 
 extension SweepReport {
   /// The runs of a file of results, added up there.
-  package init(_ file: ResultsFile) throws {
+  package init(_ file: ResultsFile, hasAllRules: Bool = false) throws {
     let outcomes = try file.rows("SELECT outcome, count(*) FROM runs GROUP BY outcome")
     let complaints = try file.rows(
       "SELECT complaints FROM runs WHERE complaints <> '' ORDER BY seed")
     self.init(
-      try file.plan.designs.map { try Group($0, file) },
+      try file.plan.designs.map { try Group($0, file, hasAllRules: hasAllRules) },
       Dictionary(
         uniqueKeysWithValues: outcomes.compactMap { row in
           Validity(rawValue: row[0]).map { ($0, Int(row[1]) ?? 0) }
@@ -25,9 +25,9 @@ extension SweepReport {
 }
 
 extension SweepReport.Group {
-  fileprivate init(_ design: SweepPlan.Design, _ file: ResultsFile) throws {
+  fileprivate init(_ design: SweepPlan.Design, _ file: ResultsFile, hasAllRules: Bool) throws {
     var score = DesignScore(design.variant.isEmpty ? design.strategy : design.variant)
-    try file.findings(of: design.variant) { score.add($1) }
+    try file.findings(of: design.variant, hasAllRules: hasAllRules) { score.add($1) }
     self.init(
       score: score, scenario: file.plan.scenario,
       variant: design.variant.isEmpty ? nil : design.variant, strategy: design.strategy,
@@ -206,7 +206,7 @@ package struct ResultsReport {
   private func violations(besides shownReplay: String?) throws -> [Document.Section] {
     let legend = "(✗ fails the sweep)"
     let every = try file.breaks()
-    let roles = report.scorecard.roles
+    let roles = report.scoreTable.roles
     // A comparison with an older file lists everything that is new or gone.
     let all = every.filter { way, _, _ in
       let own = report.groups.first { $0.variant ?? "" == way.variant }?.score[rule: way.check]

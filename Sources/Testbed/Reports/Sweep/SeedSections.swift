@@ -107,7 +107,7 @@ extension SeedSections {
   /// The report must have retained its samples.
   init(_ report: SweepReport, _ source: Provenance) {
     let metrics = Self.metrics(of: report.measures)
-    let roles = report.scorecard.roles
+    let roles = report.scoreTable.roles
     let designs = report.groups.map { group -> Design in
       let samples = group.samples
       let bad = [Validity.violated, .unknown].flatMap { verdict in

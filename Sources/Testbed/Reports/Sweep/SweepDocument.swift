@@ -17,13 +17,13 @@ extension SweepReport {
   }
 
   /// A swarm's notes say how many runs each broken assumption excused, so its scorecard does not name them.
-  var scorecard: Scorecard {
+  var scoreTable: ScoreTable {
     let designs = groups.map { group in
       var score = group.score
       if group.isSwarm { score.brokenAssumptions = [:] }
       return score
     }
-    return Scorecard(groups.first?.scenario ?? "", designs)
+    return ScoreTable(groups.first?.scenario ?? "", designs)
   }
 
   /// The report must have retained its samples.
@@ -68,7 +68,7 @@ extension SweepReport {
       title: "\(name): \(Phrase.count(runs, "run"))", headline: problems.joined(separator: " "),
       verdict: max(verdict, requirementsVerdict, .unknown), sections: sections,
       scope: "\(name): \(scope)" + (problems.isEmpty ? ". No promise or expectation failed" : ""))
-    document.scorecard = scorecard
+    document.scorecard = scoreTable
     document.scorecard?.isClear = problems.isEmpty
     document.summaryLines = .max
     document.assets = SeedGrid.assets

@@ -239,6 +239,9 @@ package struct SweepReport {
       ) { $0.report.requirementOutcomes.isEmpty ? nil : $0.report.requirementsVerdict }
       json("firstBadSeed") { $0.report.firstBadSeed }
       json("complaints") { $0.report.complaints }
+      json.object(
+        "scorecard?", { Scorecard($0.report, isComplete: $0.report.runs == $0.planned) },
+        "What happened to the data and to the clients of each design.", fields: Scorecard.declare)
     }
   }
 

@@ -69,7 +69,8 @@ struct EventQueue: ~Copyable {
   /// Tickets beyond the wheel, and the instant of the first.
   private var far = Heap<Ticket>()
   private var firstFar = Int64.max
-  private var scheduled: Int64 = 0
+  /// The sequence number of the last event.
+  var scheduled: Int64 = 0
 
   var isEmpty: Bool { opened == open.count && summary == 0 && far.isEmpty }
 

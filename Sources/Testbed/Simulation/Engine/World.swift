@@ -196,6 +196,19 @@ public struct World: ~Copyable {
     }
   }
 
+  /// Leaves room in the order of simultaneous events for those that `scheduling(in:_:)` adds later, and returns its start.
+  package mutating func reserveOrder() -> Int64 {
+    defer { queue.scheduled += 1 << 40 }
+    return queue.scheduled
+  }
+
+  /// Schedules events as if that had been done when the room was reserved.
+  package mutating func scheduling(in room: inout Int64, _ schedule: (inout World) -> Void) {
+    swap(&room, &queue.scheduled)
+    schedule(&self)
+    swap(&room, &queue.scheduled)
+  }
+
   /// Runs while the condition holds and there are events.
   package mutating func run(while condition: () -> Bool) {
     run(until: .max, while: condition)

@@ -21,6 +21,9 @@ public struct Packet: Sendable {
   public let bytes: Int
   /// Between regions, and only in runs with a fault that asks for it: the label of its message.
   var label = ""
+
+  /// A packet for trying a rule.
+  package static let example: Packet = Packet(link: Link.ID(0), sentAt: .zero, bytes: 1)
 }
 
 /// A rule that drops, delays or duplicates packets. The first installed rule that does not return `pass` decides.

@@ -3,7 +3,7 @@
 import Checking
 import Support
 
-extension Scorecard {
+extension ScoreTable {
   /// The widest name of a design. A longer one takes more lines.
   private static let nameWidth: Int = 26
   /// The widest heading above narrower cells. A longer one takes more lines.

@@ -1,0 +1,49 @@
+// Rebuilds the failed runs of a results file as scenarios, from nothing but the file.
+
+import ScenarioFile
+
+extension ResultsFile {
+  /// Returns the scenario of each run with the outcome `violated`, and a sentence for each that cannot be read.
+  package func failures(catalog: Catalog) throws -> ([Scenario], warnings: [String]) {
+    let runs: [[String]] = try rows(
+      """
+      SELECT variant, seed, drawn, run_seed FROM runs JOIN designs USING (variant)
+      WHERE outcome = 'violated' ORDER BY seed, designs.rowid
+      """)
+    var designs: [String: Result<Scenario, ScenarioError>] = [:]
+    var (scenarios, warnings): ([Scenario], [String]) = ([], [])
+    for run in runs {
+      let design =
+        designs[run[0]]
+        ?? Result { () throws(ScenarioError) in
+          try self.design(run[0], catalog)
+        }
+      designs[run[0]] = design
+      do {
+        let drawn: [String] = run[2].split(separator: "\n").map(String.init)
+        var scenario: Scenario = try drawn.isEmpty ? design.get() : design.get().changed(by: drawn)
+        scenario.seed = UInt64(run[3]) ?? scenario.seed
+        scenarios.append(scenario)
+      } catch {
+        warnings.append("The scenario of seed \(run[1]) cannot be read: \(error)")
+      }
+    }
+    return (scenarios, warnings)
+  }
+
+  private func design(_ variant: String, _ catalog: Catalog) throws(ScenarioError) -> Scenario {
+    let plan: SweepPlan = plan
+    let all: [Scenario] = try Scenario.$storedFiles.withValue(plan.files) {
+      Result { () throws(ScenarioError) in
+        try Scenario.decode(
+          Array(plan.text.utf8), file: plan.file, catalog: catalog,
+          overrides: plan.settings.split(separator: "\n").map(String.init),
+          to: plan.designs.count == 1 && !variant.isEmpty ? [variant] : [], strategies: [])
+      }
+    }.get()
+    // The library sweeps one variant, and stores it as a scenario without variants.
+    var scenario: Scenario = all.first { $0.variant == variant } ?? all[0]
+    scenario.variant = variant.isEmpty ? nil : variant
+    return scenario
+  }
+}
