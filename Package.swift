@@ -1,4 +1,4 @@
-// swift-tools-version:6.1
+// swift-tools-version:6.2
 // Dependencies point down only. ARCHITECTURE.md shows the modules and says why.
 import PackageDescription
 
@@ -141,7 +141,7 @@ let products = group(
     name: "Splitbrain",
     dependencies: [
       "Checking", "Histories", "Importing", "Replication", "Reports", "Scenarios", "Simulation",
-      "Storage", "Traffic", withSQL("Auditing"),
+      "Storage", "Traffic", withSQL("Auditing"), withSQL("SQLScenarios"),
     ]),
   .target(name: "SplitbrainTesting", dependencies: ["Histories", "Scenarios", "Simulation"]),
   // The parts are named besides the umbrella, because an incremental build looks only at direct dependencies.
@@ -203,7 +203,9 @@ let tests: [Target] = [
       "ScenarioFile", "Scenarios", "Simulation", "Splitbrain", "ViewstampedExample",
       "TestSupport",
     ]),
-  .testTarget(name: "ExperimentsTests", dependencies: ["Splitbrain", "TestSupport"]),
+  .testTarget(
+    name: "ExperimentsTests",
+    dependencies: ["Experiments", "ScenarioFile", "Splitbrain", "TestSupport"]),
   .testTarget(
     name: "AuditingTests",
     dependencies: [
@@ -245,6 +247,7 @@ let package = Package(
   ],
   traits: [
     .trait(name: "SQL", description: "SQL workloads and audits"), .default(enabledTraits: ["SQL"]),
+    .trait(name: "Optimized", description: "Optimizes the simulation in debug builds too"),
   ],
   dependencies: [
     .package(url: "https://github.com/apple/swift-argument-parser", from: "1.5.0"),
@@ -258,7 +261,27 @@ let package = Package(
   swiftLanguageModes: [.v6]
 )
 
-// The Makefile sets the variables below. Without them, the package has no unsafe flags, which SwiftPM refuses in a dependency.
+/// These modules parse, plan and print. No run spends measurable time in them, and optimizing them is a quarter of the build.
+let unoptimized: [String] = [
+  "Importing", "SchemaImport", "SQLSchema", "ScenarioFile", "Experiments", "Reports",
+  "AuditReports", "Splitbrain", "SplitbrainCommand", "Live", "ViewstampedExample",
+]
+/// Compiles a module of a debug build in one piece.
+let wholeModule: [String] = [
+  "-wmo", "-num-threads", "2", "-no-emit-module-separately-wmo", "-disable-batch-mode",
+]
+
+// Before Swift 6.2, SwiftPM refuses unsafe flags in a dependency, so the trait has no effect there.
+#if compiler(>=6.2)
+  for target in checker + testbed + sql
+  where target.type == .regular && !unoptimized.contains(target.name) {
+    target.swiftSettings = [
+      .unsafeFlags(["-O"] + wholeModule, .when(configuration: .debug, traits: ["Optimized"]))
+    ]
+  }
+#endif
+
+// The Makefile sets the variables below.
 
 // SPLITBRAIN_TESTS="A B" leaves out all test targets but ATests and BTests, because SwiftPM links all tests into one program.
 if let modules = Context.environment["SPLITBRAIN_TESTS"], !modules.isEmpty {
@@ -278,11 +301,11 @@ if let folder = Context.environment["SPLITBRAIN_TEST_INDEX"] {
 // SPLITBRAIN_WHOLE_MODULE=1 compiles each module of the debug build in one piece. That is less work, but an edit repeats all of it.
 // The compiler neither verifies nor hashes its own intermediate code in that build.
 if Context.environment["SPLITBRAIN_WHOLE_MODULE"] == "1" {
-  let flags = [
-    "-wmo", "-num-threads", "2", "-no-emit-module-separately-wmo", "-disable-batch-mode",
-    "-Xfrontend", "-disable-llvm-verify", "-Xfrontend", "-sil-verify-none",
-    "-Xfrontend", "-disable-incremental-llvm-codegen",
-  ]
+  let flags =
+    wholeModule + [
+      "-Xfrontend", "-disable-llvm-verify", "-Xfrontend", "-sil-verify-none",
+      "-Xfrontend", "-disable-incremental-llvm-codegen",
+    ]
   for target in package.targets where [.regular, .test].contains(target.type) {
     target.swiftSettings =
       (target.swiftSettings ?? []) + [.unsafeFlags(flags, .when(configuration: .debug))]
@@ -299,11 +322,6 @@ if Context.environment["SPLITBRAIN_TUNED_BUILD"] == "1" {
         (target.swiftSettings ?? []) + [.unsafeFlags(flags, .when(configuration: build))]
     }
   }
-  // These modules parse, plan and print. No run spends measurable time in them, and optimizing them is a quarter of the build.
-  let unoptimized = [
-    "Importing", "SchemaImport", "SQLSchema", "ScenarioFile", "Experiments", "Reports",
-    "AuditReports", "Splitbrain", "SplitbrainCommand", "Live", "ViewstampedExample",
-  ]
   add(["-Onone"]) { unoptimized.contains($0.name) }
   // The executor's objects belong to one transaction, and the checks take a twentieth of its time.
   add(["-enforce-exclusivity=unchecked"]) { $0.name == "SQLExecution" }

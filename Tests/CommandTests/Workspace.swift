@@ -38,6 +38,8 @@ final class Workspace {
   deinit { try? FileManager.default.removeItem(at: folder) }
 
   /// Runs a shell command with the tool on the path.
+  func path(_ name: String) -> String { folder.appending(path: name).path }
+
   func run(_ command: String) throws -> Result {
     let process = Process()
     process.executableURL = URL(fileURLWithPath: "/bin/sh")

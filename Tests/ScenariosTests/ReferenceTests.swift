@@ -1,14 +1,31 @@
-// The pages in docs/reference are current. `make docs` regenerates them.
+// The pages in docs/reference and the generated Swift files are current. `make docs` regenerates them.
 
 import Foundation
+import Scenarios
 import Testing
 
 @Suite struct ReferenceTests {
   @Test(arguments: ReferencePage.allCases)
   func isCurrent(page: ReferencePage) throws {
-    let path = "docs/reference/\(page.rawValue).md"
+    try expect(page.markdown(), at: "docs/reference/\(page.rawValue).md")
+  }
+
+  @Test func theTypedConstructorsAreCurrent() throws {
+    for (name, text) in try TypedConstructors(schema: ScenarioSchema(.standard).text).files {
+      try expect(text, at: "Sources/Products/Splitbrain/Settings/\(name)")
+    }
+  }
+
+  /// Swift 6.1 refuses a dependency whose manifest has unsafe flags. It reads a copy, in which the trait `Optimized` has none.
+  @Test func theManifestForSwift61IsCurrent() throws {
+    let manifest = try String(
+      contentsOf: TidyTests.root.appendingPathComponent("Package.swift"), encoding: .utf8)
+    let head = "// swift-tools-version:6.1\n// Generated from Package.swift. To update: make docs"
+    try expect(head + manifest.drop { $0 != "\n" }, at: "Package@swift-6.1.swift")
+  }
+
+  private func expect(_ text: String, at path: String) throws {
     let file = TidyTests.root.appendingPathComponent(path)
-    let text = try page.markdown()
     if ProcessInfo.processInfo.environment["REWRITE_DOCS"] != nil {
       try text.write(to: file, atomically: true, encoding: .utf8)
     }

@@ -1,4 +1,4 @@
-// `benchmarks [sql|engine|storage|end-to-end|sweep|read|check]...`: each with its baseline in the same run. All by default.
+// `benchmarks [sql|engine|storage|end-to-end|sweep|cluster|read|check]...`: each with its baseline in the same run. All by default.
 
 @main
 enum Main {
@@ -11,6 +11,7 @@ enum Main {
     if wants("storage") { try StorageCost.run() }
     if wants("end-to-end") { try EndToEnd.run() }
     if wants("sweep") { try SweepCost.run() }
+    if wants("cluster") { try ClusterCost.run() }
     if wants("read") { try ReadCost.run() }
     if wants("check") { try CheckCost.run() }
   }

@@ -24,7 +24,33 @@ extension Comparison {
     running candidates: [Candidate], seeds: some Sequence<UInt64>,
     threads: Int = ProcessInfo.processInfo.activeProcessorCount
   ) throws {
-    let (seeds, names) = (Array(seeds), candidates.map(\.name))
+    try self.init(planning: candidates, seeds: Array(seeds))
+    runInMemory(threads: threads)
+    try requireNoComplaints()
+  }
+
+  /// Runs every design with every seed on all cores, for an async caller.
+  ///
+  /// - Parameters:
+  ///   - designs: Names and scenarios, in the order in which reports show them.
+  ///   - seeds: The same for every design.
+  ///   - progress: Called after each run. `total` can grow, because the failure matrix depends on the first runs.
+  /// - Throws: `ComparisonError`, or `CancellationError`.
+  public init(
+    _ designs: KeyValuePairs<String, Scenario>, seeds: some Sequence<UInt64>,
+    progress: @escaping @Sendable (_ done: Int, _ total: Int) -> Void
+  ) async throws {
+    let planned = try Comparison(
+      planning: designs.map { Candidate($1, name: $0) }, seeds: Array(seeds))
+    self = try await Background.run { background in
+      var comparison: Comparison = planned
+      try comparison.run(Self.inMemory, in: background, progress: progress)
+      return comparison
+    }
+  }
+
+  private init(planning candidates: [Candidate], seeds: [UInt64]) throws {
+    let names: [String] = candidates.map(\.name)
     guard let first = candidates.first, !seeds.isEmpty else {
       throw ComparisonError("a comparison needs at least one design and one seed")
     }
@@ -33,14 +59,34 @@ extension Comparison {
     }
     let fresh = candidates.map { Candidate($0.scenario, name: $0.name) }
     self.init(name: first.scenario.name, fresh, seeds: seeds)
-    runInMemory(threads: threads)
-    guard complaints.isEmpty else { throw ComparisonError(complaints.joined(separator: "\n")) }
+  }
+
+  private static var inMemory: RunOptions {
+    var options = RunOptions()
+    options.store = .memory
+    return options
   }
 
   private mutating func runInMemory(threads: Int) {
-    var options = RunOptions()
-    options.store = .memory
-    run(options, threads: Swift.max(threads, 1))
+    run(Self.inMemory, threads: Swift.max(threads, 1))
+  }
+
+  mutating func run(
+    _ options: RunOptions, in background: Background, progress: ((Int, Int) -> Void)?
+  ) throws {
+    var done: Int = 0
+    run(
+      background.watching(options), threads: Background.threads,
+      isInterrupted: { background.isCancelled },
+      progress: { _, total in
+        done += 1
+        progress?(done, total)
+      })
+    try requireNoComplaints()
+  }
+
+  private func requireNoComplaints() throws {
+    guard complaints.isEmpty else { throw ComparisonError(complaints.joined(separator: "\n")) }
   }
 
   /// The design with a name.

@@ -1,0 +1,341 @@
+// swift-tools-version:6.1
+// Generated from Package.swift. To update: make docs
+// Dependencies point down only. ARCHITECTURE.md shows the modules and says why.
+import PackageDescription
+
+let heap = Target.Dependency.product(name: "HeapModule", package: "swift-collections")
+let arguments = Target.Dependency.product(name: "ArgumentParser", package: "swift-argument-parser")
+
+/// A dependency that only builds with the trait SQL have.
+func withSQL(_ name: String) -> Target.Dependency {
+  .byName(name: name, condition: .when(traits: ["SQL"]))
+}
+
+/// Gives each target the folder Sources/GROUP/NAME.
+func group(_ name: String, _ targets: Target...) -> [Target] {
+  for target in targets { target.path = "Sources/\(name)/\(target.name)" }
+  return targets
+}
+
+let plugins: [Target] = [
+  .plugin(name: "HashSources", capability: .buildTool(), exclude: ["hash-sources.sh"]),
+  .plugin(name: "EmbedFiles", capability: .buildTool(), exclude: ["embed-files.sh"]),
+]
+
+let checker = group(
+  "Checker",
+  .systemLibrary(name: "CZlib", providers: [.apt(["zlib1g-dev"])]),
+  .target(name: "Support", dependencies: ["CZlib"]),
+  .target(name: "Histories", dependencies: ["Support"]),
+  .target(name: "Checking", dependencies: ["Histories", heap]))
+
+let testbed = group(
+  "Testbed",
+  .systemLibrary(
+    name: "CSQLite", pkgConfig: "sqlite3", providers: [.apt(["libsqlite3-dev"]), .brew(["sqlite"])]),
+  .target(name: "BuildIdentity", plugins: ["HashSources"]),
+  .target(name: "EmbeddedFiles", plugins: ["EmbedFiles"]),
+  .target(name: "Importing", dependencies: ["Support"]),
+  .target(name: "Simulation", dependencies: ["Histories", heap]),
+  .target(name: "Storage", dependencies: ["CSQLite", "Histories", "Simulation", "Support"]),
+  .target(name: "Replication", dependencies: ["Histories", "Simulation"]),
+  .target(name: "ProcessNodes", dependencies: ["Histories", "Simulation"]),
+  .target(name: "Traffic", dependencies: ["Simulation"]),
+  .target(name: "Workloads", dependencies: ["Checking", "Histories", "Simulation"]),
+  .target(
+    name: "ScenarioFile",
+    dependencies: [
+      "Checking", "EmbeddedFiles", "Histories", "Simulation", "Storage", "Support", "Traffic",
+      "Workloads", .product(name: "Yams", package: "Yams"),
+    ]),
+  .target(
+    name: "Recordings",
+    dependencies: ["Histories", "Simulation", "Support", "Traffic", "Workloads"]),
+  .target(
+    name: "Running",
+    dependencies: [
+      "Checking", "Histories", "Recordings", "ScenarioFile", "Simulation", "Storage", "Support",
+      "Traffic", "Workloads",
+    ]),
+  .target(
+    name: "Analysis",
+    dependencies: [
+      "Checking", "Histories", "Recordings", "ScenarioFile", "Simulation", "Storage", "Support",
+      "Traffic", "Workloads",
+    ]),
+  .target(
+    name: "Experiments",
+    dependencies: [
+      "Analysis", "Checking", "Histories", "Recordings", "Running", "ScenarioFile", "Simulation",
+      "Storage", "Support", "Traffic", "Workloads",
+    ]),
+  .target(
+    name: "Reports",
+    dependencies: [
+      "Analysis", "BuildIdentity", "Checking", "EmbeddedFiles", "Experiments", "Histories",
+      "Recordings", "Running", "ScenarioFile", "Simulation", "Support", "Traffic", "Workloads",
+    ]))
+
+let sql = group(
+  "SQL",
+  .target(name: "SQLSyntax", dependencies: ["Support"]),
+  .target(name: "SQLSchema", dependencies: ["SQLSyntax"]),
+  .target(name: "SchemaImport", dependencies: ["SQLSchema", "SQLSyntax"]),
+  .target(
+    name: "SQLTypes",
+    dependencies: [
+      "SQLSyntax", "Support",
+      .product(name: "BigInt", package: "BigInt", condition: .when(traits: ["SQL"])),
+    ]),
+  .target(name: "SQLExecution", dependencies: ["SQLSchema", "SQLSyntax", "SQLTypes"]),
+  .target(
+    name: "Relational",
+    dependencies: [
+      "CSQLite", "Checking", "Histories", "SQLExecution", "SQLSchema", "SQLSyntax", "SQLTypes",
+      "SchemaImport", "Simulation", "Storage", "Workloads",
+    ]),
+  .target(
+    name: "SQLScenarios",
+    dependencies: [
+      "Analysis", "Checking", "EmbeddedFiles", "Histories", "Recordings", "Relational", "Running",
+      "SQLSyntax", "ScenarioFile", "Simulation", "Support", "Workloads",
+    ]))
+
+let audit = group(
+  "Audit",
+  .target(name: "StatementLogs", dependencies: ["SQLSyntax", "Support"]),
+  .target(
+    name: "Auditing",
+    dependencies: [
+      "Analysis", "Checking", "EmbeddedFiles", "Experiments", "Histories", "Relational", "Running",
+      "SQLExecution", "SQLScenarios", "SQLSchema", "SQLSyntax", "SQLTypes", "ScenarioFile",
+      "Simulation", "StatementLogs", "Support",
+    ]),
+  .target(
+    name: "AuditReports",
+    dependencies: [
+      "Auditing", "Checking", "Histories", "Reports", "SQLSyntax", "ScenarioFile", "Simulation",
+      "Support",
+    ]))
+
+let live: Target = .target(
+  name: "Live",
+  dependencies: [
+    "Analysis", "Checking", "Experiments", "Histories", "Recordings", "Relational", "Reports",
+    "Running", "SQLScenarios", "SQLSchema", "SQLSyntax", "SQLTypes", "ScenarioFile", "Scenarios",
+    "SchemaImport", "Simulation", "SplitbrainCommand", "Storage", "Support", "Traffic", "Workloads",
+    arguments, .product(name: "NIOCore", package: "swift-nio"),
+    .product(name: "NIOHTTP1", package: "swift-nio"),
+    .product(name: "NIOPosix", package: "swift-nio"),
+  ], exclude: ["README.md"])
+
+let products = group(
+  "Products",
+  .target(
+    name: "Scenarios",
+    dependencies: [
+      "Analysis", "Checking", "Experiments", "Histories", "ProcessNodes", "Recordings",
+      "Replication", "Running", "ScenarioFile", "Simulation", "Workloads", withSQL("Relational"),
+      withSQL("SQLScenarios"),
+    ]),
+  .target(
+    name: "Splitbrain",
+    dependencies: [
+      "Checking", "Histories", "Importing", "Replication", "Reports", "Scenarios", "Simulation",
+      "Storage", "Traffic", withSQL("Auditing"), withSQL("SQLScenarios"),
+    ]),
+  .target(name: "SplitbrainTesting", dependencies: ["Histories", "Scenarios", "Simulation"]),
+  // The parts are named besides the umbrella, because an incremental build looks only at direct dependencies.
+  .target(
+    name: "SplitbrainCommand",
+    dependencies: [
+      "Analysis", "Checking", "Experiments", "Histories", "Importing", "ProcessNodes", "Recordings",
+      "Replication", "Reports", "Running", "ScenarioFile", "Scenarios", "Simulation", "Splitbrain",
+      "Storage",
+      "Support", "Traffic", "Workloads", withSQL("AuditReports"), withSQL("Auditing"),
+      withSQL("Relational"), arguments, .product(name: "FlyingFox", package: "FlyingFox"),
+      .product(name: "FlyingSocks", package: "FlyingFox"),
+    ]),
+  .executableTarget(name: "SplitbrainTool", dependencies: ["SplitbrainCommand"]),
+  .executableTarget(name: "SplitbrainLiveTool", dependencies: ["Live"]))
+
+let tests: [Target] = [
+  .target(name: "TestSupport", path: "Tests/TestSupport"),
+  .testTarget(name: "HistoriesTests", dependencies: ["Histories", "TestSupport"]),
+  .testTarget(
+    name: "CheckingTests", dependencies: ["Checking", "Histories", "TestSupport"],
+    exclude: ["Cases"]),
+  .testTarget(
+    name: "ImportingTests", dependencies: ["Importing", "TestSupport"], exclude: ["Plans"]),
+  .testTarget(
+    name: "ScenarioFileTests",
+    dependencies: [
+      "Analysis", "Experiments", "ScenarioFile", "Scenarios", "Simulation", "Traffic",
+      "TestSupport",
+    ]),
+  .testTarget(
+    name: "SchemaImportTests",
+    dependencies: ["CSQLite", "SQLSyntax", "SchemaImport", "TestSupport"]),
+  .testTarget(name: "SimulationTests", dependencies: ["Simulation", "Histories", "TestSupport"]),
+  .testTarget(
+    name: "TrafficTests",
+    dependencies: [
+      "Analysis", "Experiments", "Histories", "Reports", "Running", "ScenarioFile", "Scenarios",
+      "Simulation", "Traffic", "Workloads", "TestSupport",
+    ]),
+  .testTarget(
+    name: "StorageTests",
+    dependencies: ["Histories", "Storage", "Simulation", "Support", "CSQLite", "TestSupport"]),
+  .testTarget(
+    name: "ReplicationTests",
+    dependencies: [
+      "Checking", "Experiments", "Histories", "Replication", "Scenarios", "Simulation",
+      "SplitbrainTesting", "Storage", "TestSupport",
+    ],
+    exclude: ["Golden", "Interactions"]),
+  // The example strategy, built as another package would build it, so that the tests of the metrics cover one.
+  .target(
+    name: "ViewstampedExample", dependencies: ["Splitbrain"],
+    path: "Examples/Sources/ViewstampedReplication", packageAccess: false),
+  .testTarget(
+    name: "MetricsTests",
+    dependencies: [
+      "Analysis", "CSQLite", "Experiments", "Histories", "Recordings", "Reports", "Running",
+      "ScenarioFile", "Scenarios", "Simulation", "Splitbrain", "ViewstampedExample",
+      "TestSupport",
+    ]),
+  .testTarget(
+    name: "ExperimentsTests",
+    dependencies: ["Experiments", "ScenarioFile", "Splitbrain", "TestSupport"]),
+  .testTarget(
+    name: "AuditingTests",
+    dependencies: [
+      "AuditReports", "Auditing", "Reports", "SQLScenarios", "SQLExecution", "SQLSyntax",
+      "SQLTypes", "ScenarioFile",
+      "Splitbrain", "StatementLogs", "Support", "TestSupport",
+    ], exclude: ["Cases"]),
+  // These run the tool, and some compare its answers with the library's.
+  .testTarget(name: "CommandTests", dependencies: ["Splitbrain", "SplitbrainTool", "TestSupport"]),
+  .testTarget(
+    name: "RelationalTests",
+    dependencies: [
+      "Analysis", "Auditing", "Checking", "Experiments", "Histories", "Recordings", "Relational",
+      "Reports", "Running", "SQLScenarios", "SQLSyntax", "SQLTypes",
+      "ScenarioFile", "Scenarios", "Simulation", "Storage", "TestSupport",
+    ]),
+  .testTarget(name: "ReportsTests", dependencies: ["Experiments", "Splitbrain", "TestSupport"]),
+  .testTarget(
+    name: "ScenariosTests",
+    dependencies: [
+      "Analysis", "Checking", "Experiments", "Histories", "Recordings", "Relational",
+      "Replication", "Reports", "Running", "SQLScenarios", "SQLTypes", "ScenarioFile", "Scenarios",
+      "Simulation",
+      "Splitbrain", "SplitbrainTool", "Storage", "Traffic", "Workloads", "TestSupport",
+    ]),
+]
+
+let package = Package(
+  name: "splitbrain",
+  platforms: [.macOS(.v15)],
+  products: [
+    .library(name: "Splitbrain", targets: ["Splitbrain"]),
+    .library(name: "Checking", targets: ["Checking", "Histories"]),
+    .library(name: "Importing", targets: ["Importing"]),
+    .library(name: "SplitbrainCommand", targets: ["SplitbrainCommand"]),
+    .library(name: "SplitbrainTesting", targets: ["SplitbrainTesting"]),
+    .executable(name: "splitbrain", targets: ["SplitbrainTool"]),
+    .executable(name: "splitbrain-live", targets: ["SplitbrainLiveTool"]),
+  ],
+  traits: [
+    .trait(name: "SQL", description: "SQL workloads and audits"), .default(enabledTraits: ["SQL"]),
+    .trait(name: "Optimized", description: "Optimizes the simulation in debug builds too"),
+  ],
+  dependencies: [
+    .package(url: "https://github.com/apple/swift-argument-parser", from: "1.5.0"),
+    .package(url: "https://github.com/apple/swift-collections", from: "1.1.0"),
+    .package(url: "https://github.com/apple/swift-nio", from: "2.80.0"),
+    .package(url: "https://github.com/attaswift/BigInt", from: "6.0.0"),
+    .package(url: "https://github.com/jpsim/Yams", from: "6.0.0"),
+    .package(url: "https://github.com/swhitty/FlyingFox", from: "0.27.0"),
+  ],
+  targets: [plugins, checker, testbed, sql, audit, [live], products, tests].flatMap(\.self),
+  swiftLanguageModes: [.v6]
+)
+
+/// These modules parse, plan and print. No run spends measurable time in them, and optimizing them is a quarter of the build.
+let unoptimized: [String] = [
+  "Importing", "SchemaImport", "SQLSchema", "ScenarioFile", "Experiments", "Reports",
+  "AuditReports", "Splitbrain", "SplitbrainCommand", "Live", "ViewstampedExample",
+]
+/// Compiles a module of a debug build in one piece.
+let wholeModule: [String] = [
+  "-wmo", "-num-threads", "2", "-no-emit-module-separately-wmo", "-disable-batch-mode",
+]
+
+// Before Swift 6.2, SwiftPM refuses unsafe flags in a dependency, so the trait has no effect there.
+#if compiler(>=6.2)
+  for target in checker + testbed + sql
+  where target.type == .regular && !unoptimized.contains(target.name) {
+    target.swiftSettings = [
+      .unsafeFlags(["-O"] + wholeModule, .when(configuration: .debug, traits: ["Optimized"]))
+    ]
+  }
+#endif
+
+// The Makefile sets the variables below.
+
+// SPLITBRAIN_TESTS="A B" leaves out all test targets but ATests and BTests, because SwiftPM links all tests into one program.
+if let modules = Context.environment["SPLITBRAIN_TESTS"], !modules.isEmpty {
+  let wanted = modules.split { $0 == " " || $0 == "," }.map { "\($0)Tests" }
+  package.targets.removeAll { $0.isTest && !wanted.contains($0.name) }
+}
+
+// SPLITBRAIN_TEST_INDEX=FOLDER indexes only the tests, for a build with --disable-index-store. SwiftPM cannot link them without it.
+if let folder = Context.environment["SPLITBRAIN_TEST_INDEX"] {
+  for target in package.targets where target.isTest {
+    target.swiftSettings = [
+      .unsafeFlags(["-index-store-path", folder, "-index-ignore-system-modules"])
+    ]
+  }
+}
+
+// SPLITBRAIN_WHOLE_MODULE=1 compiles each module of the debug build in one piece. That is less work, but an edit repeats all of it.
+// The compiler neither verifies nor hashes its own intermediate code in that build.
+if Context.environment["SPLITBRAIN_WHOLE_MODULE"] == "1" {
+  let flags =
+    wholeModule + [
+      "-Xfrontend", "-disable-llvm-verify", "-Xfrontend", "-sil-verify-none",
+      "-Xfrontend", "-disable-incremental-llvm-codegen",
+    ]
+  for target in package.targets where [.regular, .test].contains(target.type) {
+    target.swiftSettings =
+      (target.swiftSettings ?? []) + [.unsafeFlags(flags, .when(configuration: .debug))]
+  }
+}
+
+// SPLITBRAIN_TUNED_BUILD=1 makes every build quicker, and the simulation of the optimized one faster.
+if Context.environment["SPLITBRAIN_TUNED_BUILD"] == "1" {
+  func add(
+    _ flags: [String], to build: BuildConfiguration = .release, where isChosen: (Target) -> Bool
+  ) {
+    for target in package.targets where isChosen(target) {
+      target.swiftSettings =
+        (target.swiftSettings ?? []) + [.unsafeFlags(flags, .when(configuration: build))]
+    }
+  }
+  add(["-Onone"]) { unoptimized.contains($0.name) }
+  // The executor's objects belong to one transaction, and the checks take a twentieth of its time.
+  add(["-enforce-exclusivity=unchecked"]) { $0.name == "SQLExecution" }
+  // Copies rows and messages directly instead of through value witnesses. Other compilers may not know this flag.
+  #if compiler(>=6.3) && compiler(<6.4)
+    let simulating = [
+      "Simulation", "Storage", "Replication", "Workloads", "Recordings", "Running", "Analysis",
+      "SQLExecution", "SQLScenarios",
+    ]
+    add(["-Xfrontend", "-disable-type-layout"]) { simulating.contains($0.name) }
+    // This pass runs even without optimization, and takes a third of the time of some modules.
+    let withoutPass = ["-Xllvm", "-sil-disable-pass=mandatory-redundant-load-elimination"]
+    add(withoutPass, to: .debug) { [.regular, .test].contains($0.type) }
+    add(withoutPass) { unoptimized.contains($0.name) }
+  #endif
+}
