@@ -20,6 +20,11 @@ Symbol = dict[str, Any]
 SWIFT = os.environ.get("SWIFT", "swift")
 # The compiler adds these conformances, and its versions differ.
 IMPLICIT = {"BitwiseCopyable", "Copyable", "Escapable", "SendableMetatype"}
+# The generated constructors. Callers name the options that they use, so a new one breaks none.
+CONSTRUCTOR = re.compile(
+    r"(Scenario\.(init|with)(?=\(name:regions:)|(Strategy|Workload|Fault)Setting\.(?!init)\w+"
+    r"|ScenarioPart\.(?!Latency|Sides)\w+\.init)\("
+)
 
 
 def entries(package: Path, build: Path) -> Iterator[str]:
@@ -82,6 +87,9 @@ def graph_entries(symbols: dict[str, Symbol], relationships: list[Symbol]) -> It
     by_name = {name(symbol): symbol for symbol in symbols.values()}
     declarations = {}
     for identifier, symbol in symbols.items():
+        if constructor := CONSTRUCTOR.match(name(symbol)):
+            yield from constructor_entries(constructor[1], symbol)
+            continue
         signature, abilities = describe(symbol)
         owner = by_name.get(".".join(symbol["pathComponents"][:-1]), {})
         entry = f"{name(symbol)}: {signature}{conditions(symbol, owner)}"
@@ -110,6 +118,21 @@ def graph_entries(symbols: dict[str, Symbol], relationships: list[Symbol]) -> It
             if source not in has_default and not re.match(r"associatedtype .* = ", signature):
                 setter = " [settable]" if "settable" in abilities else ""
                 yield f"{declarations[target]} requires {declarations[source]}{setter}"
+
+
+def constructor_entries(function: str, symbol: Symbol) -> Iterator[str]:
+    """Lists each option by its label. The generator keeps their order, apart from required ones."""
+    text = " ".join("".join(part["spelling"] for part in symbol["declarationFragments"]).split())
+    signature, defaults = without_defaults(text)
+    options = re.findall(r"(\w+)`?: ([^,]+?)(?=,|\)(?: throws| ->|$))", signature)
+    entry = f"{function}(...)"
+    yield entry
+    for position, (label, kind) in enumerate(options, 1):
+        if position in defaults:
+            yield f"{entry} [default for {label}: {kind}]"
+        else:
+            yield f"{entry} [parameter {position} is {label}: {kind}]"
+            yield f"{entry} requires {label}"
 
 
 def name(symbol: Symbol) -> str:

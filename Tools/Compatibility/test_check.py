@@ -74,6 +74,21 @@ class SwiftTests(unittest.TestCase):
         """
         self.assertEqual(breaks(self.released, surface(Library=changed)), [])
 
+    def test_a_constructor_can_gain_an_option_with_a_default(self) -> None:
+        def library(options: str) -> set[str]:
+            function = f"public static func raft({options}) -> Self {{ Self() }}"
+            return surface(Library=f"public struct StrategySetting {{ {function} }}")
+
+        released = library("batch: Int? = nil, for: (any BinaryInteger)? = nil")
+        more = "batch: Int? = nil, drop: [String] = [], for: (any BinaryInteger)? = nil"
+        self.assertEqual(breaks(released, library(more)), [])
+        for old, new, problem in [
+            (" = []", "", "requires drop"),
+            ("batch: Int?", "batch: Bool?", "batch: Int?"),
+            ("for:", "from:", "for: (any BinaryInteger)?"),
+        ]:
+            self.assertIn(problem, "\n".join(breaks(released, library(more.replace(old, new)))))
+
     def test_breaking_changes_fail(self) -> None:
         for old, new, problem in [
             ("func start();", "func start(); func pause();", "requires Strategy.pause()"),
