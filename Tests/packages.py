@@ -147,6 +147,9 @@ class Wheel(Installed, unittest.TestCase):
             output(self.prefix / "bin/splitbrain", "--version"),
         )
 
+    def test_python_runs_a_scenario(self) -> None:
+        self.run_tool(self.prefix / "bin/python", "-B", ROOT / "Tests/python_api.py")
+
     def test_the_pytest_plugin_works_only_under_exec(self) -> None:
         suite = shutil.copy(ROOT / "Tests/Live/programs/plugin_suite.py", self.folder)
         libraries = f"PYTHONPATH={sysconfig.get_path('purelib')}"

@@ -1,0 +1,60 @@
+"""`splitbrain.run`, in an environment that has the wheel. packages.py runs this file."""
+
+import json
+import math
+import subprocess
+import sys
+import tempfile
+import unittest
+from pathlib import Path
+
+import splitbrain
+
+SHOP = {
+    "name": "shop \N{SHOPPING TROLLEY}",
+    "regions": ["us", "eu"],
+    "duration": "2s",
+    "strategy": {"kind": "crdt", "delta-columns": ["stock.units"]},
+    "workload": {
+        "kind": "sql",
+        "schema": "CREATE TABLE stock (id integer PRIMARY KEY, units integer)",
+        "data": "INSERT INTO stock VALUES (1, 5)",
+        "transactions": [{"sql": "UPDATE stock SET units = units - 1 WHERE units > 0"}],
+    },
+    "faults": [{"at": "0s", "for": "1s", "isolate": "us"}],
+    "invariants": [{"name": "not oversold", "sql": "SELECT units FROM stock", "expect": ">= 0"}],
+}
+
+
+class RunTests(unittest.TestCase):
+    def test_a_dict_and_a_path_give_the_same_runs(self) -> None:
+        results = splitbrain.run(SHOP, seeds=range(3, 5))
+        self.assertEqual([run.seed for run in results.runs], [3, 4])
+        self.assertEqual(results.scorecard.verdict("not oversold"), "violated")
+        self.assertEqual(results.scorecard.verdict("converged"), "holds")
+        self.assertEqual(results.scorecard.verdict("not oversld"), "unknown")
+        self.assertIn(SHOP["name"], str(results.scorecard))
+        with tempfile.TemporaryDirectory() as folder:
+            path = Path(folder, "shop.yaml")
+            path.write_text(json.dumps(SHOP | {"seed": 3}))
+            self.assertEqual(splitbrain.run(path, seeds=2), results)
+
+    def test_never_is_infinity(self) -> None:
+        lost = {"regions": ["us", "eu"], "strategy": {"kind": "raft"}, "duration": "20s"}
+        results = splitbrain.run(lost | {"faults": [{"at": "1s", "outage": "us"}]})
+        self.assertEqual(results.runs[0].metrics["rto"], math.inf)
+        self.assertEqual(results.scorecard.designs[0].metrics["rto"], [math.inf])
+
+    def test_bad_input_raises(self) -> None:
+        with self.assertRaisesRegex(splitbrain.ScenarioError, r"stdin:\d+:\d+: .*rafft"):
+            splitbrain.run(SHOP | {"strategy": {"kind": "rafft"}})
+        with self.assertRaisesRegex(splitbrain.ScenarioError, "--seeds"):
+            splitbrain.run(SHOP, seeds=0)
+
+    def test_a_node_does_not_pay_for_it(self) -> None:
+        code = "import splitbrain, sys; assert 'splitbrain._running' not in sys.modules"
+        subprocess.run([sys.executable, "-c", code], check=True)
+
+
+if __name__ == "__main__":
+    unittest.main()

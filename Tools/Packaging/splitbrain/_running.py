@@ -1,0 +1,147 @@
+"""Runs `splitbrain run`, and returns its JSON as dataclasses."""
+
+from __future__ import annotations
+
+import json
+import math
+import os
+import subprocess
+from collections.abc import Mapping
+from dataclasses import dataclass, field
+from typing import Any, Literal
+
+from . import program
+
+Verdict = Literal["holds", "unknown", "violated"]
+VERDICTS: tuple[Verdict, ...] = ("holds", "unknown", "violated")
+# The exit statuses of a run that ended, and those of wrong options and of a wrong scenario.
+FINISHED = (0, 1, 2)
+REFUSED = (64, 65)
+
+
+class ScenarioError(ValueError):
+    """The scenario is invalid. Each line of the message has a file, a line and a column."""
+
+
+@dataclass(frozen=True)
+class Rule:
+    """The worst verdict on an invariant or a guarantee, and the first seed that has it."""
+
+    name: str
+    verdict: Verdict
+    seed: int | None
+
+
+@dataclass(frozen=True)
+class Design:
+    """One row of a scorecard. `metrics` has the sorted values of the runs; never is infinity."""
+
+    name: str
+    runs: int
+    harms: list[str]
+    rules: list[Rule]
+    metrics: dict[str, list[float]]
+
+    def verdict(self, rule: str) -> Verdict:
+        """Returns unknown for a name that no run checked. A violation that healed is violated."""
+        return next((own.verdict for own in self.rules if own.name == rule), "unknown")
+
+
+@dataclass(frozen=True)
+class Scorecard:
+    """What happened to the data and to the clients. It prints as the command line does."""
+
+    designs: list[Design]
+    text: str = field(repr=False)
+
+    def verdict(self, rule: str) -> Verdict:
+        """Returns the worst verdict on a rule over all designs."""
+        verdicts = [design.verdict(rule) for design in self.designs]
+        return max(verdicts, key=VERDICTS.index) if verdicts else "unknown"
+
+    def __str__(self) -> str:
+        return self.text
+
+
+@dataclass(frozen=True)
+class Run:
+    """One design with one seed. `json` has every key that `splitbrain schema` documents."""
+
+    scenario: str
+    variant: str | None
+    strategy: str
+    seed: int
+    digest: str
+    outcome: Literal["as-expected", "not-as-expected", "unknown"]
+    metrics: dict[str, float | None] = field(repr=False)
+    json: dict[str, Any] = field(repr=False, compare=False)
+
+
+@dataclass(frozen=True)
+class Results:
+    """The scorecard of all runs, and the runs in the order of their seeds."""
+
+    scorecard: Scorecard
+    runs: list[Run]
+
+
+def run(scenario: str | os.PathLike[str] | Mapping[str, Any], seeds: int | range = 1) -> Results:
+    """Runs every design of a scenario. A violation is a result, and raises nothing.
+
+    `scenario` is a path, the name of a built-in scenario, or the keys of a scenario file.
+    `seeds` is a number of seeds from the scenario's own, or a range such as `range(1, 51)`.
+    """
+    command = [program("splitbrain"), "run", "--format=json", "--quiet", *seed_options(seeds), "--"]
+    if isinstance(scenario, Mapping):
+        path, text = "-", json.dumps(dict(scenario), indent=1, default=os.fspath)
+    else:
+        path, text = os.fspath(scenario), ""
+    # Under GitHub Actions, the tool would print annotations between the lines of JSON.
+    environment = {name: value for name, value in os.environ.items() if name != "GITHUB_ACTIONS"}
+    done = subprocess.run(
+        [*command, path],
+        input=text,
+        capture_output=True,
+        encoding="utf-8",
+        env=environment,
+        check=False,
+    )
+    if done.returncode in REFUSED:
+        raise ScenarioError(done.stderr.strip())
+    if done.returncode not in FINISHED:
+        raise RuntimeError(f"splitbrain ended with status {done.returncode}: {done.stderr.strip()}")
+    *runs, summary = [json.loads(line) for line in done.stdout.split("\n") if line]
+    scorecard = summary["scorecard"]
+    designs = [read_design(design) for design in scorecard["designs"]]
+    return Results(Scorecard(designs, scorecard["description"]), [read_run(own) for own in runs])
+
+
+def seed_options(seeds: int | range) -> list[str]:
+    if not isinstance(seeds, range):
+        return [f"--seeds={seeds}"]
+    if seeds.step != 1:
+        raise ValueError("seeds must be a range with the step 1")
+    return [f"--seed={seeds.start}", f"--seeds={len(seeds)}"]
+
+
+def amount(value: float | str) -> float:
+    return math.inf if value == "never" else float(value)
+
+
+def read_design(data: dict[str, Any]) -> Design:
+    rules = [Rule(rule["name"], rule["verdict"], rule["seed"]) for rule in data["rules"]]
+    metrics = {name: list(map(amount, values)) for name, values in data["metrics"].items()}
+    return Design(data["name"], data["runs"], data["harms"], rules, metrics)
+
+
+def read_run(data: dict[str, Any]) -> Run:
+    return Run(
+        scenario=data["scenario"],
+        variant=data["variant"],
+        strategy=data["strategy"],
+        seed=data["seed"],
+        digest=data["digest"],
+        outcome=data["outcome"],
+        metrics={name: None if v is None else amount(v) for name, v in data["figures"].items()},
+        json=data,
+    )
