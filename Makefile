@@ -4,7 +4,7 @@
 # make test-optimized  every test, the slow ones too, linked with the optimized library, with small samples
 # make test-all  the same with full samples
 # make test-testbed  the quick tests of the testbed, and the build of Examples, without the package trait SQL
-# make docs    regenerates the reference pages, and the transcripts and SVG pictures of the manual
+# make docs    regenerates the reference pages, the typed constructors, and the transcripts and SVG pictures of the manual
 # make dist    dist/*.tar.gz and dist/*.whl, with programs that need only glibc; test-dist installs and uses both
 # make bench   the benchmarks, each beside its baseline
 # make twins   the checkers beside their brute-force twins, 100,000 histories each
@@ -27,6 +27,7 @@
 # make validate  the simulator beside real servers; rewrites the results in docs/validation.md
 # make install the tool and its manual into PREFIX (/usr/local)
 # make examples a strategy, a workload, a fault, a checker and more from outside, with their own tool and tests
+# make test-adoption  a package that also has GRDB, Hummingbird and a target Storage, with the trait Optimized; not in CI
 # make check   every scenario with its expected verdict, and determinism; SEEDS=1 for a small sample
 
 SWIFT ?= swift
@@ -50,7 +51,7 @@ BUILD_JOBS := $(shell expr $$(nproc 2>/dev/null || getconf _NPROCESSORS_ONLN) + 
 # What is formatted.
 SWIFT_FILES = Sources Tests Plugins Package.swift Benchmarks/Sources Benchmarks/Package.swift Tools/Fuzzing/Sources \
   Tools/Fuzzing/Package.swift Tools/Mutation/Sources Tools/Mutation/Runtime Tools/Mutation/Package.swift \
-  Examples/Sources Examples/Tests Examples/Package.swift
+  Examples/Sources Examples/Tests Examples/Package.swift Examples/Adoption/Package.swift Examples/Adoption/Sources Examples/Adoption/Tests
 
 .PHONY: test-slurm reference examples build-examples pages static install demo test tests twins invariance swarm mutants fuzz bench lint format check build sqlite clean
 
@@ -220,6 +221,11 @@ build-examples: sqlite
 	SPLITBRAIN_TEST_INDEX="$$($(SWIFT) build --show-bin-path)/index/store" $(BUILD) $(EXAMPLES) --build-tests
 	rm -f .build/debug.yaml
 
+# It is built as a user would build it, without this file's variables.
+.PHONY: test-adoption
+test-adoption: sqlite
+	env -u SPLITBRAIN_TUNED_BUILD -u SPLITBRAIN_WHOLE_MODULE $(SWIFT) test --package-path Examples/Adoption
+
 .PHONY: browser
 browser:
 	@command -v chromedriver >/dev/null || .ci/apt-install chromium chromium-driver fonts-dejavu-core || true
@@ -288,7 +294,7 @@ test-stores: build
 	python3 -B Tests/Stores/main.py $(TOOL) --every $(EVERY)
 
 clean:
-	rm -rf dist .build .build-testbed .build-mutants Benchmarks/.build Examples/.build Tools/Fuzzing/.build Tools/Mutation/.build
+	rm -rf dist .build .build-testbed .build-mutants Benchmarks/.build Examples/.build Examples/Adoption/.build Tools/Fuzzing/.build Tools/Mutation/.build
 
 # Every checker beside its brute-force twin on 100,000 random histories. The brute force is worth optimizing.
 TWINS ?= 100000

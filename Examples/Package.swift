@@ -3,7 +3,7 @@
 // command line over them: swift run --package-path Examples viewstamped run Examples/scenarios/boards.yaml
 import PackageDescription
 
-// These examples need no SQL. They leave the trait on by default, so that they can share a build with the library's own tests.
+// Only the tests of the guide need SQL.
 let traits: Set<Package.Dependency.Trait> =
   Context.environment["SPLITBRAIN_WITHOUT_SQL"] == nil ? [.defaults] : []
 

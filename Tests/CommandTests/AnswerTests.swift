@@ -113,7 +113,7 @@ import Testing
       ("DELETE FROM t", "us-east-1"), ("SELECT 1", "us-east"), ("SELECT x", "us-east-1"),
     ] {
       let error = await #expect(throws: ScenarioError.self) { try await run.query(sql, in: region) }
-      #expect(error?.file == #fileID)
+      #expect(error?.file == #fileID && error?.description.contains("SQLError") == false)
     }
     try await run.exportDatabase(of: "us-east-1", to: folder.path("us.sqlite"))
     #expect(try folder.run("head -c 15 us.sqlite").output == "SQLite format 3")

@@ -15,7 +15,7 @@ import Testing
     #expect(run.history.count > 100)
   }
 
-  @Test func theReadmesExample() throws {
+  @Test func theVariantsOfAFileAreCompared() throws {
     let page = Scratch.path(".html")
     let shop = try CommandLineTests.file(
       """
@@ -26,20 +26,11 @@ import Testing
       requirements: {write-p99: 10ms}
       variants: [{name: primary}, {name: local writes, strategy: {kind: crdt}}]
       """)
-    var printed = ""
-    func print(_ line: String) { printed = line }
-
     let designs = try Scenario.load(path: shop).map { Candidate($0) }
     let comparison = try Comparison(running: designs, seeds: 1...3)
-    print(comparison.decision.winner?.name ?? "No design is recommended.")
     try comparison.html.write(toFile: page, atomically: true, encoding: .utf8)
 
-    #expect(printed == "local writes")
+    #expect(comparison.decision.winner?.name == "local writes")
     #expect(try String(contentsOfFile: page, encoding: .utf8).contains("local writes"))
-    let readme = try String(contentsOfFile: "\(TidyTests.root.path)/README.md", encoding: .utf8)
-    let source = try String(contentsOfFile: #filePath, encoding: .utf8)
-    let example = readme.split(separator: "```swift\n")[1].prefix { $0 != "`" }
-      .replacing("\"shop.yaml\"", with: "shop").replacing("\"decision.html\"", with: "page")
-    #expect(example.split(separator: "\n").filter { !source.contains($0) } == [])
   }
 }

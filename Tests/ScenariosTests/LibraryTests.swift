@@ -127,6 +127,14 @@ import Testing
     let example = try text("Examples/Sources/compare-designs/main.swift")
     #expect(try text("docs/library.md").contains("```swift\n\(example)```"))
     #expect(example.count { $0 == "\n" } < 35)
+    // Indentation and line breaks aside, each block of the guide's first part is in a test that CI runs.
+    let tests = try text("Examples/Tests/ExamplesTests/ShopTests.swift").filter { !$0.isWhitespace }
+    let start = try text("docs/library.md").components(separatedBy: "## Compare designs")[0]
+    let blocks = try (start + text("README.md")).matches(of: /(?s)```swift\n(.*?)```/)
+    #expect(blocks.count > 5)
+    for block in blocks.map(\.1) where !block.contains("PackageDescription") {
+      #expect(tests.contains(block.filter { !$0.isWhitespace }), "\(block)")
+    }
     let guide: String = try text("docs/strategies.md")
     let (python, swift) = try (
       text("Examples/nodes/gossip.py"), text("Examples/Sources/Gossip/Gossip.swift")

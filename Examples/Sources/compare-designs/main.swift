@@ -1,18 +1,16 @@
 import Foundation
 import Splitbrain
 
-let base = try Scenario([
-  "name": "orders", "duration": "30s", "strategy": ["kind": "raft"],
-  "regions": ["us-east-1", "us-west-2", "eu-west-1"], "network": ["preset": "aws"],
-  "workload": ["kind": "register", "keys": 50, "rate": "10/s"], "machine": ["cpu": "2ms"],
-  "failures": ["region"],
-  "requirements": ["rpo": "0s", "steady-write-p99": "1s", "survive": "region"],
-])
-let standby: Setting = ["kind": "async-primary", "failover": "automatic", "lag": "500ms"]
+let base = try Scenario(
+  name: "orders", regions: ["us-east-1", "us-west-2", "eu-west-1"], strategy: .raft(),
+  failures: ["region"], machine: .init(cpu: .milliseconds(2)), network: .init(preset: .aws),
+  requirements: .init(rpo: .zero, steadyWriteP99: .seconds(1), survive: .region),
+  workload: .register(keys: 50, rate: .perSecond(10)))
+let standby: StrategySetting = .asyncPrimary(failover: .automatic, lag: .milliseconds(500))
 let comparison = try Comparison(
   [
-    "active-passive": base.setting("strategy", to: standby),
-    "last writer wins": base.setting("strategy", to: ["kind": "crdt", "lag": "500ms"]),
+    "active-passive": base.with(strategy: standby),
+    "last writer wins": base.with(strategy: .crdt(lag: .milliseconds(500))),
     "consensus": base,
   ], seeds: 1...3)
 

@@ -22,6 +22,11 @@ struct CallSite: Sendable {
     } catch let failure as SQLiteError {
       throw error(failure.message)
     } catch let failure {
+      #if SQL
+        if let failure = failure as? SQLError {
+          throw error("SQL at \(failure.line):\(failure.column): \(failure.message)")
+        }
+      #endif
       throw error("\(failure)")
     }
   }

@@ -210,7 +210,7 @@
       }
       if isOpen, start > now || !plan.canEndAnyTime(on: base.topology) {
         throw site.error(
-          "\(plan.kind): add for, because this fault draws randomness, repeats or starts later")
+          "\(plan.kind): a fault needs for: if it draws randomness, repeats or starts later")
       }
       engine.run.schedule(plan, number: faults.count, during: now..<Limits.duration)
       if isOpen { openFaults.append((faults.count, plan)) }

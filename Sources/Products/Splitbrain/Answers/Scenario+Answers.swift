@@ -16,7 +16,8 @@ extension Scenario {
   /// - Parameters:
   ///   - seeds: At most a million seeds.
   ///   - swarm: Whether each seed draws its own faults, regions and latencies.
-  ///   - path: A results file. If it has a part of this sweep, only the missing runs are added. By default, the results stay in memory.
+  ///   - path: A results file. If it has runs of this scenario, only the missing ones are added, and the results have them all. By
+  ///     default, the results stay in memory.
   ///   - progress: Called in order after each run.
   public func sweep(
     seeds: ClosedRange<UInt64>, swarm: Bool = false, to path: String? = nil,
@@ -73,7 +74,7 @@ extension Scenario {
 
   /// Returns the smallest scenario that shows the first violation of this one's run, as `splitbrain shrink` does.
   ///
-  /// The result has `expect:` for that violation, so its `scorecard` shows it and its `verdict` holds.
+  /// The result has `expect:` for that violation, so its `scorecard` shows it and its `verdict` holds. It can have another seed.
   /// - Parameters:
   ///   - runs: The most runs to try.
   ///   - progress: Called after each attempt. The search can end before `total`.
