@@ -37,9 +37,9 @@ private func shop() throws -> Scenario {
 /// docs/library.md has the time of this test.
 @Test func sweep() async throws {
   let scenario = try shop()
-  let time: Swift.Duration = try await ContinuousClock().measure {
-    #expect(try await scenario.sweep(seeds: 1...20).failures.count == 20)
-  }
+  let start = ContinuousClock.now
+  #expect(try await scenario.sweep(seeds: 1...20).failures.count == 20)
+  let time: Swift.Duration = start.duration(to: .now)
   print("20 seeds took", time)
 }
 
