@@ -125,7 +125,8 @@ package struct ResultsReport {
     let isAlone =
       !variant.isEmpty && (selectsVariant || file.plan.isSwarm || file.plan.designs.count == 1)
     return try file.replay(of: variant, seed).map { settings, runSeed in
-      let settings = file.plan.isSwarm && !spellsOut ? ["@\(file.path):\(seed)"] : settings
+      let refersToFile: Bool = file.plan.isSwarm && !spellsOut && file.path != SweepRequest.memory
+      let settings = refersToFile ? ["@\(file.path):\(seed)"] : settings
       return ReplayLine.text(
         file.replayPath ?? file.plan.file,
         ReplayLine.placeholders(for: file.plan.programs.keys.sorted())
