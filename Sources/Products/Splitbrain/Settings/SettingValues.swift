@@ -135,7 +135,7 @@ extension ScenarioPart {
   public struct Rate: Sendable, SettingValue {
     let setting: Setting
 
-    /// So many in a second.
+    /// A rate in requests per second.
     public static func perSecond(_ count: Double) -> Rate { Rate(setting: "\(count.text)/s") }
   }
 
@@ -143,15 +143,15 @@ extension ScenarioPart {
   public struct Size: Sendable, SettingValue {
     let setting: Setting
 
-    /// So many bytes.
+    /// A size in bytes.
     public static func bytes(_ count: Int) -> Size { Size(setting: "\(count)B") }
-    /// So many times 1,000 bytes.
+    /// A size in units of 1,000 bytes.
     public static func kilobytes(_ count: Double) -> Size { Size(setting: "\(count.text)kB") }
-    /// So many times 1,000 kilobytes.
+    /// A size in units of 1,000 kilobytes.
     public static func megabytes(_ count: Double) -> Size { Size(setting: "\(count.text)MB") }
-    /// So many times 1,000 megabytes.
+    /// A size in units of 1,000 megabytes.
     public static func gigabytes(_ count: Double) -> Size { Size(setting: "\(count.text)GB") }
-    /// So many times 1,000 gigabytes.
+    /// A size in units of 1,000 gigabytes.
     public static func terabytes(_ count: Double) -> Size { Size(setting: "\(count.text)TB") }
   }
 
@@ -159,15 +159,15 @@ extension ScenarioPart {
   public struct Bandwidth: Sendable, SettingValue {
     let setting: Setting
 
-    /// So many times 1,000 bits in a second.
+    /// A bandwidth in units of 1,000 bits per second.
     public static func kilobitsPerSecond(_ count: Double) -> Bandwidth {
       Bandwidth(setting: "\(count.text)kbps")
     }
-    /// So many times 1,000 kilobits in a second.
+    /// A bandwidth in units of 1,000 kilobits per second.
     public static func megabitsPerSecond(_ count: Double) -> Bandwidth {
       Bandwidth(setting: "\(count.text)Mbps")
     }
-    /// So many times 1,000 megabits in a second.
+    /// A bandwidth in units of 1,000 megabits per second.
     public static func gigabitsPerSecond(_ count: Double) -> Bandwidth {
       Bandwidth(setting: "\(count.text)Gbps")
     }
