@@ -5,6 +5,7 @@ import Histories
 import Recordings
 import ScenarioFile
 import Simulation
+import Support
 
 /// The result of checking one guarantee, invariant or metric in a run.
 public struct Check: Sendable {
@@ -124,7 +125,7 @@ public struct Run: Sendable {
   /// Whether the survivors of a permanent failure cannot serve some key.
   var hasUnreadableKeys: Bool = false
   /// The facts that the evidence for its requirements rests on.
-  package var evidence = RunEvidence()
+  @Indirect package var evidence: RunEvidence = RunEvidence()
   /// The parts of the input that the run did not model as written.
   package var gaps: [InputGap] = []
   /// The scenario, from which the run can be repeated. It is in an array, so that copying a run stays cheap.

@@ -2,6 +2,7 @@
 // can too: it leaves `simulation` nil.
 
 import Simulation
+import Support
 import Traffic
 
 /// What happened in one run. Times count from boot.
@@ -18,7 +19,7 @@ package struct Recording: Sendable {
   /// The clients' retry counters; nil if they do not retry.
   package var retries: Retries?
   /// The router's log and every lookup; nil if clients are not routed.
-  package var router: TrafficRouter?
+  @Indirect package var router: TrafficRouter?
   package var runbook: RunbookLog?
   /// One report for each fault of the scenario.
   package var faults: [FaultReport] = []

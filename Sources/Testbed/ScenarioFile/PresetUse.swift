@@ -1,11 +1,12 @@
 // The preset that a scenario's strategy comes from. Reports show it, so that readers know how far to trust the model.
 
 import Simulation
+import Support
 
 /// A preset as one scenario uses it.
 package struct PresetUse: Sendable {
   package let name: String
-  package let preset: Preset
+  @Indirect package private(set) var preset: Preset
   /// The strategy options that the scenario changes. The preset's basis does not cover them.
   package let changedOptions: [String]
 

@@ -14,16 +14,16 @@ public struct Scenario: Sendable {
   /// The variant's name; nil if the file has no variants.
   public package(set) var variant: String?
   /// The published failure that it reproduces, if it belongs to the catalogue.
-  package internal(set) var bug: KnownBug?
+  @Indirect package internal(set) var bug: KnownBug?
   /// The managed database that it models, if it is a preset.
-  package internal(set) var preset: Preset?
+  @Indirect package internal(set) var preset: Preset?
   /// The preset that its strategy comes from.
-  package internal(set) var presetUse: PresetUse?
+  @Indirect package internal(set) var presetUse: PresetUse?
   /// The default seed, which is also the first of several seeds.
   public var seed: UInt64 = 1
   /// The scenario's regions.
   public internal(set) var topology = Topology([])
-  package internal(set) var network: NetworkPlan
+  @Indirect package internal(set) var network: NetworkPlan
   package internal(set) var machine: Machine
   package internal(set) var clocks: ClockPlan
   package internal(set) var strategy: StrategyPlan
@@ -35,11 +35,11 @@ public struct Scenario: Sendable {
   /// The steps of an operator. Their effects are also in `script` and `faults`.
   package internal(set) var procedure: [ProcedureEntry] = []
   /// Where clients live and how they find a region; nil: each beside the region that it asks.
-  package internal(set) var traffic: TrafficPlan?
+  @Indirect package internal(set) var traffic: TrafficPlan?
   /// Where the calls on each key run; nil if they run in the region that receives them.
-  package internal(set) var homes: HomePlan?
+  @Indirect package internal(set) var homes: HomePlan?
   /// What regions' app tiers can serve; nil: whatever comes.
-  package internal(set) var capacity: CapacityPlan?
+  @Indirect package internal(set) var capacity: CapacityPlan?
   /// The length of the load phase, during which faults are injected.
   public package(set) var duration: Duration
   /// How long the run waits without progress for the regions to quiesce, after the faults have healed.
@@ -53,15 +53,15 @@ public struct Scenario: Sendable {
   package var stateBudget: Int?
   package internal(set) var expectations: [Expectation]
   /// How to price it, if it says.
-  package internal(set) var cost: CostPlan?
+  @Indirect package internal(set) var cost: CostPlan?
   /// What people or machines do when a region fails, if it says.
-  package internal(set) var runbook: RunbookPlan?
+  @Indirect package internal(set) var runbook: RunbookPlan?
   /// What a design must keep to be chosen.
   package var requirements: [Requirement]
   /// The kinds of failure that a decision runs the design through.
   package internal(set) var failures: [FailurePlan] = []
   /// Promotes a standby when a manual failover is needed.
-  package internal(set) var standbyOperator: OperatorPlan?
+  @Indirect package internal(set) var standbyOperator: OperatorPlan?
   /// The cell of a failure matrix that this scenario is, if it is one.
   package internal(set) var cell: CellName?
   /// The duration of the scenario that this cell shortens; nil if it shortens none.

@@ -4,6 +4,7 @@
 
 import ScenarioFile
 import Simulation
+import Support
 import Traffic
 
 /// What a system like the one in a run would cost, in US dollars.
@@ -65,7 +66,7 @@ public struct Bill: Sendable {
   /// The load that is priced, in operations per second of the real system. Nil if the workload has no rate.
   package let offeredRate: Double?
   /// The inputs, for pricing another load.
-  private let inputs: (plan: CostPlan, steady: Meter, faulty: Meter?, prices: PriceTable)
+  @Indirect private var inputs: (plan: CostPlan, steady: Meter, faulty: Meter?, prices: PriceTable)
 
   /// The hours of a month, as providers reckon.
   package static let hoursAMonth = 730.0

@@ -81,11 +81,11 @@ public struct Measures: Sendable {
   /// The metrics of each client location. Without `places:`, the locations are the regions.
   public private(set) var places: [PlaceFigures] = []
   /// What became of clients when records changed; nil if they are not directed by any.
-  package private(set) var traffic: TrafficFigures?
+  @Indirect package private(set) var traffic: TrafficFigures?
   /// What became of the scenario's runbook, if it has one.
-  package private(set) var runbook: RunbookRecord?
+  @Indirect package private(set) var runbook: RunbookRecord?
   /// How load met capacity; nil without app tiers.
-  package private(set) var capacity: CapacityFigures?
+  @Indirect package private(set) var capacity: CapacityFigures?
   /// What clients sent again; nil if they do not.
   package private(set) var retries: RetryFigures?
   /// The staleness of the reads.
@@ -140,7 +140,7 @@ public struct Measures: Sendable {
   /// Regions that faults had down.
   package private(set) var outages: [RegionLoss] = []
   /// What it would cost; nil if the scenario does not ask.
-  package let bill: Bill?
+  @Indirect package private(set) var bill: Bill?
 
   /// See `SimulationDetails.rowsRepairedByReads`.
   private(set) var rowsRepairedByReads: Int = 0

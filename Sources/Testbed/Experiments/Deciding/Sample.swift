@@ -6,6 +6,7 @@ import Checking
 import Histories
 import ScenarioFile
 import Simulation
+import Support
 
 /// A figure of the table: of all clients, or of those at one place.
 package struct Figure: Sendable, Hashable {
@@ -39,7 +40,7 @@ package struct Sample: Sendable {
   package let unasked: Double
   /// Whether a lack of capacity or of clients can explain `unasked`.
   package private(set) var isStrained: Bool = true
-  package private(set) var bill: Bill?
+  @Indirect package private(set) var bill: Bill?
   /// Why the run proves nothing, as where a fault had no effect; nil if it is evidence.
   package let gap: String?
   /// The figures of its catalog.
@@ -65,7 +66,7 @@ package struct Sample: Sendable {
   package private(set) var sparedEveryPrimary = false
   /// The number of nodes that were left, if clients never recovered and every node that was ever a primary failed.
   package private(set) var survivorsWithoutPrimary: Int?
-  package var evidence: RunEvidence
+  @Indirect package var evidence: RunEvidence
   /// What happened in the run, as it was simulated.
   package private(set) var findings: RunFindings?
   /// Whether a run at the real load replaces its metrics of normal operation.
