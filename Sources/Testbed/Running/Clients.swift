@@ -40,7 +40,8 @@ final class Clients {
 
   private let load: Load
   private let homePlan: HomePlan?
-  @exclusivity(unchecked) private var clients: [Client] = []
+  /// An `Array` would copy a whole client for each access to one of its optional properties.
+  @exclusivity(unchecked) private var clients: UniqueArray<Client> = UniqueArray()
   @exclusivity(unchecked) private var processes: Int32 = 0
   /// The retries of recovery probes, which are not counted with those of the workload.
   @exclusivity(unchecked) private var probeRetries: Retries?
@@ -120,15 +121,11 @@ final class Clients {
         seed: seed)
     }
     record.name(scenario.topology.regions)
-    _ = reserve(workers.count)
     for worker in workers { _ = add(.worker, at: worker.home, living: worker.place) }
   }
 
-  /// Reserves capacity for more clients, and returns the number that the first of them will have.
-  func reserve(_ count: Int) -> Int {
-    clients.reserveCapacity(clients.count + count)
-    return clients.count
-  }
+  /// The number of clients, which is also the number that the next one will have.
+  var count: Int { clients.count }
 
   /// Adds a client, and returns its number.
   func add(_ role: Role, at region: Region.ID, living place: Int? = nil) -> Int {

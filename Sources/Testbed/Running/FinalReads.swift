@@ -42,7 +42,7 @@ struct FinalReads {
       for reader in waiting { clients.dismiss(reader: Int(reader.value)) }
     }
     waiting = Set(minimumCapacity: reads.count * regions.count)
-    rounds.append((clients.reserve(reads.count * regions.count), reads))
+    rounds.append((clients.count, reads))
     // Every region reads each key, and a read takes up to four messages at a server.
     // Servers without a CPU limit still get batches, because each open read slows the simulation.
     let perKey = (cpu == .zero ? 100_000 : cpu.nanoseconds) * 4 * Int64(regions.count)

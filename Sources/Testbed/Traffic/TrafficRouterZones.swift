@@ -7,7 +7,9 @@ extension TrafficRouter {
   static let zoneCheckBit: Int64 = 1 << 19
 
   /// Whether a health check writes to the database.
-  package func testsDatabase(check number: Int64) -> Bool {
+  ///
+  /// It is `mutating` because the compiler would otherwise copy the router for each check.
+  package mutating func testsDatabase(check number: Int64) -> Bool {
     (number & Self.zoneCheckBit == 0 ? routing.health : routing.zoneHealth).depth == .database
   }
 

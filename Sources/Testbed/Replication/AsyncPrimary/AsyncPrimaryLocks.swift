@@ -109,7 +109,10 @@ extension AsyncPrimary.Group {
   /// The last position that reads on the primary see, or nil if they see the whole log. Recovery and promotion make the whole log
   /// visible, whether or not it was acknowledged.
   var lastVisible: Int64? {
-    guard plan.hidesCommits, role == .primary else { return nil }
-    return max(leaderState.acknowledged, leaderState.recovered)
+    // Without `mutating`, the compiler copies the group for each read.
+    mutating get {
+      guard plan.hidesCommits, role == .primary else { return nil }
+      return max(leaderState.acknowledged, leaderState.recovered)
+    }
   }
 }

@@ -3,12 +3,12 @@
 // swift-collections has a similar type, but it would lengthen every clean build.
 
 /// A growable array with one owner. Every access is bounds-checked, even in optimized builds.
-@usableFromInline struct UniqueArray<Element: ~Copyable>: ~Copyable {
+@usableFromInline package struct UniqueArray<Element: ~Copyable>: ~Copyable {
   @usableFromInline var start = UnsafeMutablePointer<Element>.allocate(capacity: 4)
   @usableFromInline var capacity = 4
-  @usableFromInline var count = 0
+  @usableFromInline package var count = 0
 
-  @inlinable init() {}
+  @inlinable package init() {}
 
   @inlinable init(count: Int, of make: () -> Element) {
     for _ in 0..<count { append(make()) }
@@ -22,7 +22,7 @@
   @inlinable var isEmpty: Bool { count == 0 }
   @inlinable var indices: Range<Int> { 0..<count }
 
-  @inlinable subscript(index: Int) -> Element {
+  @inlinable package subscript(index: Int) -> Element {
     @inline(__always) unsafeAddress { UnsafePointer(address(of: index)) }
     @inline(__always) unsafeMutableAddress { address(of: index) }
   }
@@ -32,7 +32,7 @@
     return start + index
   }
 
-  @inlinable @inline(__always) mutating func append(_ element: consuming Element) {
+  @inlinable @inline(__always) package mutating func append(_ element: consuming Element) {
     if count == capacity { grow() }
     (start + count).initialize(to: element)
     count &+= 1
