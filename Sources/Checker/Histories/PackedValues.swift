@@ -13,14 +13,14 @@ extension Datum {
       if case .text(let text) = values[index] { most += text.utf8.count }
       if case .blob(let blob) = values[index] { most += blob.count }
     }
-    self = .blob(
-      [UInt8](unsafeUninitializedCapacity: most) { buffer, count in
-        var writer: Writer = Writer(buffer: buffer)
-        writer.append(varint: first)
-        writer.append(varint: second)
-        for index in values.indices { writer.append(values[index]) }
-        count = writer.count
-      })
+    // `Array(unsafeUninitializedCapacity:)` looks up its type's metadata in each call.
+    self = withUnsafeTemporaryAllocation(of: UInt8.self, capacity: most) { buffer in
+      var writer: Writer = Writer(buffer: buffer)
+      writer.append(varint: first)
+      writer.append(varint: second)
+      for index in values.indices { writer.append(values[index]) }
+      return .blob(Array(UnsafeBufferPointer(rebasing: buffer[..<writer.count])))
+    }
   }
 
   /// Writes values into a buffer that has room for them.
@@ -78,12 +78,9 @@ extension Datum {
         guard counter.next() != nil else { return nil }
         count += 1
       }
-      let values = [Datum](unsafeUninitializedCapacity: count) { values, filled in
-        while filled < count, let (tag, number) = reader.next() {
-          values.initializeElement(at: filled, to: reader.value(tag, number))
-          filled += 1
-        }
-      }
+      var values: [Datum] = []
+      values.reserveCapacity(count)
+      while let (tag, number) = reader.next() { values.append(reader.value(tag, number)) }
       return (first, second, values)
     }
   }

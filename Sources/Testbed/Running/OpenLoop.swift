@@ -11,6 +11,27 @@ struct OpenLoop {
     let due: Instant
   }
 
+  /// A queue that reuses its storage, which an `ArraySlice` would allocate again and again.
+  private struct Line<Element> {
+    var elements: [Element] = []
+    /// The number of elements at the front that have left.
+    var taken: Int = 0
+
+    var remaining: ArraySlice<Element> { elements[taken...] }
+
+    mutating func popLast() -> Element? { taken < elements.count ? elements.removeLast() : nil }
+
+    mutating func popFirst() -> Element? {
+      guard taken < elements.count else { return nil }
+      if taken >= 32, 2 * taken >= elements.count {
+        elements.removeFirst(taken)
+        taken = 0
+      }
+      taken += 1
+      return elements[taken - 1]
+    }
+  }
+
   /// Whether an arrival goes to the client that became idle last, so that spare clients are never used. Otherwise clients take turns.
   var reusesClients = false
 
@@ -22,8 +43,8 @@ struct OpenLoop {
   private var random: Random
   private var count = 0
   /// For each location, its idle clients and its waiting arrivals, the oldest first. One of the two is empty.
-  private var idle: [ArraySlice<Int>]
-  private var waiting: [ArraySlice<Arrival>]
+  private var idle: [Line<Int>]
+  private var waiting: [Line<Arrival>]
 
   /// - Parameter mean: The mean time between arrivals.
   init(every mean: Duration, homes: [Int], seed: UInt64) {
@@ -31,8 +52,8 @@ struct OpenLoop {
     random = Random(seed: seed, stream: "arrivals")
     var pools: [[Int]] = Array(repeating: [], count: (homes.max() ?? 0) + 1)
     for (client, home) in homes.enumerated() { pools[home].append(client) }
-    idle = pools.map { $0[...] }
-    waiting = pools.map { _ in [] }
+    idle = pools.map { Line(elements: $0) }
+    waiting = pools.map { _ in Line() }
     cumulativeClients = pools.reduce(into: []) { $0.append(($0.last ?? 0) + $1.count) }
   }
 
@@ -49,22 +70,22 @@ struct OpenLoop {
     if let client = reusesClients ? idle[location].popLast() : idle[location].popFirst() {
       return (arrival, client)
     }
-    waiting[location].append(arrival)
+    waiting[location].elements.append(arrival)
     return nil
   }
 
   /// Releases a client that has finished an operation. Returns its next arrival, if any is waiting.
   mutating func release(_ client: Int) -> Arrival? {
     if let arrival = waiting[homes[client]].popFirst() { return arrival }
-    idle[homes[client]].append(client)
+    idle[homes[client]].elements.append(client)
     return nil
   }
 
   /// Drops the waiting arrivals, and returns them.
   mutating func close() -> [(due: Int64, location: Int)] {
-    defer { waiting = waiting.map { _ in [] } }
+    defer { waiting = waiting.map { _ in Line() } }
     return waiting.indices.flatMap { location in
-      waiting[location].map { ($0.due.nanoseconds, location) }
+      waiting[location].remaining.map { ($0.due.nanoseconds, location) }
     }
   }
 
