@@ -62,6 +62,8 @@ struct RunExecution: ~Copyable {
   private(set) var quiescedAt: Instant = .never
   private var silent: [String] = []
   private(set) var defects: [String] = []
+  /// The last report of progress.
+  private var reported: (events: Int, share: Double) = (0, -1)
   /// The faults whose operator did not act before the load ended.
   private(set) var lateFaults: Set<Int> = []
 
@@ -395,7 +397,6 @@ struct RunExecution: ~Copyable {
     let isWatched: Bool =
       !isMeasured || options.progress != nil || options.mostWork != nil
       || options.isCancelled != nil
-    var reported: (events: Int, share: Double) = (world.events, -1)
     while isWatched, world.now + step < instant {
       if isFinished || isOverBudget { return }
       world.run(until: world.now + step)
