@@ -113,6 +113,7 @@ import Testing
     }
     let tables = try FinalTables(directory, registers: [:])
     var registers: [Key: Datum] = [:]
+    var costlyStates: [String: Int] = [:]
     for state in 0..<SampleSize.of(quick: 4, full: 60) {
       let changed = (0...random.below(4)).map { _ in rows[random.below(rows.count)] }
       for (table, identity, key) in changed {
@@ -128,8 +129,11 @@ import Testing
         let followed = try? tables.query(sql, limit: 50, explains: false)
         let whole = try? tables.query(sql, limit: 50, explains: true)
         #expect(followed?.rows == whole?.rows, "state \(state): \(sql)")
-        guard state >= 2, Self.following.contains(sql) else { continue }
-        #expect(try #require(followed).work <= 30, "state \(state): \(sql)")
+        guard Self.following.contains(sql), try #require(followed).work > 30 else { continue }
+        // A query follows the changes after two costly runs. EXISTS is cheap while an early row
+        // matches, so its two can come in any state.
+        costlyStates[sql, default: 0] += 1
+        #expect(costlyStates[sql, default: 0] <= 2, "state \(state): \(sql)")
       }
     }
   }
