@@ -22,7 +22,9 @@ struct FirstFailure {
   /// Nil if the rule was not seen to hold before it failed.
   private(set) var first: RuleFailure?
   /// Whether every earlier state of every view was checked.
-  private(set) var isCertain: Bool = true
+  var isCertain: Bool { unchecked >= first?.state.at ?? .never }
+  /// The time of the earliest state that `scan` could not afford.
+  private var unchecked: Instant = .never
   private let watch: RuleWatch
   private let views: [(view: RowHistory.View, states: [RuleWatch.State])]
   /// For each view that ends broken, the failure after which the rule never held again.
@@ -43,11 +45,18 @@ struct FirstFailure {
       ?? lastFailures.min(by: RuleFailure.isEarlier)
   }
 
-  /// Bisects between a sample of the states, which finds a failure however long the run is.
+  /// Bisects between a sample of the states, which finds a failure however long the run is. If
+  /// `scan` has found the first failure, other views are sampled only if its view heals.
   ///
   /// - Parameter cost: The work of one check.
   mutating func sample(cost: Int) throws {
-    for (view, states) in views {
+    let known: Int? = isCertain ? first?.view.number : nil
+    try sample(cost: cost) { $0 == known }
+    if lastFailures.isEmpty { try sample(cost: cost) { $0 != known } }
+  }
+
+  private mutating func sample(cost: Int, where isChosen: (_ view: Int) -> Bool) throws {
+    for (view, states) in views where isChosen(view.number) {
       let stride = 1 + states.count * cost / Self.sampleBudget
       let results = try watch.check(
         states, of: view, stride: stride,
@@ -65,7 +74,6 @@ struct FirstFailure {
   ///
   /// - Parameter budget: The work that the states of all views may take.
   mutating func scan(budget: Int) throws {
-    var unchecked: Instant = .never
     for (view, states) in views {
       let limit = watch.work + budget / views.count
       var hasHeld = false
@@ -82,7 +90,6 @@ struct FirstFailure {
         }
       }
     }
-    isCertain = unchecked >= first?.state.at ?? .never
   }
 
   /// Takes the earliest failure that did not heal as the first. Call it after `sample`.
@@ -90,6 +97,6 @@ struct FirstFailure {
 
   private mutating func note(_ failure: RuleFailure) {
     // Of two failures at one instant of one view, the scan's is the earlier.
-    if first.map({ !RuleFailure.isEarlier($0, failure) }) ?? true { first = failure }
+    if first.map({ RuleFailure.isEarlier(failure, $0) }) ?? true { first = failure }
   }
 }

@@ -29,12 +29,9 @@ extension SQLChecks {
     in views: [(view: RowHistory.View, positions: [Int])], cost: (each: Int, budget: Int)
   ) throws -> (at: Instant, anomaly: (_ conclusion: String) -> Anomaly)? {
     var search = FirstFailure(watch, in: views)
+    if invariant.when != .atEnd { try search.scan(budget: cost.budget) }
     try search.sample(cost: cost.each)
-    if invariant.when == .atEnd {
-      search.ignoreHealedFailures()
-    } else {
-      try search.scan(budget: cost.budget)
-    }
+    if invariant.when == .atEnd { search.ignoreHealedFailures() }
     guard let failure = search.first else { return nil }
     let result = try watch.tables(in: failure.state, of: failure.view).query(
       invariant.sql, limit: Invariant.mostRows, seed: recording.seed)
