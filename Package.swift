@@ -86,7 +86,7 @@ let sql = group(
       "SQLSyntax", "Support",
       .product(name: "BigInt", package: "BigInt", condition: .when(traits: ["SQL"])),
     ]),
-  .target(name: "SQLExecution", dependencies: ["SQLSchema", "SQLSyntax", "SQLTypes"]),
+  .target(name: "SQLExecution", dependencies: ["SQLSchema", "SQLSyntax", "SQLTypes", "Support"]),
   .target(
     name: "Relational",
     dependencies: [

@@ -34,7 +34,9 @@ extension Binder {
     var bound = try folding(SQLType(.boolean), all) { frame in
       try Self.combine(all, decidedBy: truth) { try $0.evaluate(frame) }
     }
-    if !truth { bound.equalities = all.flatMap(\.equalities) }
+    guard !truth else { return bound }
+    bound.equalities = all.flatMap(\.equalities)
+    bound.joinKeys = all.flatMap(\.joinKeys)
     return bound
   }
 

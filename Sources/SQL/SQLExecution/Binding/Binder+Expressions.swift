@@ -349,6 +349,7 @@ extension Binder {
         [try operands[other]($0)]
       }
     }
+    bound.joinKeys = JoinKey.all(of: given, as: arguments)
     return bound
   }
 }

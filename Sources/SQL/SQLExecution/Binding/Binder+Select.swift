@@ -82,7 +82,7 @@ extension Binder {
       visible: names.count,
       sortColumns: order, order: query.order.map(SortOrder.init), distinct: distinct,
       skip: limits[0], limit: limits[1], isLazy: isLazy, locking: locking,
-      scansLazily: hasVolatileCondition || scan.hasLazySource)
+      scansLazily: hasVolatileCondition || scan.root?.isLazy == true)
     var bound = BoundQuery(
       fields: zip(names, columns).map { SQLType.Field($0, $1.type) }, run: plan.run)
     if plan.scansLazily || locking != nil || volatileCalls > earlierCalls {

@@ -1,4 +1,4 @@
-// The FROM clause: binds its tables and joins, and chooses the lookups that find their rows.
+// The FROM clause: binds its tables, queries and joins.
 
 import SQLSyntax
 import SQLTypes
@@ -7,7 +7,7 @@ extension Binder {
   /// A source whose names are resolved.
   indirect enum Input {
     case table(Int, slot: Int)
-    case query(BoundQuery, slot: Int, isLateral: Bool)
+    case query(BoundQuery, slot: Int, Scan.Reuse)
     case join(Input, Input, isOuter: Bool, BoundExpression?)
     case fullJoin(Input, Input, BoundExpression?)
 
@@ -39,7 +39,18 @@ extension Binder {
     return try source(syntax)
   }
 
+  /// Binds a source. A query that uses no outer row and has no effects runs once in its statement.
   func source(_ syntax: Syntax.Source) throws -> Input {
+    let (firstReference, firstSlot, earlierCalls) = (references.count, slotCount, volatileCalls)
+    let input: Input = try resolved(syntax)
+    guard case .query(let query, let slot, .withinScan) = input, query.pull == nil,
+      volatileCalls == earlierCalls,
+      references[firstReference...].allSatisfy({ $0.slot >= firstSlot })
+    else { return input }
+    return .query(query, slot: slot, .withinStatement)
+  }
+
+  private func resolved(_ syntax: Syntax.Source) throws -> Input {
     switch syntax {
     case .table(let name, let alias): return try table(name, alias)
     case .query(let query, let alias, let isLateral):
@@ -59,7 +70,7 @@ extension Binder {
     let relation = add(
       Relation(
         name: alias?.name ?? name, slot: newSlot(), fields: try renamed(query.fields, by: alias)))
-    return .query(query, slot: relation.slot, isLateral: isLateral)
+    return .query(query, slot: relation.slot, isLateral ? .never : .withinScan)
   }
 
   private func table(_ name: Syntax.Name, _ alias: Syntax.Alias?) throws -> Input {
@@ -146,7 +157,7 @@ extension Binder {
       scope.visible =
         all[..<first] + (pairs.map { $0[syntax.kind == .right ? 1 : 0] } + rest).map { all[$0] }
     }
-    if syntax.kind == .right || syntax.kind == .full, case .query(_, _, true) = right {
+    if syntax.kind == .right || syntax.kind == .full, case .query(_, _, .never) = right {
       throw SQLFailure.unsupported("a lateral RIGHT or FULL JOIN", at: syntax.offset)
     }
     if syntax.kind == .full {
@@ -160,87 +171,5 @@ extension Binder {
     return syntax.kind == .right
       ? .join(right, left, isOuter: true, condition)
       : .join(left, right, isOuter: syntax.kind == .left, condition)
-  }
-
-  // MARK: Lookups
-
-  /// Binds `WHERE`, and returns the scan of the rows that satisfy it.
-  func scan(_ input: Input?, where syntax: Syntax.Expression?) throws -> Scan {
-    let conjuncts: [BoundExpression] = try syntax.map(filters) ?? []
-    let condition = conjuncts.isEmpty ? nil : try logic(conjuncts, decidedBy: false) { $0 }
-    let slots = input?.slots ?? []
-    let root = input.map { node($0, condition?.equalities ?? [], pending: slots) }
-    return Scan(
-      root: root, condition: condition, slots: slots, semiJoins: conjuncts.compactMap(\.match))
-  }
-
-  /// Like PostgreSQL, it tests the cheapest conditions first. The order decides whether one that would fail is reached.
-  private func filters(_ syntax: Syntax.Expression) throws -> [BoundExpression] {
-    let all = try syntax.conjuncts.map { conjunct in
-      let earlier = cost
-      return (bound: try bind(conjunct, as: .boolean), cost: cost - earlier)
-    }
-    return all.sorted { $0.cost < $1.cost }.map(\.bound)
-  }
-
-  /// - Parameter pending: The slots that have no row yet when the input is read.
-  private func node(_ input: Input, _ equalities: [Equality], pending: [Int]) -> Scan.Node {
-    switch input {
-    case .query(let query, let slot, let isLateral):
-      let join: [Equality] = Self.usable(equalities, for: slot, pending: pending).filter {
-        !isLateral && !$0.dependencies.isEmpty
-      }
-      return .query(query, slot: slot, isLateral: isLateral, join)
-    case .table(let table, let slot):
-      let model = schema.tables[table]
-      let usable = Self.usable(equalities, for: slot, pending: pending)
-      let key = model.primaryKey.compactMap { column in usable.first { $0.column == column } }
-      let isByKey = key.count == model.key.count
-      if !isByKey { scannedTables.append(table) }
-      let used = isByKey ? key : Array(usable.prefix(2))
-      let search = TableSearch(
-        table: table, purpose: targetSlots.contains(slot) ? .target : .query,
-        keyColumns: usable.map(\.column), triggerFields: usable.map(\.triggerField),
-        computedColumns: routine == nil ? [] : usable.filter(\.isComputed).map(\.column),
-        routine: routine, slot: slot)
-      usage.searches.append(search)
-      return .table(
-        table, slot: slot, model.lookup(by: used.map(\.column)), used, isByKey: isByKey,
-        report: { frame in
-          try frame.session.observeSearch?(search, usable.map { try $0.values(frame) })
-        })
-    case .fullJoin(let left, let right, let condition):
-      return .fullJoin(
-        node(.join(left, right, isOuter: true, condition), [], pending: pending),
-        node(.join(right, left, isOuter: true, condition), [], pending: pending))
-    case .join(var left, var right, let isOuter, let condition):
-      let all = (condition?.equalities ?? []) + equalities
-      let ranks = [left, right].map {
-        $0.slots.map { lookupRank(of: $0, all, pending: pending) }.max() ?? 0
-      }
-      if !isOuter, ranks[0] < ranks[1], case .table = right { swap(&left, &right) }
-      let widths = right.slots.map { slot in
-        (slot, scope.relations.first { $0.slot == slot }?.fields.count ?? 0)
-      }
-      return .join(
-        node(left, isOuter ? equalities : all, pending: pending),
-        node(right, all, pending: pending.filter { !left.slots.contains($0) }), condition,
-        padding: isOuter ? widths : nil)
-    }
-  }
-
-  /// How well some equalities narrow the rows of a source: 0 not at all, 2 by the start of a key or of a foreign key, and else 1.
-  private func lookupRank(of slot: Int, _ equalities: [Equality], pending: [Int]) -> Int {
-    let columns = Self.usable(equalities, for: slot, pending: pending).map(\.column)
-    guard !columns.isEmpty else { return 0 }
-    guard let index = scope.relations.first(where: { $0.slot == slot })?.table else { return 2 }
-    let table = schema.tables[index]
-    let keys = table.uniques.map(\.lookup.columns) + table.foreignKeys.map(\.columns)
-    return keys.compactMap(\.first).contains(where: columns.contains) ? 2 : 1
-  }
-
-  private static func usable(_ equalities: [Equality], for slot: Int, pending: [Int]) -> [Equality]
-  {
-    equalities.filter { $0.slot == slot && !$0.dependencies.contains(where: pending.contains) }
   }
 }

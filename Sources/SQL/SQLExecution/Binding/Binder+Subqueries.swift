@@ -137,7 +137,7 @@ extension Binder {
   ) -> [TableRow] {
     let isSingle: Bool = values.count == 1
     guard isSingle || !values.contains(.null), !values.contains(where: \.isOpaque),
-      let all = frame.positions(slot, columns: Array(values.indices), of: rows)
+      let all = frame.positions(slot, of: rows, by: { Array($0.values[..<values.count]) })
     else { return rows }
     if let equal = all[.list(values)] { return [rows[equal[0]]] }
     return (all[.null] ?? [0]).prefix(isSingle ? 1 : .max).map { rows[$0] }

@@ -27,6 +27,7 @@ struct BoundExpression: Sendable {
   var isSet = false
   /// Equalities that hold whenever it is true.
   var equalities: [Equality] = []
+  var joinKeys: [JoinKey] = []
   /// Set for `IN (query)` and `EXISTS`.
   var match: Match?
 

@@ -30,15 +30,32 @@ struct AggregateCall: Sendable {
     }
   }
 
-  func value(over states: ArraySlice<SelectPlan.State>, _ slots: [Int], _ frame: Frame) throws
-    -> SQLValue
-  {
-    var input: Input = Input()
-    for state in states {
-      frame.restore(state, to: slots)
-      try addRow(of: frame, to: &input)
+  /// The rows of a window that an input has, and their result.
+  struct Window {
+    fileprivate var rows: Range<Int> = 0..<0
+    fileprivate var input: Input = Input()
+    fileprivate var value: SQLValue?
+  }
+
+  /// Returns the value over some of a partition's states. A window that only grows keeps its input.
+  func value(
+    over rows: Range<Int>, of states: [SelectPlan.State], after window: inout Window,
+    _ slots: [Int], _ frame: Frame
+  ) throws -> SQLValue {
+    if rows == window.rows, let value = window.value { return value }
+    if rows.lowerBound != window.rows.lowerBound || rows.upperBound < window.rows.upperBound {
+      window = Window(rows: rows.prefix(0))
     }
-    return try value(of: input, frame)
+    for state in states[window.rows.upperBound..<rows.upperBound] {
+      frame.restore(state, to: slots)
+      try addRow(of: frame, to: &window.input)
+    }
+    let value: SQLValue = try value(of: window.input, frame)
+    if overload.builtin.traits.contains(.resumes), !isDistinct, order.isEmpty, !value.isNull {
+      window.input.values = [value]
+    }
+    (window.rows, window.value) = (rows, value)
+    return value
   }
 
   func value(of input: Input, _ frame: Frame) throws -> SQLValue {
@@ -94,11 +111,11 @@ struct WindowCall: Sendable {
     let sorted = positions.map { states[$0] }
     var results = states.map { _ in SQLValue.null }
     var (start, peerGroups) = (0, 0)
+    var window: AggregateCall.Window = AggregateCall.Window()
     while start < sorted.count {
       let end =
         positions[start...].firstIndex { keys[$0] != keys[positions[start]] } ?? sorted.count
       peerGroups += 1
-      var previous: (rows: Range<Int>, value: SQLValue)?
       for index in start..<end {
         let rows = self.rows(
           around: extent.countsRows ? index..<index + 1 : start..<end, of: sorted.count)
@@ -108,10 +125,7 @@ struct WindowCall: Sendable {
         case .rank: result = .integer(Int64(start + 1))
         case .denseRank: result = .integer(Int64(peerGroups))
         case .aggregate(let call):
-          if previous?.rows != rows {
-            previous = (rows, try call.value(over: sorted[rows], slots, frame))
-          }
-          result = previous?.value ?? .null
+          result = try call.value(over: rows, of: sorted, after: &window, slots, frame)
         case .end(let value, let isLast):
           guard let row = isLast ? rows.last : rows.first else { break }
           frame.restore(sorted[row], to: slots)

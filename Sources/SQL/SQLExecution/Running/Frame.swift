@@ -40,7 +40,7 @@ final class Frame {
   var cache: [Int: [TableRow]] = [:]
   /// The slots of the WITH queries of which only the first rows were fetched.
   var unfinished: Set<Int> = []
-  /// The positions of each value in a long list after IN, or in some columns of a query's result, by slot.
+  /// The positions of each value in a long list after IN, or of each key among some rows, by slot.
   var positions: [Int: [SQLValue: [Int]]] = [:]
   /// The results so far of a function that returns a set.
   var results: [SQLValue] = []
@@ -91,13 +91,14 @@ final class Frame {
     return found
   }
 
-  /// Returns the positions of the rows by the list of their values in some columns. Rows with a NULL among them are under NULL.
+  /// Returns the positions of the rows by the list of their key's values. Rows with a NULL among them are under NULL.
   /// It is nil for a short result, and if a value is opaque or an error.
-  func positions(_ slot: Int, columns: [Int], of rows: [TableRow]) -> [SQLValue: [Int]]? {
+  func positions(_ slot: Int, of rows: [TableRow], by key: (TableRow) throws -> [SQLValue])
+    -> [SQLValue: [Int]]?
+  {
     guard rows.count > 16 else { return nil }
     let found: [SQLValue: [Int]] = positions(slot) {
-      guard rows.allSatisfy(\.failures.isEmpty) else { return [] }
-      let keys: [[SQLValue]] = rows.map { row in columns.map { row.values[$0] } }
+      guard rows.allSatisfy(\.failures.isEmpty), let keys = try? rows.map(key) else { return [] }
       return keys.joined().contains(where: \.isOpaque)
         ? [] : keys.map { $0.contains(.null) ? .null : .list($0) }
     }

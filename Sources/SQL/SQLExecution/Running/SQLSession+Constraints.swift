@@ -286,8 +286,9 @@ extension SQLSession {
   }
 
   private func check(_ exclusion: ExclusionModel, _ position: Int) throws {
-    guard let row = changes[position].after,
-      try rival(of: row, in: changes[position].table, exclusion) != nil
+    let table: Int = changes[position].table
+    guard let row = changes[position].after, try mayOverlap(row, in: table, exclusion),
+      try rival(of: row, in: table, exclusion) != nil
     else { return }
     throw exclusion.violation
   }

@@ -7,7 +7,7 @@ import SQLTypes
 extension SQLSession {
   /// Runs one statement of the initial data. Call `finishLoading` after the last.
   package func load(_ statement: Syntax.Statement) throws {
-    (isLoading, stepsLeft) = (true, Self.mostSteps * 10)
+    continueLoading()
     try SQLFailure.locating(at: statement.range.lowerBound) {
       let binder = Binder(schema)
       switch statement.kind {
@@ -61,14 +61,20 @@ extension SQLSession {
   package func load(_ rows: [(fields: [String?], offset: Int)], into table: Int, columns: [Int])
     throws
   {
-    (isLoading, stepsLeft) = (true, Self.mostSteps * 10)
+    continueLoading()
     try insert(into: table, columns, Binder(schema)) { add in
       for row in rows { try add(row.fields, row.offset) }
     }
   }
 
+  private func continueLoading() {
+    (isLoading, stepsLeft) = (true, Self.mostSteps * 10)
+    loadedRanges = loadedRanges ?? [:]
+  }
+
   /// Checks the foreign keys and the deferred constraints.
   package func finishLoading() throws {
+    loadedRanges = nil
     try setConstraints([], isDeferred: false)
     let keys: [[ForeignKeyModel]] = schema.tables.map { table in
       table.foreignKeys.filter { !table.unvalidated.contains($0.name) }

@@ -98,6 +98,8 @@ package final class SQLSession {
   var modes: [(name: String?, isDeferred: Bool)] = []
   /// Whether initial rows are loaded, in any order. Every foreign key is then checked at the end.
   var isLoading = false
+  /// The ranges of the loaded rows under EXCLUDE constraints. Nil outside of a load.
+  var loadedRanges: [CoveredRanges.Group: CoveredRanges]?
   /// Whether the initial rows come from pg_dump, and whether a statement has disabled triggers.
   var (isLoadingDump, mutesTriggers): (Bool, Bool) = (false, false)
   /// Whether the initial rows have set the search path, as dumps of other tools do too.

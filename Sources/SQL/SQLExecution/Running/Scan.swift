@@ -9,31 +9,52 @@ struct Scan: Sendable {
     case table(
       Int, slot: Int, RowLookup, [Equality], isByKey: Bool, report: @Sendable (Frame) throws -> Void
     )
-    /// The equalities find the rows that join with the current ones.
-    case query(BoundQuery, slot: Int, isLateral: Bool, [Equality])
+    case query(BoundQuery, slot: Int, Reuse)
+    /// The rows of a table or a query are read once, and the keys find those that join with the
+    /// current ones. The frame has the rows and their positions under `index`.
+    case indexed(Node, slot: Int, index: Int, [JoinKey])
     /// An outer join has the slots of its right side, with their numbers of columns.
     case join(Node, Node, BoundExpression?, padding: [(slot: Int, width: Int)]?)
     /// The left join, and the right join, of which only the rows without a match count.
     case fullJoin(Node, Node)
+
+    /// Whether its first source is a query whose rows should be fetched one at a time.
+    var isLazy: Bool {
+      switch self {
+      case .query(let query, _, _): query.pull != nil
+      case .indexed(let first, _, _, _), .join(let first, _, _, _): first.isLazy
+      case .table, .fullJoin: false
+      }
+    }
+
+    /// The slots under which the frame holds rows that are valid for only one scan.
+    var transientSlots: [Int] {
+      switch self {
+      case .table: []
+      case .query(_, let slot, let reuse): reuse == .withinScan ? [slot] : []
+      case .indexed(let source, _, let index, _):
+        source.transientSlots.flatMap { [$0, index] }
+      case .join(let left, let right, _, _), .fullJoin(let left, let right):
+        left.transientSlots + right.transientSlots
+      }
+    }
   }
+
+  /// For how long the rows of a query in FROM stay the same.
+  enum Reuse: Sendable { case never, withinScan, withinStatement }
 
   /// Nil without FROM.
   let root: Node?
   let condition: BoundExpression?
   let slots: [Int]
+  /// See `Node.transientSlots`.
+  let transientSlots: [Int]
   /// The slots whose rows the statement locks. It reads the version that it has locked, which may be newer than the one found here.
   var lockedSlots: [Int] = []
   /// The conditions `IN (query)` and `EXISTS`, which PostgreSQL runs as joins.
   var semiJoins: [BoundExpression.Match] = []
 
   private struct Enough: Error {}
-
-  /// Whether its first source is a query whose rows should be fetched one at a time.
-  var hasLazySource: Bool {
-    var node: Node? = root
-    while case .join(let left, _, _, _)? = node { node = left }
-    return if case .query(let query, _, _, _)? = node { query.pull != nil } else { false }
-  }
 
   /// Returns the rows of the slots, for each combination that satisfies the condition.
   func states(_ frame: Frame) throws -> [[TableRow]] {
@@ -58,7 +79,7 @@ struct Scan: Sendable {
       if try frame.satisfies(condition) { _ = try body() }
       return
     }
-    for slot in slots { (frame.cache[slot], frame.positions[slot]) = (nil, nil) }
+    for slot in transientSlots { (frame.cache[slot], frame.positions[slot]) = (nil, nil) }
     do {
       try Self.each(root, frame, locking: lockedSlots, isLazy: isLazy) {
         guard try frame.satisfies(condition) else { return }
@@ -115,20 +136,21 @@ struct Scan: Sendable {
       try body()
     }
     switch node {
-    case .query(let query, let slot, _, _) where isLazy && query.pull != nil:
+    case .query(let query, let slot, _) where isLazy && query.pull != nil:
       try query.pull?(frame) { row in
         do { try visit(row, in: slot) } catch is Enough { return false }
         return true
       }
-    case .query(let query, let slot, let isLateral, let join):
-      var rows: [TableRow] =
-        try isLateral ? query.run(frame) : frame.cached(slot) { try query.run(frame) }
-      if !join.isEmpty, let all = frame.positions(slot, columns: join.map(\.column), of: rows),
-        let keys = try? keys(join, frame), !keys.joined().contains(where: \.isOpaque)
-      {
-        rows = keys.flatMap { all[.list($0)] ?? [] }.sorted().map { rows[$0] }
-      }
+    case .query(let query, let slot, let reuse):
+      let rows: [TableRow] =
+        try reuse == .never ? query.run(frame) : frame.cached(slot) { try query.run(frame) }
       for row in rows { try visit(row, in: slot) }
+    case .indexed(let source, _, _, _) where isLazy && source.isLazy:
+      try each(source, frame, locking: lockedSlots, isLazy: true, body)
+    case .indexed(let source, let slot, let index, let keys):
+      for row in try rows(of: source, in: slot, index: index, matching: keys, frame) {
+        try visit(row, in: slot)
+      }
     case .table(let table, let slot, let lookup, let equalities, let isByKey, let report):
       let (session, snapshot): (SQLSession, Snapshot) = (frame.session, frame.snapshot)
       if session.observeSearch != nil { try report(frame) }
@@ -145,24 +167,52 @@ struct Scan: Sendable {
         }
       }
     case .fullJoin(let left, let right):
-      for (pass, skipsMatches) in [(left, false), (right, true)] {
-        // The passes can look up the same query by different columns.
-        frame.positions = [:]
-        try each(pass, frame, locking: lockedSlots, skipsMatches: skipsMatches, body)
-      }
+      try each(left, frame, locking: lockedSlots, body)
+      try each(right, frame, locking: lockedSlots, skipsMatches: true, body)
     case .join(let left, let right, let condition, let padding):
-      try each(left, frame, locking: lockedSlots, isLazy: isLazy) {
-        var isMatched = false
-        try each(right, frame, locking: lockedSlots) {
-          guard try frame.satisfies(condition) else { return }
-          isMatched = true
-          if !skipsMatches { try body() }
-        }
-        guard let padding, !isMatched else { return }
-        Self.pad(padding, frame)
-        try body()
-      }
+      try eachPair(
+        of: (left, right), on: condition?.evaluate, padding: padding, frame, locking: lockedSlots,
+        skipsMatches: skipsMatches, isLazy: isLazy, body)
     }
+  }
+
+  /// Runs a join. It is not optimized, because the compiler would make a copy of `each` for every
+  /// nesting of its closures.
+  @_optimize(none) private static func eachPair(
+    of sides: (left: Node, right: Node), on condition: BoundExpression.Evaluation?,
+    padding: [(slot: Int, width: Int)]?, _ frame: Frame, locking lockedSlots: [Int],
+    skipsMatches: Bool, isLazy: Bool, _ body: () throws -> Void
+  ) throws {
+    try each(sides.left, frame, locking: lockedSlots, isLazy: isLazy) {
+      var isMatched = false
+      try each(sides.right, frame, locking: lockedSlots) {
+        if let condition, try !condition(frame).isTrue { return }
+        isMatched = true
+        if !skipsMatches { try body() }
+      }
+      guard !isMatched, let padding else { return }
+      Self.pad(padding, frame)
+      try body()
+    }
+  }
+
+  /// Returns at least those rows of a source whose keys are equal to the current rows' values.
+  private static func rows(
+    of source: Node, in slot: Int, index: Int, matching keys: [JoinKey], _ frame: Frame
+  ) throws -> [TableRow] {
+    let rows: [TableRow] = try frame.cached(index) {
+      var all: [TableRow] = []
+      try each(source, frame, locking: []) { all.append(frame.rows[slot]) }
+      return all
+    }
+    let positions: [SQLValue: [Int]]? = frame.positions(index, of: rows) { row in
+      frame.rows[slot] = row
+      return try keys.map { try $0.term(frame) }
+    }
+    guard let positions, let values = try? keys.map({ try $0.value(frame) }),
+      !values.contains(where: \.isOpaque)
+    else { return rows }
+    return positions[.list(values)]?.map { rows[$0] } ?? []
   }
 
   /// Returns every combination of the equalities' values, in ascending order.

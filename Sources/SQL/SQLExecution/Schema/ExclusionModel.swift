@@ -10,6 +10,8 @@ package struct ExclusionModel: Sendable {
   let candidates: RowLookup
   /// Each compares one term of the rows in the slots 0 and 1.
   let operators: [BoundExpression]
+  /// The position of a range that is compared with `&&`.
+  let overlapTerm: Int?
 
   package var equalColumns: [Int] { candidates.columns }
 
@@ -45,11 +47,16 @@ extension DatabaseSchema {
     let equal: [Int] = zip(constraint.terms, terms).compactMap {
       $0.operator == "=" ? $1.column : nil
     }
+    let overlapTerm: Int? = terms.indices.first { index in
+      guard case .rangeOf = terms[index].type.kind else { return false }
+      return constraint.terms[index].operator == "&&"
+    }
     tables[table].indexedColumns += equal.prefix(1)
     tables[table].exclusions.append(
       ExclusionModel(
         timing: constraint.timing, terms: RowLookup(terms: terms, predicate: condition),
-        candidates: tables[table].lookup(by: equal), operators: operators))
+        candidates: tables[table].lookup(by: equal), operators: operators, overlapTerm: overlapTerm)
+    )
   }
 }
 

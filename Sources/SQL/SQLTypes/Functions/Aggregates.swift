@@ -7,14 +7,14 @@ extension Builtin {
     orderedTypes.flatMap { type -> [Builtin] in
       [("min", -1), ("max", 1)].map { name, sign in
         // The last of equal values wins, as 1.0 does against 1.00.
-        aggregate("\(name)(\(type)) \(type)") { values in
+        aggregate("\(name)(\(type)) \(type)", .resumes) { values in
           values.dropFirst().reduce(values[0]) { $0.compare($1).signum() == sign ? $0 : $1 }
         }
       }
     } + [
-      aggregate("bool_and(boolean) boolean") { .boolean($0.allSatisfy(\.isTrue)) },
-      aggregate("every(boolean) boolean") { .boolean($0.allSatisfy(\.isTrue)) },
-      aggregate("bool_or(boolean) boolean") { .boolean($0.contains(where: \.isTrue)) },
+      aggregate("bool_and(boolean) boolean", .resumes) { .boolean($0.allSatisfy(\.isTrue)) },
+      aggregate("every(boolean) boolean", .resumes) { .boolean($0.allSatisfy(\.isTrue)) },
+      aggregate("bool_or(boolean) boolean", .resumes) { .boolean($0.contains(where: \.isTrue)) },
     ]
 
   private static let sums: [Builtin] =
@@ -24,13 +24,13 @@ extension Builtin {
       }
     } + [
       Builtin("count(any) bigint", .aggregate) { .integer(Int64($0[0].list.count)) },
-      aggregate("sum(smallint) bigint") { .integer($0.reduce(0) { $0 + $1.integer }) },
-      aggregate("sum(integer) bigint") { .integer($0.reduce(0) { $0 + $1.integer }) },
-      aggregate("sum(bigint) numeric") { .numeric(exactSum($0)) },
-      aggregate("sum(numeric) numeric") { .numeric(exactSum($0)) },
-      aggregate("sum(real) real") { try floatSum($0, .real) },
-      aggregate("sum(double) double") { try floatSum($0, .double) },
-      aggregate("sum(interval) interval") { .interval(try intervalSum($0)) },
+      aggregate("sum(smallint) bigint", .resumes) { .integer($0.reduce(0) { $0 + $1.integer }) },
+      aggregate("sum(integer) bigint", .resumes) { .integer($0.reduce(0) { $0 + $1.integer }) },
+      aggregate("sum(bigint) numeric", .resumes) { .numeric(exactSum($0)) },
+      aggregate("sum(numeric) numeric", .resumes) { .numeric(exactSum($0)) },
+      aggregate("sum(real) real", .resumes) { try floatSum($0, .real) },
+      aggregate("sum(double) double", .resumes) { try floatSum($0, .double) },
+      aggregate("sum(interval) interval", .resumes) { .interval(try intervalSum($0)) },
       aggregate("avg(double) double") {
         .float(try floatSum($0, .double).float / Double($0.count))
       },
@@ -78,9 +78,10 @@ extension Builtin {
 
   /// Creates an aggregate of one argument that is NULL without rows.
   private static func aggregate(
-    _ signature: String, _ body: @escaping @Sendable ([SQLValue]) throws -> SQLValue
+    _ signature: String, _ traits: Traits = [],
+    _ body: @escaping @Sendable ([SQLValue]) throws -> SQLValue
   ) -> Builtin {
-    Builtin(signature, .aggregate) { $0[0].list.isEmpty ? .null : try body($0[0].list) }
+    Builtin(signature, [.aggregate, traits]) { $0[0].list.isEmpty ? .null : try body($0[0].list) }
   }
 
   private static func exactSum(_ values: [SQLValue]) -> ExactNumber {

@@ -34,6 +34,8 @@ package struct Builtin: Sendable {
     package static let set = Traits(rawValue: 16)
     /// It is not supported. The entry keeps a call from resolving to a function that PostgreSQL would not choose.
     package static let refused = Traits(rawValue: 32)
+    /// An aggregate whose result can stand for its rows, in front of further rows.
+    package static let resumes: Traits = Traits(rawValue: 64)
   }
 
   /// The arguments of one call.
