@@ -87,7 +87,7 @@ let sql = group(
       "SQLSyntax", "Support",
       .product(name: "BigInt", package: "BigInt", condition: .when(traits: ["SQL"])),
     ]),
-  .target(name: "SQLExecution", dependencies: ["SQLSchema", "SQLSyntax", "SQLTypes"]),
+  .target(name: "SQLExecution", dependencies: ["SQLSchema", "SQLSyntax", "SQLTypes", "Support"]),
   .target(
     name: "Relational",
     dependencies: [
@@ -271,6 +271,11 @@ let unoptimized: [String] = [
 let wholeModule: [String] = [
   "-wmo", "-num-threads", "2", "-no-emit-module-separately-wmo", "-disable-batch-mode",
 ]
+/// The compiler emits the code that a module's files share only once, and neither verifies nor hashes its intermediate code.
+let quickCompilation: [String] = [
+  "-enable-single-module-llvm-emission", "-disable-llvm-verify", "-sil-verify-none",
+  "-disable-incremental-llvm-codegen",
+].flatMap { ["-Xfrontend", $0] }
 
 // Before Swift 6.2, SwiftPM refuses unsafe flags in a dependency, so the trait has no effect there.
 #if compiler(>=6.2)
@@ -300,13 +305,8 @@ if let folder = Context.environment["SPLITBRAIN_TEST_INDEX"] {
 }
 
 // SPLITBRAIN_WHOLE_MODULE=1 compiles each module of the debug build in one piece. That is less work, but an edit repeats all of it.
-// The compiler neither verifies nor hashes its own intermediate code in that build.
 if Context.environment["SPLITBRAIN_WHOLE_MODULE"] == "1" {
-  let flags =
-    wholeModule + [
-      "-Xfrontend", "-disable-llvm-verify", "-Xfrontend", "-sil-verify-none",
-      "-Xfrontend", "-disable-incremental-llvm-codegen",
-    ]
+  let flags: [String] = wholeModule + quickCompilation
   for target in package.targets where [.regular, .test].contains(target.type) {
     target.swiftSettings =
       (target.swiftSettings ?? []) + [.unsafeFlags(flags, .when(configuration: .debug))]
@@ -323,6 +323,7 @@ if Context.environment["SPLITBRAIN_TUNED_BUILD"] == "1" {
         (target.swiftSettings ?? []) + [.unsafeFlags(flags, .when(configuration: build))]
     }
   }
+  add(quickCompilation) { $0.type == .regular }
   add(["-Onone"]) { unoptimized.contains($0.name) }
   let simulating: [String] = [
     "Simulation", "Storage", "Replication", "Traffic", "Workloads", "Recordings", "Running",
