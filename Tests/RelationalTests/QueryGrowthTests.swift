@@ -75,7 +75,7 @@ import Testing
       "ORDER BY id ROWS BETWEEN UNBOUNDED PRECEDING AND 2 PRECEDING",
       "ORDER BY id ROWS BETWEEN 2 PRECEDING AND 1 FOLLOWING",
     ]
-    for call in ["sum(x)", "count(x)", "min(x)", "max(x) FILTER (WHERE id % 2 = 0)"] {
+    for call in ["sum(x)", "count(x)", "min(x)", "max(x)", "sum(x) FILTER (WHERE id % 2 = 0)"] {
       for window in windows {
         try Self.check("SELECT id, \(call) OVER (\(window)) FROM a", in: tables)
       }

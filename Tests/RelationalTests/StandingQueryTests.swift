@@ -97,6 +97,46 @@ import Testing
     #expect(result.rows == [["25"]])
   }
 
+  /// The clock and one row move in each state. A rule that no row breaks must stay cheap.
+  @Test(arguments: 1...SampleSize.of(quick: UInt64(1), full: 30))
+  func aRuleOnTheClockFollowsTheChanges(seed: UInt64) throws {
+    var random = Random(seed: seed)
+    let database = try UserDatabase(
+      postgreSQL: "CREATE TABLE holds (id int PRIMARY KEY, state int, until timestamptz)",
+      files: [
+        DataFile(
+          """
+          INSERT INTO holds SELECT i, i % 2, now() + i * interval '1 s' FROM generate_series(1, 200) i
+          """)
+      ], startTime: nil)
+    var directory = RowDirectory(database)
+    let keys = (1...4).map { (id: Int64) in
+      directory.key(of: RowIdentity(0, database.tables[0]) { _ in .integer(id) })
+    }
+    let tables = try FinalTables(directory, registers: [:])
+    let rules = [
+      "SELECT id FROM holds WHERE until < now()": [],
+      "SELECT id, now() FROM holds h WHERE current_timestamp >= h.until AND state = 1": [],
+      "SELECT count(*) FROM holds WHERE id < 5 AND until > now() + interval '2 s'": [["0"]],
+      "SELECT id FROM holds WHERE now() < until AND id <= 3": [],
+      "SELECT id FROM holds WHERE until::date > current_date + 1": [],
+      "SELECT 1 WHERE (SELECT min(until) FROM holds) <= now()": [[String]](),
+    ]
+    var (registers, costlyStates): ([Key: Datum], [String: Int]) = ([:], [:])
+    for state in 0..<16 {
+      let key = keys[random.below(keys.count)]
+      registers[key] =
+        registers[key] == nil ? RowImage(table: 0, writer: 1, values: []).packed : nil
+      try tables.update([key], from: registers, now: Int64(random.below(10)) * 500_000_000)
+      for (sql, unbroken) in rules {
+        let followed = try tables.query(sql, limit: 50, explains: false)
+        #expect(try followed.rows == tables.query(sql, limit: 50).rows, "state \(state): \(sql)")
+        if followed.rows == unbroken, followed.work > 30 { costlyStates[sql, default: 0] += 1 }
+      }
+    }
+    #expect(costlyStates.filter { $0.value > 2 } == [:])
+  }
+
   @Test(arguments: [false, true], 1...SampleSize.of(quick: UInt64(1), full: 30))
   func eachStateHasTheWholeQuerysResult(isPostgreSQL: Bool, seed: UInt64) throws {
     var random = Random(seed: seed)

@@ -33,13 +33,23 @@ struct QueryParts {
 
   /// The functions whose results depend on their arguments alone.
   private static let pureFunctions: Set<String> = [
-    "abs", "array_length", "cardinality", "ceil", "ceiling", "char_length", "coalesce", "floor",
-    "greatest", "ifnull", "iif", "instr", "least", "length", "lower", "ltrim", "mod", "nullif",
-    "replace", "round", "rtrim", "sign", "substr", "substring", "trim", "typeof", "upper",
+    "abs", "array_length", "btrim", "cardinality", "ceil", "ceiling", "char_length", "coalesce",
+    "concat", "date_part", "date_trunc", "extract", "floor", "greatest", "ifnull", "iif", "instr",
+    "isempty", "jsonb_array_length", "jsonb_typeof", "least", "left", "length", "lower", "ltrim",
+    "md5", "mod", "nullif", "num_nonnulls", "num_nulls", "octet_length", "power", "replace",
+    "right", "round", "rtrim", "sign", "split_part", "sqrt", "starts_with", "substr", "substring",
+    "trim", "typeof", "upper",
+  ]
+  /// PostgreSQL's functions that read the clock.
+  private static let clocks: Set<String> = [
+    "clock_timestamp", "now", "statement_timestamp", "transaction_timestamp",
   ]
   private static let aggregates: Set<String> = ["avg", "count", "max", "min", "sum", "total"]
 
   private(set) var parts: [Part] = []
+  /// For a filter that compares with the clock, a query of aggregates that has a row if any row
+  /// passes the filter. `parts` are then those of that query.
+  private(set) var clockTest: String?
   private let sql: String
   private let tables: [SQLTable]
   private let dialect: SQLDialect
@@ -56,6 +66,7 @@ struct QueryParts {
       parts = []
       try? addFilter(of: query)
     }
+    if let clockTest { parts = QueryParts(clockTest, tables, dialect: dialect)?.parts ?? [] }
     if parts.isEmpty { return nil }
   }
 
@@ -103,17 +114,16 @@ struct QueryParts {
       add(kind, value, over: source, and: filter, at: expression.range, columns: used)
       return 1
     default:
-      guard Self.isPure(expression) else { throw Unsuitable() }
+      guard Self.isPure(expression) || readsClock(expression) else { throw Unsuitable() }
       return try expression.operands.reduce(0) { try $0 + addAggregates(in: $1, over: source) }
     }
   }
 
   /// Adds the WHERE clause of a query on one table. The query may sort, group and limit its rows.
   private mutating func addFilter(of query: Syntax.Query) throws {
-    guard query.with.isEmpty, case .select(let select) = query.body, select.condition != nil else {
-      throw Unsuitable()
-    }
-    let source: Source = try source(of: select)
+    guard query.with.isEmpty, case .select(let select) = query.body,
+      let condition = select.condition
+    else { throw Unsuitable() }
     func check(_ expression: Syntax.Expression) throws {
       switch expression.kind {
       case .column, .star: break
@@ -121,14 +131,41 @@ struct QueryParts {
         for inner in [call.filter].compactMap(\.self) + call.order.map(\.expression) {
           try check(inner)
         }
-      default: guard Self.isPure(expression) else { throw Unsuitable() }
+      default: guard Self.isPure(expression) || readsClock(expression) else { throw Unsuitable() }
       }
       try expression.operands.forEach(check)
     }
     try select.items.map(\.expression).forEach(check)
     try (select.groups + (select.distinct ?? []) + query.order.map(\.expression)).forEach(check)
     try [select.having, query.limit, query.skip].compactMap(\.self).forEach(check)
+    guard let source = try? source(of: select) else {
+      clockTest = try test(of: condition.conjuncts, over: table(of: select))
+      return
+    }
     add(.filter, "1", over: source, at: 0..<0)
+  }
+
+  /// Some row has `expires < now()` if the least `expires` has. The other conditions must depend on
+  /// the row alone.
+  private func test(of conditions: [Syntax.Expression], over table: Source) throws -> String {
+    func isTime(_ expression: Syntax.Expression) -> Bool {
+      (Self.isPure(expression) || readsClock(expression)) && expression.operands.allSatisfy(isTime)
+    }
+    let texts: [String?] = conditions.map { try? text(of: $0, over: table) }
+    let timed: [Syntax.Expression] = conditions.indices.filter { texts[$0] == nil }.map {
+      conditions[$0]
+    }
+    guard timed.count == 1, case .operation(let symbol) = timed[0].kind,
+      ["<", "<=", ">", ">="].contains(symbol), case let sides = timed[0].operands, sides.count == 2,
+      let time = sides.firstIndex(where: isTime)
+    else { throw Unsuitable() }
+    let function: String = symbol.hasPrefix("<") == (time == 1) ? "min" : "max"
+    let extreme: String = try function + text(of: sides[1 - time], over: table)
+    var compared: [String] = [extreme]
+    compared.insert("(\(sql[bytes: sides[time].range]))", at: time)
+    let filter: String = (["1 = 1"] + texts.compactMap(\.self)).joined(separator: " AND ")
+    return
+      "SELECT count(*) \(table.sql) WHERE \(filter) HAVING \(compared[0]) \(symbol) \(compared[1])"
   }
 
   private mutating func add(
@@ -147,6 +184,13 @@ struct QueryParts {
   }
 
   private func source(of select: Syntax.Select) throws -> Source {
+    let all: Source = try table(of: select)
+    let condition: String = try select.condition.map { try text(of: $0, over: all) } ?? "1 = 1"
+    return Source(table: all.table, name: all.name, sql: "\(all.sql) WHERE \(condition)")
+  }
+
+  /// Returns the source without its WHERE clause.
+  private func table(of select: Syntax.Select) throws -> Source {
     guard case .table(let name, let alias)? = select.from, alias?.columns.isEmpty != false,
       dialect == .postgres || name.parts.count == 1,
       let table = tables.firstIndex(where: { isSame($0.name, name.text) })
@@ -154,10 +198,7 @@ struct QueryParts {
     let known: String = alias?.name ?? name.last
     let from: String =
       "FROM \(name.parts.map(\.quotedName).joined(separator: ".")) AS \(known.quotedName)"
-    let unfiltered: Source = Source(table: table, name: known, sql: from)
-    let condition: String =
-      try select.condition.map { try text(of: $0, over: unfiltered) } ?? "1 = 1"
-    return Source(table: table, name: known, sql: "\(from) WHERE \(condition)")
+    return Source(table: table, name: known, sql: from)
   }
 
   /// Returns the SQL of an expression that depends only on one row of a table.
@@ -184,6 +225,11 @@ struct QueryParts {
 
   private func isSame(_ first: String, _ second: String) -> Bool {
     dialect == .postgres ? first == second : first.lowercased() == second.lowercased()
+  }
+
+  private func readsClock(_ expression: Syntax.Expression) -> Bool {
+    guard dialect == .postgres, case .call(let call) = expression.kind else { return false }
+    return Self.clocks.contains(call.name)
   }
 
   /// Whether an expression's value depends on its operands alone.

@@ -20,6 +20,8 @@ final class StandingQuery {
   private static let mostListedRows: Int = 200
 
   private let sql: String
+  /// The user's query, if `sql` only tests whether any row passes its filter.
+  private let tested: PreparedQuery?
   private let parts: [QueryParts.Part]
   private var aggregates: [RunningAggregate]
   private let cache: RowCache
@@ -37,11 +39,14 @@ final class StandingQuery {
     let model: DatabaseSchema? = tables.database.model
     let dialect: SQLDialect = model == nil ? .sqlite : .postgres
     guard let found = QueryParts(sql, tables.tables, dialect: dialect) else { return nil }
-    self.sql = sql
+    self.sql = found.clockTest ?? sql
     parts = found.parts.sorted { $0.range.lowerBound < $1.range.lowerBound }
     aggregates = parts.map { RunningAggregate($0.kind) }
     cache = tables.cache
     do {
+      tested = try model.flatMap {
+        found.clockTest == nil ? nil : try PreparedQuery(Array(sql.utf8), $0)
+      }
       executor = try model.map { [parts] model in
         let queries = try parts.map { try PreparedQuery(Array($0.sql.utf8), model) }
         return (RegionStorage(model, tables.cache, tables.run), queries)
@@ -129,7 +134,11 @@ final class StandingQuery {
     if text != lastQuery?.text {
       lastQuery = (text, try PreparedQuery(Array(text.utf8), storage.schema))
     }
-    guard let query = lastQuery?.query else { return nil }
+    guard var query = lastQuery?.query else { return nil }
+    if let tested {
+      guard try query.run(in: storage.openSession(), observes: false).isEmpty else { return nil }
+      query = tested
+    }
     let rows: [[SQLValue]] = try query.run(in: storage.openSession(), observes: false)
     return (try query.literals(of: rows.prefix(limit)), work + kept.count)
   }
