@@ -105,6 +105,7 @@ import Testing
     let rows = "SELECT i, 1, int4range(i, i + 1) FROM generate_series(1, 20000) i"
     let tables = try FinalTables(Self.bookings("INSERT INTO t \(rows)"))
     #expect(try tables.query("SELECT count(*) FROM t", limit: 1).rows == [["20000"]])
+    #expect(try tables.uniqueViolations().isEmpty)
   }
 
   private static func bookings(_ data: String) throws -> UserDatabase {

@@ -78,8 +78,15 @@ extension FinalTables {
     guard let model = database.model, !constrained.isEmpty else { return [] }
     let storage = RegionStorage(model, cache, run)
     var (violations, reported): ([Violation], Set<Key>) = ([], [])
+    var suspects: [Key]? = keys
+    // The load has compared the initial rows with each other, under the first schema.
+    if keys == nil, database === run.rows.database {
+      suspects = (0..<Key(run.rows.count)).filter {
+        cache.row($0).values != run.rows.initial[Int($0)].values
+      }
+    }
     for (index, _) in constrained {
-      for row in try rows(of: index, where: "1", among: keys) {
+      for row in try rows(of: index, where: "1", among: suspects) {
         guard let (constraint, rival) = try storage.violatedExclusion(by: row, in: index) else {
           continue
         }
