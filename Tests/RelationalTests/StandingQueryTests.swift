@@ -169,11 +169,12 @@ import Testing
         let followed = try? tables.query(sql, limit: 50, explains: false)
         let whole = try? tables.query(sql, limit: 50, explains: true)
         #expect(followed?.rows == whole?.rows, "state \(state): \(sql)")
-        guard Self.following.contains(sql), try #require(followed).work > 30 else { continue }
+        guard Self.following.contains(sql) else { continue }
+        let work = try #require(followed).work
+        if costlyStates[sql] == 2 { #expect(work <= 30, "state \(state): \(sql)") }
         // A query follows the changes after two costly runs. EXISTS is cheap while an early row
         // matches, so its two can come in any state.
-        costlyStates[sql, default: 0] += 1
-        #expect(costlyStates[sql, default: 0] <= 2, "state \(state): \(sql)")
+        if work >= StandingQuery.leastWork { costlyStates[sql, default: 0] += 1 }
       }
     }
   }
