@@ -1,5 +1,5 @@
-// A copy of a struct touches each of its references, and the compiler emits that code for every
-// type that contains the struct. For scenarios and runs, it would be much of the build.
+// Copying a struct retains each of its references. The compiler repeats that code in every type
+// that contains the struct, so large structs make the program larger and its build slower.
 
 /// Stores a large value on the heap, where all copies of its owner share it.
 ///

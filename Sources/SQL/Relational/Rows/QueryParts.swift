@@ -145,8 +145,8 @@ struct QueryParts {
     add(.filter, "1", over: source, at: 0..<0)
   }
 
-  /// Some row has `expires < now()` if the least `expires` has. The other conditions must depend on
-  /// the row alone.
+  /// Returns the query for `clockTest`. For example, it turns `expires < now()` into
+  /// `min(expires) < now()`. The other conditions must depend on the row alone.
   private func test(of conditions: [Syntax.Expression], over table: Source) throws -> String {
     func isTime(_ expression: Syntax.Expression) -> Bool {
       (Self.isPure(expression) || readsClock(expression)) && expression.operands.allSatisfy(isTime)

@@ -30,7 +30,7 @@ struct AggregateCall: Sendable {
     }
   }
 
-  /// The rows of a window that an input has, and their result.
+  /// The previous row's window: the positions of its rows, their arguments, and the result.
   struct Window {
     fileprivate var rows: Range<Int> = 0..<0
     fileprivate var input: Input = Input()

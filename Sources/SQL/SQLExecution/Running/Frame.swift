@@ -91,7 +91,7 @@ final class Frame {
     return found
   }
 
-  /// Returns the positions of the rows by the list of their key's values. Rows with a NULL among them are under NULL.
+  /// Returns an index from the values of a key to the positions of its rows. Keys that contain a NULL are under NULL.
   /// It is nil for a short result, and if a value is opaque or an error.
   func positions(_ slot: Int, of rows: [TableRow], by key: (TableRow) throws -> [SQLValue])
     -> [SQLValue: [Int]]?

@@ -1,5 +1,5 @@
 // Lets a load skip the search for overlapping rows under an EXCLUDE constraint. That search looks
-// at every row with the same values in the `=` columns, so a load would take their square.
+// at every row with the same values in the `=` columns, which makes a load quadratic.
 
 import SQLTypes
 import Support
