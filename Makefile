@@ -172,8 +172,8 @@ docs: tests live
 tests: debug-tests build
 	SWIFT=$(SWIFT) sh Tests/link-optimized.sh splitbrainPackageTests .build/release/tests
 
-# The commit of 0.6.0.
-LAST_RELEASE = a7ca9727
+# The commit of 0.7.0.
+LAST_RELEASE = 90e0973e
 bench: build
 	cd Benchmarks && $(SWIFT) run -c release benchmarks
 	python3 Benchmarks/against_release.py $(TOOL) $(LAST_RELEASE)

@@ -20,8 +20,11 @@ import Testing
       """)
   }
 
-  @Test(
-    arguments: SampleSize.cases(oneIn: 4, of: ["cc92fd0f", "1122397b", "3eb503cf", "a7ca9727"]))
+  private static let releases: [String] = [
+    "cc92fd0f", "1122397b", "3eb503cf", "a7ca9727", "90e0973e",
+  ]
+
+  @Test(arguments: SampleSize.cases(oneIn: 5, of: releases))
   func aPlanPasses(release: String) throws {
     let result = try audit("\(Self.log) --plan plan.yaml", release: release)
     #expect(result.status == 0, "\(result.output)\(result.errors)")
@@ -36,9 +39,10 @@ import Testing
     ("1122397b", "\(log) --baseline baseline-redacted.json"),
     ("3eb503cf", "\(log) --baseline baseline.json"),
     ("a7ca9727", "\(log) --baseline baseline.json"),
+    ("90e0973e", "\(log) --baseline baseline.json"),
   ]
 
-  @Test(arguments: SampleSize.cases(oneIn: 7, of: baselines))
+  @Test(arguments: SampleSize.cases(oneIn: 8, of: baselines))
   func aBaselineHasEveryHazard(release: String, options: String) throws {
     let result = try audit("--preset pglogical \(options)", release: release)
     #expect(result.status == 0, "\(result.output)\(result.errors)")

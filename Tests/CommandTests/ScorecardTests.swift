@@ -256,6 +256,16 @@ import Testing
     #expect(page.contains(/Clients had no service for 1\d % of the time/))
   }
 
+  @Test func savedRunsRetainAHealedViolationAMissedLimitAndLostService() throws {
+    let fixtures = URL(fileURLWithPath: #filePath).deletingLastPathComponent().path + "/../Fixtures"
+    let folder = try Workspace()
+    _ = try folder.run("cp -r '\(fixtures)/saved-90e0973e' saved")
+    let pages = try served(["runs/wallets-counters-1", "runs/wallets-raft-1"], in: folder)
+    #expect(cells(inPage: pages[0])["counters"]?["no overdraft"] == "✗ value -40 for 216 ms|bad")
+    #expect(pages[1].contains("write-p99: 1.75 s"))
+    #expect(pages[1].contains("For 3.5 s, the clients of eu-west-1 could not read or write."))
+  }
+
   @Test func aSweepDoesNotSayThatALostWriteHadNoFault() throws {
     let folder = try Workspace([
       "s.yaml": """

@@ -340,7 +340,7 @@ class Writers(ExecTest):
 
 
 class Released(ExecTest):
-    def test_a_report_has_the_keys_and_findings_of_release_040(self) -> None:
+    def test_a_report_has_the_keys_and_findings_of_earlier_releases(self) -> None:
         def shape(value: object, path: str = "") -> set[str]:
             if isinstance(value, dict):
                 return set().union(*(shape(item, f"{path}.{key}") for key, item in value.items()))
@@ -349,16 +349,18 @@ class Released(ExecTest):
             return {f"{path}: {type(value).__name__.replace('int', 'float')}"}
 
         fixture = HERE.parent / "Fixtures/exec-1122397b"
-        released = json.loads((fixture / "report.json").read_text())
         # exec must also recognize the output folder of that release as its own.
         (self.folder / "run").mkdir()
-        (self.folder / "run/report.json").write_text(json.dumps(released))
+        (self.folder / "run/report.json").write_text((fixture / "report.json").read_text())
         scenario = (fixture / "regions.yaml").read_text()
         setup = f"psql -qf '{fixture}/schema.sql'"
         report = self.execute(scenario, ["sh", str(fixture / "program.sh")], 1, setup)
-        self.assertNotEqual(report["version"], released["version"])
-        self.assertEqual(shape(released) - shape(report), set())
-        self.assert_counts(report, **{name: len(released[name]) for name in LISTS})
+        # Every release ran the same program.
+        for path in sorted(fixture.parent.glob("exec-*/report.json")):
+            released = json.loads(path.read_text())
+            self.assertNotEqual(report["version"], released["version"])
+            self.assertEqual(shape(released) - shape(report), set())
+            self.assert_counts(report, **{name: len(released[name]) for name in LISTS})
 
 
 class Frameworks(ExecTest):

@@ -151,6 +151,22 @@ import Testing
     }
   }
 
+  @Test func aFileRetainsAHealedViolationAMissedLimitAndLostService() throws {
+    let path = try copy("results-90e0973e.db")
+    let stored = try contents(path)
+    #expect(try contents(ResultsFile(path: path).connection) == stored)
+    let merged = Scratch.path(".db")
+    // The missed limit fails the merged sweep too.
+    #expect(try CommandLineTests.run("merge", path, path, "--out", merged).status == 1)
+    #expect(try contents(merged) == stored)
+    for file in [path, merged] {
+      let report = try CommandLineTests.run("results", file).output.replacing(/\s+/, with: " ")
+      #expect(report.contains("counters ✗ value -40 for 4.26 s"), "\(report)")
+      #expect(report.contains("raft: write-p99 failed in 2 of 2 runs"), "\(report)")
+      #expect(report.contains("raft lost service in 2 of 2 runs. For 2.1 to 3.2 s"), "\(report)")
+    }
+  }
+
   @Test(arguments: [0o644, 0o444])
   func readingDoesNotModifyTheFile(permissions: Int) throws {
     let path = try copy(applying: "ALTER TABLE runs DROP COLUMN availability; DROP TABLE figures")
