@@ -204,23 +204,31 @@ class Safety(Case):
         spawn = (
             "child = subprocess.Popen([sys.executable, '-Sc', 'import time; time.sleep(60)'],"
             " stdout=subprocess.DEVNULL)\n"
-            "with open('pids', 'a') as file: file.write(f'{os.getpid()} {child.pid} ')\n"
+            "with open('pids', 'a') as file:"
+            " file.write(f'{os.getppid()} {os.getpid()} {child.pid} ')\n"
         )
         pids = self.folder / "pids"
-        for ending in (None, signal.SIGTERM, signal.SIGKILL):
+        signals = (signal.SIGTERM, signal.SIGINT, signal.SIGKILL)
+        for flags, ending in [
+            *(([], ending) for ending in (None, signal.SIGTERM, signal.SIGKILL)),
+            *((["--verify-determinism"], ending) for ending in signals),
+        ]:
             pids.write_text("")
             self.write(ON_REQUEST % (spawn + ("time.sleep(60)" if ending else "sys.exit()")))
-            words = [TOOL, "run", "s.yaml", "--node", self.node]
+            words = [TOOL, "run", "s.yaml", "--node", self.node, *flags]
             with subprocess.Popen(words, cwd=self.folder, stdout=-3, stderr=-3) as tool:
                 while ending and not pids.read_text() and tool.poll() is None:
                     time.sleep(0.01)
                 if ending:
                     tool.send_signal(ending)
+            if ending and ending != signal.SIGKILL:
+                self.assertEqual(tool.returncode, 128 + ending)
             processes = [int(pid) for pid in pids.read_text().split()]
-            deadline = time.monotonic() + 20
+            # After 10 s, a surviving host would end the hanging node itself.
+            deadline = time.monotonic() + 8
             while any(map(is_running, processes)) and time.monotonic() < deadline:
                 time.sleep(0.01)
-            self.assertTrue(processes and not any(map(is_running, processes)), ending)
+            self.assertTrue(processes and not any(map(is_running, processes)), (flags, ending))
 
 
 class Launcher(Case):

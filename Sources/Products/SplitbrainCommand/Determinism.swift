@@ -44,6 +44,7 @@ enum Determinism {
     _ scenarios: [Scenario], file: String, _ settings: [String], seed: UInt64, messages: Int,
     _ options: RunOptions
   ) throws {
+    exitOnInterrupt()
     for scenario in scenarios {
       let source = ScenarioInput.isStream(file) ? "-" : file
       var arguments = ["run", source, "--seed", "\(seed)", "--format", "json"]
@@ -86,6 +87,16 @@ enum Determinism {
     }
   }
 
+  /// Half a comparison has no result, so a signal ends this process at once. The second process then ends itself.
+  private static func exitOnInterrupt() {
+    Terminal.catchInterrupt()
+    Thread.detachNewThread {
+      while !Terminal.isInterrupted { Thread.sleep(forTimeInterval: 0.05) }
+      Terminal.error("interrupted: the runs were not compared")
+      _exit(Status.ended(by: Terminal.interrupts.load(ordering: .relaxed)).rawValue)
+    }
+  }
+
   /// What happens at an event and before it, here and in another process. Those that were compared kept digests alone, so
   /// both runs are made again; as a third process may agree with this one by chance, some are tried.
   private static func tell(
@@ -116,10 +127,7 @@ enum Determinism {
   }
 
   private static func child(_ arguments: [String], _ scenario: Scenario) throws -> String {
-    let process = Process()
-    process.executableURL = URL(
-      fileURLWithPath: Bundle.main.executablePath ?? CommandLine.arguments[0])
-    process.arguments = ReplayLine.arguments(arguments)
+    let process: Process = OwnProcess.make(arguments: ReplayLine.arguments(arguments))
     let pipe = Pipe()
     process.standardOutput = pipe
     let input = arguments[1] == "-" ? Pipe() : nil
@@ -129,6 +137,10 @@ enum Determinism {
     try input?.fileHandleForWriting.close()
     let data = pipe.fileHandleForReading.readDataToEndOfFile()
     process.waitUntilExit()
+    guard process.terminationReason == .exit else {
+      Terminal.error("the second process was ended by signal \(process.terminationStatus)")
+      throw Status.ended(by: process.terminationStatus)
+    }
     // It has said why itself: what did not run proves nothing.
     let status = ExitCode(process.terminationStatus)
     let verdicts: [ExitCode] = [.success, Status.failed, Status.unknown]

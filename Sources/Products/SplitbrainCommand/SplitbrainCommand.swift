@@ -88,6 +88,7 @@ public struct SplitbrainCommand: ParsableCommand {
 
   private static func carryOut() {
     Terminal.prepare()
+    OwnProcess.endWithParent()
     OutputPaths.protectFiles()
     TrapNotice.endWith(status: Status.ourBug.rawValue)
     var command: any ParsableCommand.Type = self

@@ -27,6 +27,7 @@ struct SecondProcess {
   func answer(_ scenarios: [String], of subject: String, _ run: (String) throws -> Transcript)
     throws
   {
+    OwnProcess.endWithParent()
     guard try String(contentsOf: question, encoding: .utf8) == subject + scenarios.joined() else {
       return
     }
@@ -60,17 +61,14 @@ struct SecondProcess {
 
   /// Gives what it printed.
   private func run(_ test: Test) throws -> String {
-    let process = Process()
-    process.executableURL = Bundle.main.executableURL
     // On macOS the executable is a helper, which is told where the tests are.
     let bundle = CommandLine.arguments.drop { $0 != "--test-bundle-path" }.prefix(2)
     let filter = "^" + NSRegularExpression.escapedPattern(for: "\(test.id)")
-    process.arguments = bundle + ["--testing-library", "swift-testing", "--filter", filter]
-    var environment = ProcessInfo.processInfo.environment
-    environment[Self.variable] = folder.path
+    let process: Process = OwnProcess.make(
+      arguments: bundle + ["--testing-library", "swift-testing", "--filter", filter])
+    process.environment?[Self.variable] = folder.path
     // With it both would have the same seeds.
-    environment["SWIFT_DETERMINISTIC_HASHING"] = nil
-    process.environment = environment
+    process.environment?["SWIFT_DETERMINISTIC_HASHING"] = nil
     let pipe = Pipe()
     (process.standardOutput, process.standardError) = (pipe, pipe)
     try process.run()

@@ -5,16 +5,14 @@ import Splitbrain
 
 /// `changed` guards all mutable state.
 final class PlayProcess: @unchecked Sendable {
-  private let process: Process = Process()
+  private let process: Process
   private let changed: NSCondition = NSCondition()
   private var lines: [String] = []
   private var hasEnded: Bool = false
 
   init(arguments: [String], input text: String) throws {
     let (input, output) = (Pipe(), Pipe())
-    process.executableURL = URL(
-      fileURLWithPath: Bundle.main.executablePath ?? CommandLine.arguments[0])
-    process.arguments = arguments
+    process = OwnProcess.make(arguments: arguments)
     (process.standardInput, process.standardOutput) = (input, output)
     try process.run()
     Thread.detachNewThread { [self] in
