@@ -1,4 +1,4 @@
-"""Linearizable registers on libraft, the C library of dqlite. Use scenarios/consensus.yaml.
+"""Linearizable registers on libraft 0.15.0, a C library. Use scenarios/consensus.yaml.
 
 usage: libraft_node.py [ENTRIES]
 
