@@ -50,8 +50,16 @@ struct TypedConstructors {
   ]
   /// These keys describe a file, and not a scenario.
   private static let fileKeys = ["variants", "twin", "bug", "preset", "cell", "random-faults"]
-  private static let caller = [
-    "file: String = #fileID", "line: Int = #line", "column: Int = #column",
+  /// A parameter that is not a key of the scenario.
+  private typealias Extra = (name: String, declaration: String, about: String)
+  private static let catalog: Extra = (
+    "catalog", "Catalog = .standard",
+    "The strategies, workloads and checkers that the scenario can name."
+  )
+  private static let caller: [Extra] = [
+    ("file", "String = #fileID", "The caller's file, for errors."),
+    ("line", "Int = #line", "The caller's line, for errors."),
+    ("column", "Int = #column", "The caller's column, for errors."),
   ]
 
   private let root: Shape
@@ -112,7 +120,7 @@ struct TypedConstructors {
     return [
       function(
         "Creates a scenario. It has the validation and the defaults of a scenario file.",
-        "public init", all, more: ["catalog: Catalog = .standard"] + Self.caller,
+        "public init", all, more: [Self.catalog] + Self.caller,
         " throws(ScenarioError)",
         "try self.init(\(map(all)), catalog: catalog, file: file, line: line, column: column)"),
       function(
@@ -151,17 +159,18 @@ struct TypedConstructors {
   }
 
   private func function(
-    _ about: String, _ head: String, _ parameters: [Parameter], more: [String] = [],
+    _ about: String, _ head: String, _ parameters: [Parameter], more: [Extra] = [],
     _ result: String, _ body: String
   ) -> String {
     let comments = parameters.map {
       "///   - \($0.isUnlabelled ? "value" : $0.label): \(sentence($0.about))"
     }
-    let lines =
-      ["/// \(sentence(about))", "/// - Parameters:"] + comments + ["\(head)("]
-      + [
-        indented(filled(parameters.map(\.declaration) + more)), ")\(result) {", indented(body), "}",
-      ]
+    let moreComments: [String] = more.map { "///   - \($0.name): \($0.about)" }
+    let declarations: [String] =
+      parameters.map(\.declaration) + more.map { "\($0.name): \($0.declaration)" }
+    let lines: [String] =
+      ["/// \(sentence(about))", "/// - Parameters:"] + comments + moreComments
+      + ["\(head)(", indented(filled(declarations)), ")\(result) {", indented(body), "}"]
     return lines.joined(separator: "\n")
   }
 

@@ -40,7 +40,9 @@ public struct HistoryCheck: Sendable {
 
   /// Checks a history.
   ///
-  /// - Parameter name: Stands for the file in reports and errors.
+  /// - Parameters:
+  ///   - history: The operations and their results.
+  ///   - name: Stands for the file in reports and errors.
   /// - Throws: `HistoryCheckError`.
   public func run(_ history: History, name: String = "history") throws -> CheckReport {
     try run(prepared(history, name: name), name: name) { _ in }

@@ -19,6 +19,9 @@ extension Scenario {
   ///   - path: A results file. If it has runs of this scenario, only the missing ones are added, and the results have them all. By
   ///     default, the results stay in memory.
   ///   - progress: Called in order after each run.
+  ///   - file: The caller's file, for errors.
+  ///   - line: The caller's line, for errors.
+  ///   - column: The caller's column, for errors.
   public func sweep(
     seeds: ClosedRange<UInt64>, swarm: Bool = false, to path: String? = nil,
     progress: (@Sendable (_ done: Int, _ total: Int) -> Void)? = nil,
@@ -78,6 +81,9 @@ extension Scenario {
   /// - Parameters:
   ///   - runs: The most runs to try.
   ///   - progress: Called after each attempt. The search can end before `total`.
+  ///   - file: The caller's file, for errors.
+  ///   - line: The caller's line, for errors.
+  ///   - column: The caller's column, for errors.
   /// - Throws: `ScenarioError` if nothing is violated.
   public func shrink(
     runs: Int = 10_000, progress: (@Sendable (_ done: Int, _ total: Int) -> Void)? = nil,
@@ -106,6 +112,9 @@ extension Scenario {
   ///   - values: At least two values, written as in a scenario file.
   ///   - seeds: The same for every value.
   ///   - progress: Called after each run.
+  ///   - file: The caller's file, for errors.
+  ///   - line: The caller's line, for errors.
+  ///   - column: The caller's column, for errors.
   public func curve(
     _ path: String, values: [Setting], seeds: ClosedRange<UInt64>,
     progress: (@Sendable (_ done: Int, _ total: Int) -> Void)? = nil,

@@ -29,6 +29,10 @@ extension Scenario {
   ///   - settle: How long to wait for regions that make no progress after faults are healed; at least 30s is used (default: 1m).
   ///   - traffic: How clients are routed to regions.
   ///   - workload: The clients' operations and load.
+  ///   - catalog: The strategies, workloads and checkers that the scenario can name.
+  ///   - file: The caller's file, for errors.
+  ///   - line: The caller's line, for errors.
+  ///   - column: The caller's column, for errors.
   public init(
     name: String? = nil, regions: [String], strategy: StrategySetting, about: String? = nil,
     capacity: ScenarioPart.Capacity? = nil, clocks: ScenarioPart.Clocks? = nil, cost: ScenarioPart.Cost? = nil,
@@ -76,6 +80,9 @@ extension Scenario {
   ///   - settle: How long to wait for regions that make no progress after faults are healed; at least 30s is used (default: 1m).
   ///   - traffic: How clients are routed to regions.
   ///   - workload: The clients' operations and load.
+  ///   - file: The caller's file, for errors.
+  ///   - line: The caller's line, for errors.
+  ///   - column: The caller's column, for errors.
   public func with(
     name: String? = nil, regions: [String]? = nil, strategy: StrategySetting? = nil, about: String? = nil,
     capacity: ScenarioPart.Capacity? = nil, clocks: ScenarioPart.Clocks? = nil, cost: ScenarioPart.Cost? = nil,
