@@ -75,7 +75,7 @@ static: sqlite
 DOCC ?= $(dir $(realpath $(shell command -v $(SWIFT))))docc
 SYMBOLS = .build/symbols
 MODULES = Support Histories Checking Importing Simulation Storage Replication Traffic Workloads ScenarioFile Recordings Running \
-  Analysis Experiments Auditing Scenarios Reports SplitbrainTesting SplitbrainCommand
+  Analysis Experiments Auditing Scenarios Reports Splitbrain SplitbrainTesting SplitbrainCommand
 # From the modules of the tests' build: `swift package dump-symbol-graph` would make another.
 reference: debug-tests
 	rm -rf $(SYMBOLS) && mkdir $(SYMBOLS)
@@ -166,8 +166,10 @@ test-optimized test-all: tests
 	@sh Tests/skipped.sh optimized
 	@sh Tests/run.sh .build/release/tests '$(FILTER)'
 
+# The transcripts come first, because the README's rates are taken from one.
 docs: tests live
-	@REWRITE_DOCS=1 sh Tests/run.sh .build/release/tests '\.(Reference|Transcript)Tests/'
+	@REWRITE_DOCS=1 sh Tests/run.sh .build/release/tests '\.TranscriptTests/'
+	@REWRITE_DOCS=1 sh Tests/run.sh .build/release/tests '\.ReferenceTests/'
 
 tests: debug-tests build
 	SWIFT=$(SWIFT) sh Tests/link-optimized.sh splitbrainPackageTests .build/release/tests

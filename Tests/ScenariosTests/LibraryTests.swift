@@ -133,7 +133,11 @@ import Testing
     let blocks = try (start + text("README.md")).matches(of: /(?s)```swift\n(.*?)```/)
     #expect(blocks.count > 5)
     for block in blocks.map(\.1) where !block.contains("PackageDescription") {
-      #expect(tests.contains(block.filter { !$0.isWhitespace }), "\(block)")
+      // A block can have its imports right above statements that the tests have in a function.
+      let imports = block.prefixMatch(of: /(?:import \w+\n)*/)?.0 ?? ""
+      for part in [imports, block.dropFirst(imports.count)] where !part.isEmpty {
+        #expect(tests.contains(part.filter { !$0.isWhitespace }), "\(block)")
+      }
     }
     let guide: String = try text("docs/strategies.md")
     let (python, swift) = try (

@@ -1,4 +1,4 @@
-// The pages in docs/reference and the generated Swift files are current. `make docs` regenerates them.
+// The pages in docs/reference, the README's rates and the generated Swift files are current. `make docs` regenerates them.
 
 import Foundation
 import Scenarios
@@ -44,6 +44,21 @@ import Testing
       contentsOf: TidyTests.root.appendingPathComponent("Package.swift"), encoding: .utf8)
     let head = "// swift-tools-version:6.1\n// Generated from Package.swift. To update: make docs"
     try expect(head + manifest.drop { $0 != "\n" }, at: "Package@swift-6.1.swift")
+  }
+
+  @Test func theReadmeHasTheRatesOfTheBenchmark() throws {
+    let pages: [String] = try ["README.md", "docs/curves.md"].map {
+      try String(contentsOf: TidyTests.root.appendingPathComponent($0), encoding: .utf8)
+    }
+    try expect(ReadmeRates.updating(pages[0], from: pages[1]), at: "README.md")
+  }
+
+  @Test func changedRatesReorderTheReadmesTable() throws {
+    let head: String = "| strategy | highest rate |\n|---|---|\n"
+    let updated: String = try ReadmeRates.updating(
+      head + "| `a`, `b` | 9/s |\n| `c-d` | 8/s |\n",
+      from: "$ splitbrain curve ycsb-a --max-rate\n  a    7/s\n  b    6/s\n  c d  1,200/s  1 ms\n")
+    #expect(updated == head + "| `c-d` | 1,200/s |\n| `a`, `b` | 7/s, 6/s |\n")
   }
 
   private func expect(_ text: String, at path: String) throws {

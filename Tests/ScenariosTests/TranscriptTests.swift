@@ -1,6 +1,7 @@
 // Runs the examples in README.md and docs/*.md. Each page has its own scratch folder, and its fenced blocks run in page order:
 //
 // - A block that starts with `$ ` is a transcript. Its output must match, and so must every SVG file that the page writes.
+//   A line `...` stands for omitted lines.
 // - A block that starts with `# NAME.yaml` is saved as that file.
 // - In any other block, each `splitbrain` command must run and exit with a status below 64.
 //
@@ -80,6 +81,25 @@ struct TranscriptTests {
   }
 
   @Test(arguments: [
+    // An excerpt that is current stays as it is.
+    ("head|...|b 2|...", "head|a 1|b 2|end", "head|...|b 2|..."),
+    ("...|a 1|...|a 1|...", "a 1|a 1", "...|a 1|...|a 1|..."),
+    // Lines that have changed or moved are found again.
+    ("...|a 1|b 2|...|end", "head|new|a 3|b 4|c 5|last", "...|a 3|b 4|...|last"),
+    // Lines are not omitted without a mark, and parts do not change their order.
+    ("a 1|...", "head|a 1", "head|..."),
+    ("...|a 1|c 3|...", "a 1|b 2|c 3", "...|a 1|b 2|..."),
+    ("...|b 2|...|a 1|...", "a 1|b 2", "...|a 1|...|b 2|..."),
+    ("a 1", "a 1|b 2", "a 1|b 2"),
+    ("...|a 1|b 2|...", "error", "error"),
+  ])
+  func anExcerptFollowsTheOutput(shown: String, output: String, expected: String) {
+    let excerpt = Excerpt(shown.components(separatedBy: "|"))
+    let taken: [String] = excerpt.taken(from: output.components(separatedBy: "|"))
+    #expect(taken.joined(separator: "|") == expected)
+  }
+
+  @Test(arguments: [
     "splitbrain run missing.yaml", "splitbrain run --no-such-flag | cat", "splitbrain run <FILE>",
     "splitbrain serve --no-such-flag",
   ])
@@ -144,7 +164,8 @@ struct TranscriptTests {
     }
     var printed: [String] = []
     for command in commands {
-      let output = try Self.output(of: command.text, in: folder)
+      let output = try Excerpt(command.output).taken(
+        from: Self.output(of: command.text, in: folder))
       let isSame = timeless(output) == timeless(command.output)
       printed += ["$ " + command.text] + (isSame ? command.output : output)
       guard !isRewriting else { continue }
