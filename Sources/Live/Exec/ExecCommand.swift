@@ -14,12 +14,13 @@ struct ExecCommand: ParsableCommand {
       The scenario needs only regions and a PostgreSQL preset. The program gets DATABASE_URL, which \
       follows the primary, a URL for each region such as DATABASE_URL_EU_WEST_1, and the PG* \
       variables. It can call `splitbrain-live fault` and `wait`. Without a program, the variables are printed, \
-      and the servers run until Ctrl-C. The report goes to stderr.
+      and the servers run until Ctrl-C. At the end, the scenario's invariants are queried in each region. \
+      The report goes to stderr.
 
       Example:
         splitbrain-live exec regions.yaml --setup './manage.py migrate' -- pytest
 
-      Exit status: 0 if the program succeeded, nothing was lost, discarded, stopped or diverged, and all constraints hold. \
+      Exit status: 0 if the program succeeded, nothing was lost, discarded, stopped or diverged, and all constraints and invariants hold. \
       1 otherwise, or if that is unknown. 64 if the program is not found, 65 if the scenario is refused, 69 if a server or libpq is \
       not installed, 70 if a server fails. SIGTERM ends the program, prints the report, and exits with 143.
       """)

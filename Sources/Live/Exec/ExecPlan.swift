@@ -11,25 +11,31 @@ struct ExecPlan: Sendable {
   let live: LivePlan
   /// The time within which faults are scheduled, since the length of the run is not known.
   let horizon: Duration
+  /// The user's rules, which the servers evaluate on the program's tables.
+  let invariants: [Invariant]
+
+  /// The sections that the program replaces.
+  private static let ignoredSections: [String] = [
+    "workload", "script", "expect", "requirements", "failures", "operator", "homes",
+  ]
 
   init(path: String, settings: [String], variant: String?) throws {
-    // The reader would check the faults against a duration and a schema that the program replaces. It would also refuse the lag of a
-    // synchronous standby, which the proxy can add and the simulator cannot.
+    // The reader would check the faults and invariants against a duration and a schema that the program replaces. It would also refuse
+    // the lag of a synchronous standby, which the proxy can add and the simulator cannot.
     var trees: [String?: Setting] = [:]
     let all = try CommandSupport.load(path, settings: settings, variant: variant) { name, tree in
       trees[name] = tree
-      guard let strategy = tree["strategy"], !strategy.entries.isEmpty else { return tree }
-      return tree.without(["faults", "expect"]).with("strategy", strategy.without(["lag"]))
+      guard !tree.entries.isEmpty else { return tree }
+      let used: Setting = tree.without(Self.ignoredSections + ["faults", "invariants"])
+      guard let strategy = tree["strategy"], !strategy.entries.isEmpty else { return used }
+      return used.with("strategy", strategy.without(["lag"]))
     }
     guard all.count == 1, let loaded = all.first, let written = trees[loaded.variant] else {
       throw ValidationError(
         "add --variant, with one of \(all.compactMap(\.variant).joined(separator: ", "))")
     }
     let problems = Problems()
-    let ignored = [
-      "workload", "script", "invariants", "expect", "requirements", "failures", "operator",
-      "homes",
-    ].filter { written[$0] != nil }
+    let ignored = Self.ignoredSections.filter { written[$0] != nil }
     var scenario: Scenario
     do {
       scenario = try loaded.changed(to: loaded.source.without(ignored), by: ["duration=1ms"])
@@ -40,6 +46,15 @@ struct ExecPlan: Sendable {
     if let faults = written["faults"], !faults.isNull, !faults.plain.isEmpty {
       scenario.faults = FaultPlan.list(
         faults, scenario.catalog, topology: scenario.topology, duration: horizon, problems)
+    }
+    if let rules = written["invariants"], !rules.isNull {
+      invariants = Invariant.list(rules, schema: "", topology: scenario.topology, problems)
+    } else {
+      invariants = []
+    }
+    var names: Set<String> = []
+    for invariant in invariants where !names.insert(invariant.name).inserted {
+      problems.report(invariant.mark, "invariants: '\(invariant.name)' is used twice; rename one")
     }
     let strategy = EmbeddedPreset.resolved(
       written["strategy"] ?? written, in: scenario.topology, problems)

@@ -16,7 +16,7 @@ final class ExecRun: @unchecked Sendable {
   let cluster: PostgresCluster
   let faults: FaultInjector
   let unlogged: UnloggedTables
-  private let plan: ExecPlan
+  let plan: ExecPlan
   /// The program and its arguments. Empty if the user works by hand.
   private let command: [String]
   private let scheduler: Scheduler

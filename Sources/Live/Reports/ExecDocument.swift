@@ -1,5 +1,6 @@
 // The terminal text and the page of `splitbrain-live exec`.
 
+import Checking
 import Reports
 import Support
 
@@ -31,12 +32,25 @@ extension ExecReport {
     let replication: String =
       if !found.isEmpty {
         "Found \(Phrase.list(found))."
-      } else if unknown.isEmpty {
+      } else if unknown.allSatisfy({ $0.subject == .invariants }) {
         "Nothing was lost, discarded, stopped or diverged."
       } else { "The checks of replication are inconclusive." }
-    guard let commandStatus else { return replication }
-    let outcome = commandStatus == 0 ? "succeeded" : "failed with status \(commandStatus)"
-    return "The program \(outcome). \(replication)"
+    let program: String? = commandStatus.map {
+      $0 == 0 ? "The program succeeded." : "The program failed with status \($0)."
+    }
+    return [
+      program, sentence(on: .violated, "is violated", "are violated"),
+      sentence(on: .unknown, "is unknown", "are unknown"), replication,
+      sentence(on: .holds, "holds at the end", "hold at the end"),
+    ].compactMap(\.self).joined(separator: " ")
+  }
+
+  /// Names the invariants with a verdict, if there are any.
+  private func sentence(on verdict: Validity, _ singular: String, _ plural: String) -> String? {
+    let names: [String] = invariants.filter { $0.verdict == verdict }.map { "\"\($0.name)\"" }
+    guard !names.isEmpty else { return nil }
+    return names.count == 1
+      ? "The invariant \(names[0]) \(singular)." : "The invariants \(Phrase.list(names)) \(plural)."
   }
 
   /// - Parameter most: The most entries of each list, and statements of each transaction.
@@ -78,6 +92,9 @@ extension ExecReport {
       + "\(Phrase.count(comparedRegions.count, "region")) at the end"
     let sections: [Document.Section] = [
       Document.Section("", .main, [.html(.paragraph(scope + "."))] + notes.map { .paragraph($0) }),
+      section("Violated invariants", invariants.filter { $0.verdict == .violated }) {
+        .group($0.name, [code($0.messages(of: .violated))])
+      },
       section("Unknown", unknown.map(\.reason).distinct) { .paragraph($0) },
       Document.Section("Commits", .main, timeline.map { [.html($0.figure), $0.table] } ?? []),
       section("Faults", faults) { fault in

@@ -2,13 +2,14 @@
 
 import Checking
 import Reports
+import Support
 
 /// What replication did to a program's writes.
 struct ExecReport {
   /// A list of findings, named by its JSON key.
   enum Subject: String {
     case lostCommits, conflicts, stoppedLinks, divergedTables, violatedForeignKeys, faults
-    case lostChanges, divergedSchema, violatedConstraints
+    case lostChanges, divergedSchema, violatedConstraints, invariants
   }
 
   enum Outcome: String, CaseIterable { case acknowledged, unanswered, lost }
@@ -32,6 +33,26 @@ struct ExecReport {
     /// The rows of an unlogged table.
     let rows: Int?
     let examples: [Example]
+  }
+
+  /// The final state of one of the user's invariants.
+  struct InvariantResult {
+    let name: String
+    /// The reasons why it is unknown, unless a region violates it.
+    var doubts: [String]
+    var regions: [(region: String, verdict: Validity, message: String)] = []
+
+    var verdict: Validity {
+      regions.contains { $0.verdict == .violated } ? .violated : doubts.isEmpty ? .holds : .unknown
+    }
+
+    /// The distinct results with a verdict, such as "in us and eu, the query returns (id=1)".
+    func messages(of verdict: Validity) -> [String] {
+      let matching = regions.filter { $0.verdict == verdict }
+      return matching.map(\.message).distinct.map { message in
+        "in \(Phrase.list(matching.filter { $0.message == message }.map(\.region))), \(message)"
+      }
+    }
   }
 
   /// A row or a definition, and the regions that have it.
@@ -67,6 +88,7 @@ struct ExecReport {
   var divergedTables: [DivergedTable] = []
   var violatedForeignKeys: [Violation] = []
   var violatedConstraints: [Violation] = []
+  var invariants: [InvariantResult] = []
   var lostChanges: [LostChange] = []
   var divergedSchema: [DivergedObject] = []
   /// The length of the run, and every commit that wrote. Only the page shows them.
@@ -88,6 +110,7 @@ struct ExecReport {
       lostCommits.isEmpty && conflicts.allSatisfy { $0.kind == "delete_missing" }
       && stoppedLinks.isEmpty && divergedTables.isEmpty && violatedForeignKeys.isEmpty
       && violatedConstraints.isEmpty && lostChanges.isEmpty && divergedSchema.isEmpty
+      && invariants.allSatisfy { $0.verdict != .violated }
     return !isClean || commandStatus ?? 0 != 0 ? .violated : unknown.isEmpty ? .holds : .unknown
   }
 
@@ -142,6 +165,18 @@ struct ExecReport {
       },
       list(.divergedSchema, divergedSchema) {
         [("object", .string($0.object)), ("definitions", Self.json($0.definitions, key: "text"))]
+      },
+      list(.invariants, invariants) { invariant in
+        let regions: [JSON] = invariant.regions.map {
+          .object([
+            ("region", .string($0.region)), ("verdict", .string($0.verdict.rawValue)),
+            ("message", .string($0.message)),
+          ])
+        }
+        return [
+          ("name", .string(invariant.name)), ("verdict", .string(invariant.verdict.rawValue)),
+          ("regions", .array(regions)),
+        ]
       },
       ("unknown", .array(reasons)), ("notes", .strings(notes)),
     ])

@@ -88,6 +88,27 @@ struct Inspection {
     }
     report.commits = log.commits.count { $0.isAcknowledged && $0.transaction != 0 }
     excuseUnalignedTables()
+    try checkInvariants(isDrained: stuck.isEmpty)
+  }
+
+  private mutating func checkInvariants(isDrained: Bool) throws {
+    let written: Set<String> = Set(log.commits.map(\.database)).subtracting(["postgres"])
+    let doubt: String? =
+      if remaining.isEmpty {
+        "no region is left"
+      } else if !isDrained {
+        "replication did not drain"
+      } else if !written.contains(ApplicationDatabase.name), let other = written.min() {
+        "the program wrote to the database \(other), but invariants are queried in \(ApplicationDatabase.name)"
+      } else { nil }
+    for invariant in run.plan.invariants {
+      let result: ExecReport.InvariantResult = try cluster.check(
+        invariant, in: remaining, doubt: doubt)
+      report.invariants.append(result)
+      report.unknown += result.doubts.map {
+        (.invariants, "The invariant \"\(result.name)\" is unknown: \($0).")
+      }
+    }
   }
 
   private mutating func attempt(

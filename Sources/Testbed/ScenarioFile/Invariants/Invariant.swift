@@ -47,7 +47,9 @@ package struct Invariant: Sendable, Hashable {
   }
 
   /// Reads `invariants`. `schema` is the user's DDL, whose views the queries can read.
-  static func list(_ setting: Setting, schema: String, topology: Topology, _ problems: Problems)
+  package static func list(
+    _ setting: Setting, schema: String, topology: Topology, _ problems: Problems
+  )
     -> [Invariant]
   {
     guard case .list(let entries) = setting.content else {
