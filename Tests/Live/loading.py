@@ -24,9 +24,11 @@ from dataclasses import dataclass, field
 from decimal import Decimal
 from pathlib import Path
 
+import sqlite_databases
 from random_tables import NO_INSERTS, Rows, Table, Value
 from server import server
 
+ROOT = Path(__file__).resolve().parents[2]
 REFUSALS = re.compile(r"\.sql:\d+:\d+: .*--hex-blob|\.[ct]sv:\d+:\d+: \\N can be")
 
 
@@ -39,6 +41,8 @@ class Export:
     # The files of `data` in their order, and files that those name.
     data: dict[str, bytes] = field(default_factory=dict)
     others: dict[str, bytes] = field(default_factory=dict)
+    # The rows of queries on the tables of sqlite_databases.py, after its INSERT.
+    results: dict[str, Rows] = field(default_factory=dict)
 
 
 def output(*command: str, stdin: str = "") -> bytes:
@@ -119,16 +123,49 @@ def of_mariadb(draw: random.Random, access: list[str]) -> Iterator[Export]:
         yield Export(f"mariadb-dump {option} as data", table.rows, dump("--no-data"), data=data)
 
 
-def of_sqlite(draw: random.Random) -> Iterator[Export]:
-    table = Table.drawn(draw)
+def sqlite_shells() -> list[str]:
+    """The system's shell, and the current one that install.sh provides."""
+    current = ROOT / ".build/sqlite/bin/sqlite3"
+    if current.exists():
+        return ["sqlite3", str(current)]
+    skip = [ROOT / ".ci/skip", "the dumps of a current SQLite", "install micromamba"]
+    subprocess.run(skip, check=True)
+    return ["sqlite3"]
+
+
+def of_sqlite_file(draw: random.Random, folder: str) -> Iterator[Export]:
+    table, path = Table.drawn(draw), Path(folder, "file.db")
+    sqlite_databases.create(path, table.script("sqlite"), draw, has_nul=True)
+    results, schema = sqlite_databases.results(path), output("sqlite3", str(path), ".schema")
+    data = {"d.db": path.read_bytes()}
+    yield Export("sqlite3 file", table.rows, data["d.db"], results=results)
+    yield Export("sqlite3 file as data", table.rows, schema, data=data, results=results)
+    for mode in ("DELETE", "WAL"):
+        files = sqlite_databases.in_transaction(path, mode)
+        others = {f"schema.sql{suffix}": content for suffix, content in files.items() if suffix}
+        yield Export(f"crash in {mode} mode", table.rows, files[""], others=others, results=results)
+
+
+def of_sqlite_dump(draw: random.Random, folder: str, shells: list[str]) -> Iterator[Export]:
+    # `.dump` itself cuts a text at a NUL.
+    table, path = Table.drawn(draw), Path(folder, "dumped.db")
+    sqlite_databases.create(path, table.script("sqlite"), draw, has_nul=False)
+    with_rowids = sqlite_databases.results(path)
+    results = {sql: with_rowids[sql] for sql in sqlite_databases.QUERIES}
+    for shell in shells:
+        words = [".schema", ".dump", ".dump --data-only", ".dump --newlines --preserve-rowids"]
+        schema, dump, rows, exact = (output(shell, str(path), word) for word in words)
+        yield Export(f"{shell} .dump", table.rows, dump, results=results)
+        yield Export(f"{shell} {words[3]}", table.rows, exact, results=with_rowids)
+        for name, text in ((".dump as data", dump), (words[2], rows)):
+            data = {"d.sql": text}
+            yield Export(f"{shell} {name}", table.rows, schema, data=data, results=results)
+
+
+def of_sqlite(draw: random.Random, shells: list[str]) -> Iterator[Export]:
     with tempfile.TemporaryDirectory() as folder:
-        path = Path(folder, "d.sqlite")
-        output("sqlite3", "-bail", str(path), stdin=table.script("sqlite"))
-        schema, dump = (output("sqlite3", str(path), word) for word in (".schema", ".dump"))
-        yield Export("sqlite3 file", table.rows, path.read_bytes())
-        yield Export("sqlite3 file as data", table.rows, schema, data={"d.db": path.read_bytes()})
-    yield Export("sqlite3 .dump", table.rows, dump)
-    yield Export("sqlite3 .dump as data", table.rows, schema, data={"d.sql": dump})
+        yield from of_sqlite_file(draw, folder)
+        yield from of_sqlite_dump(draw, folder, shells)
     table = Table.drawn(draw, has_bytes=False)
     text = output("sqlite3", "-csv", "-header", stdin=table.script("sqlite") + "SELECT * FROM t;")
     yield table_file("sqlite3 -csv", table, text, "sqlite", "sqlite")
@@ -168,12 +205,13 @@ def is_same(loaded: Value, drawn: Value) -> bool:
 def outcome(tool: str, export: Export) -> str:
     """Returns "loaded", "refused", or what is wrong."""
     workload = {"kind": "sql", "dialect": export.dialect, "schema": "schema.sql"}
+    sql = sqlite_databases.INSERT if export.results else "UPDATE totals SET n = n"
     scenario = {
         "regions": ["a"],
         "strategy": {"kind": "async-primary"},
         "duration": "1s",
         "workload": {**workload, "data": list(export.data) or None},
-        "script": [{"at": "10ms", "client": "a/0", "sql": "UPDATE totals SET n = n"}],
+        "script": [{"at": "10ms", "client": "a/0", "sql": sql}],
     }
     files = {"s.yaml": json.dumps(scenario).encode(), "schema.sql": export.schema}
     with tempfile.TemporaryDirectory() as folder:
@@ -188,6 +226,11 @@ def outcome(tool: str, export: Export) -> str:
         with contextlib.closing(sqlite3.connect(Path(folder, "db", "a.sqlite"))) as database:
             rows = database.execute("SELECT * FROM t ORDER BY id").fetchall()
             totals = database.execute("SELECT n FROM totals").fetchall()
+            for query, expected in export.results.items():
+                found = [list(row) for row in database.execute(query)]
+                # Unlike ==, repr distinguishes 3 from 3.0.
+                if repr(found) != repr(expected):
+                    return f"{query} returns {found} for {expected}"
     if len(rows) != len(export.rows) or totals != [(len(rows),)]:
         return f"{len(rows)} of {len(export.rows)} rows, and the trigger counted {totals}"
     for row, drawn in zip(rows, export.rows, strict=True):
@@ -202,13 +245,14 @@ def main(tool: str, folder: str, count: str = "3", first: str = "1") -> int:
     if not (programs / "postgres").exists():
         programs = max(Path("/usr/lib/postgresql").glob("*/bin"))
     counts: collections.Counter[str] = collections.Counter()
+    shells = sqlite_shells()
     with server(programs) as socket, mariadb() as access:
         for seed in range(int(first), int(first) + int(count)):
             draw = random.Random(seed)
             for export in (
                 *of_postgresql(draw, programs, socket),
                 *of_mariadb(draw, access),
-                *of_sqlite(draw),
+                *of_sqlite(draw, shells),
                 *of_python(draw),
             ):
                 result = outcome(str(Path(tool).resolve()), export)

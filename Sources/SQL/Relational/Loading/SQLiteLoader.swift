@@ -1,6 +1,5 @@
 // Loads the initial rows of a workload in SQLite's dialect.
 
-import CSQLite
 import Histories
 import SQLSyntax
 import SchemaImport
@@ -41,13 +40,12 @@ final class SQLiteLoader {
     if data.format == .sql, source?.declared.dialect == .mysql, MySQLRows.recognizes(data.text) {
       return try MySQLRows(data.text).load(into: self)
     }
-    let isDump: Bool =
-      data.format == .dump || data.text.utf8.starts(with: "PRAGMA foreign_keys=OFF;".utf8)
-    begin(firingTriggers: !isDump)
-    _ = try UserDatabase.run(
-      TranslatedSchema(data.text, dialect: .sqlite), of: data.text, [], on: connection, sandbox,
-      skipping: isDump ? ["CREATE "] : []
-    ) { if !isDump { noteWrites(to: $0.inserts.union($0.updates), at: 0) } }
+    let text: TranslatedSchema = try TranslatedSchema(data.text, dialect: .sqlite)
+    let dump: SQLiteDump = SQLiteDump(text, of: data.text, isDeclared: data.format == .dump)
+    begin(firingTriggers: true)
+    _ = try UserDatabase.run(text, of: data.text, dump, isData: true, on: connection, sandbox) {
+      noteWrites(to: $0.inserts.union($0.updates), at: 0)
+    }
   }
 
   private func load(_ csv: CSVTable) throws {
@@ -101,7 +99,7 @@ final class SQLiteLoader {
     prepared = [:]
     guard fires != firesTriggers else { return }
     firesTriggers = fires
-    splitbrain_sqlite3_set_option(connection.handle, SQLITE_DBCONFIG_ENABLE_TRIGGER, fires ? 1 : 0)
+    connection.enableTriggers(fires)
   }
 
   func noteWrites(to names: Set<String>, at offset: Int) {

@@ -288,7 +288,7 @@ package final class FinalTables {
       }
     }
     if run.acceptsDuplicates { objects = DuplicateRows.accepted(by: objects, tables) }
-    try UserDatabase.copy(objects, tables, rows, isForRegions: false) {
+    try UserDatabase.copy(objects, tables, rows, database.sequences, isForRegions: false) {
       try $0.export(to: path)
     }
   }

@@ -6,16 +6,21 @@ import Storage
 
 /// The statements that make a SQLite database.
 package struct DatabaseFile {
+  private let isForSQLite: Bool
   private var tables: String = ""
+  private var rows: String = ""
   /// The indexes, views and triggers.
   private var others: String = ""
-  package private(set) var inserts: String = ""
 
-  package var schema: String { tables + others }
+  package var schema: String { marked(tables + others) }
+  package var inserts: String { marked(rows) }
   /// The rows come before the triggers, so that they do not fire them.
-  package var dump: String { tables + inserts + others }
+  package var dump: String { marked(tables + rows + others) }
 
-  package init(_ file: [UInt8], readsRows: Bool) throws(SQLError) {
+  /// - Parameter isForSQLite: Whether SQLite will run the statements. They then have the form of `.dump`, with rowids and the
+  ///   counters of AUTOINCREMENT.
+  package init(_ file: [UInt8], readsRows: Bool, isForSQLite: Bool) throws(SQLError) {
+    self.isForSQLite = isForSQLite
     do {
       var bytes = file
       // A file in WAL mode can only be read from memory as one with a rollback journal.
@@ -26,10 +31,28 @@ package struct DatabaseFile {
         sqlite3_deserialize(connection.handle, "main", bytes.baseAddress, size, size, flags)
         try read(connection, readsRows: readsRows)
       }
-    } catch {
-      throw SQLError(
-        "cannot read the SQLite database: \((error as? SQLiteError)?.message ?? "\(error)")")
-    }
+    } catch { throw Self.failure(error) }
+  }
+
+  /// Lets SQLite recover a database from its journals, which changes those files. Returns its contents.
+  package static func recovered(copyAt path: String, mostBytes: Int) throws(SQLError) -> [UInt8] {
+    do {
+      let connection = try Connection(path: path, flags: SQLITE_OPEN_READWRITE)
+      let size: [[Datum]] = try connection.values(
+        "SELECT page_count * page_size FROM pragma_page_count, pragma_page_size")
+      guard size[0][0] <= .integer(Int64(mostBytes)) else {
+        throw SQLiteError(refusing: "it exceeds the limit of \(mostBytes >> 20) MB", at: nil)
+      }
+      return try connection.serialized()
+    } catch { throw failure(error) }
+  }
+
+  private static func failure(_ error: any Error) -> SQLError {
+    SQLError("cannot read the SQLite database: \((error as? SQLiteError)?.message ?? "\(error)")")
+  }
+
+  private func marked(_ sql: String) -> String {
+    isForSQLite ? "\(SQLiteDump.firstLine) \(SQLiteDump.secondLine) \(sql)COMMIT;\n" : sql
   }
 
   private mutating func read(_ connection: Connection, readsRows: Bool) throws {
@@ -47,14 +70,56 @@ package struct DatabaseFile {
       }
       tables += object[0] + "\n;\n"
       guard readsRows, !object[0].hasPrefix("CREATE VIRTUAL") else { continue }
-      let columns = try connection.rows(
-        "SELECT name FROM pragma_table_xinfo(?) WHERE hidden = 0", [.text(object[1])]
-      ).map { $0[0].quotedName }
-      let (table, values) = (object[1].quotedName, columns.map { "quote(\($0))" })
-      for row in try connection.rows("SELECT \(values.joined(separator: ", ")) FROM \(table)") {
-        inserts +=
-          "INSERT INTO \(table) (\(columns.joined(separator: ", "))) VALUES (\(row.joined(separator: ", ")));\n"
-      }
+      try readRows(of: object[1], connection)
     }
+    guard readsRows, isForSQLite, try connection.hasCounters() else { return }
+    for row in try connection.values("SELECT name, seq FROM sqlite_sequence") {
+      rows += "INSERT INTO sqlite_sequence VALUES (\(row[0].literal), \(row[1].literal));\n"
+    }
+  }
+
+  private mutating func readRows(of name: String, _ connection: Connection) throws {
+    let all: [[String]] = try connection.rows(
+      "SELECT name, hidden, pk FROM pragma_table_xinfo(?)", [.text(name)])
+    var columns: [String] = all.filter { $0[1] == "0" }.map { $0[0].quotedName }
+    let table: String = name.quotedName
+    // The rowids identify the rows of a table without a key. Inserts restore them only if they count from 1.
+    let hasOnlyRowIDs: Bool = all.allSatisfy { $0[2] == "0" && $0[0].lowercased() != "_rowid_" }
+    if isForSQLite, hasOnlyRowIDs,
+      connection.integer("SELECT min(_rowid_) <> 1 OR max(_rowid_) <> count(*) FROM \(table)") == 1
+    {
+      columns.insert("_rowid_", at: 0)
+    }
+    let list: String = columns.joined(separator: ", ")
+    let query: Statement = try connection.prepare(
+      "SELECT \(list) FROM \(table)\(hasOnlyRowIDs ? " ORDER BY _rowid_" : "")")
+    var invalidColumn: String?
+    try query.eachRow(connection) {
+      let values: [String?] = columns.indices.map { Self.literal(query, Int32($0)) }
+      invalidColumn = values.firstIndex(of: nil).map { columns[$0] }
+      rows +=
+        "INSERT INTO \(table) (\(list)) VALUES (\(values.compactMap(\.self).joined(separator: ", ")));\n"
+      return invalidColumn == nil
+    }
+    if let invalidColumn {
+      throw SQLiteError(
+        refusing: "a text in \(table).\(invalidColumn) is not valid UTF-8; store it as a blob",
+        at: nil)
+    }
+  }
+
+  /// Returns a value as SQL, or nil for a text that is not UTF-8. SQLite's `quote()` would cut a text at a NUL, and round some reals.
+  private static func literal(_ row: Statement, _ column: Int32) -> String? {
+    let value: Datum = row.datum(column)
+    guard case .text(let text) = value else { return value.literal }
+    let stored = UnsafeBufferPointer(
+      start: sqlite3_column_text(row.handle, column),
+      count: Int(sqlite3_column_bytes(row.handle, column)))
+    guard text.utf8.elementsEqual(stored) else { return nil }
+    guard stored.contains(0) else { return value.literal }
+    let escaped: [UInt8] = stored.flatMap { (byte: UInt8) -> [UInt8] in
+      byte == 0 ? Array("\\u0000".utf8) : byte == UInt8(ascii: "\\") ? [byte, byte] : [byte]
+    }
+    return "unistr(\(Datum.text(String(decoding: escaped, as: UTF8.self)).literal))"
   }
 }

@@ -141,25 +141,21 @@ final class SQLiteEngine: RegionEngine {
   // MARK: Sequences
 
   /// The AUTOINCREMENT tables whose counters must be replicated. The preupdate hook does not report `sqlite_sequence`.
-  private func counted(_ transaction: SQLTransaction) -> [String] {
+  private func counted(_ transaction: SQLTransaction) -> [SQLTable] {
     guard run.options.sequences == .replicated, !transaction.isReadOnly else { return [] }
-    return tables.filter(\.isAutoincrement).map(\.name)
+    return tables.filter(\.isAutoincrement)
   }
 
   private func restoreAutoincrement(_ transaction: SQLTransaction) throws {
-    for name in counted(transaction) {
-      let last = tables.table(named: name).flatMap { table in
-        run.rows.database.rows[table].last?[tables[table].key[0]]
-      }
-      try cache.loader.run("DELETE FROM sqlite_sequence WHERE name = ?", [.text(name)])
-      try cache.loader.run(
-        "INSERT INTO sqlite_sequence (seq, name) VALUES (?, ?)",
-        [register(sequences.key(of: name)) ?? last ?? 0, .text(name)])
+    for table in counted(transaction) {
+      let initial: Int64 = run.rows.database.sequences[InterleavedKeys.sequence(of: table)] ?? 0
+      try cache.loader.setCounter(
+        of: table.name, to: register(sequences.key(of: table.name)) ?? .integer(initial))
     }
   }
 
   private func saveAutoincrement(_ transaction: SQLTransaction) throws {
-    for name in counted(transaction) {
+    for name in counted(transaction).map(\.name) {
       let rows = try cache.loader.values(
         "SELECT seq FROM sqlite_sequence WHERE name = ?", [.text(name)])
       let key = sequences.key(of: name)

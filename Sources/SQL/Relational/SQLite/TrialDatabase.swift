@@ -17,7 +17,7 @@ package final class TrialDatabase {
     do {
       connection = try sandbox.open(
         triggers: isEnforcing, foreignKeys: isEnforcing, checks: isEnforcing)
-      for object in database.objects { try connection.execute(object.sql) }
+      for object in database.objects { try connection.execute(object.withPureDates.sql) }
     } catch { throw SQLError((error as? SQLiteError)?.message ?? "\(error)") }
     sandbox.nextValue = { [unowned self] name in
       sequences[name, default: 0] += 1

@@ -47,7 +47,7 @@ final class Sandbox {
       flags: SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE | SQLITE_OPEN_URI)
     let handle = connection.handle
     connection.owner = self
-    splitbrain_sqlite3_set_option(handle, SQLITE_DBCONFIG_ENABLE_TRIGGER, triggers ? 1 : 0)
+    connection.enableTriggers(triggers)
     splitbrain_sqlite3_set_option(handle, SQLITE_DBCONFIG_ENABLE_FKEY, foreignKeys ? 1 : 0)
     splitbrain_sqlite3_set_option(handle, SQLITE_DBCONFIG_DEFENSIVE, 1)
     sqlite3_enable_load_extension(handle, 0)
@@ -57,6 +57,7 @@ final class Sandbox {
     defineFunctions(on: handle)
     expressions?.define(on: handle)
     DateFunction.replaceAll(on: handle, vfs)
+    UnicodeEscapes.define(on: handle)
     try connection.execute(
       "PRAGMA max_page_count = \(Self.largestDatabase); PRAGMA ignore_check_constraints = \(!checks)"
     )
@@ -142,6 +143,10 @@ extension Random {
 }
 
 extension Connection {
+  func enableTriggers(_ areEnabled: Bool) {
+    splitbrain_sqlite3_set_option(handle, SQLITE_DBCONFIG_ENABLE_TRIGGER, areEnabled ? 1 : 0)
+  }
+
   /// Returns all rows of a query, with their types.
   func values(_ sql: String, _ bindings: [Datum] = []) throws -> [[Datum]] {
     let statement = try cached(sql)

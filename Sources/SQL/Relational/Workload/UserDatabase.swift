@@ -55,7 +55,7 @@ package final class UserDatabase: Sendable {
   package let rows: [[[Datum]]]
   /// The same by identity.
   let initial: [RowIdentity: [Datum]]
-  /// The last value of each sequence that the data used.
+  /// The last value of each sequence that the data used, including the counters of AUTOINCREMENT.
   let sequences: [String: Int64]
   /// The database file from which each region starts.
   let template: [UInt8]
@@ -92,9 +92,9 @@ package final class UserDatabase: Sendable {
       let translated = try TranslatedSchema(ownRows?.withoutRows() ?? schema, dialect: detected)
       sequences = translated.sequenceStarts
       (dialect, model, startTime) = (translated.dialect, nil, Self.defaultStartTime)
+      let dump: SQLiteDump = SQLiteDump(translated, of: schema)
       omissions = try Self.run(
-        translated, of: schema, ["create", "alter", "drop"], on: connection, sandbox,
-        isLenient: isLenient)
+        translated, of: schema, dump, isData: false, on: connection, sandbox, isLenient: isLenient)
       objects = try connection.rows(
         "SELECT type, name, tbl_name, sql FROM sqlite_schema WHERE sql NOT NULL AND name NOT LIKE 'sqlite\\_%' ESCAPE '\\'"
       ).map { Object(kind: $0[0], name: $0[1], table: $0[2], sql: $0[3]) }
@@ -111,18 +111,26 @@ package final class UserDatabase: Sendable {
         try loader.load(data, at: index)
       }
       try connection.execute("COMMIT")
+      if dump.isWhole, !isLenient {
+        file = nil
+        try Self.refuseOrphans(in: tables, on: connection)
+      }
       gaps = isLenient ? [] : SQLGap.all(in: translated, text: schema, files, loader)
       let rows = try tables.map { try connection.values($0.selectAll) }
       for (name, query) in largestKeys {
         sequences[name] = max(connection.integer(query) ?? 0, sequences[name] ?? 0)
       }
+      sequences.merge(try connection.counters(of: tables)) { $1 }
       for table in tables where table.keyIsRowID {
         largestKeys[InterleavedKeys.sequence(of: table)] = table.selectLargest(table.key[0])
       }
       (self.tables, self.rows, self.sequences) = (tables, rows, sequences)
       self.largestKeys = largestKeys
       initial = Self.index(rows, tables)
-      template = try Self.copy(objects, tables, rows, isForRegions: true) { try $0.serialized() }
+      template = try Self.copy(
+        objects, tables, rows, sequences, isForRegions: true,
+        checks: objects.contains { $0.withPureDates.sql != $0.sql }
+      ) { try $0.serialized() }
     } catch let error as SQLError {
       throw Failure(error: error, file: file)
     } catch let error as SQLFailure {
@@ -162,7 +170,7 @@ package final class UserDatabase: Sendable {
     )
     (objects, initial) = (loaded.schema.sqliteObjects(isPortable: false), Self.index(rows, tables))
     do {
-      template = try Self.copy(objects, tables, rows, isForRegions: false, model) {
+      template = try Self.copy(objects, tables, rows, [:], isForRegions: false, model) {
         try $0.serialized()
       }
     } catch {
@@ -187,7 +195,9 @@ package final class UserDatabase: Sendable {
     template =
       keepsRows || objects.isEmpty
       ? base.template
-      : try Self.copy(objects, tables, rows, isForRegions: false, model) { try $0.serialized() }
+      : try Self.copy(objects, tables, rows, [:], isForRegions: false, model) {
+        try $0.serialized()
+      }
   }
 
   /// The same database, with rows only in some tables.
@@ -199,7 +209,9 @@ package final class UserDatabase: Sendable {
     (sequences, largestKeys) = (base.sequences, base.largestKeys)
     rows = base.rows.enumerated().map { kept.contains($0) ? $1 : [] }
     initial = Self.index(rows, tables)
-    template = try Self.copy(objects, tables, rows, isForRegions: base.model == nil, base.model) {
+    template = try Self.copy(
+      objects, tables, rows, sequences, isForRegions: base.model == nil, base.model
+    ) {
       try $0.serialized()
     }
   }
@@ -229,10 +241,25 @@ package final class UserDatabase: Sendable {
     if let file = variants.withLock({ $0[variant] }) { return file }
     let file = try Self.copy(
       run.acceptsDuplicates ? DuplicateRows.accepted(by: objects, tables) : objects, tables, rows,
-      isForRegions: !runsPostgreSQL, interleavesKeys: run.interleavesKeys, model
+      sequences, isForRegions: !runsPostgreSQL, interleavesKeys: run.interleavesKeys, model
     ) { try $0.serialized() }
     variants.withLock { $0[variant] = file }
     return file
+  }
+
+  /// A SQLite database enforces no foreign key by default. A run would blame the design for its orphan rows.
+  private static func refuseOrphans(in tables: [SQLTable], on connection: Connection) throws {
+    for table in tables where !table.foreignKeys.isEmpty {
+      // The check fails for a key whose parent columns are not unique. SQLite then refuses every write to the table.
+      let parents: [[String]]? = try? connection.rows(
+        "SELECT DISTINCT parent FROM pragma_foreign_key_check(?)", [.text(table.name)])
+      guard let parent = parents?.joined().first(where: { tables.table(named: $0) != nil }) else {
+        continue
+      }
+      throw SQLError(
+        "a row of \(table.name) refers to a missing row of \(parent); list such rows with `PRAGMA foreign_key_check`, and delete them"
+      )
+    }
   }
 
   /// The translation of MySQL's AUTO_INCREMENT is the default `nextval('name')`.
@@ -263,31 +290,48 @@ package final class UserDatabase: Sendable {
   /// Runs statements, and returns what was left out.
   ///
   /// - Parameters:
-  ///   - skipped: The beginnings of statements that are not run.
-  ///   - observe: Is called with each statement that has run.
+  ///   - isData: Whether the schema exists. Only a dump may then have DDL, which is skipped.
+  ///   - observe: Is called with each statement that has run with triggers enabled.
   static func run(
-    _ text: TranslatedSchema, of source: String, _ keywords: [String], on connection: Connection,
-    _ sandbox: Sandbox,
-    isLenient: Bool = false, skipping skipped: [String] = [],
+    _ text: TranslatedSchema, of source: String, _ dump: SQLiteDump, isData: Bool,
+    on connection: Connection, _ sandbox: Sandbox, isLenient: Bool = false,
     observe: (GuardedStatement) -> Void = { _ in }
   ) throws -> [Omission] {
     var (omissions, lines) = (text.omissions, SourceLines(Array(source.utf8)))
-    // Dumps and migrations turn foreign keys off. That is ignored, and other settings are refused.
     for omission in omissions where text.dialect == .sqlite && !isLenient {
       let name = omission.name.lowercased()
-      guard name.hasPrefix("pragma"), !name.contains("foreign_key") else { continue }
+      guard name.hasPrefix("pragma"),
+        !SQLiteDump.ignoredSettings.contains(where: { name.contains($0) })
+      else { continue }
       throw SQLError(
         line: omission.line, column: omission.column,
         "PRAGMA is not allowed: SQL cannot change SQLite's settings")
     }
-    // `.dump` also prints the statistics of the query planner.
-    let skipped: [String] = skipped + ["ANALYZE sqlite_", "INSERT INTO sqlite_stat"]
-    for statement in text.statements where !skipped.contains(where: statement.sql.hasPrefix) {
+    if dump.isTruncated, !isLenient {
+      throw SQLError(
+        at: text.statements.last?.offset ?? 0, in: source,
+        "the dump ends without COMMIT, so SQLite would load none of it; write the dump again")
+    }
+    let keywords: [String] =
+      (isData ? [] : ["create", "alter", "drop"]) + GuardedStatement.dataKeywords
+    let isDumpedData: Bool = isData && dump.isWhole
+    defer { connection.enableTriggers(true) }
+    for statement in text.statements where !SQLiteDump.isSkipped(statement.sql) {
+      if isDumpedData, statement.sql.hasPrefix("CREATE ") { continue }
+      // A database retains `sqlite_sequence` after its last AUTOINCREMENT table is dropped.
+      if SQLiteDump.isOnCounters(statement.sql), try !connection.hasCounters() { continue }
+      let firesTriggers: Bool = !isDumpedData && !dump.isBareRow(statement)
+      connection.enableTriggers(firesTriggers)
       do {
-        let guarded = try GuardedStatement(
-          statement.sql, beginningWith: keywords + GuardedStatement.dataKeywords, on: connection)
+        if SQLiteDump.createsVirtualTable(statement.sql) {
+          throw SQLiteError(
+            refusing: "virtual tables are not supported, because they do not replicate", at: nil)
+        }
+        let (sql, reals): (String, [Datum]) = dump.bindingReals(of: statement)
+        let guarded = try GuardedStatement(sql, beginningWith: keywords, on: connection)
+        guarded.statement.bind(reals)
         try guarded.statement.execute(connection)
-        observe(guarded)
+        if firesTriggers { observe(guarded) }
       } catch let error as SQLiteError {
         let (message, isOwnText) = (sandbox.message(error), text.dialect == .sqlite)
         // `.schema` prints the tables that SQLite creates by itself.
@@ -316,20 +360,28 @@ package final class UserDatabase: Sendable {
 
   /// Lends a new database with the given rows.
   ///
-  /// - Parameter isForRegions: Whether to store the tables as `Object.regionSQL` describes.
+  /// - Parameters:
+  ///   - sequences: The last value of each sequence. A counter of AUTOINCREMENT is raised to it.
+  ///   - isForRegions: Whether to store the tables as `Object.regionSQL` and `Object.withPureDates` describe.
+  ///   - checks: Whether the rows must meet the CHECK constraints.
   static func copy<Result>(
-    _ objects: [Object], _ tables: [SQLTable], _ rows: [[[Datum]]], isForRegions: Bool,
-    interleavesKeys: Bool = false, _ model: DatabaseSchema? = nil,
+    _ objects: [Object], _ tables: [SQLTable], _ rows: [[[Datum]]], _ sequences: [String: Int64],
+    isForRegions: Bool, interleavesKeys: Bool = false, checks: Bool = false,
+    _ model: DatabaseSchema? = nil,
     _ body: (Connection) throws -> Result
   ) throws -> Result {
     let sandbox = Sandbox(model)
-    let connection = try sandbox.open(triggers: false, foreignKeys: false, checks: false)
+    let connection = try sandbox.open(triggers: false, foreignKeys: false, checks: checks)
     try connection.execute("BEGIN")
-    for object in objects {
+    for object in isForRegions ? objects.map(\.withPureDates) : objects {
       let table = object.kind == "table" && isForRegions ? tables.table(named: object.name) : nil
       try connection.execute(
         table.map { try object.regionSQL(tables[$0], interleavesKeys: interleavesKeys) }
           ?? object.storedSQL)
+    }
+    for table in tables where table.isAutoincrement && !interleavesKeys {
+      guard let counter = sequences[InterleavedKeys.sequence(of: table)] else { continue }
+      try connection.setCounter(of: table.name, to: .integer(counter))
     }
     for (table, rows) in zip(tables, rows) where !rows.isEmpty {
       let insert: Statement = try connection.prepare(table.insert())

@@ -25,22 +25,17 @@ package enum SQLFile {
   ///   - skipsRows: Whether to leave out the rows of a dump. Their lines stay, so that positions do not change.
   ///   - part: The part of a SQLite database.
   ///   - isSQL: False for a file of rows, which may contain any character.
+  ///   - isForSQLite: Whether a run in SQLite's dialect loads the text.
   package static func read(
-    _ path: String, skipsRows: Bool = false, part: Part = .schema, isSQL: Bool = true
+    _ path: String, skipsRows: Bool = false, part: Part = .schema, isSQL: Bool = true,
+    isForSQLite: Bool = false
   ) throws(SQLError) -> String {
-    if let folder = onlyFolder.withLock({ $0 }), !resolved(path).starts(with: folder) {
-      throw SQLError("the playground reads only files under the folder of its scenario")
-    }
-    FileGuard.recordInput(path)
+    try admit(path)
     try refuseArchive(folder: path)
-    guard let file = FileHandle(forReadingAtPath: path) else {
-      if let text = EmbeddedFiles.text(of: path) { return text }
-      throw SQLError("the file does not exist or is not readable")
+    if !FileManager.default.isReadableFile(atPath: path), let text = EmbeddedFiles.text(of: path) {
+      return text
     }
-    var bytes: [UInt8]
-    do { bytes = Array(try file.read(upToCount: mostBytes + 1) ?? Data()) } catch {
-      throw SQLError("the file cannot be read; check that it is not a directory")
-    }
+    var bytes: [UInt8] = try contents(of: path)
     do {
       bytes = try bytes.withView {
         Gzip.isPacked($0) ? try Gzip.unpacked($0, most: mostBytes) : bytes
@@ -50,15 +45,18 @@ package enum SQLFile {
     }
     // The first member of a tar archive is its table of contents.
     if bytes.starts(with: "PGDMP".utf8) || bytes.starts(with: "toc.dat\0".utf8) { throw archive }
-    guard bytes.count <= mostBytes else { throw SQLError("the file exceeds the limit of 256 MB") }
+    guard bytes.count <= mostBytes else { throw tooLarge }
     if bytes.starts(with: sqliteHeader) {
-      let log = FileManager.default.contents(atPath: path + "-wal") ?? Data()
-      guard log.isEmpty else {
-        throw SQLError(
-          "the database is in use, and \(path)-wal has changes; pass the output of `sqlite3 FILE .schema`"
-        )
+      // SQLite keeps the journals beside the target of a symbolic link.
+      let target: String = "/" + resolved(path).dropFirst().joined(separator: "/")
+      bytes = try SQLiteJournals.committed(bytes, at: target, mostBytes: mostBytes) {
+        (file: String) throws(SQLError) -> [UInt8] in
+        try admit(file)
+        let bytes: [UInt8] = try contents(of: file)
+        guard bytes.count <= mostBytes else { throw tooLarge }
+        return bytes
       }
-      let database = try DatabaseFile(bytes, readsRows: part != .schema)
+      let database = try DatabaseFile(bytes, readsRows: part != .schema, isForSQLite: isForSQLite)
       return part == .all ? database.dump : part == .rows ? database.inserts : database.schema
     }
     if let compression = Compression(of: bytes) { throw SQLError(compression.advice) }
@@ -83,6 +81,24 @@ package enum SQLFile {
         "this word contains a no-break space (U+00A0); replace it with a space")
     }
     return text
+  }
+
+  /// Records a file as an input, unless this process may not read it.
+  private static func admit(_ path: String) throws(SQLError) {
+    if let folder = onlyFolder.withLock({ $0 }), !resolved(path).starts(with: folder) {
+      throw SQLError("the playground reads only files under the folder of its scenario")
+    }
+    FileGuard.recordInput(path)
+  }
+
+  /// Reads at most one byte more than the limit.
+  private static func contents(of path: String) throws(SQLError) -> [UInt8] {
+    guard let file = FileHandle(forReadingAtPath: path) else {
+      throw SQLError("the file does not exist or is not readable")
+    }
+    do { return Array(try file.read(upToCount: mostBytes + 1) ?? Data()) } catch {
+      throw SQLError("the file cannot be read; check that it is not a directory")
+    }
   }
 
   /// Returns the error for a file that is not text. In rows, it points to the first wrong byte.
@@ -120,7 +136,7 @@ package enum SQLFile {
   {
     if let stored = Scenario.storedFiles[path] { return stored }
     if part == .rows, RowFiles.isTable(path) { return try read(path, isSQL: false) }
-    let text = try read(path, part: part)
+    let text = try read(path, part: part, isForSQLite: !isPostgreSQL)
     return isPostgreSQL ? try RowFiles.including(in: text, from: folder(of: path)) : text
   }
 
@@ -137,6 +153,7 @@ package enum SQLFile {
   }
 
   private static let sqliteHeader: [UInt8] = Array("SQLite format 3\0".utf8)
+  private static let tooLarge: SQLError = SQLError("the file exceeds the limit of 256 MB")
   private static let archive: SQLError = SQLError(
     "this is an archive of pg_dump; convert it with `pg_restore -f dump.sql ARCHIVE`")
 
@@ -191,7 +208,7 @@ package enum SQLFile {
     // The rows of a SQLite database are the initial data, unless `data:` names other rows.
     let schema = section["schema"]?.scalarText.flatMap { isSQL($0) ? nil : $0 }
     let data = section["data"].flatMap { $0.isNull ? nil : $0 }
-    var schemaPart = Part.schema
+    var schemaPart: Part = data == nil && !isPostgreSQL ? .all : .schema
     let hasNoOtherData = data == nil || schema != nil && data?.scalarText == schema
     if let schema, hasNoOtherData, isSQLiteDatabase(path(schema)) {
       schemaPart = isPostgreSQL ? .schema : .all

@@ -85,6 +85,8 @@ private struct DialectDetector {
     case "#", "delimiter", "use", "set foreign_key_checks", "create definer",
       "create algorithm", "create fulltext", "rename table", "lock tables":
       return .mysql
+    // `.dump` and `.schema` print these. SQLite accepts any type name, such as `serial` or `bytea`.
+    case "pragma foreign_keys", "create table sqlite_sequence": return .sqlite
     case "set", "grant", "create or", "create function", "create procedure", "create schema",
       "create database":
       isForeign = true
