@@ -254,8 +254,9 @@ let package = Package(
     .package(url: "https://github.com/apple/swift-collections", from: "1.1.0"),
     .package(url: "https://github.com/apple/swift-nio", from: "2.80.0"),
     .package(url: "https://github.com/attaswift/BigInt", from: "6.0.0"),
-    .package(url: "https://github.com/jpsim/Yams", from: "6.0.0"),
-    .package(url: "https://github.com/swhitty/FlyingFox", from: "0.27.0"),
+    // `SettingParser` imports CYaml, which is not a product of Yams. FlyingFox is below 1.0.
+    .package(url: "https://github.com/jpsim/Yams", .upToNextMinor(from: "6.2.0")),
+    .package(url: "https://github.com/swhitty/FlyingFox", .upToNextMinor(from: "0.27.0")),
   ],
   targets: [plugins, checker, testbed, sql, audit, [live], products, tests].flatMap(\.self),
   swiftLanguageModes: [.v6]
@@ -323,7 +324,10 @@ if Context.environment["SPLITBRAIN_TUNED_BUILD"] == "1" {
     }
   }
   add(quickCompilation) { $0.type == .regular }
-  add(["-Onone"]) { unoptimized.contains($0.name) }
+  // SPLITBRAIN_CHECKING_BUILD=1 is for CI. `Auditing` takes longer to optimize than its tests gain from it.
+  let isForChecks: Bool = Context.environment["SPLITBRAIN_CHECKING_BUILD"] == "1"
+  let plain: [String] = unoptimized + (isForChecks ? ["Auditing"] : [])
+  add(["-Onone"]) { plain.contains($0.name) }
   let simulating: [String] = [
     "Simulation", "Storage", "Replication", "Traffic", "Workloads", "Recordings", "Running",
     "Analysis", "SQLExecution", "Relational", "SQLScenarios",
@@ -336,6 +340,6 @@ if Context.environment["SPLITBRAIN_TUNED_BUILD"] == "1" {
     // This pass runs even without optimization, and takes a third of the time of some modules.
     let withoutPass = ["-Xllvm", "-sil-disable-pass=mandatory-redundant-load-elimination"]
     add(withoutPass, to: .debug) { [.regular, .test].contains($0.type) }
-    add(withoutPass) { unoptimized.contains($0.name) }
+    add(withoutPass) { plain.contains($0.name) }
   #endif
 }
