@@ -260,6 +260,47 @@ class Clients(ExecTest):
         self.assertRegex(str(report["unknown"]), "No client connected.*never fired")
 
 
+class Invariants(ExecTest):
+    def test_a_rule_that_only_the_merged_writes_break(self) -> None:
+        rules = """invariants:
+        - {name: one entry, sql: SELECT count(*) FROM entries, expect: "<= 1"}
+        - {name: no second, sql: "SELECT FROM entries WHERE name = 'b';"}
+        - {name: positive, sql: SELECT bool_and(n > 0) FROM t, expect: true}
+        - {name: typo, sql: SELECT id FROM nowhere}
+        - {name: writes, sql: DELETE FROM t RETURNING id}
+        - {name: two queries, sql: SELECT 1 WHERE false; SELECT 1 WHERE false}
+        - {name: always, sql: SELECT id FROM t WHERE n < 0, when: always}
+        - {name: responses, sql: SELECT id FROM t WHERE n < 0, over: responses}"""
+        script = """fault 'isolate: us'
+        us "INSERT INTO entries VALUES ('a')"; eu "INSERT INTO entries VALUES ('b')" """
+        report = self.execute(TWO + LOGICAL + rules, shell(script), 1)
+        verdicts = [each["verdict"] for each in report["invariants"]]
+        self.assertEqual(verdicts, ["violated"] * 2 + ["holds"] + ["unknown"] * 5, self.errors)
+        self.assertEqual([each["subject"] for each in report["unknown"]], ["invariants"] * 5)
+        self.assertEqual(report["verdict"], "violated")
+        text = " ".join(self.errors.split())
+        self.assertIn("in us and eu-west-1, the query returns (count=2), not <= 1", text)
+
+    def test_each_region_has_its_own_result(self) -> None:
+        rule = "invariants: [{name: no debt, sql: SELECT id FROM own WHERE n < 0}]"
+        setup = """psql -qc 'CREATE SCHEMA shop CREATE TABLE own (id int, n int);
+        ALTER DATABASE app SET search_path = shop'"""
+        script = """fault 'isolate: us'; fault 'promote: eu-west-1'
+        eu 'INSERT INTO own VALUES (1, -1)'"""
+        report = self.execute(TWO + STREAMING + rule, shell(script), 1, setup)
+        regions = [(each["region"], each["verdict"]) for each in report["invariants"][0]["regions"]]
+        self.assertEqual(regions, [("us", "holds"), ("eu-west-1", "violated")], self.errors)
+
+    def test_a_rule_passes_only_if_it_was_tested(self) -> None:
+        rule = "invariants: [{sql: SELECT n FROM t WHERE n < 0}]"
+        scenario = "regions: [us]\n" + STREAMING + rule
+        for script, status, verdict in [
+            ("sql 'UPDATE t SET n = n + 2'", 0, "holds"),
+            ("createdb other; sql 'CREATE TABLE t AS SELECT -1 AS n' other", 1, "unknown"),
+        ]:
+            self.assertEqual(self.execute(scenario, shell(script), status)["verdict"], verdict)
+
+
 class Writers(ExecTest):
     def test_a_suite_resets_dumps_and_migrates_its_database(self) -> None:
         scenario = TWO + "strategy: {preset: pglogical, sequences: interleaved}"
