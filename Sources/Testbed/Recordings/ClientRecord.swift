@@ -14,6 +14,8 @@ package struct ClientRecord: Sendable {
   package private(set) var askers: [UInt32] = []
   /// Every request that may have changed data, in the order of sending. An operation can have several.
   package var writes = WriteRequests()
+  /// The functions whose operations send a read, and write only after its response.
+  package var functionsThatReadFirst: [Function] = []
   /// The responses to the final reads, by key.
   package private(set) var finalValues: [Key: [(region: Region.ID, answer: Answer)]] = [:]
   /// The keys that a final read asked for and got no response about.

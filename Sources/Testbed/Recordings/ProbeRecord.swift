@@ -56,8 +56,10 @@ package struct ProbeRecord: Sendable {
   /// The workload's requests that need the same shards.
   package struct Group: Sendable {
     /// Positions among the series of a path.
-    package let shards: [Int]
+    package var shards: [Int]
     package let isRead: Bool
+    /// Whether they are writes that wait for a read.
+    package var readsFirst: Bool = false
     package var count: Int = 0
     /// The only location that sends these requests. Nil if all locations do.
     package var location: Int?
@@ -65,9 +67,11 @@ package struct ProbeRecord: Sendable {
     package init(shards: [Int], isRead: Bool) { (self.shards, self.isRead) = (shards, isRead) }
   }
 
-  /// A sample of the workload. It is empty if all keys are in one shard, and have no home.
+  /// A sample of the workload. It is empty if all writes need the same probes, and so do all reads.
   package var groups: [Group] = []
-  /// For each path, a series for each shard. With `homes`, those of each home follow each other.
+  /// Whether any write of the workload waits for a read, and so fails while the reads do.
+  package var writesNeedReads: Bool = false
+  /// For each path, a series for each home, class of write and shard. The shard changes fastest.
   package var series: [Path: [Series]] = [:]
   /// For each client, its paths in the order of time.
   package var routes: [[Route]] = []

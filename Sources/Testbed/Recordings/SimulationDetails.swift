@@ -43,6 +43,8 @@ package struct SimulationDetails: Sendable {
   package var databases: [DatabaseContents] = []
   /// With `RunOptions.samplesData`, the same at some times during the load.
   package var snapshots: [(at: Instant, databases: [DatabaseContents])] = []
+  /// The longest delay of any timer that a replica set.
+  package var longestTimer: Duration = .zero
   /// The largest error of a wall clock reading.
   package var clockError = Duration.zero
   /// The largest difference between two regions' wall clocks.

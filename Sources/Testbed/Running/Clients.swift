@@ -213,6 +213,11 @@ final class Clients {
     setTimeout(client, &world)
     clients[client].cursor = intent.statements.map(StatementCursor.init)
     let operation = nextStatement(of: client, at: world.now) ?? intent.procedure.begin()
+    if client < workers, !clients[client].isOneRequest, operation.isReadOnly, intent.writes,
+      !record.functionsThatReadFirst.contains(intent.function)
+    {
+      record.functionsThatReadFirst.append(intent.function)
+    }
     clients[client].intent = consume intent
     ask(operation, client, at: region, &world)
   }

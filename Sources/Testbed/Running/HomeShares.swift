@@ -58,7 +58,7 @@ struct HomeShares {
 
   /// Divides each group of requests by location and home.
   ///
-  /// - Parameter shards: The number of shards. The series of each home follow each other.
+  /// - Parameter shards: The number of series of one home. Those of each home follow each other.
   func dividing(_ groups: [ProbeRecord.Group], shards: Int) -> [ProbeRecord.Group] {
     var divided: [ProbeRecord.Group] = []
     for location in locations {
@@ -66,8 +66,8 @@ struct HomeShares {
         for group in groups {
           guard let count = counts[Kind(location: location, isRead: group.isRead, home: home)]
           else { continue }
-          var part: ProbeRecord.Group = ProbeRecord.Group(
-            shards: group.shards.map { index * shards + $0 }, isRead: group.isRead)
+          var part: ProbeRecord.Group = group
+          part.shards = group.shards.map { index * shards + $0 }
           part.count = count * group.count
           part.location = location
           divided.append(part)

@@ -16,7 +16,7 @@ struct ProbePlan {
     let homes: [Region.ID]
   }
 
-  private enum Kind: CaseIterable { case write, increment, insert, append }
+  private typealias Kind = WriteNeeds.Kind
 
   /// How many keys each path cycles through in each shard. Several keys also find shards that a strategy does not declare.
   private static let keysPerShard = 16
@@ -26,7 +26,8 @@ struct ProbePlan {
 
   private let strategy: any Strategy
   private let topology: Topology
-  private let kinds: [Kind]
+  /// The kinds of write that are available or unavailable together. Each class has series of its own.
+  private let classes: [[Kind]]
   /// The first kind that the strategy offers, whatever the workload uses.
   private let tracerKind: Kind
   /// The shards in use, each with one of the workload's keys.
@@ -47,6 +48,8 @@ struct ProbePlan {
   private(set) var groups: [ProbeRecord.Group] = []
   /// Whether the workload has requests for which a read is the probe.
   let hasReads: Bool
+  /// See `ProbeRecord.writesNeedReads`.
+  let writesNeedReads: Bool
 
   /// Nil without `homes`.
   private var shares: HomeShares?
@@ -60,19 +63,20 @@ struct ProbePlan {
   var shardCount: Int { shards.count }
   /// The homes to probe. Nil stands for the region that receives a probe.
   private var homes: [Region.ID?] { shares?.homes ?? [nil] }
-  /// The number of series on a path, which is one for each home and shard.
-  var seriesCount: Int { homes.count * shards.count }
+  /// The number of series on a path, which is one for each home, class of write and shard.
+  var seriesCount: Int { homes.count * seriesPerHome }
+  private var seriesPerHome: Int { classes.count * shards.count }
 
-  func home(ofSeries series: Int) -> Region.ID? { homes[series / shards.count] }
+  func home(ofSeries series: Int) -> Region.ID? { homes[series / seriesPerHome] }
 
   func isUsed(series: Int, from location: Int) -> Bool {
     shares?.sends(from: location, to: home(ofSeries: series))
-      ?? use.isUsed(shard: series, from: location)
+      ?? use.isUsed(shard: series % shards.count, from: location)
   }
 
-  /// Returns the series of a key's shard, one for each home.
+  /// Returns the series of a key's shard, one for each home and class of write.
   func series(of key: Key) -> [Int] {
-    position(of: key).map { shard in homes.indices.map { $0 * shards.count + shard } } ?? []
+    position(of: key).map { Array(stride(from: $0, to: seriesCount, by: shards.count)) } ?? []
   }
 
   /// Nil if the workload used no key, or the strategy offers no write.
@@ -84,18 +88,18 @@ struct ProbePlan {
     let strategy = scenario.strategy.strategy
     (self.strategy, topology) = (strategy, scenario.topology)
     let rows = 0..<clients.history.calls.partition { $0 >= measured.load.upperBound.nanoseconds }
-    hasReads = rows.contains(where: measured.isServedLikeRead)
+    let needs: WriteNeeds = WriteNeeds(measured, strategy)
+    writesNeedReads = needs.anyReadsFirst
+    hasReads = writesNeedReads || rows.contains(where: measured.isServedLikeRead)
     var keys = clients.history.keysRead
-    var used: [Kind] = []
     for write in clients.writes where write.row >= 0 {
       write.operation.forEachStep { step in
         if let key = step.key { keys.insert(key) }
-        if let kind = Self.kind(of: step), !used.contains(kind) { used.append(kind) }
       }
     }
     let offered = Kind.allCases.filter { strategy.supports(Self.write($0, 0, 1)) }
-    let wanted = offered.filter(used.contains)
-    kinds = wanted.isEmpty ? Array(offered.prefix(1)) : wanted
+    let wanted = offered.filter(needs.kinds.contains)
+    classes = Self.classes(of: wanted.isEmpty ? Array(offered.prefix(1)) : wanted, under: strategy)
     guard !keys.isEmpty, let first = offered.first else { return nil }
     tracerKind = first
     var seen: Set<Shard> = []
@@ -103,7 +107,14 @@ struct ProbePlan {
       shards.append((shard(of: key), key))
     }
     changes = measured.routeChanges + measured.runbookSteps + [quietFrom]
-    if shards.count > 1 { use = ShardUse(rows, of: clients, position: position) }
+    if seriesPerHome > 1 || needs.differInReads {
+      use = ShardUse(rows, of: clients, shardCount: shards.count, position: position) {
+        [plan = self] row, shards in
+        clients.history.isReadOnly(row)
+          ? ProbeRecord.Group(shards: shards, isRead: true)
+          : plan.group(ofWritesIn: shards, needs.need(of: row))
+      }
+    }
     if scenario.homes != nil { use.ignoreLocations() }
     groups = use.requestGroups
     if scenario.homes != nil {
@@ -111,14 +122,36 @@ struct ProbePlan {
       for isRead in [true, false] where !groups.contains(where: { $0.isRead == isRead }) {
         groups.append(ProbeRecord.Group(shards: Array(shards.indices), isRead: isRead))
         groups[groups.count - 1].count = 1
+        groups[groups.count - 1].readsFirst = !isRead && writesNeedReads
       }
-      groups = shares?.dividing(groups, shards: shards.count) ?? []
+      groups = shares?.dividing(groups, shards: seriesPerHome) ?? []
     }
     if scenario.hasRandomFaults {
       let eventsPerRound =
         Self.eventsPerWriteAndRegion * topology.count * topology.count * seriesCount
       shortestGap = scenario.duration / max(8, (measured.simulation?.events ?? 0) / eventsPerRound)
     }
+  }
+
+  /// A strategy with transactions commits every write in the same way. Any other strategy can need
+  /// more for a conditional write, such as consensus among all replicas.
+  private static func classes(of kinds: [Kind], under strategy: any Strategy) -> [[Kind]] {
+    let update: Operation = .transaction([.read(0, .register), .write(0, .integer(1))])
+    guard kinds.count > 1, kinds.contains(.increment), !strategy.supports(update) else {
+      return [kinds]
+    }
+    return [kinds.filter { $0 != .increment }, [.increment]]
+  }
+
+  /// Returns the group of the writes that have a need in some shards.
+  private func group(ofWritesIn positions: [Int], _ need: WriteNeeds.Need) -> ProbeRecord.Group {
+    let needed: [Int] = classes.indices.filter { classes[$0].contains(where: need.kinds.contains) }
+    let series: [Int] = (needed.isEmpty ? [0] : needed).flatMap { number in
+      positions.map { number * shards.count + $0 }
+    }
+    var group: ProbeRecord.Group = ProbeRecord.Group(shards: series, isRead: false)
+    group.readsFirst = need.readsFirst
+    return group
   }
 
   /// The position of a key's shard among those in use.
@@ -148,7 +181,9 @@ struct ProbePlan {
   /// Unused keys for each series. A shard that has no unused keys nearby is probed on a key of the workload.
   mutating func takeKeys() -> [[Key]] {
     var keys: [[Key]] = []
-    for _ in homes { keys += zip(takeUnusedKeys(), shards).map { $0.isEmpty ? [$1.key] : $0 } }
+    while keys.count < seriesCount {
+      keys += zip(takeUnusedKeys(), shards).map { $0.isEmpty ? [$1.key] : $0 }
+    }
     return keys
   }
 
@@ -171,13 +206,15 @@ struct ProbePlan {
       ? .increment(key, by: value, floor: nil) : Self.write(tracerKind, key, value)
   }
 
-  /// The write with a number in a cycle through the keys and the kinds of write.
-  func write(_ number: Int, keys: [Key], value: Int64) -> Operation {
-    Self.write(kinds[number % kinds.count], keys[number / kinds.count % keys.count], value)
+  /// The write with a number in a series' cycle through the keys and the kinds of write.
+  func write(_ number: Int, in series: Int, keys: [Key], value: Int64) -> Operation {
+    let kinds: [Kind] = kinds(ofSeries: series)
+    return Self.write(kinds[number % kinds.count], keys[number / kinds.count % keys.count], value)
   }
 
   /// The read with a number in the same cycle.
-  func read(_ number: Int, keys: [Key]) -> Operation {
+  func read(_ number: Int, in series: Int, keys: [Key]) -> Operation {
+    let kinds: [Kind] = kinds(ofSeries: series)
     let type: DataType =
       switch kinds[number % kinds.count] {
       case .write: .register
@@ -193,15 +230,8 @@ struct ProbePlan {
       number: strategy.shard(of: key, in: topology), homes: strategy.homes(of: key, in: topology))
   }
 
-  private static func kind(of step: Operation) -> Kind? {
-    switch step {
-    case .write: .write
-    // A compare-and-set can fail on its condition without writing. An increment is also conditional, and always writes.
-    case .compareAndSet, .increment: .increment
-    case .insert, .remove: .insert
-    case .append: .append
-    case .read, .transaction: nil
-    }
+  private func kinds(ofSeries series: Int) -> [Kind] {
+    classes[series % seriesPerHome / shards.count]
   }
 
   private static func write(_ kind: Kind, _ key: Key, _ value: Int64) -> Operation {

@@ -73,6 +73,7 @@ extension RunExecution {
     details.linkLog = world.linkLog
     details.linkStatuses = scenario.topology.ids.map { world.linkStatus(of: $0) }
     details.succession = world.succession
+    details.longestTimer = world.longestTimer
     details.clockError = world.clockError
     details.clockSpread = world.clockSpread
     details.wasRestored = world.wasRestored

@@ -120,6 +120,7 @@ struct RecoveryProber {
     record.routes = Array(repeating: [], count: clients.workers)
     record.series = plan.earlier?.series ?? [:]
     record.groups = plan.groups
+    record.writesNeedReads = plan.writesNeedReads
     for (path, shards) in record.series {
       for probe in shards.flatMap(\.writes) where !probe.succeeded {
         earlierFailures.append((path, probe))
@@ -269,7 +270,8 @@ struct RecoveryProber {
       if isWriteDue, let number = own[shard].nextWrite() {
         sent += 1
         own[shard].interval = spacing.healthy
-        send(plan.write(number, keys: own[shard].keys, value: sent), number, path, shard, &world)
+        let write: Operation = plan.write(number, in: shard, keys: own[shard].keys, value: sent)
+        send(write, number, path, shard, &world)
       }
       let isSuspect: Bool = own[shard].isReadOverdue(at: now) || !isHealthy && plan.hasReads
       let isReadDue: Bool =
@@ -280,7 +282,7 @@ struct RecoveryProber {
       guard readsToo, isUrgent || isReadDue else { continue }
       own[shard].lastRead = now
       let number: Int = own[shard].next
-      send(plan.read(number, keys: own[shard].keys), number, path, shard, &world)
+      send(plan.read(number, in: shard, keys: own[shard].keys), number, path, shard, &world)
     }
     lanes[path] = own
   }

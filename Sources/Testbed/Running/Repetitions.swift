@@ -147,9 +147,10 @@ struct Repetitions {
 
 extension Scenario {
   /// Whether a verdict or a requirement can depend on availability, which needs the recovery probes.
+  /// A limit on a percentile does, because it counts the time without service.
   var dependsOnAvailability: Bool {
     ["availability", "final-availability", "error-time"].compactMap(catalog.figure)
-      .contains(where: limits)
+      .contains(where: limits) || limitedPercentiles.contains { !$0.isOfNormalOperation }
   }
 
   /// Whether the real load could fill a server's batches, or its messages could take a tenth of

@@ -121,7 +121,7 @@ struct RunExecution: ~Copyable {
     case .faultFree: break
     case .probes, .tracers: driver.clients.recordsHistory = false
     }
-    if scenario.homes?.failover != nil { world.watchReachability() }
+    if let failover = scenario.homes?.failover { world.watchReachability(timeout: failover) }
     world.recordBytes = scenario.workload.load.recordBytes ?? 0
     world.objectionToMessage = options.objectionToMessage
     world.checksInvariants =

@@ -18,8 +18,13 @@ struct ShardUse {
   /// No restriction: every location uses every shard.
   init() {}
 
-  /// - Parameter position: Returns the position of a key's shard among the shards in use.
-  init(_ rows: Range<Int>, of clients: ClientRecord, position: (Key) -> Int?) {
+  /// - Parameters:
+  ///   - position: Returns the position of a key's shard among the shards in use.
+  ///   - makeGroup: Returns the group of a history row, given the positions of its shards.
+  init(
+    _ rows: Range<Int>, of clients: ClientRecord, shardCount: Int, position: (Key) -> Int?,
+    makeGroup: (_ row: Int, _ shards: [Int]) -> ProbeRecord.Group
+  ) {
     let history: History = clients.history
     var places: [[Int]: Int] = [:]
     for row in stride(from: 0, to: rows.count, by: rows.count / Self.sampledRequests + 1) {
@@ -28,28 +33,32 @@ struct ShardUse {
       let shards: [Int] = keys.compactMap(position).distinct.sorted()
       guard !shards.isEmpty else { continue }
       let client: Int = Int(clients.askers[row])
-      var group: ProbeRecord.Group = .init(shards: shards, isRead: history.isReadOnly(row))
+      var group: ProbeRecord.Group = makeGroup(row, shards)
       group.location = client < clients.homes.count ? clients.homes[client] : nil
-      let identity: [Int] = [group.location ?? -1, group.isRead ? 1 : 0] + shards
+      let identity: [Int] =
+        [group.location ?? -1, group.isRead ? 1 : 0, group.readsFirst ? 1 : 0] + group.shards
       if places[identity] == nil {
         places[identity] = groups.count
         groups.append(group)
       }
       groups[places[identity, default: 0]].count += 1
     }
-    findUnusedShards()
+    findUnusedShards(among: shardCount)
   }
 
-  private mutating func findUnusedShards() {
+  private mutating func findUnusedShards(among shardCount: Int) {
+    func shards(of group: ProbeRecord.Group) -> [Int] {
+      group.shards.map { $0 % shardCount }.distinct
+    }
     var requestsByShard: [Int: Int] = [:]
     for group in groups {
-      for shard in group.shards { requestsByShard[shard, default: 0] += group.count }
+      for shard in shards(of: group) { requestsByShard[shard, default: 0] += group.count }
     }
     let total: Int = groups.reduce(0) { $0 + $1.count }
     for case (let location?, let own) in Dictionary(grouping: groups, by: \.location) {
       let count: Int = own.reduce(0) { $0 + $1.count }
       let expected = requestsByShard.filter { count * $0.value >= Self.convincingCount * total }
-      let missing: Set<Int> = Set(expected.keys).subtracting(own.flatMap(\.shards))
+      let missing: Set<Int> = Set(expected.keys).subtracting(own.flatMap(shards))
       if !missing.isEmpty { unused[location] = missing }
     }
   }
@@ -65,9 +74,15 @@ struct ShardUse {
     guard unused.isEmpty else { return groups }
     var merged: [ProbeRecord.Group] = []
     for group in groups {
-      let known = merged.firstIndex { $0.shards == group.shards && $0.isRead == group.isRead }
-      if known == nil { merged.append(.init(shards: group.shards, isRead: group.isRead)) }
-      merged[known ?? merged.count - 1].count += group.count
+      let known: Int? = merged.firstIndex {
+        $0.shards == group.shards && $0.isRead == group.isRead && $0.readsFirst == group.readsFirst
+      }
+      if let known {
+        merged[known].count += group.count
+      } else {
+        merged.append(group)
+        merged[merged.count - 1].location = nil
+      }
     }
     return merged
   }

@@ -15,3 +15,17 @@ public protocol OrderingStrategy: Strategy, ComparesInitialValues {}
 /// A strategy whose `Replica.unfinished` covers all pending replication. If its regions differ
 /// although no replica has work left, the run does not wait for them to converge.
 @usableFromInline package protocol ReportsAllPendingWork {}
+
+/// A strategy that knows how long its timers can delay a recovery. For any other strategy, the
+/// longest of its durations and timers stands for that time.
+package protocol TimedRecovery {
+  /// The longest time from a failure, or from its end, until the strategy's first attempt to recover.
+  var recoveryDelay: Duration { get }
+}
+
+/// A strategy that runs a SQL transaction as a client of its own registers. It reads the rows, and
+/// then writes each changed row by itself, so a transaction needs more than a plain write does.
+package protocol RowByRowStrategy {
+  /// Returns whether a transaction that changes this many rows writes them with compare-and-set.
+  func writesConditionally(rows: Int) -> Bool
+}

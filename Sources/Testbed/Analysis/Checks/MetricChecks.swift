@@ -39,6 +39,9 @@ extension Judge {
   private func text(ofBound bound: Int64, on measure: Measure, limit: Int64) -> String {
     let value: String = measure.text(bound, besides: limit)
     guard let percentile = measures.duePercentiles[measure] else { return "at least \(value)" }
+    guard percentile.unansweredShare > 0 else {
+      return "\(value), with the requests that waiting clients could not send"
+    }
     return bound == .max
       ? percentile.unansweredText : "\(value), because \(percentile.unansweredText)"
   }

@@ -3,6 +3,7 @@
 
 import Histories
 import Recordings
+import Simulation
 
 /// The worst loss of service in a run.
 package struct LostService: Sendable, Hashable, Codable {
@@ -10,6 +11,24 @@ package struct LostService: Sendable, Hashable, Codable {
     case reads, writes, all
     /// The coordinated transactions of a design that also has local ones.
     case coordinated
+  }
+
+  /// Whether the service came back. The worst case is last.
+  package enum Ending: String, Sendable, CaseIterable, Codable {
+    /// No outage lasted to the end of the load. Single requests may still have failed then.
+    case ended
+    /// An outage lasted to the end, and a longer run or a larger pool of clients could end it.
+    case unknown
+    /// An outage lasted to the end, although the design had the time to recover.
+    case never
+  }
+
+  /// A time in which a share of the requests failed.
+  package struct Part: Sendable, Hashable, Codable {
+    package var seconds: Double = 0
+    package var share: Double = 0
+
+    var size: Double { seconds * share }
   }
 
   package var requests: Requests
@@ -22,11 +41,15 @@ package struct LostService: Sendable, Hashable, Codable {
   package var share: Double
   /// The longest outage at any other location.
   package var otherSeconds: Double
+  /// The worst loss at any other location that is not an outage.
+  package var otherPart: Part?
+  /// The worst ending for any client. Nil for a run of a release before 0.8.0.
+  package var ending: Ending?
 
   /// The numbers are rounded as JSON rounds them, so that a saved run shows the same digits.
   package init(
     requests: Requests, locations: [String], seconds: Double, leastSeconds: Double, share: Double,
-    otherSeconds: Double
+    otherSeconds: Double, otherPart: Part? = nil, ending: Ending? = nil
   ) {
     func rounded(_ value: Double) -> Double { (value * 1e6).rounded(.up) / 1e6 }
     self.requests = requests
@@ -35,6 +58,8 @@ package struct LostService: Sendable, Hashable, Codable {
     self.leastSeconds = rounded(leastSeconds)
     self.share = rounded(share)
     self.otherSeconds = rounded(otherSeconds)
+    self.otherPart = otherPart.map { Part(seconds: rounded($0.seconds), share: rounded($0.share)) }
+    self.ending = ending
   }
 
   /// The time without service that the loss amounts to.
@@ -43,22 +68,24 @@ package struct LostService: Sendable, Hashable, Codable {
 
 extension LostService {
   /// The loss of one client, for one kind of request.
-  private struct Loss {
-    var seconds: Double = 0
-    var share: Double = 0
-
-    var size: Double { seconds * share }
-  }
+  private typealias Loss = Part
 
   /// Losses within this ratio of the worst one are named with it.
   private static let alike: Double = 2.0 / 3
+  /// A time in which this share of the requests fails is an outage.
+  fileprivate static let outageShare: Double = 0.95
+  /// The other locations' loss is stated from this share on.
+  private static let leastOtherShare: Double = 0.01
 
   /// Nil if no client lost service.
   ///
   /// - Parameters:
   ///   - names: The names of the client locations.
   ///   - excluded: The clients whose loss the findings state in another way.
-  init?(_ service: ServiceTime, _ recording: Recording, names: [String], excluded: Set<Int>) {
+  init?(
+    _ service: ServiceTime, _ recording: Recording, _ recoveries: RecoveryTimes, names: [String],
+    excluded: Set<Int>
+  ) {
     guard service.availability() < 1 else { return nil }
     let homes: [Int] = recording.clients.homes
     let clients: [Int] = homes.indices.filter { !excluded.contains($0) }
@@ -88,6 +115,14 @@ extension LostService {
       && rows.contains { recording.isServedLikeRead($0) && !history.isReadOnly($0) }
     let namedReads: Double = select(reads, isNamed: true).map(\.size).max() ?? 0
     let least: Double = select(losses, isNamed: true).map(\.size).min() ?? 0
+    let others: [Loss] = select(losses, isNamed: false)
+    let openSince: [Instant?] = service.groups.map { group in
+      group.filter { $0.weight > 0 }.compactMap { $0.startOfOutage(at: service.load.upperBound) }
+        .min().map(Instant.init(nanoseconds:))
+    }
+    let endings: [Ending] = clients.map {
+      recoveries.ending(of: $0, outageSince: openSince[service.groupOfClient[$0]])
+    }
     self.init(
       requests: ofReads * Self.alike > ofWrites
         ? .reads
@@ -96,9 +131,10 @@ extension LostService {
       seconds: worst.seconds,
       leastSeconds: worst.share < 1 || least >= 0.9 * worst.seconds ? worst.seconds : least,
       share: worst.share,
-      otherSeconds: select(losses, isNamed: false).filter { $0.share == 1 }.map(\.seconds).max()
-        ?? 0
-    )
+      otherSeconds: others.filter { $0.share == 1 }.map(\.seconds).max() ?? 0,
+      otherPart: others.filter { (Self.leastOtherShare..<1).contains($0.share) }
+        .max { $0.size < $1.size },
+      ending: Ending.allCases.last(where: endings.contains))
   }
 
   /// Returns the time in which nearly all requests failed, if that is at least half of the loss.
@@ -115,7 +151,7 @@ extension LostService {
     for (start, end) in zip(bounds, bounds.dropFirst()) {
       let share = requests.reduce(0) { $0 + $1.weight * $1.failingShare(at: start) } / weight
       lost += share * Double(end - start) / 1e9
-      if share >= 0.95 { outage += Double(end - start) / 1e9 }
+      if share >= outageShare { outage += Double(end - start) / 1e9 }
     }
     let span: Double = Double(last - first) / 1e9
     return 2 * outage >= lost
@@ -124,6 +160,13 @@ extension LostService {
 }
 
 extension ServiceTime.Requests {
+  /// Returns the start of the outage that lasts until the end of the load, or nil if there is none.
+  fileprivate func startOfOutage(at end: Int64) -> Int64? {
+    let severe: [Range<Int64>] = otherFailures.filter { $0.share >= LostService.outageShare }
+      .map(\.period)
+    return (outages + severe).merged.first { $0.contains(end - 1) }?.lowerBound
+  }
+
   fileprivate func failingShare(at instant: Int64) -> Double {
     if outages.meets(instant...instant) { return 1 }
     let next: Int = otherFailures.partition { $0.period.upperBound > instant }

@@ -54,7 +54,7 @@ public struct Measures: Sendable {
   private(set) var service: ServiceTime?
   /// Nil if no client lost service, apart from `tiedClients`.
   private(set) var lostService: LostService?
-  /// The percentiles of latency that the scenario limits, if some of their requests got no answer.
+  /// The percentiles of latency that the scenario limits, if faults or unanswered requests bear on them.
   package private(set) var duePercentiles: [Measure: DuePercentile] = [:]
   /// The requests behind each percentile that the scenario limits, and behind the other percentiles
   /// of a client location with a limit.
@@ -290,9 +290,13 @@ extension Measures {
       rpoOperations: losses.count, rpoSeconds: rpo.seconds)
     measureOutages(recoveries, of: recording, scenario)
     lostService = LostService(
-      service, recording, names: residents.names,
+      service, recording, recoveries, names: residents.names,
       excluded: tiedClients > 0 ? recoveries.tiedClients : [])
-    duePercentiles = DuePercentile.all(in: recording, of: scenario, loadEnd, recoveries)
+    // A larger pool of clients may serve the requests that this one leaves waiting.
+    if served.lacksClients, strandedClients == 0, lostService?.ending == .never {
+      lostService?.ending = .unknown
+    }
+    duePercentiles = DuePercentile.all(in: recording, of: scenario, loadEnd, recoveries, service)
     outages = (recording.probes?.downtimes ?? recording.downtimes).filter(\.hadEffect).map {
       RegionLoss($0, recording, recoveries, of: scenario, locations: residents.names)
     }
@@ -313,6 +317,7 @@ extension Measures {
       leastRecovery = openOutage == nil ? nil : recoveries.lowerBounds
       return
     }
+    if recoveries.hasCutOffClients { leastRecovery = recoveries.lowerBounds }
     strandedClients = recoveries.strandedClients
     tiedClients = recoveries.summary(recoveries.tiedClients.contains)?.never ?? 0
     if tiedClients > 0 {

@@ -4,10 +4,13 @@
 import Recordings
 import ScenarioFile
 import Simulation
+import Traffic
 
 extension Recording {
   /// The time that an election or a restart gets after the last change of a fault.
   private static let leastRecoveryTime: Duration = .seconds(5)
+  /// A first attempt to recover can fail, as in a split vote.
+  private static let attempts: Int = 2
 
   /// Whether a fault began or ended too late for the run to show the recovery from it.
   ///
@@ -21,12 +24,31 @@ extension Recording {
         min($0.failoverDelay, $0.health.longestDetection + $0.health.propagation + $0.ttl))
     }
     let waiting: Duration = haveClientsLeftFaults ? .zero : rerouting ?? .zero
-    let needed = max(Self.leastRecoveryTime, waiting + scenario.workload.load.timeout)
+    let needed: Duration = timeToRecover(in: scenario, rerouting: waiting)
     let person: Duration =
       scenario.standbyOperator.map { $0.p95 + (scenario.promotionTime ?? .zero) } ?? .zero
     return faultTimes.contains {
       ($0.hasEnd ? $0.window.upperBound : $0.at + person) + needed > load.upperBound
     }
+  }
+
+  /// Returns the time after which an outage that has not ended will not end by itself.
+  ///
+  /// - Parameter rerouting: The time that health checks and DNS need to move the clients.
+  func timeToRecover(in scenario: Scenario, rerouting: Duration = .zero) -> Duration {
+    let timers: Duration =
+      recoveryDelay(in: scenario) * Self.attempts + (scenario.homes?.failover ?? .zero)
+    // Checks of the database fail until it has recovered. Other checks run beside its timers.
+    let isDeep: Bool = scenario.traffic?.routing.health.depth == .database
+    let waiting: Duration = isDeep ? timers + rerouting : max(timers, rerouting)
+    return max(Self.leastRecoveryTime, waiting + scenario.workload.load.timeout)
+  }
+
+  /// See `TimedRecovery`.
+  private func recoveryDelay(in scenario: Scenario) -> Duration {
+    if let timed = scenario.strategy.strategy as? any TimedRecovery { return timed.recoveryDelay }
+    let timer: Duration = min(simulation?.longestTimer ?? .zero, Scenario.longestRecoveryTimer)
+    return max(scenario.longestStrategyTimer, timer)
   }
 
   /// Whether no fault will end, and every client has left the regions that the faults hit.

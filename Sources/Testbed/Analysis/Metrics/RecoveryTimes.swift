@@ -53,10 +53,13 @@ struct RecoveryTimes {
 
   /// Whether the load ended so soon after a fault that an open outage could still have ended.
   private let hasEndedTooSoon: Bool
+  /// See `Recording.timeToRecover(in:rerouting:)`.
+  private let timeToRecover: Duration
   /// The clients that cannot leave a region which is down for good, or until the end of the load.
   let tiedClients: Set<Int>
 
-  /// Why recovery is unknown for such clients.
+  static let tooSoonReason: String = "the run ended too soon after a fault"
+  /// Why recovery is unknown for clients with a backlog.
   static let backlogReason =
     "after the fault, requests arrived faster than the clients completed them. Add clients to see whether the design keeps up"
 
@@ -66,6 +69,7 @@ struct RecoveryTimes {
     shortages = TierShortage.all(in: recording, of: scenario)
     randomFaults = recording.faultTimes.filter(\.isRandom).map(\.window)
     hasEndedTooSoon = recording.endsTooSoon(toRecoverIn: scenario)
+    timeToRecover = recording.timeToRecover(in: scenario)
     tiedClients = recording.clientsTiedToLostRegions(in: scenario)
     record = recording.probes
     faults = recording.faultTimes.map(\.window).sorted { $0.lowerBound < $1.lowerBound }
@@ -112,18 +116,39 @@ struct RecoveryTimes {
       && clients[client].outages.contains { $0.until == nil }
   }
 
+  /// Returns whether a client's loss of service ended.
+  ///
+  /// - Parameter open: The start of an outage of any of its requests that lasted to the end of the load.
+  func ending(of client: Int, outageSince open: Instant?) -> LostService.Ending {
+    let probed: Client = client < clients.count ? clients[client] : Client()
+    let isStranded: Bool = probed.recoveryTime == .some(nil)
+    guard isStranded || open != nil else { return .ended }
+    if tiedClients.contains(client) { return .never }
+    if hasEndedTooSoon { return .unknown }
+    if isStranded { return .never }
+    let isYoung: Bool = end - (open ?? end) < timeToRecover
+    return isYoung || probed.isUndecided || isBacklogged(client) ? .unknown : .never
+  }
+
   /// The number of clients that never recovered, although the run gave them the time.
   var strandedClients: Int {
     clients.indices.count { clients[$0].recoveryTime == .some(nil) && !isCutOff($0) }
   }
 
-  /// The recovery times if every open outage had ended with the run. The true ones are no shorter.
+  /// The recovery times if every outage that can still end had ended with the run. The true ones are
+  /// no shorter.
   var lowerBounds: ClientTimes {
-    let times: [Duration] = clients.compactMap { client in
-      client.outages.map { ($0.until ?? end) - $0.from }.max()
+    var times: [Duration?] = []
+    for (number, client) in clients.enumerated() {
+      guard let least = client.outages.map({ ($0.until ?? end) - $0.from }).max() else { continue }
+      let isLost: Bool = tiedClients.contains(number) && client.recoveryTime == .some(nil)
+      times.append(isLost ? nil : least)
     }
     return ClientTimes(times)
   }
+
+  /// Whether the run ended too soon to show the end of any client's outage.
+  var hasCutOffClients: Bool { clients.indices.contains(where: isCutOff) }
 
   /// When the last outage ended that ended within a period, or else the start of the period.
   func lastRecovery(within period: Range<Instant>) -> Instant {
@@ -152,7 +177,7 @@ struct RecoveryTimes {
     if record == nil { return "no recovery probes were sent" }
     if !backlogged.isEmpty { return Self.backlogReason }
     return clients.contains { $0.isEverServed || $0.isUndecided }
-      ? "the run ended too soon after a fault" : "no client could write even before the first fault"
+      ? Self.tooSoonReason : "no client could write even before the first fault"
   }
 
   /// For the clients that lost service at an instant or later: how long after that instant their longest outage ended.
@@ -231,16 +256,18 @@ struct RecoveryTimes {
     var client = Client(isUndecided: routes.isEmpty)
     for series in series(on: routes) where !series.isNeverServed {
       client.isEverServed = true
-      var outages = outages(in: withOverdueFailed(series.writes))
-      if let last = outages.last, isCutShort(last, after: outages) {
-        outages.removeLast()
-        client.isUndecided = true
+      for probes in probesOfWrites(in: series) {
+        var outages = outages(in: withOverdueFailed(probes))
+        if let last = outages.last, isCutShort(last, after: outages) {
+          outages.removeLast()
+          client.isUndecided = true
+        }
+        client.outages += outages
       }
       let lastFault = faults.last?.lowerBound ?? .zero
       if !series.writes.contains(where: { $0.sent >= lastFault && $0.ended != nil }) {
         client.isUndecided = true
       }
-      client.outages += outages
     }
     for (stall, from, until) in stalls(on: routes) where !stall.isRead {
       let outage = outage(for: stall, from: from, until: until, after: client.outages)
@@ -264,6 +291,11 @@ struct RecoveryTimes {
           until: shortage.upperBound == .never ? nil : shortage.upperBound))
     }
     return client
+  }
+
+  /// Returns the probes that must succeed for the workload's writes to succeed.
+  private func probesOfWrites(in series: ProbeRecord.Series) -> [[ProbeRecord.Probe]] {
+    record?.writesNeedReads == true ? [series.writes, series.reads] : [series.writes]
   }
 
   /// An outage that the end of the run cuts short says nothing while it is shorter than a timeout, than an earlier outage, or than
@@ -351,9 +383,15 @@ struct RecoveryTimes {
 extension RecoveryTimes {
   /// The periods in which the probes of one shard failed, in nanoseconds.
   struct ShardOutages {
-    let writes: [Range<Int64>]
+    var writes: [Range<Int64>]
     let reads: [Range<Int64>]
+    /// The periods in which probes got no answer, and then succeeded within their timeout.
+    let heldWrites: [Range<Int64>]
+    let heldReads: [Range<Int64>]
   }
+
+  /// The least time by which a hold exceeds twice the usual latency. It is the probes' resolution.
+  private static let leastHold: Duration = .milliseconds(50)
 
   /// The periods in which some requests fail and others succeed.
   var partialOutages: [Range<Instant>] {
@@ -383,8 +421,39 @@ extension RecoveryTimes {
         .map { $0.noticed.nanoseconds..<max($0.noticed, $0.until ?? end).nanoseconds }
     }
     return series(on: routes).map {
-      ShardOutages(writes: periods($0.writes), reads: periods($0.reads))
+      ShardOutages(
+        writes: periods($0.writes), reads: periods($0.reads), heldWrites: holds(in: $0.writes),
+        heldReads: holds(in: $0.reads))
     }
+  }
+
+  /// Returns the periods that a shorter timeout would have made outages. Each begins with a probe,
+  /// and ends with the first response to that probe or a later one.
+  private func holds(in probes: [ProbeRecord.Probe]) -> [Range<Int64>] {
+    let answered: [(sent: Instant, ended: Instant)] = probes.compactMap { probe in
+      probe.succeeded ? probe.ended.map { (probe.sent, $0) } : nil
+    }
+    var holds: [Range<Int64>] = []
+    var next: Int = 0
+    while next < answered.count {
+      var (from, until) = answered[next]
+      // A probe that was in flight when a fault began has met that fault.
+      let fault: Instant? = faults.first { (from..<until).contains($0.lowerBound) }?.lowerBound
+      var after: Int = next + 1
+      while after < answered.count, answered[after].sent < until {
+        until = min(until, answered[after].ended)
+        after += 1
+      }
+      from = min(fault ?? from, until)
+      let usual: Duration =
+        after < answered.count
+        ? answered[after].ended - answered[after].sent : .nanoseconds(longestWait)
+      let isHold: Bool =
+        until - from > usual * 2 + Self.leastHold && !randomFaults.contains { $0.contains(from) }
+      if isHold { holds.append(from.nanoseconds..<until.nanoseconds) }
+      next = isHold ? after : next + 1
+    }
+    return holds
   }
 }
 
@@ -399,7 +468,7 @@ extension RecoveryTimes {
       let served = shards.filter { !$0.isNeverServed }
       let probedFrom = served.compactMap(\.writes.first?.sent).min() ?? .never
       return [.zero..<probedFrom]
-        + served.flatMap { outages(in: $0.writes) }.map {
+        + served.flatMap(probesOfWrites).flatMap { outages(in: $0) }.map {
           ($0.noticed - timeout)..<max($0.until ?? .never, $0.noticed)
         }
     }

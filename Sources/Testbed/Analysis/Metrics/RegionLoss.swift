@@ -48,6 +48,7 @@ extension RegionLoss {
       recording.lostRegions.contains(downtime.region) && !recording.clients.unreadableKeys.isEmpty
     let homes = recording.clients.homes
     var isBacklogged = false
+    var isCutOff: Bool = false
     let restored: [(place: String, after: Duration?)] = locations.enumerated().compactMap {
       location, name in
       // Clients that are tied to a region that is down are lost with it.
@@ -57,14 +58,19 @@ extension RegionLoss {
       }
       guard !remaining.isEmpty else { return nil }
       isBacklogged = isBacklogged || remaining.contains(where: recovery.isBacklogged)
+      isCutOff = isCutOff || remaining.contains(where: recovery.isCutOff)
       let times = ClientTimes(
         remaining.map { recovery.fullService(of: $0, within: downtime.window) })
       return (name, isUnreadable ? nil : times.most)
     }
-    let isUnknown =
-      isBacklogged && downtime.window.upperBound >= recording.load.upperBound
-      && restored.allSatisfy { $0.after != nil }
-    writesBack = isUnknown ? [] : restored
-    unknownReason = isUnknown ? RecoveryTimes.backlogReason : nil
+    if downtime.window.upperBound >= recording.load.upperBound {
+      if restored.allSatisfy({ $0.after != nil }) {
+        unknownReason = isBacklogged ? RecoveryTimes.backlogReason : nil
+      } else if isCutOff, !isUnreadable, recovery.summary() != nil {
+        // The clients of the lost region make the RTO `never`, which hides that the run is too short.
+        unknownReason = RecoveryTimes.tooSoonReason
+      }
+    }
+    writesBack = unknownReason == nil ? restored : []
   }
 }

@@ -22,6 +22,8 @@ struct ServiceTime {
     /// Their share of all requests.
     let weight: Double
     let outages: [Range<Int64>]
+    /// The periods outside the outages in which they waited, and then succeeded.
+    let holds: [Range<Int64>]
     let otherFailures: [Shortfall]
 
     func timeWithoutService(within part: Range<Int64>) -> Double {
@@ -55,9 +57,11 @@ struct ServiceTime {
   private typealias Explained = (any: [Range<Int64>], local: [Range<Int64>])
 
   /// The probes run in a repetition, whose outages can begin and end a little apart from those of the measured run.
-  private static let margin: Int64 = 250_000_000
+  static let margin: Int64 = 250_000_000
   /// The failure rate is computed for slices of this many requests, so it can change during a long fault.
   private static let sliceSize: Int = 200
+  /// A streak of failures is an outage if chance gives it less often than this.
+  private static let chanceOfStreak: Double = 1e-6
 
   let load: Range<Int64>
   /// Clients with the same location and routes form a group.
@@ -96,9 +100,8 @@ struct ServiceTime {
     // A client that moves can do so a little earlier or later than its probes, which says nothing about their outage.
     let staying = numbers.filter { $0.key.count == 1 }.values.sorted()
     for group in staying where members[group].outages.count == 1 {
-      let probed = members[group].outages[0]
-      let writes = probed.writes.map { shortened($0, of: group, recording) }
-      members[group].outages = [RecoveryTimes.ShardOutages(writes: writes, reads: probed.reads)]
+      let probed: [Range<Int64>] = members[group].outages[0].writes
+      members[group].outages[0].writes = probed.map { shortened($0, of: group, recording) }
     }
     // A client and its probes can change regions at different times, so an outage of any client explains its neighbours' failures.
     let explained = (0...(homes.max() ?? 0)).map { location -> Explained in
@@ -120,16 +123,24 @@ struct ServiceTime {
       [true, false].flatMap { isRead -> [Requests] in
         var needs = (recording.probes?.groups ?? []).filter {
           $0.isRead == isRead && $0.location ?? location == location
-        }.map { ($0.shards, $0.count) }
-        if needs.isEmpty { needs = [(Array(outages.indices), 1)] }
+        }.map { ($0.shards, $0.count, $0.readsFirst) }
+        if needs.isEmpty {
+          needs = [(Array(outages.indices), 1, recording.probes?.writesNeedReads == true)]
+        }
         let readShare: Double = readShares[location]
         let count = Double(needs.reduce(0) { $0 + $1.1 })
-        return needs.map { shards, requests in
-          Requests(
+        return needs.map { shards, requests, readsFirst -> Requests in
+          let needed: [RecoveryTimes.ShardOutages] = shards.filter(outages.indices.contains).map {
+            outages[$0]
+          }
+          let ofReads: [RecoveryTimes.ShardOutages] = isRead || readsFirst ? needed : []
+          let ofWrites: [RecoveryTimes.ShardOutages] = isRead ? [] : needed
+          let failing: [Range<Int64>] = ofReads.flatMap(\.reads) + ofWrites.flatMap(\.writes)
+          let held: [Range<Int64>] = ofReads.flatMap(\.heldReads) + ofWrites.flatMap(\.heldWrites)
+          let all: [Range<Int64>] = (failing + silences[location]).merged
+          return Requests(
             isRead: isRead, weight: (isRead ? readShare : 1 - readShare) * Double(requests) / count,
-            outages: (shards.filter(outages.indices.contains)
-              .flatMap { isRead ? outages[$0].reads : outages[$0].writes } + silences[location])
-              .merged,
+            outages: all, holds: held.filter { !all.contains(where: $0.overlaps) }.merged,
             otherFailures: others[2 * location + (isRead ? 1 : 0)])
         }
       }
@@ -239,15 +250,43 @@ struct ServiceTime {
     }
     let bounds = Set(turns.filter(load.contains) + [load.lowerBound, load.upperBound]).sorted()
     requests = requests.map { $0.sorted { $0.at < $1.at } }
+    let probedFrom: Int64 = recording.probes == nil ? .max : starts.first ?? .max
     return requests.indices.map { kind in
-      zip(bounds, bounds.dropFirst()).flatMap { start, end in
+      zip(bounds, bounds.dropFirst()).flatMap { start, end -> [Shortfall] in
         // If a location sent only reads or only writes in a period, they stand for both.
         let sent = [kind, kind ^ 1].lazy.map { [all = requests] kind in
           all[kind][all[kind].partition { $0.at >= start }..<all[kind].partition { $0.at >= end }]
         }
-        return Self.shortfalls(sent.first { !$0.isEmpty } ?? [], within: start..<end)
+        let sample: ArraySlice<(at: Int64, failed: Bool)> = sent.first { !$0.isEmpty } ?? []
+        return start < probedFrom
+          ? Self.shortfallsWithOutages(sample, within: start..<end)
+          : Self.shortfalls(sample, within: start..<end)
       }
     }
+  }
+
+  /// Without probes, a long streak of failures shows an outage. It counts by its time, because
+  /// clients send more requests while they are refused, and fewer while they wait.
+  private static func shortfallsWithOutages(
+    _ requests: ArraySlice<(at: Int64, failed: Bool)>, within period: Range<Int64>
+  ) -> [Shortfall] {
+    let failures: Int = requests.count(where: \.failed)
+    var found: [Shortfall] = []
+    // The requests after the last outage, and the time at which it ended.
+    var (rest, restFrom) = (requests, period.lowerBound)
+    var next: Int = requests.startIndex
+    while let first = requests[next...].firstIndex(where: \.failed) {
+      next = requests[first...].firstIndex { !$0.failed } ?? requests.endIndex
+      let length: Int = next - first
+      let rate: Double = Double(failures - length + 1) / Double(requests.count - length + 2)
+      guard repeatElement(rate, count: length).reduce(1, *) < chanceOfStreak else { continue }
+      let start: Int64 = first == requests.startIndex ? period.lowerBound : requests[first].at
+      let end: Int64 = next == requests.endIndex ? period.upperBound : requests[next].at
+      found += shortfalls(rest[..<first], within: restFrom..<start)
+      found.append(Shortfall(period: start..<end, share: 1))
+      (rest, restFrom) = (requests[next...], end)
+    }
+    return found + shortfalls(rest, within: restFrom..<period.upperBound)
   }
 
   private static func shortfalls(
@@ -274,7 +313,7 @@ extension [Range<Int64>] {
   }
 
   /// The same instants as disjoint periods in ascending order.
-  fileprivate var merged: [Range<Int64>] {
+  var merged: [Range<Int64>] {
     sorted { $0.lowerBound < $1.lowerBound }.reduce(into: []) { all, period in
       guard let last = all.last, last.upperBound >= period.lowerBound else {
         return all.append(period)

@@ -368,7 +368,8 @@ extension Measures {
     guard amount(of: measure) == nil else { return nil }
     let reason =
       switch measure {
-      case .rto, .rtoFirst, .rtoP50, .rtoLast: unknownRecovery
+      case .rto, .rtoFirst, .rtoP50, .rtoLast:
+        unknownRecovery ?? leastRecovery.map { _ in RecoveryTimes.tooSoonReason }
       case .availability, .finalAvailability, .errorTime: hasAvailability ? nil : unknownRecovery
       case .rpo, .lostAcknowledgedWrites, .discardedWrites: unknownLosses
       case .rpoExposure: exposure.unknownReason
@@ -399,6 +400,9 @@ extension Measures {
   fileprivate var steady: PhaseFigures? { phases.first { $0.phase == .before } }
 
   fileprivate func recovered(_ client: (ClientTimes) -> Duration?) -> Int64? {
-    recovery.times.map { $0.clients == 0 ? 0 : client($0)?.nanoseconds ?? .max }
+    guard let times = recovery.times else { return nil }
+    if let time = times.clients == 0 ? .zero : client(times) { return time.nanoseconds }
+    // A longer run can end an outage that has only a lower bound.
+    return leastRecovery.flatMap(client) == nil ? .max : nil
   }
 }

@@ -214,6 +214,14 @@ public enum JSONReport {
       json("leastSeconds", "The shortest time for such a client.") { $0.leastSeconds }
       json("share", "The share of the requests that failed in that time.") { $0.share }
       json("otherSeconds", "The longest outage at any other location.") { $0.otherSeconds }
+      json.optional("otherPart", \.otherPart, "The worst partial loss at any other location.") {
+        json in
+        json("seconds") { $0.seconds }
+        json("share") { $0.share }
+      }
+      json("ending", "Whether every outage ended. It is unknown if the run ended too soon.") {
+        $0.ending
+      }
     }
     json("clientsInLostRegions", "The clients that cannot leave a region that stays down.") {
       $0.clientsInLostRegions
@@ -300,6 +308,7 @@ public enum JSONReport {
 extension RunFindings.Role: JSONValue {}
 extension Reading.Course: JSONValue {}
 extension LostService.Requests: JSONValue {}
+extension LostService.Ending: JSONValue {}
 
 extension LatencySummary: JSONObject {
   package static func declare(_ json: JSONFields<Self>) {

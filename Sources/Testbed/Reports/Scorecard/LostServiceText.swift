@@ -14,25 +14,32 @@ extension LostService {
 
   /// A file can hold any number.
   var isValid: Bool {
-    [seconds, leastSeconds, otherSeconds].allSatisfy((0..<1e12).contains) && (0...1).contains(share)
+    [seconds, leastSeconds, otherSeconds, otherPart?.seconds ?? 0].allSatisfy((0..<1e12).contains)
+      && [share, otherPart?.share ?? 0].allSatisfy((0...1).contains)
   }
 
   /// Such as "For 7.1 s, the clients of us-east-1 could not write."
   var sentence: String {
     let clients: String =
       locations.isEmpty ? "clients" : "clients of \(Phrase.list(locations, most: 4))"
-    let percent: String = share < 0.095 ? percentText(share) : "\(Int((100 * share).rounded())) %"
+    let percent: String = Self.percent(share)
     guard seconds > 0 else { return "Clients had no service for \(percent) of the time." }
     let (least, most) = (Self.text(leastSeconds), Self.text(seconds))
     let from: String =
       least.hasSuffix(" s") && most.hasSuffix(" s") ? "\(least.dropLast(2))" : least
     let time: String = least == most ? most : "\(from) to \(most)"
+    let part: String =
+      otherPart.map {
+        ", and others lost \(Self.percent($0.share)) of their \(requests.noun) for \(Self.text($0.seconds))"
+      } ?? ""
+    let doubt: String = ending == .unknown ? " The run ended too soon to show a recovery." : ""
     guard share == 1 else {
       let place: String = locations.isEmpty ? "" : " from \(Phrase.list(locations, most: 4))"
-      return "For \(time), \(percent) of the \(requests.noun)\(place) failed or got no answer."
+      return "For \(time), \(percent) of the \(requests.noun)\(place) failed or got no answer"
+        + "\(part).\(doubt)"
     }
     let others: String = otherSeconds > 0 ? ", and others for \(Self.text(otherSeconds))" : ""
-    return "For \(time), the \(clients) could not \(requests.verb)\(others)."
+    return "For \(time), the \(clients) could not \(requests.verb)\(others)\(part).\(doubt)"
   }
 
   /// Returns one loss that covers both, or nil if they differ in more than a little time.
@@ -43,13 +50,19 @@ extension LostService {
     guard requests == other.requests, locations == other.locations,
       share == other.share
         || max(share, other.share) < 1 && abs(share - other.share) < 0.05 * share,
-      isAlike(seconds, other.seconds), isAlike(otherSeconds, other.otherSeconds)
+      isAlike(seconds, other.seconds), isAlike(otherSeconds, other.otherSeconds),
+      isAlike(otherPart?.share ?? 0, other.otherPart?.share ?? 0),
+      (ending == .unknown) == (other.ending == .unknown)
     else { return nil }
     var both: LostService = size < other.size ? other : self
     both.seconds = max(seconds, other.seconds)
     both.leastSeconds = min(leastSeconds, other.leastSeconds)
     both.otherSeconds = max(otherSeconds, other.otherSeconds)
     return both
+  }
+
+  private static func percent(_ share: Double) -> String {
+    share < 0.095 ? percentText(share) : "\(Int((100 * share).rounded())) %"
   }
 
   private static func text(_ seconds: Double) -> String {

@@ -43,20 +43,12 @@ package struct CellTiming: Sendable, Equatable {
   static func quietTime(_ scenario: Scenario) -> Duration {
     let isDeep = scenario.traffic?.routing.health.depth == .database
     let people = scenario.runbook == nil ? quickOperatorTime(scenario) ?? .zero : scenario.duration
-    return shortWait(scenario) * (isDeep ? 2 : 1) + max(people, longestTimer(scenario) * 3)
+    return shortWait(scenario) * (isDeep ? 2 : 1) + max(people, scenario.longestStrategyTimer * 3)
   }
 
   /// The operator's time in a load test, which still lets an automatic failover come first.
   static func quickOperatorTime(_ scenario: Scenario) -> Duration? {
-    scenario.operatorOfCells.map { min($0.p95, failover + longestTimer(scenario) * 3) }
-  }
-
-  /// The longest duration among the strategy's options, such as a lease. Those above an hour are retention times.
-  private static func longestTimer(_ scenario: Scenario) -> Duration {
-    let stated = SettingParser.parse(scenario.strategy.text.utf8, Problems())?.entries ?? []
-    let seconds = stated.filter { $0.name != "lag" }.compactMap(\.value.seconds)
-    let longest = (seconds + [scenario.failureDetectionTime ?? 0]).filter { $0 <= 3_600 }.max()
-    return .seconds(Int64((longest ?? 0).rounded(.up)))
+    scenario.operatorOfCells.map { min($0.p95, failover + scenario.longestStrategyTimer * 3) }
   }
 
   private static func longWait(_ scenario: Scenario) -> Duration {
@@ -75,6 +67,20 @@ package struct CellTiming: Sendable, Equatable {
     let afterwards = (isDeep ? shortWait(scenario) : .zero) + scaling
     let caches = min(scenario.traffic?.routing.failoverDelay ?? .zero, .seconds(3_600))
     return shortWait(scenario)
-      + max(max(people, longestTimer(scenario) * 3, caches) + afterwards, failover * 4)
+      + max(max(people, scenario.longestStrategyTimer * 3, caches) + afterwards, failover * 4)
+  }
+}
+
+extension Scenario {
+  /// A longer duration is a retention time, and delays no recovery.
+  package static let longestRecoveryTimer: Duration = .seconds(3_600)
+
+  /// The longest duration among the strategy's options, such as a lease.
+  package var longestStrategyTimer: Duration {
+    let stated = SettingParser.parse(strategy.text.utf8, Problems())?.entries ?? []
+    let seconds = stated.filter { $0.name != "lag" }.compactMap(\.value.seconds)
+    let longest = (seconds + [failureDetectionTime ?? 0])
+      .filter { $0 <= Self.longestRecoveryTimer.seconds }.max()
+    return .seconds(Int64((longest ?? 0).rounded(.up)))
   }
 }

@@ -88,33 +88,3 @@ extension World {
     if isTraced { messageTrace?.expect(event, at: arrival) }
   }
 }
-
-// MARK: Reachability
-
-extension World {
-  /// Makes `timeUnreachable` count from the start of each fault.
-  package mutating func watchReachability() {
-    unreachableSince = Array(repeating: nil, count: topology.count * topology.count)
-  }
-
-  /// Returns how long a region has been down, paused or isolated, as another region sees it.
-  /// Returns nil if the region is reachable.
-  package mutating func timeUnreachable(_ region: Region.ID, from observer: Region.ID) -> Duration?
-  {
-    let there: Link.ID = network.link(from: observer.index, to: region.index)
-    let back: Link.ID = network.link(from: region.index, to: observer.index)
-    guard there.index < unreachableSince.count else { return nil }
-    let isCut: Bool = region != observer && (network.isCut(there) || network.isCut(back))
-    let isReachable: Bool = isUp(region) && !isPaused(region) && !isCut
-    let since: Instant? = isReachable ? nil : unreachableSince[there.index] ?? now
-    unreachableSince[there.index] = since
-    guard let since else { return nil }
-    return now - since
-  }
-
-  mutating func noteReachability() {
-    for region in topology.ids {
-      for observer in topology.ids { _ = timeUnreachable(region, from: observer) }
-    }
-  }
-}

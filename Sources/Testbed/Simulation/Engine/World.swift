@@ -152,9 +152,10 @@ public struct World: ~Copyable {
   @usableFromInline var monitoredPositions: [Int: Version] = [:]
   /// Whether `Node.silentPeers` is kept up to date.
   @usableFromInline let reportsSilence: Bool
-  /// For each link between regions, the time since which its destination has been unreachable.
-  /// Empty unless `watchReachability` was called.
-  var unreachableSince: [Instant?] = []
+  /// The failure detector of `homes.failover` (Reachability.swift).
+  var reachability: Reachability = Reachability()
+  /// The longest delay of any timer that a replica has set.
+  package private(set) var longestTimer: Duration = .zero
   /// The changes of primary that strategies have reported, in order.
   package internal(set) var succession = Succession()
 
@@ -431,6 +432,7 @@ public struct World: ~Copyable {
       .timer, node: UInt8(truncatingIfNeeded: region), token: servers[region].incarnation,
       payload: timer.number)
     let due = now + clocks[region].trueTime(of: delay)
+    longestTimer = max(longestTimer, delay)
     queue.schedule(event, at: due.nanoseconds)
     if isTraced {
       let here = TracedMessage.Party.region(Region.ID(region))
@@ -495,8 +497,9 @@ public struct World: ~Copyable {
     case .flush: flush(region, incarnation: event.token)
     case .alarm: driver.alarm(event.token, event.payload, &self)
     case .fault:
+      noteReachability()
       perform(Int(event.payload))
-      if !unreachableSince.isEmpty { noteReachability() }
+      noteReachability()
     case .relayedRequest:
       let link = network.link(from: Int(event.peer), to: region)
       arrive(request: Int(event.payload), over: link, at: region)

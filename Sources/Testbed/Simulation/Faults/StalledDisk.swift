@@ -28,7 +28,7 @@ package struct StalledDisk: Fault {
 package struct HeartbeatThread: Sendable {
   let interval: Duration
   /// The maximum time for which heartbeats continue while one sync is blocked.
-  let limit: Duration
+  package let limit: Duration
 
   package init(every interval: Duration, for limit: Duration) {
     self.interval = interval

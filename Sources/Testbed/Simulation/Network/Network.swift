@@ -277,6 +277,23 @@ package struct Network: Sendable {
     return arrivals
   }
 
+  /// Returns the time that faults would add to a packet's way over some links, or nil if they would
+  /// drop it. It sends nothing, and changes no rule.
+  func delayByFaults(over path: [Link.ID], at now: Instant, _ random: inout Random) -> Duration? {
+    var sum: Duration = .zero
+    for link in path where links[link.index].rules > 0 {
+      guard !isCut(link) else { return nil }
+      var fate: Fate = .pass
+      for entry in installed where fate == .pass && entry.links[link.index] {
+        var rule: any PacketRule = entry.rule
+        fate = rule.judge(Packet(link: link, sentAt: now, bytes: 0), &random)
+      }
+      if fate == .drop { return nil }
+      if case .delay(let delay) = fate { sum = sum + max(.zero, delay) }
+    }
+    return sum
+  }
+
   /// Forks the random number generators, so that later latencies, losses and rule decisions differ
   /// from those of the original run.
   mutating func branch(_ number: UInt64) {

@@ -38,6 +38,10 @@ extension Quorum: SQLStrategy {
   }
 }
 
+extension Quorum: RowByRowStrategy {
+  package func writesConditionally(rows: Int) -> Bool { hasConsensus && rows == 1 }
+}
+
 /// The SQL transactions that a region coordinates.
 struct CoordinatedCalls: Sendable, Hashable {
   struct Open: Sendable, Hashable {
@@ -131,7 +135,7 @@ extension QuorumReplica {
     let result = Outcome.ok(.value(.integer(Int64(number))), nil)
     guard !execution.writes.isEmpty else { return endCall(id, result, &node) }
     calls.open[id]?.result = result
-    let isConditional = strategy.hasConsensus && execution.writes.count == 1
+    let isConditional = strategy.writesConditionally(rows: execution.writes.count)
     for write in execution.writes {
       let operation: Operation =
         isConditional
