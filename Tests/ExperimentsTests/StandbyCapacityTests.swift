@@ -32,7 +32,7 @@ import Testing
     let rto = try #require(entry.findings[0].worst)
     // Health checks take about 30 s, and each of the two instances 180 s unless it is running.
     #expect(entry.verdict == .holds && (settings.isEmpty ? 200...320 : 380...520).contains(rto))
-    let estimate = try #require(DesignEstimate(entry.candidate))
+    let estimate = try DesignEstimate(entry.candidate)
     #expect(abs(estimate.recovery.rto / rto - 1) < 0.25)
     #expect(abs(try #require(estimate.cost) / #require(entry.candidate[.cost].median) - 1) < 0.1)
   }

@@ -314,7 +314,8 @@ import Testing
         "workload.transactions.1.params.id={range: [1, 2]}",
         "workload.transactions.1.sql='UPDATE accounts SET balance = balance - :n WHERE id = :id RETURNING balance; ABORT IF :balance < 0'",
       ])
-      return Remedy.all(for: [(scenario, try Runner.run(scenario, seed: 1).run)])[0]?.changes
+      return FixSearch.all(for: [(scenario, try Runner.run(scenario, seed: 1).run)])[0].remedy?
+        .changes
     }
     let counters = "strategy.delta-columns=[accounts.balance]"
     #expect(try fix(total) == [counters])

@@ -35,8 +35,9 @@ import Testing
       """
     let scenario: Scenario = try Scenario.load(Array(text.utf8), file: "staff.yaml")[0]
     let harmed: Run = try Runner.run(scenario, seed: 1).run
-    let fix: Remedy = try #require(Remedy.all(for: [(scenario, harmed)])[0])
-    #expect(Remedy.all(for: [(scenario, harmed)], isInterrupted: { true })[0]?.changes == nil)
+    let fix: Remedy = try #require(FixSearch.all(for: [(scenario, harmed)])[0].remedy)
+    #expect(
+      FixSearch.all(for: [(scenario, harmed)], isInterrupted: { true })[0].remedy?.changes == nil)
     #expect(fix.changes == ["strategy.coordinated=[assign]"])
     #expect(fix.rules?.isSearched == isSearched)
   }

@@ -133,7 +133,7 @@ import Testing
 
   @Test(.slow) func homesFollowCoordinationAsASecondFix() throws {
     let scenario = try Self.bank("homes=null", "faults=[{at: 0s, for: 5s, isolate: a}]")
-    let fix = try #require(Remedy.all(for: [(scenario, Self.run(scenario))])[0])
+    let fix = try #require(FixSearch.all(for: [(scenario, Self.run(scenario))])[0].remedy)
     #expect(fix.changes == ["strategy.coordinated=[withdraw]"])
     #expect(fix.alternatives.map(\.changes) == [["homes={by: {withdraw: account}, local: 1}"]])
     #expect(fix.alternatives[0].run["availability"] == 1 && fix.run["availability"] < 0.9)

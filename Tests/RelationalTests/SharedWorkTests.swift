@@ -70,7 +70,7 @@ import Testing
       ($0, try HomesTests.run($0))
     }
     func fixes(threads: Int) -> [[String]] {
-      Remedy.all(for: designs, threads: threads).map { fix in
+      FixSearch.all(for: designs, threads: threads).map(\.remedy).map { fix in
         (fix.map { [$0] + $0.alternatives } ?? []).flatMap { $0.changes + [$0.run.digest] }
       }
     }

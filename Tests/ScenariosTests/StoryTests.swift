@@ -10,21 +10,21 @@ import Testing
 @testable import Reports
 
 @Suite struct StoryTests {
-  private static func runs(of file: String, seed: UInt64 = 42) -> [(run: Run, remedy: Remedy?)] {
+  private static func runs(of file: String, seed: UInt64 = 42) -> [(run: Run, search: FixSearch?)] {
     let path = TidyTests.root.appendingPathComponent(file).path
     guard let scenarios = try? Scenario.load(path: path) else { return [] }
     return scenarios.compactMap { scenario in
       guard let run = try? Runner.run(scenario, seed: seed, wallClock: { 0 }).run else {
         return nil
       }
-      return (run, Remedy.best(for: scenario, after: run))
+      return (run, FixSearch.all(for: [(scenario, run)])[0])
     }
   }
 
   private static let quickstart = runs(of: "scenarios/quickstart.yaml")
   private static let twoDesigns = runs(of: "Tests/Fixtures/two-designs.yaml")
 
-  private func lines(_ runs: [(run: Run, remedy: Remedy?)], width: Int = 100) -> [Substring] {
+  private func lines(_ runs: [(run: Run, search: FixSearch?)], width: Int = 100) -> [Substring] {
     RunReport(runs, replay: "splitbrain run quickstart").text(width: width)
       .split(separator: "\n", omittingEmptySubsequences: false).dropLast()
   }
@@ -101,10 +101,10 @@ import Testing
 
   /// What is recommended was run, and lost nothing.
   @Test(.slow) func theRemedyIsMeasured() throws {
-    let remedy = try #require(Self.twoDesigns.first?.remedy)
+    let remedy = try #require(Self.twoDesigns.first?.search?.remedy)
     #expect(remedy.run.measures.lostAcknowledgedWrites == 0)
     #expect(remedy.changes.count <= 2)
-    #expect(Self.twoDesigns.last?.remedy == nil)
+    #expect(Self.twoDesigns.last?.search?.remedy == nil)
   }
 
   @Test(arguments: [

@@ -24,12 +24,6 @@
       public var errorDescription: String? { description }
     }
 
-    /// The sections that are about a load, or about faults that the test has not injected.
-    private static let unusedSections: [String] = [
-      "faults", "random-faults", "procedure", "expect", "requirements", "failures", "runbook",
-      "capacity", "cell", "bug",
-    ]
-
     private let engine: SteppedSQL
     private var turns: [ClientTurn] = []
     private var faults: [Setting] = []
@@ -49,12 +43,10 @@
       _ scenario: Scenario, file: String = #fileID, line: Int = #line, column: Int = #column
     ) throws {
       let site = CallSite(file, line, column)
-      guard scenario.tableWorkload != nil, let workload = scenario.source["workload"] else {
+      guard scenario.tableWorkload != nil else {
         throw site.error("a cluster needs a SQL workload")
       }
-      let unused: [String] = Self.unusedSections + (scenario.traffic == nil ? ["cost"] : [])
-      let tree: Setting = scenario.source.without(unused)
-        .with("workload", workload.without(Load.pace))
+      let tree: Setting = scenario.settings(for: .cluster)
         .with("script", Self.idleScript(of: scenario.clientNames.first ?? ""))
       var base: Scenario = try site.locating { try scenario.changed(to: tree) }
       base.seed = scenario.seed
@@ -252,10 +244,8 @@
       }
       var recorded: Scenario = base
       do { recorded = try base.changed(to: tree) } catch {
-        // Each step was valid, but together they exceed a limit. No rule of the result may hold.
-        let rules: [String] = base.invariants.map(\.name) + Guarantee.all.map(\.rawValue)
-        recorded.gaps.append(
-          InputGap(place: "the cluster's steps", reason: "\(error)", tables: [], rules: rules))
+        // Each step was valid, but together they exceed a limit.
+        recorded.addGap(at: "the cluster's steps", "\(error)")
       }
       recorded.seed = base.seed
       return recorded

@@ -70,15 +70,20 @@ struct DecideCommand: ParsableCommand {
       for warning in candidate.scenario.warnings { Terminal.error("\(candidate.name): \(warning)") }
     }
     if let width = Terminal.width {
-      Terminal.error(
-        comparison.candidates.compactMap(DesignEstimate.init).text(TextStyle(width: width)))
+      var estimates: [DesignEstimate] = []
+      for design in comparison.candidates where design.scenario.script == nil {
+        do { estimates.append(try DesignEstimate(design)) } catch {
+          Terminal.error("\(design.name) has no estimate: \(error.reasonOfFailure)")
+        }
+      }
+      Terminal.error(estimates.text(TextStyle(width: width)))
     }
     comparison.isDecision = true
     comparison.savesSeeds = options.givenSeeds == nil
     try options.carryOut(&comparison, .forDecisions)
     let decision = Decision(comparison.candidates)
     if decision.winner == nil || flipSeeds == nil {
-      comparison.advice = try AdviceSearch(comparison) {
+      comparison.advice = try AdviceSearch(comparison, warn: { Terminal.error($0) }) {
         try options.carryOut(&$0, .forDecisions, isTable: false, label: "advice: ")
       }.advice()
     }

@@ -78,7 +78,7 @@ struct ReportWriter {
   /// - Parameters:
   ///   - report: All runs; with each of them, if a file needs that.
   ///   - shown: The runs of one seed, each with what would have kept what it lost.
-  func write(_ report: SweepReport, _ shown: [(run: Run, remedy: Remedy?)]) throws {
+  func write(_ report: SweepReport, _ shown: [(run: Run, search: FixSearch?)]) throws {
     func write(_ path: String?, _ text: @autoclosure () throws -> String) throws {
       if let path { try WholeFile.write(try text(), to: path) }
     }
@@ -101,7 +101,7 @@ struct ReportWriter {
     try write(files.metrics, report.metrics)
   }
 
-  func markdown(_ report: SweepReport, _ shown: [(run: Run, remedy: Remedy?)]) -> String {
+  func markdown(_ report: SweepReport, _ shown: [(run: Run, search: FixSearch?)]) -> String {
     source.seeds == 1
       ? RunReport(shown, replay: source.replay, about: source.about).markdown
       : report.markdown(source)

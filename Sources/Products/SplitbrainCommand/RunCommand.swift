@@ -31,7 +31,10 @@ struct RunCommand: ParsableCommand {
   @OptionGroup var worlds: WorldOptions
   @Option(help: "Output format. json prints one line for each run, then a summary line.")
   var format = RunFormat.text
-  @Flag(help: "Print every check, counterexample and metric instead of the summary.")
+  @Flag(
+    help:
+      "Print every check, counterexample and metric instead of the summary. With json and one seed, add a line for each design's fixes."
+  )
   var details = false
   @Flag(
     name: .shortAndLong,
@@ -206,17 +209,22 @@ struct RunCommand: ParsableCommand {
       progress.advance(isFailure: (try? result.get().run.verdict) != .holds)
     }
     progress.end()
-    let isTold = (format.isText || files.html != nil) && !Terminal.isInterrupted
-    let remedies =
-      isTold
-      ? Remedy.all(for: designs, threads: worlds.cores.threads) { Terminal.isInterrupted }
+    let showsFixes: Bool = format.isText || files.html != nil || details
+    let searches: [FixSearch?] =
+      showsFixes && !Terminal.isInterrupted
+      ? FixSearch.all(for: designs, threads: worlds.cores.threads) { Terminal.isInterrupted }
       : designs.map { _ in nil }
-    let shown = zip(designs, remedies).map { (run: $0.run, remedy: $1) }
+    let shown = zip(designs, searches).map { (run: $0.run, search: $1) }
     // A file of half the runs would look like one of all.
     if !Terminal.isInterrupted { try pages.write(report, shown) }
     switch format {
     case .text: conclude(report, shown, manySeeds: manySeeds)
-    case .json: Terminal.out(report.json(planned: jobList.count).line + "\n")
+    case .json:
+      for (run, search) in shown where details {
+        guard let search, let fixes = FixReport(search, after: run) else { continue }
+        Terminal.out(fixes.json.line + "\n")
+      }
+      Terminal.out(report.json(planned: jobList.count).line + "\n")
     case .whole(let format) where format.name == "markdown":
       if !Terminal.isInterrupted { Terminal.document(pages.markdown(report, shown)) }
     case .whole(let format):
@@ -234,7 +242,7 @@ struct RunCommand: ParsableCommand {
 
   /// What is said of all runs together.
   private func conclude(
-    _ report: SweepReport, _ shown: [(run: Run, remedy: Remedy?)],
+    _ report: SweepReport, _ shown: [(run: Run, search: FixSearch?)],
     manySeeds: Bool
   ) {
     if quiet, report.verdict == .holds, report.requirementsVerdict == .holds { return }

@@ -53,14 +53,21 @@ struct ServeCommand: ParsableCommand {
       var options = RunOptions()
       options.store = .memory
       options.blackBox = source.blackBox
-      guard let run = try? Runner.run(scenario, seed: seed, options).run, saved.matches(run),
-        let figures = try? RunFigures(repeating: [(run, scenario)])
-      else { return nil }
+      let (run, figures): (Run, RunFigures)
+      do {
+        run = try Runner.run(scenario, seed: seed, options).run
+        guard saved.matches(run) else { return nil }
+        figures = try RunFigures(repeating: [(run, scenario)])
+      } catch {
+        Terminal.error(
+          "\(source.file): the saved run could not be repeated: \(error.reasonOfFailure)")
+        return nil
+      }
       return ReplayLine.$tool.withValue(tool) {
         let flags = ReplayLine.flags(source.settings, variant: saved.variant)
         let replay = ReplayLine.text(source.file, flags + (source.blackBox ? ["--black-box"] : []))
         return RunReport(
-          [(run, Remedy.all(for: [(scenario, run)])[0])], replay: replay, about: scenario.about
+          [(run, FixSearch.all(for: [(scenario, run)])[0])], replay: replay, about: scenario.about
         ).html(figures, more: more)
       }
     }

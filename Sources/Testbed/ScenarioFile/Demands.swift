@@ -7,22 +7,17 @@ import Simulation
 
 /// Whether what is expected and required can be judged.
 struct Demands {
-  let catalog: Catalog
-  let workload: WorkloadPlan
-  let strategy: StrategyPlan
-  let topology: Topology
-  let traffic: TrafficPlan?
-  let hasCapacity: Bool
-  let hasRunbook: Bool
-  let hasFaults: Bool
-  let hasCost: Bool
-  /// The scenario's own invariants, by name.
-  let invariants: [Guarantee]
-  let problems: Problems
+  private let scenario: Scenario
+  private var catalog: Catalog { scenario.catalog }
+  private var workload: WorkloadPlan { scenario.workload }
+  private var strategy: StrategyPlan { scenario.strategy }
+  private var topology: Topology { scenario.topology }
 
-  /// Reports expectations and required guarantees that nobody would judge.
-  func examine(_ expectations: [Expectation], requirements: [Setting?]) {
-    for expectation in expectations {
+  init(_ scenario: Scenario) { self.scenario = scenario }
+
+  /// Reports expectations and required guarantees that no run would check.
+  func examine(_ problems: Problems) {
+    for expectation in scenario.expectations {
       let obstacle =
         switch expectation.subject {
         case .guarantee(let guarantee, _): self.obstacle(to: guarantee)
@@ -30,14 +25,30 @@ struct Demands {
         }
       if let obstacle { problems.report(expectation.mark, obstacle) }
     }
-    for (guarantee, mark) in requirements.flatMap(required) {
+    for (guarantee, mark) in scenario.requirementSettings.flatMap({ required($0.setting) }) {
       if let obstacle = obstacle(to: guarantee) { problems.report(mark, obstacle) }
     }
   }
 
+  /// Returns why a guarantee or a metric has no result in this scenario. That includes the two
+  /// kinds that a file may name all the same, and that are then unknown.
+  func unmetNeed(of name: String) -> String? {
+    if let guarantee = catalog.guarantee(named: name) {
+      return guarantee == .noStoppedLinks ? missingLinks(for: name) : obstacle(to: guarantee)
+    }
+    guard let measure = catalog.figure(named: name) else { return nil }
+    let isSerial: Bool = scenario.tableWorkload?.isolationLevels.isEmpty == true
+    return measure.prerequisite == .isolation && isSerial
+      ? "\(name) needs transactions that overlap" : obstacle(to: measure)
+  }
+
+  private func missingLinks(for name: String) -> String? {
+    strategy.strategy is any LinkedStrategy ? nil : "\(name) \(Scenario.needsLinks)"
+  }
+
   /// The guarantees under `consistency`, with their places.
-  private func required(_ requirements: Setting?) -> [(Guarantee, Mark)] {
-    guard case .list(let names)? = requirements?["consistency"]?.content else { return [] }
+  private func required(_ requirements: Setting) -> [(Guarantee, Mark)] {
+    guard case .list(let names)? = requirements["consistency"]?.content else { return [] }
     return names.compactMap { name in
       guard case .scalar(let text, _) = name.content else { return nil }
       return catalog.guarantee(named: text).map { ($0, name.mark) }
@@ -46,6 +57,7 @@ struct Demands {
 
   /// Why nothing can be said of a guarantee; nil if something can.
   private func obstacle(to guarantee: Guarantee) -> String? {
+    let invariants: [Guarantee] = scenario.invariants.map { Guarantee(rawValue: $0.name) }
     let judged = type(of: workload.workload).guarantees + catalog.ownGuarantees + invariants
     let name = guarantee.rawValue
     guard judged.contains(guarantee) else {
@@ -67,8 +79,8 @@ struct Demands {
     let checked = type(of: workload.workload).guarantees
     switch measure.prerequisite {
     case .faults:
-      return hasFaults
-        ? nil : "\(name) is measured from a fault, and the scenario has none; add faults:"
+      return scenario.faults.isEmpty
+        ? "\(name) is measured from a fault, and the scenario has none; add faults:" : nil
     case .updates:
       let writesBack: Bool =
         checked.contains(.counter) && !strategy.strategy.supports(.increment(0, by: 1, floor: nil))
@@ -77,25 +89,33 @@ struct Demands {
     case .isolation:
       return workload.workload is any TableWorkload
         ? nil : "\(name) needs a workload with kind: sql"
-    case .links:
-      return strategy.strategy is any LinkedStrategy ? nil : "\(name) \(Scenario.needsLinks)"
-    case .cost: return hasCost ? nil : "\(name) needs a cost model; add cost:"
-    case .capacity: return hasCapacity ? nil : "\(name) needs an app tier; add capacity:"
+    case .links: return missingLinks(for: name)
+    case .cost: return scenario.cost != nil ? nil : "\(name) needs a cost model; add cost:"
+    case .capacity:
+      return scenario.capacity != nil ? nil : "\(name) needs an app tier; add capacity:"
     case .retries:
       return workload.load.retries == nil
         ? "\(name): clients do not retry; add retries: to workload" : nil
     case .routing:
-      return traffic?.clientsMove == true
+      return scenario.traffic?.clientsMove == true
         ? nil : "\(name) needs client routing; add traffic: with a policy"
     case .recordPlans:
-      return traffic?.routing.plans == nil
+      return scenario.traffic?.routing.plans == nil
         ? "\(name) needs DNS plans; add plans: to traffic" : nil
-    case .runbook: return hasRunbook ? nil : "\(name) needs a runbook; add runbook:"
+    case .runbook: return scenario.runbook != nil ? nil : "\(name) needs a runbook; add runbook:"
     case .refusedReads:
       return workload.workload.refusesReads
         ? nil : "\(name): workload \(workload.name) never rejects a read"
     case nil: return nil
     }
+  }
+}
+
+extension Scenario {
+  /// The maps that hold requirements, with their paths: the general one, and one for each kind of failure.
+  var requirementSettings: [(path: String, setting: Setting)] {
+    (source["requirements"].map { [("requirements", $0)] } ?? [])
+      + (source["failures"]?.entries ?? []).map { ("failures.\($0.name)", $0.value) }
   }
 }
 

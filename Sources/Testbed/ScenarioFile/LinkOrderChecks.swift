@@ -28,10 +28,6 @@ extension Scenario {
   }
 
   func checkLinkOrders(_ problems: Problems) {
-    for fault in faults
-    where fault.fault is any LinkOperation && !(strategy.strategy is any LinkedStrategy) {
-      problems.report(fault.mark, "\(fault.kind): \(Self.needsLinks)")
-    }
     for (order, mark) in linkOrders {
       guard let table = order.table else { continue }
       guard let tableWorkload else {

@@ -30,20 +30,4 @@ extension Scenario {
     }
     return warnings
   }
-
-  func checkMemberChanges(_ problems: Problems) {
-    for plan in faults {
-      guard let change = plan.fault as? any MemberChange else { continue }
-      let ring: (any RingStrategy)? = strategy.strategy as? any RingStrategy
-      if change is MemberRebuild, let objection = ring?.objectionToMemberChange {
-        problems.report(plan.mark, "\(plan.kind): \(objection)")
-      } else if ring == nil, change is MemberRebuild {
-        problems.report(plan.mark, "\(plan.kind): needs the strategy quorum")
-      } else if ring == nil, change.order.regions?.count ?? 1 > 1 {
-        problems.report(
-          plan.mark,
-          "\(plan.kind): \(strategy.name) changes one member at a time; name one region or zone")
-      }
-    }
-  }
 }

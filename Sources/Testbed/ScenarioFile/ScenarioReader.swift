@@ -52,19 +52,19 @@ package struct ScenarioReader {
     var top = Options(
       tree, topology: topology, problems: problems, alsoKnown: ["variants", "twin"])
     let head = Head(&top, stem: stem)
-    let bug = top.section("bug", "the known bug that the scenario reproduces").map {
-      var section = $0
-      return KnownBug(&section)
-    }
-    let preset = top.section("preset", "the managed database that the scenario models").map {
-      var section = $0
-      return Preset(&section)
-    }
     let sections = Sections(&top)
+    let bug: KnownBug? = sections[.bug].map {
+      var options = section($0, topology)
+      return KnownBug(&options)
+    }
+    let preset: Preset? = sections[.preset].map {
+      var options = section($0, topology)
+      return Preset(&options)
+    }
     top.finish()
     guard topology.count > 0 else { return nil }
 
-    var network = section(sections.network, topology)
+    var network = section(sections[.network], topology)
     let networkPlan = NetworkPlan(&network, regionMarks: regions.map(\.mark))
     defer {
       // If `regions` misspells a name, the keys that spell it correctly are not wrong.
@@ -82,17 +82,18 @@ package struct ScenarioReader {
     scenario.preset = preset
     scenario.presetUse = presetUse
     scenario.procedure = procedure
-    scenario.homes = sections.homes.map {
+    scenario.homes = sections[.homes].map {
       var options = section($0, topology)
       return HomePlan(&options, witness: scenario.strategy.strategy.witness)
     }
-    prepareWorkload(of: &scenario, script: sections.script)
-    let underFailures: [Setting?] = (sections.failures?.entries ?? []).map(\.value)
-    for limits in [sections.requirements, sections.expect] + underFailures {
+    prepareWorkload(of: &scenario, script: sections[.script])
+    for limits in [sections[.expect]] + scenario.requirementSettings.map({ Optional($0.setting) }) {
       PlaceLimits.check(limits, in: scenario, problems)
     }
+    for fault in scenario.faults {
+      if let need = fault.unmetNeed(under: scenario.strategy) { problems.report(fault.mark, need) }
+    }
     scenario.checkLinkOrders(problems)
-    scenario.checkMemberChanges(problems)
     // After an error, the scenario has defaults in place of the user's values.
     if problems.all.count == earlier { RunSize(scenario).reportExceededLimit(problems) }
     return scenario
@@ -109,26 +110,27 @@ package struct ScenarioReader {
       var options = section(setting, topology)
       return plan(&options)
     }
-    let cost = read(sections.cost) {
+    let cost = read(sections[.cost]) {
       CostPlan(&$0, network: network.preset, preset: presetUse?.preset)
     }
-    let ddl = sections.workload?["schema"]?.sqlText(named: "schema", Problems()) ?? ""
+    let ddl = sections[.workload]?["schema"]?.sqlText(named: "schema", Problems()) ?? ""
     let invariants =
-      sections.invariants.map { Invariant.list($0, schema: ddl, topology: topology, problems) }
+      sections[.invariants].map { Invariant.list($0, schema: ddl, topology: topology, problems) }
       ?? []
     let named = invariants.map { Guarantee(rawValue: $0.name) }
     let requirements =
-      read(sections.requirements) { Requirement.list(&$0, catalog, invariants: named) } ?? []
-    var clocks = section(sections.clocks, topology)
+      read(sections[.requirements]) { Requirement.list(&$0, catalog, invariants: named) } ?? []
+    var clocks = section(sections[.clocks], topology)
     let clockPlan = ClockPlan(&clocks)
     let workload = WorkloadPlan(
-      sections.workload ?? Setting(.map([])), places: sections.places, catalog, topology: topology,
+      sections[.workload] ?? Setting(.map([])), places: sections[.places], catalog,
+      topology: topology,
       problems)
-    let strategy = readStrategy(sections.strategy, of: tree, topology)
-    var machine = readMachine(section(sections.machine, topology), strategy, presetUse?.preset)
+    let strategy = readStrategy(sections[.strategy], of: tree, topology)
+    var machine = readMachine(section(sections[.machine], topology), strategy, presetUse?.preset)
     // A product that scales out is not limited by one server for each region.
     if presetUse?.preset.vendor.scalesOut == true, workload?.load.rate != nil,
-      sections.machine?.setsProcessor != true
+      sections[.machine]?.setsProcessor != true
     {
       machine.processor.costs = CPUTime()
     }
@@ -137,62 +139,56 @@ package struct ScenarioReader {
       readTraffic(sections, network, $0.load, strategy?.strategy.witness)
     }
     let capacity = workload.flatMap { workload in
-      read(sections.capacity) {
+      read(sections[.capacity]) {
         CapacityPlan(&$0, load: workload.load, instances: instances, scale: cost?.scale ?? 1)
       }
     }
     if let counts = instances ?? capacity?.tiers.map(\.replicas) {
-      let canScale = capacity != nil && sections.runbook != nil || capacity?.reconciled != nil
+      let canScale = capacity != nil && sections[.runbook] != nil || capacity?.reconciled != nil
       let empty = topology.ids.filter { counts[$0.index] == 0 }
       traffic?.stopRouting(
         to: empty.filter { !canScale && capacity?.tiers[$0.index].autoscaler == nil })
       traffic?.holdInReserve(empty)
     }
     let failures =
-      sections.failures.map {
+      sections[.failures].map {
         FailurePlan.list($0, catalog, invariants: named, topology: topology, problems)
       } ?? []
-    let standbyOperator = read(sections.standbyOperator) { OperatorPlan(&$0) }
+    let standbyOperator = read(sections[.standbyOperator]) { OperatorPlan(&$0) }
     let faults =
-      sections.faults.map {
+      sections[.faults].map {
         FaultPlan.list($0, catalog, topology: topology, duration: head.duration, problems)
       } ?? []
     for fault in faults { examine(fault, traffic, hasCapacity: capacity != nil) }
     let expectations =
-      sections.expect.map { Expectation.list($0, catalog, invariants: named, problems) } ?? []
+      sections[.expect].map { Expectation.list($0, catalog, invariants: named, problems) } ?? []
     guard let strategy else { return nil }
-    if let mark = sections.cost?["backup-regions"]?.mark,
+    if let mark = sections[.cost]?["backup-regions"]?.mark,
       let reason = cost?.objectionToBackups(strategy.strategy, standbyOperator, topology)
     {
       problems.report(mark, "backup-regions: \(reason)")
     }
-    let runbook = read(sections.runbook) { options in
-      let surroundings = RunbookPlan.Surroundings(
-        routing: traffic?.routing, offersWrites: strategy.strategy.supports(.write(0, 0)),
-        hasCapacity: capacity != nil, hasLinks: strategy.strategy is any LinkedStrategy)
-      return RunbookPlan(&options, surroundings)
+    let runbook = read(sections[.runbook]) { options in
+      RunbookPlan(
+        &options,
+        RunbookPlan.Surroundings(strategy.strategy, traffic: traffic, hasCapacity: capacity != nil))
     }
     guard let workload else { return nil }
     examine(
-      workload, at: sections.workload?.mark ?? tree.mark, strategy, sections.strategy, topology)
+      workload, at: sections[.workload]?.mark ?? tree.mark, strategy, sections[.strategy], topology)
     for invariant in invariants where !(workload.workload is any TableWorkload) {
       examine(invariant, strategy, topology)
     }
     Invariant.examine(invariants, catalog, problems)
-    Demands(
-      catalog: catalog, workload: workload, strategy: strategy, topology: topology,
-      traffic: traffic, hasCapacity: capacity != nil, hasRunbook: runbook != nil,
-      hasFaults: !faults.isEmpty, hasCost: cost != nil, invariants: named, problems: problems
-    ).examine(
-      expectations,
-      requirements: [sections.requirements] + (sections.failures?.entries ?? []).map(\.value))
-    return Scenario(
+    let scenario = Scenario(
       name: head.name, about: head.about, seed: head.seed, topology: topology, network: network,
       machine: machine, clocks: clockPlan, strategy: strategy, workload: workload, traffic: traffic,
       capacity: capacity, duration: head.duration, settle: head.settle, faults: faults,
       invariants: invariants, expectations: expectations, cost: cost, runbook: runbook,
       requirements: FailurePlan.requirements(requirements, with: failures), failures: failures,
       standbyOperator: standbyOperator, catalog: catalog, source: tree.without(["cell"]))
+    Demands(scenario).examine(problems)
+    return scenario
   }
 
   private func readStrategy(_ section: Setting?, of tree: Setting, _ topology: Topology)
@@ -297,7 +293,7 @@ package struct ScenarioReader {
   private func readTraffic(
     _ sections: Sections, _ network: NetworkPlan, _ load: Load, _ witness: Region.ID?
   ) -> TrafficPlan? {
-    guard let mark = sections.places?.mark ?? sections.traffic?.mark else { return nil }
+    guard let mark = sections[.places]?.mark ?? sections[.traffic]?.mark else { return nil }
     if load.retries?.goesOn == true {
       problems.report(
         mark,
@@ -306,17 +302,17 @@ package struct ScenarioReader {
     }
     if load.roam != .never {
       problems.report(
-        sections.workload?.mark(of: "roam") ?? mark,
+        sections[.workload]?.mark(of: "roam") ?? mark,
         "roam: cannot be combined with places or traffic, which route the clients; remove it")
     }
-    if sections.places != nil, let mark = sections.network?.mark(of: "clients") {
+    if sections[.places] != nil, let mark = sections[.network]?.mark(of: "clients") {
       problems.report(
         mark, "clients: cannot be combined with places; set access on each place instead")
     }
     let places =
-      sections.places.map { PlacesPlan($0, network: network, load: load, problems) }
+      sections[.places].map { PlacesPlan($0, network: network, load: load, problems) }
       ?? PlacesPlan(beside: network, load: load, witness: witness)
-    var options = section(sections.traffic ?? Setting(.map([])), network.topology)
+    var options = section(sections[.traffic] ?? Setting(.map([])), network.topology)
     return TrafficPlan(&options, places: places, witness: witness)
   }
 

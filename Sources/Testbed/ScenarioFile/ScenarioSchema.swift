@@ -51,14 +51,9 @@ package struct ScenarioSchema {
       OptionField(
         name: "twin", kind: .other("twin"), fallback: nil,
         about: "the fixed configuration of a known bug, which runs on the same seeds"))
-    top.append(
-      OptionField(
-        name: "bug", kind: .other("bug"), fallback: nil,
-        about: "the known bug that a catalogue scenario reproduces"))
-    top.append(
-      OptionField(
-        name: "preset", kind: .other("preset"), fallback: nil,
-        about: "the managed database that the scenario models, and its vendor's claim"))
+    // The typed constructors have their parameters in this order.
+    let last: [String] = [ScenarioSection.bug.key, ScenarioSection.preset.key]
+    top = top.filter { !last.contains($0.name) } + top.filter { last.contains($0.name) }
     var object = objectMembers(top, required: [])
     // Each variant can bring its own regions and strategy.
     object.append(("if", .object([("required", .array([.text("variants")]))])))

@@ -25,10 +25,16 @@ public struct Fix: Sendable {
 
 extension Run {
   /// Returns the first fix that `splitbrain run` would print. Returns nil if there was no harm, or if no fix was found.
+  /// `reasonForNoFix()` then says why.
   public func fix() async throws -> Fix? {
     try await Background.run { _ in
-      try remedy.map { try Fix($0, of: origin[0], after: self) }
+      try fixSearch.remedy.map { try Fix($0, of: origin[0], after: self) }
     }
+  }
+
+  /// Returns why the broken rules have no fix, as `splitbrain run` prints it. Returns nil if they have one, or if no rule broke.
+  public func reasonForNoFix() async throws -> String? {
+    try await Background.run { _ in fixSearch.reasonForNoFix }
   }
 
   /// Returns the self-contained page of `splitbrain run --html`, with the fix.
@@ -37,7 +43,7 @@ extension Run {
       let name: String = origin[0].fileName
       let source = Provenance(
         file: name, origin, seed: seed, seeds: 1, replayOf: { _ in ReplayLine.text(name, []) })
-      return try RunReport.page(of: [(self, remedy)], source)
+      return try RunReport.page(of: [(self, fixSearch)], source)
     }
   }
 
@@ -65,8 +71,8 @@ extension Run {
     }
   }
 
-  private var remedy: Remedy? {
-    Remedy.all(for: [(origin[0], self)], threads: Background.threads)[0]
+  private var fixSearch: FixSearch {
+    FixSearch.all(for: [(origin[0], self)], threads: Background.threads)[0]
   }
 
   private func withDatabase<Value: Sendable>(

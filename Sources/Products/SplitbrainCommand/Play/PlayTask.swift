@@ -119,28 +119,29 @@ struct PlayTask {
   private func advise(_ scenario: Scenario) throws {
     let search: ConflictSearch? = scenario.tableWorkload == nil ? nil : try ConflictSearch(scenario)
     let before: Run = try runs(of: [scenario])[0]
-    var remedy: Remedy? = Remedy.all(for: [(scenario, before)], threads: Self.threads)[0]
+    var found: FixSearch = FixSearch.all(for: [(scenario, before)], threads: Self.threads)[0]
     // If this seed shows no harm, the fix is that of a conflict's script.
-    if remedy == nil, let conflict = search?.conflicts.first {
+    if found.remedy == nil, let conflict = search?.conflicts.first {
       let harmed: Scenario = try scenario.changed(by: conflict.overrides)
-      remedy = Remedy.all(for: [(harmed, try runs(of: [harmed])[0])], threads: Self.threads)[0]
+      found = FixSearch.all(for: [(harmed, try runs(of: [harmed])[0])], threads: Self.threads)[0]
     }
     let source: ScenarioText = try source()
-    let fixes: [OfferedFix] = (remedy.map { [$0] + $0.alternatives } ?? []).map { remedy in
+    let fixes: [OfferedFix] = (found.remedy.map { [$0] + $0.alternatives } ?? []).map { remedy in
       OfferedFix(remedy, after: before, in: source) { text in
         let all: [Scenario] = try Scenario.load(
           Array(text.utf8), file: file, catalog: ScenarioInput.catalog)
         return try runs(of: all.filter { $0.variant == scenario.variant })[0]
       }
     }
-    Self.send(PlaygroundUpdate.advice(search, fixes, after: before))
+    Self.send(PlaygroundUpdate.advice(search, fixes, from: found, after: before))
   }
 
   private func export(_ scenarios: [Scenario]) throws {
     let runs = try runs(of: scenarios)
-    let remedies = Remedy.all(for: Array(zip(scenarios, runs)), threads: Self.threads)
+    let searches: [FixSearch?] = FixSearch.all(
+      for: Array(zip(scenarios, runs)), threads: Self.threads)
     let report = RunReport(
-      Array(zip(runs, remedies)), replay: ReplayLine.text(savedAs, []), about: scenarios[0].about)
+      Array(zip(runs, searches)), replay: ReplayLine.text(savedAs, []), about: scenarios[0].about)
     Self.send(
       PlaygroundUpdate.page(report.html(try RunFigures(repeating: Array(zip(runs, scenarios))))))
   }

@@ -99,10 +99,8 @@ extension Scenario {
         ? presetUse?.preset.isolation.level : sql.isolationChoice.level
     }
     guard sql.isolationChoice.level != nil else { return nil }
-    let places: [Setting?] =
-      [source["workload"]] + (source["workload"]?["transactions"]?.elements ?? [])
     problems.report(
-      places.lazy.compactMap { $0?.mark(of: "isolation") }.first ?? source.mark,
+      isolationSettings.first?.mark ?? source.mark,
       "isolation: \(strategy.name) cannot run transactions statement by statement; use async-primary, multi-writer or isolation: serial"
     )
     return sql.isolationChoice.level

@@ -26,7 +26,8 @@ struct LoadTest {
     (self.scenario, lostRegion, pool) = (scenario, region, ClientPool(scenario))
     var lost: [Region.ID] = []
     if let region {
-      let failing = try scenario.withFaults(["{at: 0s, outage: \"\(region)\"}"])
+      let failing = try scenario.derived(
+        for: .otherFaults, faults: ["{at: 0s, outage: \"\(region)\"}"])
       lost = failing.faults[0].actions(on: scenario.topology, seed: 0).compactMap(\.action.region)
     }
     self.lost = lost
@@ -85,8 +86,7 @@ struct LoadTest {
     let ending: Double = max(drain, 2 * lag.seconds)
     // Arrivals are random, so the last one can be several standard deviations late.
     let length = delay.seconds + seconds * (1 + 5 / requests.squareRoot()) + ending
-    var tree = scenario.unscaledSource.without(["script", "expect", "requirements", "failures"])
-    if let workload = tree["workload"] { tree = tree.with("workload", workload.without(["think"])) }
+    let tree: Setting = scenario.settings(for: .loadTest, from: scenario.unscaledSource)
     let overrides = [
       "faults=[\(outage.joined(separator: ", "))]",
       "duration=\(Int(length.rounded(.up)))s", "workload.rate=\(fixed(offered, 3))/s",

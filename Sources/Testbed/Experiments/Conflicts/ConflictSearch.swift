@@ -157,15 +157,7 @@ public struct ConflictSearch: Sendable {
   private static func base(of scenario: Scenario) throws(Refusal) -> (Scenario, overrides: [String])
   {
     let source = scenario.source
-    // The instances of `cost` decide where traffic goes.
-    let unused =
-      [
-        "faults", "procedure", "expect", "requirements", "failures", "runbook", "capacity",
-        "operator",
-      ]
-      + (scenario.traffic == nil ? ["cost"] : []) + (scenario.sideScript.isEmpty ? [] : ["script"])
-    var overrides = unused.filter { source[$0] != nil }.map { "\($0)=null" }
-    overrides += Load.pace.filter { source["workload"]?[$0] != nil }.map { "workload.\($0)=null" }
+    var overrides: [String] = scenario.overrides(for: .conflictSearch)
     let clients = scenario.workload.load.clientsPerRegion
     // Clients of one region can miss each other at an isolation level, and under a quorum.
     let needsNeighbours: Bool =
@@ -177,14 +169,17 @@ public struct ConflictSearch: Sendable {
     {
       overrides.append("workload.clients-per-region=\(needsNeighbours ? 3 : 2)")
     }
+    var reason: String = "it has no clients"
+    // A cost model can depend on a section that the search drops.
     for overrides in [overrides, overrides + ["cost=null"]] {
-      guard var base = try? scenario.changed(by: overrides), !base.clientRegions.isEmpty else {
-        continue
-      }
-      base.seed = scenario.seed
-      return (base, overrides)
+      do {
+        var base: Scenario = try scenario.changed(by: overrides)
+        base.seed = scenario.seed
+        if !base.clientRegions.isEmpty { return (base, overrides) }
+      } catch { reason = error.reasonOfFailure }
     }
-    throw Refusal(description: "explore cannot run this scenario without its load and faults")
+    throw Refusal(
+      description: "explore cannot run this scenario without its load and faults: \(reason)")
   }
 
   private static func applies(_ guarantee: Guarantee, to scenario: Scenario) -> Bool {

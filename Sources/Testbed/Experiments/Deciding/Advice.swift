@@ -29,13 +29,17 @@ package struct AdviceSearch {
 
   private let baseline: Comparison
   private let run: (inout Comparison) throws -> Void
+  private let warn: (String) -> Void
 
   /// - Parameters:
   ///   - baseline: The designs with their runs.
+  ///   - warn: Receives the reason why a change could not be tested.
   ///   - run: Makes the runs that a comparison lacks.
-  package init(_ baseline: Comparison, run: @escaping (inout Comparison) throws -> Void) {
-    self.baseline = baseline
-    self.run = run
+  package init(
+    _ baseline: Comparison, warn: @escaping (String) -> Void = { _ in },
+    run: @escaping (inout Comparison) throws -> Void
+  ) {
+    (self.baseline, self.run, self.warn) = (baseline, run, warn)
   }
 
   /// Returns the advice for the nearest design that has any, unless a design passes. The advice for
@@ -66,8 +70,7 @@ package struct AdviceSearch {
         Diagnosis($0, of: best.candidate).proposals
       }
       let next: [String]? = proposals.map { Self.merged(changes, $0) }.first {
-        $0 != changes && !tried.contains($0)
-          && (try? original.candidate.scenario.changed(by: $0)) != nil
+        $0 != changes && !tried.contains($0) && original.candidate.scenario.accepts($0)
       }
       guard let next, let entry = try test(next, on: original.candidate) else { return nil }
       tried.insert(next)
@@ -120,9 +123,15 @@ package struct AdviceSearch {
   private func test(_ changes: [String], on design: Candidate, reusing earlier: Candidate? = nil)
     throws -> Decision.Entry?
   {
-    guard let scenario = try? design.scenario.changed(by: changes),
-      let index = baseline.candidates.firstIndex(where: { $0.name == design.name })
-    else { return nil }
+    let scenario: Scenario
+    do { scenario = try design.scenario.changed(by: changes) } catch {
+      let settings: String = changes.joined(separator: ", ")
+      warn("\(design.name): the advice \(settings) was not tested: \(error.reasonOfFailure)")
+      return nil
+    }
+    guard let index = baseline.candidates.firstIndex(where: { $0.name == design.name }) else {
+      return nil
+    }
     var designs: [Candidate] = baseline.candidates
     let words: [String] = design.words + changes.flatMap { ["--set", $0] }
     designs[index] = Candidate(scenario, name: design.name, words: words)

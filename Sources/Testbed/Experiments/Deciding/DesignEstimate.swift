@@ -14,15 +14,12 @@ package struct DesignEstimate: Sendable {
   /// Dollars a month.
   package let cost: Double?
 
-  /// Returns nil if the design cannot be shortened, such as a script.
-  package init?(_ design: Candidate) {
+  /// - Throws: The reason why the design cannot be shortened, or why its run failed.
+  package init(_ design: Candidate) throws {
     let scenario = design.scenario
     let duration = Duration.seconds(5) + scenario.lagOfCells * 2
-    guard scenario.script == nil,
-      let short = try? scenario.withoutFaults(and: ["duration=\(duration)"]).cell(
-        CellName(.normal)),
-      let run = try? Runner.run(short, seed: 2, .forDecisions).run
-    else { return nil }
+    let short: Scenario = try scenario.withoutFaults(and: ["duration=\(duration)"])
+    let run: Run = try Runner.run(short.cell(CellName(.normal)), seed: 2, .forDecisions).run
     name = design.name
     recovery = RecoveryEstimate(scenario, primaries: run.roles.filter(\.isPrimary).map(\.region))
     utilisation = [recovery.tierUtilisation, run.evidence.busiest?.utilisation].compactMap(\.self)

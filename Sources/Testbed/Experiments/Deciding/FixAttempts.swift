@@ -10,16 +10,18 @@ import Synchronization
 
 /// The changed designs of one file. One that the file has, or that was tried before, does not run again.
 final class FixAttempts {
+  typealias Rejection = FixSearch.Rejection
+  private typealias Search = Result<ConflictSearch, ConflictSearch.Refusal>
+
   private final class Attempt {
     let scenario: Scenario
     let run: Run
     /// The name of the file's design that it is.
     let design: String?
-    /// Nil if the scenario cannot be searched.
-    lazy var firstConflict: ConflictSearch? = search(stopsAtFirstConflict: true)
-    lazy var allConflicts: ConflictSearch? = search(stopsAtFirstConflict: false)
+    lazy var firstConflict: Search = search(stopsAtFirstConflict: true)
+    lazy var allConflicts: Search = search(stopsAtFirstConflict: false)
     /// A search that ran to its end without a conflict. It answers both questions.
-    private var completeSearch: ConflictSearch?
+    private var completeSearch: Search?
     private let isInterrupted: @Sendable () -> Bool
 
     init(
@@ -30,11 +32,13 @@ final class FixAttempts {
       self.isInterrupted = isInterrupted
     }
 
-    private func search(stopsAtFirstConflict: Bool) -> ConflictSearch? {
+    private func search(stopsAtFirstConflict: Bool) -> Search {
       if let completeSearch { return completeSearch }
-      let search = try? ConflictSearch(
-        scenario, stopsAtFirstConflict: stopsAtFirstConflict, isInterrupted: isInterrupted)
-      if search?.pairs.isEmpty == true, search?.goals == [] { completeSearch = search }
+      let search: Search = FixAttempts.search(
+        scenario, stopsAtFirstConflict: stopsAtFirstConflict, isCancelled: isInterrupted)
+      if case .success(let found) = search, found.pairs.isEmpty, found.goals.isEmpty {
+        completeSearch = search
+      }
       return search
     }
   }
@@ -42,7 +46,7 @@ final class FixAttempts {
   /// A run that was made before its turn, and its search if the run broke no rule.
   private struct EarlyResult: Sendable {
     let run: Run
-    let firstConflict: ConflictSearch?
+    let firstConflict: Search?
   }
 
   /// The position of the first candidate that is known to be a fix.
@@ -64,6 +68,8 @@ final class FixAttempts {
   private let isInterrupted: @Sendable () -> Bool
   /// The changed forms of the design that is being fixed, by their changes.
   private var changed: [[String]: Changed] = [:]
+  /// Its changes whose derivation, run or search failed.
+  private(set) var failures: [Rejection] = []
 
   init(
     _ designs: [(scenario: Scenario, run: Run)], threads: Int,
@@ -79,47 +85,81 @@ final class FixAttempts {
     }
   }
 
-  /// Equal for designs that differ only in their names, their expectations, the share of their local
+  /// Equal for designs that differ only in their expectations, the share of their local
   /// calls, and the order of their options.
   private static func identity(of scenario: Scenario) -> String {
     let source: Setting = scenario.source
     let entries: [Setting.Entry] =
-      source.without(["strategy", "homes", "expect", "name", "about"]).entries
+      scenario.settings(for: .unpredicted).without(["strategy", "homes"]).entries
       + (source["strategy"]?.entries ?? []) + (source["homes"]?.without(["local"]).entries ?? [])
     return entries.map { "\($0.name): \($0.value.flow)" }.sorted().joined(separator: "\n")
   }
 
   /// Must be called before the first question about each design.
-  func startDesign() { changed = [:] }
+  func startDesign() { (changed, failures) = ([:], []) }
 
-  /// Returns nil if the changes are invalid.
-  private func design(_ changes: [String], in scenario: Scenario, seed: UInt64) -> Changed? {
-    if let known = changed[changes] { return known }
-    guard var other = try? scenario.changed(by: changes) else { return nil }
-    other.seed = seed
-    changed[changes] = Changed(scenario: other, identity: Self.identity(of: other))
-    return changed[changes]
+  /// Records a failed derivation, run or search, and returns it.
+  @discardableResult func record(_ failure: any Error, of changes: [String]) -> Rejection {
+    let rejection = Rejection(changes, failure: failure)
+    failures.append(rejection)
+    return rejection
   }
 
-  private static func run(_ scenario: Scenario, isCancelled: @escaping @Sendable () -> Bool) -> Run?
+  private func design(_ changes: [String], in scenario: Scenario, seed: UInt64)
+    -> Result<Changed, ScenarioError>
   {
+    if let known = changed[changes] { return .success(known) }
+    do {
+      var other: Scenario = try scenario.changed(by: changes)
+      other.seed = seed
+      let design = Changed(scenario: other, identity: Self.identity(of: other))
+      changed[changes] = design
+      return .success(design)
+    } catch { return .failure(error) }
+  }
+
+  private static func run(_ scenario: Scenario, isCancelled: @escaping @Sendable () -> Bool) throws
+    -> Run
+  {
+    guard !isCancelled() else { throw CancellationError() }
     var options: RunOptions = .forSearching
     options.judgesDemandsAlone = true
     options.isCancelled = isCancelled
-    return try? Runner.run(scenario, seed: scenario.seed, options).run
+    return try Runner.run(scenario, seed: scenario.seed, options).run
   }
 
-  private func attempt(_ changes: [String], in scenario: Scenario, seed: UInt64) -> Attempt? {
-    guard !isInterrupted(), let design = design(changes, in: scenario, seed: seed) else {
+  private static func search(
+    _ scenario: Scenario, stopsAtFirstConflict: Bool, isCancelled: @escaping @Sendable () -> Bool
+  ) -> Search {
+    Result { () throws(ConflictSearch.Refusal) in
+      try ConflictSearch(
+        scenario, stopsAtFirstConflict: stopsAtFirstConflict, isInterrupted: isCancelled)
+    }
+  }
+
+  private func attempt(_ changes: [String], in scenario: Scenario, seed: UInt64)
+    -> Result<Attempt, Rejection>
+  {
+    do {
+      guard !isInterrupted() else { throw CancellationError() }
+      let design: Changed = try design(changes, in: scenario, seed: seed).get()
+      if let known = attempts[design.identity] { return .success(known) }
+      let run: Run = try design.early?.run ?? Self.run(design.scenario, isCancelled: isInterrupted)
+      let attempt = Attempt(design.scenario, run, design: nil, isInterrupted)
+      if let search = design.early?.firstConflict { attempt.firstConflict = search }
+      attempts[design.identity] = attempt
+      return .success(attempt)
+    } catch { return .failure(record(error, of: changes)) }
+  }
+
+  /// Returns nil, and records the reason, if the search was refused.
+  private func findings(of search: Search, with changes: [String]) -> ConflictSearch? {
+    switch search {
+    case .success(let findings): return findings
+    case .failure(let refusal):
+      record(refusal, of: changes)
       return nil
     }
-    if let known = attempts[design.identity] { return known }
-    guard let run = design.early?.run ?? Self.run(design.scenario, isCancelled: isInterrupted)
-    else { return nil }
-    let attempt = Attempt(design.scenario, run, design: nil, isInterrupted)
-    if let search = design.early?.firstConflict { attempt.firstConflict = search }
-    attempts[design.identity] = attempt
-    return attempt
   }
 
   /// Tests candidates in parallel if the first one needs a run. Those after a fix are cancelled.
@@ -132,7 +172,8 @@ final class FixAttempts {
     guard threads > 1 else { return }
     var untested: [(changes: [String], scenario: Scenario)] = []
     for changes in candidates().distinct {
-      if !changes.isEmpty, let design = design(changes, in: scenario, seed: harmed.seed),
+      if !changes.isEmpty,
+        case .success(let design) = design(changes, in: scenario, seed: harmed.seed),
         attempts[design.identity] == nil, design.early == nil
       {
         untested.append((changes, design.scenario))
@@ -148,46 +189,62 @@ final class FixAttempts {
         isInterrupted() || firstFix.position.withLock { $0 < index }
       }
       let design: Scenario = untested[index].scenario
-      guard !isCancelled(), let run = Self.run(design, isCancelled: isCancelled) else { return nil }
-      guard Self.holds(run, after: harmed) else { return EarlyResult(run: run, firstConflict: nil) }
-      let search = try? ConflictSearch(
-        design, stopsAtFirstConflict: true, isInterrupted: isCancelled)
+      // `attempt` repeats a run that failed, and records the reason.
+      guard
+        case .success(let run) = Result(catching: { try Self.run(design, isCancelled: isCancelled) }
+        )
+      else { return nil }
+      guard Self.flaw(of: run, after: harmed) == nil else {
+        return EarlyResult(run: run, firstConflict: nil)
+      }
+      let search: Search = Self.search(design, stopsAtFirstConflict: true, isCancelled: isCancelled)
       guard !isCancelled() else { return nil }
-      if Self.allowsFix(search) { firstFix.position.withLock { $0 = min($0, index) } }
+      if Self.flaw(of: search) == nil { firstFix.position.withLock { $0 = min($0, index) } }
       return EarlyResult(run: run, firstConflict: search)
     }
     for (candidate, result) in zip(untested, results) { changed[candidate.changes]?.early = result }
   }
 
-  private static func allowsFix(_ search: ConflictSearch?) -> Bool {
-    search?.verdict != .violated
-      && search?.gaps.contains(where: { $0.kind == .guardNotReached }) != true
+  /// Returns the conflict that a search found, or the guard that it stopped short of.
+  private static func flaw(of search: Search) -> String? {
+    guard case .success(let search) = search else { return nil }
+    if let conflict = search.conflicts.first {
+      return "\"\(conflict.check)\" still breaks \(conflict.condition)"
+    }
+    return search.gaps.contains { $0.kind == .guardNotReached }
+      ? "the search for conflicts did not reach a guard at which calls can race" : nil
   }
 
-  /// Returns nil if a rule breaks in the run or in the search, or if the search stopped short of a
-  /// guard at which the changed design lets calls race.
-  func remedy(_ changes: [String], for scenario: Scenario, after harmed: Run) -> Remedy? {
-    guard let tried = attempt(changes, in: scenario, seed: harmed.seed),
-      Self.holds(tried.run, after: harmed)
-    else { return nil }
-    let search: ConflictSearch? = tried.firstConflict
-    guard Self.allowsFix(search) else { return nil }
-    var remedy: Remedy = Remedy(changes: changes, run: tried.run)
-    let isSearched: Bool =
-      search?.verdict == .holds && search?.goals == [] && searchFindsHarm(of: harmed, in: scenario)
-    remedy.rules = Remedy.Rules(design: tried.design, isSearched: isSearched)
-    return remedy
+  /// Tests changes with a run, and then with the search.
+  func remedy(_ changes: [String], for scenario: Scenario, after harmed: Run)
+    -> Result<Remedy, Rejection>
+  {
+    attempt(changes, in: scenario, seed: harmed.seed).flatMap { tried in
+      if let flaw = Self.flaw(of: tried.run, after: harmed) ?? Self.flaw(of: tried.firstConflict) {
+        return .failure(Rejection(changes, flaw))
+      }
+      let search: ConflictSearch? = findings(of: tried.firstConflict, with: changes)
+      var remedy: Remedy = Remedy(changes: changes, run: tried.run)
+      let isSearched: Bool =
+        search?.verdict == .holds && search?.goals == []
+        && searchFindsHarm(of: harmed, in: scenario)
+      remedy.rules = Remedy.Rules(design: tried.design, isSearched: isSearched)
+      return .success(remedy)
+    }
   }
 
   /// Whether the search finds a conflict in the unchanged design for each rule that its run broke.
   /// If it misses one there, finding none in a changed design is no evidence.
   private func searchFindsHarm(of harmed: Run, in scenario: Scenario) -> Bool {
-    guard let unchanged = attempt([], in: scenario, seed: harmed.seed) else { return false }
+    guard case .success(let unchanged) = attempt([], in: scenario, seed: harmed.seed) else {
+      return false
+    }
     let broken: [Check] = harmed.checks.filter {
       $0.isRule && $0.verdict.wasBroken && $0.verdict.reading?.course != .unmetAtStart
     }
-    func findsAll(_ search: ConflictSearch?) -> Bool {
-      broken.allSatisfy { search?.verdict(on: $0.name) == .violated }
+    func findsAll(_ search: Search) -> Bool {
+      let found: ConflictSearch? = findings(of: search, with: [])
+      return broken.allSatisfy { found?.verdict(on: $0.name) == .violated }
     }
     return findsAll(unchanged.firstConflict) || findsAll(unchanged.allConflicts)
   }
@@ -202,9 +259,10 @@ final class FixAttempts {
       let changes: [String] = ["strategy", "homes"].compactMap { key in
         design.source[key].map { "\(key)=\($0.flow)" }
       }
-      guard let changed = self.design(changes, in: scenario, seed: harmed.seed),
+      // A design whose strategy does not fit this one's other sections is none of its fixes.
+      guard case .success(let changed) = self.design(changes, in: scenario, seed: harmed.seed),
         let own = attempts[changed.identity], own.design != nil,
-        Self.holds(own.run, after: harmed)
+        Self.flaw(of: own.run, after: harmed) == nil
       else { return nil }
       var remedy: Remedy = Remedy(changes: changes, run: own.run)
       remedy.rules = Remedy.Rules(design: own.design, isSearched: false)
@@ -223,8 +281,13 @@ final class FixAttempts {
     return fix
   }
 
-  private static func holds(_ run: Run, after harmed: Run) -> Bool {
-    run.isBelievable && run.checks.allSatisfy { isSound($0, after: harmed) }
+  /// Returns the first check that speaks against a changed design, in words.
+  private static func flaw(of run: Run, after harmed: Run) -> String? {
+    guard run.isBelievable else { return "the run shows a bug in the strategy or in Splitbrain" }
+    return run.checks.first { !isSound($0, after: harmed) }.map { check in
+      let isBroken: Bool = check.verdict.wasBroken || check.outcome == .violated
+      return "\"\(check.name)\" \(isBroken ? "is broken" : "cannot be checked")"
+    }
   }
 
   /// A goal that the harmed run missed too, and a rule that it could not check either, do not count against a fix.
@@ -243,9 +306,9 @@ final class FixAttempts {
     if let workload = scenario.tableWorkload, ScriptTrials(scenario) != nil {
       return [type(of: workload).scriptName]
     }
-    guard let tried = attempt(changes, in: scenario, seed: seed) else { return [] }
+    guard case .success(let tried) = attempt(changes, in: scenario, seed: seed) else { return [] }
     let named: [String] =
-      tried.allConflicts.map { search in
+      findings(of: tried.allConflicts, with: changes).map { search in
         search.pairs.flatMap(\.transactions)
           + search.gaps.filter { $0.kind == .guardNotReached }.compactMap(\.transaction)
       } ?? []

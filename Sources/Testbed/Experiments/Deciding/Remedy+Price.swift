@@ -7,16 +7,18 @@ import ScenarioFile
 
 extension Remedy {
   /// Returns the fix with the run that its own command line gives.
-  func priced(in scenario: Scenario) -> Remedy {
+  func priced(in scenario: Scenario, _ failures: inout [FixSearch.Rejection]) -> Remedy {
     var options = RunOptions()
     options.store = .memory
     options.trustsExposure = true
+    var remedy: Remedy = self
     // A run that cannot be repeated keeps its rules, and shows its other metrics as unknown.
-    let fixed: Scenario? = rules?.design == nil ? try? scenario.changed(by: changes) : nil
-    let measured: Run? = fixed.flatMap { try? Runner.run($0, seed: run.seed, options).run }
-    var remedy = Remedy(changes: changes, run: measured ?? run)
-    remedy.rules = rules
-    remedy.alternatives = alternatives.map { $0.priced(in: scenario) }
+    if rules?.design == nil {
+      do {
+        remedy.run = try Runner.run(scenario.changed(by: changes), seed: run.seed, options).run
+      } catch { failures.append(FixSearch.Rejection(changes, failure: error)) }
+    }
+    remedy.alternatives = alternatives.map { $0.priced(in: scenario, &failures) }
     return remedy
   }
 }

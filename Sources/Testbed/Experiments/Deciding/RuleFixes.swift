@@ -13,11 +13,13 @@ import Simulation
 
 /// The search for the fixes of one harmed design.
 struct RuleFixes {
+  private typealias Rejection = FixSearch.Rejection
+
   /// The parts of a fix. Each strategy names its own option for a `StrategyFix`.
   private struct Plan {
-    /// The strategy of the fixed design, and the changes that select it.
+    /// The strategy of the fixed design, and the changes that select it if it is another.
     let strategy: (any SQLStrategy)?
-    var base: [String] = []
+    var replacement: StrategyReplacement?
     /// Further changes, as `--set` takes them.
     var options: [String] = []
     /// The columns that add up, besides those that the scenario states.
@@ -41,6 +43,8 @@ struct RuleFixes {
 
   /// The most choices of parameters that are tried for homes.
   private static let mostHomes: Int = 6
+  /// Loading a row takes about as long as this many events of a run.
+  private static let eventsPerRow: Int = 10
 
   private let scenario: Scenario
   private let workload: any TableWorkload
@@ -49,19 +53,37 @@ struct RuleFixes {
   private let statedCounters: [String]
   /// The scenario's own strategy with all counters.
   private let own: Plan
-  /// The same if it can coordinate some transactions, or else the first strategy that can.
-  private let coordinating: Plan
+  /// The same if it can coordinate some transactions, or else the first strategy that can. Nil if
+  /// that strategy cannot replace the scenario's.
+  private var coordinating: Plan?
 
-  /// Returns nil if the run broke no rule, or is too long to repeat.
-  init?(_ scenario: Scenario, after run: Run, _ attempts: FixAttempts) {
-    let isBroken: Bool = run.checks.contains {
+  /// Returns the fix of a run's broken rules, or the reason why there is none.
+  static func search(_ scenario: Scenario, after run: Run, _ attempts: FixAttempts) -> FixSearch {
+    let broken: [Check] = run.checks.filter {
       $0.isRule && $0.verdict.wasBroken && $0.verdict.reading?.course != .unmetAtStart
         && ($0.role == .invariant || Guarantee(rawValue: $0.name).isApplicationRule)
     }
-    guard let workload = scenario.tableWorkload, isBroken,
-      run.events + 10 * workload.withoutUnreadRows(scenario.invariants).initialRowCount
-        <= Remedy.mostEvents
-    else { return nil }
+    guard !broken.isEmpty else { return FixSearch() }
+    guard let workload = scenario.tableWorkload else {
+      return FixSearch(
+        obstacle: Rejection([], "the search for a fix needs a workload with kind: sql"))
+    }
+    let rows: Int = workload.withoutUnreadRows(scenario.invariants).initialRowCount
+    guard run.events + eventsPerRow * rows <= Remedy.mostEvents else {
+      let advice: String = "use a shorter duration, less load or fewer rows"
+      return FixSearch(
+        obstacle: Rejection([], "the run is too large to repeat for each change; \(advice)"))
+    }
+    attempts.startDesign()
+    switch RuleFixes(scenario, workload, after: run, attempts).fix() {
+    case .success(let remedy): return FixSearch(remedy: remedy, failures: attempts.failures)
+    case .failure(let last): return FixSearch(obstacle: last, failures: attempts.failures)
+    }
+  }
+
+  private init(
+    _ scenario: Scenario, _ workload: any TableWorkload, after run: Run, _ attempts: FixAttempts
+  ) {
     (self.scenario, self.workload, harmed, self.attempts) = (scenario, workload, run, attempts)
     let strategy = scenario.strategy.strategy as? any SQLStrategy
     let stated: [String] = strategy?.sqlOptions.deltaColumns ?? []
@@ -70,6 +92,7 @@ struct RuleFixes {
     own = Plan(
       strategy: strategy,
       counters: strategy?.option(for: .addUp(columns: [])) == nil ? [] : counters)
+    coordinating = own
     let others: [any Strategy] = scenario.catalog.strategies.filter { $0 is any SQLStrategy.Type }
       .map { type in
         var defaults: Options = Options.defaults(in: scenario.topology)
@@ -78,17 +101,39 @@ struct RuleFixes {
     let other = others.compactMap { $0 as? any SQLStrategy }.first {
       $0.option(for: .coordinate(transactions: [])) != nil
     }
-    if let other, strategy?.option(for: .coordinate(transactions: [])) == nil {
-      coordinating = Plan(
-        strategy: other, base: ["strategy={kind: \(type(of: other).name)}"] + Self.serial(scenario),
-        counters: stated + counters)
-    } else {
-      coordinating = own
+    guard let other, strategy?.option(for: .coordinate(transactions: [])) == nil else { return }
+    switch replacement(by: type(of: other).name) {
+    case .success(let changes):
+      coordinating = Plan(strategy: other, replacement: changes, counters: stated + counters)
+    case .failure: coordinating = nil
     }
   }
 
-  private static func serial(_ scenario: Scenario) -> [String] {
-    scenario.source["workload"]?["isolation"] == nil ? [] : ["workload.isolation=serial"]
+  /// Returns the changes that select another strategy.
+  private func replacement(by kind: String) -> Result<StrategyReplacement, Rejection> {
+    let section: Setting = Setting(.map([])).with("kind", .word(kind))
+    let selection: [String] = ["strategy=\(section.flow)"]
+    let replacement: StrategyReplacement
+    do { replacement = try scenario.replacingStrategy(with: section) } catch {
+      return .failure(attempts.record(error, of: selection))
+    }
+    // If the removed events caused the harm, the other strategy would get the credit for their absence.
+    guard replacement.removesEvents,
+      case .success = attempts.remedy(
+        Array(replacement.changes.dropFirst()), for: scenario, after: harmed)
+    else { return .success(replacement) }
+    let reasons: String = replacement.removals.map(\.reason).joined(separator: "; ")
+    return .failure(
+      Rejection(
+        [], "the rules break only with settings that another strategy cannot run (\(reasons))"))
+  }
+
+  /// Returns the changes that run every transaction at an isolation level, or at its own stricter one.
+  private func changes(raisingIsolationTo level: IsolationChoice) -> [String] {
+    let stricter: [IsolationChoice] = [level, .serializable]
+    let paths: [String] = scenario.isolationSettings.filter { !stricter.contains($0.level) }.map(
+      \.path)
+    return (["workload.isolation"] + paths).distinct.map { "\($0)=\(level.rawValue)" }
   }
 
   private func change(for fix: StrategyFix, in plan: Plan) -> [String] {
@@ -96,15 +141,16 @@ struct RuleFixes {
   }
 
   private func changes(of plan: Plan) -> [String] {
-    let keepsStrategy: Bool = plan.base.isEmpty
+    let keepsStrategy: Bool = plan.replacement == nil
+    let base: [String] = plan.replacement?.changes ?? []
     let stated: [String] =
       keepsStrategy ? plan.strategy?.sqlOptions.coordinated.map(\.name) ?? [] : []
-    var changes: [String] = Array(plan.base.prefix(1))
+    var changes: [String] = Array(base.prefix(1))
     if !plan.counters.isEmpty {
       changes += change(
         for: .addUp(columns: (keepsStrategy ? statedCounters : []) + plan.counters), in: plan)
     }
-    changes += plan.base.dropFirst() + plan.options
+    changes += base.dropFirst() + plan.options
     if !plan.coordinated.isEmpty {
       changes += change(
         for: .coordinate(transactions: (stated + plan.coordinated).distinct), in: plan)
@@ -116,9 +162,17 @@ struct RuleFixes {
     return changes + ["homes={by: \(by.flow), local: 1}"]
   }
 
+  private func test(_ plan: Plan) -> Result<Remedy, Rejection> {
+    attempts.remedy(changes(of: plan), for: scenario, after: harmed).map { found in
+      var remedy: Remedy = found
+      remedy.removals = plan.replacement?.removals ?? []
+      return remedy
+    }
+  }
+
   private func remedy(_ plan: Plan) -> Remedy? {
-    let changes: [String] = changes(of: plan)
-    return changes.isEmpty ? nil : attempts.remedy(changes, for: scenario, after: harmed)
+    guard !changes(of: plan).isEmpty, case .success(let remedy) = test(plan) else { return nil }
+    return remedy
   }
 
   /// Returns the fix with as few parts of a plan as it needs, or nil if the plan is no fix.
@@ -134,7 +188,7 @@ struct RuleFixes {
   /// Returns the first result of testing plans in their order. Other threads test later plans ahead.
   private func first<Found>(of plans: [Plan], _ test: (Plan) -> Found?) -> Found? {
     for index in plans.indices {
-      attempts.runAhead(plans[index...].map(changes), for: scenario, after: harmed)
+      attempts.runAhead(plans[index...].map(changes(of:)), for: scenario, after: harmed)
       if let found = test(plans[index]) { return found }
     }
     return nil
@@ -144,24 +198,29 @@ struct RuleFixes {
     attempts.culprits(changes(of: plan), in: scenario, seed: harmed.seed)
   }
 
-  /// Returns nil if no change helps.
-  func fix() -> Remedy? {
-    attempts.startDesign()
-    if let cheap = first(of: plansWithoutCoordination, minimal) { return cheap.remedy }
-    if let stated = attempts.statedFix(for: scenario, after: harmed) { return stated }
-    var plan: Plan = coordinating
-    var found: Remedy?
-    while found == nil,
-      case let more = culprits(under: plan).filter({ !plan.coordinated.contains($0) }),
+  /// Returns the first fix, or else the reason why the last resort is none.
+  private func fix() -> Result<Remedy, Rejection> {
+    if let cheap = first(of: plansWithoutCoordination, minimal) { return .success(cheap.remedy) }
+    if let stated = attempts.statedFix(for: scenario, after: harmed) { return .success(stated) }
+    let coordinated: Result<Remedy, Rejection> =
+      fixWithCoordination().map { .success($0) }
+      ?? replacement(by: "raft").flatMap { test(Plan(strategy: nil, replacement: $0)) }
+    guard let homes = fixWithHomes() else { return coordinated }
+    guard case .success(var remedy) = coordinated else { return .success(homes) }
+    remedy.alternatives = [homes]
+    return .success(remedy)
+  }
+
+  /// Coordinates more and more of the conflicting transactions.
+  private func fixWithCoordination() -> Remedy? {
+    guard var plan = coordinating else { return nil }
+    while case let more = culprits(under: plan).filter({ !plan.coordinated.contains($0) }),
       !more.isEmpty
     {
       plan.coordinated = (plan.coordinated + more).sorted()
-      found = minimal(plan)?.remedy
+      if let found = minimal(plan) { return found.remedy }
     }
-    found =
-      found ?? remedy(Plan(strategy: nil, base: ["strategy={kind: raft}"] + Self.serial(scenario)))
-    found?.alternatives = fixWithHomes().map { [$0] } ?? []
-    return found
+    return nil
   }
 
   private var plansWithoutCoordination: [Plan] {
@@ -173,7 +232,7 @@ struct RuleFixes {
     let rules: [[String]] = [unit, deletes].filter { !$0.isEmpty }
     let levels: [[String]] =
       workload.isolationLevels.isEmpty
-      ? [] : ["repeatable-read", "serializable"].map { ["workload.isolation=\($0)"] }
+      ? [] : [IsolationChoice.repeatableRead, .serializable].map(changes(raisingIsolationTo:))
     let durable: [[String]] =
       harmed.knownLostWrites > 0
       ? Remedy.changes(for: scenario).prefix(2).map { $0.map { "strategy.\($0)" } } : []
@@ -188,16 +247,16 @@ struct RuleFixes {
     }
     // A counter can break a rule too, so the merge rules are tried with and without the counters.
     return [own] + adding(rules, to: bare) + adding(rules + [Array(rules.joined())], to: own)
-      + adding(levels + durable + fixedHomes, to: bare) + [coordinating]
+      + adding(levels + durable + fixedHomes, to: bare) + (coordinating.map { [$0] } ?? [])
   }
 
   /// Gives the conflicting transactions a home each. A region that commits by itself stays as it is.
   private func fixWithHomes() -> Remedy? {
     guard scenario.homes == nil, scenario.topology.count > 1 else { return nil }
-    var base: Plan = own.strategy?.rowMerging?.commitsLocally == true ? own : coordinating
+    var base: Plan = own.strategy?.rowMerging?.commitsLocally == true ? own : coordinating ?? own
     // Calls that overlap in their home can still conflict.
-    if base.base.isEmpty, workload.isolationLevels.contains(where: { $0 != .serializable }) {
-      base.options = ["workload.isolation=serializable"]
+    if base.replacement == nil, workload.isolationLevels.contains(where: { $0 != .serializable }) {
+      base.options = changes(raisingIsolationTo: .serializable)
     }
     var choices: [[(transaction: String, parameter: String)]] = [[]]
     for name in culprits(under: base) {

@@ -30,7 +30,7 @@ struct Circumstances: Sendable {
   private static func isPromised(_ name: String, in run: Run, _ scenario: Scenario) -> Bool {
     func basis(in run: Run?) -> Check.Basis? { run?.checks.first { $0.name == name }?.basis }
     guard basis(in: run) == .expected else { return basis(in: run) == .promised }
-    let again = try? Runner.run(scenario.withoutExpectations(), seed: run.seed, .forSearching)
+    let again = try? Runner.run(scenario.derived(for: .unpredicted), seed: run.seed, .forSearching)
     return basis(in: again?.run) == .promised
   }
 }

@@ -14,11 +14,11 @@ struct Elections: Sendable {
   let milliseconds: Int?
 
   /// Returns nil if no message made a region the primary.
-  init?(in run: Run, of pilot: Scenario, milliseconds: Int?) {
+  init?(in run: Run, of pilot: Scenario, milliseconds: Int?) throws {
     self.milliseconds = milliseconds
     let promotions = run.roles.filter(\.isPrimary)
     guard let end = promotions.last?.at,
-      let (trace, _) = try? SimulatedRun.messages(
+      let (trace, _) = try SimulatedRun.messages(
         of: pilot, seed: run.seed, during: .zero..<end + .milliseconds(1))
     else { return nil }
     let kinds = promotions.compactMap { promotion in

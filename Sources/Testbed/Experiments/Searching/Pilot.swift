@@ -20,37 +20,46 @@ struct Pilot: Sendable {
   private(set) var hasPrimary: Bool = false
   /// The kinds of fault that change nothing for the strategy.
   private(set) var ignoredFaults: [String] = []
+  /// The reason why the pilot runs ended early. The swarm then draws faults without their findings.
+  private(set) var failure: String?
 
   private static let orders: [String] = [
     "promote", "switch-over", "fail-over", "add-member", "remove-member", "move-tablet",
   ]
 
   init(_ scenario: Scenario) {
-    let run: Run? = watchFailovers(scenario, seconds: 1)
     if let node = scenario.externalStrategy {
       ignoredFaults = Self.orders + node.ignoredFaults(overTCP: scenario.network.tcp != nil)
     }
+    do { try watch(scenario) } catch { failure = error.reasonOfFailure }
+  }
+
+  private mutating func watch(_ scenario: Scenario) throws {
+    // A script fixes the load and the duration, so it has no short form.
+    guard scenario.script == nil else { return }
+    let run: Run = try watchFailovers(scenario, seconds: 1)
     // A node that has hung would hang in each further run.
-    guard run?.isBelievable != false else { return }
-    hasPrimary = run?.roles.isEmpty == false
-    if failover == nil, hasPrimary { watchFailovers(scenario, seconds: 4) }
+    guard run.isBelievable else { return }
+    hasPrimary = !run.roles.isEmpty
+    if failover == nil, hasPrimary { try watchFailovers(scenario, seconds: 4) }
     if scenario.externalStrategy == nil {
-      findIgnoredFaults(scenario)
-    } else if let run, !hasPrimary {
-      watchStart(scenario, after: run)
+      try findIgnoredFaults(scenario)
+    } else if !hasPrimary {
+      try watchStart(scenario, after: run)
     }
   }
 
   private static func shortened(
     _ scenario: Scenario, to duration: String, operations: Int, _ faults: [String]
-  ) -> Scenario? {
-    try? scenario.withFaults(
-      faults, and: ["requirements={}", "duration=\(duration)", "workload.operations=\(operations)"])
+  ) throws(ScenarioError) -> Scenario {
+    try scenario.derived(
+      for: .pilot, faults: faults,
+      and: ["duration=\(duration)", "workload.operations=\(operations)"])
   }
 
   /// The primary is lost twice, for five units of time each.
   @discardableResult private mutating func watchFailovers(_ scenario: Scenario, seconds unit: Int)
-    -> Run?
+    throws -> Run
   {
     let faults: [String] = [
       "{at: \(2 * unit)s, for: \(5 * unit)s, isolate: primary}",
@@ -60,9 +69,8 @@ struct Pilot: Sendable {
     options.recordsCoverage = true
     options.probesRecovery = false
     options.testsFailingNodes = false
-    guard let short = Self.shortened(scenario, to: "\(16 * unit)s", operations: 100, faults),
-      let result = try? Runner.run(short, seed: 2, options)
-    else { return nil }
+    let short: Scenario = try Self.shortened(scenario, to: "\(16 * unit)s", operations: 100, faults)
+    let result: RunResult = try Runner.run(short, seed: 2, options)
     let run: Run = result.run
     let failovers: [Int] = run.faults.compactMap { fault in
       let (begin, end) = (run.start + (fault.at - .zero), run.start + (fault.until - .zero))
@@ -72,12 +80,12 @@ struct Pilot: Sendable {
     }
     messages = (result.coverage?.kinds ?? []).filter { !$0.isEmpty }
     failover = failovers.max()
-    elections = Elections(in: run, of: short, milliseconds: failovers.min())
+    elections = try Elections(in: run, of: short, milliseconds: failovers.min())
     return run
   }
 
   /// A node that never names a primary may still elect one. Its first election then stands for a failover.
-  private mutating func watchStart(_ scenario: Scenario, after run: Run) {
+  private mutating func watchStart(_ scenario: Scenario, after run: Run) throws {
     func firstWrite(in run: Run) -> Instant? {
       let history: History = run.history
       return (0..<history.count).filter {
@@ -85,33 +93,33 @@ struct Pilot: Sendable {
           && history.returns[$0] < run.loadEnded.nanoseconds
       }.map { Instant(nanoseconds: history.returns[$0]) }.min()
     }
-    guard firstWrite(in: run) ?? .never > run.start + .seconds(1),
-      let sparse = try? scenario.withoutFaults(and: [
-        "requirements={}", "duration=20s", "workload.clients-per-region=1", "workload.think=500ms",
-      ]),
-      let start = try? Runner.run(sparse, seed: 2, .forSearching).run,
-      let served = firstWrite(in: start)
-    else { return }
-    failover = Int(served.nanoseconds / 1_000_000)
+    guard firstWrite(in: run) ?? .never > run.start + .seconds(1) else { return }
+    let sparse: Scenario = try scenario.derived(
+      for: .pilot,
+      and: [
+        "duration=20s", "workload.clients-per-region=1", "workload.rate=null",
+        "workload.think=500ms",
+      ])
+    let served: Instant? = firstWrite(in: try Runner.run(sparse, seed: 2, .forSearching).run)
+    if let served { failover = Int(served.nanoseconds / 1_000_000) }
   }
 
   /// An order is ignored if the regions send the same bytes without it. Wall clocks are ignored if no replica reads one.
-  private mutating func findIgnoredFaults(_ scenario: Scenario) {
-    func recording(_ faults: [String]) -> Recording? {
-      Self.shortened(scenario, to: "1s", operations: 10, faults).flatMap {
-        try? SimulatedRun(measuring: $0, seed: 2, .forSearching, notice: nil).recording
-      }
+  private mutating func findIgnoredFaults(_ scenario: Scenario) throws {
+    func recording(_ faults: [String]) throws -> Recording {
+      let short: Scenario = try Self.shortened(scenario, to: "1s", operations: 10, faults)
+      return try SimulatedRun(measuring: short, seed: 2, .forSearching, notice: nil).recording
     }
-    guard let usual = recording([])?.simulation?.links.map(\.bytes) else { return }
+    guard let usual = try recording([]).simulation?.links.map(\.bytes) else { return }
     let regions = scenario.topology.regions.suffix(2).map { Setting.word($0).flow }
-    ignoredFaults = Self.orders.filter { order in
+    ignoredFaults = try Self.orders.filter { order in
       let targets = order == "move-tablet" ? ["any"] : regions
-      return recording(targets.map { "{at: 10ms, \(order): \($0)}" })?.simulation?.links.map(
+      return try recording(targets.map { "{at: 10ms, \(order): \($0)}" }).simulation?.links.map(
         \.bytes) == usual
     }
     // A member that was removed can join again.
     if !ignoredFaults.contains("remove-member") { ignoredFaults.removeAll { $0 == "add-member" } }
-    if recording(["{at: 0s, clock-step: all, by: 1ms}"])?.faults.first?.effect == 0 {
+    if try recording(["{at: 0s, clock-step: all, by: 1ms}"]).faults.first?.effect == 0 {
       ignoredFaults.append("clock-step")
     }
   }

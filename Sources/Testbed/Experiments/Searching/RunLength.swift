@@ -22,7 +22,7 @@ struct RunLength: Sendable {
       scenario.workload.load.operations == nil
     else { return }
     duration = needed
-    if (try? scenario.withoutFaults(and: changes(regions: scenario.topology.count))) == nil {
+    if !scenario.accepts(changes(regions: scenario.topology.count), after: .otherFaults) {
       duration = scenario.duration
     }
   }

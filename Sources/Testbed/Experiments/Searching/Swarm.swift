@@ -73,7 +73,7 @@ struct Swarm: Sendable {
     self.scenario = scenario
     // Its own faults are not drawn, and may be about regions that are not.
     func allows(_ changes: String...) -> Bool {
-      (try? scenario.withoutFaults(and: changes)) != nil
+      scenario.accepts(changes, after: .otherFaults)
     }
     let own = scenario.topology.regions
     let all = own + Swarm.spareRegions.filter { !own.contains($0) }
@@ -275,7 +275,7 @@ struct Swarm: Sendable {
   }
 
   /// Returns a variation as a scenario, and as values of `--set`. If its settings conflict or make the run too large, the last ones
-  /// are left out.
+  /// are left out. A failed pilot run, and a variation that stays invalid, are gaps of the result.
   func scenario(_ variation: Variation) -> (scenario: Scenario, changes: [String]) {
     let regions = variation.regions == regions[0] ? [] : [Swarm.setting(of: variation.regions)]
     let head =
@@ -285,15 +285,26 @@ struct Swarm: Sendable {
     var rest =
       ["faults=[\(variation.faults.joined(separator: ", "))]"] + variation.knobs.compactMap { $0 }
     let ownOperations: Double = length.ownOperations(regions: variation.regions.count)
+    var reason: String = ""
     while !rest.isEmpty {
-      if let drawn = try? scenario.changed(by: head + rest),
-        rest.count == 1
-          || RunSize(drawn).mostOperations <= max(Self.mostOperations, ownOperations + 1)
-      {
-        return (drawn, head + rest)
-      }
+      do {
+        var drawn: Scenario = try scenario.changed(by: head + rest)
+        let most: Double = max(Self.mostOperations, ownOperations + 1)
+        if rest.count == 1 || RunSize(drawn).mostOperations <= most {
+          drawn.gaps += pilotGaps
+          return (drawn, head + rest)
+        }
+      } catch { reason = error.reasonOfFailure }
       rest.removeLast()
     }
-    return (scenario, [])
+    var unchanged: Scenario = scenario
+    unchanged.addGap(at: "the swarm", "The drawn faults did not run: \(reason).")
+    return (unchanged, [])
+  }
+
+  private var pilotGaps: [InputGap] {
+    guard let failure = pilot.failure else { return [] }
+    let reason: String = "No faults were aimed at the strategy, because the run failed: \(failure)."
+    return [InputGap(place: "the swarm's pilot run", reason: reason, tables: [], rules: [])]
   }
 }

@@ -17,16 +17,28 @@ extension MaxRateReport {
     let scaling = [true, false].map(scalingChart).filter { !$0.isEmpty }
     return Document.Section.figures([
       "Latency against throughput": curves, "Highest request rate": bars,
-      "Adding regions": scaling.isEmpty ? "" : .figures(scaling),
+      "Adding regions": (scaling.isEmpty ? "" : Markup.figures(scaling)) + unmeasuredScaling,
     ])
+  }
+
+  /// The first reason for each design why a number of regions has no point.
+  private var unmeasuredScaling: Markup {
+    results.compactMap { result -> Markup? in
+      guard let point = result.byRegionCount.first(where: { $0.failure != nil }) else { return nil }
+      let subject: String = "\(result.design.name) with \(Phrase.count(point.regions, "region"))"
+      let text: String = "Not measured for \(subject): \(point.failure ?? "")."
+      return Markup.paragraph(text)
+    }.joined()
   }
 
   private func scalingChart(ofReads: Bool) -> Markup {
     let series = results.enumerated().map { index, result -> Chart.Series in
-      let points = result.byRegionCount.filter { $0.isOfReads == ofReads }.map {
-        Chart.Point(
-          x: Double($0.regions), y: $0.perSecond,
-          tooltip: "\(result.design.name) with \($0.regions): \(MaxRate.text($0.perSecond))")
+      let points = result.byRegionCount.filter { $0.isOfReads == ofReads }.compactMap { point in
+        point.perSecond.map {
+          Chart.Point(
+            x: Double(point.regions), y: $0,
+            tooltip: "\(result.design.name) with \(point.regions): \(MaxRate.text($0))")
+        }
       }
       return Chart.Series(
         name: result.design.name, colour: index, points: points, hasDots: true, isDashed: index >= 8

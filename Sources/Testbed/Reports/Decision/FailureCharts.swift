@@ -27,24 +27,27 @@ extension Decision.Entry {
     if sample?.evidence.vendor.survival != nil {
       return .note("This recovery is not simulated. The chart of recovery times has its phases.")
     }
-    guard let (scenario, seed) = scenario(showing: shortcoming),
-      let run = try? Runner.run(scenario, seed: seed, .forDecisions).run, run.isRepeatable,
-      let series = try? RunFigures.series(of: [(run, scenario)])
-    else { return .html("") }
     let requirement: Requirement? = isSound ? missed.first?.requirement : nil
     let saturates: Bool = allFlaws.contains { $0.kind == .saturates }
-    return .html(
-      RunFigures(series: series).failure(in: run, missing: requirement, saturates: saturates))
+    do {
+      guard let (scenario, seed) = try scenario(showing: shortcoming) else { return .html("") }
+      let run: Run = try Runner.run(scenario, seed: seed, .forDecisions).run
+      guard run.isRepeatable else { return .html("") }
+      let figures = RunFigures(series: try RunFigures.series(of: [(run, scenario)]))
+      return .html(figures.failure(in: run, missing: requirement, saturates: saturates))
+    } catch {
+      return .note("The run could not be repeated for its chart: \(error.reasonOfFailure).")
+    }
   }
 
   /// Returns the cell of a shortcoming, or else the first trial of the search that breaks a rule.
-  private func scenario(showing shortcoming: Shortcoming) -> (Scenario, UInt64)? {
+  private func scenario(showing shortcoming: Shortcoming) throws -> (Scenario, UInt64)? {
     let own: Scenario = candidate.scenario
     if let seed = shortcoming.seed {
       guard let cell = shortcoming.cell else { return (own, seed) }
-      return (try? own.cell(cell)).map { ($0, seed) }
+      return (try own.cell(cell), seed)
     }
     guard let search = candidate.search, let conflict = search.conflicts.first else { return nil }
-    return (try? own.changed(by: conflict.overrides)).map { ($0, search.scenario.seed) }
+    return (try own.changed(by: conflict.overrides), search.scenario.seed)
   }
 }

@@ -13,7 +13,7 @@ package enum ResultSchema {
         RunbookDocument.jsonResult.shape, Cause.jsonResult.shape, ShrinkReport.jsonResult.shape,
         ExplorationSurvey.jsonResult.shape, ValidationReport.jsonResult.shape,
         MaxRateReport.jsonResult.shape, ResultsReport.shardResult.shape,
-        ConflictReport.jsonResult.shape,
+        ConflictReport.jsonResult.shape, FixReport.jsonResult.shape,
       ] + others
     var names: Set<String> = []
     let parts = reports.flatMap(\.parts).filter { names.insert($0.name).inserted }

@@ -26,11 +26,11 @@ package struct OfferedFix {
     simulate: (_ text: String) throws -> Run
   ) {
     changes = remedy.changes
-    let hasHomes: Bool = changes.contains { $0.hasPrefix("homes=") }
+    let hasHomes: Bool = remedy.needsHomes
     let coordinates: Bool = changes.contains { $0.contains("coordinated") || $0.contains("raft") }
     title = hasHomes ? "Homes" : coordinates ? "Coordination" : "Other settings"
     summary =
-      remedy.effect
+      ([remedy.effect] + remedy.removalNotes).joined(separator: " ")
       + (hasHomes
         ? " The application must send each call to the home of its key. The row shows the price if all calls are local."
         : " The application stays as it is.")

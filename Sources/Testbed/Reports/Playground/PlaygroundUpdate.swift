@@ -106,9 +106,10 @@ package enum PlaygroundUpdate {
   /// The conflicts of a design, and the fixes to choose from.
   ///
   /// - Parameter search: Nil unless the workload is SQL.
-  package static func advice(_ search: ConflictSearch?, _ fixes: [OfferedFix], after run: Run)
-    -> JSON
-  {
+  package static func advice(
+    _ search: ConflictSearch?, _ fixes: [OfferedFix], from fixSearch: FixSearch, after run: Run
+  ) -> JSON {
+    let notes: Markup = FixSearch.notes(for: [(run, fixSearch)]).map(Markup.paragraph).joined()
     let conflicts: Markup =
       search.map { ConflictReport($0, file: "", words: []).markup }
       ?? .paragraph("Only a workload of kind sql has transactions to coordinate.")
@@ -118,7 +119,7 @@ package enum PlaygroundUpdate {
     return update(
       "advice",
       [
-        ("html", .string(conflicts.text)),
+        ("html", .string((conflicts + notes).text)),
         ("table", .string(fixes.isEmpty ? "" : ScoreTable("", rows).table.text)),
         ("fixes", .array(fixes.map(\.json))),
       ])

@@ -9,24 +9,36 @@ import Support
 extension Remedy {
   /// The runs that get a row below the harmed design. A fix that the file has as a design gets none.
   var rows: [(label: String, run: Run)] {
-    let all: [(String, Remedy)] = [("fix", self)] + alternatives.map { ("homes", $0) }
-    return all.filter { $1.rules?.design == nil }.map { ($0, $1.run) }
+    ([self] + alternatives).filter { $0.rules?.design == nil }.map {
+      ($0.needsHomes ? "homes" : "fix", $0.run)
+    }
   }
 
   /// The arguments to add to the replay command of the harmed run, and how the fix was tested.
   func lines(after harmed: Run) -> [String] {
-    [command("Fix", after: harmed)] + (rules == nil ? [] : [effect])
-      + ExpectationsAfterFix(run, after: harmed).unmet
-      + alternatives.flatMap { $0.linesAsHomes(after: harmed) }
+    let own: [String] =
+      needsHomes
+      ? linesAsHomes("Fix with homes", after: harmed)
+      : [command("Fix", after: harmed)] + (rules == nil ? [] : [effect]) + caveats(after: harmed)
+    return own + alternatives.flatMap { $0.linesAsHomes(after: harmed) }
   }
 
-  private func linesAsHomes(after harmed: Run) -> [String] {
+  private func linesAsHomes(_ label: String = "Or with homes", after harmed: Run) -> [String] {
     let test: String =
       rules?.isSearched == true ? "A search found no conflict" : "The rules held on this seed"
     return [
-      command("Or with homes", after: harmed),
+      command(label, after: harmed),
       "\(test). The application must then send each call to the home of its key, and the row shows the price if all calls are local.",
-    ] + ExpectationsAfterFix(run, after: harmed).unmet
+    ] + caveats(after: harmed)
+  }
+
+  /// A sentence for each setting that the fix removes.
+  var removalNotes: [String] {
+    removals.distinct.map { "The fix removes \($0.subject) (\($0.reason))." }
+  }
+
+  private func caveats(after harmed: Run) -> [String] {
+    removalNotes + ExpectationsAfterFix(run, after: harmed).unmet
   }
 
   private func command(_ label: String, after harmed: Run) -> String {
@@ -39,11 +51,14 @@ extension Remedy {
   /// The changes, and those that remove the predictions of the harm from `expect:`.
   package func overrides(after harmed: Run) -> [String] {
     let outdated: [String] = ExpectationsAfterFix(run, after: harmed).outdated
-    guard !outdated.isEmpty, let rest = harmed.origin[0].source["expect"]?.without(outdated)
+    guard !outdated.isEmpty,
+      let expect = harmed.origin[0].source.changed(by: changes, Problems())["expect"]
     else { return changes }
+    let rest: Setting = expect.without(outdated + expect.entries.filter(\.value.isNull).map(\.name))
     // The path of `--set` cannot have a name with these characters.
     let isWhole: Bool = rest.entries.isEmpty || outdated.joined().contains { ".=".contains($0) }
-    return changes + (isWhole ? ["expect=\(rest.flow)"] : outdated.map { "expect.\($0)=null" })
+    guard isWhole else { return changes + outdated.map { "expect.\($0)=null" } }
+    return changes.filter { !$0.hasPrefix("expect.") } + ["expect=\(rest.flow)"]
   }
 
   /// What the run with the fix showed.
@@ -75,5 +90,35 @@ extension Remedy {
     }
     return shared
       + designs.filter { $0.remedy.rules?.design == nil }.flatMap { $1.lines(after: $0) }
+  }
+}
+
+extension FixSearch {
+  /// The most failures that a report lists.
+  private static let mostFailures: Int = 3
+
+  /// Why the broken rules have no fix, as the end of a sentence.
+  package var reasonForNoFix: String? { obstacle?.text }
+
+  /// The sentences on the designs without a fix, and on the changes that could not be tested.
+  static func notes(for designs: [(run: Run, search: FixSearch)]) -> [String] {
+    let groups = designs.filter { $0.search.obstacle != nil }.grouped { $0.search.reasonForNoFix }
+    let missing: [String] = groups.map { group in
+      "No fix for the broken rules of \(Phrase.list(group.map(\.run.designName))): "
+        + "\(group[0].search.reasonForNoFix ?? "")."
+    }
+    let explained: [String] = designs.compactMap(\.search.obstacle?.reason)
+    let failures: [Rejection] = designs.flatMap(\.search.failures).distinct(by: \.reason)
+      .filter { !explained.contains($0.reason) }
+    return missing
+      + failures.prefix(mostFailures).map { "Incomplete search for a fix: \($0.text)." }
+  }
+}
+
+extension FixSearch.Rejection {
+  fileprivate var text: String {
+    guard !changes.isEmpty else { return reason }
+    let flags: String = ReplayLine.joined(changes.flatMap { ["--set", $0] })
+    return isTested ? "even with \(flags), \(reason)" : "\(flags) could not be tested (\(reason))"
   }
 }

@@ -11,8 +11,8 @@ import Support
 
 /// The runs of a scenario's variants with one seed.
 package struct RunReport {
-  /// Each run, with the settings that would have prevented its harm.
-  private let designs: [(run: Run, remedy: Remedy?)]
+  /// Each run, with the search for its fix if there was one.
+  private let designs: [(run: Run, search: FixSearch?)]
   private let replay: String
   private let about: String
   private var runs: [Run] { designs.map(\.run) }
@@ -21,7 +21,7 @@ package struct RunReport {
   private static let mostDesignsWithChapters: Int = 2
 
   /// `replay` is the command that repeats the runs, without `--seed`.
-  package init(_ designs: [(run: Run, remedy: Remedy?)], replay: String, about: String = "") {
+  package init(_ designs: [(run: Run, search: FixSearch?)], replay: String, about: String = "") {
     self.designs = designs
     self.replay = replay
     self.about = about
@@ -39,11 +39,16 @@ package struct RunReport {
   /// - Parameter omitsPassed: Whether to leave out the details of designs that passed.
   package func details(_ style: TextStyle, omitsPassed: Bool = false) -> String {
     let report = TextReport(replay: replay, colours: style.isColored)
-    let chapters = designs.filter { !omitsPassed || !$0.run.hasPassed }.map { run, remedy in
-      TextTable.fitted(report.details(run, fix: remedy?.lines(after: run) ?? []), to: style.width)
+    let chapters = designs.filter { !omitsPassed || !$0.run.hasPassed }.map {
+      run, search -> String in
+      let fix: [String] = search?.remedy?.lines(after: run) ?? []
+      let notes: [String] = search.map { FixSearch.notes(for: [(run, $0)]) } ?? []
+      return TextTable.fitted(report.details(run, fix: fix + notes), to: style.width)
     }
-    let scorecard = ScoreTable(runs, fixes: designs.map { $0.remedy?.rows ?? [] }).lines(style)
-      .map { $0 + "\n" }.joined()
+    let scorecard = ScoreTable(runs, fixes: designs.map { $0.search?.remedy?.rows ?? [] }).lines(
+      style
+    )
+    .map { $0 + "\n" }.joined()
     return ([scorecard] + chapters).joined(separator: "\n")
   }
 
@@ -55,7 +60,8 @@ package struct RunReport {
   }
 
   /// Returns the page of `run --html`. It repeats the runs for their maps and messages.
-  package static func page(of designs: [(run: Run, remedy: Remedy?)], _ source: Provenance) throws
+  package static func page(of designs: [(run: Run, search: FixSearch?)], _ source: Provenance)
+    throws
     -> String
   {
     let runs = designs.compactMap { run, _ in source.scenario(run.variant).map { (run, $0) } }
@@ -73,14 +79,17 @@ package struct RunReport {
       first.isSimulated && runs.contains(where: \.breaksUnexpectedly) ? ReplayLine.further : ""
     // Beside many designs, the summary has room only for the fixes of rules.
     let hasRoom =
-      runs.count <= Self.mostDesignsWithChapters || designs.allSatisfy { $0.remedy?.rules == nil }
+      runs.count <= Self.mostDesignsWithChapters
+      || designs.allSatisfy { $0.search?.remedy?.rules == nil }
     let remedies: [Remedy?] = designs.map {
-      hasRoom || figures != nil || $0.remedy?.rules != nil ? $0.remedy : nil
+      hasRoom || figures != nil || $0.search?.remedy?.rules != nil ? $0.search?.remedy : nil
     }
     let scorecard = ScoreTable(runs, fixes: remedies.map { $0?.rows ?? [] })
-    let fixes = Remedy.lines(
-      for: zip(runs, remedies).compactMap { run, remedy in remedy.map { (run: run, remedy: $0) } }
-    ).map(Document.Block.paragraph)
+    let found: [String] = Remedy.lines(
+      for: zip(runs, remedies).compactMap { run, remedy in remedy.map { (run: run, remedy: $0) } })
+    let missing: [String] = FixSearch.notes(
+      for: designs.compactMap { run, search in search.map { (run: run, search: $0) } })
+    let fixes: [Document.Block] = (found + missing).map(Document.Block.paragraph)
     var sections = figures?.opening(runs, ScoreTable(runs)) ?? []
     sections += chapters(figures, width: width)
     sections += [

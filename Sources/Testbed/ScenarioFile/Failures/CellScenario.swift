@@ -75,8 +75,8 @@ extension Scenario {
 
   /// Returns the settings of a cell.
   func settings(of name: CellName, reportingAt mark: Mark, _ problems: Problems) -> Setting {
-    // Expectations describe the scenario's own faults and load.
-    var tree = unscaledSource.without(["expect"]).with("duration", "\(duration(of: name))")
+    var tree = settings(for: .unpredicted, from: unscaledSource).with(
+      "duration", "\(duration(of: name))")
     tree = settings(tree, sampledBy: sampleFactor(of: name))
     if let names = reachableNames(in: name), let load = tree["workload"] {
       tree = tree.with("workload", load.with("names", "\(names)"))
@@ -87,10 +87,10 @@ extension Scenario {
     case .own:
       tree = tree.with(
         "faults", Setting(list: (tree["faults"]?.elements ?? []).map(OperatorPlan.atP95)))
-    case .normal: tree = tree.without(["faults", "runbook"])
+    case .normal: tree = settings(for: .normalOperation, from: tree)
     case .contention:
       tree = contended(
-        tree.without(["faults", "runbook", "capacity"]), hasOwnClients: name.hasSpareClients)
+        settings(for: .contention, from: tree), hasOwnClients: name.hasSpareClients)
     case .failure(let mode):
       let timing = CellTiming(self, mode.kind, isLong: name.isLong)
       let start = name.isLoadTest ? Self.startOfTestedFailure : timing.start

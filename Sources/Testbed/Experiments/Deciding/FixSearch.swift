@@ -1,0 +1,57 @@
+// The result of looking for a fix. A search that found none says why, and so does each change that
+// could not be tested.
+
+import Analysis
+import Running
+import ScenarioFile
+
+/// The search for the fix of one design.
+package struct FixSearch: Sendable {
+  /// A change of the design, and the reason why it is no fix.
+  package struct Rejection: Error, Sendable {
+    /// As `--set` takes them. Empty if the reason applies to every change.
+    package let changes: [String]
+    package let reason: String
+    /// False if a derivation, a run or a search failed, so that the change may be a fix all the same.
+    package let isTested: Bool
+
+    init(_ changes: [String], _ reason: String) {
+      (self.changes, self.reason, isTested) = (changes, reason, true)
+    }
+
+    init(_ changes: [String], failure: any Error) {
+      (self.changes, reason, isTested) = (changes, failure.reasonOfFailure, false)
+    }
+  }
+
+  /// The fix of the broken rules, or else that of the lost writes.
+  package internal(set) var remedy: Remedy?
+  /// Why the broken rules have no fix. Nil if they have one, or if no rule broke.
+  package internal(set) var obstacle: Rejection?
+  /// The changes whose derivation, run or search failed, in the order in which they were tried.
+  package internal(set) var failures: [Rejection] = []
+
+  /// Returns the search of each design.
+  ///
+  /// - Parameter threads: The number of parallel runs. The fixes do not depend on it.
+  package static func all(
+    for designs: [(scenario: Scenario, run: Run)], threads: Int = 1,
+    isInterrupted: @escaping @Sendable () -> Bool = { false }
+  ) -> [FixSearch] {
+    let attempts = FixAttempts(
+      designs.filter { $0.scenario.tableWorkload != nil }, threads: threads,
+      isInterrupted: isInterrupted)
+    let searches: [FixSearch] = designs.map { scenario, run in
+      var search: FixSearch = RuleFixes.search(scenario, after: run, attempts)
+      if search.remedy == nil { search.fixLostWrites(of: scenario, after: run, threads: threads) }
+      return search
+    }
+    // An interrupted search confirms no fix.
+    guard !isInterrupted() else { return designs.map { _ in FixSearch() } }
+    return Workers.map(designs.count, threads: threads) {
+      var search: FixSearch = searches[$0]
+      search.remedy = searches[$0].remedy?.priced(in: designs[$0].scenario, &search.failures)
+      return search
+    }
+  }
+}
