@@ -50,12 +50,16 @@ import Testing
     #expect(try UserDatabase(schema: Self.opening + dump).rows[0][0][0] == value)
   }
 
+  @Test func orphanRowsLoadAndLeaveAGap() throws {
+    let dump: String =
+      "\(Self.opening)\(Self.schema)CREATE TABLE c (a REFERENCES a); INSERT INTO c VALUES(9); COMMIT;"
+    let database = try UserDatabase(schema: dump)
+    #expect(database.rows.last?.count == 1)
+    #expect(database.hasOrphans)
+  }
+
   @Test(arguments: [
     ("\(opening)\(schema)\(row)", "ends without COMMIT"),
-    (
-      "\(opening)\(schema)CREATE TABLE c (a REFERENCES a); INSERT INTO c VALUES(9); COMMIT;",
-      "a row of c refers to a missing row of a"
-    ),
     (#"\#(schema)INSERT INTO a VALUES(1,unistr('\u00'));"#, "invalid Unicode escape"),
     ("\(schema)PRAGMA writable_schema=ON; DELETE FROM sqlite_schema;", "may not be modified"),
     ("\(schema)INSERT INTO sqlite_schema(type)VALUES('table');", "virtual tables"),

@@ -4,6 +4,7 @@ import Histories
 import SQLSyntax
 import SchemaImport
 import Simulation
+import Storage
 
 /// A difference between the user's database and the simulated one.
 package struct SQLGap: Sendable {
@@ -74,6 +75,24 @@ extension SQLGap {
       return gap
     }
     return zip(omissions, named).map { SQLGap($0, naming: $1, loader) } + roundings
+  }
+
+  /// Returns a gap for each table with orphan rows. A SQLite database enforces no foreign key by default.
+  static func ofOrphans(in tables: [SQLTable], on connection: Connection) -> [SQLGap] {
+    tables.filter { !$0.foreignKeys.isEmpty }.compactMap { table in
+      // The check fails for a key whose parent columns are not unique. SQLite then refuses every write to the table.
+      let parents: [[String]]? = try? connection.rows(
+        "SELECT DISTINCT parent FROM pragma_foreign_key_check(?)", [.text(table.name)])
+      guard let parent = parents?.joined().first(where: { tables.table(named: $0) != nil }) else {
+        return nil
+      }
+      var gap = SQLGap(
+        .named("workload"), kind: orphans,
+        reason: "A run enforces foreign keys. `PRAGMA foreign_key_check` lists such rows.",
+        tables: [table.name])
+      gap.subject = "a row of \(table.name) refers to a missing row of \(parent)"
+      return gap
+    }
   }
 
   /// - Parameter named: The tables that its statement names, or nil if it can use any.
@@ -169,4 +188,6 @@ extension SQLWorkload {
 extension SQLGap {
   /// The kind of a gap that matters only while rows break a UNIQUE constraint.
   package static let duplicates: String = "duplicates"
+  /// The kind of a gap for initial rows that break a foreign key.
+  package static let orphans: String = "orphans"
 }

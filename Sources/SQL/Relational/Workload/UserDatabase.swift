@@ -51,6 +51,8 @@ package final class UserDatabase: Sendable {
   package let omissions: [Omission]
   /// The omissions and the altered values that can change a result.
   let gaps: [SQLGap]
+  /// Whether the initial rows break a foreign key.
+  package var hasOrphans: Bool { gaps.contains { $0.kind == SQLGap.orphans } }
   /// The initial rows of each table, in key order.
   package let rows: [[[Datum]]]
   /// The same by identity.
@@ -111,11 +113,8 @@ package final class UserDatabase: Sendable {
         try loader.load(data, at: index)
       }
       try connection.execute("COMMIT")
-      if dump.isWhole, !isLenient {
-        file = nil
-        try Self.refuseOrphans(in: tables, on: connection)
-      }
-      gaps = isLenient ? [] : SQLGap.all(in: translated, text: schema, files, loader)
+      let orphans: [SQLGap] = dump.isWhole ? SQLGap.ofOrphans(in: tables, on: connection) : []
+      gaps = isLenient ? [] : SQLGap.all(in: translated, text: schema, files, loader) + orphans
       let rows = try tables.map { try connection.values($0.selectAll) }
       for (name, query) in largestKeys {
         sequences[name] = max(connection.integer(query) ?? 0, sequences[name] ?? 0)
@@ -245,21 +244,6 @@ package final class UserDatabase: Sendable {
     ) { try $0.serialized() }
     variants.withLock { $0[variant] = file }
     return file
-  }
-
-  /// A SQLite database enforces no foreign key by default. A run would blame the design for its orphan rows.
-  private static func refuseOrphans(in tables: [SQLTable], on connection: Connection) throws {
-    for table in tables where !table.foreignKeys.isEmpty {
-      // The check fails for a key whose parent columns are not unique. SQLite then refuses every write to the table.
-      let parents: [[String]]? = try? connection.rows(
-        "SELECT DISTINCT parent FROM pragma_foreign_key_check(?)", [.text(table.name)])
-      guard let parent = parents?.joined().first(where: { tables.table(named: $0) != nil }) else {
-        continue
-      }
-      throw SQLError(
-        "a row of \(table.name) refers to a missing row of \(parent); list such rows with `PRAGMA foreign_key_check`, and delete them"
-      )
-    }
   }
 
   /// The translation of MySQL's AUTO_INCREMENT is the default `nextval('name')`.

@@ -94,6 +94,11 @@ extension SQLChecks {
 
   func verdict(on constraint: Constraint) throws -> Verdict {
     let (names, mergesRows) = (constraint.names, evidence.options.mergesRows)
+    if constraint == .foreignKey, evidence.record.rows.database.hasOrphans {
+      return Verdict(
+        checker: names.guarantee.rawValue, judged: 0, anomalies: [],
+        unknown: "the initial data already has orphan rows")
+    }
     var found = try databases.flatMap { database in
       try constraint.violations(in: database.tables, among: nil, mergesRows: mergesRows).map {
         (regions: database.regions, violation: $0)

@@ -74,6 +74,7 @@ struct GapLedger {
   }
 
   private func rules(touchedBy gap: SQLGap) -> [String] {
+    if gap.kind == SQLGap.orphans { return [Guarantee.foreignKeys.rawValue] }
     let affected: Set<Int> = flow.tables(affectedBy: gap)
     guard !affected.isEmpty else { return [] }
     let touched: [Invariant] = invariants.filter { invariant in
