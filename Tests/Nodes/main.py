@@ -280,7 +280,9 @@ def load_tests(
     loader: unittest.TestLoader, tests: unittest.TestSuite, _: str | None
 ) -> unittest.TestSuite:
     tests.addTests(
-        loader.loadTestsFromNames(["debugging", "javascript", "model", "resets", "services"])
+        loader.loadTestsFromNames(
+            ["debugging", "javascript", "model", "resets", "services", "verdicts"]
+        )
     )
     return tests
 

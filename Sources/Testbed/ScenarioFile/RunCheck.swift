@@ -14,7 +14,7 @@ package enum RunCheck: String, CaseIterable {
         + "every kind of fault took effect. In a swarm, one fault with an effect is enough."
     case .quiesced:
       "Whether the regions quiesced after all faults ended, with no messages in flight and "
-        + "nothing left to send."
+        + "nothing left to send. It also fails if they stay down after faults inside the fault model."
     case .assumptions:
       "Assumptions of the strategy that this run violated, such as disks retaining synced data. "
         + "Some or all guarantees then do not apply."

@@ -113,7 +113,7 @@ package enum BrokenAssumption: String, Sendable, CaseIterable {
 
 extension Recording {
   /// The start of the first fault of some kinds.
-  fileprivate func firstFault(among kinds: [String]) -> Instant? {
+  func firstFault(among kinds: [String]) -> Instant? {
     faults.filter { kinds.contains($0.kind) }.map { load.lowerBound + ($0.at - .zero) }.min()
   }
 }

@@ -51,22 +51,47 @@ extension Judge {
     ]
   }
 
-  /// Not quiescing is a finding with a reason. It decides only where convergence was promised.
+  /// Not quiescing is a finding with a reason. It fails the run if convergence was promised, or if
+  /// the regions stay down although every fault has ended and was inside the fault model.
   func quiescence() -> Check {
+    let clocks: ClockAssumption? = scenario.strategy.strategy.clockAssumption
+    let mustServe: Bool =
+      recording.lostRegions.isEmpty && !brokenAssumptions.contains { $0.waives(.converged, clocks) }
+    let reasons: [String] = unfinished + (mustServe ? [writeOutage].compactMap(\.self) : [])
     let verdict = Verdict(
       checker: RunCheck.quiesced.rawValue, judged: 1,
-      anomalies: unfinished.isEmpty
-        ? [] : [Anomaly("still-busy", stating: unfinished)],
+      anomalies: reasons.isEmpty ? [] : [Anomaly("still-busy", stating: reasons)],
       summary: "no pending work after healing")
-    let promised = self.promised.contains(.converged)
+    let staysDown: Bool = !recording.clients.unreadableKeys.isEmpty || reasons != unfinished
+    let promised: Bool = self.promised.contains(.converged) || mustServe && staysDown
     return Check(
       name: RunCheck.quiesced.rawValue, subject: .evidence, basis: promised ? .promised : .observed,
       expectation: promised ? "holds" : "", verdict: verdict,
       outcome: promised ? verdict.validity : .holds)
   }
 
+  /// The time that a node gets to serve again after the last fault. `Conformance` allows as much.
+  private static let longestRecovery: Duration = .seconds(14)
+
+  /// Says that a node's cluster took no write any more, if that is so. The final reads cannot show it.
+  /// A built-in strategy can do that by design, as when it waits for an operator.
+  private var writeOutage: String? {
+    guard scenario.externalStrategy != nil,
+      let healed = recording.faultTimes.map(\.window.upperBound).max(),
+      healed + Self.longestRecovery + scenario.workload.load.timeout < recording.load.upperBound
+    else { return nil }
+    let writes: [Int] = history.rows(
+      calledIn: healed.nanoseconds..<recording.load.upperBound.nanoseconds
+    ).filter { !history.isReadOnly($0) }
+    guard let first = writes.first, let last = writes.last,
+      history.calls[last] - history.calls[first] > Self.longestRecovery.nanoseconds / 2,
+      !writes.contains(where: recording.clients.isServed)
+    else { return nil }
+    return "none of the \(writes.count) writes after the last fault succeeded"
+  }
+
   /// A run in which a fault did nothing, or no two operations overlapped, proves nothing.
-  func evidence() -> Check {
+  func evidence(beside checks: [Check]) -> Check {
     var missing: [String] = []
     if !isSetUp { missing.append("the workload's initial state could not be set up") }
     let kinds = faults.map(\.kind).reduce(into: [String]()) { kinds, kind in
@@ -78,7 +103,11 @@ extension Judge {
     if !scenario.hasRandomFaults || idle == kinds {
       missing += idle.map { "fault \($0) had no effect" }
     }
-    missing += [unmodelledClocks, unmodelledMerges, untestedPromises].compactMap(\.self)
+    let hasBrokenPromise: Bool = checks.contains {
+      $0.basis == .promised && $0.outcome == .violated
+    }
+    missing += [unmodelledClocks, unmodelledMerges, hasBrokenPromise ? nil : untestedPromises]
+      .compactMap(\.self)
     if recording.clients.hasUnsupportedRequests {
       missing.append("the strategy does not support some of the workload's requests")
     }
@@ -107,8 +136,7 @@ extension Judge {
       outcome: verdict.validity)
   }
 
-  /// Says why none of a node's promises was tested. A swarm voids them on purpose, and so does a scenario that
-  /// states what it expects of its fault.
+  /// Says why none of a node's promises was tested. A swarm voids them on purpose.
   private var untestedPromises: String? {
     guard scenario.externalStrategy != nil else { return nil }
     let stated: Set<Guarantee> = scenario.strategy.promises(in: scenario.topology)
@@ -122,8 +150,7 @@ extension Judge {
       let names: String = judgeable.map(\.rawValue).joined(separator: ", ")
       return "the workload can test none of the node's promises (it tests \(names))"
     }
-    let isIntended: Bool = scenario.hasRandomFaults || !scenario.expectations.isEmpty
-    return isIntended ? nil : "a broken assumption voids the node's promises"
+    return scenario.hasRandomFaults ? nil : "a broken assumption voids the node's promises"
   }
 
   /// Operations are also concurrent if one ran before the other had been replicated: a conflict, a lost write or a stale read shows

@@ -30,9 +30,9 @@ struct Judge {
 
   func checks(_ defects: inout [String]) throws -> [Check] {
     let found = try (guarantees(&defects) + invariants() + figures() + runbook()).map(withinModel)
-    let checks = allowingForGaps(found).map(excusing).map(withRole)
+    let checks = enforcingBeforeFaults(allowingForGaps(found).map(excusing)).map(withRole)
     return checks + versions() + determinism() + excusedStop() + assumptions(beside: checks) + [
-      withinModel(quiescence()), evidence(),
+      withinModel(quiescence()), evidence(beside: checks),
     ]
   }
 
@@ -45,7 +45,7 @@ struct Judge {
       ? .invariant
       : guarantee.role(
         isNamed: scenario.guaranteesAskedFor.contains(guarantee) || isRequired(guarantee),
-        isPromised: promised.contains(guarantee))
+        isPromised: promised.contains(guarantee) || check.basis == .promised)
     return check
   }
 
@@ -162,7 +162,7 @@ struct Judge {
   }
 
   /// Staleness is bounded in two ways; each is judged.
-  private func bounds(of guarantee: Guarantee, _ facts: Facts) -> [Facts] {
+  func bounds(of guarantee: Guarantee, _ facts: Facts) -> [Facts] {
     guard guarantee == .boundedStaleness,
       let limit = scenario.strategy.strategy.mostStale(in: scenario.topology)
     else { return [facts] }
