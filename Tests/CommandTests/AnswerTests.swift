@@ -184,7 +184,11 @@ import Testing
     #expect(names.count > 2)
     for name in names {
       let results = try SweepResults(path: "\(fixtures)/\(name)")
-      let counts = try results.query("SELECT count(*), total(outcome = 'violated') FROM runs")[0]
+      let counts = try results.query(
+        """
+        SELECT count(*), total(outcome = 'violated' OR EXISTS (SELECT 1 FROM checks WHERE checks.variant = runs.variant
+          AND checks.seed = runs.seed AND course = 'healed' AND expectation NOT IN ('', 'violated'))) FROM runs
+        """)[0]
       #expect(counts[0].integer == Int64(results.scorecard.designs.map(\.runs).reduce(0, +)))
       #expect(counts[1].integer == Int64(results.failures.count), "\(results.warnings)")
     }

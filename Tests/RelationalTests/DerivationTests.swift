@@ -5,7 +5,6 @@ import Reports
 import Running
 import Scenarios
 import Simulation
-import Support
 import TestSupport
 import Testing
 
@@ -163,7 +162,10 @@ import Testing
     .slow,
     arguments: [
       (["workload.transactions.0.isolation=read-committed"], "the isolation level"),
-      (["expect={once: violated, link-stops: '== 0', write-p99: '< 9s'}"], "an expectation"),
+      (
+        ["expect={once: violated, link-stops: '== 0', lost-acknowledged-writes: '== 0'}"],
+        "an expectation"
+      ),
       (
         ["strategy={kind: quorum}", "workload.think=1ms", "faults=[{at: 1s, rebuild: a}]"],
         "a fault"

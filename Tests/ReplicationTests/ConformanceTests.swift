@@ -438,6 +438,19 @@ extension Conformance: CustomTestStringConvertible {
     #expect(failure?.what.contains(words) == true, "\(failure?.what ?? "")")
   }
 
+  /// One promise that holds proves no other one.
+  @Test(arguments: [("shrug", "shrug is unproven"), ("set", "set is unproven")])
+  func everyPromiseMustHoldInSomeRun(_ promise: String, _ words: String) throws {
+    let catalog = Catalog.standard.adding(strategies: [Boastful.self], checkers: [Shrug.self])
+    let failure = #expect(throws: ConformanceFailure.self) {
+      try Conformance(
+        "{kind: boastful, promises: no-dirty-reads \(promise)}", ["register"], regions: 1,
+        catalog: catalog
+      ).check(seeds: 0..<1)
+    }
+    #expect(failure?.what.hasPrefix(words) == true, "\(failure?.what ?? "")")
+  }
+
   @Test(.slow) func aSecondProcessThatChecksSomethingElseIsNoPass() throws {
     let options = "{kind: raft, retain: \(Int.random(in: 1_000..<1_000_000))}"
     let failure = #expect(throws: ConformanceFailure.self) {
@@ -505,7 +518,8 @@ private struct Boastful: Strategy {
     Schema(tables: Objects.tables, views: Objects.views)
   }
   func promises(in topology: Topology) -> Set<Guarantee> {
-    promise == "nothing" ? [] : [Guarantee(rawValue: promise)]
+    promise == "nothing"
+      ? [] : Set(promise.split(separator: " ").map { Guarantee(rawValue: String($0)) })
   }
   func supports(_ operation: Histories.Operation) -> Bool {
     switch operation {

@@ -232,7 +232,7 @@ import Testing
     #expect(
       run.checks.contains { $0.name == "nothing is written" && $0.verdict.validity == .violated })
     let isBeyond = faults.contains("rot")
-    #expect(RunRecord(run, drawn: [faults]).outcome == (isBeyond ? .holds : .violated))
+    #expect(RunRecord(run, drawn: [faults]).findings.outcome == (isBeyond ? .holds : .violated))
   }
 
   /// What is drawn fits a sample of the shipped scenarios, and a line gives it again.

@@ -107,12 +107,12 @@ import Testing
       expect: {no-lost-writes: violated}
       """
     let original = try Scenario.load(Array(text.utf8), file: "test.yaml")[0]
-    let circumstances = Circumstances(
+    let circumstances = try Circumstances(
       of: Signature(check: "no-lost-writes", anomaly: "lost-write"),
       in: try Runner.run(original, seed: 1, .forSearching).run, original)
     let changed = try original.changed(by: [change])
     let run = try Runner.run(changed, seed: 1, .forSearching).run
-    #expect(circumstances.hold(in: run, changed) == isAccepted)
+    #expect(try circumstances.hold(in: run, changed) == isAccepted)
   }
 
   @Test func whatDidNotBreakIsNotShrunk() throws {

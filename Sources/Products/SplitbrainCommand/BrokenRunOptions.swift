@@ -11,7 +11,9 @@ struct BrokenRunOptions: ParsableArguments {
   @OptionGroup var overrides: OverrideOptions
   @OptionGroup var nodes: NodeOptions
   @Option(
-    help: "The violated check, such as linearizable. Default: the first violated check.")
+    help:
+      "The violated check, limit or metric, such as linearizable or lost-acknowledged-writes. Default: the most important one."
+  )
   var check: String?
   @Option(help: "Storage engine of the regions. Both give the same results. Default: memory.")
   var store: RunOptions.StoreKind?
@@ -33,7 +35,8 @@ struct BrokenRunOptions: ParsableArguments {
     }
     // Another variant may have it.
     if unknown.count == candidates.count { throw ValidationError("--check: \(unknown[0])") }
-    let what = check.map { "\($0) was not violated" } ?? "no guarantee was violated"
+    let what =
+      check.map { "\($0) was not violated" } ?? "no guarantee was violated, and no harm was done"
     Terminal.error("\(path): \(what) with this seed")
     throw Status.unknown
   }

@@ -8,7 +8,7 @@ struct ShrinkCommand: ParsableCommand {
     commandName: "shrink",
     abstract: "Reduce a failing scenario to a minimal one with the same anomaly.",
     discussion: """
-      Removes faults, operations, regions and options one at a time, and retains each change that \
+      Cuts the run just after the violation. Then removes faults, operations, regions and options one at a time, and retains each change that \
       still shows the anomaly. The result is a scenario file that includes its seed. The same \
       command always produces the same file.
 
@@ -19,7 +19,7 @@ struct ShrinkCommand: ParsableCommand {
         splitbrain shrink quickstart --seed 1 --runs 200 --out small.yaml
         splitbrain run small.yaml
 
-      Exit status: 0 if a scenario was written; 2 if the run violates no guarantee.
+      Exit status: 0 if a scenario was written; 2 if the run has no violation.
       """)
 
   @Argument(

@@ -69,8 +69,8 @@ public struct Conformance: Sendable {
   /// are compared. Code before the call must therefore be idempotent.
   ///
   /// - Parameter seeds: The seeds for each workload. Each seed draws its own faults.
-  /// - Throws: `ConformanceFailure` if a promise is violated, the strategy serves no requests without faults or after
-  ///   them, two runs with one seed differ, or nothing could be checked. `ScenarioError` if the options are invalid.
+  /// - Throws: `ConformanceFailure` if a promise is violated or holds in no run, the strategy serves no requests without
+  ///   faults or after them, two runs with one seed differ, or nothing could be checked. `ScenarioError` if the options are invalid.
   public func check(seeds: Range<UInt64> = 0..<4) throws {
     if let second = SecondProcess.current {
       let seed = seeds.lowerBound
@@ -78,28 +78,36 @@ public struct Conformance: Sendable {
         try transcript(of: $0, seed: seed)
       }
     }
-    var (isAnyKept, unjudged) = (false, [Guarantee]())
+    var (promises, unjudged) = ([Promise](), [Guarantee]())
     for workload in workloads {
-      try checkLiveness(workload, seeds: seeds)
-      let promised = try seeds.map { seed in
-        let run = try run(workload, regions: regions ?? 3, seed: seed)
-        unjudged += run.unjudged
-        // Not the check of evidence: it counts as promised, too, and says nothing of the strategy.
-        return run.checks.filter { $0.basis == .promised && $0.subject == .guarantee }.map(
-          \.outcome)
-      }
-      guard promised.contains(where: { $0.isEmpty || $0.contains(.holds) }) else {
+      let live: [Run] = try checkLiveness(workload, seeds: seeds)
+      let runs: [Run] = try seeds.map { try run(workload, regions: regions ?? 3, seed: $0) }
+      let own: [[Promise]] = runs.map { Promise.all(in: $0, of: workload) }
+      guard own.contains(where: { $0.isEmpty || $0.contains(where: \.hasHeld) }) else {
         throw noProof(
           "every run of \(workload) was inconclusive: no guarantee could be checked", workload,
           seeds)
       }
-      if promised.joined().contains(.holds) { isAnyKept = true }
+      promises += own.joined() + live.flatMap { Promise.all(in: $0, of: workload) }
+      unjudged += runs.flatMap(\.unjudged)
     }
-    if !isAnyKept, let promise = unjudged.first {
+    let held: Set<String> = Set(promises.filter(\.hasHeld).map(\.check.name))
+    if let open = promises.first(where: { !held.contains($0.check.name) }) {
+      throw noProof(
+        "\(open.check.name) is unproven, because it held in no run: \(open.check.explanation)",
+        open.workload, open.seed..<open.seed + 1)
+    }
+    if held.isEmpty, let promise = unjudged.first {
       throw noProof(
         "none of the workloads can check the strategy's guarantees, such as \(promise.rawValue)",
-        workloads[0],
-        seeds)
+        workloads[0], seeds)
+    }
+    if let workload = workloads.first,
+      let promise = try untestable(among: unjudged, besides: held, like: workload)
+    {
+      throw noProof(
+        "\(promise.rawValue) is unproven, because no workload that the strategy supports checks it",
+        workload, seeds)
     }
     guard !workloads.isEmpty else {
       // Wrong options leave no workload either: loading tells what is wrong.
@@ -117,6 +125,25 @@ public struct Conformance: Sendable {
     }
     try compareStores(seed: seeds.lowerBound)
     try compareProcesses(seed: seeds.lowerBound)
+  }
+
+  /// Returns a stated promise that no workload of the catalog can check with this strategy.
+  /// One that only another choice of `workloads` would check is the caller's business.
+  private func untestable(
+    among unjudged: [Guarantee], besides held: Set<String>, like workload: String
+  ) throws -> Guarantee? {
+    let count: Int = regions ?? 3
+    let example: Scenario = try scenario(workload, regions: count, seed: 0)
+    let stated: Set<Guarantee> = example.strategy.promises(in: example.topology)
+    let proven: Set<Guarantee> = Guarantee.withConsequences(
+      of: Set(held.map(Guarantee.init(rawValue:))))
+    return unjudged.distinct.first { promise in
+      stated.contains(promise) && !proven.contains(promise)
+        && !catalog.workloads.contains {
+          $0.guarantees.contains(promise)
+            && (try? scenario($0.name, regions: count, seed: 0)) != nil
+        }
+    }
   }
 
   /// Runs quick restarts, and duplicate votes in a partition, with clients that compete.
@@ -159,7 +186,13 @@ public struct Conformance: Sendable {
       ConformanceFailure(what: what, witness: witness, seed: seed, scenario: text)
     }
     if let complaint = run.complaints.first { throw failure(complaint) }
-    for check in run.checks where check.basis == .promised && check.outcome == .violated {
+    let forbidden: [String] = run.findings.violations.filter(\.isForbidden).map(\.name)
+    // Without a promise of convergence, `checkLiveness` says better what a strategy that stays down lacks.
+    let converges: Bool = run.checks.contains {
+      $0.name == Guarantee.converged.rawValue && $0.basis == .promised
+    }
+    for check in run.checks
+    where forbidden.contains(check.name) && (check.subject == .guarantee || converges) {
       throw failure(
         "\(check.name) is guaranteed but was violated: \(check.verdict.explanation)",
         (check.verdict.anomalies.first?.explanation ?? []) + run.unfinished)
@@ -234,6 +267,21 @@ public struct Conformance: Sendable {
       duration: \(duration)
       faults: \(faults.isEmpty ? "[]" : "\n  - " + faults.joined(separator: "\n  - "))
       """
+  }
+}
+
+/// The result of one promise in one run.
+private struct Promise {
+  let check: CheckRecord
+  let workload: String
+  let seed: UInt64
+
+  var hasHeld: Bool { check.overall == .holds }
+
+  static func all(in run: Run, of workload: String) -> [Promise] {
+    run.findings.rules.filter { $0.basis == .promised }.map {
+      Promise(check: $0, workload: workload, seed: run.seed)
+    }
   }
 }
 

@@ -14,12 +14,13 @@ extension Conformance {
   private static let clients = "clients-per-region: 1, think: 200ms, timeout: \(timeout)"
   fileprivate static let timeout: Duration = .seconds(5)
 
-  /// One run without faults, and one with them for each seed. Promises are judged in them, too.
-  package func checkLiveness(_ workload: String, seeds: Range<UInt64>) throws {
+  /// Makes one run without faults, and one with them for each seed. Promises are checked in them too.
+  @discardableResult
+  package func checkLiveness(_ workload: String, seeds: Range<UInt64>) throws -> [Run] {
     var usual: Service?
     var options = RunOptions()
     options.store = .memory
-    for seed in [seeds.lowerBound] + seeds {
+    return try ([seeds.lowerBound] + seeds).map { seed in
       let text = text(
         workload, regions: regions ?? 3, seed: seed, clients: Self.clients, duration: Self.end
       ) { drawn, random in
@@ -37,6 +38,7 @@ extension Conformance {
           what: "\(when) \(lack)", witness: run.unfinished, seed: seed, scenario: text)
       }
       usual = usual ?? service
+      return run
     }
   }
 

@@ -124,6 +124,8 @@ public struct Run: Sendable {
   package var source: RunSource?
   /// Whether the survivors of a permanent failure cannot serve some key.
   var hasUnreadableKeys: Bool = false
+  /// Whether its nodes do not report their data.
+  var hidesData: Bool = false
   /// The facts that the evidence for its requirements rests on.
   @Indirect package var evidence: RunEvidence = RunEvidence()
   /// The parts of the input that the run did not model as written.
@@ -134,9 +136,10 @@ public struct Run: Sendable {
   /// The worst outcome of all checks, which is `holds` if everything was as expected. It is unknown if nothing was
   /// checked, or if `isBelievable` is false.
   ///
-  /// It also holds if the scenario expects a violation, or if one healed. To test what happened to the data, use `scorecard`.
+  /// It also holds if the scenario expects a violation, or if one healed. It is the exit status of `splitbrain run`.
+  /// A test should call `scorecard.require()`, which fails on those too.
   public var verdict: Validity {
-    isBelievable ? checks.map(\.outcome).max() ?? .unknown : .unknown
+    RunFindings.outcome(of: checks.map(\.outcome), isBelievable: isBelievable)
   }
 
   /// Whether the number of lost writes is known.

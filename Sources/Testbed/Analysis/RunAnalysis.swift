@@ -90,6 +90,7 @@ extension Run {
         && !recording.clients.unreadableKeys.isEmpty,
       evidence: judge.evidence(from: checks))
     gaps = judge.gaps(touching: checks)
+    hidesData = recording.hidesData
     origin = [scenario]
   }
 }

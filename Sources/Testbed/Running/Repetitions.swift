@@ -103,7 +103,7 @@ struct Repetitions {
   func meterHeartbeats(of measured: Recording) throws -> [MeterReading] {
     let isDeep = scenario.traffic?.routing.health.depth == .database
     let quiet =
-      isDeep ? try? scenario.withoutFaults(and: ["traffic.health-check.depth=endpoint"]) : nil
+      try isDeep ? scenario.withoutFaults(and: ["traffic.health-check.depth=endpoint"]) : nil
     return try Repetitions(quiet ?? scenario, options, notice: notice).meterIdleTraffic(
       of: measured)
   }

@@ -10,8 +10,8 @@ import Synchronization
 public struct SweepResults: Sendable {
   /// What happened over all runs. While runs are missing, no rule holds.
   public let scorecard: Scorecard
-  /// The runs that failed a promise, an invariant or an expectation, in the order of their seeds. Each is a whole scenario, with
-  /// its seed and with the settings that a swarm drew.
+  /// The runs that broke a promise, an invariant, an expectation or a requirement, also if that healed, in the order of their
+  /// seeds. Each is a whole scenario, with its seed and with the settings that a swarm drew.
   public let failures: [Scenario]
   /// A sentence for each failure that `failures` lacks, because this catalog cannot read its scenario.
   public let warnings: [String]
@@ -45,7 +45,7 @@ public struct SweepResults: Sendable {
   init(_ results: ResultsFile, catalog: Catalog, at site: CallSite) throws {
     file = Locked(results)
     (scorecard, (failures, warnings)) = try Self.reporting(results.path, at: site) {
-      let report = try SweepReport(results, hasAllRules: true)
+      let report = try SweepReport(results, hasAllMetrics: true)
       return (
         Scorecard(report, isComplete: try results.missing().isEmpty),
         try results.failures(catalog: catalog)

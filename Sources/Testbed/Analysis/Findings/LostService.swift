@@ -15,11 +15,11 @@ package struct LostService: Sendable, Hashable, Codable {
 
   /// Whether the service came back. The worst case is last.
   package enum Ending: String, Sendable, CaseIterable, Codable {
-    /// No outage lasted to the end of the load. Single requests may still have failed then.
+    /// Hardly a request still failed when the load ended.
     case ended
-    /// An outage lasted to the end, and a longer run or a larger pool of clients could end it.
+    /// The loss lasted to the end, and a longer run or a larger pool of clients could end it.
     case unknown
-    /// An outage lasted to the end, although the design had the time to recover.
+    /// The loss lasted to the end, although the design had the time to recover.
     case never
   }
 
@@ -83,8 +83,8 @@ extension LostService {
   ///   - names: The names of the client locations.
   ///   - excluded: The clients whose loss the findings state in another way.
   init?(
-    _ service: ServiceTime, _ recording: Recording, _ recoveries: RecoveryTimes, names: [String],
-    excluded: Set<Int>
+    _ service: ServiceTime, _ recording: Recording, _ recoveries: RecoveryTimes, _ end: LoadEnd,
+    names: [String], excluded: Set<Int>
   ) {
     guard service.availability() < 1 else { return nil }
     let homes: [Int] = recording.clients.homes
@@ -123,6 +123,7 @@ extension LostService {
     let endings: [Ending] = clients.map {
       recoveries.ending(of: $0, outageSince: openSince[service.groupOfClient[$0]])
     }
+    let partial: Ending = .ofPartialLoss(in: recording, recoveries, end, excluded: excluded)
     self.init(
       requests: ofReads * Self.alike > ofWrites
         ? .reads
@@ -134,7 +135,7 @@ extension LostService {
       otherSeconds: others.filter { $0.share == 1 }.map(\.seconds).max() ?? 0,
       otherPart: others.filter { (Self.leastOtherShare..<1).contains($0.share) }
         .max { $0.size < $1.size },
-      ending: Ending.allCases.last(where: endings.contains))
+      ending: Ending.allCases.last(where: (endings + [partial]).contains))
   }
 
   /// Returns the time in which nearly all requests failed, if that is at least half of the loss.

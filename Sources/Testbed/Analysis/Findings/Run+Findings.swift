@@ -8,7 +8,8 @@ import Simulation
 import Support
 
 extension Run {
-  package var findings: RunFindings {
+  /// Only the module `Experiments` can check requirements. Its `findings` adds them.
+  package var findingsWithoutRequirements: RunFindings {
     var context = RunFindings.Context()
     context.setting = setting
     context.gaps = gaps
@@ -31,12 +32,12 @@ extension Run {
     context.remarks = [
       nondeterminism.map { "\($0)." }, excusedStop, lateFault, failingTransaction, lostDisk,
       resumedLinks,
-      lateRepair,
+      lateRepair, hiddenData,
     ]
     .compactMap(\.self)
     var findings = RunFindings(
       checks: checks.map(CheckRecord.init), isBelievable: isBelievable, context: context,
-      value: value(of:))
+      values: measures.all.reduce(into: [:]) { $0[$1.name] = value(of: $1) })
     findings.seed = seed
     return findings
   }
@@ -53,6 +54,11 @@ extension Run {
     checks.first { $0.name == RunCheck.excusedStop.rawValue }.map {
       "A node stopped outside of its fault model: \($0.verdict.explanation)."
     }
+  }
+
+  private var hiddenData: String? {
+    guard hidesData, let reason = measures.unknownLosses else { return nil }
+    return "\(RunFindings.unknownWrites), because \(reason)."
   }
 
   /// Whether a repetition shows this run. A node that is not deterministic gives another one.

@@ -1,10 +1,15 @@
-// What happened in one run, as data. Every report opens with it, whether the run is in memory, in a results file or in a folder.
+// The verdict of one run, as data. It is the same whether the run is in memory, in a results file or in a folder.
+//
+// Everything that passes or fails a run is a view of this value:
+//   - `outcome` is the exit status, and `worst` is that of `--enforce-requirements`.
+//   - `violations` is what `shrink` and `why` look for.
+//   - `DesignScore` adds up several, for the scorecard, `require` and the reports of sweeps.
 
 import Checking
 import Histories
 import ScenarioFile
 
-/// The verdict and value of each rule, the losses, the recovery and the assumptions of a run.
+/// The rules, promises, limits, lost service and gaps of a run.
 package struct RunFindings: Sendable {
   /// Why a guarantee matters to the user. The most important role comes first.
   package enum Role: String, Sendable, CaseIterable, Comparable {
@@ -25,13 +30,19 @@ package struct RunFindings: Sendable {
     }
   }
 
-  /// The result of one invariant or guarantee.
-  package struct Rule: Sendable {
+  /// The result of a limit in `expect:`, or of a requirement.
+  package struct Limit: Sendable {
+    /// The name of its metric or guarantee.
     package let name: String
-    package let role: Role
+    /// As the scenario states it, such as "rto <= 30s".
+    package let text: String
     package let verdict: Validity
-    /// The message says what was found, or why the verdict is unknown.
-    package let reading: Reading
+    /// The measured value, or why the verdict is unknown.
+    package let detail: String?
+
+    package init(name: String, text: String, verdict: Validity, detail: String?) {
+      (self.name, self.text, self.verdict, self.detail) = (name, text, verdict, detail)
+    }
   }
 
   /// What happened to the clients, besides the metrics.
@@ -66,86 +77,115 @@ package struct RunFindings: Sendable {
     package init() {}
   }
 
-  /// The metrics that belong to the findings.
-  package static let metrics: [Measure] = [
+  /// The metrics that the scorecard's table shows.
+  package static let shownMetrics: [Measure] = [
     .lostAcknowledgedWrites, .discardedWrites, .lostUpdates, .availability, .writeP99, .rto,
     .throughput,
   ]
 
-  package private(set) var rules: [Rule] = []
-  /// False if the run proves nothing, because it lacked evidence or had an internal error.
-  package private(set) var isConclusive: Bool
-  /// The assumptions of the strategy that the run broke.
-  package private(set) var brokenAssumptions: [String] = []
-  /// A metric that is unknown has no entry.
-  package var values: [Measure: Double] = [:]
+  /// The start of the remark on a run whose lost writes cannot be counted.
+  package static let unknownWrites: String = "the fate of some writes is unknown"
+
+  package private(set) var checks: [CheckRecord]
+  /// They do not change `outcome`.
+  package var requirements: [Limit] = []
+  /// The metrics by name. A metric that is unknown has no entry.
+  package var values: [String: Double]
   package var context: Context
   /// Nil if its source does not say.
   package var seed: UInt64?
+  /// Whether a swarm drew the run's faults.
+  package private(set) var isDrawn: Bool = false
+  /// Whether a drawn fault broke an assumption of the strategy.
+  package private(set) var isOutsideFaultModel: Bool = false
+  /// False after an internal error or a strategy bug.
+  private let isBelievable: Bool
 
   package init(
-    checks: [CheckRecord], isBelievable: Bool, context: Context, value: (Measure) -> Double?
+    checks: [CheckRecord], isBelievable: Bool, context: Context, values: [String: Double]
   ) {
-    self.context = context
-    isConclusive = isBelievable
-    for measure in Self.metrics { values[measure] = value(measure) }
-    for check in checks {
-      if check.subject == .guarantee {
-        var reading: Reading = check.reading
-        // JSON has six decimals. A run that is read from it must show the same digits.
-        reading.seconds = reading.seconds.map { ($0 * 1e6).rounded() / 1e6 }
-        rules.append(
-          Rule(name: check.name, role: check.role, verdict: check.overall, reading: reading))
-      } else if check.name == RunCheck.evidence.rawValue, check.verdict != .holds {
-        isConclusive = false
-      } else if check.name == RunCheck.assumptions.rawValue {
-        brokenAssumptions = check.reading.message.split(separator: BrokenAssumption.separator).map(
-          String.init)
-      }
+    (self.checks, self.isBelievable) = (checks, isBelievable)
+    (self.context, self.values) = (context, values)
+  }
+
+  package subscript(measure: Measure) -> Double? {
+    get { values[measure.name] }
+    set { values[measure.name] = newValue }
+  }
+
+  /// Whether every promise and expectation was met.
+  package var outcome: Validity {
+    Self.outcome(of: checks.map(\.outcome), isBelievable: isBelievable)
+  }
+
+  static func outcome(of checks: [Validity], isBelievable: Bool) -> Validity {
+    isBelievable ? checks.max() ?? .unknown : .unknown
+  }
+
+  /// The worst verdict on a requirement.
+  package var requirementsVerdict: Validity { requirements.map(\.verdict).max() ?? .holds }
+
+  /// The worse of the outcome and the requirements.
+  package var worst: Validity { max(outcome, requirementsVerdict) }
+
+  /// The invariants and guarantees.
+  package var rules: [CheckRecord] { checks.filter { $0.subject == .guarantee } }
+
+  /// The limits of `expect:`, and the steps of a runbook.
+  package var expectedLimits: [Limit] {
+    checks.filter { $0.subject == .figure && !$0.isWaived }.map {
+      Limit(
+        name: $0.name, text: "\($0.name) \($0.expectation)", verdict: $0.outcome,
+        detail: String($0.explanation.trimmingPrefix("\($0.name): ")))
     }
   }
-}
 
-/// The part of a check that files store, and that findings need.
-package struct CheckRecord: Sendable {
-  package let name: String
-  package let subject: Check.Subject
-  package let role: RunFindings.Role
-  package let verdict: Validity
-  package let reading: Reading
+  package var limits: [Limit] { expectedLimits + requirements }
 
-  /// The verdict on the whole run. `verdict` covers only its end, unless the scenario says `when: always`.
-  package var overall: Validity {
-    reading.course == .healed ? .violated : reading.course == .sampled ? .unknown : verdict
+  /// False if the run proves nothing, because it lacked evidence or had an internal error.
+  package var isConclusive: Bool {
+    isBelievable && check(.evidence)?.verdict ?? .holds == .holds
   }
 
-  package init(_ check: Check) {
-    name = check.name
-    subject = check.subject
-    role = check.role
-    verdict = check.verdict.validity
-    let conclusion = check.subject == .guarantee ? check.verdict.anomalies.first?.conclusion : nil
-    let own = verdict == .unknown ? nil : check.verdict.reading
-    let message = verdict == .holds ? "" : conclusion ?? check.verdict.explanation
-    reading = own ?? Reading(value: nil, distance: 0, message: message)
+  /// The assumptions of the strategy that the run broke.
+  package var brokenAssumptions: [String] {
+    (check(.assumptions)?.reading.message ?? "").split(separator: BrokenAssumption.separator)
+      .map(String.init)
   }
 
-  /// Reads a stored check. Without a role, it is of a release before 0.6.0, and its name and basis give the role.
-  package init(
-    name: String, subject: Check.Subject, role: String?, basis: String?, verdict: String,
-    reading: Reading
-  ) {
-    self.name = name
-    self.subject = subject
-    self.verdict = Validity(rawValue: verdict) ?? .unknown
-    self.reading = reading
-    let guarantee = Guarantee(rawValue: name)
-    let basis = basis.flatMap(Check.Basis.init)
-    self.role =
-      role.flatMap(RunFindings.Role.init)
-      ?? guarantee.role(
-        isNamed: basis == .expected && !Guarantee.ofSchema.contains(guarantee),
-        isPromised: basis == .promised)
+  package var neverRecovered: Bool { context.clientsNeverRecovered > 0 || self[.rto] == .infinity }
+
+  /// Whether all lost service ended. It is unknown if the run was too short to show that.
+  package var serviceReturned: Validity {
+    guard !neverRecovered else { return .violated }
+    return switch context.service?.loss?.ending {
+    case .never: .violated
+    // The faults of a swarm go on until the load ends.
+    case .unknown: isDrawn ? .holds : .unknown
+    case .ended, nil: .holds
+    }
+  }
+
+  /// Lets some checks fail nothing. Their verdicts remain.
+  package mutating func waive(where isWaived: (CheckRecord) -> Bool) {
+    for index in checks.indices where isWaived(checks[index]) { checks[index].waive() }
+  }
+
+  /// Marks the run as one of a swarm. The scenario's limits are for its own faults, and one run may
+  /// have nothing to check. The swarm's report says if that is so in every run.
+  package mutating func markAsDrawn() {
+    waive {
+      $0.subject == .figure || $0.outcome == .unknown && ($0.subject == .evidence || $0.isEmpty)
+    }
+    requirements = []
+    isDrawn = true
+    isOutsideFaultModel = brokenAssumptions.contains {
+      BrokenAssumption(rawValue: $0)?.isFromFault != false
+    }
+  }
+
+  private func check(_ name: RunCheck) -> CheckRecord? {
+    checks.first { $0.subject != .guarantee && $0.name == name.rawValue }
   }
 }
 

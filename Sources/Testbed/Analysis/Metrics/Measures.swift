@@ -290,7 +290,7 @@ extension Measures {
       rpoOperations: losses.count, rpoSeconds: rpo.seconds)
     measureOutages(recoveries, of: recording, scenario)
     lostService = LostService(
-      service, recording, recoveries, names: residents.names,
+      service, recording, recoveries, loadEnd, names: residents.names,
       excluded: tiedClients > 0 ? recoveries.tiedClients : [])
     // A larger pool of clients may serve the requests that this one leaves waiting.
     if served.lacksClients, strandedClients == 0, lostService?.ending == .never {

@@ -54,7 +54,7 @@ struct RecoveryTimes {
   /// Whether the load ended so soon after a fault that an open outage could still have ended.
   private let hasEndedTooSoon: Bool
   /// See `Recording.timeToRecover(in:rerouting:)`.
-  private let timeToRecover: Duration
+  let timeToRecover: Duration
   /// The clients that cannot leave a region which is down for good, or until the end of the load.
   let tiedClients: Set<Int>
 

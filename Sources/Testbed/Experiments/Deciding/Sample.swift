@@ -68,7 +68,7 @@ package struct Sample: Sendable {
   package private(set) var survivorsWithoutPrimary: Int?
   @Indirect package var evidence: RunEvidence
   /// What happened in the run, as it was simulated.
-  package private(set) var findings: RunFindings?
+  package var findings: RunFindings?
   /// Whether a run at the real load replaces its metrics of normal operation.
   var hasRealLoadRun: Bool = false
   /// Whether a run with the operator and the lag at their p95 replaces its metrics of recovery.
@@ -182,14 +182,14 @@ package struct Sample: Sendable {
       run.evidence.cell?.failure != nil && measures.ok > 0
       && run.faults.allSatisfy { $0.effect == 0 }
     // A runbook is written for one failure, and need not fit a cell's.
-    let checks = run.checks.filter {
-      !(isCell && $0.subject == .figure) && !(isUnaffected && $0.subject == .evidence)
-        && !(vendor.voidsGuarantees && $0.outcome != .violated)
+    var findings: RunFindings = run.findingsWithoutRequirements
+    findings.waive {
+      isCell && $0.subject == .figure || isUnaffected && $0.subject == .evidence
+        || vendor.voidsGuarantees && $0.outcome != .violated
     }
-    let fallback: Validity = vendor.voidsGuarantees ? .holds : .unknown
+    let checks: [CheckRecord] = findings.checks
     self.init(
-      seed: run.seed, digest: run.digest,
-      outcome: run.isBelievable ? checks.map(\.outcome).max() ?? fallback : .unknown,
+      seed: run.seed, digest: run.digest, outcome: findings.outcome,
       broken: checks.filter { $0.outcome == .violated }.map(\.name),
       unclear: checks.filter { $0.outcome == .unknown }.map(\.name),
       verdicts: run.checks.filter { Sample.isProperty($0, measures) }.map {
@@ -200,8 +200,7 @@ package struct Sample: Sendable {
       // A failure blocks the few clients of a sample. The capacity of its resources is checked by itself.
       unasked: run.evidence.cell?.failure == nil ? measures.unasked : 0,
       bill: run.bill,
-      gap: checks.first { $0.name == "evidence" && $0.outcome == .unknown }?.verdict
-        .explanation,
+      gap: checks.first { $0.name == "evidence" && $0.outcome == .unknown }?.explanation,
       measures: measures.all, figures: figures, evidence: run.evidence)
     for measure in measures.all { unknownReasons[measure] = measures.unknownReason(of: measure) }
     undecided = run.checks.filter { $0.verdict.validity == .unknown && $0.verdict.judged > 0 }.map(
@@ -235,7 +234,7 @@ package struct Sample: Sendable {
       !$0.isSurvived && $0.until < .zero + (run.loadEnded - run.start)
     }
     percentiles = measures.percentileSamples
-    findings = run.findings
+    self.findings = findings
     noteLowerBounds(of: measures)
     (races, events) = (Races(run), run.events)
     // A comparison retains many samples, and only the races needed this.

@@ -94,11 +94,15 @@ package struct Campaign {
   ) throws -> RunRecord {
     var (scenario, changes) =
       piece.variation.map { swarms[piece.design].scenario($0) } ?? (scenarios[piece.design], [])
-    // A sweep does not check requirements, so a limit on RTO is no reason to measure it.
-    scenario.requirements.removeAll { if case .guarantee = $0.subject { false } else { true } }
+    // Requirements are for the scenario's own faults, and those on metrics can need repetitions of the run.
+    let checksAll: Bool = piece.variation == nil && options.probesRecovery
+    let unchecked: [Requirement] = scenario.requirements.filter {
+      if case .guarantee = $0.subject { false } else { !checksAll }
+    }
+    scenario.requirements.removeAll(where: unchecked.contains)
     let result = try Runner.run(scenario, seed: piece.variation?.seed ?? piece.seed, options)
     // A recovery time that only some runs needed for their checks would not stand for the sweep.
-    var record = RunRecord(result.run, drawn: changes) {
+    var record = RunRecord(result.run, drawn: changes, unchecked: unchecked) {
       options.probesRecovery || !$0.isRecoveryTime || scenario.limits($0)
     }
     record.seed = piece.seed

@@ -1,15 +1,26 @@
 // Rebuilds the failed runs of a results file as scenarios, from nothing but the file.
 
+import Analysis
 import ScenarioFile
 
 extension ResultsFile {
-  /// Returns the scenario of each run with the outcome `violated`, and a sentence for each that cannot be read.
+  /// Returns the scenario of each run that broke a promise, an invariant, an expectation or a requirement, and a sentence for each that cannot be read.
   package func failures(catalog: Catalog) throws -> ([Scenario], warnings: [String]) {
+    var failed: Set<[String]> = []
+    for variant in plan.designs.map(\.variant) {
+      try findings(of: variant) { run in
+        guard run.outcome == .violated || run.violations.contains(where: \.isForbidden) else {
+          return
+        }
+        failed.insert([variant, "\(run.seed ?? 0)"])
+      }
+    }
     let runs: [[String]] = try rows(
       """
       SELECT variant, seed, drawn, run_seed FROM runs JOIN designs USING (variant)
-      WHERE outcome = 'violated' ORDER BY seed, designs.rowid
-      """)
+      ORDER BY seed, designs.rowid
+      """
+    ).filter { failed.contains([$0[0], $0[1]]) }
     var designs: [String: Result<Scenario, ScenarioError>] = [:]
     var (scenarios, warnings): ([Scenario], [String]) = ([], [])
     for run in runs {

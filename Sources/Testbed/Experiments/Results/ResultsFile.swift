@@ -4,6 +4,7 @@
 // A run is known by its variant and seed, and gives the same digest wherever it is run. So a sweep can go on where it was
 // ended, and parts that ran elsewhere can be joined in any order, any of them twice.
 
+import Analysis
 import Checking
 import Foundation
 import Histories
@@ -278,9 +279,10 @@ extension SweepPlan.Design {
 
 extension RunRecord {
   fileprivate var columns: NamedValues {
+    let context: RunFindings.Context = findings.context
     let fixed: NamedValues = [
       ("run_seed", .integer(Int64(runSeed))), ("digest", .text(digest)),
-      ("outcome", .text(outcome.rawValue)), ("operations", .integer(Int64(operations))),
+      ("outcome", .text(findings.outcome.rawValue)), ("operations", .integer(Int64(operations))),
       ("complaints", .text(complaints.joined(separator: "\n"))), ("drawn", .text(drawn)),
       ("unjudged", .text(unjudged)), ("overloaded", .integer(isOverloaded ? 1 : 0)),
       ("service", context.service.map { .text(StoredJSON.text(of: $0)) } ?? .null),
@@ -291,6 +293,7 @@ extension RunRecord {
       ("assumptions", .text(context.assumptions.joined(separator: "\n"))),
       ("remarks", .text(context.remarks.joined(separator: "\n"))),
       ("gaps", .text(StoredJSON.text(of: context.gaps ?? []))),
+      ("requirements", .text(StoredJSON.text(of: findings.requirements.map(StoredLimit.init)))),
     ]
     let metrics: NamedValues = figures.map { ($0.column, $0.value.map(Datum.real) ?? .null) }
     return fixed + metrics
@@ -300,14 +303,14 @@ extension RunRecord {
 extension RunRecord.Check {
   fileprivate var columns: NamedValues {
     func optional(_ text: String?) -> Datum { text.map(Datum.text) ?? .null }
-    let isWell = record.verdict == .holds && outcome == .holds
+    let isWell = record.verdict == .holds && record.outcome == .holds
     let reading = record.subject == .guarantee ? record.reading : nil
     return [
       ("name", .text(record.name)), ("subject", .text(record.subject.rawValue)),
-      ("basis", .text(basis.rawValue)), ("expectation", .text(expectation)),
-      ("verdict", .text(record.verdict.rawValue)), ("outcome", .text(outcome.rawValue)),
+      ("basis", .text(record.basis.rawValue)), ("expectation", .text(record.expectation)),
+      ("verdict", .text(record.verdict.rawValue)), ("outcome", .text(record.outcome.rawValue)),
       ("anomaly", optional(anomaly)), ("cause", optional(cause)),
-      ("explanation", optional(isWell ? nil : explanation)),
+      ("explanation", optional(isWell ? nil : record.explanation)),
       ("role", optional(reading == nil ? nil : record.role.rawValue)),
       ("result", optional(reading?.value)),
       ("counts_rows", reading?.countsRows.map { .integer($0 ? 1 : 0) } ?? .null),

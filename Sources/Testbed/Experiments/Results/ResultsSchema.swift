@@ -50,6 +50,7 @@ package enum ResultsSchema {
       assumptions TEXT,             -- what the simulation takes for granted, one per line
       remarks TEXT,                 -- what else the scorecard says, one per line
       gaps TEXT,                    -- input that was not modeled as written, in JSON; NULL before 0.7.0
+      requirements TEXT,            -- the verdict on each requirement, in JSON; NULL before 0.8.0
     \(Measure.standard.map { "  \(column($0)) REAL" }.joined(separator: ",\n")),
       PRIMARY KEY (variant, seed)) WITHOUT ROWID;
 

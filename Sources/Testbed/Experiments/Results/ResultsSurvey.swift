@@ -40,11 +40,12 @@ extension ResultsFile {
     // A broken assumption waives only some promises. A guarantee that is still promised is inside the fault model.
     return try connection.rows(
       """
-      SELECT variant, name, anomaly, \(cause), outcome = 'holds' AS expected,
+      SELECT variant, name, anomaly || CASE WHEN verdict = 'holds' THEN ' that healed' ELSE '' END,
+        \(cause), outcome = 'holds' AS expected,
         waived AND basis <> 'promised' AND outcome = 'holds' AS outside, count(*) AS runs,
         coalesce(min(CASE WHEN NOT waived THEN seed END), min(seed))
       FROM (SELECT *, \(brokeAssumptions("checks")) AS waived FROM checks
-        WHERE subject = 'guarantee' AND verdict = 'violated' AND anomaly IS NOT NULL)
+        WHERE subject = 'guarantee' AND (verdict = 'violated' OR course = 'healed') AND anomaly IS NOT NULL)
       GROUP BY 1, 2, 3, 4, 5, 6 ORDER BY outside, expected, runs DESC, 1, 2, 3, 4
       """
     ).map { row in

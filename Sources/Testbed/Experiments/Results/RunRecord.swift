@@ -17,7 +17,7 @@ package struct RunRecord: Sendable {
   /// What a guide learns from it.
   var coverage: Coverage?
   let digest: String
-  let outcome: Validity
+  let findings: RunFindings
   let operations: Int
   /// What was changed for this seed, a line each.
   let drawn: String
@@ -29,7 +29,6 @@ package struct RunRecord: Sendable {
   /// Those that its catalog has besides, as far as they were measured.
   let ownFigures: [(name: String, value: Double)]
   let checks: [Check]
-  let context: RunFindings.Context
   let events: [Event]
   /// Bugs of ours and slips of the strategy.
   package let complaints: [String]
@@ -40,14 +39,10 @@ package struct RunRecord: Sendable {
   /// The `cause` of an anomaly that no fault overlapped.
   static let noFault: String = "no fault"
 
-  package var isAsExpected: Bool { outcome == .holds }
+  package var isAsExpected: Bool { findings.outcome == .holds }
 
   struct Check: Sendable {
     let record: CheckRecord
-    let basis: Analysis.Check.Basis
-    let expectation: String
-    let outcome: Validity
-    let explanation: String
     /// The first anomaly's name, and the faults that were there meanwhile.
     let anomaly: String?
     let cause: String?
@@ -67,8 +62,12 @@ package struct RunRecord: Sendable {
 
   /// - Parameters:
   ///   - drawn: What was changed for this seed, as `--set` has it.
+  ///   - unchecked: The scenario's requirements that the run left out.
   ///   - keeps: Whether to store a metric.
-  package init(_ run: Run, drawn: [String] = [], keeps: (Measure) -> Bool = { _ in true }) {
+  package init(
+    _ run: Run, drawn: [String] = [], unchecked: [Requirement] = [],
+    keeps: (Measure) -> Bool = { _ in true }
+  ) {
     self.drawn = drawn.joined(separator: "\n")
     variant = run.variant ?? ""
     (seed, runSeed, digest, complaints) = (run.seed, run.seed, run.digest, run.complaints)
@@ -81,20 +80,22 @@ package struct RunRecord: Sendable {
     ownFigures = run.measures.added.compactMap { measure, _ in
       run.value(of: measure).map { (measure.name, $0) }
     }
-    let isDrawn = !drawn.isEmpty
-    let outcomes = run.checks.map { isDrawn ? $0.drawnOutcome : $0.outcome }
-    outcome = run.isBelievable ? outcomes.max() ?? .unknown : .unknown
-    checks = zip(run.checks, outcomes).map { check, outcome in
+    var findings: RunFindings = drawn.isEmpty ? run.findings : run.findingsWithoutRequirements
+    findings.requirements += unchecked.map {
+      RunFindings.Limit(
+        name: $0.name, text: $0.text, verdict: .unknown,
+        detail: "--checks-only does not check requirements")
+    }
+    if !drawn.isEmpty { findings.markAsDrawn() }
+    self.findings = findings
+    checks = zip(run.checks, findings.checks).map { check, record in
       let anomaly = check.verdict.anomalies.first
       return Check(
-        record: CheckRecord(check), basis: check.basis, expectation: check.expectation,
-        outcome: outcome,
-        explanation: check.verdict.explanation, anomaly: anomaly?.name,
+        record: record, anomaly: anomaly?.name,
         cause: check.name == RunCheck.assumptions.rawValue
           && !run.brokenAssumptions.contains(where: \.isFromFault)
           ? Self.ownSettings : anomaly.map { run.faults(during: $0) })
     }
-    context = run.findings.context
     events = RunRecord.events(of: run)
   }
 
@@ -131,15 +132,6 @@ extension Anomaly {
     guard let begin = operations.calls.min(), var end = operations.calls.max() else { return nil }
     for time in operations.returns where time != History.never { end = max(end, time) }
     return (Instant(nanoseconds: begin), Instant(nanoseconds: end))
-  }
-}
-
-extension Check {
-  /// The outcome in a swarm, where one run may have nothing to check. The report says if that is so in every run.
-  fileprivate var drawnOutcome: Validity {
-    // Its runbook is for the file's own faults.
-    if subject == .figure { return .holds }
-    return outcome == .unknown && (subject == .evidence || verdict.judged == 0) ? .holds : outcome
   }
 }
 

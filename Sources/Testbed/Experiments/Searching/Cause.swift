@@ -46,9 +46,10 @@ package struct Cause {
     store: RunOptions.StoreKind = .memory
   ) throws {
     options.store = store
-    run = try Runner.run(scenario, seed: seed, options).run
-    guard let signature = try run.signature(of: check) else { return nil }
-    (self.signature, self.scenario, self.threads) = (signature, scenario, threads)
+    guard let found = try Runner.findViolation(named: check, in: scenario, seed: seed, &options)
+    else { return nil }
+    (run, signature) = (found.result.run, found.signature)
+    (self.scenario, self.threads) = (scenario, threads)
   }
 
   /// How many instants are looked at before those that close in on when it became certain.

@@ -12,25 +12,25 @@ struct Circumstances: Sendable {
   private let keptAssumptions: Bool
   private let quiesced: Bool
 
-  init(of signature: Signature, in run: Run, _ scenario: Scenario) {
+  init(of signature: Signature, in run: Run, _ scenario: Scenario) throws {
     check = signature.check
-    wasPromised = Self.isPromised(check, in: run, scenario)
+    wasPromised = try Self.isPromised(check, in: run, scenario)
     keptAssumptions = !run.brokeAssumptions
     quiesced = run.unfinished.isEmpty
   }
 
   /// Returns whether a run that shows the anomaly meets the conditions too.
-  func hold(in run: Run, _ scenario: Scenario) -> Bool {
+  func hold(in run: Run, _ scenario: Scenario) throws -> Bool {
     if keptAssumptions, run.brokeAssumptions { return false }
     if quiesced, !run.unfinished.isEmpty { return false }
-    return !wasPromised || Self.isPromised(check, in: run, scenario)
+    return try !wasPromised || Self.isPromised(check, in: run, scenario)
   }
 
   /// An expectation hides whether a guarantee is also promised, so the run is repeated without expectations in that case.
-  private static func isPromised(_ name: String, in run: Run, _ scenario: Scenario) -> Bool {
-    func basis(in run: Run?) -> Check.Basis? { run?.checks.first { $0.name == name }?.basis }
+  private static func isPromised(_ name: String, in run: Run, _ scenario: Scenario) throws -> Bool {
+    func basis(in run: Run) -> Check.Basis? { run.checks.first { $0.name == name }?.basis }
     guard basis(in: run) == .expected else { return basis(in: run) == .promised }
-    let again = try? Runner.run(scenario.derived(for: .unpredicted), seed: run.seed, .forSearching)
-    return basis(in: again?.run) == .promised
+    let again = try Runner.run(scenario.derived(for: .unpredicted), seed: run.seed, .forSearching)
+    return basis(in: again.run) == .promised
   }
 }

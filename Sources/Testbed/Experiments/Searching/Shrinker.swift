@@ -52,6 +52,8 @@ package struct Shrinker {
     let witness: History
     /// Whether nothing else came out otherwise than its file says.
     let isAsExpected: Bool
+    /// Whether the rule held again in the end.
+    let hasHealed: Bool
   }
 
   /// What must be shown.
@@ -87,26 +89,46 @@ package struct Shrinker {
   ) throws {
     options.store = store
     options.recordsTurns = true
-    let result = try Runner.run(scenario, seed: seed, options)
-    guard let signature = try result.run.signature(of: check) else { return nil }
+    guard
+      let (signature, result) = try Runner.findViolation(
+        named: check, in: scenario, seed: seed, &options)
+    else { return nil }
     self.signature = signature
     self.threads = threads
-    circumstances = Circumstances(of: signature, in: result.run, scenario)
+    circumstances = try Circumstances(of: signature, in: result.run, scenario)
     first = Small(result, of: scenario, showing: signature, isAsExpected: false)
     best = first
+    for length in RunCut.lengths(showing: signature, in: result.run, of: scenario) {
+      guard let short = attempt(scenario.cut(to: length), seeds: 1) else { continue }
+      best = short
+      break
+    }
     prepare()
   }
 
   /// Leaves out what is about other checks, and expects this one to fail.
   private mutating func prepare() {
     let nothing = Setting(.map([]))
+    var source: Setting = best.scenario.source
+    var expectation: Setting?
+    switch signature.kind {
+    case .check where best.hasHealed:
+      // Only an invariant can be made to fail a run in which it heals.
+      guard let index = best.scenario.invariants.firstIndex(where: { $0.name == signature.check })
+      else { break }
+      source = source.changed(by: ["invariants.\(index).when=always"], Problems())
+      expectation = .word("violated")
+    case .check: expectation = .word("violated")
+    case .limit: expectation = source["expect"]?[signature.check]
+    case .count: expectation = .word("> 0")
+    case .neverRecovered, .lostService: break
+    }
     let head = nothing.with("name", .word(first.scenario.name)).with("seed", .word("\(first.seed)"))
-    let others = ["requirements", "failures", "cost", "runbook", "invariants"]
-    let always = ["name", "seed", "about", "bug", "preset", "expect"]
-    for names in [always + others, always] {
+    for derivation in [Derivation.bareCounterexample, .counterexample] {
+      let rest: Setting = best.scenario.settings(for: derivation, from: source)
       // An invariant of the scenario's own is no guarantee that `expect` knows.
-      for expected in [nothing.with(signature.check, .word("violated")), nothing] {
-        let tree = Setting(.map(head.entries + first.scenario.source.without(names).entries))
+      for expected in [expectation.map { nothing.with(signature.check, $0) } ?? nothing, nothing] {
+        let tree = Setting(.map(head.entries + rest.without(["name", "seed"]).entries))
         if let small = attempt(tree.with("expect", expected), seeds: seeds, orLarger: true) {
           best = small
           return
@@ -225,7 +247,8 @@ package struct Shrinker {
         guard result.run.shows(signature), isAsExpected || !mustBeAsExpected else { return nil }
         let small = Small(result, of: scenario, showing: signature, isAsExpected: isAsExpected)
         guard limit.map({ small.size < $0 }) ?? true else { return nil }
-        return circumstances.hold(in: result.run, scenario) ? small : nil
+        // A candidate that cannot be repeated is no improvement.
+        return (try? circumstances.hold(in: result.run, scenario)) == true ? small : nil
       },
       each: { _, result in
         runs += 1
@@ -243,7 +266,10 @@ extension Shrinker.Small {
       size: Shrinker.Size(scenario, operations: scenario.script?.count ?? result.turns.count),
       history: result.run.history, turns: result.turns, steppedTurns: result.steppedTurns,
       witness: result.run.anomaly(of: signature)?.operations ?? History(),
-      isAsExpected: isAsExpected)
+      isAsExpected: isAsExpected,
+      hasHealed: result.run.checks.contains {
+        $0.name == signature.check && $0.verdict.validity == .holds
+      })
   }
 
   /// Its file: what is expected is what it shows, and beside each turn of its script stands what came of it.

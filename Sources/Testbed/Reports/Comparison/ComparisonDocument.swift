@@ -30,14 +30,7 @@ extension ComparisonTable {
       ?? document(command: command, about: about, hasCharts: true).html
   }
 
-  /// It is green only if every design is sound, and meets the requirements.
-  private var opening: ScoreTable {
-    var scorecard = comparison.scoreTable
-    scorecard.isClear =
-      scorecard.isClear
-      && Decision(comparison.candidates).entries.allSatisfy { $0.verdict == .holds }
-    return scorecard
-  }
+  private var opening: ScoreTable { comparison.decidedScoreTable }
 
   private var decisionReport: DecisionReport? {
     guard comparison.hasRequirements else { return nil }

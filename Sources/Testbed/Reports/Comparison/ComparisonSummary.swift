@@ -90,8 +90,11 @@ extension Comparison {
     }
   }
 
-  var scoreTable: ScoreTable {
-    ScoreTable(name, candidates.map(DesignScore.init), isClear: verdict == .holds)
+  var scoreTable: ScoreTable { ScoreTable(name, candidates.map { DesignScore($0) }) }
+
+  /// The same with the requirements. It is green only if every design is sound, and meets them.
+  var decidedScoreTable: ScoreTable {
+    ScoreTable(name, Decision(candidates).entries.map { DesignScore($0) })
   }
 
   /// One sentence for each design that failed a promise of its strategy or an expectation of the scenario.

@@ -18,7 +18,7 @@ struct CurveHarm {
   init(_ curve: Curve) {
     axis = curve.axis
     names = curve.lines.map(\.name)
-    scores = curve.lines.map { $0.points.map(DesignScore.init) }
+    scores = curve.lines.map { $0.points.map { DesignScore($0) } }
     scorecard = ScoreTable(curve.comparison.name, scores.flatMap(\.self))
   }
 

@@ -84,6 +84,8 @@ package struct Document {
   package let title: String
   /// What happened to the data of each design. It opens the report.
   var scorecard: ScoreTable?
+  /// Whether the page stresses only the first of the scorecard's sentences and the headline.
+  var hasOneHeadline: Bool = false
   /// Sentences that stand before the headline, in a report without a scorecard.
   package var findings: [Cell] = []
   /// The answer, in one sentence. It can be empty if there is a scorecard or there are findings.

@@ -8,8 +8,11 @@ extension Document {
     let (open, folded) = (
       sections.filter { $0.prominence == .main }, sections.filter { $0.prominence != .main }
     )
+    let joined: Markup? =
+      hasOneHeadline ? scorecard?.markup(concluding: Cell(headline, verdict)) : nil
     return Page(
-      title: title, opening: scorecard?.markup() ?? "", findings: findings, lead: headline,
+      title: title, opening: joined ?? scorecard?.markup() ?? "", findings: findings,
+      lead: joined == nil ? headline : "",
       verdict: verdict,
       body: open.map(\.markup).joined()
         + .section("Details", (folded + [context]).map(\.markup).joined()),

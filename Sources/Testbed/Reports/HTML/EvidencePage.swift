@@ -96,7 +96,7 @@ extension SweepReport {
   }
 
   /// Returns the table row of a strategy's promise or a scenario's expectation.
-  private func checked(_ row: Row, _ group: Group, _ scenario: Scenario?) -> [Markup] {
+  private func checked(_ row: CheckTally, _ group: Group, _ scenario: Scenario?) -> [Markup] {
     let objective = row.expectation.isEmpty ? row.name : "\(row.name) \(row.expectation)"
     var cells = [group.title, objective, row.basis == .promised ? "promise" : "expectation"]
     let expected = scenario?.expectations.first { $0.name == row.name }?.subject
@@ -170,9 +170,9 @@ extension SweepReport {
 
   private var digests: Markup {
     let rows = groups.flatMap { group in
-      zip(group.samples, group.sampleOutcomes).map { sample, outcome -> [Markup] in
+      group.samples.map { sample -> [Markup] in
         [
-          "\(group.title)", "\(sample.seed)", outcome.badge,
+          "\(group.title)", "\(sample.seed)", sample.score.badge,
           "<code>\(sample.digest)</code>",
         ]
       }

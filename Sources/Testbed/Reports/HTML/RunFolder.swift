@@ -88,8 +88,7 @@ package final class RunFolder: Sendable {
     return scenarios.prefix(Self.mostScorecards).map { scenario, runs in
       let designs = Dictionary(grouping: runs, by: \.design).sorted { $0.key < $1.key }
       return ScoreTable(
-        scenario, designs.map { DesignScore($0, $1.map(\.findings)) },
-        isClear: runs.allSatisfy { $0.order.0 == 2 })
+        scenario, designs.map { DesignScore($0, $1.map(\.findings)) })
     }
   }
 
@@ -135,12 +134,12 @@ package final class RunFolder: Sendable {
     func text(_ value: String?) -> JSON { value.map { .string($0) } ?? .null }
     func number(_ value: Double?) -> JSON { value.map { .number($0) } ?? .null }
     let name = String(fileName.dropLast(".json".count))
-    let outcome = run.fullOutcome
+    let outcome: DesignScore = run.score
     let fields: [(String, JSON)] = [
       ("name", .string(name)), ("scenario", text(run.scenario)), ("variant", text(run.variant)),
       ("strategy", text(run.strategy)), ("outcome", text(run.outcome)),
-      ("requirementsVerdict", .string(outcome.requirements.rawValue)),
-      ("harm", text(outcome.harm?.rawValue)), ("tone", .string(outcome.tone.rawValue)),
+      ("requirementsVerdict", .string(outcome.requirementsVerdict.rawValue)),
+      ("harm", text(outcome.harms.worst?.rawValue)), ("tone", .string(outcome.tone.rawValue)),
       ("seed", run.seed.map(JSON.seed) ?? .null),
       ("broken", .array(run.violatedChecks.map { .string($0.name) })),
       ("lost", number(run.lostAcknowledgedWrites)), ("availability", number(run.availability)),

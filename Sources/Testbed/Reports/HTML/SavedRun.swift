@@ -20,6 +20,8 @@ package struct SavedRun: Decodable, Sendable {
     let name: String
     let verdict: String
     let basis: String?
+    let expected: String?
+    let outcome: String?
     let explanation: String?
     let role: String?
     let finding: Finding?
@@ -28,6 +30,7 @@ package struct SavedRun: Decodable, Sendable {
   struct Requirement: Decodable {
     let requirement: String
     let verdict: String
+    let detail: String?
   }
 
   struct Recovery: Decodable {
@@ -72,10 +75,15 @@ package struct SavedRun: Decodable, Sendable {
   var findings: RunFindings {
     let records = (checks ?? []).map { check in
       // Releases before 0.6.0 wrote no role, so the name tells the subject.
-      let isOfRun = RunCheck(rawValue: check.name) != nil || figures?[check.name] != nil
+      let isLimit: Bool = figures?[check.name] != nil || check.name == RunCheck.runbook.rawValue
+      let subject: Analysis.Check.Subject =
+        check.role != nil
+        ? .guarantee
+        : isLimit ? .figure : RunCheck(rawValue: check.name) == nil ? .guarantee : .evidence
       return CheckRecord(
-        name: check.name, subject: check.role == nil && isOfRun ? .evidence : .guarantee,
-        role: check.role, basis: check.basis, verdict: check.verdict,
+        name: check.name, subject: subject, role: check.role, basis: check.basis,
+        expectation: check.expected ?? "", verdict: check.verdict,
+        outcome: Self.validity(of: check.outcome ?? outcome), explanation: check.explanation ?? "",
         reading: Reading(
           value: check.finding?.value, countsRows: check.finding?.countsRows,
           distance: check.finding?.distance ?? 0,
@@ -83,24 +91,23 @@ package struct SavedRun: Decodable, Sendable {
           course: check.finding?.course.flatMap(Reading.Course.init),
           seconds: check.finding?.seconds))
     }
-    return RunFindings(
+    var findings = RunFindings(
       checks: records, isBelievable: complaints?.isEmpty ?? true,
-      context: context ?? RunFindings.Context()
-    ) {
-      figures?[$0.name]??.value ?? ($0 == .lostAcknowledgedWrites ? lostAcknowledgedWrites : nil)
+      context: context ?? RunFindings.Context(),
+      values: (figures ?? [:]).compactMapValues { $0?.value })
+    findings[.lostAcknowledgedWrites] = findings[.lostAcknowledgedWrites] ?? lostAcknowledgedWrites
+    findings.requirements = (requirements ?? []).map {
+      RunFindings.Limit(
+        name: String($0.requirement.prefix { $0 != " " }), text: $0.requirement,
+        verdict: Validity(rawValue: $0.verdict) ?? .unknown, detail: $0.detail)
     }
+    return findings
   }
 
-  var fullOutcome: RunOutcome {
-    let verdict: Validity =
-      outcome == "as-expected" ? .holds : outcome == "not-as-expected" ? .violated : .unknown
-    var outcome = RunOutcome(
-      verdict,
-      requirements: (requirements ?? []).map {
-        ($0.requirement, Validity(rawValue: $0.verdict) ?? .unknown)
-      })
-    outcome.harm = DesignScore(designName, [findings]).harms.worst
-    return outcome
+  var score: DesignScore { DesignScore(designName, [findings]) }
+
+  private static func validity(of outcome: String?) -> Validity {
+    Validity.allCases.first { $0.outcome == outcome } ?? .unknown
   }
 
   /// Whether a run repeats this one. The digest does not cover the invariants and expectations, which may have been edited.
@@ -119,21 +126,20 @@ package struct SavedRun: Decodable, Sendable {
 
   /// The page of a run that cannot be repeated: its scorecard, and the text report that was saved with it.
   func page(named name: String, report: String, more: [Document.Section]) -> String {
-    let outcome = fullOutcome
+    let score: DesignScore = score
     let problems = [
-      outcome.checks == .holds ? nil : "The run's outcome is: \(outcome.checks.outcomeText).",
-      outcome.requirementSentence(subject: designName),
+      score.outcome == .holds ? nil : "The run's outcome is: \(score.outcome.outcomeText).",
+      score.requirementSentence(subject: designName),
     ]
     let note =
       "This page has no charts, because this build could not repeat the run quickly from its scenario file. For the charts, add --html FILE to its replay command."
     var document = Document(
       title: [scenario ?? name, seed.map { "seed \($0)" }].compactMap(\.self).joined(
         separator: ", "),
-      headline: problems.compactMap(\.self).joined(separator: " "), verdict: outcome.worst,
+      headline: problems.compactMap(\.self).joined(separator: " "), verdict: score.worst,
       sections: [Document.Section("Saved report", .main, [.note(note), .code([report])])] + more,
       scope: name)
-    document.scorecard = ScoreTable(
-      scenario ?? name, [DesignScore(designName, [findings])], isClear: outcome.worst == .holds)
+    document.scorecard = ScoreTable(scenario ?? name, [score])
     return document.html
   }
 }

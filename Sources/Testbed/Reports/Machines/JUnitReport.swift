@@ -2,6 +2,7 @@
 
 import Analysis
 import Checking
+import Experiments
 import Histories
 
 /// A JUnit XML report of runs.
@@ -26,14 +27,14 @@ public struct JUnitReport {
     let open =
       "  <testcase classname=\"\(Escape.xml(run.scenario))\" name=\"\(Escape.xml(name))\" "
       + "time=\"\(fixed(run.wallSeconds, 3))\""
-    let outcome = RunOutcome(run)
-    guard outcome.worst != .holds else {
+    let findings: RunFindings = run.findings
+    guard findings.worst != .holds else {
       cases += open + "/>\n"
       return
     }
     // What did not come out is a failure; what nobody can tell is an error, as that of a test that did not run.
     let element: String
-    switch enforcesRequirements ? outcome.worst : run.verdict {
+    switch enforcesRequirements ? findings.worst : findings.outcome {
     case .violated: (element, failures) = ("failure", failures + 1)
     case .unknown: (element, errors) = ("error", errors + 1)
     case .holds: (element, skipped) = ("skipped", skipped + 1)

@@ -18,8 +18,9 @@ extension SweepReport {
       + measures.map { "\($0.name) (\($0.unit.name))" } + checks
     var out = CSV.line(head + requirements)
     for group in groups {
-      for (sample, outcome) in zip(group.samples, group.sampleOutcomes) {
-        let unmet: [[String]] = hasRequirements ? [outcome.missed, outcome.unknown] : []
+      for sample in group.samples {
+        let unmet: [[String]] =
+          hasRequirements ? [.violated, .unknown].map(sample.requirements) : []
         let verdicts: [String] =
           checks.map { sample.verdict(on: $0)?.rawValue ?? "" }
           + unmet.map { $0.joined(separator: "; ") }

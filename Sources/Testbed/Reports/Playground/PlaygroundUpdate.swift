@@ -75,7 +75,7 @@ package enum PlaygroundUpdate {
   /// - Parameter runs: Those that have finished.
   package static func scorecard(_ runs: [Run], isComplete: Bool) -> JSON {
     var scorecard = ScoreTable(runs)
-    scorecard.isClear = scorecard.isClear && isComplete
+    scorecard.isComplete = isComplete
     func problems(isViolated: Bool) -> [String] {
       runs.filter { ($0.verdict == .violated) == isViolated }.compactMap { run in
         run.failureBesidesScorecard.map { "\(run.designName): \($0)." }

@@ -47,11 +47,12 @@ struct DesignChapter {
     }
     if blocks.allSatisfy(\.isEmpty), wrong.isEmpty { blocks = [.paragraph("No check failed.")] }
     let strategy = run.designName == run.strategy ? "" : " (\(run.strategy))"
-    let outcome = RunOutcome(run)
+    let outcome = DesignScore(run)
     let isStated: Bool =
-      outcome.harm != nil && outcome.requirements == .holds && run.failureBesidesScorecard == nil
+      !outcome.harms.isEmpty && outcome.requirementsVerdict == .holds
+      && run.failureBesidesScorecard == nil
     let title =
-      "\(run.designName)\(strategy)" + (isStated && !repeatsHarm ? "" : ": \(outcome.text)")
+      "\(run.designName)\(strategy)" + (isStated && !repeatsHarm ? "" : ": \(outcome.outcomeText)")
     return Document.Section(title, prominence, blocks + [.html(figures)])
   }
 

@@ -219,7 +219,7 @@ public enum JSONReport {
         json("seconds") { $0.seconds }
         json("share") { $0.share }
       }
-      json("ending", "Whether every outage ended. It is unknown if the run ended too soon.") {
+      json("ending", "Whether the service came back. It is unknown if the run ended too soon.") {
         $0.ending
       }
     }

@@ -101,7 +101,7 @@ package struct RunReport {
     sections += (figures?.details(runs) ?? []) + runs.map(Self.checks) + [failedVariants] + more
     var document = Document(
       title: "\(first.scenario), seed \(first.seed)", headline: problems,
-      verdict: runs.map { RunOutcome($0).worst }.max() ?? .unknown, about: about,
+      verdict: runs.map { $0.findings.worst }.max() ?? .unknown, about: about,
       sections: sections,
       scope: "Seed \(first.seed), \(first.workload) workload"
         + (first.isSimulated ? "" : ", on real servers"),
@@ -122,7 +122,7 @@ package struct RunReport {
     runs.flatMap { run in
       [
         run.failureBesidesScorecard.map { "\(run.designName): \($0)." },
-        RunOutcome(run).requirementSentence(subject: run.designName),
+        DesignScore(run).requirementSentence(subject: run.designName),
       ]
         // The scorecard's percentile can be within the limit, because it omits these requests.
         + run.requirementResults.compactMap(\.finding.unanswered).prefix(1).map {

@@ -124,8 +124,8 @@ public struct TextReport {
   }
 
   private func conclusion(_ run: Run) -> String {
-    let outcome = RunOutcome(run)
-    return paint(run.failureSummary ?? outcome.text, outcome.tone)
+    let outcome = DesignScore(run)
+    return paint(run.failureSummary ?? outcome.outcomeText, outcome.tone)
   }
 
   private func bold(_ text: String) -> String { colours ? "\u{1b}[1m\(text)\u{1b}[0m" : text }

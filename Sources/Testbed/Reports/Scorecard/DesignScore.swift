@@ -18,6 +18,13 @@ struct DesignScore {
     var reading: Reading?
     /// The first seed with the worst verdict.
     var seed: UInt64?
+    /// The same counts for the runs in which the strategy promised it.
+    var promised: [Validity: Int] = [:]
+    /// The first seed that broke the promise.
+    var promiseSeed: UInt64?
+
+    /// Whether a violation is harm only because the strategy promised otherwise, and it did so.
+    var isBrokenPromise: Bool { role == .promised && promised[.violated] != nil }
 
     var verdict: Validity { runs.keys.max() ?? .unknown }
   }
@@ -44,6 +51,19 @@ struct DesignScore {
   private(set) var runs: Int = 0
   private(set) var firstSeed: UInt64?
   private(set) var rules: [Rule] = []
+  private(set) var checks: [CheckTally] = []
+  /// The limits of `expect:`.
+  private(set) var limits: [LimitTally] = []
+  private(set) var requirements: [LimitTally] = []
+  /// The number of runs with each outcome, and with each worst verdict on their requirements.
+  private(set) var outcomes: [Validity: Int] = [:]
+  private(set) var requirementOutcomes: [Validity: Int] = [:]
+  /// The number of runs that passed only because a violation healed.
+  private(set) var healedRuns: Int = 0
+  /// Why a decision rules the design out or leaves it open, as a sentence.
+  private(set) var objection: Scorecard.Entry?
+  /// Whether a swarm drew the faults.
+  private(set) var isSwarm: Bool = false
   private(set) var lost: Total = Total()
   private(set) var discarded: Total = Total()
   private(set) var lostUpdates: Total = Total()
@@ -62,6 +82,10 @@ struct DesignScore {
   /// The worst loss of service, and the number of runs that lost any.
   private(set) var lostService: LostService?
   private(set) var runsWithLostService: Int = 0
+  /// The runs in which requests failed to the end, apart from those with stranded clients.
+  private(set) var endlessLosses: Total = Total()
+  /// The runs that ended too soon to show whether the service returns.
+  private(set) var openLosses: Total = Total()
   private(set) var recoveryRemarks: [String] = []
   private(set) var hasFaults: Bool = false
   /// The first two distinct settings, which show whether all runs share one.
@@ -72,7 +96,8 @@ struct DesignScore {
   private(set) var remarks: [String] = []
   /// The number of runs that broke each assumption of the strategy.
   var brokenAssumptions: [String: Int] = [:]
-  private var values: [Measure: [Double]] = [:]
+  /// The values of each metric by name, for the runs that measured it.
+  private(set) var values: [String: [Double]] = [:]
 
   init(_ name: String, _ runs: [RunFindings] = []) {
     self.name = name
@@ -86,76 +111,102 @@ struct DesignScore {
     runs += 1
     firstSeed = firstSeed ?? run.seed
     conclusiveRuns += run.isConclusive ? 1 : 0
-    for rule in run.rules { add(rule, of: run) }
-    lost.add(run.values[.lostAcknowledgedWrites], seed: run.seed)
-    discarded.add(run.values[.discardedWrites], seed: run.seed)
-    lostUpdates.add(run.values[.lostUpdates], seed: run.seed)
+    addVerdicts(of: run)
+    lost.add(run[.lostAcknowledgedWrites], seed: run.seed)
+    discarded.add(run[.discardedWrites], seed: run.seed)
+    lostUpdates.add(run[.lostUpdates], seed: run.seed)
     acknowledged = acknowledged.flatMap { sum in
       context.acknowledgedWrites.map { sum + min(max($0, 0), 1 << 40) }
     }
-    unknownLosses.add(run.values[.lostAcknowledgedWrites] == nil ? 1 : 0, seed: run.seed)
+    unknownLosses.add(run[.lostAcknowledgedWrites] == nil ? 1 : 0, seed: run.seed)
     addService(of: run)
-    hasFaults = hasFaults || context.faults > 0 || run.values[.rto] ?? 0 > 0
+    hasFaults = hasFaults || context.faults > 0 || run[.rto] ?? 0 > 0
     if settings.count < 2, !settings.contains(context.setting) { settings.append(context.setting) }
     assumptions += context.assumptions.filter { !assumptions.contains($0) }
     gaps += (context.gaps ?? []).filter { !gaps.contains($0) }
     if remarks.isEmpty { remarks = context.remarks }
     for text in run.brokenAssumptions { brokenAssumptions[text, default: 0] += 1 }
-    for (measure, value) in run.values where value == .infinity || abs(value) < 1e15 {
-      values[measure, default: []].append(value)
+    for (name, value) in run.values where value == .infinity || abs(value) < 1e15 {
+      values[name, default: []].append(value)
     }
+  }
+
+  private mutating func addVerdicts(of run: RunFindings) {
+    let (outcome, isConclusive) = (run.outcome, run.isConclusive)
+    outcomes[outcome, default: 0] += 1
+    isSwarm = run.isDrawn
+    for check in run.checks {
+      let index: Int = checks.firstIndex { $0.name == check.name } ?? checks.count
+      if index == checks.count { checks.append(CheckTally(check)) }
+      checks[index].add(check, of: run)
+      if check.subject == .guarantee { add(check, seed: run.seed, isConclusive: isConclusive) }
+    }
+    if outcome == .holds, run.checks.contains(where: { $0.reading.course == .healed }) {
+      healedRuns += 1
+    }
+    for limit in run.expectedLimits { limits.add(limit, seed: run.seed) }
+    for limit in run.requirements { requirements.add(limit, seed: run.seed) }
+    if !run.requirements.isEmpty { requirementOutcomes[run.requirementsVerdict, default: 0] += 1 }
   }
 
   private mutating func addService(of run: RunFindings) {
     let context: RunFindings.Context = run.context
     let inLostRegions: Int = context.service?.clientsInLostRegions ?? 0
-    if context.clientsNeverRecovered > 0 || run.values[.rto] == .infinity {
+    if run.neverRecovered {
       let count: Int = max(1, context.clientsNeverRecovered)
       stranded.add(Double(count), seed: run.seed)
       clientsBesideStranded.add(Double(context.clients))
       tied.add(Double(min(count, inLostRegions)))
       runsWithOthersStranded += count > inLostRegions ? 1 : 0
+    } else {
+      endlessLosses.add(run.serviceReturned == .violated ? 1 : 0, seed: run.seed)
+      openLosses.add(run.serviceReturned == .unknown ? 1 : 0, seed: run.seed)
     }
-    let others = inLostRegions > 0 ? context.service?.otherRecoverySeconds : run.values[.rto]
+    let others = inLostRegions > 0 ? context.service?.otherRecoverySeconds : run[.rto]
     if let others, (0..<1e15).contains(others) { otherRecoveries.append(others) }
     if let remark = context.service?.remark, !recoveryRemarks.contains(remark) {
       recoveryRemarks.append(remark)
     }
     // An earlier release stored only the availability, and so does a vendor's statement.
-    let missing: Double = context.service == nil ? 1 - (run.values[.availability] ?? 1) : 0
+    let missing: Double = context.service == nil ? 1 - (run[.availability] ?? 1) : 0
     guard let loss = context.service?.loss ?? LostService(unavailability: missing), loss.isValid
     else { return }
     runsWithLostService += 1
     // Availability also weighs how many clients a loss affects.
     let isWorst: Bool =
-      run.values[.availability].map { $0 < values[.availability]?.min() ?? 1 }
+      run[.availability].map { $0 < values[Measure.availability.name]?.min() ?? 1 }
       ?? (loss.size > lostService?.size ?? 0)
     if lostService == nil || isWorst { lostService = loss }
   }
 
-  private mutating func add(_ result: RunFindings.Rule, of run: RunFindings) {
-    let index = rules.firstIndex { $0.name == result.name } ?? rules.count
-    if index == rules.count { rules.append(Rule(name: result.name, role: result.role)) }
-    rules[index].role = min(rules[index].role, result.role)
-    guard run.isConclusive || result.verdict != .holds else { return }
+  private mutating func add(_ check: CheckRecord, seed: UInt64?, isConclusive: Bool) {
+    let index = rules.firstIndex { $0.name == check.name } ?? rules.count
+    if index == rules.count { rules.append(Rule(name: check.name, role: check.role)) }
+    rules[index].role = min(rules[index].role, check.role)
+    let verdict: Validity = check.overall
+    guard isConclusive || verdict != .holds else { return }
+    var reading: Reading = check.reading
+    // JSON has six decimals. A run that is read from it must show the same digits.
+    reading.seconds = reading.seconds.map { ($0 * 1e6).rounded() / 1e6 }
     let rule = rules[index]
     // A violation that lasts is worse than one that heals.
     func rank(_ reading: Reading) -> (Int, Double, Double) {
       (reading.course == .healed ? 0 : 1, reading.distance, reading.seconds ?? 0)
     }
-    let isFurther =
-      result.verdict == .violated && rule.reading.map { rank(result.reading) > rank($0) } == true
-    if rule.runs.isEmpty || result.verdict > rule.verdict || isFurther {
-      rules[index].reading = result.reading
-    }
-    if rule.runs.isEmpty || result.verdict > rule.verdict { rules[index].seed = run.seed }
-    rules[index].runs[result.verdict, default: 0] += 1
+    let isWorse: Bool = rule.runs.isEmpty || verdict > rule.verdict
+    let isFurther = verdict == .violated && rule.reading.map { rank(reading) > rank($0) } == true
+    if isWorse || isFurther { rules[index].reading = reading }
+    if isWorse { rules[index].seed = seed }
+    rules[index].runs[verdict, default: 0] += 1
+    guard check.basis == .promised else { return }
+    rules[index].promised[verdict, default: 0] += 1
+    if verdict == .violated { rules[index].promiseSeed = rule.promiseSeed ?? seed }
   }
 
   subscript(rule name: String) -> Rule? { rules.first { $0.name == name } }
 
   /// A metric over the runs that measured it.
-  func spread(_ measure: Measure) -> Spread { Spread(values[measure] ?? []) }
+  func spread(_ measure: Measure) -> Spread { Spread(values[measure.name] ?? []) }
   func median(_ measure: Measure) -> Double? { spread(measure).median }
 
   /// " in 2 of 5 runs", or nothing if there is only one run.
@@ -166,20 +217,43 @@ struct DesignScore {
 
 extension DesignScore {
   /// With a failure matrix or a sampled load, the runs of all cells count, with their values for the real system.
-  init(_ design: Candidate) {
+  ///
+  /// - Parameter isDecided: Whether the design has the evidence for all its requirements. A promise
+  ///   that one short run could not check then leaves no doubt.
+  init(_ design: Candidate, isDecided: Bool = false) {
+    func findings(of sample: Sample) -> RunFindings? {
+      var findings: RunFindings? = sample.findings
+      findings?.waive { isDecided && $0.basis == .promised && $0.outcome == .unknown }
+      return findings
+    }
     guard !design.cells.isEmpty else {
-      self.init(design.name, design.samples.compactMap(\.findings))
+      self.init(design.name, design.samples.compactMap(findings))
       return
     }
     self.init(design.name)
     for sample in design.allSamples where sample.evidence.cell?.faults != .contention {
-      guard var findings = sample.findings else { continue }
-      for measure in RunFindings.metrics { findings.values[measure] = sample[measure] }
+      guard var findings = findings(of: sample) else { continue }
+      for measure in sample.measures { findings[measure] = sample[measure] }
       findings.context.acknowledgedWrites = nil
       if sample[.rto] != .infinity { findings.context.clientsNeverRecovered = 0 }
       if sample.evidence.vendor.bounds[.availability] != nil { findings.context.service = nil }
       add(findings)
     }
-    for measure in RunFindings.metrics { values[measure] = design.spread(measure).values }
+    for measure in design.samples.measures { values[measure.name] = design.spread(measure).values }
+  }
+
+  /// A design with its requirements, and with what else a decision holds against it.
+  init(_ entry: Decision.Entry) {
+    self.init(entry.candidate, isDecided: entry.verdict == .holds && !entry.findings.isEmpty)
+    for finding in entry.findings {
+      requirements.add(RequirementResult(finding).limit, seed: finding.seed)
+    }
+    guard entry.verdict > worst else { return }
+    let reason: String =
+      entry.flaws.first.map { "it \($0)" } ?? entry.gaps.first
+      ?? "a run of its failure matrix \(entry.verdict == .violated ? "failed" : "was inconclusive")"
+    objection = Scorecard.Entry(
+      name: "\(name) does not pass: \(reason).", verdict: entry.verdict,
+      seed: (entry.flawed ?? entry.broken)?.seed)
   }
 }

@@ -1,4 +1,4 @@
-// Decides what counts as harm, and says it in a sentence. No other file decides that.
+// Says in a sentence each what harm the runs of a design did.
 
 import Analysis
 import Checking
@@ -12,6 +12,7 @@ struct Harm {
     case brokenRule = "broken invariant"
     case lostWrites = "lost writes"
     case neverRecovered = "never recovered"
+    case endlessLoss = "lost service to the end"
     case brokenGuarantee = "broken guarantee"
     case discardedWrites = "discarded writes"
     case lostUpdates = "lost updates"
@@ -49,10 +50,10 @@ extension DesignScore {
       let doubt = gaps.contains { $0.rules.contains(rule.name) } ? " A gap can be the cause." : ""
       return Harm(kind: .brokenRule, rule: rule.name, sentence: sentence(on: rule) + doubt)
     }
-    harms += [lostWrites, outage, lostRegion].compactMap(\.self)
+    harms += [lostWrites, outage, lostRegion, endlessLoss].compactMap(\.self)
     // One event often violates several guarantees, so they share a sentence.
     let guarantees =
-      chosen { $1 == .named || $1 == .schema } + chosen { $1 > .schema && $0.role == .promised }
+      chosen { $1 == .named || $1 == .schema } + chosen { $1 > .schema && $0.isBrokenPromise }
     if let first = guarantees.first {
       let others = guarantees.dropFirst().map { "\"\($0.name)\"" }
       let more = others.isEmpty ? "" : " It also broke \(Phrase.list(others))."
@@ -65,9 +66,11 @@ extension DesignScore {
   /// The seed of a run that shows a harm.
   func seed(of harm: Harm) -> UInt64? {
     switch harm.kind {
-    case .brokenRule, .brokenGuarantee: harm.rule.flatMap { self[rule: $0]?.seed }
+    case .brokenRule, .brokenGuarantee:
+      harm.rule.flatMap { self[rule: $0] }.flatMap { $0.isBrokenPromise ? $0.promiseSeed : $0.seed }
     case .lostWrites: lost.seed ?? uncountedLoss?.seed
     case .neverRecovered: stranded.seed
+    case .endlessLoss: endlessLosses.seed
     case .discardedWrites: discarded.seed
     case .lostUpdates: lostUpdates.seed
     case .lostService: nil
@@ -75,7 +78,7 @@ extension DesignScore {
   }
 
   private func sentence(on rule: Rule) -> String {
-    let count = rule.runs[.violated] ?? 0
+    let count = (rule.isBrokenPromise ? rule.promised : rule.runs)[.violated] ?? 0
     // The conclusion of a consistency model's proof says nothing without its operations.
     guard rule.role <= .workload || Guarantee.ofSchema.contains(Guarantee(rawValue: rule.name))
     else { return "\(name) broke \"\(rule.name)\"\(share(count))." }
@@ -153,6 +156,13 @@ extension DesignScore {
     let text =
       "\(clients) never recovered\(share(tied.runs)), because they cannot leave a lost region."
     return Harm(kind: .neverRecovered, sentence: "\(name): \(text)", shared: text)
+  }
+
+  private var endlessLoss: Harm? {
+    guard endlessLosses.runs > 0 else { return nil }
+    return Harm(
+      kind: .endlessLoss,
+      sentence: "\(name) still lost service when the load ended\(share(endlessLosses.runs)).")
   }
 
   private var interruption: Harm? {

@@ -18,15 +18,14 @@ struct ScoreTable {
 
   let scenario: String
   let designs: [DesignScore]
-  /// Whether the report found nothing else wrong, so that a scorecard without harm can say so in green.
-  var isClear: Bool
+  /// False while runs are missing or unreliable.
+  var isComplete: Bool = true
   /// The most important role of each guarantee in any design.
   let roles: [String: RunFindings.Role]
 
-  init(_ scenario: String, _ designs: [DesignScore], isClear: Bool = true) {
+  init(_ scenario: String, _ designs: [DesignScore]) {
     self.scenario = scenario
     self.designs = designs.filter { $0.runs > 0 }
-    self.isClear = isClear
     roles = designs.reduce(into: [:]) { $0.merge($1.roles, uniquingKeysWith: min) }
   }
 
@@ -40,7 +39,7 @@ struct ScoreTable {
       }
       return [DesignScore(run)] + rows
     }
-    self.init(runs.first?.scenario ?? "", designs, isClear: runs.allSatisfy(\.hasPassed))
+    self.init(runs.first?.scenario ?? "", designs)
   }
 
   /// Such as "15 s in 3 regions, with us-east-1 isolated for 7 s". It has what all runs share.
@@ -86,8 +85,7 @@ struct ScoreTable {
     let shown = ruleNames
     let counts = designs.map { design in
       design.rules.count {
-        $0.role == .promised && $0.verdict == .violated && !$0.isAboutLostWrites
-          && !shown.contains($0.name)
+        $0.isBrokenPromise && !$0.isAboutLostWrites && !shown.contains($0.name)
       }
     }
     guard counts.contains(where: { $0 > 0 }) else { return nil }
@@ -133,7 +131,8 @@ struct ScoreTable {
             return Cell("\(design.name): \"\($0.name)\" is unknown\(runs)\($0.clause)", .unknown)
           }
       }.distinct(by: \.text) + sharedHarms + lostService
-    guard all.isEmpty, isClear, designs.allSatisfy({ $0.conclusiveRuns > 0 }) else { return all }
+    let isClear: Bool = designs.allSatisfy { $0.worst == .holds && $0.conclusiveRuns > 0 }
+    guard all.isEmpty, isClear, isComplete else { return all }
     let facts = [
       names.isEmpty ? nil : names.count == 1 ? "\"\(names[0])\" held" : "every rule held",
       designs.allSatisfy { $0.unknownLosses.runs == 0 } ? "no acknowledged write was lost" : nil,
@@ -198,8 +197,12 @@ struct ScoreTable {
       design.hasFaults && design.stranded.count == 0 && design.median(.rto) == nil
         && design.recoveryRemarks.isEmpty
     }
+    let lacksRemarkOnWrites = { (design: DesignScore) in
+      design.hasUnknownWrites
+        && !design.remarks.contains { $0.hasPrefix(RunFindings.unknownWrites) }
+    }
     let unknown = [
-      ("the fate of some writes is unknown.", { (design: DesignScore) in design.hasUnknownWrites }),
+      ("\(RunFindings.unknownWrites).", lacksRemarkOnWrites),
       ("recovery was not measured.", isUnmeasured),
     ].filter { designs.contains(where: $0.1) }.map(labelled)
     // The sentence on a fix says how it was tested.
@@ -207,7 +210,8 @@ struct ScoreTable {
       $0.fixLabel == nil
         && $0.rules.contains { $0.verdict == .holds && $0.reading?.course == .held }
     }
-    return designs.flatMap(\.gaps).notes + remarks + unknown + broken + assumptions
+    let promises: [String] = [heldPromises].compactMap(\.self)
+    return promises + designs.flatMap(\.gaps).notes + remarks + unknown + broken + assumptions
       + (hasHeld ? ["A ✓ is only for these runs. splitbrain explore searches for conflicts."] : [])
       + (designs.contains { $0.runs > 1 } ? ["Counts are sums, and metrics are medians."] : [])
   }

@@ -9,6 +9,9 @@ extension ScoreTable {
   /// The widest heading above narrower cells. A longer one takes more lines.
   private static let headingWidth: Int = 19
 
+  /// The most columns that fit beside each other on a page of 1,200 pixels.
+  private static let mostColumnsOnPage: Int = 9
+
   /// How far a table is narrowed to fit the terminal.
   private enum Layout: CaseIterable {
     case wide
@@ -125,8 +128,33 @@ extension ScoreTable {
     """
   }
 
+  /// The same with one headline. That is the first harm, or else the report's own conclusion.
+  func markup(concluding conclusion: Cell) -> Markup {
+    let harms: [Cell] = sentences.filter { $0.verdict == .violated }
+    let all: [Cell] = (harms + [conclusion] + sentences.filter { $0.verdict != .violated })
+      .filter { !$0.text.isEmpty }
+    let others: [Markup] = all.dropFirst().map {
+      "<p class=\"finding \($0.verdict?.rawValue ?? "")\">\($0.text)</p>"
+    }
+    return """
+      <div class="scorecard">\(Markup.paragraph(setting))<div class="data">\(table)</div>
+      <div class="findings">\(all.prefix(1).map(\.lead))\(others)</div>\(footnotes)</div>
+
+      """
+  }
+
+  /// One table if it fits a page, and otherwise several with a part of the columns each.
   var table: Markup {
-    let columns = columns
+    let all: [Column] = columns
+    guard all.count > Self.mostColumnsOnPage else { return table(of: all) }
+    let data: [Column] = dataColumns
+    let bands: [[Column]] = stride(from: 0, to: data.count, by: Self.mostColumnsOnPage).map {
+      Array(data.dropFirst($0).prefix(Self.mostColumnsOnPage))
+    }
+    return (bands + [serviceColumns]).map(table(of:)).joined()
+  }
+
+  private func table(of columns: [Column]) -> Markup {
     let rows = designs.indices.map { row -> [Markup] in
       [Markup(text: designs[row].name)] + columns.map { $0.cells[row].badge }
     }
@@ -134,10 +162,9 @@ extension ScoreTable {
   }
 
   /// The sentences and the notes.
-  var findings: Markup {
-    let footnotes: [Markup] = notes.map { "<p class=\"note\">\($0)</p>" }
-    return "<div class=\"findings\">\(sentences.map(\.lead))</div>\(footnotes)"
-  }
+  var findings: Markup { "<div class=\"findings\">\(sentences.map(\.lead))</div>\(footnotes)" }
+
+  private var footnotes: [Markup] { notes.map { "<p class=\"note\">\($0)</p>" } }
 }
 
 extension Document.Cell {

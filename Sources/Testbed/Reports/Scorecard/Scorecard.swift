@@ -24,21 +24,21 @@ public struct Scorecard: Sendable, Equatable, Codable, CustomStringConvertible {
     public let name: String
     /// The number of runs.
     public let runs: Int
-    /// A sentence for each harm to the data, and for clients that never recovered. An outage that ended is only a metric.
+    /// A sentence for each harm to the data, and for lost service that did not end. An outage that ended is only a metric.
     public let harms: [String]
-    /// The worst harm, or else the first thing that is unknown. Its name is the sentence that says so.
+    /// The worst reason why the design does not pass. Its name is the sentence that says so.
     let outcome: Entry
+    /// The invariants and guarantees, and then the limits and requirements.
     let rules: [Entry]
     let metrics: [String: [Amount]]
 
-    /// A metric over the runs. A scorecard has `rto`, `availability`, `writeP99`, `throughput`,
-    /// `lostAcknowledgedWrites`, `discardedWrites` and `lostUpdates`. Other metrics have no values.
+    /// A metric over the runs. A run that did not measure it has no value.
     public subscript(measure: Measure) -> Spread {
       let known: [Double?] = (metrics[measure.name] ?? []).map(\.value)
       return Spread(known + repeatElement(nil, count: max(0, runs - known.count)))
     }
 
-    /// The worst verdict on an invariant or a guarantee. It is unknown if no run checked it.
+    /// The worst verdict on an invariant, a guarantee, a limit or a requirement. It is unknown if no run checked it.
     public func verdict(on rule: String) -> Validity {
       rules.first { $0.name == rule }?.verdict ?? .unknown
     }
@@ -69,14 +69,15 @@ public struct Scorecard: Sendable, Equatable, Codable, CustomStringConvertible {
   /// The table and its sentences, as the command line prints them.
   public let description: String
 
-  /// The worst verdict on an invariant or a guarantee over all designs. It is unknown for a name that no run checked.
+  /// The worst verdict on an invariant, a guarantee, a limit or a requirement over all designs. It is unknown for a name that no run checked.
   public func verdict(on rule: String) -> Validity {
     designs.map { $0.verdict(on: rule) }.max() ?? .unknown
   }
 
   /// Throws a `Failure` unless each of the rules held in every design. An unknown result fails too.
   ///
-  /// Without names, it fails on any of the `harms`, and on anything about the data that is unknown.
+  /// A limit or a requirement has the name of its metric, such as `write-p99`. Without names, it fails on any of the
+  /// `harms`, on a missed limit or requirement, on whatever fails the command line, and on anything that is unknown.
   public func require(_ rules: String...) throws {
     let problems: [Entry] = designs.flatMap { design in
       rules.isEmpty ? [design.outcome] : rules.map(design.entry)
@@ -110,39 +111,34 @@ extension Scorecard.Design {
   }
 
   fileprivate init(_ score: DesignScore, in table: ScoreTable, doubt: String?) {
-    let found: [Harm] = table.harms(of: score).filter { $0.kind != .lostService }
-    (name, runs, harms) = (score.name, score.runs, found.map(\.sentence))
-    rules = score.rules.map { rule in
+    (name, runs) = (score.name, score.runs)
+    harms = table.harms(of: score).filter { $0.kind != .lostService }.map(\.sentence)
+    let ofRules: [Scorecard.Entry] = score.rules.map {
+      Scorecard.Entry(name: $0.name, verdict: $0.verdict, seed: $0.seed)
+    }
+    // Of several limits on one metric, the worst one counts.
+    let ofLimits: [Scorecard.Entry] = (score.limits + score.requirements)
+      .sorted { $0.verdict > $1.verdict }
+      .map { Scorecard.Entry(name: $0.name, verdict: $0.verdict, seed: $0.example?.seed) }
+    rules = (ofRules + ofLimits).distinct(by: \.name).map {
       Scorecard.Entry(
-        name: rule.name, verdict: doubt == nil ? rule.verdict : max(rule.verdict, .unknown),
-        seed: rule.seed ?? score.firstSeed)
+        name: $0.name, verdict: doubt == nil ? $0.verdict : max($0.verdict, .unknown),
+        seed: $0.seed ?? score.firstSeed)
     }
-    metrics = Dictionary(
-      uniqueKeysWithValues: RunFindings.metrics.map {
-        ($0.name, score.spread($0).values.map(Scorecard.Amount.init(value:)))
-      })
-    let unknown: (text: String, seed: UInt64?)? =
-      doubt.map { ($0, score.firstSeed) } ?? score.firstUnknown(among: table.ruleNames)
-    outcome =
-      found.first.map {
-        Scorecard.Entry(
-          name: $0.sentence, verdict: .violated, seed: score.seed(of: $0) ?? score.firstSeed)
-      }
-      ?? Scorecard.Entry(
-        name: unknown.map { "\(score.name): \($0.text)." } ?? "No harm was found.",
-        verdict: unknown == nil ? .holds : .unknown, seed: unknown?.seed ?? score.firstSeed)
-  }
-}
-
-extension DesignScore {
-  /// Says why the absence of harm proves nothing. Returns nil if it does.
-  fileprivate func firstUnknown(among shown: [String]) -> (text: String, seed: UInt64?)? {
-    if conclusiveRuns == 0 { return ("no run was conclusive", firstSeed) }
-    let open: Rule? = rules.first {
-      $0.runs.keys.max() == .unknown && (shown.contains($0.name) || $0.role <= .schema)
+    let shown: [String: [Double]] = Dictionary(
+      uniqueKeysWithValues: RunFindings.shownMetrics.map { ($0.name, []) })
+    metrics = shown.merging(score.values) { $1 }.mapValues {
+      $0.sorted().map(Scorecard.Amount.init(value:))
     }
-    if let open { return ("\"\(open.name)\" is unknown", open.seed) }
-    return hasUnknownWrites ? ("the fate of some writes is unknown", unknownLosses.seed) : nil
+    let objection: Scorecard.Entry? = table.objections(to: score).first
+    if let doubt, objection?.verdict != .violated {
+      outcome = Scorecard.Entry(
+        name: "\(score.name): \(doubt).", verdict: .unknown, seed: score.firstSeed)
+    } else {
+      let pass: String =
+        score.lostService == nil ? "No harm was found." : "All lost service ended."
+      outcome = objection ?? Scorecard.Entry(name: pass, verdict: .holds, seed: score.firstSeed)
+    }
   }
 }
 
@@ -150,17 +146,20 @@ extension Scorecard {
   /// - Parameter doubt: Why no rule can count as held, if that is so.
   init(_ table: ScoreTable, doubt: String? = nil) {
     var table: ScoreTable = table
-    table.isClear = table.isClear && doubt == nil
+    table.isComplete = doubt == nil
     designs = table.designs.map { Design($0, in: table, doubt: doubt) }
     let warning: [String] = doubt.map { ["Nothing is certain to hold, because \($0)."] } ?? []
-    description = (table.lines(TextStyle(width: 80)) + warning).joined(separator: "\n")
+    // The command line has these in its headline.
+    let limits: [String] = table.designs.flatMap(\.unmetLimits).flatMap {
+      TextTable.broken($0.name, width: 80, indent: 2)
+    }
+    description = (table.lines(TextStyle(width: 80)) + limits + warning).joined(separator: "\n")
   }
 
   /// The scorecard of runs that were added up.
   package init(_ report: SweepReport, isComplete: Bool) {
-    var table: ScoreTable = report.scoreTable
-    table.isClear = report.failures == nil
-    self.init(table, doubt: isComplete ? Self.doubt(report.complaints) : "runs are missing")
+    self.init(
+      report.scoreTable, doubt: isComplete ? Self.doubt(report.complaints) : "runs are missing")
   }
 
   fileprivate static func doubt(_ complaints: [String]) -> String? {
@@ -177,5 +176,7 @@ extension Run {
 
 extension Comparison {
   /// What happened to the data and to the clients of each design, over all seeds and failures.
-  public var scorecard: Scorecard { Scorecard(scoreTable, doubt: Scorecard.doubt(complaints)) }
+  public var scorecard: Scorecard {
+    Scorecard(decidedScoreTable, doubt: Scorecard.doubt(complaints))
+  }
 }

@@ -26,14 +26,17 @@ extension Scorecard {
     json.list("designs", \.designs) { json in
       json("name") { $0.name }
       json("runs") { $0.runs }
-      json("harms", "A sentence for each harm to the data, and for clients that never recovered.") {
+      json("harms", "A sentence for each harm to the data, and for lost service that did not end.")
+      {
         $0.harms
       }
       json.object(
-        "outcome", \.outcome, "The worst harm, or else what is unknown. Its name is a sentence.",
+        "outcome", \.outcome,
+        "The worst harm or missed limit, or else what is unknown. Its name is a sentence.",
         fields: entry)
       json.list(
-        "rules", \.rules, "The worst verdict on each rule. One that healed is violated.",
+        "rules", \.rules,
+        "The worst verdict on each rule, limit and requirement. A rule that healed is violated.",
         fields: entry)
       json("metrics", "The values of each metric over the runs, in ascending order.") { design in
         JSONMap(

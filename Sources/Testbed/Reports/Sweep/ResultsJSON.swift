@@ -38,6 +38,10 @@ extension ResultsReport {
     json("scenario") { $0.file.plan.scenario }
     json("file") { $0.file.path }
     json("outcome", as: .outcome) { $0.verdict.outcome }
+    json(
+      "requirementsVerdict?",
+      "The worst verdict on a requirement. Null in a swarm, or if the scenario has none."
+    ) { $0.report.statedRequirementsVerdict }
     json("firstSeed") { $0.file.plan.firstSeed }
     json("seeds") { $0.file.plan.seeds }
     json("isSwarm", "Whether faults were drawn at random, and `expect:` was ignored.") {

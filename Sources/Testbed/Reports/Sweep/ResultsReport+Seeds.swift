@@ -18,10 +18,6 @@ extension ResultsReport {
     -> SeedSections.Design
   {
     let variant = group.variant ?? ""
-    var outcomes: [Validity: Int] = [:]
-    let counts = try file.rows(
-      "SELECT outcome, count(*) FROM runs WHERE variant = ? GROUP BY outcome", [.text(variant)])
-    for row in counts { outcomes[Validity(rawValue: row[0]) ?? .unknown] = Int(row[1]) }
     let failures = try file.rows(
       """
       SELECT seed, outcome FROM runs WHERE variant = ? AND outcome <> 'holds'
@@ -36,7 +32,8 @@ extension ResultsReport {
     }
     let spreads = try metrics.map { ($0, try file.spread(of: $0, variant: variant)) }
     return SeedSections.Design(
-      group: group, outcomes: outcomes, failures: failures, cells: try cells(of: variant),
+      group: group, outcomes: group.score.outcomes, failures: failures,
+      cells: try cells(of: variant),
       spreads: Dictionary(uniqueKeysWithValues: spreads), isBillComplete: false)
   }
 
@@ -49,15 +46,12 @@ extension ResultsReport {
   }
 
   private func cells(of variant: String) throws -> [SeedGrid.Cell] {
-    let outcomes = try file.rows(
-      "SELECT outcome FROM runs WHERE variant = ? ORDER BY seed LIMIT \(SeedGrid.mostSeeds)",
-      [.text(variant)])
     let roles = report.scoreTable.roles
     var cells: [SeedGrid.Cell] = []
-    try file.findings(of: variant, most: outcomes.count) { seed, findings in
+    try file.findings(of: variant, most: SeedGrid.mostSeeds) { findings in
       cells.append(
         SeedGrid.Cell(
-          seed: seed, outcome: Validity(rawValue: outcomes[cells.count][0]) ?? .unknown,
+          seed: findings.seed ?? 0, outcome: findings.worst,
           harms: DesignScore("It", [findings]).harms(roles: roles)))
     }
     let notable: [Int] = cells.indices.filter { cells[$0].isNotable }

@@ -9,25 +9,20 @@ import ScenarioFile
 
 extension SweepReport {
   /// The runs of a file of results, added up there.
-  package init(_ file: ResultsFile, hasAllRules: Bool = false) throws {
-    let outcomes = try file.rows("SELECT outcome, count(*) FROM runs GROUP BY outcome")
+  package init(_ file: ResultsFile, hasAllMetrics: Bool = false) throws {
     let complaints = try file.rows(
       "SELECT complaints FROM runs WHERE complaints <> '' ORDER BY seed")
     self.init(
-      try file.plan.designs.map { try Group($0, file, hasAllRules: hasAllRules) },
-      Dictionary(
-        uniqueKeysWithValues: outcomes.compactMap { row in
-          Validity(rawValue: row[0]).map { ($0, Int(row[1]) ?? 0) }
-        }),
+      try file.plan.designs.map { try Group($0, file, hasAllMetrics: hasAllMetrics) },
       firstBadSeed: try file.firstBad()?.seed,
       complaints: complaints.flatMap { $0[0].split(separator: "\n").map(String.init) })
   }
 }
 
 extension SweepReport.Group {
-  fileprivate init(_ design: SweepPlan.Design, _ file: ResultsFile, hasAllRules: Bool) throws {
+  fileprivate init(_ design: SweepPlan.Design, _ file: ResultsFile, hasAllMetrics: Bool) throws {
     var score = DesignScore(design.variant.isEmpty ? design.strategy : design.variant)
-    try file.findings(of: design.variant, hasAllRules: hasAllRules) { score.add($1) }
+    try file.findings(of: design.variant, hasAllMetrics: hasAllMetrics) { score.add($0) }
     self.init(
       score: score, scenario: file.plan.scenario,
       variant: design.variant.isEmpty ? nil : design.variant, strategy: design.strategy,
@@ -47,38 +42,6 @@ extension SweepReport.Group {
     let names = lists.flatMap { $0[0].split(separator: ", ").map(String.init) }.distinct
     unjudged = TextReport.unjudged(
       names.filter { !judged.contains([$0]) }.joined(separator: ", "), on: design.workload)
-    rows = try file.rows(
-      """
-      SELECT name, subject, coalesce(max(nullif(basis, 'observed')), 'observed'), max(expectation),
-        total(verdict = 'holds'), total(verdict = 'unknown'),
-        total(verdict = 'violated'), total(outcome <> 'holds'),
-        coalesce(
-          min(CASE WHEN outcome <> 'holds' AND NOT \(file.brokeAssumptions("checks")) THEN seed END),
-          min(CASE WHEN outcome <> 'holds' THEN seed END)),
-        total(outcome = 'violated'),
-        min(seed), total(basis = 'observed'), total(basis <> 'observed' AND verdict <> 'unknown')
-      FROM checks WHERE variant = ? GROUP BY name ORDER BY min(number)
-      """, [.text(design.variant)]
-    ).map { row in
-      var check = SweepReport.Row(
-        name: row[0], subject: Check.Subject(rawValue: row[1]) ?? .guarantee,
-        basis: Check.Basis(rawValue: row[2]) ?? .observed, expectation: row[3])
-      (check.holds, check.unknown, check.violated) = (
-        number(row[4]), number(row[5]), number(row[6])
-      )
-      (check.bad, check.badSeed) = (number(row[7]), UInt64(row[8]))
-      check.waived = number(row[11])
-      check.outcome = number(row[9]) > 0 ? .violated : check.bad > 0 ? .unknown : .holds
-      // A drawn run may be excused, or have nothing to check. If all are like that, the sweep proves nothing.
-      if file.plan.isSwarm, !check.expectation.isEmpty, number(row[12]) == 0,
-        check.outcome == .holds
-      {
-        (check.outcome, check.badSeed) = (.unknown, UInt64(row[10]))
-      }
-      return check
-    }
-    isSwarm = file.plan.isSwarm
-    if enforcedNothing { outcome = .unknown }
   }
 }
 
@@ -150,7 +113,6 @@ package struct ResultsReport {
     var notes: [Document.Block] = [
       .paragraph(missing.isEmpty ? "" : "Missing: seeds \(Self.text(missing))."),
       .list(Array(complaints.prefix(20))),
-      .note("A sweep does not check requirements. Use splitbrain decide for that."),
       .note(
         hasCosts
           ? "A results file does not record items without a price, so costs are lower bounds." : ""),
@@ -158,7 +120,7 @@ package struct ResultsReport {
     if plan.isSwarm {
       notes += [
         .paragraph(
-          "Faults were drawn at random, so of expect: only the guarantees that must hold were enforced. To get a replay command that lists the faults of a seed, run:"
+          "Faults were drawn at random, so of expect: and requirements: only the guarantees that must hold were enforced. To get a replay command that lists the faults of a seed, run:"
         ),
         .code([ReplayLine.text("results", file.path, ["--replay", "SEED"])]),
       ]

@@ -110,36 +110,31 @@ extension SeedSections {
     let roles = report.scoreTable.roles
     let designs = report.groups.map { group -> Design in
       let samples = group.samples
-      let bad = [Validity.violated, .unknown].flatMap { verdict in
-        zip(samples, group.sampleOutcomes).filter { $1.worst == verdict }
+      func names(_ sample: Sample, _ verdict: Validity) -> [String] {
+        (verdict == .violated ? sample.broken : sample.unclear)
+          + sample.requirements(verdict).map { "requirement \($0)" }
       }
-      let failures = bad.prefix(Self.mostFailures).map {
-        sample, outcome -> Failure in
-        let isViolated = outcome.worst == .violated
-        let requirements = (isViolated ? outcome.missed : outcome.unknown).map {
-          "requirement \($0)"
-        }
-        return Failure(
-          seed: sample.seed, outcome: outcome.worst,
-          checks: (isViolated ? sample.broken : sample.unclear) + requirements,
+      let bad = [Validity.violated, .unknown].flatMap { verdict in
+        samples.filter { $0.worst == verdict }
+      }
+      let failures = bad.prefix(Self.mostFailures).map { sample in
+        Failure(
+          seed: sample.seed, outcome: sample.worst, checks: names(sample, sample.worst),
           replay: "\(source.replayOf(group.variant)) --seed \(sample.seed)")
       }
-      let cells = zip(samples, group.sampleOutcomes).prefix(SeedGrid.mostSeeds).map {
-        sample, outcome in
+      let cells = samples.prefix(SeedGrid.mostSeeds).map { sample in
         let details = group.timelines[sample.seed].map { events in
           SeedGrid.Details(
-            checks: sample.broken + sample.unclear
-              + (outcome.missed + outcome.unknown).map { "requirement \($0)" },
+            checks: names(sample, .violated) + names(sample, .unknown),
             replay: "\(source.replayOf(group.variant)) --seed \(sample.seed)", events: events)
         }
         return SeedGrid.Cell(
-          seed: sample.seed, outcome: outcome.worst,
-          harms: DesignScore("It", [sample.findings].compactMap(\.self)).harms(roles: roles),
+          seed: sample.seed, outcome: sample.worst, harms: sample.score.harms(roles: roles),
           details: details)
       }
       return Design(
         group: group,
-        outcomes: Dictionary(group.sampleOutcomes.map { ($0.worst, 1) }, uniquingKeysWith: +),
+        outcomes: Dictionary(samples.map { ($0.worst, 1) }, uniquingKeysWith: +),
         failures: failures, cells: cells,
         spreads: Dictionary(uniqueKeysWithValues: metrics.map { ($0, samples.spread($0)) }),
         isBillComplete: samples.areBillsWhole)

@@ -20,7 +20,7 @@ extension SweepReport {
   var scoreTable: ScoreTable {
     let designs = groups.map { group in
       var score = group.score
-      if group.isSwarm { score.brokenAssumptions = [:] }
+      if score.isSwarm { score.brokenAssumptions = [:] }
       return score
     }
     return ScoreTable(groups.first?.scenario ?? "", designs)
@@ -53,7 +53,7 @@ extension SweepReport {
         && $0.expectation != Validity.violated.rawValue
     }
     let notes = finished.flatMap { group in
-      let assumptions = group.isSwarm ? group.assumptionNotes : []
+      let assumptions = group.score.isSwarm ? group.assumptionNotes : []
       return (group.requirementNotes + group.overloadNote + assumptions + group.lackOfEvidence).map
       {
         "\(group.title): \($0)"
@@ -69,7 +69,8 @@ extension SweepReport {
       verdict: max(verdict, requirementsVerdict, .unknown), sections: sections,
       scope: "\(name): \(scope)" + (problems.isEmpty ? ". No promise or expectation failed" : ""))
     document.scorecard = scoreTable
-    document.scorecard?.isClear = problems.isEmpty
+    document.scorecard?.isComplete = warnings.isEmpty
+    document.hasOneHeadline = true
     document.summaryLines = .max
     document.assets = SeedGrid.assets
     return document
@@ -80,18 +81,22 @@ extension SweepReport.Group {
   func share(_ count: Int) -> String { "\(grouped(count)) of \(Phrase.count(runs, "run"))" }
 
   fileprivate var failureSentence: String? {
-    let failed = rows.filter { $0.badSeed != nil }.map { row in
+    // The scorecard has the count of a rule that it names.
+    let counted: [String] = score.harms.compactMap(\.rule)
+    let failed = rows.filter {
+      $0.badSeed != nil
+        && !(counted.contains($0.name) && $0.expectation != Validity.violated.rawValue)
+    }.map { row in
       row.bad == 0
         ? "\(row.name) was never enforced"
         : "\(row.name) \(row.outcome == .unknown ? "was inconclusive" : "failed") in \(share(row.bad))"
     }
-    if failed.isEmpty, enforcedNothing {
+    if failed.isEmpty, score.enforcedNothing {
       return
         "\(title): nothing was promised or expected to hold. Add a guarantee to expect:, such as {no-lost-writes: holds}."
     }
     return failed.isEmpty
-      ? RunOutcome(outcome, requirements: requirements.map { ($0.text, $0.verdict) })
-        .requirementSentence(subject: title)
+      ? score.requirementSentence(subject: title)
       : "\(title): \(Phrase.list(failed, most: 3))."
   }
 

@@ -1,18 +1,14 @@
-// How one run did against its scenario's `requirements:`. `run` shows this. Its exit status depends on promises and `expect:` alone.
+// Prints how one run did against its scenario's `requirements:`.
 
 import Analysis
 import Checking
 import Experiments
 import ScenarioFile
 
-/// One requirement in one run.
-struct RequirementResult: JSONObject {
-  /// As the scenario states it, such as "rto <= 30s".
-  let text: String
-  let verdict: Validity
-  /// The measured value, or why the requirement is unknown; nil if there is nothing to add.
-  let detail: String?
-  let finding: Finding
+extension RequirementResult: JSONObject {
+  var text: String { limit.text }
+  var verdict: Validity { limit.verdict }
+  var detail: String? { limit.detail }
 
   /// "rto <= 30s: not met (never)".
   var line: String {
@@ -21,7 +17,7 @@ struct RequirementResult: JSONObject {
       + (detail.map { " (\($0))" } ?? "")
   }
 
-  static func declare(_ json: JSONFields<Self>) {
+  package static func declare(_ json: JSONFields<Self>) {
     json("requirement") { $0.text }
     json("verdict") { $0.verdict }
     json("detail") { $0.detail }
@@ -34,20 +30,6 @@ extension [RequirementResult] {
 }
 
 extension Run {
-  var requirementResults: [RequirementResult] {
-    guard !requirements.isEmpty else { return [] }
-    let sample = Sample(self)
-    return requirements.filter { !sample.isLoadTest || $0.concerns(sample) }.map { requirement in
-      let finding = Finding(requirement, [sample])
-      var detail = finding.obstacle
-      if detail == nil, case .figure(let measure, _) = requirement.subject {
-        detail = finding.unanswered ?? finding.worst.map { measure.text($0) }
-      }
-      return RequirementResult(
-        text: requirement.text, verdict: finding.verdict, detail: detail, finding: finding)
-    }
-  }
-
   /// A line for each requirement, under a heading; empty without requirements.
   var requirementLines: [String] {
     let results = requirementResults

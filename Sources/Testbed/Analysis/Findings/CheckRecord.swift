@@ -1,0 +1,63 @@
+// A check without its counterexamples, as the findings of a run hold it and as files store it.
+
+import Checking
+import Histories
+import ScenarioFile
+
+/// The result of one check in one run.
+package struct CheckRecord: Sendable {
+  package let name: String
+  package let subject: Check.Subject
+  package let role: RunFindings.Role
+  package let basis: Check.Basis
+  /// Such as "holds" or "< 30s". It is empty if nothing is expected or promised.
+  package let expectation: String
+  /// The verdict on the end of the run, unless the scenario says `when: always`.
+  package let verdict: Validity
+  /// Whether the verdict is the one that was promised or expected.
+  package private(set) var outcome: Validity
+  package let explanation: String
+  package let reading: Reading
+  /// Whether the checker found nothing to check.
+  private(set) var isEmpty: Bool = false
+  /// Whether the check says nothing about the design in this run, whatever its verdict.
+  private(set) var isWaived: Bool = false
+
+  /// The verdict on the whole run. A rule that healed is violated.
+  package var overall: Validity {
+    reading.course == .healed ? .violated : reading.course == .sampled ? .unknown : verdict
+  }
+
+  /// Whether the scenario predicts that the rule breaks.
+  package var expectsViolation: Bool { expectation == Validity.violated.rawValue }
+
+  package init(_ check: Check) {
+    (name, subject, role, basis) = (check.name, check.subject, check.role, check.basis)
+    (expectation, outcome) = (check.expectation, check.outcome)
+    (verdict, explanation) = (check.verdict.validity, check.verdict.explanation)
+    isEmpty = check.verdict.judged == 0
+    let conclusion = check.subject == .guarantee ? check.verdict.anomalies.first?.conclusion : nil
+    let own = verdict == .unknown ? nil : check.verdict.reading
+    let message = verdict == .holds ? "" : conclusion ?? check.verdict.explanation
+    reading = own ?? Reading(value: nil, distance: 0, message: message)
+  }
+
+  /// Reads a stored check. Without a role, it is of a release before 0.6.0, and its name and basis give the role.
+  package init(
+    name: String, subject: Check.Subject, role: String?, basis: String?, expectation: String,
+    verdict: String, outcome: Validity, explanation: String, reading: Reading
+  ) {
+    (self.name, self.subject, self.expectation) = (name, subject, expectation)
+    (self.outcome, self.explanation, self.reading) = (outcome, explanation, reading)
+    self.verdict = Validity(rawValue: verdict) ?? .unknown
+    self.basis = basis.flatMap(Check.Basis.init) ?? .observed
+    let guarantee = Guarantee(rawValue: name)
+    self.role =
+      role.flatMap(RunFindings.Role.init)
+      ?? guarantee.role(
+        isNamed: self.basis == .expected && !Guarantee.ofSchema.contains(guarantee),
+        isPromised: self.basis == .promised)
+  }
+
+  mutating func waive() { (outcome, isWaived) = (.holds, true) }
+}

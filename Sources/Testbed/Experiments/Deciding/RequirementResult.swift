@@ -1,0 +1,39 @@
+// Checks a scenario's `requirements:` in one run, and so completes the run's findings.
+
+import Analysis
+import Checking
+import ScenarioFile
+
+/// One requirement in one run, or in all runs of a design.
+package struct RequirementResult {
+  package let finding: Finding
+  package let limit: RunFindings.Limit
+
+  package init(_ finding: Finding) {
+    let requirement: Requirement = finding.requirement
+    var detail: String? = finding.obstacle
+    if detail == nil, case .figure(let measure, _) = requirement.subject {
+      detail = finding.unanswered ?? finding.worst.map { measure.text($0) }
+    }
+    self.finding = finding
+    limit = RunFindings.Limit(
+      name: requirement.name, text: requirement.text, verdict: finding.verdict, detail: detail)
+  }
+}
+
+extension Run {
+  package var requirementResults: [RequirementResult] {
+    guard !requirements.isEmpty else { return [] }
+    let sample = Sample(self)
+    return requirements.filter { !sample.isLoadTest || $0.concerns(sample) }.map {
+      RequirementResult(Finding($0, [sample]))
+    }
+  }
+
+  /// The run's whole verdict. Every report, assertion and search reads it from here.
+  package var findings: RunFindings {
+    var findings: RunFindings = findingsWithoutRequirements
+    findings.requirements = requirementResults.map(\.limit)
+    return findings
+  }
+}
