@@ -39,6 +39,24 @@ class RunTests(unittest.TestCase):
             path.write_text(json.dumps(SHOP | {"seed": 3}))
             self.assertEqual(splitbrain.run(path, seeds=2), results)
 
+    def test_require_fails_with_the_table(self) -> None:
+        scorecard = splitbrain.run(SHOP, seeds=range(3, 5)).scorecard
+        scorecard.require("converged")
+        for rules in [(), ("converged", "not oversold")]:
+            with self.assertRaises(splitbrain.Failure) as caught:
+                scorecard.require(*rules)
+            self.assertEqual((caught.exception.verdict, caught.exception.seed), ("violated", 3))
+            self.assertIn(str(scorecard), str(caught.exception))
+        with self.assertRaisesRegex(AssertionError, "no run checked 'not oversld'"):
+            scorecard.require("not oversld")
+
+    def test_a_limit_is_a_rule(self) -> None:
+        raft = {"regions": ["a", "b", "c"], "strategy": {"kind": "raft"}, "duration": "2s"}
+        splitbrain.run(raft | {"expect": {"write-p99": "< 5s"}}).scorecard.require("write-p99")
+        slow = splitbrain.run(raft | {"expect": {"write-p99": "< 5ms"}}).scorecard
+        self.assertRaisesRegex(splitbrain.Failure, "missed write-p99 < 5ms", slow.require)
+        self.assertGreater(slow.designs[0].metrics["p50"][0], 0)
+
     def test_never_is_infinity(self) -> None:
         lost = {"regions": ["us", "eu"], "strategy": {"kind": "raft"}, "duration": "20s"}
         results = splitbrain.run(lost | {"faults": [{"at": "1s", "outage": "us"}]})

@@ -6,9 +6,19 @@
 # Every start of a node imports this package, so it imports nothing until a name is used.
 TYPE_CHECKING = False
 if TYPE_CHECKING:
-    from ._running import Design, Results, Rule, Run, ScenarioError, Scorecard, run
+    from ._running import Design, Failure, Results, Rule, Run, ScenarioError, Scorecard, run
 
-__all__ = ["Design", "Results", "Rule", "Run", "ScenarioError", "Scorecard", "program", "run"]
+__all__ = [
+    "Design",
+    "Failure",
+    "Results",
+    "Rule",
+    "Run",
+    "ScenarioError",
+    "Scorecard",
+    "program",
+    "run",
+]
 
 
 def program(name: str) -> str:

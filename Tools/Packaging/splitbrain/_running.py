@@ -23,9 +23,18 @@ class ScenarioError(ValueError):
     """The scenario is invalid. Each line of the message has a file, a line and a column."""
 
 
+class Failure(AssertionError):
+    """`Scorecard.require` failed. The message has the reasons, and then the table."""
+
+    def __init__(self, message: str, verdict: Verdict, seed: int | None) -> None:
+        super().__init__(message)
+        self.verdict: Verdict = verdict
+        self.seed: int | None = seed
+
+
 @dataclass(frozen=True)
 class Rule:
-    """The worst verdict on an invariant or a guarantee, and the first seed that has it."""
+    """The worst verdict on an invariant, a guarantee or a limit, and the first seed that has it."""
 
     name: str
     verdict: Verdict
@@ -40,11 +49,24 @@ class Design:
     runs: int
     harms: list[str]
     rules: list[Rule]
-    metrics: dict[str, list[float]]
+    metrics: dict[str, list[float]] = field(repr=False)
+    # The worst reason why the design does not pass. Its name is a sentence.
+    outcome: Rule = Rule("Nothing was checked.", "unknown", None)
 
     def verdict(self, rule: str) -> Verdict:
         """Returns unknown for a name that no run checked. A violation that healed is violated."""
         return next((own.verdict for own in self.rules if own.name == rule), "unknown")
+
+    def _outcome_of(self, rule: str) -> Rule:
+        """Returns the verdict on a rule, with a sentence as its name."""
+        found = next((own for own in self.rules if own.name == rule), None)
+        if found is None:
+            names = ", ".join(repr(own.name) for own in self.rules)
+            sentence = f"{self.name}: no run checked {rule!r}. These were checked: {names}."
+            return Rule(sentence, "unknown", self.outcome.seed)
+        if found.verdict == "violated":
+            return Rule(f'{self.name} broke "{rule}".', found.verdict, found.seed)
+        return Rule(f'{self.name}: "{rule}" is unknown.', found.verdict, found.seed)
 
 
 @dataclass(frozen=True)
@@ -58,6 +80,29 @@ class Scorecard:
         """Returns the worst verdict on a rule over all designs."""
         verdicts = [design.verdict(rule) for design in self.designs]
         return max(verdicts, key=VERDICTS.index) if verdicts else "unknown"
+
+    def require(self, *rules: str) -> None:
+        """Raises `Failure` unless each rule held in every design. An unknown result fails too.
+
+        A limit or a requirement has the name of its metric, such as "write-p99". Without names,
+        it fails on any harm, on a missed limit or requirement, and on lost service without end.
+        """
+        __tracebackhide__ = True  # pytest then shows the caller's line.
+        if not self.designs:
+            raise Failure("No run finished.", "unknown", None)
+        outcomes = [
+            outcome
+            for design in self.designs
+            for outcome in ([design._outcome_of(rule) for rule in rules] or [design.outcome])
+        ]
+        problems = [outcome for outcome in outcomes if outcome.verdict != "holds"]
+        if not problems:
+            return
+        worst = max(problems, key=lambda problem: VERDICTS.index(problem.verdict))
+        lines = [
+            own.name if own.seed is None else f"{own.name} See seed {own.seed}." for own in problems
+        ]
+        raise Failure("\n".join([*lines, "", self.text]), worst.verdict, worst.seed)
 
     def __str__(self) -> str:
         return self.text
@@ -98,6 +143,8 @@ def run(scenario: str | os.PathLike[str] | Mapping[str, Any], seeds: int | range
         path, text = os.fspath(scenario), ""
     # Under GitHub Actions, the tool would print annotations between the lines of JSON.
     environment = {name: value for name, value in os.environ.items() if name != "GITHUB_ACTIONS"}
+    # The tool ends when this process ends, even after SIGKILL.
+    environment["SPLITBRAIN_PARENT"] = str(os.getpid())
     done = subprocess.run(
         [*command, path],
         input=text,
@@ -128,10 +175,14 @@ def amount(value: float | str) -> float:
     return math.inf if value == "never" else float(value)
 
 
+def read_rule(data: dict[str, Any]) -> Rule:
+    return Rule(data["name"], data["verdict"], data["seed"])
+
+
 def read_design(data: dict[str, Any]) -> Design:
-    rules = [Rule(rule["name"], rule["verdict"], rule["seed"]) for rule in data["rules"]]
+    rules, outcome = [read_rule(rule) for rule in data["rules"]], read_rule(data["outcome"])
     metrics = {name: list(map(amount, values)) for name, values in data["metrics"].items()}
-    return Design(data["name"], data["runs"], data["harms"], rules, metrics)
+    return Design(data["name"], data["runs"], data["harms"], rules, metrics, outcome)
 
 
 def read_run(data: dict[str, Any]) -> Run:
