@@ -59,7 +59,7 @@ import Testing
     } catch { return (error as? Scorecard.Failure)?.verdict ?? .unknown }
   }
 
-  @Test(arguments: 0..<SampleSize.of(quick: 8, full: 300))
+  @Test(arguments: 0..<SampleSize.of(quick: 5, full: 300))
   func theViewsOfADrawnRunAgree(seed: Int) async throws {
     let drawn = Drawn(seed)
     let note = Comment(rawValue: drawn.text)
@@ -162,6 +162,7 @@ import Testing
     ])
     let swept = try folder.run("splitbrain sweep s.yaml --seeds 2 --out r.db --details")
     #expect(swept.status == 0 && swept.output.contains("broke \"covered\" in 2 of 2 runs"))
+    #expect(swept.output.contains("covered broke and healed on seed 1"))
     #expect(swept.output.contains(#/covered +- +2 +- /#), "\(swept.output)")
     #expect(try folder.run("splitbrain why s.yaml --seeds 1 --futures 1").status == 0)
     // Even one run is enough for the cut.

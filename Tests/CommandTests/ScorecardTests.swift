@@ -56,7 +56,8 @@ import Testing
   /// The coloured sentences at the top of a page.
   private func sentences(inPage page: String) -> [String] {
     let top = page.firstMatch(of: /(?s)<div class="findings">.*?<\/div>/)?.0 ?? ""
-    return top.matches(of: /class="lead (\w+)">(.*?)</).map { "\($0.2)|\($0.1)" }.sorted()
+    return top.matches(of: /class="(?:lead|finding) (\w+)">(.*?)</).map { "\($0.2)|\($0.1)" }
+      .sorted()
   }
 
   /// The pages that `serve` shows at some paths.

@@ -56,8 +56,10 @@ extension Judge {
       return whole?.moments.min().map { $0 < end } == true ? whole : nil
     }
     guard let checker = scenario.catalog.checker(of: guarantee) else { return nil }
-    // An operation that was in flight can have any outcome, and any version.
-    let rows: [Int] = (0..<history.count).filter { history.calls[$0] < end }
+    // An operation that was in flight can have any outcome, and any version. One final read stays,
+    // without its outcome, because a checker would otherwise take the last reads for final ones.
+    let firstFinal: Int? = history.finals.firstIndex(of: true)
+    let rows: [Int] = (0..<history.count).filter { history.calls[$0] < end || $0 == firstFinal }
     let earlier: History = history.part(rows) { history.returns[$0] >= end }.blackBox
     return bounds(of: guarantee, scenario.workload.workload.facts).lazy
       .map { checker.init().judge(earlier, $0, unaskedBudget) }.first { $0.validity == .violated }

@@ -293,7 +293,9 @@ extension Measures {
       service, recording, recoveries, loadEnd, names: residents.names,
       excluded: tiedClients > 0 ? recoveries.tiedClients : [])
     // A larger pool of clients may serve the requests that this one leaves waiting.
-    if served.lacksClients, strandedClients == 0, lostService?.ending == .never {
+    if served.lacksClients, strandedClients == 0, lostService?.ending == .never,
+      !Self.isBusy(recording, scenario, share: Self.saturation)
+    {
       lostService?.ending = .unknown
     }
     duePercentiles = DuePercentile.all(in: recording, of: scenario, loadEnd, recoveries, service)
@@ -353,17 +355,26 @@ extension Measures {
 }
 
 extension Measures {
-  /// Whether a server's cores or a link worked for half of the time. App tiers and real servers are assumed to be busy.
+  /// A resource that works for this share of the time could serve no larger pool of clients.
+  private static let saturation: Double = 0.9
+
+  /// Whether a resource worked for half of the time. App tiers and real servers are assumed to be busy.
   private static func hasBusyResource(_ recording: Recording, _ scenario: Scenario) -> Bool {
-    guard scenario.capacity == nil, let simulation = recording.simulation,
-      let first = simulation.meters.first, let last = simulation.meters.last
-    else { return true }
-    let half = (last.at - first.at) / 2
+    scenario.capacity != nil || recording.simulation?.meters.isEmpty != false
+      || isBusy(recording, scenario, share: 0.5)
+  }
+
+  /// Whether a server's cores or a link worked for a share of the time.
+  private static func isBusy(_ recording: Recording, _ scenario: Scenario, share: Double) -> Bool {
+    guard let simulation = recording.simulation, let first = simulation.meters.first,
+      let last = simulation.meters.last
+    else { return false }
+    let seconds: Double = (last.at - first.at).seconds * share
     return zip(last.cpu, first.cpu).contains {
-      ($0.total - $1.total) / scenario.machine.processor.cores >= half
+      (($0.total - $1.total) / scenario.machine.processor.cores).seconds >= seconds
     }
       || simulation.links.contains {
-        $0.bandwidth > 0 && Double(8 * $0.bytes) >= Double($0.bandwidth) * half.seconds
+        $0.bandwidth > 0 && Double(8 * $0.bytes) >= Double($0.bandwidth) * seconds
       }
   }
 

@@ -36,6 +36,9 @@ package struct Cause {
   /// If all faults had ended at that instant; empty if it takes none.
   package private(set) var healed: Futures = []
 
+  /// The reasons why some reruns did not finish. Those runs are in no share.
+  package private(set) var failures: [String] = []
+
   private let scenario: Scenario
   private let threads: Int
   private var options = RunOptions.forSearching
@@ -75,7 +78,9 @@ package struct Cause {
   package mutating func find(
     seeds: Int, futures: Int, isInterrupted: () -> Bool = { false }, told: () -> Void = {}
   ) {
-    func broken(_ jobs: [Job]) -> Share { share(of: jobs, isInterrupted, told) }
+    var reasons: [String] = []
+    defer { failures = reasons.distinct }
+    func broken(_ jobs: [Job]) -> Share { share(of: jobs, isInterrupted, told, &reasons) }
     let (scenario, seed) = (scenario, run.seed)
     // The run's own seed was chosen because it failed, so it would bias the counts.
     func extend(_ share: Share, to runs: Int, without removed: [Int]) -> Share {
@@ -127,15 +132,20 @@ package struct Cause {
     return futures
   }
 
-  private func share(of jobs: [Job], _ isInterrupted: () -> Bool, _ told: () -> Void) -> Share {
+  private func share(
+    of jobs: [Job], _ isInterrupted: () -> Bool, _ told: () -> Void, _ failures: inout [String]
+  ) -> Share {
     var share = Share()
     let signature = signature
     Sweep(jobs, options).run(
       threads: threads, isInterrupted: isInterrupted,
       keeping: { $0.run.shows(signature) },
       each: { _, result in
-        share.runs += 1
-        if (try? result.get()) == true { share.broke += 1 }
+        switch result {
+        case .success(let isShown):
+          share = Share(broke: share.broke + (isShown ? 1 : 0), runs: share.runs + 1)
+        case .failure(let error): failures.append(error.reasonOfFailure)
+        }
         told()
       })
     return share

@@ -64,6 +64,8 @@ package struct Shrinker {
   package private(set) var best: Small
   /// How many runs it took.
   package private(set) var runs = 0
+  /// Why the run of a candidate did not finish, if one did not.
+  package private(set) var failure: String?
   /// Whether nothing that is simpler by one change shows it.
   package private(set) var isSmallest = false
 
@@ -252,7 +254,10 @@ package struct Shrinker {
       },
       each: { _, result in
         runs += 1
-        found = try? result.get()
+        switch result {
+        case .success(let small): found = small
+        case .failure(let error): failure = failure ?? error.reasonOfFailure
+        }
       })
     return found
   }
@@ -290,10 +295,12 @@ extension Shrinker.Small {
 extension Shrinker.Size {
   init(_ scenario: Scenario, operations: Int) {
     let drawn = scenario.source["faults"]?.elements.flatMap(\.entries).count(where: \.isAnyRegion)
+    let drawnCalls: Int? =
+      scenario.tableWorkload == nil ? 0 : scenario.script?.count { $0.sql == nil && $0.call == nil }
     self.init(
       faults: scenario.faults.count, operations: operations, regions: scenario.topology.count,
       vagueness: scenario.faults.reduce(drawn ?? 0) { $0 + $1.windows.count }
-        + (scenario.script == nil ? 1 : 0),
+        + (scenario.script == nil ? operations + 1 : drawnCalls ?? 0),
       duration: scenario.duration.nanoseconds, text: scenario.source.document)
   }
 }

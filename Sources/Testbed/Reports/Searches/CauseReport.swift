@@ -15,7 +15,7 @@ extension Cause {
     let example = (anomaly?.explanation ?? []).map { "    \($0)" }
     let sections = [
       [causeSentence], ["Counterexample (\(signature.anomaly)):"] + example, faultTable, timing,
-      ["  replay: \(replay)"],
+      failures.map { "Some reruns failed, and are not counted: \($0)" }, ["  replay: \(replay)"],
     ]
     return sections.filter { !$0.isEmpty }.map { $0.joined(separator: "\n") + "\n" }
       .joined(separator: "\n")
@@ -40,6 +40,9 @@ extension Cause {
       json("check") { $0.cause.signature.check }
       json("explanation") { $0.cause.causeSentence }
       json("anomaly") { $0.cause.anomaly }
+      json("failures?", "Why some reruns did not finish. They are not counted.") {
+        $0.cause.failures
+      }
       json.object("withAllFaults", \.cause.withAll, fields: reruns)
       json.list(
         "withoutFault", \.cause.without,

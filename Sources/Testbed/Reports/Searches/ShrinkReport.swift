@@ -33,6 +33,7 @@ package struct ShrinkReport {
       ? "no single further change preserves the anomaly" : "a smaller scenario may exist: \(limit)"
     return "\(shrinker.signature): reduced from \(shrinker.first.size) to \(shrinker.best.size) "
       + "in \(shrinker.runs) runs; \(end)"
+      + (shrinker.failure.map { ". A candidate could not run: \($0)" } ?? "")
   }
 
   package var json: JSON { Self.jsonResult.json(of: self) }

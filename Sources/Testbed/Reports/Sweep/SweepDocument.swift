@@ -119,9 +119,13 @@ extension SweepReport.Group {
         "✗ \(row.name) \(row.outcome == .unknown ? "was inconclusive" : "failed") on seed \($0)"
       }
     }
+    let healed: [String] = score.rules.compactMap { rule in
+      guard rule.reading?.course == .healed, let seed = rule.seed else { return nil }
+      return "\(rule.name) broke and healed on seed \(seed)"
+    }
     let steps = RunbookReport.lines(runbook)
     let summary: [Document.Block] = [
-      .paragraph(preset?.line ?? ""), .list(failures),
+      .paragraph(preset?.line ?? ""), .list(failures + healed),
       .figure(
         steps.dropLast(steps.last == "" ? 1 : 0), "<pre>\(steps.joined(separator: "\n"))</pre>"),
     ]
