@@ -72,7 +72,7 @@ class Runs(Case):
         self.write(GOSSIP, faults="[{at: 1150ms, outage: a}]")
         result = self.tool(
             "run s.yaml --set 'expect={rpo-exposure: <= 300ms, lost-acknowledged-writes: \">= 1\"}'"
-            " --set workload.think=20ms --set workload.keys=100"
+            " --set expect.converged=holds --set workload.think=20ms --set workload.keys=100"
         )
         self.assertEqual(result.returncode, 0, result.stdout + result.stderr)
 

@@ -11,17 +11,21 @@ struct Circumstances: Sendable {
   private let wasPromised: Bool
   private let keptAssumptions: Bool
   private let quiesced: Bool
+  /// A run without an answered request misses a limit on throughput for no reason of interest.
+  private let served: Bool
 
   init(of signature: Signature, in run: Run, _ scenario: Scenario) throws {
     check = signature.check
     wasPromised = try Self.isPromised(check, in: run, scenario)
     keptAssumptions = !run.brokeAssumptions
     quiesced = run.unfinished.isEmpty
+    served = signature.kind != .check && run.measures.ok > 0
   }
 
   /// Returns whether a run that shows the anomaly meets the conditions too.
   func hold(in run: Run, _ scenario: Scenario) throws -> Bool {
     if keptAssumptions, run.brokeAssumptions { return false }
+    if served, run.measures.ok == 0 { return false }
     if quiesced, !run.unfinished.isEmpty { return false }
     return try !wasPromised || Self.isPromised(check, in: run, scenario)
   }

@@ -32,7 +32,7 @@ extension LostService {
       otherPart.map {
         ", and others lost \(Self.percent($0.share)) of their \(requests.noun) for \(Self.text($0.seconds))"
       } ?? ""
-    let doubt: String = ending == .unknown ? " The run ended too soon to show a recovery." : ""
+    let doubt: String = ending == .unknown ? " The run does not show whether the loss ends." : ""
     guard share == 1 else {
       let place: String = locations.isEmpty ? "" : " from \(Phrase.list(locations, most: 4))"
       return "For \(time), \(percent) of the \(requests.noun)\(place) failed or got no answer"

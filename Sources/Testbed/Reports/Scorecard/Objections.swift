@@ -63,7 +63,11 @@ extension DesignScore {
     }.map { ("\"\($0.name)\" is unknown", $0.seed) }
     if hasUnknownWrites { doubts.append((RunFindings.unknownWrites, unknownLosses.seed)) }
     if openLosses.runs > 0 {
-      doubts.append(("the run ended too soon to show that the service returns", openLosses.seed))
+      doubts.append(
+        (
+          "the run does not show that lost service ends. Try a longer run or more clients",
+          openLosses.seed
+        ))
     }
     if enforcedNothing { doubts.append(("nothing was promised or expected to hold", firstSeed)) }
     if doubts.isEmpty, outcome == .unknown, checks.allSatisfy({ $0.outcome == .holds }) {
