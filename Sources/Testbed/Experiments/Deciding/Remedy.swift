@@ -33,7 +33,7 @@ package struct Remedy: Sendable {
 
   /// Runs that take longer are not repeated.
   static let mostEvents = 200_000
-  /// So many changes are tried of one option, and of two.
+  /// The most changes of one option that are tried, and the most changes of two options.
   private static let mostTried = 3
 
   /// Changes of one option, then of two of which neither is enough, after which no acknowledged write may be lost.

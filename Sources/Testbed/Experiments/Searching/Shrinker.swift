@@ -244,17 +244,18 @@ package struct Shrinker {
     var found: Small?
     Sweep(seeds.prefix(mostRuns - runs).map { Job(scenario: scenario, seed: $0) }, options).run(
       threads: threads, isInterrupted: { found != nil },
-      keeping: { result -> Small? in
+      keeping: { result -> Result<Small?, any Error> in
         let isAsExpected = result.run.verdict == .holds
-        guard result.run.shows(signature), isAsExpected || !mustBeAsExpected else { return nil }
+        guard result.run.shows(signature), isAsExpected || !mustBeAsExpected else {
+          return .success(nil)
+        }
         let small = Small(result, of: scenario, showing: signature, isAsExpected: isAsExpected)
-        guard limit.map({ small.size < $0 }) ?? true else { return nil }
-        // A candidate that cannot be repeated is no improvement.
-        return (try? circumstances.hold(in: result.run, scenario)) == true ? small : nil
+        guard limit.map({ small.size < $0 }) ?? true else { return .success(nil) }
+        return Result { try circumstances.hold(in: result.run, scenario) ? small : nil }
       },
       each: { _, result in
         runs += 1
-        switch result {
+        switch result.flatMap({ $0 }) {
         case .success(let small): found = small
         case .failure(let error): failure = failure ?? error.reasonOfFailure
         }
