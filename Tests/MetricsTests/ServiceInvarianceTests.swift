@@ -66,6 +66,42 @@ import Testing
     #expect(abs(Double(due.amount) / 1e6 - Double(milliseconds - 200)) < 60, "\(due)\n\(text)")
   }
 
+  /// A frozen primary serves nobody for 4 s of 20, whether or not the clients give up meanwhile.
+  @Test(arguments: seeds, ["1s", "3s", "60s"])
+  func aLongTimeoutHidesNoOutage(seed: UInt64, timeout: String) throws {
+    var random: Random = Random(seed: seed, stream: "patience")
+    let text: String = """
+      regions: [a, b, c]
+      network: {latency: 5ms}
+      strategy: {kind: async-primary}
+      workload: {kind: register, \(load(&random, timeouts: [timeout]))}
+      duration: 20s
+      faults: [{at: 5s, for: 4s, pause: a}]
+      expect: {rto: "< 3.9s", availability: "> 81%"}
+      """
+    let run: Run = try run(text, seed: seed)
+    #expect(
+      [run.verdict(of: "rto"), run.verdict(of: "availability")] == [.violated, .violated], "\(text)"
+    )
+    #expect(abs((run.findings.lostService?.seconds ?? 0) - 4) < 0.3, "\(text)")
+  }
+
+  /// The shorter run ends while clients still wait for the timeouts of requests that the partition swallowed.
+  @Test(arguments: seeds.map { $0 + 3 }, ["3s", "10s"])
+  func aShortRunStatesTheSameOutage(seed: UInt64, duration: String) throws {
+    let run: Run = try run(
+      """
+      regions: [a, b, c]
+      network: {latency: 30ms}
+      strategy: {kind: async-primary}
+      workload: {kind: register, rate: 30/s}
+      duration: \(duration)
+      faults: [{at: 500ms, for: 1s, isolate: a}]
+      """, seed: seed)
+    let lost: LostService = try #require(run.findings.lostService)
+    #expect(abs(lost.size - 1.06) < 0.15 && lost.ending == .ended, "\(lost)")
+  }
+
   /// The clients of b and c are slow for a fifth of the run, and send far fewer requests then.
   @Test(arguments: SampleSize.cases(oneIn: 3, of: ["think: 100ms", "think: 500ms", "rate: 10/s"]))
   func aSlowPhaseCountsByItsLength(loop: String) throws {

@@ -78,9 +78,9 @@ struct Repetitions {
   /// - Returns: Two readings, with the bytes of the real system. Empty if there is no such run.
   func meterRealLoad(seed: UInt64) throws -> [MeterReading] {
     guard scenario.cell == nil, scenario.workload.load.rate != nil, scenario.topology.count > 1,
-      scenario.outlastsLagAtRealLoad,
-      let real = try? scenario.cell(scenario.affordable(CellName(.normal, isAtRealLoad: true)))
+      scenario.outlastsLagAtRealLoad
     else { return [] }
+    let real = try scenario.cell(scenario.affordable(CellName(.normal, isAtRealLoad: true)))
     return try Repetitions(real, options, notice: notice).run(.faultFree(until: .never), seed: seed)
     { execution in
       execution.meterTimes = [real.duration / 2]

@@ -7,6 +7,8 @@ import Traffic
 
 /// The load that all clients make together.
 package struct Load: Sendable {
+  package static let defaultTimeout: Duration = .seconds(2)
+
   package enum Arrival: Sendable, Hashable {
     /// Each client waits so long between an answer and its next operation.
     case closed(think: Duration)
@@ -60,7 +62,7 @@ package struct Load: Sendable {
       "think", default: .milliseconds(100),
       "closed loop: think time between a response and the next request")
     timeout = options.duration(
-      "timeout", default: .seconds(2), in: .milliseconds(1)...(.seconds(3600)),
+      "timeout", default: Self.defaultTimeout, in: .milliseconds(1)...(.seconds(3600)),
       "client timeout, after which the operation's outcome is unknown")
     roam = options.ratio(
       "roam", default: .never,

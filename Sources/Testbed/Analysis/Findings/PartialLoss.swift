@@ -36,9 +36,13 @@ extension LostService.Ending {
         || clients.history.completions[$0] == .info
     }
     let served: Set<Int> = Set(rows.compactMap(clients.location))
+    // Until then, clients can still wait for the timeouts of requests that a fault has swallowed.
+    let free: Int64 = changes.max().map { $0.nanoseconds + end.timeout } ?? 0
     let waiting: Int =
       rows.count { end.isServed($0) && end.hasBegunLate($0) }
-      + end.abandoned.count { last.contains($0.due) && served.contains($0.location) }
+      + end.abandoned.count {
+        last.contains($0.due) && $0.due >= free && served.contains($0.location)
+      }
     func exceeds(_ count: Int, _ share: Double) -> Bool {
       count >= leastFailures && Double(count) > share * Double(rows.count)
     }

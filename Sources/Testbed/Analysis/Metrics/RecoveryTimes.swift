@@ -262,7 +262,7 @@ struct RecoveryTimes {
           outages.removeLast()
           client.isUndecided = true
         }
-        client.outages += outages
+        client.outages += outages + standstills(in: probes)
       }
       let lastFault = faults.last?.lowerBound ?? .zero
       if !series.writes.contains(where: { $0.sent >= lastFault && $0.ended != nil }) {
@@ -416,7 +416,8 @@ extension RecoveryTimes {
     let shortages = shortages(on: routes)
     func periods(_ probes: [ProbeRecord.Probe]) -> [Range<Int64>] {
       // An app tier that sheds load fails some probes by chance.
-      outages(in: withOverdueFailed(probes))
+      (outages(in: withOverdueFailed(probes)) + standstills(in: probes))
+        .sorted { $0.noticed < $1.noticed }
         .filter { outage in !shortages.contains { $0.contains(outage.noticed) } }
         .map { $0.noticed.nanoseconds..<max($0.noticed, $0.until ?? end).nanoseconds }
     }
@@ -424,6 +425,19 @@ extension RecoveryTimes {
       ShardOutages(
         writes: periods($0.writes), reads: periods($0.reads), heldWrites: holds(in: $0.writes),
         heldReads: holds(in: $0.reads))
+    }
+  }
+
+  /// Returns the holds that outlast the default timeout. They are outages, however patient the
+  /// scenario's clients are.
+  private func standstills(in probes: [ProbeRecord.Probe]) -> [Outage] {
+    guard timeout > Load.defaultTimeout else { return [] }
+    let failed: [Outage] = outages(in: withOverdueFailed(probes))
+    return holds(in: probes).filter { $0.count > Load.defaultTimeout.nanoseconds }.map { hold in
+      let from: Instant = Instant(nanoseconds: hold.lowerBound)
+      return Outage(noticed: from, from: from, until: Instant(nanoseconds: hold.upperBound))
+    }.filter { hold in
+      !failed.contains { $0.from < hold.until ?? end && hold.from < $0.until ?? .never }
     }
   }
 

@@ -39,15 +39,19 @@ struct ServiceTime {
   /// The arrivals of one location that wait for a client. They are given to it in order.
   private struct Queue {
     let outages: [Range<Int64>]
+    /// A request that an outage has swallowed occupies its client for this long.
+    let timeout: Int64
     /// Whether the queue is left over from an outage, and a larger pool would not have had it.
     private(set) var isDraining: Bool = false
     private var isLong: Bool = false
 
-    init(outages: [Range<Int64>]) { self.outages = outages }
+    init(outages: [Range<Int64>], timeout: Int64) {
+      (self.outages, self.timeout) = (outages, timeout)
+    }
 
     /// Whether an arrival is lost by waiting, and no outage accounts for that.
     mutating func losesRequest(due: Int64, isLate: Bool) -> Bool {
-      if isLate != isLong { isDraining = isLate && outages.meets(due...due) }
+      if isLate != isLong { isDraining = isLate && outages.meets(due - timeout...due) }
       isLong = isLate
       return isLate && !isDraining
     }
@@ -209,7 +213,7 @@ struct ServiceTime {
       .map(\.nanoseconds)
     var queues: [Queue] = explained.indices.map { location in
       let isGrowing: Bool = recoveries.isBacklogged(location: location, homes: clients.homes)
-      return Queue(outages: isGrowing ? [] : explained[location].any)
+      return Queue(outages: isGrowing ? [] : explained[location].any, timeout: end.timeout)
     }
     for row in rows where Int(clients.askers[row]) < clients.homes.count && !end.hides(row) {
       let (location, call) = (clients.homes[Int(clients.askers[row])], history.calls[row])
