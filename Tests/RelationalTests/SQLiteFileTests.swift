@@ -2,11 +2,12 @@
 
 import Foundation
 import Histories
-import Relational
 import SQLScenarios
 import Simulation
 import Storage
 import Testing
+
+@testable import Relational
 
 @Suite struct SQLiteFileTests {
   private static let schema: String = """
@@ -141,9 +142,20 @@ import Testing
     }
   }
 
-  @Test func aTextThatIsNotUTF8IsRefused() throws {
-    try withDatabase("CREATE TABLE t (v); INSERT INTO t VALUES (CAST(x'ff' AS TEXT))") { path, _ in
-      #expect(throws: SQLError.self) { try load(path) }
+  /// UTF-16le sorts Ā (00 01) before a (61 00), and UTF-8 after it.
+  @Test(arguments: [
+    ("UTF-8", "CAST(x'61ff' AS TEXT)", ["v w"]), ("UTF-16le", "'Ā'", ["v w"]),
+    ("UTF-8", "'Ā'", []), ("UTF-16le", "'é'", []),
+  ])
+  func aTextThatCannotBeRestoredLeavesAGap(encoding: String, value: String, columns: [String])
+    throws
+  {
+    let sql: String = """
+      PRAGMA encoding = '\(encoding)'; CREATE TABLE t (u, "v w"); INSERT INTO t VALUES ('a', \(value))
+      """
+    try withDatabase(sql) { path, _ in
+      let database: UserDatabase = try load(path)
+      #expect(database.rows[0].count == 1 && database.gaps.compactMap(\.column) == columns)
     }
   }
 

@@ -7,6 +7,8 @@ import Storage
 /// The statements that make a SQLite database.
 package struct DatabaseFile {
   private let isForSQLite: Bool
+  /// Whether the file's texts sort by their UTF-16 bytes.
+  private var isUTF16: Bool = false
   private var tables: String = ""
   private var rows: String = ""
   /// The indexes, views and triggers.
@@ -56,6 +58,7 @@ package struct DatabaseFile {
   }
 
   private mutating func read(_ connection: Connection, readsRows: Bool) throws {
+    isUTF16 = try connection.rows("PRAGMA encoding")[0][0] != "UTF-8"
     // A virtual table, such as a full-text index, stores its data in shadow tables.
     let objects = try connection.rows(
       """
@@ -81,42 +84,58 @@ package struct DatabaseFile {
   private mutating func readRows(of name: String, _ connection: Connection) throws {
     let all: [[String]] = try connection.rows(
       "SELECT name, hidden, pk FROM pragma_table_xinfo(?)", [.text(name)])
-    var columns: [String] = all.filter { $0[1] == "0" }.map { $0[0].quotedName }
+    var names: [String] = all.filter { $0[1] == "0" }.map { $0[0] }
     let table: String = name.quotedName
     // The rowids identify the rows of a table without a key. Inserts restore them only if they count from 1.
     let hasOnlyRowIDs: Bool = all.allSatisfy { $0[2] == "0" && $0[0].lowercased() != "_rowid_" }
     if isForSQLite, hasOnlyRowIDs,
       connection.integer("SELECT min(_rowid_) <> 1 OR max(_rowid_) <> count(*) FROM \(table)") == 1
     {
-      columns.insert("_rowid_", at: 0)
+      names.insert("_rowid_", at: 0)
     }
+    let columns: [String] = names.map(\.quotedName)
     let list: String = columns.joined(separator: ", ")
     let query: Statement = try connection.prepare(
       "SELECT \(list) FROM \(table)\(hasOnlyRowIDs ? " ORDER BY _rowid_" : "")")
-    var invalidColumn: String?
+    var altered: [AlteredText] = []
     try query.eachRow(connection) {
-      let values: [String?] = columns.indices.map { Self.literal(query, Int32($0)) }
-      invalidColumn = values.firstIndex(of: nil).map { columns[$0] }
-      rows +=
-        "INSERT INTO \(table) (\(list)) VALUES (\(values.compactMap(\.self).joined(separator: ", ")));\n"
-      return invalidColumn == nil
+      let values: [String] = columns.indices.map { place in
+        let (literal, change) = self.literal(query, Int32(place))
+        if let change,
+          !altered.contains(where: { ($0.column, $0.change) == (names[place], change) })
+        {
+          altered.append(AlteredText(table: name, column: names[place], change: change))
+        }
+        return literal
+      }
+      rows += "INSERT INTO \(table) (\(list)) VALUES (\(values.joined(separator: ", ")));\n"
+      return true
     }
-    if let invalidColumn {
-      throw SQLiteError(
-        refusing: "a text in \(table).\(invalidColumn) is not valid UTF-8; store it as a blob",
-        at: nil)
+    // Only SQLite's dialect reads the mark.
+    if !isForSQLite, let invalid = altered.first(where: { $0.change == .repaired }) {
+      throw SQLiteError(refusing: "\(invalid.subject); store it as a blob", at: nil)
     }
+    if isForSQLite { rows += altered.map(\.comment).joined() }
   }
 
-  /// Returns a value as SQL, or nil for a text that is not UTF-8. SQLite's `quote()` would cut a text at a NUL, and round some reals.
-  private static func literal(_ row: Statement, _ column: Int32) -> String? {
+  /// Returns a value as SQL, and how a text differs from the file's.
+  private func literal(_ row: Statement, _ column: Int32) -> (String, AlteredText.Change?) {
     let value: Datum = row.datum(column)
-    guard case .text(let text) = value else { return value.literal }
+    guard case .text(let text) = value else { return (value.literal, nil) }
     let stored = UnsafeBufferPointer(
       start: sqlite3_column_text(row.handle, column),
       count: Int(sqlite3_column_bytes(row.handle, column)))
-    guard text.utf8.elementsEqual(stored) else { return nil }
-    guard stored.contains(0) else { return value.literal }
+    let sortsDifferently: Bool = isUTF16 && text.unicodeScalars.contains { $0.value > 0xff }
+    return (
+      Self.literal(of: text),
+      !text.utf8.elementsEqual(stored) ? .repaired : sortsDifferently ? .reordered : nil
+    )
+  }
+
+  /// SQLite's `quote()` would cut a text at a NUL.
+  private static func literal(of text: String) -> String {
+    let stored: String.UTF8View = text.utf8
+    guard stored.contains(0) else { return Datum.text(text).literal }
     let escaped: [UInt8] = stored.flatMap { (byte: UInt8) -> [UInt8] in
       byte == 0 ? Array("\\u0000".utf8) : byte == UInt8(ascii: "\\") ? [byte, byte] : [byte]
     }

@@ -114,7 +114,10 @@ package final class UserDatabase: Sendable {
       }
       try connection.execute("COMMIT")
       let orphans: [SQLGap] = dump.isWhole ? SQLGap.ofOrphans(in: tables, on: connection) : []
-      gaps = isLenient ? [] : SQLGap.all(in: translated, text: schema, files, loader) + orphans
+      let altered: [SQLGap] = ([schema] + files.map(\.text)).distinct
+        .flatMap(AlteredText.all).map(\.gap)
+      gaps =
+        isLenient ? [] : SQLGap.all(in: translated, text: schema, files, loader) + orphans + altered
       let rows = try tables.map { try connection.values($0.selectAll) }
       for (name, query) in largestKeys {
         sequences[name] = max(connection.integer(query) ?? 0, sequences[name] ?? 0)
