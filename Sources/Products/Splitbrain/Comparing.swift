@@ -125,10 +125,10 @@ extension Comparison {
     -> Comparison
   {
     var result: Comparison = self
-    result.advice = try AdviceSearch(self) { trial in
+    try AdviceSearch.advise(&result) { trial in
       trial.runInMemory(threads: threads)
       try trial.requireNoComplaints()
-    }.advice()
+    }
     return result
   }
 

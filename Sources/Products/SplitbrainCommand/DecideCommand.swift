@@ -83,9 +83,9 @@ struct DecideCommand: ParsableCommand {
     try options.carryOut(&comparison, .forDecisions)
     let decision = Decision(comparison.candidates)
     if decision.winner == nil || flipSeeds == nil {
-      comparison.advice = try AdviceSearch(comparison, warn: { Terminal.error($0) }) {
+      try AdviceSearch.advise(&comparison) {
         try options.carryOut(&$0, .forDecisions, isTable: false, label: "advice: ")
-      }.advice()
+      }
     }
     let flips = try turn(comparison)
     var report = DecisionReport(comparison, decision, flips, file: options.scenario)

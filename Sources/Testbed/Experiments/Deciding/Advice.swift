@@ -29,22 +29,27 @@ package struct AdviceSearch {
 
   private let baseline: Comparison
   private let run: (inout Comparison) throws -> Void
-  private let warn: (String) -> Void
+  /// The changes that could not be tested, each as a sentence with its reason.
+  private var failures: [String] = []
 
-  /// - Parameters:
-  ///   - baseline: The designs with their runs.
-  ///   - warn: Receives the reason why a change could not be tested.
-  ///   - run: Makes the runs that a comparison lacks.
-  package init(
-    _ baseline: Comparison, warn: @escaping (String) -> Void = { _ in },
-    run: @escaping (inout Comparison) throws -> Void
-  ) {
-    (self.baseline, self.run, self.warn) = (baseline, run, warn)
+  /// Gives a comparison its advice.
+  ///
+  /// - Parameter run: Makes the runs that a changed comparison lacks.
+  package static func advise(
+    _ comparison: inout Comparison, run: @escaping (inout Comparison) throws -> Void
+  ) throws {
+    var search: AdviceSearch = AdviceSearch(baseline: comparison, run: run)
+    comparison.advice = try search.advice()
+    comparison.untestedAdvice = search.failures
+  }
+
+  private init(baseline: Comparison, run: @escaping (inout Comparison) throws -> Void) {
+    (self.baseline, self.run) = (baseline, run)
   }
 
   /// Returns the advice for the nearest design that has any, unless a design passes. The advice for
   /// a design that is cheaper than that one follows.
-  package func advice() throws -> [Advice] {
+  private mutating func advice() throws -> [Advice] {
     let decision: Decision = Decision(baseline.candidates)
     var best: Candidate? = decision.winner
     var found: [Advice] = []
@@ -52,16 +57,17 @@ package struct AdviceSearch {
       found = try advice(for: entry)
       best = found.isEmpty ? nil : entry.candidate
     }
-    return try found + (best.flatMap(decision.nearMiss(cheaperThan:)).map(advice(for:)) ?? [])
+    guard let cheaper = best.flatMap(decision.nearMiss(cheaperThan:)) else { return found }
+    return try found + advice(for: cheaper)
   }
 
   /// A change of the design comes before looser limits.
-  private func advice(for entry: Decision.Entry) throws -> [Advice] {
+  private mutating func advice(for entry: Decision.Entry) throws -> [Advice] {
     try [changedDesign(entry), looserLimits(entry)].compactMap(\.self)
   }
 
   /// Adds one proposal at a time, and retains it if the design comes nearer to passing.
-  private func changedDesign(_ original: Decision.Entry) throws -> Advice? {
+  private mutating func changedDesign(_ original: Decision.Entry) throws -> Advice? {
     var best: Decision.Entry = original
     var changes: [String] = []
     var tried: Set<[String]> = []
@@ -82,7 +88,7 @@ package struct AdviceSearch {
     return nil
   }
 
-  private func looserLimits(_ original: Decision.Entry) throws -> Advice? {
+  private mutating func looserLimits(_ original: Decision.Entry) throws -> Advice? {
     var entry: Decision.Entry = original
     var changes: [String] = []
     for _ in 0..<Self.mostLimits where entry.isSound && !entry.missed.isEmpty {
@@ -120,13 +126,15 @@ package struct AdviceSearch {
   /// Decides again with one design changed. Returns nil if the changes make its scenario invalid.
   ///
   /// - Parameter earlier: A design whose runs still apply, because only requirements differ.
-  private func test(_ changes: [String], on design: Candidate, reusing earlier: Candidate? = nil)
+  private mutating func test(
+    _ changes: [String], on design: Candidate, reusing earlier: Candidate? = nil
+  )
     throws -> Decision.Entry?
   {
     let scenario: Scenario
     do { scenario = try design.scenario.changed(by: changes) } catch {
       let settings: String = changes.joined(separator: ", ")
-      warn("\(design.name): the advice \(settings) was not tested: \(error.reasonOfFailure)")
+      failures.append("\(design.name) with \(settings) was not tested: \(error.reasonOfFailure).")
       return nil
     }
     guard let index = baseline.candidates.firstIndex(where: { $0.name == design.name }) else {

@@ -32,6 +32,8 @@ public struct Comparison: Sendable {
   package var isDecision: Bool = false
   /// Tested changes with which a design that is ruled out passes; nil if none were searched for.
   public package(set) var advice: [Advice]?
+  /// The changes that the search for advice could not test, each as a sentence with its reason.
+  package internal(set) var untestedAdvice: [String] = []
   /// Whether a signal ended the runs, so that they recommend nothing.
   package private(set) var wasInterrupted: Bool = false
   /// Whether all designs are meant to serve one load, so that their bills price the same work.

@@ -182,10 +182,8 @@ struct MatrixSchedule {
     do {
       let run = try Runner.run(job.scenario, seed: job.seed, options).run
       let sample = Sample(run)
-      if run.complaints.isEmpty, repairs < mostRepairs,
-        let repaired = design.repairedCell(of: sample).flatMap({ try? design.scenario.cell($0) })
-      {
-        let again: Job = Job(scenario: repaired, seed: job.seed)
+      if run.complaints.isEmpty, repairs < mostRepairs, let name = design.repairedCell(of: sample) {
+        let again: Job = Job(scenario: try design.scenario.cell(name), seed: job.seed)
         return outcome(of: again, cellOf: design, options, repairs: repairs + 1)
       }
       return Outcome(complaints: run.complaints, sample: sample)

@@ -66,6 +66,8 @@ package struct Shrinker {
   package private(set) var runs = 0
   /// Why the run of a candidate did not finish, if one did not.
   package private(set) var failure: String?
+  /// Why each invalid candidate is no scenario, such as a fault on a region that it has removed.
+  package private(set) var invalidCandidates: [String] = []
   /// Whether nothing that is simpler by one change shows it.
   package private(set) var isSmallest = false
 
@@ -227,11 +229,16 @@ package struct Shrinker {
     }
   }
 
-  /// Runs a scenario; nil if it is none, does not show it, or is no smaller.
+  /// Runs a candidate. Returns nil if it is invalid, does not show the violation, or is no smaller.
   private mutating func attempt(_ tree: Setting, seeds: Int, orLarger: Bool = false) -> Small? {
-    guard runs < mostRuns, tried.insert(tree.document).inserted,
-      let scenario = try? first.scenario.changed(to: tree),
-      // An outage without `for` is shorter to write, but it is a permanent failure.
+    guard runs < mostRuns, tried.insert(tree.document).inserted else { return nil }
+    let scenario: Scenario
+    do { scenario = try first.scenario.changed(to: tree) } catch {
+      invalidCandidates.append(error.reasonOfFailure)
+      return nil
+    }
+    // An outage without `for` is shorter to write, but it is a permanent failure.
+    guard
       scenario.faults.count(where: \.isPermanent)
         <= best.scenario.faults.count(where: \.isPermanent)
     else { return nil }

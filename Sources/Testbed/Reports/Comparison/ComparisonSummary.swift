@@ -135,7 +135,7 @@ extension Comparison {
       caveat(
         "Some items have no price, so the cost is a lower bound", ofDesigns: { !$0.isBillWhole }),
       untestedFailover,
-    ].compactMap { $0 } + missingPromotions
+    ].compactMap { $0 } + missingPromotions + untestedAdvice
   }
 
   /// Names the designs whose primary was never replaced, by the cause.

@@ -50,6 +50,9 @@ package struct ShrinkReport {
       json("isMinimal", "Whether no single further change preserves the anomaly.") {
         $0.shrinker.isSmallest
       }
+      json("invalidCandidates?", "Why some simpler forms were no valid scenarios.") {
+        $0.shrinker.invalidCandidates.isEmpty ? nil : $0.shrinker.invalidCandidates.distinct
+      }
       json("document", "The reduced scenario as YAML.") { $0.document }
       json("replay", "Replays the original run.") { $0.replay }
     }
