@@ -21,7 +21,7 @@
 # make test-slurm  a sharded sweep on a real Slurm, on this machine alone; as root, installs it
 # make test-action  the GitHub Action's steps on a fresh copy, and actionlint; installs the linters with micromamba
 # make test-live  splitbrain-live on real PostgreSQL, pglogical and etcd; installs those that are missing
-# make test-dialect  TRANSACTIONS random transactions (500) on PostgreSQL 18 and in the simulator; part of test-live
+# make test-dialect  TRANSACTIONS random transactions (500), and pairs of lone statements, on PostgreSQL 18 and in the simulator; part of test-live
 # make test-loading  TABLES drawn tables (3), exported by psql, pg_dump, mariadb-dump, sqlite3 and Python, and loaded; part of test-live
 # make test-stores  recordings of CouchDB, MongoDB, Loro and Yrs, replayed in the simulator; EVERY=N for every Nth case
 # make test-libraries  repeats the bugs of real libraries, with and without Splitbrain; installs them under .build; not in CI
@@ -286,7 +286,8 @@ test-live: live test-dialect test-loading test-tools
 TRANSACTIONS ?= 500
 .PHONY: test-dialect
 test-dialect: build live-servers
-	@if [ -x $(POSTGRES_18)/bin/postgres ]; then PYTHONPATH=Tools/Validation python3 -B Tests/Live/dialect.py $(TOOL) $(POSTGRES_18)/bin $(TRANSACTIONS); \
+	@if [ -x $(POSTGRES_18)/bin/postgres ]; then PYTHONPATH=Tools/Validation python3 -B Tests/Live/dialect.py $(TOOL) $(POSTGRES_18)/bin $(TRANSACTIONS) \
+	  && PYTHONPATH=Tools/Validation python3 -B Tests/Live/statements.py $(TOOL) $(POSTGRES_18)/bin; \
 	else .ci/skip "the comparison with PostgreSQL 18" "install micromamba, or set POSTGRES_18 to its folder"; fi
 
 TABLES ?= 3

@@ -239,6 +239,9 @@ struct LivePlan: Sendable {
     refuse(
       ["clocks", "machine"], in: source, "real servers use this machine's clock, CPU and disk")
     refuse(["durability"], in: source["strategy"], "real servers use this machine's disk")
+    for entry in source["script"]?.elements ?? [] {
+      refuse(["skip"], in: entry, "a real server's clock cannot jump")
+    }
     refuse(["record"], in: source["workload"], "record sizes are only simulated")
     for section in [source["network"]] + (source["network"]?["links"]?.elements ?? []) {
       refuse(

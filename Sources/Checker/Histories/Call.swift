@@ -19,7 +19,9 @@ package struct Call: Sendable, Hashable {
     package static let staysOpen: Traits = Traits(rawValue: 8)
     /// A standby cannot run it, although it may be read-only.
     package static let needsPrimary: Traits = Traits(rawValue: 16)
-    fileprivate static let limit: Key = .min + 32
+    /// It carries `skipped`.
+    fileprivate static let skips: Traits = Traits(rawValue: 32)
+    fileprivate static let limit: Key = .min + 64
   }
 
   /// One request of a transaction that runs statement by statement.
@@ -50,6 +52,8 @@ package struct Call: Sendable, Hashable {
   package private(set) var step: Step?
   /// The wall clock reading, in nanoseconds, that the transaction sees. A region sets it.
   package var now: Int64?
+  /// The nanoseconds that a script has skipped so far. SQL's clock is ahead of `now` by that much.
+  package var skipped: Int64 = 0
 
   package var isReadOnly: Bool { traits.contains(.readOnly) }
 
@@ -64,6 +68,7 @@ package struct Call: Sendable, Hashable {
       case (let number, let transaction, var values)? = value.unpacked,
       let time = values.popLast()
     else { return nil }
+    if traits.contains(.skips) { skipped = values.popLast()?.integer ?? 0 }
     if traits.contains(.stepwise), values.count >= 4 {
       func field(_ place: Int) -> Int64 { values[values.count - 4 + place].integer ?? 0 }
       step = Step(
@@ -71,7 +76,7 @@ package struct Call: Sendable, Hashable {
       values.removeLast(4)
     }
     (self.number, self.transaction, arguments) = (number, Int(transaction), values)
-    (self.traits, now) = (traits, time.integer)
+    (self.traits, now) = (traits.subtracting(.skips), time.integer)
   }
 
   /// Returns one of its requests.
@@ -91,8 +96,10 @@ package struct Call: Sendable, Hashable {
         values.append(.integer(field))
       }
     }
+    if skipped != 0 { values.append(.integer(skipped)) }
     values.append(now.map(Datum.integer) ?? .null)
-    return .write(.min + traits.rawValue, Datum(packing: number, Int64(transaction), values))
+    let all: Traits = skipped == 0 ? traits : traits.union(.skips)
+    return .write(.min + all.rawValue, Datum(packing: number, Int64(transaction), values))
   }
 }
 

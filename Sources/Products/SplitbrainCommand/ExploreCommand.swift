@@ -19,8 +19,8 @@ struct ExploreCommand: ParsableCommand {
       unvisited states, and end with a read in every region.
 
       With a SQL workload, it runs each transaction against itself and each other one, and reports the \
-      smallest sets that break an invariant or a constraint. That is a search, and not a proof. The \
-      options from --check to --svg do not apply to it.
+      smallest sets that break an invariant, a constraint, or an isolation model that expect: names. \
+      That is a search, and not a proof. The options from --check to --svg do not apply to it.
 
       Examples:
         splitbrain explore usernames --variant crdt
@@ -75,6 +75,8 @@ struct ExploreCommand: ParsableCommand {
     help: "Write a sequence diagram of the failing schedule to this SVG file.",
     completion: .file(extensions: ["svg"]))
   var svg: String?
+  @Flag(help: "With a SQL workload, list each condition, and the depths that the search completed.")
+  var details = false
   @OptionGroup var cores: CoreOptions
 
   func validate() throws {
@@ -164,14 +166,17 @@ struct ExploreCommand: ParsableCommand {
     }
     let search: ConflictSearch
     do {
-      search = try ConflictSearch(design, isInterrupted: { Terminal.isInterrupted })
+      search = try ConflictSearch(
+        design, for: .expectations, isInterrupted: { Terminal.isInterrupted })
     } catch {
       Terminal.error("\(scenario): \(design.title): \(error)")
       throw Status.badInput
     }
     let report = ConflictReport(
       search, file: scenario, words: ReplayLine.flags(overrides.settings, variant: design.variant))
-    output.print(json: report.json.line, text: report.text)
+    output.print(json: report.json.line) {
+      report.text(TextStyle(width: $0.width, isColored: $0.isColored, showsDetails: details))
+    }
     for complaint in search.complaints { Terminal.error(complaint) }
     if !search.complaints.isEmpty { throw Status.ourBug }
     return search.verdict

@@ -210,9 +210,12 @@ struct RunCommand: ParsableCommand {
     }
     progress.end()
     let showsFixes: Bool = format.isText || files.html != nil || details
+    let isForPeople: Bool = (format.isText || files.html != nil) && !repetitions.checksOnly
     let searches: [FixSearch?] =
       showsFixes && !Terminal.isInterrupted
-      ? FixSearch.all(for: designs, threads: worlds.cores.threads) { Terminal.isInterrupted }
+      ? FixSearch.all(for: designs, glancing: isForPeople, threads: worlds.cores.threads) {
+        Terminal.isInterrupted
+      }
       : designs.map { _ in nil }
     let shown = zip(designs, searches).map { (run: $0.run, search: $1) }
     // A file of half the runs would look like one of all.

@@ -158,10 +158,7 @@ extension Scenario {
       let entry = Setting(.map([])).with("at", .word("\(turn.at)")).with(
         "client", .word(clients[turn.client]))
       if let sql = turn.sql { return entry.with("sql", .word(sql)) }
-      if let call = turn.call {
-        let named = entry.with("transaction", .word(call.name))
-        return call.arguments.isEmpty ? named : named.with("params", call.params)
-      }
+      if let call = turn.call { return call.written(into: entry) }
       if let step = turn.step { return step.written(into: entry) }
       return entry.with(
         turn.arrival == nil ? "draw" : "arrival", .word("\(turn.arrival ?? turn.draw)"))

@@ -1,6 +1,7 @@
 // What the two halves of the search for conflicts exchange. A workload walks its states in memory
 // and proposes trials. A judge replays each trial in the simulator, under the real design.
 
+import Histories
 import Simulation
 import Workloads
 
@@ -30,6 +31,12 @@ package struct ConflictTrial: Sendable, Hashable {
     /// Whether only the turn's own client can make the call. Otherwise a replay chooses the client.
     package let needsClient: Bool
     package let isReadOnly: Bool
+    /// The rows that it changed in memory: the name of each initial row, and the table of each other
+    /// one, in ascending order. Nil if they are not known.
+    package var changes: [String]?
+    /// Whether random numbers or the clock can make it do something else in a replay.
+    package var usesChance: Bool = false
+    package var usesClock: Bool = false
 
     package var side: Int? { if case .side(let side) = phase { side } else { nil } }
 
@@ -44,7 +51,12 @@ package struct ConflictTrial: Sendable, Hashable {
     }
   }
 
+  /// No run breaks a rule of this name, so a trial that predicts it gets every schedule.
+  package static let anyRule: String = ""
+
   package let kind: Kind
+  /// The rules that mean nothing in it, because a step stands for many calls and adds none of their rows.
+  package var unjudged: [String] = []
   /// The steps of the sides are in the order of their commits.
   package var steps: [Step]
 
@@ -68,17 +80,28 @@ package struct ConflictTrial: Sendable, Hashable {
   }
 }
 
+/// What the replays of one trial showed.
+package struct TrialResult {
+  package var broken: Set<String> = []
+  /// Whether every call did in one run what it had done in memory.
+  package var ranAsPredicted: Bool = false
+  /// What kept the calls from breaking a rule. Nil if the replays could not repeat them.
+  package var prevention: String?
+
+  package init() {}
+}
+
 /// Runs trials in the simulator, and records the conflicts that they show.
 package protocol TrialJudge: AnyObject {
   /// The number of simulated runs so far.
   var runs: Int { get }
-  /// Whether the search should stop.
-  var isOver: Bool { get }
-  /// Returns the rules that a trial broke.
-  ///
+  /// The bound on the work of the whole search. A simple call in memory counts 10.
+  var mostWork: Int { get }
+  /// Whether the search should stop, given its work in memory.
+  func isOver(after work: Int) -> Bool
   /// - Parameter predicted: The rules that it broke in memory. A trial without any is a probe for
   ///   what only the simulator knows, such as divergence.
-  func replay(_ trial: ConflictTrial, predicted: [String]) -> Set<String>
+  func replay(_ trial: ConflictTrial, predicted: [String]) -> TrialResult
 }
 
 /// How far a search got, and what it could not decide.
@@ -105,6 +128,10 @@ package struct SearchCoverage: Sendable {
       case idle
       /// A transaction was not driven to its guard.
       case guardNotReached = "guard-not-reached"
+      /// A condition had only one result, and the other one leads to a write.
+      case conditionNotReached = "condition-not-reached"
+      /// No replay could repeat the calls of a predicted conflict.
+      case notReplayed = "not-replayed"
       case other
     }
 
@@ -122,6 +149,44 @@ package struct SearchCoverage: Sendable {
     }
   }
 
+  /// A place in the SQL at which a call can go two ways.
+  package struct Condition: Sendable, Hashable {
+    /// Such as "schema.sql:12".
+    package let place: String
+    package let text: String
+    /// Whether it is a `WHERE`, whose result is whether it found a row.
+    package let isSearch: Bool
+    /// Nil if it had both results.
+    package let onlyResult: Bool?
+    /// Whether some rule is unknown because of it.
+    package let isGap: Bool
+
+    package init(place: String, text: String, isSearch: Bool, onlyResult: Bool?, isGap: Bool) {
+      (self.place, self.text, self.isSearch) = (place, text, isSearch)
+      (self.onlyResult, self.isGap) = (onlyResult, isGap)
+    }
+
+    /// Such as "was never true".
+    package var fate: String {
+      guard let onlyResult else { return "had both results" }
+      if isSearch { return onlyResult ? "always found a row" : "never found a row" }
+      return onlyResult ? "was never false" : "was never true"
+    }
+  }
+
+  /// A conflict that the merge in memory predicted, and that the design prevented.
+  package struct Prevention: Sendable, Hashable {
+    package let transactions: [String]
+    package let reason: String
+
+    package init(transactions: [String], reason: String) {
+      (self.transactions, self.reason) = (transactions, reason)
+    }
+  }
+
+  /// The checks of `expect:` that a search can test besides the rules.
+  package static let isolationModels: [String] = (Guarantee.isolation + [.noLostUpdates]).map(
+    \.rawValue)
   /// Stands for a search of all reachable states.
   package static let anyDepth: Int = .max
 
@@ -131,16 +196,22 @@ package struct SearchCoverage: Sendable {
   package var gaps: [Gap] = []
   /// The invariants that the initial data does not meet. They are not searched.
   package var goals: [String] = []
+  package var conditions: [Condition] = []
+  package var preventions: [Prevention] = []
+  /// The times that the search let pass.
+  package var waits: [Duration] = []
+  /// For each transaction, the parameters that could select its home, the likeliest first.
+  package var keys: [String: [String]] = [:]
   package var states: Int = 0
   package var merges: Int = 0
 
   package init() {}
 
-  /// Adds a gap, or adds its rules to an earlier gap of the same kind and transaction.
+  /// Adds a gap, or adds its rules to an earlier gap with the same cause.
   package mutating func add(_ gap: Gap) {
     let earlier: Int? = gaps.firstIndex {
       $0.kind == gap.kind && $0.transaction == gap.transaction
-        && (gap.transaction != nil || $0.reason == gap.reason)
+        && (gap.kind == .guardNotReached || $0.reason == gap.reason)
     }
     guard let earlier else { return gaps.append(gap) }
     gaps[earlier].rules = (gaps[earlier].rules + gap.rules).distinct

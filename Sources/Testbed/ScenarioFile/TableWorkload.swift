@@ -46,8 +46,6 @@ package protocol TableWorkload: Workload {
   var addedColumns: [String] { get }
   /// Returns the workload for another script, whose turns are all calls. That is faster than reading a scenario.
   func following(_ turns: [ClientTurn]) -> Self
-  /// Returns the parameters of a transaction that could select its home, the likeliest first.
-  func keyParameters(of transaction: String) -> [String]
   /// Returns the workload without the rows that no transaction or invariant can read.
   func withoutUnreadRows(_ invariants: [Invariant]) -> Self
   /// Walks the reachable states, and gives the judge each trial that could break one of the rules.

@@ -22,6 +22,8 @@ package struct HomePlan: Sendable {
   /// The regions that can be a home. A witness has no data, and is not among them.
   package let regions: [Region.ID]
   package let mark: Mark
+  /// The homes that the scenario states, by the text of their key.
+  private var stated: [String: Region.ID] = [:]
   private let topology: Topology
 
   /// Reads `homes: {by: {transfer: payer}, local: 90%, failover: 30s}`.
@@ -38,10 +40,13 @@ package struct HomePlan: Sendable {
       "failover", in: .zero...Duration.seconds(86_400),
       "the time after which the keys of an unreachable home move to the next region, without "
         + "fencing (default: they never move)")
+    let keys: Setting? = options.setting(
+      "keys", "region per key", "the homes of single keys, such as {7: eu-west-1}")
     options.finish()
     topology = options.topology
     regions = options.topology.ids.filter { $0 != witness }
     mark = options.mark
+    if let keys { read(keys, options.problems) }
     guard case .map(let entries)? = by?.content, !entries.isEmpty else {
       options.reject(
         "by", "by: expected transactions with a parameter each, such as by: {transfer: payer}")
@@ -61,6 +66,32 @@ package struct HomePlan: Sendable {
     }
   }
 
+  private mutating func read(_ keys: Setting, _ problems: Problems) {
+    guard case .map(let entries) = keys.content else {
+      return problems.report(keys.mark, "keys: expected a map, found \(keys.kind)")
+    }
+    let names: [String] = regions.map(topology.name)
+    for entry in entries {
+      let name: String = entry.value.scalarText ?? entry.value.flow
+      guard let index = names.firstIndex(of: name) else {
+        problems.report(entry.value.mark, unknownName(name, "region with data", among: names))
+        continue
+      }
+      stated[entry.name] = regions[index]
+    }
+  }
+
+  /// Returns a key as `keys` names it.
+  package static func text(ofKey value: Datum) -> String {
+    if case .text(let text) = value { text } else { value.integer.map { "\($0)" } ?? "\(value)" }
+  }
+
+  /// Whether `keys` states the home of a key, or the key is the name of a region.
+  package func fixesHome(of value: Datum) -> Bool {
+    let text: String = Self.text(ofKey: value)
+    return stated[text] != nil || regions.contains { topology.name(of: $0) == text }
+  }
+
   /// Returns the parameter that selects a transaction's region, or nil if it is not routed.
   package func parameter(of transaction: String) -> String? {
     routes.first { $0.transaction == transaction }?.parameter
@@ -68,6 +99,7 @@ package struct HomePlan: Sendable {
 
   /// Returns the home of a key. The name of a region is at home in that region.
   package func home(of value: Datum) -> Region.ID {
+    if !stated.isEmpty, let home = stated[Self.text(ofKey: value)] { return home }
     if let whole = value.integer {
       let count: Int64 = Int64(regions.count)
       return regions[Int((whole % count + count) % count)]
@@ -84,9 +116,9 @@ package struct HomePlan: Sendable {
   }
 
   /// Returns nil if the call is not routed, or leaves the parameter to be drawn.
-  package func home(of call: NamedCall) -> Region.ID? {
+  package func key(of call: NamedCall) -> Datum? {
     let name: String? = parameter(of: call.name)
-    return call.arguments.first { $0.name == name }.map { home(of: $0.value) }
+    return call.arguments.first { $0.name == name }?.value
   }
 
   /// The regions that take the keys of a home, in the order in which they do.

@@ -15,22 +15,49 @@ package struct NamedCall: Sendable, Hashable {
     }
   }
 
+  /// A point at which the client stops, with its transaction open.
+  package struct Pause: Sendable, Hashable {
+    /// The number of statements that the server has answered by then, without `BEGIN`.
+    package let statements: Int
+    /// When the client goes on, from the start of the load.
+    package var until: Duration
+
+    package init(after statements: Int, until: Duration) {
+      (self.statements, self.until) = (statements, until)
+    }
+  }
+
   package let name: String
   /// A parameter that is missing here is drawn.
   package let arguments: [Argument]
+  /// The time that passes for SQL just before the call, without being simulated.
+  package var skip: Duration = .zero
+  package var pause: Pause?
 
   package init(name: String, arguments: [Argument]) {
     self.name = name
     self.arguments = arguments
   }
 
-  /// Reads the keys `transaction` and `params` of a script's entry. Returns nil without them.
+  /// Reads the keys of a call in a script's entry. Returns nil without them.
   package init?(_ options: inout Options) {
     let name = options.text(
       "transaction", default: nil, "with a SQL workload, the name of one of its transactions")
     let params = options.setting(
       "params", "arguments", "the values of that transaction's parameters; the others are drawn")
-    options.needs("params", name != nil, "transaction:")
+    skip = options.duration(
+      "skip", default: .zero, in: .zero...Duration.longest,
+      "the time by which now() jumps ahead just before this call, for good and in every region")
+    let statements: Int? = options.integer(
+      "pause-after", in: 1...1_000,
+      "with an isolation level, the number of statements after which the call waits for resume-at")
+    let until: Duration? = options.duration(
+      "resume-at", in: .zero...Duration.longest,
+      "the time at which a call goes on after pause-after")
+    for key in ["params", "skip", "pause-after"] { options.needs(key, name != nil, "transaction:") }
+    options.needs("pause-after", until != nil, "resume-at:")
+    options.needs("resume-at", statements != nil, "pause-after:")
+    if let statements, let until { pause = Pause(after: statements, until: until) }
     guard let name else { return nil }
     self.name = name
     guard case .map(let entries) = params?.content ?? .map([]) else {
@@ -43,6 +70,17 @@ package struct NamedCall: Sendable, Hashable {
         entry.value.mark, "\(entry.name): expected a value, found \(entry.value.kind)")
       return nil
     }
+  }
+
+  /// Returns a script's entry with the keys of this call.
+  package func written(into entry: Setting) -> Setting {
+    var entry: Setting = entry.with("transaction", .word(name))
+    if skip > .zero { entry = entry.with("skip", .word("\(skip)")) }
+    if let pause {
+      entry = entry.with("pause-after", .word("\(pause.statements)"))
+        .with("resume-at", .word("\(pause.until)"))
+    }
+    return arguments.isEmpty ? entry : entry.with("params", params)
   }
 
   /// The value of `params`. YAML has no form for bytes, so they are left out.

@@ -68,7 +68,8 @@ extension Scenario {
     guard tableWorkload != nil else { throw site.error("only a SQL workload has conflicts") }
     return try await Background.run { background in
       try site.locating {
-        var search = try ConflictSearch(self, isInterrupted: { background.isCancelled })
+        var search = try ConflictSearch(
+          self, for: .expectations, isInterrupted: { background.isCancelled })
         try search.readCounterexamples()
         return search
       }

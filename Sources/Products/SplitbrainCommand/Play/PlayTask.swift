@@ -106,14 +106,14 @@ struct PlayTask {
   /// - Parameter first: The design whose view comes first. By default, one that broke a rule.
   private func showAll(_ scenarios: [Scenario], first: Int?) throws {
     Self.send(PlaygroundUpdate.designs(scenarios, file: savedAs))
-    let runs = try runs(of: scenarios) {
-      Self.send(PlaygroundUpdate.scorecard($0, isComplete: $0.count == scenarios.count))
-    }
+    let runs = try runs(of: scenarios) { Self.send(PlaygroundUpdate.scorecard($0, conflicts: nil)) }
     let source = try source()
     for index in ([first ?? PlaygroundUpdate.firstHarmed(among: runs)] + runs.indices).distinct {
       Self.send(
         try PlaygroundUpdate.view(of: runs[index], scenarios[index], among: runs, in: source))
     }
+    let conflicts = ConflictSearch.glances(at: Array(zip(scenarios, runs)), threads: Self.threads)
+    Self.send(PlaygroundUpdate.scorecard(runs, conflicts: conflicts))
   }
 
   private func advise(_ scenario: Scenario) throws {
@@ -139,7 +139,7 @@ struct PlayTask {
   private func export(_ scenarios: [Scenario]) throws {
     let runs = try runs(of: scenarios)
     let searches: [FixSearch?] = FixSearch.all(
-      for: Array(zip(scenarios, runs)), threads: Self.threads)
+      for: Array(zip(scenarios, runs)), glancing: true, threads: Self.threads)
     let report = RunReport(
       Array(zip(runs, searches)), replay: ReplayLine.text(savedAs, []), about: scenarios[0].about)
     Self.send(

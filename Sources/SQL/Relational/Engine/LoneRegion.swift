@@ -17,6 +17,7 @@ final class LoneRegion {
   init(_ run: SQLRun, number: Int = 0) throws {
     engine = try RegionEngine.make(run, store, registers: Self.registers, region: number, of: 1)
     store.begin()
+    sessions?.hasClock = false
   }
 
   /// Runs one request of a call.

@@ -20,7 +20,7 @@ extension RegionEngine {
     _ = applier?.begin.run()
   }
 
-  func setApplyTime(_ now: Int64) { cache.sandbox.vfs.now = now }
+  func setApplyTime(_ now: Int64) { cache.sandbox.vfs.now = run.rows.skips.time(at: now) }
 
   func row(_ key: Key) -> RowImage { cache.row(key) }
 

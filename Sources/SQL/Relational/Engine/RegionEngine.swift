@@ -1,6 +1,7 @@
 // What the SQL engines of both dialects share: a region's rows, its sequences, and the connection that applies replicated changes.
 
 import Histories
+import SQLExecution
 import Simulation
 import Storage
 
@@ -21,6 +22,8 @@ class RegionEngine {
   final var lastStatement: Int = 0
   /// If the run retains details, the rows that each statement of the last call used.
   final var lastUses: [RowUse] = []
+  /// Receives what each call does. Nil unless the search for conflicts has called `startLogging`.
+  final var log: CallLog?
 
   /// A connection with its statements for transaction control.
   final class Session {
@@ -71,6 +74,14 @@ class RegionEngine {
     sequences.forgetReservations()
   }
 
+  /// - Parameter schema: The text of the user's schema.
+  func startLogging(schema: String) throws { log = CallLog() }
+
+  /// The rows that the last call read, if it was logged, besides the `reads` of its execution.
+  var loggedReads: [Key] { [] }
+  /// The SQL whose conditions the log lacks.
+  var unlogged: [String] { [] }
+
   func refresh() { cache.refresh(register) }
 
   final func register(_ key: Key) -> Datum? {
@@ -98,8 +109,9 @@ class RegionEngine {
 
   /// Gives a call its random numbers, its time and its row IDs.
   final func begin(_ call: Call) {
+    log?.clear()
     (cache.sandbox.generator.random, lastUses) = (run.random(of: call, in: region), [])
-    cache.sandbox.vfs.now = call.now ?? 0
+    cache.sandbox.vfs.now = run.rows.skips.time(of: call)
     cache.begin(writer: call.number, rowIDs: call.number << 28)
     sequences.begin(call)
   }

@@ -1,6 +1,7 @@
 // A region that can jump to any state of its rows, for the search for conflicts.
 
 import Histories
+import SQLExecution
 import Simulation
 
 /// Runs whole calls on given rows, and retains nothing of them.
@@ -11,8 +12,10 @@ package final class TrialRegion {
   /// What a call did.
   package struct Outcome {
     package let execution: Execution
-    /// The position of the statement that ran last, if the call failed.
-    package let statement: Int
+    /// The rows that it read, also those that it looked for in vain by their key.
+    package let reads: [Key]
+    /// It is valid until the next call.
+    package let log: CallLog
     /// Set if the engine could not run the call as the real database would.
     package let limit: String?
     package let draws: Draws
@@ -22,21 +25,23 @@ package final class TrialRegion {
   private let region: LoneRegion
 
   package var rows: RowDirectory { engine.run.rows }
+  /// The SQL whose conditions the engine cannot report.
+  package var unlogged: [String] { engine.unlogged }
 
   /// - Parameter options: Those of the strategy.
   package init(
-    _ database: UserDatabase, _ transactions: [SQLTransaction], _ options: SQLOptions,
-    keepsResults: Bool
+    _ database: UserDatabase, of workload: SQLWorkload, _ options: SQLOptions, keepsResults: Bool
   ) throws {
     var own: SQLOptions = options
     own.sequences = .interleaved
     own.pinsSequenceValues = false
     own.leavesSequenceGaps = false
     own.mergesRows = true
-    let run: SQLRun = SQLRun(database, transactions, own, seed: 0)
+    let run: SQLRun = SQLRun(database, workload.transactions, own, seed: 0)
     run.keepsResults = keepsResults
     region = try LoneRegion(run)
     engine = region.engine
+    try engine.startLogging(schema: workload.sources.first?.text ?? "")
   }
 
   /// Loads other versions of some rows. A row without a register has its initial value.
@@ -47,15 +52,20 @@ package final class TrialRegion {
 
   /// Runs a call. The next `load` undoes its changes.
   ///
-  /// - Parameter sequences: The state of the sequences, and which of their values the call gets.
-  package func execute(_ call: Call, sequences: (draws: Draws, offset: Int, stride: Int))
-    -> Outcome
-  {
+  /// - Parameters:
+  ///   - call: The call.
+  ///   - sequences: The state of the sequences, and which of their values the call gets.
+  ///   - luck: Selects the call's random numbers.
+  package func execute(
+    _ call: Call, sequences: (draws: Draws, offset: Int, stride: Int), luck: Int = 0
+  ) -> Outcome {
+    engine.run.seed = UInt64(luck)
     engine.sequences.assume(
       sequences.draws, offset: Int64(sequences.offset), stride: Int64(sequences.stride))
     let execution: Execution = engine.execute(call)
     return Outcome(
-      execution: execution, statement: engine.lastStatement, limit: engine.run.exceededLimit.take(),
+      execution: execution, reads: execution.reads.map(\.key) + engine.loggedReads,
+      log: engine.log ?? CallLog(), limit: engine.run.exceededLimit.take(),
       draws: engine.sequences.local)
   }
 

@@ -14,6 +14,9 @@ package struct IsolationOptions: Sendable {
   /// How long a client waits for each statement.
   package var clientTimeout: Duration = .seconds(2)
 
+  /// The time from the snapshot of a lone statement to its commit. Other transactions run meanwhile.
+  static let statementTime: Duration = .microseconds(100)
+
   package init() {}
 
   /// Reads all options of a workload but `isolation` itself.

@@ -19,6 +19,8 @@ final class OpenTransaction {
   var trace: TransactionTrace
   /// When its client will have given up.
   var expiresAt: Instant = .never
+  /// For a transaction of one request, when its statement ends. It commits only then.
+  var commitsAt: Instant?
   var lockTimeout: Duration?
   var statementTimeout: Duration?
   /// The error that ends its wait.
@@ -50,7 +52,7 @@ final class OpenTransaction {
     fresh = (run.random(of: call, in: region.engine.region), call.number << 28)
     (freshAtStart, draws) = (fresh, RegionSequences.Draws(call: call.number))
     (now, trace) = (
-      run.rows.database.startTime + (call.now ?? 0) / 1_000,
+      run.rows.database.startTime + run.rows.skips.time(of: call) / 1_000,
       TransactionTrace(region: region.engine.region)
     )
   }

@@ -41,6 +41,7 @@ extension RegionSessions {
       resolve(locks.cycle(through: backend))
     }
     for transaction in open where !transaction.isCommitted {
+      if let time = transaction.commitsAt, isDue(time) { resume(transaction) }
       if let (at, failure) = transaction.timeout, isDue(at), transaction.interruption == nil {
         transaction.interruption = failure
         locks.wake(transaction.backend)

@@ -26,6 +26,8 @@ final class RegionSessions: SQLSessions {
   let locks: LockTable = LockTable()
   var now: Instant = .zero
   var nextDeadline: Instant?
+  /// False if nobody advances `now`. A transaction of one request then commits at once.
+  var hasClock: Bool = true
   /// In the order of their start. It has commits that are not visible yet, too.
   private(set) var open: [OpenTransaction] = []
   /// The process that applies each region's transactions.
@@ -102,6 +104,7 @@ final class RegionSessions: SQLSessions {
           changes: transaction.session?.changes.count ?? 0,
           rows: run.keepsDetails ? transaction.run?.results : nil)
         if !staysOpen {
+          if step.index == 0, postponesCommit(of: transaction) { return Execution(.waiting) }
           try transaction.advance(to: statements.upperBound + 1)
           execution = try commit(transaction)
         }
@@ -129,6 +132,23 @@ final class RegionSessions: SQLSessions {
       if execution.writes.isEmpty, execution.rewrites.isEmpty { end(transaction) }
     }
     return execution
+  }
+
+  /// Lets a lone statement that has written take its time. `expire` resumes it.
+  private func postponesCommit(of transaction: OpenTransaction) -> Bool {
+    guard hasClock, transaction.commitsAt == nil, transaction.session?.changes.isEmpty == false
+    else { return false }
+    endWait(of: transaction)
+    transaction.commitsAt = now + IsolationOptions.statementTime
+    nextDeadline = min(nextDeadline ?? .never, now + IsolationOptions.statementTime)
+    return true
+  }
+
+  /// Ends the time of a lone statement.
+  func resume(_ transaction: OpenTransaction) {
+    guard let time = transaction.commitsAt, time != .never else { return }
+    transaction.commitsAt = .never
+    locks.runnable.append(transaction.backend.identity)
   }
 
   /// Returns nil unless the call's attempt is its client's present transaction.
@@ -221,6 +241,7 @@ final class RegionSessions: SQLSessions {
     locks.disconnect(transaction.backend)
     guard !transaction.isCommitted else { return }
     locks.wake(transaction.backend)
+    resume(transaction)
     endWait(of: transaction)
     end(transaction)
   }

@@ -20,6 +20,9 @@ extension SQLTransaction {
     return all + [all[all.count - 1].upperBound..<statements.count]
   }
 
+  /// The number of its statements after which a client can wait, with the transaction open.
+  package var splits: Int { max(0, requests.count - 2) }
+
   /// For a script that gives each statement its own step, the step of each request. Otherwise it is empty.
   var stepsOfRequests: [Int] {
     guard source.parts.count > 1 else { return [] }

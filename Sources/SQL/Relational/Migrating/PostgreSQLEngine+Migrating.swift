@@ -19,7 +19,7 @@ extension PostgreSQLEngine {
         var step: MigrationStep = MigrationStep(tables: tables)
         cache.sandbox.generator.random = Random(
           seed: run.randomSeed(of: call, in: region) &+ UInt64(number))
-        cache.sandbox.vfs.now = call.now ?? 0
+        cache.sandbox.vfs.now = run.rows.skips.time(of: call)
         cache.begin(writer: call.number, rowIDs: call.number << 28 + Int64(number) << 20)
         if part.kind == .statements {
           try part.locating { try write(part.sql, of: call, in: &step.execution) }

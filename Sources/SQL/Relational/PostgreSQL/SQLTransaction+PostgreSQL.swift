@@ -56,6 +56,7 @@ extension PostgreSQLEngine {
   {
     var execution = Execution()
     let (session, transaction) = (storage.openSession(), run.transactions[call.transaction])
+    session.log = log
     defer { storage.retain(session.settings) }
     do {
       defer { execution.reads = storage.reads.map { ($0, cache.row($0).writer) } }

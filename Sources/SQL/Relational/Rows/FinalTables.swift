@@ -42,7 +42,7 @@ package final class FinalTables {
     run.rows = rows
     self.enforcesUniqueness = enforcesUniqueness
     database = rows.schema(in: registers)
-    cache = try Self.load(registers, run, now: now)
+    cache = try Self.load(registers, run, now: rows.skips.time(at: now))
     let rejected = try rejectedRows()
     try acceptDuplicates(registers)
     duplicates = rejected.filter { row in !cache.rejected.contains { $0.key == row.keys[0] } }
@@ -90,7 +90,7 @@ package final class FinalTables {
   package func update(_ keys: [Key], from registers: [Key: Datum], now: Int64? = nil)
     throws -> [(key: Key, row: RowImage)]
   {
-    if let now { cache.sandbox.vfs.now = now }
+    if let now { cache.sandbox.vfs.now = run.rows.skips.time(at: now) }
     let replaced = keys.filter { run.rows.isRow(Int64($0)) }.map { (key: $0, row: cache.row($0)) }
     if database !== run.rows.schema(in: registers) { try reload(registers) }
     let followed: [Key] = standing.isEmpty ? [] : replaced.map(\.key).distinct

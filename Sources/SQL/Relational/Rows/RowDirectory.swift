@@ -49,6 +49,7 @@ package struct RowDirectory: Sendable {
   private var hasAllInitialRows: Bool = false
   /// For each key, the row before any transaction. Its table is negative for a register that is no row.
   package private(set) var initial: [RowImage] = []
+  package internal(set) var skips: TimeSkips = TimeSkips()
 
   /// The schemas that DDL has made in any region.
   package internal(set) var versions: SchemaVersions

@@ -2,6 +2,7 @@
 
 import CSQLite
 import Histories
+import SQLExecution
 import Simulation
 import Storage
 
@@ -19,6 +20,7 @@ final class SQLiteEngine: RegionEngine {
   private let front: Session
   /// By transaction. A stepped run adds transactions.
   private var statements: [[Statement]] = []
+  private var logger: SQLiteLogger?
 
   init(_ run: SQLRun, _ base: any Store, _ cache: RowCache, region: Int, of regions: Int) throws {
     front = try Session(cache, triggers: true, foreignKeys: true)
@@ -29,11 +31,22 @@ final class SQLiteEngine: RegionEngine {
     }
   }
 
+  override func startLogging(schema: String) throws {
+    let log: CallLog = CallLog()
+    (self.log, logger) = (log, SQLiteLogger(log, on: front.connection, tables))
+    try logger?.rewriteTriggers(
+      of: schema, firedBy: run.transactions.flatMap(\.statements).map(\.sql))
+  }
+
+  override var loggedReads: [Key] { logger?.reads.map { run.rows.key(of: $0) } ?? [] }
+  override var unlogged: [String] { logger?.unlogged ?? [] }
+
   override func execute(_ call: Call) -> Execution {
     guard run.exceededLimit == nil else { return super.execute(call) }
     let transaction: SQLTransaction = run.transactions[call.transaction]
     var execution = Execution()
     begin(call)
+    logger?.beginCall()
     sqlite3_set_last_insert_rowid(front.connection.handle, 0)
     do {
       try restoreAutoincrement(transaction)
@@ -82,7 +95,7 @@ final class SQLiteEngine: RegionEngine {
     while statements.count <= call.transaction { statements.append([]) }
     if statements[call.transaction].isEmpty {
       statements[call.transaction] = try transaction.statements.map {
-        try connection.prepare($0.sql)
+        try logger?.prepare($0) ?? connection.prepare($0.sql)
       }
     }
     var variables = call.arguments
@@ -103,7 +116,10 @@ final class SQLiteEngine: RegionEngine {
       }
       for lookup in plan.reads.lookups { read(lookup.identity(variables, tables)) }
       for (_, variable) in plan.results { variables[variable] = .null }
-      defer { statement.reset() }
+      defer {
+        statement.reset()
+        logger?.end(statement, at: plan.offset)
+      }
       var (code, isFirst) = (statement.step(), true)
       while code == SQLITE_ROW {
         if isFirst {

@@ -1,6 +1,7 @@
 // The values that a parameter can take, as the search for conflicts enumerates them.
 
 import Histories
+import Simulation
 
 /// One parameter's values, by position.
 package struct ParameterDomain {
@@ -10,10 +11,8 @@ package struct ParameterDomain {
     case serial(first: Int64)
     /// A value that depends on the caller.
     case client, region
-    /// It selects rows, or is only stored.
-    case key
-    /// Its size matters. Its values are in ascending order.
-    case amount
+    /// A call chooses it. Numbers are in ascending order.
+    case chosen
     /// All such parameters of a call have the same position.
     case together
   }
@@ -27,6 +26,24 @@ package struct ParameterDomain {
   let values: Values
   /// Applies the parameter's `format`.
   package let format: (Datum) -> Datum
+  /// Draws a value as clients do, before its `format` is applied.
+  let draw: (inout Random) -> Datum
+  private let positions: [Datum: Int]
+
+  init(
+    _ role: Role, _ values: Values, format: @escaping (Datum) -> Datum,
+    draw: @escaping (inout Random) -> Datum
+  ) {
+    (self.role, self.values, self.format, self.draw) = (role, values, format, draw)
+    if case .list(let list) = values {
+      positions = Dictionary(zip(list, 0...)) { first, _ in first }
+    } else {
+      positions = [:]
+    }
+  }
+
+  /// Draws a position as clients draw their values.
+  package func drawPosition(_ random: inout Random) -> Int { position(of: draw(&random)) ?? 0 }
 
   /// Zero unless a call chooses its value.
   package var count: Int {
@@ -46,7 +63,7 @@ package struct ParameterDomain {
 
   package func position(of value: Datum) -> Int? {
     switch values {
-    case .list(let list): return list.firstIndex(of: value)
+    case .list: return positions[value]
     case .range(let first, let count):
       guard let whole = value.integer, whole >= first, whole <= first + Int64(count - 1) else {
         return nil

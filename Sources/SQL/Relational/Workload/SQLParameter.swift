@@ -193,24 +193,29 @@ package struct SQLParameter: Sendable {
 // MARK: Searching
 
 extension SQLParameter {
-  /// - Parameter isAmount: Whether the transaction computes with it or compares its size.
-  func domain(isAmount: Bool) -> ParameterDomain {
+  var domain: ParameterDomain {
     func domain(_ role: ParameterDomain.Role, _ values: ParameterDomain.Values = .list([]))
       -> ParameterDomain
     {
-      ParameterDomain(role: role, values: values, format: formatted)
+      ParameterDomain(role, values, format: formatted) { random in
+        var caller: Caller = Caller(client: 0, region: "", serial: 0)
+        return plainValue(for: &caller, &random)
+      }
     }
-    let role: ParameterDomain.Role = isAmount ? .amount : .key
-    return switch source {
-    case .uuid: domain(.uuid)
-    case .serial: domain(.serial(first: Self.firstSerial))
-    case .client: domain(.client)
-    case .region: domain(.region)
-    case .range(let first, let chooser): domain(role, .range(first, count: Int(chooser.count)))
+    switch source {
+    case .uuid: return domain(.uuid)
+    case .serial: return domain(.serial(first: Self.firstSerial))
+    case .client: return domain(.client)
+    case .region: return domain(.region)
+    case .range(let first, let chooser):
+      return domain(.chosen, .range(first, count: Int(chooser.count)))
     case .wideRange(let range):
-      domain(role, .range(range.lowerBound, count: Int(range.upperBound - range.lowerBound) + 1))
-    case .values(let values, _): domain(role, .list(isAmount ? values.sorted() : values.distinct))
-    case .together(let values): domain(.together, .list(values))
+      return domain(
+        .chosen, .range(range.lowerBound, count: Int(range.upperBound - range.lowerBound) + 1))
+    case .values(let values, _):
+      let areNumbers: Bool = values.allSatisfy { $0.size != nil }
+      return domain(.chosen, .list(areNumbers ? values.distinct.sorted() : values.distinct))
+    case .together(let values): return domain(.together, .list(values))
     }
   }
 }

@@ -20,7 +20,7 @@ package final class SQLRun {
   @exclusivity(unchecked) package private(set) var traces: [TransactionTrace?] = []
   /// Whether executions have their `results`.
   package var keepsResults: Bool = false
-  let seed: UInt64
+  var seed: UInt64
   /// Whether the regions store their tables as `InterleavedKeys` describes.
   let interleavesKeys: Bool
   /// Whether the regions store their tables as `DuplicateRows` describes.

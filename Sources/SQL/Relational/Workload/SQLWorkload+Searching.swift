@@ -1,6 +1,7 @@
 // What the search for conflicts, and that for a fix, ask of the user's transactions.
 
 import Histories
+import SQLExecution
 import SQLSchema
 import SQLSyntax
 import Simulation
@@ -19,17 +20,33 @@ extension SQLWorkload {
 
   /// Returns the values of each parameter of a transaction.
   package func domains(of transaction: Int) -> [ParameterDomain] {
-    let amounts: Set<String> = transactions[transaction].amounts
-    return zip(transactions[transaction].parameters, parameters[transaction]).map {
-      $1.domain(isAmount: amounts.contains($0))
-    }
+    parameters[transaction].map(\.domain)
   }
 
-  package func keyParameters(of name: String) -> [String] {
-    guard let index = transactions.firstIndex(where: { $0.name == name }) else { return [] }
-    return zip(transactions[index].parameters, domains(of: index)).filter {
-      [.key, .together].contains($1.role) && $1.count > 1
-    }.map(\.0)
+  /// How often clients draw a transaction, relative to the others.
+  package func weight(of transaction: Int) -> Int {
+    transaction < weights.count ? weights[transaction] : 0
+  }
+
+  /// Returns the place of a condition, such as "schema.sql:12" or "pay, line 3", and its line's text.
+  package func place(of condition: Condition, in transaction: Int) -> (place: String, text: String)
+  {
+    let own: SQLTransaction = transactions[transaction]
+    let source: SQLSource = condition.isInSchema ? sources.first ?? own.source : own.source
+    let line: Int = SQLError(at: condition.start, in: source.text, "").line
+    let lines = source.text.utf8.split(
+      separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false)
+    let isWhole: Bool =
+      !condition.isTest && condition.start < condition.end
+      && condition.end <= source.text.utf8.count
+    let text: String =
+      isWhole
+      ? source.text[bytes: condition.start..<condition.end]
+      : String(decoding: lines[min(line, lines.count) - 1], as: UTF8.self)
+    return (
+      source.place(ofLine: line, in: condition.isInSchema ? "schema" : own.name),
+      text.split(whereSeparator: \.isWhitespace).joined(separator: " ")
+    )
   }
 
   package var initialRowCount: Int { database?.rows.reduce(0) { $0 + $1.count } ?? 0 }
@@ -71,6 +88,14 @@ extension SQLWorkload {
 }
 
 extension UserDatabase {
+  /// Whether a write to a table can fire a trigger.
+  package func hasTriggers(on table: Int) -> Bool {
+    let name: String = tables[table].name.lowercased()
+    return runsPostgreSQL
+      ? declared.tables.contains { $0.name.lowercased() == name && !$0.triggers.isEmpty }
+      : objects.contains { $0.kind == "trigger" && $0.table.lowercased() == name }
+  }
+
   /// The tokens of each function's body in PostgreSQL's dialect, or else those of each trigger.
   package var routines: [[Lexeme]] {
     guard runsPostgreSQL else {
@@ -81,15 +106,5 @@ extension UserDatabase {
     return declared.functions.sorted { $0.key < $1.key }.compactMap(\.value.body).map {
       Lexeme.all(in: $0.text, dialect: .postgres)
     }
-  }
-}
-
-extension SQLTransaction {
-  /// The parameters that stand beside an arithmetic operator or an inequality. The others count as keys.
-  fileprivate var amounts: Set<String> {
-    let operators: Set<String> = ["+", "-", "*", "<", ">", "<=", ">=", "between"]
-    let tokens = syntax.flatMap(\.text.tokens)
-    let pairs = zip(tokens, tokens.dropFirst()).flatMap { [($0, $1), ($1, $0)] }
-    return Set(pairs.filter { $0.kind == .parameter && operators.contains($1.key) }.map(\.0.text))
   }
 }

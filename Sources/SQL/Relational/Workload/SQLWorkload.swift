@@ -17,6 +17,8 @@ package struct SQLWorkload: Workload {
     Guarantee.ofSchema + [.noLostUpdates, .noLostWrites] + Guarantee.isolation
   /// The name of the transactions of a script.
   package static let scriptName = "script"
+  /// The bound on the sum of a script's skips. SQL's clock would overflow after 292 years.
+  private static let mostSkipped: Duration = Duration.longest * 200
 
   /// Nil only if the scenario has an error.
   package var database: UserDatabase?
@@ -55,6 +57,8 @@ package struct SQLWorkload: Workload {
   /// For each transaction, the `bulkBytes` of its trial.
   private var bulkBytes: [Int] = []
   private var serial: Int64 = 0
+  /// The time that the script has skipped so far.
+  private var skipped: Duration = .zero
   /// For each client, the transactions that its script has left. Nil stands for a drawn one.
   private var script: [Int: ArraySlice<Scripted?>] = [:]
   /// The schemas that the script's DDL can make. Nil in SQLite's dialect.
@@ -62,8 +66,8 @@ package struct SQLWorkload: Workload {
   /// The entries of `transactions`, until `follow` knows those schemas.
   private var unchecked: [Source] = []
 
-  /// A transaction of a script, with the arguments that are not drawn.
-  private typealias Scripted = (transaction: Int, arguments: [NamedCall.Argument])
+  /// A transaction of a script. The call is nil for the script's own SQL.
+  private typealias Scripted = (transaction: Int, call: NamedCall?)
 
   /// A transaction as the scenario has it.
   private typealias Source = (
@@ -178,7 +182,7 @@ package struct SQLWorkload: Workload {
         transactions.append(
           try SQLTransaction(name: Self.scriptName, source, parameters: [], database.tables, model))
       }
-      script[client] = [(client, [])]
+      script[client] = [(client, nil)]
       parameters.append([])
     }
   }
@@ -190,7 +194,9 @@ package struct SQLWorkload: Workload {
     (database, self.schemas) = (schemas[0], schemas)
     transactions = turns.map(\.transaction)
     parameters = turns.map { _ in [] }
-    for (index, turn) in turns.enumerated() { script[turn.client, default: []].append((index, [])) }
+    for (index, turn) in turns.enumerated() {
+      script[turn.client, default: []].append((index, nil))
+    }
   }
 
   /// What the SQL does that its author may not expect, a line each.
@@ -295,7 +301,7 @@ package struct SQLWorkload: Workload {
     var next: Int = first
     for (client, steps, call) in turns {
       let named = call.flatMap { scripted($0, at: $1, problems) }
-      script[client, default: []].append(steps.isEmpty ? named : (next, []))
+      script[client, default: []].append(steps.isEmpty ? named : (next, nil))
       if !steps.isEmpty { next += 1 }
     }
     parameters += written.map { _ in [] }
@@ -312,7 +318,7 @@ package struct SQLWorkload: Workload {
     copy.script = [:]
     for (client, call) in calls {
       let index = transactions.firstIndex { $0.name == call.name }
-      copy.script[client, default: []].append(index.map { ($0, call.arguments) })
+      copy.script[client, default: []].append(index.map { ($0, call) })
     }
     return copy
   }
@@ -327,7 +333,7 @@ package struct SQLWorkload: Workload {
 
   /// Appends a turn that runs such a transaction to a client's script.
   package mutating func append(_ transaction: SQLTransaction, for client: Int) {
-    script[client, default: []].append((transactions.count, []))
+    script[client, default: []].append((transactions.count, nil))
     transactions.append(transaction)
     parameters.append([])
   }
@@ -350,7 +356,14 @@ package struct SQLWorkload: Workload {
     for argument in call.arguments where !known.contains(argument.name) {
       problems.report(mark, unknownName(argument.name, "parameter of \(call.name)", among: known))
     }
-    return (index, call.arguments)
+    if let pause = call.pause, isolation == nil || pause.statements > transactions[index].splits {
+      let reason: String =
+        isolation == nil
+        ? "needs workload.isolation, and async-primary or multi-writer"
+        : "\(call.name) sends \(transactions[index].splits) statements before its COMMIT"
+      problems.report(mark, "pause-after: \(reason)")
+    }
+    return (index, call)
   }
 
   /// Applies the DDL of a script. Returns false after an error.
@@ -506,13 +519,15 @@ package struct SQLWorkload: Workload {
     return arguments
   }
 
+  /// Returns the argument that selects a call's home, or nil if `homes` does not route it.
+  package func homeKey(of transaction: Int, _ arguments: [Datum]) -> Datum? {
+    routing?.homes.parameter(of: transactions[transaction].name)
+      .flatMap(transactions[transaction].parameters.firstIndex).map { arguments[$0] }
+  }
+
   /// Returns the region that runs a call, or nil if `homes` does not route it.
   package func home(of transaction: Int, _ arguments: [Datum]) -> Region.ID? {
-    guard let homes = routing?.homes,
-      let name = homes.parameter(of: transactions[transaction].name),
-      let place = transactions[transaction].parameters.firstIndex(of: name)
-    else { return nil }
-    return homes.home(of: arguments[place])
+    homeKey(of: transaction, arguments).flatMap { routing?.homes.home(of: $0) }
   }
 
   private mutating func call(
@@ -529,9 +544,10 @@ package struct SQLWorkload: Workload {
         arguments = draw(transaction, given: given, client: client, &random)
       }
     }
-    let call = Call(
+    var call = Call(
       number: Int64(calls.count + 1), transaction: transaction, arguments: arguments,
       isReadOnly: transactions[transaction].isReadOnly)
+    call.skipped = skipped.nanoseconds
     lastCalls[client] = calls.count
     calls.append(call)
     answers.append(nil)
@@ -545,9 +561,10 @@ package struct SQLWorkload: Workload {
     for client: Int, _ supports: (Operation) -> Bool, _ random: inout Random
   ) -> Intent {
     let scripted: Scripted? = script.isEmpty ? nil : script[client]?.popFirst() ?? nil
+    if let skip = scripted?.call?.skip { skipped = min(skipped + skip, Self.mostSkipped) }
     let call = call(
       scripted?.transaction ?? mix?.position(for: client, &random) ?? 0,
-      given: scripted?.arguments ?? [],
+      given: scripted?.call?.arguments ?? [],
       client: client, &random)
     let steps: [Operation] = call.isReadOnly ? [] : [.write(0, .integer(call.number))]
     var intent: Intent = Intent(
@@ -558,10 +575,13 @@ package struct SQLWorkload: Workload {
     let needsPrimary: Bool =
       transactions[call.transaction].program?.prepared.takesLocks == true
       || transactions[call.transaction].level ?? isolation.level == .serializable
+    let requests: Range<Int> = transactions[call.transaction].requests.indices
+    let paused: [Duration]? = scripted?.call?.pause.map { pause in
+      requests.map { $0 > pause.statements ? pause.until : .zero }
+    }
     intent.statements = StatementPlan(
-      call, count: transactions[call.transaction].requests.count, needsPrimary: needsPrimary,
-      delay: isolation.statementDelay,
-      times: times[call.transaction] ?? [], retries: isolation.retries)
+      call, count: requests.count, needsPrimary: needsPrimary, delay: isolation.statementDelay,
+      times: paused ?? times[call.transaction] ?? [], retries: isolation.retries)
     return intent
   }
 

@@ -210,7 +210,8 @@ extension Binder {
         try ignoringFailures(if: isDecided || condition.constant?.isTrue == false) {
           try bind(operands[index + 1])
         })
-      conditions.append(condition)
+      conditions.append(
+        condition.logged(as: self.condition(.branch, operands[index], writes: (.any, .any))))
       isDecided = isDecided || condition.constant?.isTrue == true
     }
     // PostgreSQL considers the type of the default result first.
@@ -255,8 +256,13 @@ extension Binder {
   func extreme(_ operands: [Syntax.Expression], sign: Int) throws -> BoundExpression {
     let all = try unify(operands.map { try bind($0) })
     try requireComparable(all[0])
+    let (choice, order) = (condition(.branch, operands[0]), test("<", all))
     return try folding(all[0].type, all) { frame in
       let values: [SQLValue] = try frame.values(of: all)
+      if let log = frame.session.log, values.count > 1 {
+        log.note(choice, values[0].compare(values[1]) < 0)
+        log.note(order, values[0].compare(values[1]) < 0, comparing: values)
+      }
       if values.contains(where: \.isOpaque) { return SQLValue(opaqueResultOf: "\(sign)", values) }
       return values.reduce(.null) {
         $0.isNull || !$1.isNull && $1.compare($0).signum() == sign ? $1 : $0

@@ -71,8 +71,12 @@ extension Binder {
       }
     case .isTruth(let truth):
       return try transform(bind(operands[0], as: .boolean)) { .boolean($0 == .boolean(truth)) }
-    case .isNull(let isNull): return try nullTest(bind(operands[0]), isNull: isNull)
-    case .isDistinct: return try distinctness(columns(of: operands[0]), columns(of: operands[1]))
+    case .isNull(let isNull):
+      return try nullTest(bind(operands[0]), isNull: isNull)
+        .logged(as: condition(.equality, expression))
+    case .isDistinct:
+      return try distinctness(columns(of: operands[0]), columns(of: operands[1]))
+        .logged(as: condition(.equality, expression))
     case .choice(let hasSubject): return try choice(operands, hasSubject: hasSubject)
     case .array: return try array(operands, of: nil)
     case .row: return try row(operands)
@@ -323,6 +327,7 @@ extension Binder {
       return BoundExpression(constant: .null, type)
     }
     let operands = arguments.map(\.evaluate)
+    let logged: Condition? = type.kind == .boolean && given.count == 2 ? test(name, given) : nil
     let evaluate: BoundExpression.Evaluation = { frame in
       let values = try operands.map { try $0(frame) }
       if isStrict, values.contains(where: \.isNull) { return .null }
@@ -331,6 +336,9 @@ extension Binder {
           of: name, values, as: traits.contains(.set) ? .boolean : type.kind)
       }
       let result = try body(Builtin.Arguments(values, kinds: kinds, in: frame.session))
+      if let log = frame.session.log, let logged {
+        log.note(logged, result.isTrue, comparing: values)
+      }
       if case .text(let text) = result { _ = try Builtin.limited(text.utf8.count) }
       if case .list(let elements) = result { _ = try Builtin.limited(elements.count) }
       return result

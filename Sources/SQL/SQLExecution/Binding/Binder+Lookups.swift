@@ -15,7 +15,10 @@ extension Binder {
     }
     return Scan(
       root: root, condition: condition, slots: slots, transientSlots: root?.transientSlots ?? [],
-      semiJoins: conjuncts.compactMap(\.match))
+      semiJoins: conjuncts.compactMap(\.match),
+      search: syntax.map {
+        self.condition(.search, $0, writes: (writingSearches[$0.offset] ?? [], []))
+      })
   }
 
   /// Reorders a list such as `FROM a, b, c`. A table that joins with earlier sources comes before

@@ -10,6 +10,9 @@ extension Binder {
     let position = usage.tableWrites.count
     usage.tableWrites.append(TableWrite(table: table, kind: syntax.kind))
     if syntax.kind != .insert || syntax.conflict != nil { usage.searchedTables.insert(table) }
+    if let search = syntax.search {
+      writingSearches[search.offset] = Condition.Tables(positions: [table])
+    }
     let insertion = syntax.kind == .insert ? try insertion(syntax, into: table) : nil
     let target = add(table: table, alias: syntax.alias)
     var plan = WritePlan(table: table, slot: target.slot)
@@ -183,6 +186,7 @@ extension Binder {
     if !isByKey { scannedTables.append(table) }
     var conflict = WritePlan.Conflict(
       arbiters: arbiters.map(\.lookup), isByKey: isByKey, excludedSlot: newSlot(),
+      search: Condition(.search, isInSchema: isInSchema, start: syntax.offset, end: syntax.offset),
       exclusions: exclusions)
     guard !write.assignments.isEmpty else { return conflict }
     guard syntax.constraint != nil || !syntax.terms.isEmpty else {
@@ -196,7 +200,9 @@ extension Binder {
       add(target)
       add(Relation(name: "excluded", slot: conflict.excludedSlot, fields: target.fields))
       conflict.assignments = try assignments(write, table)
-      conflict.condition = try write.condition.map { try bind($0, as: .boolean) }
+      conflict.condition = try write.condition.map {
+        try bind($0, as: .boolean).logged(as: condition(.branch, $0))
+      }
     }
     return conflict
   }

@@ -42,6 +42,10 @@ final class Binder {
   var variables: [SQLType.Field] = []
   /// Whether variables are written without a colon.
   var isProcedural = false
+  /// Whether it binds the text of a transaction, and not that of the schema.
+  var bindsTransaction: Bool = false
+  /// The tables that are written if a `WHERE` finds a row, by the offset of that condition.
+  var writingSearches: [Int: Condition.Tables] = [:]
   /// The byte of the schema that defines the function or the trigger, and the trigger's table.
   var routine: Int?
   var triggerTable: Int?
@@ -130,7 +134,8 @@ final class Binder {
       throw SQLFailure.unsupported(
         "a write that calls a function that reads tables and is not STABLE", at: query.offset)
     }
-    return BoundStatement(query: bound, planFailure: planFailure)
+    return BoundStatement(
+      query: bound, planFailure: planFailure, offset: query.offset, isInSchema: isInSchema)
   }
 
   // MARK: Relations

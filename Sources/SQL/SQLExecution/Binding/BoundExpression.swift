@@ -10,7 +10,7 @@ struct BoundExpression: Sendable {
   typealias Match = @Sendable (Frame) throws -> (Frame) throws -> Bool
 
   var type: SQLType
-  let evaluate: Evaluation
+  var evaluate: Evaluation
   var offset = 0
   /// Its value, if that is known before execution.
   private(set) var constant: SQLValue?
@@ -113,4 +113,6 @@ struct BoundStatement: Sendable {
   let query: BoundQuery
   /// The error of a constant expression. PostgreSQL reports it when it plans the statement, even if no row is processed.
   let planFailure: SQLFailure?
+  let offset: Int
+  let isInSchema: Bool
 }

@@ -63,7 +63,7 @@ package struct PreparedTransaction: Sendable {
     if case .commit? = all.last?.kind { all.removeLast() }
     guard !all.isEmpty else { throw SQLFailure("the transaction has no statement", at: 0) }
     let binder = Binder(schema)
-    binder.variables = parameters
+    (binder.variables, binder.bindsTransaction) = (parameters, true)
     steps = try all.map { statement in
       let offset = statement.range.lowerBound
       return (
@@ -110,8 +110,11 @@ package struct PreparedTransaction: Sendable {
       let words = String(decoding: source[statement.range], as: UTF8.self).split(
         whereSeparator: \.isWhitespace)
       do {
+        let logged: Condition = binder.condition(
+          .branch, condition, writes: when ? ([], .any) : (.any, []))
         return .abort(
-          try binder.bind(condition, as: .boolean), when: when, text: words.joined(separator: " "))
+          try binder.bind(condition, as: .boolean).logged(as: logged), when: when,
+          text: words.joined(separator: " "))
       } catch let failure as SQLFailure {
         // Without a subquery, a bare name can only be meant as a variable.
         let tokens = statement.text.tokens

@@ -47,7 +47,8 @@ enum Procedure {
         return nil
       }
     case .repeating(let condition, let instructions):
-      let holds = statement(try binder.bind(condition, as: .boolean))
+      let logged: Condition = binder.condition(.branch, condition, writes: (.any, []))
+      let holds = statement(try binder.bind(condition, as: .boolean).logged(as: logged))
       let body = try iteration(instructions, binder)
       return { frame in
         while try holds(frame).isTrue {
@@ -133,22 +134,39 @@ enum Procedure {
     _ branches: [(condition: Syntax.Expression, body: [Syntax.Instruction])],
     _ otherwise: [Syntax.Instruction], _ binder: Binder
   ) throws -> Step {
-    var reachable: [(holds: BoundExpression.Evaluation, body: Step)] = []
+    var reachable: [(syntax: Syntax.Expression, condition: BoundExpression)] = []
+    var bodies: [(step: Step, writes: Condition.Tables, leaves: Bool)] = []
+    func add(_ body: [Syntax.Instruction]) throws {
+      let earlier: Int = binder.usage.tableWrites.count
+      let step: Step = try block([], body, binder)
+      bodies.append(
+        (step, binder.tables(writtenBy: body, since: earlier), body.last?.leaves == true))
+    }
     var remainder: [Syntax.Instruction] = otherwise
     for (syntax, body) in branches {
       let condition: BoundExpression = try binder.bind(syntax, as: .boolean)
       if condition.constant == nil {
-        reachable.append((statement(condition), try block([], body, binder)))
+        reachable.append((syntax, condition))
+        try add(body)
       }
       if condition.constant?.isTrue == true {
         remainder = body
         break
       }
     }
-    let last: Step = try block([], remainder, binder)
-    return { [reachable] frame in
-      try (reachable.first { try $0.holds(frame).isTrue }?.body ?? last)(frame)
+    try add(remainder)
+    let tests: [BoundExpression.Evaluation] = reachable.enumerated().map { index, branch in
+      let (own, later) = (bodies[index], bodies[(index + 1)...])
+      // If one side leaves, only the other reaches the statements that follow.
+      let laterLeaves: Bool = later.allSatisfy(\.leaves)
+      let ifTrue: Condition.Tables = laterLeaves && !own.leaves ? .any : own.writes
+      let ifFalse: Condition.Tables =
+        own.leaves && !laterLeaves ? .any : later.reduce([]) { $0.union($1.writes) }
+      let logged: Condition = binder.condition(.branch, branch.syntax, writes: (ifTrue, ifFalse))
+      return statement(branch.condition.logged(as: logged))
     }
+    let steps: [Step] = bodies.map(\.step)
+    return { frame in try steps[tests.firstIndex { try $0(frame).isTrue } ?? tests.count](frame) }
   }
 
   /// Binds the body of a loop.

@@ -75,9 +75,11 @@ extension SQLSession {
       )
     }
     for index in table.checks.indices {
-      guard case .boolean(false) = try evaluate(table.checks[index].condition, on: new) else {
-        continue
+      let isMet: Bool = try evaluate(table.checks[index].condition, on: new) != .boolean(false)
+      if let log, let offset = table.checks[index].condition.bound?.expression.offset {
+        log.note(Condition(.branch, isInSchema: true, start: offset, end: offset), isMet)
       }
+      guard !isMet else { continue }
       let check = table.checks[index]
       if isLoading, table.unvalidated.contains(check.name) { continue }
       throw SQLFailure(

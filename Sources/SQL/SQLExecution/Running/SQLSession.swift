@@ -108,6 +108,8 @@ package final class SQLSession {
   package var guesses: Bool = false
   /// Is called before each search, with the values of each of its key columns.
   package var observeSearch: ((TableSearch, [[SQLValue]]) throws -> Void)?
+  /// Receives the statements that run, and the results of conditions.
+  @exclusivity(unchecked) package var log: CallLog?
   /// Whether a result has depended on such a guess.
   package var hasGuessed: Bool = false
   /// Is asked before each trigger fires, with the names of its table and itself.
@@ -153,6 +155,7 @@ package final class SQLSession {
   func execute(_ statement: BoundStatement, in frame: Frame, most: Int = .max) throws -> [TableRow]
   {
     if let failure = statement.planFailure { throw failure }
+    log?.noteStatement(at: statement.offset, isInSchema: statement.isInSchema)
     return try command(in: frame) { frame.observing(try statement.query.rows(most: most, frame)) }
   }
 

@@ -53,6 +53,8 @@ struct Scan: Sendable {
   var lockedSlots: [Int] = []
   /// The conditions `IN (query)` and `EXISTS`, which PostgreSQL runs as joins.
   var semiJoins: [BoundExpression.Match] = []
+  /// The `WHERE`, as a log names it.
+  var search: Condition?
 
   private struct Enough: Error {}
 
@@ -75,14 +77,19 @@ struct Scan: Sendable {
 
   /// Calls `body` while the frame holds each of them, until it returns false.
   func eachMatch(_ frame: Frame, isLazy: Bool, _ body: () throws -> Bool) throws {
+    var rows: Int = 0
+    defer { if let log = frame.session.log, let search { log.note(search, rows: rows) } }
     guard let root else {
-      if try frame.satisfies(condition) { _ = try body() }
+      guard try frame.satisfies(condition) else { return }
+      rows = 1
+      _ = try body()
       return
     }
     for slot in transientSlots { (frame.cache[slot], frame.positions[slot]) = (nil, nil) }
     do {
       try Self.each(root, frame, locking: lockedSlots, isLazy: isLazy) {
         guard try frame.satisfies(condition) else { return }
+        rows += 1
         if !lockedSlots.isEmpty { frame.lockableRows += 1 }
         guard try body() else { throw Enough() }
       }

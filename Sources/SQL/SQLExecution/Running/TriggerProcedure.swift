@@ -41,7 +41,10 @@ struct TriggerProcedure: Sendable {
     if trigger.events.count == 1 {
       binder.constants[Self.operation] = .text(trigger.events[0].rawValue.uppercased())
     }
-    condition = try trigger.condition.map { try binder.bind($0, as: .boolean) }
+    condition = try trigger.condition.map {
+      try binder.bind($0, as: .boolean).logged(
+        as: binder.condition(.branch, $0, writes: (.any, [])))
+    }
     guard binder.tableUses == 0 else {
       throw SQLFailure.unsupported("a function that uses tables in WHEN", at: trigger.name.offset)
     }

@@ -19,6 +19,8 @@ struct WritePlan: Sendable {
     /// Whether the primary key is the only arbiter.
     let isByKey: Bool
     let excludedSlot: Int
+    /// The clause, as a log names it.
+    let search: Condition
     /// The exclusion constraints that are arbiters too.
     var exclusions: [ExclusionModel] = []
     /// The arbiters, as `observeSearch` receives them.
@@ -142,7 +144,9 @@ struct WritePlan: Sendable {
     guard let write = try session.prepare(RowWriting(table: table, new: values)),
       let new = write.new
     else { return (nil, nil) }
-    guard let conflict, let existing = try rival(of: new, conflict, frame) else {
+    let existing: TableRow? = try conflict.flatMap { try rival(of: new, $0, frame) }
+    if let log = session.log, let conflict { log.note(conflict.search, existing != nil) }
+    guard let conflict, let existing else {
       try session.store(write, command: frame.command)
       return (nil, new)
     }

@@ -16,7 +16,10 @@ extension SQLRecord {
     let transaction: SQLTransaction = transactions[calls[row].transaction]
     guard !needsNames else {
       let arguments = zip(transaction.parameters, calls[row].arguments).map(NamedCall.Argument.init)
+      let scripted: NamedCall? = turn.call
       turn.call = NamedCall(name: transaction.name, arguments: arguments)
+      turn.call?.skip = scripted?.skip ?? .zero
+      turn.call?.pause = scripted?.pause
       return turn
     }
     turn.sql = transaction.literal(calls[row].arguments)

@@ -1,5 +1,5 @@
-// The search for conflicts among one group of transactions. It walks the states for several choices
-// of values, and divides its work among them. Small counterexamples are looked for first.
+// The search for conflicts among one group of transactions. It surveys them, walks the states for
+// several choices of values, and divides its work among those. Small counterexamples are looked for first.
 
 import Histories
 import Relational
@@ -28,71 +28,175 @@ final class GroupSearch {
   ]
   private static let walkShare: Double = 0.1
   private static let laterCallsShare: Double = 0.12
-  private static let neighboursShare: Double = 0.1
+  private static let surveyShare: Double = 0.08
+  private static let probeShare: Double = 0.3
+  private static let pairsShare: Double = 0.15
+  private static let sweepShare: Double = 1
+  /// The most examples around which further values are chosen.
+  private static let mostAnchors: Int = 8
+  /// The number of drawn calls that run on each of a few states of the long run.
+  private static let drawnCalls: Int = 40
 
   private let group: [SearchedTransaction]
   private let runner: CallRunner
   private let checker: RuleChecker
   private let findings: Findings
   private let concurrencies: [Concurrency]
-  private let clients: [Int]
+  /// Those who make the calls before and after the sides.
+  private let callers: [Caller]
   private let budget: Int
   private var passes: [Pass] = []
-  /// The drives that ended before a guard. Any later call can still reach it.
-  private var unfinishedDrives: [(drive: GuardDrive, rules: [SearchedRule])] = []
+  private var survey: Survey
+  private var probe: ParameterProbe
+  private var conditions: OpenConditions
+  /// The states of a long run of drawn calls.
+  private var longRun: [SearchState] = []
 
+  /// - Parameter mostWork: A bound on its usual work.
   init(
     _ group: [SearchedTransaction], rules: [SearchedRule], _ concurrencies: [Concurrency],
-    _ runner: CallRunner, _ checker: RuleChecker, judge: any TrialJudge
+    _ runner: CallRunner, _ checker: RuleChecker, judge: any TrialJudge, mostWork: Int
   ) {
     (self.group, self.runner, self.checker, self.concurrencies) = (
       group, runner, checker, concurrencies
     )
-    findings = Findings(rules, of: group, runner, checker, judge: judge)
-    clients = concurrencies.first?.callers.map(\.client) ?? [0]
-    budget = Self.workPerTransaction * max(2, group.count) / (rules.isEmpty ? 10 : 1)
+    findings = Findings(rules, runner, checker, judge: judge)
+    let clients: [Int] = concurrencies.flatMap(\.callers).map(\.client).distinct
+    callers = (clients.isEmpty ? [0] : clients).prefix(group.contains(where: \.needsClient) ? 3 : 1)
+      .map {
+        Caller(side: 0, client: $0, sequenceOffset: 0)
+      }
+    budget = min(mostWork, Self.workPerTransaction * max(2, group.count) / (rules.isEmpty ? 10 : 1))
+    survey = Survey(group, runner, callers: callers)
+    probe = ParameterProbe(group, runner)
+    conditions = OpenConditions(group, runner, findings)
   }
 
-  private func limit(_ share: Double) -> Int { runner.work + Int(Double(budget) * share) }
+  private func limit(_ share: Double) -> Int {
+    findings.isOver ? runner.work : runner.work + Int(Double(budget) * share)
+  }
 
-  func run(adding coverage: inout SearchCoverage) {
+  /// - Parameter models: The isolation models to test besides the rules.
+  func run(testing models: [String], adding coverage: inout SearchCoverage) {
     let rules: [SearchedRule] = findings.rules
+    surveyCalls()
     planPasses()
     for (shape, share) in Self.shapes {
-      if shape == [1, 1, 1] { searchNeighbours() }
+      if shape == [1, 1, 1], !findings.rules.isEmpty {
+        reachOtherResults()
+        addAnchoredPasses(&coverage)
+        searchSharedRows()
+      }
       if shape == [2, 2] {
         for pass in passes {
           pass.races.continueMergedStates(until: limit(pass.share * Self.laterCallsShare))
         }
       }
-      for concurrency in concurrencies where applies(shape, under: concurrency) {
-        for pass in passes where shape[0] <= 2 || pass.widths.contains(1) {
-          search(shape, share: share, under: concurrency, in: pass, &coverage)
-        }
-      }
+      search(shape, share: share, in: passes, &coverage)
     }
-    for transaction in group
-    where !transaction.isReadOnly && !runner.active.contains(transaction.index) {
+    searchCycles(for: models, &coverage)
+    for transaction in group {
       let reason: String =
         "\(transaction.name) never changed a row. Check the parameters and the data"
-      coverage.add(
-        SearchCoverage.Gap(.idle, transaction: transaction.name, rules: rules.map(\.name), reason))
+      if !transaction.isReadOnly, !runner.active.contains(transaction.index) {
+        coverage.add(
+          SearchCoverage.Gap(
+            .idle, transaction: transaction.name, rules: rules.map(\.name) + models, reason))
+      }
+      coverage.keys[transaction.name] = keyParameters(of: transaction)
     }
-    for (drive, rules) in unfinishedDrives {
-      if let gap = drive.gap { findings.add(gap, for: rules) }
-    }
+    conditions.report(to: &coverage, exposed: self.rules(exposedBy:))
     for gap in findings.gaps { coverage.add(gap) }
-    coverage.states += passes.reduce(0) { $0 + $1.races.walk.starts.count }
+    coverage.preventions = (coverage.preventions + findings.preventions).distinct
+    coverage.waits = (coverage.waits + group.flatMap(\.waits)).distinct.sorted()
+    coverage.states += longRun.count + passes.reduce(0) { $0 + $1.races.walk.starts.count }
     coverage.merges += passes.reduce(0) { $0 + $1.races.merges }
   }
 
-  private func searchNeighbours() {
-    guard !findings.rules.isEmpty, !findings.isOver else { return }
-    let races: RaceSearch = passes[0].races
-    let neighbours: Neighbours = Neighbours(in: races.walk, until: limit(Self.neighboursShare))
-    for concurrency in concurrencies where concurrency.kind != .failover {
-      races.search(neighbours, under: concurrency, until: limit(2 * Self.neighboursShare))
+  /// Returns the parameters that could select a home, the likeliest first. An amount selects none.
+  private func keyParameters(of transaction: SearchedTransaction) -> [String] {
+    let names: [String] = runner.workload.transactions[transaction.index].parameters
+    return [SearchedParameter.Use.key, .stored].flatMap { use in
+      zip(names, transaction.domains).filter { $1.use == use && $1.domain.count > 1 }.map(\.0)
     }
+  }
+
+  // MARK: Reaching
+
+  private func surveyCalls() {
+    survey.runShort(until: limit(Self.surveyShare / 2), visit: findings.check)
+    probe.probeNewExamples(until: limit(Self.probeShare))
+    // These runs also wait, if the probes have found a reason to.
+    survey.runShort(until: limit(Self.surveyShare / 2), visit: findings.check)
+    longRun = survey.runLong(until: limit(Self.surveyShare), visit: findings.check)
+    probe.probeNewExamples(until: limit(Self.probeShare))
+    probe.assignUses()
+  }
+
+  /// Tries harder for the results that no call has had so far.
+  private func reachOtherResults() {
+    let limit: Int = limit(Self.sweepShare)
+    repeat {
+      probe.probeNewExamples(until: self.limit(Self.probeShare))
+    } while !findings.isOver && conditions.sweepNext(until: limit)
+    for move in runner.reach.examples(of: group).compactMap(\.move) { findings.check(move.next) }
+  }
+
+  // MARK: Racing
+
+  private func search(
+    _ shape: RaceSearch.Shape, share: Double, in passes: [Pass], _ coverage: inout SearchCoverage
+  ) {
+    for concurrency in concurrencies where applies(shape, under: concurrency) {
+      for pass in passes where shape[0] <= 2 || pass.widths.contains(1) {
+        search(shape, share: share, under: concurrency, in: pass, &coverage)
+      }
+    }
+  }
+
+  /// Pairs each example with the calls on its rows, and then the calls that share rows by chance.
+  private func searchSharedRows() {
+    let races: RaceSearch = passes[0].races
+    func search(_ pairs: @autoclosure () -> SharedRows, share: Double) {
+      guard !findings.isOver, !findings.rules.isEmpty else { return }
+      let all: SharedRows = pairs()
+      for concurrency in concurrencies
+      where concurrency.kind != .failover || findings.rules.contains(where: { $0.responses != nil })
+      {
+        races.search(all, under: concurrency, until: limit(share))
+      }
+    }
+    let examples: [Attempt] = runner.reach.examples(of: group).filter { $0.move != nil }
+    for example in examples {
+      search(
+        .around(example, in: group, runner), share: Self.pairsShare / Double(min(examples.count, 8))
+      )
+    }
+    search(.ofAllValues(in: races.walk, until: limit(Self.pairsShare / 2)), share: Self.pairsShare)
+    for state in [
+      longRun[longRun.count / 8], longRun[longRun.count / 2], longRun[longRun.count - 1],
+    ] {
+      let calls: [Pump.Call] = (0..<Self.drawnCalls).map { _ in survey.drawnCall() }
+      let attempts: [Attempt] = calls.map { runner.run($0.plan, by: $0.caller, on: state) }.filter {
+        $0.move != nil
+      }
+      search(
+        SharedRows(among: attempts.compactMap(\.move), on: state, partners: 2),
+        share: Self.pairsShare / 4)
+      for attempt in attempts.distinct(by: \.call.transaction) {
+        search(
+          .around(attempt, in: group, runner), share: Self.pairsShare / 4 / Double(group.count))
+      }
+    }
+  }
+
+  private func searchCycles(for models: [String], _ coverage: inout SearchCoverage) {
+    guard !models.isEmpty, let walk = passes.first(where: { $0.widths.contains(2) })?.races.walk,
+      !CycleSearch(walk, for: models, judge: findings.judge).search(under: concurrencies)
+    else { return }
+    let reason: String =
+      "the search ran out of runs before it had tried each cycle of three calls. Search fewer transactions"
+    coverage.add(SearchCoverage.Gap(.other, rules: models, reason))
   }
 
   private func applies(_ shape: RaceSearch.Shape, under concurrency: Concurrency) -> Bool {
@@ -132,33 +236,61 @@ final class GroupSearch {
 
   private func planPasses() {
     let narrow: Focus = Focus(group, width: 1)
-    let first: StateWalk = StateWalk(group, narrow, runner, clients: clients)
-    let related = first.relatedValues(of: group.indices.map { ($0, narrow.calls[$0][0]) })
+    let initial: SearchState = runner.initialState
+    let first: [CallPlan] = narrow.plans(of: group).distinct(by: \.transaction.index)
+    let related = runner.relatedValues(
+      of: first.map { runner.run($0, by: callers[0], on: initial) })
     let planned: [(focus: Focus, share: Double)] = [
       (narrow, 0.3), (Focus(group, width: 2), 0.35),
       (Focus(group, width: 3, related: related), 0.15),
     ]
     for (index, (focus, share)) in planned.enumerated() {
-      add(focus, widths: [index + 1], share: share, isRequired: index == 1)
+      add(focus, from: initial, widths: [index + 1], share: share, isRequired: index == 1)
     }
     if let focus = Focus(combinationsOf: group) {
-      add(focus, widths: [], share: 0.35, isRequired: true)
+      add(focus, from: initial, widths: [], share: 0.35, isRequired: true)
     }
-    for pass in passes { walk(pass, driving: pass.widths.contains(2) ? Array(group.indices) : []) }
+    for pass in passes { walk(pass, driving: pass.widths.contains(2) ? group : []) }
     // The first rows can be unlike the others, so each transaction also gets values that are drawn.
-    for index in group.indices where !findings.isOver {
-      guard let anchor = drawnCall(of: index, in: first) else { continue }
-      let focus: Focus = Focus(
-        group, width: 2, anchor: anchor, related: first.relatedValues(of: [anchor]))
-      let count: Int = passes.count
-      add(focus, widths: [], share: 0.2 / Double(group.count))
-      if passes.count > count { walk(passes[count], driving: [index]) }
+    for transaction in group where !findings.isOver {
+      if let anchor = drawnCall(of: transaction, on: initial) {
+        addPass(around: anchor, share: 0.2 / Double(group.count))
+      }
+    }
+    driveDrawnCalls()
+  }
+
+  /// Adds a pass for each behavior that no side has had, such as a rare branch.
+  private func addAnchoredPasses(_ coverage: inout SearchCoverage) {
+    let raced: Set<UInt64> = passes.reduce([]) { $0.union($1.races.raced) }
+    let rare: [Attempt] = runner.reach.examples(of: group).filter {
+      $0.move != nil && !raced.contains($0.trace.behavior)
+    }
+    let count: Int = passes.count
+    for example in rare.prefix(Self.mostAnchors) where !findings.isOver {
+      addPass(around: example, share: 0.3 / Double(min(rare.count + 1, Self.mostAnchors)))
+    }
+    for (shape, share) in Self.shapes.prefix(2) {
+      search(shape, share: share, in: Array(passes[count...]), &coverage)
     }
   }
 
-  private func add(_ focus: Focus, widths: [Int], share: Double, isRequired: Bool = false) {
-    guard let same = passes.firstIndex(where: { $0.races.walk.focus == focus }) else {
-      let walk: StateWalk = StateWalk(group, focus, runner, clients: clients)
+  private func addPass(around anchor: Attempt, share: Double) {
+    let focus: Focus = Focus(
+      group, width: 2, anchor: anchor.plan, related: runner.relatedValues(of: [anchor]))
+    let count: Int = passes.count
+    add(focus, from: anchor.state, widths: [], share: share)
+    if passes.count > count { walk(passes[count], driving: [anchor.plan.transaction]) }
+  }
+
+  private func add(
+    _ focus: Focus, from state: SearchState, widths: [Int], share: Double, isRequired: Bool = false
+  ) {
+    let same: Int? = passes.firstIndex {
+      $0.races.walk.focus == focus && $0.races.walk.starts[0].state.fingerprint == state.fingerprint
+    }
+    guard let same else {
+      let walk: StateWalk = StateWalk(group, focus, runner, callers: callers, from: state)
       return passes.append(
         Pass(
           races: RaceSearch(walk, checker, findings, takesAllSides: widths == [1]), widths: widths,
@@ -170,53 +302,58 @@ final class GroupSearch {
   }
 
   /// Draws a call that changes the initial rows. The draws do not depend on the scenario's seed.
-  private func drawnCall(of index: Int, in walk: StateWalk) -> Focus.Anchor? {
-    let transaction: SearchedTransaction = group[index]
+  private func drawnCall(of transaction: SearchedTransaction, on state: SearchState) -> Attempt? {
     guard !transaction.isReadOnly, transaction.domains.contains(where: { $0.count > 2 }) else {
       return nil
     }
     var random: Random = Random(seed: 0, stream: "anchor/\(transaction.name)")
-    let isIdle: Bool = !runner.active.contains(transaction.index)
-    let limit: Int = limit(isIdle ? 0.1 : 0.01)
+    let limit: Int = limit(runner.active.contains(transaction.index) ? 0.01 : 0.1)
     repeat {
-      let shared: UInt64 = random.next()
-      let positions: [Int] = transaction.domains.map {
-        Int(($0.isCombination ? shared : random.next()) % UInt64(max(1, $0.count)))
-      }
-      let move: Move? = walk.run(
-        transaction, positions, by: walk.callers[0], on: walk.starts[0].state
-      ).move
-      if move?.changesRows == true { return (index, positions) }
+      let attempt: Attempt = runner.run(transaction.draw(&random), by: callers[0], on: state)
+      if attempt.move?.changesRows == true { return attempt }
     } while runner.work < limit
     return nil
   }
 
-  private func walk(_ pass: Pass, driving driven: [Int]) {
+  private func walk(_ pass: Pass, driving driven: [SearchedTransaction]) {
     let walk: StateWalk = pass.races.walk
     guard !findings.isOver else { return }
     walk.walk(until: limit(pass.share * Self.walkShare)) { move, isNew in
       if isNew { findings.check(move.next) }
       findings.probe(move)
     }
-    var starts: [StateWalk.Start] = []
-    for index in driven where !findings.rules.isEmpty && !findings.isOver {
-      guard let drive = GuardDrive(index, in: walk, checker, rules: findings.rules) else {
-        continue
-      }
-      let exposed: [SearchedRule] = rules(exposedBy: group[index])
-      if drive.gap != nil { unfinishedDrives.append((drive, exposed)) }
-      for start in drive.starts {
-        guard let gap = start.remoteGuard else {
-          findings.check(start.state)
-          continue
-        }
-        let suspects: [SearchedRule] = drive.isExact ? findings.rules : exposed
-        findings.add(
-          gap, for: suspects.filter { checker.isBroken($0, inExtrapolated: start.state) })
-      }
-      starts += drive.starts
+    let pumps: [Pump] = findings.rules.isEmpty ? [] : driven.flatMap { Pump.all(of: $0, in: walk) }
+    // A thorough pump crosses the guards that the others can then skip.
+    walk.add(
+      beforeGuards: (pumps.filter(\.isThorough) + pumps.filter { !$0.isThorough }).flatMap {
+        drive($0, in: walk)
+      })
+  }
+
+  /// Goes on with the long run while it comes nearer to a guard that no pump has reached.
+  private func driveDrawnCalls() {
+    guard let walk = passes.first(where: { $0.widths.contains(2) })?.races.walk else { return }
+    let pump: Pump = Pump(kind: .drawn, start: runner.initialState, calls: []) { [unowned self] _ in
+      [survey.drawnCall()]
     }
-    walk.add(beforeGuards: starts)
+    walk.add(beforeGuards: drive(pump, in: walk))
+  }
+
+  private func drive(_ pump: Pump, in walk: StateWalk) -> [StateWalk.Start] {
+    guard !findings.rules.isEmpty, !findings.isOver else { return [] }
+    let examples: [Attempt] = runner.reach.examples(of: group).filter { $0.ending == .committed }
+    let observers: [Pump.Call] = group.flatMap { transaction -> [Pump.Call] in
+      let chosen = walk.focus.plans(of: group).lazy.filter { $0.transaction === transaction }
+        .prefix(1)
+      let known = examples.filter { $0.plan.transaction === transaction }.distinct(by: \.trace.path)
+        .prefix(2)
+      return (chosen + known.map(\.plan)).distinct(by: \.positions).map { ($0, callers[0]) }
+    }
+    let drive: GuardDrive = GuardDrive(pump, observers: observers, runner, findings)
+    conditions.unreached += drive.unreached.map {
+      ($0.site, $0.calls, pump.calls.map(\.plan.transaction))
+    }
+    return drive.starts
   }
 
   /// Returns the rules that read what a transaction and a concurrent call could write.

@@ -1,15 +1,17 @@
 // The search for conflicts on a SQL workload. It tests invariant confluence (Bailis et al.,
 // "Coordination Avoidance in Database Systems", VLDB 2014) within bounds:
 //
-//   1. `Focus` gives each key one to three values, and `StateWalk` finds the reachable states.
-//   2. `GuardDrive` adds the states just before a guard refuses a call.
-//   3. `RaceSearch` runs two or three sides from each state, and `Concurrency` merges their rows.
-//      It also runs the pairs of calls that `Neighbours` finds among many more values.
-//   4. `RuleChecker` queries the rules, and `Findings` has the simulator replay each suspect.
+//   1. `Survey` runs calls, and the engine reports their rows and the results of their conditions.
+//      `ParameterProbe` learns from that what each parameter does, and whether time or chance matters.
+//   2. `Focus` gives each key one to three values, and `StateWalk` finds the reachable states.
+//   3. `GuardDrive` adds the states just before a condition changes its result, and `ValueSweep` tries
+//      all values on the conditions that have not. `OpenConditions` makes gaps of the rest.
+//   4. `RaceSearch` runs two or three sides from each state, and `Concurrency` merges their rows.
+//      It also runs the pairs of calls that `SharedRows` finds among many more values.
+//   5. `RuleChecker` queries the rules, and `Findings` has the simulator replay each suspect.
 
 import Histories
 import Relational
-import SQLSyntax
 import ScenarioFile
 import Simulation
 
@@ -28,26 +30,42 @@ extension SQLWorkload {
       coverage.add(SearchCoverage.Gap(.other, rules: names, "the rows cannot be loaded: \(error)"))
       return coverage
     }
-    let checker: RuleChecker = RuleChecker(runner)
+    let checker: RuleChecker = RuleChecker(rules, runner)
     coverage.goals = rules.filter { checker.isBroken($0, in: runner.initialState) }.map(\.name)
     rules.removeAll { coverage.goals.contains($0.name) }
 
     let concurrencies: [Concurrency] = Concurrency.all(in: scenario, self)
+    let models: [String] = names.filter(SearchCoverage.isolationModels.contains)
     let used: [String] = drawnTransactions.map(\.name) + scenario.writingTransactionsInUse
     let searched: [SearchedTransaction] = searchedTransactions(in: database).filter { own in
-      used.contains(own.name) && (!own.isReadOnly || rules.contains { $0.depends(on: own) })
+      used.contains(own.name)
+        && (!own.isReadOnly || !models.isEmpty || rules.contains { $0.depends(on: own) })
     }
-    for group in searched.groups(sharing: rules) where !judge.isOver {
+    for own in searched where searched.contains(where: { !$0.writes.isDisjoint(with: own.scans) }) {
+      let reason: String =
+        "\(own.name) searches a table other than by its key, so the checkers cannot see the rows that it missed. State the rule as an invariant"
+      if !models.isEmpty { coverage.add(SearchCoverage.Gap(.other, rules: models, reason)) }
+    }
+    let groups: [[SearchedTransaction]] = searched.groups(sharing: rules)
+    for group in groups where !judge.isOver(after: runner.work) {
       let own: [SearchedRule] = rules.filter { group.contains(where: $0.depends) }
       let joined: [SearchedRule] = own.map(\.name).distinct.map { name in
         SearchedRule.joining(own.filter { $0.name == name })
       }
-      GroupSearch(group, rules: joined, concurrencies, runner, checker, judge: judge).run(
-        adding: &coverage)
+      GroupSearch(
+        group, rules: joined, concurrencies, runner, checker, judge: judge,
+        mostWork: judge.mostWork / 2 / searched.count * group.count
+      ).run(testing: models, adding: &coverage)
       for rule in joined {
         guard let obstacle = rule.obstacle else { continue }
         coverage.add(SearchCoverage.Gap(.other, rules: [rule.name], "in some state, \(obstacle)"))
       }
+    }
+    for text in runner.region.unlogged.distinct {
+      coverage.add(
+        SearchCoverage.Gap(
+          .other, rules: rules.map(\.name).distinct,
+          "the search cannot see the conditions of \(text)"))
     }
     if let limit = runner.limit { coverage.add(SearchCoverage.Gap(.other, rules: names, limit)) }
     return coverage
@@ -55,9 +73,8 @@ extension SQLWorkload {
 
   private func searchedTransactions(in database: UserDatabase) -> [SearchedTransaction] {
     let flow: TableFlow = TableFlow(transactions, database, queries: [])
-    let routines: [[Lexeme]] = database.routines
     return transactions.indices.filter { transactions[$0].name != Self.scriptName }.map {
-      SearchedTransaction($0, of: self, flow, routines: routines)
+      SearchedTransaction($0, of: self, flow)
     }
   }
 

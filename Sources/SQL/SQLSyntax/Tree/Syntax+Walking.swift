@@ -47,6 +47,15 @@ extension Syntax.Expression {
   }
 }
 
+extension Syntax.Write {
+  /// The `WHERE` that finds the rows to write, or to insert from.
+  package var search: Syntax.Expression? {
+    guard kind == .insert else { return condition }
+    if case .select(let select)? = rows?.body { return select.condition }
+    return nil
+  }
+}
+
 extension Syntax.Source {
   /// It and the sources that it joins.
   package var nodes: [Syntax.Source] {

@@ -29,10 +29,23 @@ public struct ConflictSearch: Sendable {
     package let needsFault: Bool
     /// What the check found.
     public let message: String
-    /// The `duration`, `faults` and `script` that show it.
+    /// The seed of the run that shows it.
+    package let seed: UInt64
+    /// The `duration`, `faults` and `script` that show it, and any `seed` and `homes` that they need.
     package let script: Setting
     /// The overrides with which `run` shows it.
     package let overrides: [String]
+  }
+
+  /// What a search is for.
+  package enum Purpose {
+    /// All conflicts of the rules.
+    case rules
+    /// The same, and those of the isolation models that `expect:` names.
+    case expectations
+    case firstConflict
+    /// The first conflict, within a bound on the work. Finding none is no evidence.
+    case glance(mostWork: Int)
   }
 
   /// Why a scenario cannot be searched.
@@ -51,6 +64,8 @@ public struct ConflictSearch: Sendable {
   package let runs: Int
   package let complaints: [String]
   package let isInterrupted: Bool
+  /// The entries of `expect:` that it was asked for and cannot test, such as limits on metrics.
+  package let untested: [String]
 
   /// The smallest sets of transactions that break each rule.
   public var conflicts: [Conflict] { pairs.filter { isSmallest($0.transactions, for: $0.check) } }
@@ -99,11 +114,19 @@ public struct ConflictSearch: Sendable {
 
   /// Runs the search.
   package init(
-    _ scenario: Scenario, stopsAtFirstConflict: Bool = false,
+    _ scenario: Scenario, for purpose: Purpose = .rules,
     isInterrupted: @escaping () -> Bool = { false }
   ) throws(Refusal) {
     self.scenario = scenario
-    var (base, overrides): (Scenario, [String]) = try Self.base(of: scenario)
+    var (expected, stopsAtFirstConflict, mostWork): ([String], Bool, Int) = ([], false, .max)
+    switch purpose {
+    case .rules: break
+    case .expectations: expected = scenario.source["expect"]?.entries.map(\.name) ?? []
+    case .firstConflict: stopsAtFirstConflict = true
+    case .glance(let work): (stopsAtFirstConflict, mostWork) = (true, work)
+    }
+    let models: [String] = expected.filter(SearchCoverage.isolationModels.contains)
+    var (base, overrides): (Scenario, [String]) = try Self.base(of: scenario, expecting: models)
     guard let workload = base.tableWorkload?.withoutUnreadRows(base.invariants),
       !workload.changesSchema,
       scenario.tableWorkload?.changesSchema == false
@@ -118,7 +141,7 @@ public struct ConflictSearch: Sendable {
           "explore searches scripts of up to \(ScriptTrials.longest) transactions. Use workload.transactions"
       )
     }
-    let readsMatter: Bool = base.invariants.contains { $0.subject == .responses }
+    let readsMatter: Bool = !models.isEmpty || base.invariants.contains { $0.subject == .responses }
     let drawn: [String] = workload.drawnTransactions.filter { readsMatter || !$0.isReadOnly }.map(
       \.name)
     transactions =
@@ -128,10 +151,11 @@ public struct ConflictSearch: Sendable {
       }
     let all: [String] =
       scenario.invariants.map(\.name)
-      + Guarantee.ofSchema.filter { Self.applies($0, to: base) }.map(\.rawValue)
+      + Guarantee.ofSchema.filter { Self.applies($0, to: base) }.map(\.rawValue) + models
+    untested = expected.filter { !all.contains($0) }
     let judge: TrialReplays = TrialReplays(
       scenario, base: base, overrides: overrides, checks: all,
-      stopsAtFirstConflict: stopsAtFirstConflict, isInterrupted: isInterrupted)
+      stopsAtFirstConflict: stopsAtFirstConflict, mostWork: mostWork, isInterrupted: isInterrupted)
     script?.search(for: all, judge: judge)
     var coverage: SearchCoverage =
       script == nil ? workload.searchStates(of: base, for: all, judge: judge) : SearchCoverage()
@@ -150,14 +174,19 @@ public struct ConflictSearch: Sendable {
   package mutating func readCounterexamples() throws(ScenarioError) {
     for index in pairs.indices {
       pairs[index].scenario = try scenario.changed(by: pairs[index].overrides)
-      pairs[index].scenario.seed = scenario.seed
+      pairs[index].scenario.seed = pairs[index].seed
     }
   }
 
-  private static func base(of scenario: Scenario) throws(Refusal) -> (Scenario, overrides: [String])
+  private static func base(of scenario: Scenario, expecting models: [String]) throws(Refusal)
+    -> (Scenario, overrides: [String])
   {
     let source = scenario.source
     var overrides: [String] = scenario.overrides(for: .conflictSearch)
+    if !models.isEmpty {
+      overrides.removeAll { $0 == "expect=null" }
+      overrides.append("expect={\(models.map { "\($0): holds" }.joined(separator: ", "))}")
+    }
     let clients = scenario.workload.load.clientsPerRegion
     // Clients of one region can miss each other at an isolation level, and under a quorum.
     let needsNeighbours: Bool =

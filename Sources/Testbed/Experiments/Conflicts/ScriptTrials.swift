@@ -22,23 +22,20 @@ struct ScriptTrials {
   }
 
   func search(for rules: [String], judge: any TrialJudge) {
-    let broken: Set<String> = judge.replay(trial { _ in .before }, predicted: [])
+    let broken: Set<String> = judge.replay(trial { _ in .before }, predicted: []).broken
     for first in script.indices {
       for second in script.indices.dropFirst(first + 1)
-      where script[first].client != script[second].client && !judge.isOver {
+      where script[first].client != script[second].client && !judge.isOver(after: 0) {
         // The entries between the two run either after them or before them.
         let trials: [ConflictTrial] = [first, second].map { end in
           trial { $0 == first ? .side(0) : $0 == second ? .side(1) : $0 < end ? .before : .after }
         }
         for own in trials.distinct where broken.count < rules.count {
-          _ = judge.replay(own, predicted: [Self.anyRule])
+          _ = judge.replay(own, predicted: [ConflictTrial.anyRule])
         }
       }
     }
   }
-
-  /// No run breaks a rule of this name, so a trial that predicts it gets every schedule.
-  private static let anyRule: String = ""
 
   private func trial(_ phase: (Int) -> ConflictTrial.Phase) -> ConflictTrial {
     let steps: [ConflictTrial.Step] = script.indices.map {

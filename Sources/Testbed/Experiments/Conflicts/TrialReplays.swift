@@ -22,6 +22,10 @@ final class TrialReplays: TrialJudge {
   /// The rows that a run may process to check one rule before the end. The merge of the sides is
   /// mostly the final state.
   private static let stateBudget: Int = 4_000
+  /// The most seeds for a trial whose calls depend on random numbers, and for all such trials.
+  private static let mostSeeds: (each: Int, all: Int) = (100, 400)
+  /// The work of starting and checking a run, in the units of the search in memory.
+  private static let workOfRun: Int = 700
 
   private(set) var conflicts: [ConflictSearch.Conflict] = []
   /// The rules that some run could check, and those that the initial data does not meet.
@@ -30,9 +34,12 @@ final class TrialReplays: TrialJudge {
   private(set) var complaints: [String] = []
   private(set) var runs: Int = 0
 
-  private let base: Scenario
-  /// The overrides that make `base`.
-  private let overrides: [String]
+  let mostWork: Int
+
+  /// The scenario without its load and faults, and the overrides that make it.
+  private let plain: (base: Scenario, overrides: [String])
+  /// The homes that the present trial states.
+  private var homes: Setting?
   private let checks: [String]
   private let stopsAtFirstConflict: Bool
   private let isInterrupted: () -> Bool
@@ -40,47 +47,127 @@ final class TrialReplays: TrialJudge {
   /// Whether a probe has had every schedule. Later probes have only the simplest ones.
   private var hasProbedFaults: Bool = false
   private var hasFoundWriter: Bool = false
+  private var seeds: Int = 0
+  private var work: Int = 0
+  private var evidence: TrialEvidence?
+
+  private var base: Scenario { scheduler.base }
 
   init(
     _ scenario: Scenario, base: Scenario, overrides: [String], checks: [String],
-    stopsAtFirstConflict: Bool, isInterrupted: @escaping () -> Bool
+    stopsAtFirstConflict: Bool, mostWork: Int, isInterrupted: @escaping () -> Bool
   ) {
-    (self.base, self.overrides, self.checks) = (base, overrides, checks)
+    (plain, self.checks, self.mostWork) = ((base, overrides), checks, mostWork)
     (self.stopsAtFirstConflict, self.isInterrupted) = (stopsAtFirstConflict, isInterrupted)
     scheduler = TrialScheduler(scenario, base: base)
   }
 
-  var isOver: Bool { stopsAtFirstConflict && !conflicts.isEmpty || isInterrupted() }
+  func isOver(after work: Int) -> Bool {
+    stopsAtFirstConflict && !conflicts.isEmpty || self.work + work > mostWork || isInterrupted()
+  }
 
-  func replay(_ trial: ConflictTrial, predicted: [String]) -> Set<String> {
-    guard !trial.sides.isEmpty else { return replaySerially(trial) }
-    var schedules: [TrialSchedule] = scheduler.schedules(for: trial)
-    if predicted.isEmpty, trial.kind != .overlap {
-      if hasProbedFaults { schedules = Array(schedules.prefix(2)) }
-      hasProbedFaults = true
-    }
-    var broken: Set<String> = []
-    var index: Int = 0
-    while index < schedules.count, !isOver, predicted.isEmpty || !broken.isSuperset(of: predicted) {
-      let schedule: TrialSchedule = schedules[index]
-      let outcome: Outcome = run(trial, schedule)
-      for check in checks where outcome.broken[check] != nil && broken.insert(check).inserted {
-        record(check, trial, schedule, outcome, needsAllCalls: predicted.contains(check))
+  func replay(_ trial: ConflictTrial, predicted: [String]) -> TrialResult {
+    var result: TrialResult = TrialResult()
+    guard stateHomes(of: trial) else { return result }
+    evidence = predicted.isEmpty ? nil : TrialEvidence(trial)
+    let schedules: [TrialSchedule] = schedules(
+      for: trial, isProbe: predicted.isEmpty, &result.broken)
+    run(trial, in: schedules, shifting: true, predicted, &result.broken)
+    // Without sides, the stored times alone can break a rule.
+    let usesClock: Bool = trial.sides.isEmpty || trial.steps.contains(where: \.usesClock)
+    let usesChance: Bool = trial.steps.contains(where: \.usesChance)
+    var isOpen: Bool { !result.broken.isSuperset(of: predicted) && !isOver(after: 0) }
+    let simplest: [TrialSchedule] =
+      trial.sides.isEmpty
+      ? [scheduler.serialSchedule(in: scheduler.regions[0])] : Array(schedules.prefix(3))
+    func varied(_ change: (inout TrialSchedule) -> Void) -> [TrialSchedule] {
+      simplest.map { schedule in
+        var own: TrialSchedule = schedule
+        change(&own)
+        return own
       }
-      for sixths in index == 0 ? shifts(for: trial, isSuspect: !predicted.isEmpty) : [] {
+    }
+    for pace in scheduler.paces
+    where usesClock && isOpen && (trial.sides.isEmpty || evidence?.ranAsPredicted == false) {
+      run(
+        trial, in: varied { $0.pace = pace }, shifting: trial.kind == .overlap, predicted,
+        &result.broken)
+    }
+    for number in 1...Self.mostSeeds.each
+    where usesChance && isOpen && evidence?.ranAsPredicted == false && seeds < Self.mostSeeds.all {
+      seeds += 1
+      run(
+        trial, in: varied { $0.seed = base.seed &+ UInt64(number) }, shifting: false, predicted,
+        &result.broken)
+    }
+    (result.ranAsPredicted, result.prevention) = (
+      evidence?.ranAsPredicted == true, evidence?.prevention
+    )
+    return result
+  }
+
+  /// Gives the scenario the homes that a trial needs. Returns false after an error.
+  private func stateHomes(of trial: ConflictTrial) -> Bool {
+    homes = scheduler.commitsLocally ? trial.statedHomes(in: plain.base) : nil
+    scheduler.base = plain.base
+    guard let homes else { return true }
+    do {
+      scheduler.base = try plain.base.changed(by: ["homes.keys=\(homes.flow)"])
+      scheduler.base.seed = plain.base.seed
+      return true
+    } catch {
+      complaints.append(error.reasonOfFailure)
+      return false
+    }
+  }
+
+  /// Returns the schedules of a trial with sides. One without any runs at once.
+  private func schedules(for trial: ConflictTrial, isProbe: Bool, _ broken: inout Set<String>)
+    -> [TrialSchedule]
+  {
+    guard !trial.sides.isEmpty else {
+      broken = replaySerially(trial)
+      return []
+    }
+    let all: [TrialSchedule] = scheduler.schedules(for: trial)
+    guard isProbe, trial.kind != .overlap else { return all }
+    defer { hasProbedFaults = true }
+    return hasProbedFaults ? Array(all.prefix(2)) : all
+  }
+
+  /// Runs schedules until the predicted rules are broken.
+  ///
+  /// - Parameter shifting: Whether the first schedule also runs with other offsets.
+  private func run(
+    _ trial: ConflictTrial, in given: [TrialSchedule], shifting: Bool, _ predicted: [String],
+    _ broken: inout Set<String>
+  ) {
+    var (schedules, index): ([TrialSchedule], Int) = (given, 0)
+    while index < schedules.count, !isOver(after: 0),
+      predicted.isEmpty || !broken.isSuperset(of: predicted)
+    {
+      let schedule: TrialSchedule = schedules[index]
+      let outcome: Outcome = run(trial, schedule, isEvidence: true)
+      for check in checks where outcome.broken[check] != nil && broken.insert(check).inserted {
+        // A cycle is only a candidate, and a part of it may break an isolation model too.
+        let needsAllCalls: Bool =
+          predicted.contains(check) && !SearchCoverage.isolationModels.contains(check)
+        record(check, trial, schedule, outcome, needsAllCalls: needsAllCalls)
+      }
+      for sixths in index == 0 && shifting ? shifts(for: trial, isSuspect: !predicted.isEmpty) : []
+      {
         var shifted: TrialSchedule = schedule
         shifted.offset = .microseconds(outcome.longestCall.nanoseconds / 60_000 * 10) * sixths
         schedules.append(shifted)
       }
       index += 1
     }
-    return broken
   }
 
   /// How much later the second of two sides can also start, in sixths of a call. One transaction can
   /// start in the middle of another, and a region that is far from its quorum needs a head start.
   private func shifts(for trial: ConflictTrial, isSuspect: Bool) -> [Int] {
-    guard trial.sides.count == 2 else { return [] }
+    guard trial.sides.count == 2, !trial.hasPause else { return [] }
     switch trial.kind {
     case .overlap: return [2, -2, 4, -4, 1, -1, 3, -3]
     case .merge: return isSuspect && !scheduler.commitsLocally ? [-1, 1, -2, 2] : []
@@ -95,7 +182,7 @@ final class TrialReplays: TrialJudge {
       hasFoundWriter || trial.steps.contains(where: \.needsClient) ? 1 : .max)
     {
       let schedule: TrialSchedule = scheduler.serialSchedule(in: region)
-      let outcome: Outcome = run(trial, schedule)
+      let outcome: Outcome = run(trial, schedule, isEvidence: true)
       for check in checks where outcome.broken[check] != nil && broken.insert(check).inserted {
         record(check, trial, schedule, outcome, needsAllCalls: true)
       }
@@ -118,7 +205,7 @@ final class TrialReplays: TrialJudge {
       !known.contains(where: {
         $0.transactions == trial.transactions || trial.isConcurrent && !$0.isConcurrent
       }),
-      needsAllCalls || isSimple || known.isEmpty
+      needsAllCalls || isSimple || known.isEmpty || trial.hasPause
     else { return }
     for side in needsAllCalls ? [] : trial.sides {
       // The trial may not need this side. If it is the only one, it may not need its faults.
@@ -137,17 +224,18 @@ final class TrialReplays: TrialJudge {
       }
     }
     let tree: Setting = settings(scheduler.timetable(of: trial, schedule))
-    let entries: [Setting.Entry] = ["duration", "faults", "script"].compactMap { name in
-      tree[name].map { Setting.Entry(name: name, value: $0) }
-    }
+    let names: [String] = (homes == nil ? [] : ["homes"]) + ["duration", "faults", "script"]
+    let entries: [Setting.Entry] =
+      (schedule.seed.map { [Setting.Entry(name: "seed", value: .word("\($0)"))] } ?? [])
+      + names.compactMap { name in tree[name].map { Setting.Entry(name: name, value: $0) } }
     let replaced: [String] = entries.map { "\($0.name)=null" }
     conflicts.append(
       ConflictSearch.Conflict(
-        check: check, transactions: trial.transactions, scenario: base,
+        check: check, transactions: trial.transactions, scenario: plain.base,
         isConcurrent: trial.isConcurrent, needsFault: schedule.partition != nil,
-        message: outcome.broken[check] ?? "",
+        message: outcome.broken[check] ?? "", seed: schedule.seed ?? base.seed,
         script: Setting(.map(entries)),
-        overrides: overrides.filter { !replaced.contains($0) }
+        overrides: plain.overrides.filter { !replaced.contains($0) }
           + entries.map { "\($0.name)=\($0.value.flow)" }))
   }
 
@@ -174,15 +262,22 @@ final class TrialReplays: TrialJudge {
     return scenario
   }
 
-  private func run(_ trial: ConflictTrial, _ schedule: TrialSchedule) -> Outcome {
+  /// - Parameter isEvidence: Whether it is the whole trial, and not a part that `record` tries.
+  private func run(_ trial: ConflictTrial, _ schedule: TrialSchedule, isEvidence: Bool = false)
+    -> Outcome
+  {
     var options: RunOptions = .forSearching
     options.judgesDemandsAlone = true
     var outcome: Outcome = Outcome()
     runs += 1
     do {
       let timetable: TrialScheduler.Timetable = scheduler.timetable(of: trial, schedule)
-      let run: Run = try Runner.run(scenario(timetable), seed: base.seed, options).run
-      for check in run.checks where check.isRule {
+      let run: Run = try Runner.run(scenario(timetable), seed: schedule.seed ?? base.seed, options)
+        .run
+      work += Self.workOfRun + run.events / 2 + (base.tableWorkload?.initialRowCount ?? 0)
+      if isEvidence { evidence?.add(run) }
+      for check in run.checks
+      where (check.isRule || checks.contains(check.name)) && !trial.unjudged.contains(check.name) {
         if check.verdict.reading?.course == .unmetAtStart {
           goals.insert(check.name)
         } else if check.verdict.wasBroken {

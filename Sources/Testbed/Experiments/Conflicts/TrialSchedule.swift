@@ -1,5 +1,5 @@
-// Turns a trial of the search for conflicts into a script with faults. A schedule says where the
-// sides run, and what keeps them from seeing each other.
+// The ways to run a trial of the search for conflicts. A schedule says where the sides run, and what
+// keeps them from seeing each other.
 
 import ScenarioFile
 import Simulation
@@ -12,6 +12,8 @@ struct TrialSchedule {
     let regions: [Region.ID]
     /// The sides whose calls run in those regions.
     let sides: [Int]
+    /// Whether those regions still reach each other.
+    var isGroup: Bool = false
     /// The time before the first call outside those regions. It can outlast a failover.
     var wait: Duration = .zero
     /// Whether the isolated region is then lost for good, so that its clients move.
@@ -27,25 +29,29 @@ struct TrialSchedule {
   var partition: Partition?
   /// How much later each side starts than the one before it. It can be negative.
   var offset: Duration = .zero
+  /// The time between two calls, if they must follow each other closely, as within a short lease.
+  var pace: Duration?
+  /// Replaces the scenario's seed, so that calls get other random numbers.
+  var seed: UInt64?
 }
 
 /// Makes the schedules and the scripts of one scenario's trials.
 struct TrialScheduler {
-  /// The turns, the faults and the length of one run.
-  typealias Timetable = (turns: [ClientTurn], faults: [Setting], duration: Duration)
+  /// The most cuts that have the first region on their smaller side, and that no option names.
+  private static let mostOwnCuts: Int = 10
 
   /// The regions that have clients. The first one is known to accept writes.
   private(set) var regions: [Region.ID]
-  private let base: Scenario
+  var base: Scenario
   private let clientRegions: [Region.ID]
   let commitsLocally: Bool
   /// The command of an operator, if the scenario has one.
-  private let promotion: OperatorPlan.Action?
+  let promotion: OperatorPlan.Action?
   /// A time after which an isolated region should have lost its role.
   private let failoverTime: Duration
   /// The time in which a call has reached every region, and the time in which it has ended.
-  private let gap: Duration
-  private let pause: Duration
+  let gap: Duration
+  let pause: Duration
   /// A head start that decides the order of two commits, and is too short for a message.
   private let lead: Duration
 
@@ -53,7 +59,7 @@ struct TrialScheduler {
   init(_ scenario: Scenario, base: Scenario) {
     self.base = base
     clientRegions = base.clientRegions
-    regions = clientRegions.distinct
+    regions = base.acrossBoundaries(clientRegions.distinct)
     commitsLocally =
       (base.strategy.strategy as? any SQLStrategy)?.rowMerging?.commitsLocally == true
     promotion = scenario.operatorOfCells?.action ?? scenario.runbook.map { _ in .failOver }
@@ -76,11 +82,13 @@ struct TrialScheduler {
     lead = min(.milliseconds(1), (latencies.min() ?? .zero) / 4)
   }
 
-  private static func rounded(_ time: Duration) -> Duration {
+  static func rounded(_ time: Duration) -> Duration {
     .seconds(Int64(time.seconds.rounded(.up)))
   }
 
-  mutating func prefer(_ region: Region.ID) { regions = ([region] + regions).distinct }
+  mutating func prefer(_ region: Region.ID) {
+    regions = base.acrossBoundaries(([region] + regions).distinct)
+  }
 
   private func clients(in region: Region.ID) -> [Int] {
     clientRegions.indices.filter { clientRegions[$0] == region }
@@ -94,9 +102,11 @@ struct TrialScheduler {
   /// Gives each side a client. A routed side runs in its home, unless another side is there.
   ///
   /// - Parameters:
-  ///   - first: The position of the first side's region.
+  ///   - order: The regions in which the sides run, as far as they are free to.
   ///   - sharingRegion: Whether all sides run in one region.
-  private func placing(_ trial: ConflictTrial, from first: Int = 0, sharingRegion: Bool = false)
+  private func placing(
+    _ trial: ConflictTrial, in order: [Region.ID] = [], sharingRegion: Bool = false
+  )
     -> TrialSchedule
   {
     var schedule: TrialSchedule = serialSchedule(in: regions[0])
@@ -111,15 +121,15 @@ struct TrialScheduler {
       schedule.clients[side] = clients(in: region).first { !taken.contains($0) }
     }
     for step in trial.steps {
-      if let side = step.side, let home = step.turn.call.flatMap({ base.homes?.home(of: $0) }) {
-        place(side, in: home)
+      if let side = step.side, let homes = base.homes, let key = step.turn.call.flatMap(homes.key) {
+        place(side, in: homes.home(of: key))
       }
     }
     for side in trial.sides {
       let used: [Region.ID] = trial.sides.compactMap { schedule.clients[$0] }.map {
         clientRegions[$0]
       }
-      for region in (sharingRegion ? used : []) + regions[first...] + regions[..<first] {
+      for region in (sharingRegion ? used : []) + order + regions {
         place(side, in: region)
       }
       schedule.clients[side] =
@@ -163,7 +173,7 @@ struct TrialScheduler {
     let sides: [Int] = Array(trial.sides.indices)
     guard trial.kind == .merge else {
       let failovers: [TrialSchedule] = regions.indices.prefix(3).flatMap {
-        apart(placing(trial, from: $0), isolating: [0], wait: failoverTime)
+        apart(placing(trial, in: Array(regions[$0...])), isolating: [0], wait: failoverTime)
       }
       // Health checks and DNS move the clients only if their region is down.
       let losses: [TrialSchedule] =
@@ -171,95 +181,59 @@ struct TrialScheduler {
         ? apart(together, isolating: [0], wait: failoverTime + .seconds(300), isPermanent: true)
         : []
       return (trial.isConcurrent ? [together] : []) + failovers + losses
+        + schedulesAlongCuts(for: trial, waits: [failoverTime])
     }
     var reversed: TrialSchedule = together
     reversed.offset = .zero - lead
     return [together, commitsLocally ? reversed : neighbours]
       + apart(together, isolating: sides.dropLast(), wait: .zero)
       + sides.prefix(2).flatMap { apart(together, isolating: [$0], wait: failoverTime) }
+      + (commitsLocally ? [] : schedulesAlongCuts(for: trial, waits: [.zero, failoverTime]))
   }
 
-  // MARK: Scripts
-
-  func timetable(of trial: ConflictTrial, _ schedule: TrialSchedule) -> Timetable {
-    var turns: [ClientTurn] = []
-    /// Adds a call, and returns when its last statement starts.
-    func add(_ step: ConflictTrial.Step, at time: Duration) -> Duration {
-      let client: Int? =
-        step.needsClient ? nil : step.side.flatMap { schedule.clients[$0] } ?? schedule.serialClient
-      turns.append(step.turn.moved(by: time - step.turn.at, to: client))
-      return turns.last?.laterSteps.last?.at ?? time
+  /// The groups of several regions to cut off: those of the design, and the first region with some others.
+  private var cuts: [[Region.ID]] {
+    let (first, count): (Region.ID, Int) = (regions[0], base.topology.count)
+    func latency(_ region: Region.ID) -> Duration {
+      base.network.link(from: first, to: region).latency.base
     }
-    func add(_ phase: ConflictTrial.Phase, from start: Duration) -> Duration {
-      let steps: [ConflictTrial.Step] = trial.steps.filter { $0.phase == phase }
-      return steps.indices.reduce(start) { time, index in
-        // A long drive to a guard comes from one client, which sees its own writes.
-        let isRepeated: Bool =
-          steps.count > 8 && steps.dropFirst(index + 1).first?.name == steps[index].name
-        return add(steps[index], at: time) + (isRepeated ? pause : gap)
-      }
+    let others: [Region.ID] = base.topology.ids.filter { $0 != first }.sorted {
+      latency($0) < latency($1)
     }
-    let start: Duration = Self.rounded(add(.before, from: .zero))
-    let (steps, sides): ([ConflictTrial.Step], [Int]) = (
-      trial.steps.filter { $0.side != nil }, trial.sides
-    )
-    var (time, faults): (Duration, [Setting]) = (start, [])
-    if let partition = schedule.partition {
-      let isIsolated = { (step: ConflictTrial.Step) in partition.sides.contains { $0 == step.side }
-      }
-      time = time + .milliseconds(100)
-      for step in steps.prefix(while: isIsolated) { time = add(step, at: time) + pause }
-      let failure: Duration = time
-      time = time + partition.wait
-      for step in steps.drop(while: isIsolated) { time = add(step, at: time) + pause }
-      time = Self.rounded(time)
-      faults = self.faults(of: partition, during: start..<time, failingAt: failure)
-      time =
-        time + gap
-        + (trial.steps.last?.phase == .after ? Self.rounded(base.workload.load.timeout) : .zero)
-    } else if !steps.isEmpty {
-      let earliest: Duration = min(.zero, schedule.offset * (sides.count - 1))
-      for step in steps {
-        let place: Int = sides.firstIndex { $0 == step.side } ?? 0
-        time = max(time, add(step, at: start + schedule.offset * place - earliest))
-      }
-      time = Self.rounded(time + pause) + gap
+    let own: [[Region.ID]] =
+      (2..<max(2, count / 2)).map { Array(others.prefix($0)) } + others.map { [$0] }
+    let declared: [[Region.ID]] = base.boundaries
+    let joined: [[Region.ID]] = (declared + own.prefix(Self.mostOwnCuts)).map {
+      ([first] + $0).distinct.sorted()
     }
-    let end: Duration = add(.after, from: time)
-    return (turns.sorted { $0.at < $1.at }, faults, end)
+    // Cutting off all regions but one is the same as isolating that one.
+    return (declared + joined).distinct.filter { $0.count < count - 1 }
   }
 
-  private func faults(
-    of partition: TrialSchedule.Partition, during period: Range<Duration>,
-    failingAt failure: Duration
-  ) -> [Setting] {
-    func fault(_ kind: String, _ region: Region.ID, at time: Duration, for length: Duration? = nil)
-      -> Setting
-    {
-      let start: Setting = Setting(.map([])).with("at", .word("\(time)"))
-      let timed: Setting = length.map { start.with("for", .word("\($0)")) } ?? start
-      return timed.with(kind, .word(base.topology.name(of: region)))
+  /// Returns schedules in which the first side runs in a group that is cut off, and the others outside.
+  private func schedulesAlongCuts(for trial: ConflictTrial, waits: [Duration]) -> [TrialSchedule] {
+    cuts.flatMap { cut -> [TrialSchedule] in
+      let outside: [Region.ID] = regions.filter { !cut.contains($0) }
+      guard let inside = regions.first(where: cut.contains), !outside.isEmpty else { return [] }
+      let placed: TrialSchedule = placing(trial, in: [inside] + outside)
+      let cutOff: [Int] = trial.sides.filter {
+        placed.clients[$0].map { cut.contains(clientRegions[$0]) } == true
+      }
+      guard cutOff == Array(trial.sides.prefix(1)) else { return [] }
+      return waits.map { wait in
+        var schedule: TrialSchedule = placed
+        schedule.partition = TrialSchedule.Partition(
+          regions: cut, sides: cutOff, isGroup: true, wait: wait,
+          successor: wait == .zero ? nil : outside[0])
+        return schedule
+      }
     }
-    var faults: [Setting] = partition.regions.map {
-      fault("isolate", $0, at: period.lowerBound, for: period.upperBound - period.lowerBound)
-    }
-    if partition.isPermanent {
-      faults += partition.regions.map { fault("outage", $0, at: failure) }
-    }
-    if let promotion, let successor = partition.successor {
-      faults.append(fault(promotion.rawValue, successor, at: failure + partition.wait / 2))
-    }
-    return faults
   }
-}
 
-extension ClientTurn {
-  /// - Parameter client: Replaces the client of a named call.
-  fileprivate func moved(by offset: Duration, to client: Int? = nil) -> ClientTurn {
-    var turn: ClientTurn = client.map { ClientTurn(at: at, client: $0) } ?? self
-    turn.call = call
-    turn.at = at + offset
-    turn.laterSteps = laterSteps.map { $0.moved(by: offset) }
-    return turn
+  /// The times between calls to try if conditions depend on the clock, the longest first.
+  var paces: [Duration] {
+    let whole: Int64 = pause.nanoseconds / 1_000_000
+    let milliseconds: [Int64] = [whole, whole / 4, whole / 16, 4]
+    return milliseconds.map { max(2, $0) }.distinct.sorted(by: >).map { Duration.milliseconds($0) }
   }
 }

@@ -133,7 +133,7 @@ final class FixAttempts {
   ) -> Search {
     Result { () throws(ConflictSearch.Refusal) in
       try ConflictSearch(
-        scenario, stopsAtFirstConflict: stopsAtFirstConflict, isInterrupted: isCancelled)
+        scenario, for: stopsAtFirstConflict ? .firstConflict : .rules, isInterrupted: isCancelled)
     }
   }
 
@@ -298,6 +298,17 @@ final class FixAttempts {
       check.verdict.validity == .unknown || check.verdict.reading?.course == .unmetAtStart
     return isExcused && before?.validity == check.verdict.validity
       || check.verdict.validity == .holds && !check.verdict.wasBroken
+  }
+
+  /// Returns the parameters of a transaction that could select its home, as the search of a changed
+  /// design has seen them used.
+  func keys(of transaction: String, _ changes: [String], in scenario: Scenario, seed: UInt64)
+    -> [String]
+  {
+    guard case .success(let tried) = attempt(changes, in: scenario, seed: seed),
+      case .success(let search) = tried.allConflicts
+    else { return [] }
+    return search.coverage.keys[transaction] ?? []
   }
 
   /// Returns the transactions that the search suspects in a changed design, or else those of its

@@ -30,12 +30,16 @@ package struct FixSearch: Sendable {
   package internal(set) var obstacle: Rejection?
   /// The changes whose derivation, run or search failed, in the order in which they were tried.
   package internal(set) var failures: [Rejection] = []
+  /// For a design whose rules held in its run, a conflict that other calls would cause.
+  package internal(set) var conflict: ConflictSearch.Conflict?
 
   /// Returns the search of each design.
   ///
-  /// - Parameter threads: The number of parallel runs. The fixes do not depend on it.
+  /// - Parameters:
+  ///   - glancing: Whether the designs whose rules held get a short search for a conflict.
+  ///   - threads: The number of parallel runs. The fixes do not depend on it.
   package static func all(
-    for designs: [(scenario: Scenario, run: Run)], threads: Int = 1,
+    for designs: [(scenario: Scenario, run: Run)], glancing: Bool = false, threads: Int = 1,
     isInterrupted: @escaping @Sendable () -> Bool = { false }
   ) -> [FixSearch] {
     let attempts = FixAttempts(
@@ -46,11 +50,16 @@ package struct FixSearch: Sendable {
       if search.remedy == nil { search.fixLostWrites(of: scenario, after: run, threads: threads) }
       return search
     }
+    let conflicts: [ConflictSearch.Conflict?] =
+      glancing
+      ? ConflictSearch.glances(at: designs, threads: threads, isInterrupted: isInterrupted)
+      : designs.map { _ in nil }
     // An interrupted search confirms no fix.
     guard !isInterrupted() else { return designs.map { _ in FixSearch() } }
     return Workers.map(designs.count, threads: threads) {
       var search: FixSearch = searches[$0]
       search.remedy = searches[$0].remedy?.priced(in: designs[$0].scenario, &search.failures)
+      search.conflict = conflicts[$0]
       return search
     }
   }

@@ -260,7 +260,8 @@ struct RuleFixes {
     }
     var choices: [[(transaction: String, parameter: String)]] = [[]]
     for name in culprits(under: base) {
-      let keys: [String] = workload.keyParameters(of: name)
+      let keys: [String] = attempts.keys(
+        of: name, changes(of: base), in: scenario, seed: harmed.seed)
       guard !keys.isEmpty else { continue }
       choices = Array(
         choices.flatMap { homes in keys.map { homes + [(name, $0)] } }.prefix(Self.mostHomes))

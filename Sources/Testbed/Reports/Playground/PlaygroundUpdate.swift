@@ -72,10 +72,19 @@ package enum PlaygroundUpdate {
       ?? harms.firstIndex { $0.contains { $0.kind.tone == .violated } } ?? 0
   }
 
-  /// - Parameter runs: Those that have finished.
-  package static func scorecard(_ runs: [Run], isComplete: Bool) -> JSON {
-    var scorecard = ScoreTable(runs)
-    scorecard.isComplete = isComplete
+  /// - Parameters:
+  ///   - runs: Those that have finished.
+  ///   - conflicts: For each run, a conflict that it did not meet. Nil until the search has ended.
+  package static func scorecard(_ runs: [Run], conflicts: [ConflictSearch.Conflict?]?) -> JSON {
+    var scorecard = ScoreTable(runs, conflicts: conflicts ?? [])
+    scorecard.isComplete = conflicts != nil
+    let scripts: [Markup] = scorecard.conflicts.prefix(1).map { design, conflict in
+      let script: String = ConflictReport.script(of: conflict, width: 100).joined(separator: "\n")
+      return """
+        <details><summary>Show the conflict of \(design)</summary>\
+        <p>\(ConflictReport.sentence(conflict))</p><pre>\(script)</pre></details>
+        """
+    }
     func problems(isViolated: Bool) -> [String] {
       runs.filter { ($0.verdict == .violated) == isViolated }.compactMap { run in
         run.failureBesidesScorecard.map { "\(run.designName): \($0)." }
@@ -86,7 +95,7 @@ package enum PlaygroundUpdate {
       "scorecard",
       [
         ("table", .string(scorecard.table.text)), ("setting", .string(scorecard.setting)),
-        ("findings", .string((scorecard.findings + doubts.joined()).text)),
+        ("findings", .string((scorecard.findings + scripts.joined() + doubts.joined()).text)),
         ("finished", .count(runs.count)), ("failures", .strings(problems(isViolated: true))),
       ])
   }

@@ -16,6 +16,7 @@ package struct RunReport {
   private let replay: String
   private let about: String
   private var runs: [Run] { designs.map(\.run) }
+  private var conflicts: [ConflictSearch.Conflict?] { designs.map { $0.search?.conflict } }
 
   /// With more designs than this, the summary has a chapter only on those that did not pass.
   private static let mostDesignsWithChapters: Int = 2
@@ -45,10 +46,9 @@ package struct RunReport {
       let notes: [String] = search.map { FixSearch.notes(for: [(run, $0)]) } ?? []
       return TextTable.fitted(report.details(run, fix: fix + notes), to: style.width)
     }
-    let scorecard = ScoreTable(runs, fixes: designs.map { $0.search?.remedy?.rows ?? [] }).lines(
-      style
-    )
-    .map { $0 + "\n" }.joined()
+    let fixes = designs.map { $0.search?.remedy?.rows ?? [] }
+    let scorecard: String = ScoreTable(runs, fixes: fixes, conflicts: conflicts).lines(style)
+      .map { $0 + "\n" }.joined()
     return ([scorecard] + chapters).joined(separator: "\n")
   }
 
@@ -84,7 +84,7 @@ package struct RunReport {
     let remedies: [Remedy?] = designs.map {
       hasRoom || figures != nil || $0.search?.remedy?.rules != nil ? $0.search?.remedy : nil
     }
-    let scorecard = ScoreTable(runs, fixes: remedies.map { $0?.rows ?? [] })
+    let scorecard = ScoreTable(runs, fixes: remedies.map { $0?.rows ?? [] }, conflicts: conflicts)
     let found: [String] = Remedy.lines(
       for: zip(runs, remedies).compactMap { run, remedy in remedy.map { (run: run, remedy: $0) } })
     let missing: [String] = FixSearch.notes(
@@ -92,6 +92,7 @@ package struct RunReport {
     let fixes: [Document.Block] = (found + missing).map(Document.Block.paragraph)
     var sections = figures?.opening(runs, ScoreTable(runs)) ?? []
     sections += chapters(figures, width: width)
+    sections += counterexample(isOnPage: figures != nil, width: width)
     sections += [
       Document.Section(figures == nil ? "" : "Fixes", figures == nil ? .summary : .main, fixes),
       Document.Section("", .summary, [.paragraph(advice)]),
@@ -112,6 +113,20 @@ package struct RunReport {
     document.summaryLines = .max
     document.assets = RunFigures.assets
     return document
+  }
+
+  /// The script of the first conflict that the runs did not meet.
+  private func counterexample(isOnPage: Bool, width: Int) -> [Document.Section] {
+    zip(runs, conflicts).compactMap { run, conflict in
+      conflict.map {
+        Document.Section(
+          "The conflict of \(run.designName)", isOnPage ? .main : .summary,
+          [
+            .paragraph(ConflictReport.sentence($0)),
+            .code(ConflictReport.script(of: $0, width: width - 2)),
+          ])
+      }
+    }.prefix(1).map(\.self)
   }
 
   static let onThroughput: String =

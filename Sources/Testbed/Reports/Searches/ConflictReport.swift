@@ -36,14 +36,16 @@ package struct ConflictReport {
     let examples = search.conflicts.map(\.script.flow).distinct.map { flow -> [String] in
       let own = search.conflicts.filter { $0.script.flow == flow }
       return own.flatMap { paragraph(Self.sentence($0), .violated) }
-        + script(of: own[0], width: width)
+        + Self.script(of: own[0], width: width - 2).map { "  " + $0 }
     }
     let parts: [[String]] =
       [paragraph(title).map(style.bold), table(style, width: width)] + examples + [
         closing(hint: " --format json has a replay command for each conflict.").flatMap {
           paragraph($0)
-        }, bounds(width: width),
+        }
       ]
+      + (style.showsDetails
+        ? [conditions(width: width), preventions(width: width), bounds(width: width)] : [])
     return parts.filter { !$0.isEmpty }.joined(separator: [""]).joined(separator: "\n") + "\n"
   }
 
@@ -53,7 +55,7 @@ package struct ConflictReport {
       + .paragraph(closing(hint: "").joined(separator: " "))
   }
 
-  private static func sentence(_ conflict: ConflictSearch.Conflict) -> String {
+  static func sentence(_ conflict: ConflictSearch.Conflict) -> String {
     "\"\(conflict.check)\" breaks \(conflict.condition): \(conflict.message.oneLine.cut(to: 300))."
   }
 
@@ -74,6 +76,52 @@ package struct ConflictReport {
       row, column, text in
       style.painted(text, row > 0 && column > 0 && text.hasPrefix("✗") ? .violated : nil)
     }.map { $0.isEmpty ? "" : "  " + $0 }
+  }
+
+  /// What the search reached, in sentences.
+  private var reach: [String] {
+    let all: [SearchCoverage.Condition] = search.coverage.conditions
+    let open: [SearchCoverage.Condition] = all.filter { $0.onlyResult != nil }
+    // A search does not drive the conditions of a rule that has a conflict.
+    let harmless: Int = search.pairs.isEmpty ? open.count { !$0.isGap } : 0
+    let whole: String =
+      all.count == 1
+      ? "the one condition" : all.count == 2 ? "both conditions" : "all \(all.count) conditions"
+    let waits: [String] = search.coverage.waits.map { "\($0)" }
+    let prevented: Int = search.coverage.preventions.map(\.transactions).distinct.count
+    let sentences: [String?] = [
+      all.isEmpty
+        ? nil
+        : open.isEmpty
+          ? "The search reached \(whole), both ways."
+          : "The search reached \(all.count - open.count) of \(Phrase.count(all.count, "condition")) both ways.",
+      harmless == 0
+        ? nil
+        : "\(harmless == open.count ? "For the rest" : "For \(harmless) more"), the other result is beyond this workload's values, or cannot matter to a rule.",
+      waits.isEmpty ? nil : "It also let \(Phrase.list(waits)) pass between calls.",
+      search.coverage.preventions.first.map {
+        "The design prevented \(Phrase.count(prevented, "predicted conflict")). For \(Phrase.list($0.transactions)), \($0.reason.oneLine.cut(to: 120))."
+      },
+    ]
+    let text: String = sentences.compactMap(\.self).joined(separator: " ")
+    return text.isEmpty ? [] : [text]
+  }
+
+  private func conditions(width: Int) -> [String] {
+    let lines: [String] = search.coverage.conditions.flatMap {
+      TextTable.broken(
+        "  \($0.place) \($0.fate): \($0.text.cut(to: 200))".oneLine, width: width - 2, indent: 2)
+    }
+    return lines.isEmpty ? [] : ["Conditions:"] + lines.map { "  " + $0 }
+  }
+
+  private func preventions(width: Int) -> [String] {
+    let lines: [String] = search.coverage.preventions.flatMap {
+      TextTable.broken(
+        "\(Phrase.list($0.transactions)): \($0.reason)".oneLine, width: width - 2, indent: 2)
+    }
+    return lines.isEmpty
+      ? [] : ["Predicted conflicts that the design prevented:"] + lines.map { "  " + $0 }
   }
 
   /// For each shape of the sides and each number of values, how many calls could come before them.
@@ -97,25 +145,25 @@ package struct ConflictReport {
   }
 
   /// YAML that can replace the same keys of the scenario.
-  private func script(of conflict: ConflictSearch.Conflict, width: Int) -> [String] {
+  static func script(of conflict: ConflictSearch.Conflict, width: Int) -> [String] {
     let others = conflict.script.entries.filter { $0.name != "script" }.map {
-      "  \($0.name): \($0.value.flow)"
+      "\($0.name): \($0.value.flow)"
     }
     let steps = (conflict.script["script"]?.elements ?? []).map { step -> [String] in
-      let line = "    - \(step.flow)"
+      let line = "  - \(step.flow)"
       guard line.terminalWidth > width, let last = step.entries.last else { return [line] }
       return [
-        "    - \(step.without([last.name]).flow.dropLast()),",
-        "       \(last.name): \(last.value.flow)}",
+        "  - \(step.without([last.name]).flow.dropLast()),",
+        "     \(last.name): \(last.value.flow)}",
       ]
     }
     let cut = steps.count > Self.mostLines ? steps.count - Self.mostLines + 1 : 0
     let shown =
       cut == 0
       ? steps
-      : steps.prefix(Self.mostLines / 2) + [["    # \(cut) more calls"]]
+      : steps.prefix(Self.mostLines / 2) + [["  # \(cut) more calls"]]
         + steps.dropFirst(Self.mostLines / 2 + cut)
-    return others + ["  script:"] + shown.joined()
+    return others + ["script:"] + shown.joined()
   }
 
   /// - Parameter hint: Follows the last sentence if there is a conflict.
@@ -137,11 +185,15 @@ package struct ConflictReport {
     let scope: [String?] = [
       sentence(
         search.goals, "Not searched: the initial data does not meet \(quoted(search.goals))."),
+      sentence(
+        search.untested,
+        "Not tested: \(quoted(search.untested)) of expect:, for which a run is needed."),
       search.isInterrupted ? "The search was interrupted." : nil,
       "This is a search of \(merges)\(Phrase.count(search.runs, "run")) for \(quoted(search.checks)), and not a proof."
         + (search.pairs.isEmpty ? "" : hint),
     ]
-    return advice.compactMap(\.self) + gaps + scope.compactMap(\.self) + search.scenario.gaps.notes
+    return advice.compactMap(\.self) + gaps + reach + scope.compactMap(\.self)
+      + search.scenario.gaps.notes
   }
 
   private var finishedShapes: [(shape: SearchCoverage.Shape, depth: Int)] {
@@ -168,7 +220,7 @@ package struct ConflictReport {
           let overrides = $0.overrides.flatMap { ["--set", $0] }
           return ReplayLine.text(
             json.subject.file, json.subject.words + overrides,
-            seed: json.subject.search.scenario.seed)
+            seed: $0.seed)
         }
       }
       json("scenario") { $0.search.scenario.name }
@@ -193,10 +245,32 @@ package struct ConflictReport {
       json.list(
         "gaps?", \.search.scenario.gaps, JSONReport.gapsDefinition, fields: JSONReport.gap)
       json.list("searchGaps", \.search.gaps, "Why some checks are undecided.") { gap in
-        gap("kind", "idle, guard-not-reached or other.") { $0.kind.rawValue }
+        gap("kind", "idle, guard-not-reached, condition-not-reached, not-replayed or other.") {
+          $0.kind.rawValue
+        }
         gap("transaction") { $0.transaction }
         gap("checks") { $0.rules }
         gap("reason") { $0.reason }
+      }
+      json("untestedExpectations", "The entries of expect: that only a run can test.") {
+        $0.search.untested
+      }
+      json.list(
+        "conditions", \.search.coverage.conditions, "The conditions that some call evaluated."
+      ) { condition in
+        condition("place") { $0.place }
+        condition("sql") { $0.text }
+        condition("onlyResult", "Null if it had both results. A WHERE is true if it finds a row.") {
+          $0.onlyResult
+        }
+        condition("isGap", "Whether a check is undecided because of it.") { $0.isGap }
+      }
+      json.list(
+        "prevented", \.search.coverage.preventions,
+        "The predicted conflicts that the design prevented."
+      ) { prevention in
+        prevention("transactions") { $0.transactions }
+        prevention("reason") { $0.reason }
       }
       json.list("bounds", \.finishedShapes, "The bounds that the search completed.") { bound in
         bound("sides") { $0.shape.sides }

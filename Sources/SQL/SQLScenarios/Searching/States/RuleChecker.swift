@@ -52,6 +52,12 @@ final class SearchedRule {
     return SearchedRule(constraint, tables: Set(rules.flatMap(\.tables)))
   }
 
+  /// Whether it reads what a jump on the way to a state has left out. It cannot be checked there.
+  func isStale(in state: SearchState) -> Bool {
+    guard let jump = state.jump, invariant != nil else { return false }
+    return !tables.isDisjoint(with: jump.staleTables) || responses != nil && jump.hasStaleResponses
+  }
+
   func depends(on transaction: SearchedTransaction) -> Bool {
     !tables.isDisjoint(with: transaction.writes)
       || responses?.names.contains(transaction.name) == true
@@ -70,18 +76,27 @@ final class RuleChecker {
     init(_ tables: FinalTables) { self.tables = tables }
   }
 
+  /// The rules of all groups.
+  let rules: [SearchedRule]
   private let runner: CallRunner
   private var databases: [Purpose: Database] = [:]
 
-  init(_ runner: CallRunner) { self.runner = runner }
+  init(_ rules: [SearchedRule], _ runner: CallRunner) {
+    (self.rules, self.runner) = (rules, runner)
+  }
 
   /// - Parameter merge: The state before a merge, and the rows that the sides wrote. Without a
   ///   merge, the database itself has enforced the constraints.
   func isBroken(
     _ rule: SearchedRule, in state: SearchState, merge: (base: SearchState, keys: [Key])? = nil
   ) -> Bool {
-    guard rule.invariant != nil || merge != nil else { return false }
-    var hash: UInt64 = rule.tables.reduce(0) { $0 &+ state.hashes[$1] }
+    guard rule.invariant != nil || merge != nil, !rule.isStale(in: state) else { return false }
+    // A jump can lead to numbers on which a query fails. That is no gap.
+    let obstacle: String? = rule.obstacle
+    defer { if state.jump != nil { rule.obstacle = obstacle } }
+    var hash: UInt64 = rule.tables.reduce(UInt64(state.waited.nanoseconds)) {
+      $0 &+ state.hashes[$1]
+    }
     if rule.responses != nil { hash = state.responses.reduce(hash) { $0 &+ $1.hash } }
     if let known = rule.results[hash] { return known }
     var isBroken: Bool = false
@@ -97,13 +112,6 @@ final class RuleChecker {
     }
     rule.results[hash] = isBroken
     return isBroken
-  }
-
-  /// Checks a state that no calls have reached. What it cannot decide there is no gap.
-  func isBroken(_ rule: SearchedRule, inExtrapolated state: SearchState) -> Bool {
-    let obstacle: String? = rule.obstacle
-    defer { rule.obstacle = obstacle }
-    return isBroken(rule, in: state)
   }
 
   private func breaks(_ invariant: Invariant, of rule: SearchedRule, in state: SearchState) throws
@@ -148,7 +156,7 @@ final class RuleChecker {
     }
     let keys: [Key] = database.loaded.jump(to: state)
     try database.tables.update(
-      keys, from: database.loaded.registers, now: CallRunner.time(after: state))
+      keys, from: database.loaded.registers, now: state.time)
     runner.work += 2 * keys.count + state.rows.count / 8
     return database.tables
   }

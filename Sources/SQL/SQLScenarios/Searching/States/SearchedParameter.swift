@@ -7,13 +7,23 @@ import Relational
 /// One parameter of a searched transaction.
 ///
 /// The first of the parameters that are drawn together counts as a key, and chooses the position
-/// for all of them. The others have the role `together`, and nothing to choose.
+/// for all of them. The others have nothing to choose.
 struct SearchedParameter {
+  /// What calls were seen to do with it.
+  enum Use {
+    /// It selects rows, or decides a condition by equality.
+    case key
+    /// Its size matters.
+    case amount
+    /// It is only copied into rows.
+    case stored
+  }
+
   /// The bound on the positions of lists with different lengths. It prevents an overflow.
   private static let mostPositions: Int = 1 << 30
 
   let domain: ParameterDomain
-  let role: ParameterDomain.Role
+  var use: Use = .key
   /// The number of its positions. Zero unless a call chooses one for it.
   let count: Int
   /// The place of the parameter whose position selects its value.
@@ -27,15 +37,15 @@ struct SearchedParameter {
     return domains.enumerated().map { place, domain in
       guard domain.role == .together else {
         return SearchedParameter(
-          domain: domain, role: domain.role, count: domain.count, chooser: place, members: [domain])
+          domain: domain, count: domain.count, chooser: place, members: [domain])
       }
       guard place == together[0] else {
         return SearchedParameter(
-          domain: domain, role: .together, count: 0, chooser: together[0], members: [])
+          domain: domain, count: 0, chooser: together[0], members: [])
       }
       let members: [ParameterDomain] = together.map { domains[$0] }
       return SearchedParameter(
-        domain: domain, role: .key, count: period(of: members), chooser: place, members: members)
+        domain: domain, count: period(of: members), chooser: place, members: members)
     }
   }
 
@@ -46,7 +56,7 @@ struct SearchedParameter {
   }
 
   /// Whether its position selects a combination of values that are drawn together.
-  var isCombination: Bool { role == .key && domain.role == .together }
+  var isCombination: Bool { count > 0 && domain.role == .together }
 
   /// The positions of the largest and the smallest value of each member.
   var extremes: [Int] {
@@ -58,6 +68,9 @@ struct SearchedParameter {
 
   /// Returns the values that a position selects, before their formats are applied.
   func values(at position: Int) -> [Datum] { members.map { $0.value(at: position) } }
+
+  /// Whether it takes its values from those that the keys of other calls have.
+  var sharesValues: Bool { count > 0 && use != .amount }
 
   /// Returns a position that selects a value.
   func position(of value: Datum) -> Int? {

@@ -19,10 +19,11 @@ final class RaceSearch {
   private let findings: Findings
   private var runner: CallRunner { walk.runner }
   /// The merged states that broke no rule, but that no walk has reached.
-  private var mergedStates: [(state: SearchState, origin: Findings.Suspect)] = []
+  private var mergedStates: [(state: SearchState, origin: Suspect)] = []
   private var seen: Set<UInt64> = []
-  /// For each transaction of the workload, its bit and those of its tables.
-  private var bits: [Int: (own: UInt64, uses: UInt64, writes: UInt64)] = [:]
+  private var homeKeys: [Datum?] = []
+  /// The behaviors of the calls that have been on a side.
+  private(set) var raced: Set<UInt64> = []
   /// Whether a side's second call can be unrelated to its first. With several values for each key,
   /// such sides are most of the work, and a later state has nearly all of their races.
   private let takesAllSides: Bool
@@ -30,12 +31,6 @@ final class RaceSearch {
   init(_ walk: StateWalk, _ checker: RuleChecker, _ findings: Findings, takesAllSides: Bool) {
     self.takesAllSides = takesAllSides
     (self.walk, self.checker, self.findings) = (walk, checker, findings)
-    func mask(_ tables: Set<Int>) -> UInt64 { tables.reduce(0) { $0 | 1 << UInt64($1 % 64) } }
-    for (place, transaction) in walk.group.enumerated() {
-      bits[transaction.index] = (
-        1 << UInt64(place % 64), mask(transaction.uses), mask(transaction.writes)
-      )
-    }
   }
 
   /// Searches one shape from each state in turn. Returns the depth up to which it has finished.
@@ -83,34 +78,34 @@ final class RaceSearch {
         }.map { earlier + [$0] }
       }.distinct { moves -> [Int] in
         let keys: [Int] = moves.flatMap(\.writes).filter(\.before.exists).map { Int($0.key) }
-        let calls: [Int] = moves.map { $0.call.transaction << 8 | ($0.call.home?.index ?? 255) }
+        let calls: [Int] = moves.map {
+          $0.call.transaction << 8 | number(ofHomeKey: $0.call.homeKey)
+        }
         let end: UInt64 = moves[moves.count - 1].next.fingerprint
         return keys.distinct.sorted() + calls.sorted() + [Int(truncatingIfNeeded: end)]
       }
     }
-    return all.map { side($0, by: caller) }
+    return all.map(Side.init)
   }
 
-  private func side(_ moves: [Move], by caller: Caller) -> Side {
-    let own = moves.compactMap { bits[$0.call.transaction] }
-    let writers = own.filter { $0.writes != 0 }
-    return Side(
-      caller: caller, moves: moves,
-      transactions: (writers.isEmpty ? own : writers).reduce(0) { $0 | $1.own },
-      uses: own.reduce(0) { $0 | $1.uses }, writes: own.reduce(0) { $0 | $1.writes })
+  private func number(ofHomeKey key: Datum?) -> Int {
+    if !homeKeys.contains(key) { homeKeys.append(key) }
+    return (homeKeys.firstIndex(of: key) ?? 0) % 256
   }
 
-  /// Examines pairs of given calls from the initial state, until the work reaches a limit.
-  func search(_ neighbours: Neighbours, under concurrency: Concurrency, until limit: Int) {
-    let start: StateWalk.Start = walk.starts[0]
-    for (one, other) in neighbours.pairs where runner.work < limit && !findings.isOver {
-      let sides: [Side] = zip([one, other], concurrency.callers).compactMap { call, caller in
-        walk.run(walk.group[call.transaction], call.positions, by: caller, on: start.state).move
-          .map { side([$0], by: caller) }
-      }
-      if sides.count == 2, concurrency.allows(sides[0], sides[1]) {
-        examine(sides, from: start, concurrency)
-      }
+  /// Examines pairs of given calls from a state, until the work reaches a limit.
+  func search(_ pairs: SharedRows, under concurrency: Concurrency, until limit: Int) {
+    let start: StateWalk.Start = StateWalk.Start(state: pairs.state, depth: 0)
+    for (one, plan) in pairs.pairs where runner.work < limit && !findings.isOver {
+      let own: Caller = one.call.caller
+      let (first, second): (Caller, Caller) = (concurrency.callers[0], concurrency.callers[1])
+      let caller: Caller = Caller(
+        side: own.side == second.side ? first.side : second.side,
+        client: own.client == second.client ? first.client : second.client,
+        sequenceOffset: own.side == second.side ? first.sequenceOffset : second.sequenceOffset)
+      guard let other = runner.run(plan, by: caller, on: start.state).move else { continue }
+      let sides: [Side] = [Side([one]), Side([other])]
+      if concurrency.allows(sides[0], sides[1]) { examine(sides, from: start, concurrency) }
     }
   }
 
@@ -142,7 +137,12 @@ final class RaceSearch {
   }
 
   private func examine(_ sides: [Side], from start: StateWalk.Start, _ concurrency: Concurrency) {
-    let calls: Int = sides.reduce(0) { $0 + $1.moves.count }
+    let moves: [Move] = sides.flatMap(\.moves)
+    guard
+      start.subjects.isEmpty
+        || moves.contains(where: { start.subjects.contains($0.call.transaction) })
+    else { return }
+    let calls: Int = moves.count
     let isPair: Bool = sides.count == 2 && calls == 2
     // A side that no other side can affect might as well run last, and one that affects none first.
     let isEntangled: Bool = sides.indices.allSatisfy { own in
@@ -153,20 +153,20 @@ final class RaceSearch {
       isEntangled || concurrency.kind == .failover ? findings.openRules(for: sides) : []
     // After a failover, the tables are those of one side.
     if concurrency.kind == .failover { rules.removeAll { $0.responses == nil } }
-    if start.remoteGuard != nil {
-      rules.removeAll { checker.isBroken($0, inExtrapolated: start.state) }
-    }
+    let stale: [SearchedRule] = rules.filter { $0.isStale(in: start.state) }
+    if isPair { raced.formUnion(moves.map(\.trace.behavior)) }
     let isProbed: Bool =
       isPair && (sides[0].writes & sides[1].uses | sides[1].writes & sides[0].uses) != 0
     runner.work += 1
     guard isProbed || !rules.isEmpty else { return }
     let collisions: [Key] = Concurrency.collisions(of: sides)
-    let keys: [Key] = sides.flatMap(\.moves).flatMap(\.writes).map(\.key)
+    let keys: [Key] = moves.flatMap(\.writes).map(\.key)
     let orders: [[Concurrency.Commit]] = concurrency.orders(of: sides, collide: !collisions.isEmpty)
-    func suspect(_ order: [Concurrency.Commit]) -> Findings.Suspect {
-      Findings.Suspect(
-        concurrency: concurrency, start: start, sides: sides, order: order, collisions: collisions)
+    func suspect(_ order: [Concurrency.Commit]) -> Suspect {
+      Suspect(concurrency, base: start.state, sides: sides, order: order, collisions: collisions)
     }
+    guard !orders.isEmpty else { return }
+    if isPair, !stale.isEmpty { findings.doubt(suspect(orders[0]), for: stale) }
     for order in orders where !rules.isEmpty {
       let state: SearchState = concurrency.merge(
         sides, into: start.state, in: order, collisions: collisions, runner)
@@ -181,7 +181,6 @@ final class RaceSearch {
         continue
       }
       if sides.count == 2, sides[1].moves.count == 1, concurrency.kind != .failover,
-        start.remoteGuard == nil,
         mergedStates.count < Self.mostMergedStates, !walk.hasReached(state),
         seen.insert(state.fingerprint).inserted
       {
@@ -198,18 +197,18 @@ final class RaceSearch {
     var level = colliding + mergedStates.filter(\.origin.collisions.isEmpty)
     mergedStates = []
     for calls in 1...3 {
-      var next: [(state: SearchState, origin: Findings.Suspect)] = []
+      var next: [(state: SearchState, origin: Suspect)] = []
       for (state, origin) in level {
         guard runner.work < limit, !findings.isOver else { return }
         guard !findings.openRules(for: origin.sides).isEmpty,
           calls > 1
-            || !findings.serialStates(of: origin).contains(where: {
+            || !origin.serialStates(runner).contains(where: {
               $0.fingerprint == state.fingerprint
             })
         else { continue }
         for move in walk.serialMoves(from: state) where !walk.hasReached(move.next) {
-          var suspect: Findings.Suspect = origin
-          suspect.later.append(move.call)
+          var suspect: Suspect = origin
+          suspect.later.append(move)
           let broken: [SearchedRule] = findings.openRules(for: origin.sides).filter {
             checker.isBroken($0, in: move.next)
           }

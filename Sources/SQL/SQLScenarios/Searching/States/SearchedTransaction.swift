@@ -3,52 +3,48 @@
 
 import Histories
 import Relational
-import SQLSyntax
 import Simulation
 
-/// One of the workload's transactions.
-struct SearchedTransaction {
+/// One of the workload's transactions. `ParameterProbe` fills in what its calls show.
+final class SearchedTransaction {
   /// Its position in the workload.
   let index: Int
   let name: String
   let isReadOnly: Bool
-  let domains: [SearchedParameter]
+  let weight: Int
+  var domains: [SearchedParameter]
   /// The tables that it can use and write, also through triggers and foreign keys.
   let uses: Set<Int>
   let writes: Set<Int>
+  /// The tables in which it searches other than by a key, and so can miss a new row.
+  let scans: Set<Int>
   /// Whether an argument depends on the client that makes the call.
   let needsClient: Bool
-  /// The positions of its `ABORT` statements.
-  let aborts: Set<Int>
-  /// Its own tokens, and those of the triggers and functions that name one of its tables.
-  private let tokens: [Lexeme]
+  /// Whether random numbers change what it does.
+  var usesChance: Bool = false
+  /// The times after which one of its conditions has had another result, in ascending order.
+  var waits: [Duration] = []
 
-  init(_ index: Int, of workload: SQLWorkload, _ flow: TableFlow, routines: [[Lexeme]]) {
+  init(_ index: Int, of workload: SQLWorkload, _ flow: TableFlow) {
     let transaction: SQLTransaction = workload.transactions[index]
-    let tables: [SQLTable] = workload.database?.tables ?? []
-    self.index = index
+    (self.index, weight) = (index, workload.weight(of: index))
     (name, isReadOnly) = (transaction.name, transaction.isReadOnly)
     domains = SearchedParameter.all(workload.domains(of: index))
     (uses, writes) = flow.footprint(of: index)
-    needsClient = domains.contains { $0.role == .client || $0.role == .region }
-    let statements: [[Lexeme]] = transaction.syntax.map(\.text.tokens)
-    aborts = Set(statements.indices.filter { statements[$0].first?.key == "abort" })
-    let written: Set<String> = Set(writes.map { tables[$0].name.lowercased() })
-    let related = routines.filter { $0.contains { written.contains($0.text.lowercased()) } }
-    tokens = Array((statements + related).joined())
+    scans = Set(transaction.unobservedTables)
+    needsClient = domains.contains { $0.domain.role == .client || $0.domain.role == .region }
   }
 
-  /// Whether it counts or adds up rows.
-  var aggregates: Bool {
-    zip(tokens, tokens.dropFirst()).contains {
-      ["count", "sum", "total"].contains($0.key) && $1.key == "("
+  /// The places of the parameters that have a choice.
+  var choices: [Int] { domains.indices.filter { domains[$0].count > 1 } }
+
+  /// Draws a call as clients do.
+  func draw(_ random: inout Random) -> CallPlan {
+    let positions: [Int] = domains.map {
+      $0.count < 2 ? 0 : $0.isCombination ? random.below($0.count) : $0.domain.drawPosition(&random)
     }
+    return CallPlan(transaction: self, positions: positions)
   }
-
-  /// Whether it can depend on other rows than those that it names by their keys.
-  var hasQuery: Bool { tokens.contains { $0.key == "select" } }
-  var comparesSizes: Bool { tokens.contains { ["<", ">", "<=", ">="].contains($0.key) } }
-  var numbers: [Double] { tokens.filter { $0.kind == .number }.compactMap { Double($0.text) } }
 }
 
 extension [SearchedTransaction] {

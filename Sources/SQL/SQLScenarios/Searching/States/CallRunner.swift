@@ -2,37 +2,28 @@
 
 import Histories
 import Relational
-import SQLSyntax
 import ScenarioFile
 import Simulation
-import Workloads
 
 /// One SQL engine for all states of a search.
 final class CallRunner {
-  /// What came of a call.
-  enum Result {
-    case committed(Move)
-    /// The application refused it, or it had nothing to do.
-    case refused
-    /// It failed otherwise, as with a duplicate key or an overflow.
-    case failed
-
-    var move: Move? { if case .committed(let move) = self { move } else { nil } }
-  }
+  /// The distance between the new keys of two lucks. It is odd, so that their remainders differ too.
+  private static let serialsPerLuck: Int = 1_000_003
 
   let workload: SQLWorkload
   let region: TrialRegion
   let tables: [SQLTable]
   /// The work so far. A simple call counts 10. No bound of the search depends on a clock.
   var work: Int = 0
-  /// For each transaction, the statements that have refused a call. -1 stands for a call without effect.
-  private(set) var refusals: [Int: Set<Int>] = [:]
+  let reach: Reach = Reach()
   /// The transactions that have changed a row.
   private(set) var active: Set<Int> = []
   /// The first call that the engine could not run as the real database would.
   var limit: String?
-  /// The rows that the last call read.
-  private(set) var lastReads: [Key] = []
+  /// The tables in which calls have read rows that they did not write.
+  private(set) var readTables: Set<Int> = []
+  /// The columns, each as a table and a position, that calls fill from the clock.
+  var clockColumns: Set<[Int]> = []
 
   /// The transactions whose responses a rule reads.
   private let answering: Set<String>
@@ -61,21 +52,19 @@ final class CallRunner {
     scanWork = workload.transactions.map {
       $0.unobservedTables.reduce(0) { $0 + database.rows[$1].count } / 20
     }
-    region = try TrialRegion(
-      database, workload.transactions, options, keepsResults: !answering.isEmpty)
+    region = try TrialRegion(database, of: workload, options, keepsResults: !answering.isEmpty)
+    work = workload.initialRowCount
   }
 
   var initialState: SearchState { SearchState(tables: tables.count) }
 
-  /// Returns the call with some values that follows a state. Its new keys exceed all earlier ones.
-  func call(
-    of transaction: SearchedTransaction, _ positions: [Int], by caller: Caller,
-    after state: SearchState
-  ) -> TrialCall {
+  /// Returns the call that follows a state. Its new keys exceed all earlier ones.
+  func call(_ plan: CallPlan, by caller: Caller, after state: SearchState) -> TrialCall {
+    let transaction: SearchedTransaction = plan.transaction
     let number: Int = 1 + state.length * 3 + caller.side
     let arguments: [Datum] = transaction.domains.enumerated().map { place, parameter in
       let domain: ParameterDomain = parameter.domain
-      let serial: Int = number * serialsPerCall + place
+      let serial: Int = number * serialsPerCall + place + plan.luck * Self.serialsPerLuck
       let value: Datum =
         switch domain.role {
         case .serial(let first): .integer(first + Int64(serial))
@@ -83,7 +72,7 @@ final class CallRunner {
           .text("00000000-0000-4000-8000-1" + String(100_000_000_000 + serial).dropFirst())
         case .client: .integer(Int64(caller.client))
         case .region: .text(workload.clientRegions[caller.client])
-        case .key, .amount, .together: domain.value(at: positions[parameter.chooser])
+        case .chosen, .together: domain.value(at: plan.positions[parameter.chooser])
         }
       let argument: Datum = domain.format(value)
       if domain.count == 0, domain.role != .client, domain.role != .region {
@@ -91,48 +80,65 @@ final class CallRunner {
       }
       return argument
     }
-    var call: Call = Call(
+    let call: Call = Call(
       number: Int64(number), transaction: transaction.index, arguments: arguments,
       isReadOnly: transaction.isReadOnly)
-    call.now = Self.time(after: state)
     return TrialCall(
-      positions: positions, call: call, client: caller.client,
-      home: workload.home(of: transaction.index, arguments))
+      plan: plan, call: call, caller: caller,
+      homeKey: workload.homeKey(of: transaction.index, arguments))
   }
 
-  /// The time that SQL sees, in nanoseconds. A replay has about as much time between its calls.
-  static func time(after state: SearchState) -> Int64 { Int64(state.length + 1) * 2_000_000_000 }
+  func run(_ plan: CallPlan, by caller: Caller, on state: SearchState) -> Attempt {
+    run(call(plan, by: caller, after: state), on: state)
+  }
 
-  func run(_ call: TrialCall, on state: SearchState, sequenceOffset: Int) -> Result {
+  func run(_ call: TrialCall, on state: SearchState) -> Attempt {
     let keys: [Key] = loaded.jump(to: state)
     region.load(keys, from: loaded.registers)
+    var timed: Call = call.call
+    timed.now = state.time + call.plan.wait.nanoseconds + 1_000_000
     let outcome: TrialRegion.Outcome = region.execute(
-      call.call, sequences: (state.draws, sequenceOffset, sequenceStride))
+      timed, sequences: (state.draws, call.caller.sequenceOffset, sequenceStride),
+      luck: call.plan.luck)
     let execution: Execution = outcome.execution
     work +=
-      8 + scanWork[call.transaction] + 2 * (keys.count + execution.writes.count)
-      + (state.rows.count + execution.reads.count) / 8
-    lastReads = execution.reads.map(\.key) + execution.writes.map(\.key)
-    limit = limit ?? outcome.limit
-    let name: String = workload.transactions[call.transaction].name
-    guard execution.failure == nil else {
-      guard execution.isDeclined else { return .failed }
-      refusals[call.transaction, default: []].insert(outcome.statement)
-      return .refused
+      7 + max(scanWork[call.transaction], outcome.log.count / 8) + outcome.log.statements.count
+      + 2 * (keys.count + execution.writes.count) + (state.rows.count + outcome.reads.count) / 8
+    // A jump can lead to numbers that the engine cannot hold.
+    if state.jump == nil { limit = limit ?? outcome.limit }
+    let written: [Key] = execution.writes.map(\.key)
+    for key in outcome.reads where !written.contains(key) {
+      readTables.insert(initialRow(key).table)
     }
-    if execution.writes.isEmpty {
-      refusals[call.transaction, default: []].insert(-1)
-      guard answering.contains(name) else { return .refused }
-    }
-    let next: SearchState = SearchState(like: state)
-    (next.draws, next.length) = (outcome.draws, state.length + 1)
-    next.path = SearchState.Path(call, after: state.path)
+    let ending: Attempt.Ending =
+      execution.failure == nil ? .committed : execution.isDeclined ? .refused : .failed
+    let trace: CallTrace = CallTrace(
+      outcome.log.readings.map { (reach.site(of: $0.condition, in: call.transaction), $0) },
+      statements: outcome.log.statements, rows: outcome.reads + written,
+      ending: call.transaction * Attempt.Ending.allCases.count + ending.rawValue)
+    let attempt: Attempt = Attempt(
+      call: call, state: state, trace: trace, ending: ending,
+      move: ending == .committed ? move(call, outcome, trace, from: state) : nil)
+    reach.note(attempt)
+    return attempt
+  }
+
+  /// Returns nil for a call that has changed nothing that a rule reads.
+  private func move(
+    _ call: TrialCall, _ outcome: TrialRegion.Outcome, _ trace: CallTrace, from state: SearchState
+  ) -> Move? {
+    let execution: Execution = outcome.execution
+    let answers: Bool = answering.contains(call.plan.transaction.name)
+    guard answers || !execution.writes.isEmpty else { return nil }
     let writes: [Move.Write] = execution.writes.map {
       Move.Write(key: $0.key, before: $0.before, after: version($0.after, at: $0.key))
     }
+    let next: SearchState = SearchState(after: state, by: .call(call, trace, writes: writes))
+    (next.draws, next.length) = (outcome.draws, state.length + 1)
+    next.wait(until: state.waited + call.plan.wait)
     for write in writes { next.set(write.key, to: write.after) }
-    if answering.contains(name) {
-      let region: String = workload.clientRegions[call.client]
+    if answers {
+      let region: String = workload.clientRegions[call.caller.client]
       let values: [Datum] = call.call.arguments.map { newKeys.contains($0) ? .null : $0 }
       next.add(
         ResponseTables.Response(call.call, results: execution.results, region: region),
@@ -140,9 +146,18 @@ final class CallRunner {
           -1 - call.transaction,
           values + execution.results + (rulesReadRegions ? [.text(region)] : [])))
     }
-    let move: Move = Move(call: call, writes: writes, next: next)
+    let move: Move = Move(call: call, trace: trace, writes: writes, next: next)
     if move.changesRows { active.insert(call.transaction) }
-    return .committed(move)
+    return move
+  }
+
+  /// Returns the state after some calls. Those that no longer commit are left out.
+  func run(_ calls: some Sequence<TrialCall>, from start: SearchState) -> SearchState {
+    calls.reduce(start) { run($1, on: $0).move?.next ?? $0 }
+  }
+
+  func row(_ key: Key, in state: SearchState) -> RowImage {
+    state.rows[key]?.image ?? initialRow(key)
   }
 
   func initialRow(_ key: Key) -> RowImage { region.rows.initial[Int(key)] }
@@ -169,18 +184,5 @@ final class CallRunner {
     // The hashes are added up, so each must depend on all bits of its values.
     var random: Random = Random(seed: digest.short)
     return random.next()
-  }
-
-  /// Returns a call as a step of a trial.
-  func step(_ call: TrialCall, _ phase: ConflictTrial.Phase, needsClient: Bool)
-    -> ConflictTrial.Step
-  {
-    let transaction: SQLTransaction = workload.transactions[call.transaction]
-    var turn: ClientTurn = ClientTurn(at: .zero, client: call.client)
-    turn.call = NamedCall(
-      name: transaction.name,
-      arguments: zip(transaction.parameters, call.call.arguments).map(NamedCall.Argument.init))
-    return ConflictTrial.Step(
-      phase, transaction.name, turn, needsClient: needsClient, isReadOnly: transaction.isReadOnly)
   }
 }

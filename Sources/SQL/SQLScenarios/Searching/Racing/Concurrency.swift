@@ -4,15 +4,26 @@ import Histories
 import Relational
 import ScenarioFile
 import Simulation
+import Workloads
 
 /// The calls that one side makes by itself.
 struct Side {
-  let caller: Caller
   let moves: [Move]
   /// A bit for each of its transactions, and for each table that they can use and write.
   let transactions: UInt64
   let uses: UInt64
   let writes: UInt64
+
+  init(_ moves: [Move]) {
+    func mask(_ numbers: some Sequence<Int>) -> UInt64 {
+      numbers.reduce(0) { $0 | 1 << UInt64($1 % 64) }
+    }
+    let own: [SearchedTransaction] = moves.map(\.call.plan.transaction)
+    let writers: [SearchedTransaction] = own.filter { !$0.writes.isEmpty }
+    self.moves = moves
+    transactions = mask((writers.isEmpty ? own : writers).map(\.index))
+    (uses, writes) = (mask(own.flatMap(\.uses)), mask(own.flatMap(\.writes)))
+  }
 
   var end: SearchState { moves[moves.count - 1].next }
 }
@@ -30,8 +41,7 @@ struct Concurrency {
   private let deltas: [[Int]]
   /// The positions of the transactions that get one order.
   private let coordinated: Set<Int>
-  /// Whether only one region ever runs the calls on a key.
-  private let homesAreFixed: Bool
+  let homes: HomePlan?
 
   /// Returns the ways that a scenario's design has.
   static func all(in scenario: Scenario, _ workload: SQLWorkload) -> [Concurrency] {
@@ -50,7 +60,7 @@ struct Concurrency {
     let options: SQLOptions = scenario.strategy.strategy.sqlEngineOptions ?? SQLOptions()
     let tables: [SQLTable] = workload.database?.tables ?? []
     let regions: [Region.ID] = scenario.clientRegions
-    let apart: [Int] = regions.distinct.compactMap(regions.firstIndex)
+    let apart: [Int] = scenario.acrossBoundaries(regions.distinct).compactMap(regions.firstIndex)
     let isLocal: Bool = own?.commitsLocally == true
     let clients: [Int] =
       kind == .overlap
@@ -73,7 +83,7 @@ struct Concurrency {
     let names: [String] = options.coordinated.map(\.name)
     coordinated = Set(
       workload.transactions.indices.filter { names.contains(workload.transactions[$0].name) })
-    homesAreFixed = scenario.homes?.failover == nil
+    homes = scenario.homes
   }
 
   /// Whether calls of two transactions can miss each other, for some arguments.
@@ -87,10 +97,15 @@ struct Concurrency {
 
   private func allows(_ one: TrialCall, _ other: TrialCall) -> Bool {
     guard allows(one.transaction, other.transaction) else { return false }
-    guard merging.commitsLocally, let home = one.home, let otherHome = other.home,
+    guard merging.commitsLocally, let key = one.homeKey, let otherKey = other.homeKey, let homes,
       !coordinated.contains(one.transaction), !coordinated.contains(other.transaction)
     else { return true }
-    return kind == .overlap ? home == otherHome : home != otherHome || !homesAreFixed
+    // Different keys may have any homes, unless the scenario states them.
+    guard key == otherKey || homes.fixesHome(of: key) && homes.fixesHome(of: otherKey) else {
+      return true
+    }
+    let shareHome: Bool = homes.home(of: key) == homes.home(of: otherKey)
+    return kind == .overlap ? shareHome : !shareHome || homes.failover != nil
   }
 
   // MARK: Merging
@@ -114,8 +129,12 @@ struct Concurrency {
   /// Returns the orders of the commits that can give different states.
   func orders(of sides: [Side], collide: Bool) -> [[Commit]] {
     let own: [[Commit]] = sides.enumerated().map { index, side in side.moves.map { (index, $0) } }
+    // A call that has waited longer commits later.
+    func isInTime(_ order: [Commit]) -> Bool {
+      zip(order, order.dropFirst()).allSatisfy { $0.move.next.waited <= $1.move.next.waited }
+    }
     guard kind != .failover else {
-      return [own, own.reversed()].prefix(own.count).map { Array($0.joined()) }
+      return [own, own.reversed()].prefix(own.count).map { Array($0.joined()) }.filter(isInTime)
     }
     func interleavings(_ rest: [ArraySlice<Commit>]) -> [[Commit]] {
       let open: [Int] = rest.indices.filter { !rest[$0].isEmpty }
@@ -126,7 +145,10 @@ struct Concurrency {
         return interleavings(later).map { [first] + $0 }
       }
     }
-    return collide ? interleavings(own.map { $0[...] }) : [Array(own.joined())]
+    guard collide else {
+      return [own.joined().sorted { $0.move.next.waited < $1.move.next.waited }]
+    }
+    return interleavings(own.map { $0[...] }).filter(isInTime)
   }
 
   /// Returns the state that the sides leave together.
@@ -137,6 +159,7 @@ struct Concurrency {
     let state: SearchState = SearchState(like: base)
     runner.work += 2 + base.rows.count / 16
     state.length += order.count
+    state.wait(until: order[order.count - 1].move.next.waited)
     for (side, move) in order where kind != .failover || side != order[0].side {
       for write in move.writes { state.set(write.key, to: write.after) }
     }
@@ -152,7 +175,7 @@ struct Concurrency {
       let writes: [(side: Int, write: Move.Write)] = order.compactMap { side, move in
         move.writes.first { $0.key == key }.map { (side, $0) }
       }
-      let before: RowImage = base.rows[key]?.image ?? runner.initialRow(key)
+      let before: RowImage = runner.row(key, in: base)
       state.set(
         key, to: runner.version(merge(writes, into: before, runner.tables[before.table]), at: key))
     }

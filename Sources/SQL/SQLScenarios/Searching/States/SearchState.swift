@@ -19,44 +19,19 @@ final class RowVersion {
   }
 }
 
-/// A call of the search.
-struct TrialCall {
-  /// The position of each argument among its parameter's values.
-  let positions: [Int]
-  let call: Call
-  let client: Int
-  /// Nil unless `homes` routes it.
-  let home: Region.ID?
-
-  var transaction: Int { call.transaction }
-}
-
-/// A call that committed, with its effect.
-struct Move {
-  struct Write {
-    let key: Key
-    let before: RowImage
-    let after: RowVersion
-  }
-
-  let call: TrialCall
-  let writes: [Write]
-  let next: SearchState
-
-  var changesRows: Bool { writes.contains { $0.before.values != $0.after.image.values } }
-}
-
 /// The rows, the responses and the sequences after some calls.
 final class SearchState {
-  /// The calls that led to a state, the last one first.
+  /// The steps that led to a state, the last one first.
   final class Path {
-    let call: TrialCall
+    enum Step {
+      case call(TrialCall, CallTrace, writes: [Move.Write])
+      case jump(Jump)
+    }
+
+    let step: Step
     let earlier: Path?
 
-    init(_ call: TrialCall, after earlier: Path?) {
-      self.call = call
-      self.earlier = earlier
-    }
+    init(_ step: Step, after earlier: Path?) { (self.step, self.earlier) = (step, earlier) }
   }
 
   private(set) var rows: [Key: RowVersion] = [:]
@@ -69,6 +44,12 @@ final class SearchState {
   var draws: TrialRegion.Draws = [:]
   /// It starts again after a merge.
   var path: Path?
+  /// Whether `path` leads to it from the initial data.
+  var isSerial: Bool = true
+  /// The last jump on the way to it.
+  var jump: Jump?
+  /// The time that its calls have waited.
+  private(set) var waited: Duration = .zero
   /// The number of calls that it has seen.
   var length: Int = 0
   /// The moves of each caller, once they are known.
@@ -80,10 +61,31 @@ final class SearchState {
   init(like other: SearchState) {
     (rows, hashes, responses) = (other.rows, other.hashes, other.responses)
     (fingerprint, draws, length) = (other.fingerprint, other.draws, other.length)
+    (isSerial, jump, waited) = (false, other.jump, other.waited)
+  }
+
+  /// A copy that follows another by one step.
+  convenience init(after other: SearchState, by step: Path.Step) {
+    self.init(like: other)
+    (path, isSerial) = (Path(step, after: other.path), other.isSerial)
+  }
+
+  var steps: [Path.Step] {
+    path.map { sequence(first: $0, next: \.earlier).map(\.step).reversed() } ?? []
   }
 
   var calls: [TrialCall] {
-    path.map { sequence(first: $0, next: \.earlier).map(\.call).reversed() } ?? []
+    steps.compactMap { if case .call(let call, _, _) = $0 { call } else { nil } }
+  }
+
+  /// The time that SQL has seen last, in nanoseconds. Calls follow each other closely, unless they wait.
+  var time: Int64 { waited.nanoseconds + 1_000_000_000 + Int64(length) * 1_000_000 }
+
+  func wait(until total: Duration) {
+    // The clock would overflow after 292 years.
+    let bounded: Duration = min(total, Duration.longest * 200)
+    fingerprint &+= UInt64(truncatingIfNeeded: (bounded - waited).nanoseconds)
+    waited = bounded
   }
 
   func set(_ key: Key, to version: RowVersion) {
@@ -96,15 +98,6 @@ final class SearchState {
     responses.append((response, hash))
     fingerprint &+= hash
   }
-}
-
-/// Who makes a call.
-struct Caller: Hashable {
-  /// Calls of different sides get different new keys.
-  let side: Int
-  let client: Int
-  /// The offset of its values in each sequence.
-  let sequenceOffset: Int
 }
 
 /// The rows that a database holds, so that a jump to another state loads only the difference.

@@ -1,0 +1,127 @@
+// Calls that have broken a rule in memory, and the fewest earlier calls that they need.
+
+import Histories
+import Relational
+import ScenarioFile
+import Simulation
+
+/// Sides that run from one state, and the calls after their merge.
+struct Suspect {
+  let concurrency: Concurrency
+  let base: SearchState
+  let sides: [Side]
+  let order: [Concurrency.Commit]
+  let collisions: [Key]
+  var later: [Move] = []
+
+  init(
+    _ concurrency: Concurrency, base: SearchState, sides: [Side], order: [Concurrency.Commit],
+    collisions: [Key]
+  ) {
+    (self.concurrency, self.base, self.sides) = (concurrency, base, sides)
+    (self.order, self.collisions) = (order, collisions)
+  }
+
+  /// The statements of each side, how their rows collide, and which calls share a home. A design
+  /// treats the suspects of one signature alike.
+  func signature(_ runner: CallRunner) -> [Int] {
+    var signature: [Int] = [[.merge, .overlap, .failover].firstIndex(of: concurrency.kind) ?? 0]
+    for side in sides {
+      signature += [-1] + side.moves.map { Int(truncatingIfNeeded: $0.trace.path) }
+    }
+    let keys: [Datum?] = order.map(\.move.call.homeKey)
+    let homes: [Region.ID?] = keys.map { $0.flatMap { concurrency.homes?.home(of: $0) } }
+    signature +=
+      keys.map { keys.firstIndex(of: $0) ?? 0 } + homes.map { homes.firstIndex(of: $0) ?? 0 }
+    signature += order.map { $0.move.call.plan.wait == .zero ? 0 : 1 } + [base.jump == nil ? 0 : 1]
+    let kinds: [Int] = collisions.map { key in
+      let deletes: Int = sides.count { $0.end.rows[key]?.image.exists == false }
+      return runner.initialRow(key).table * 8 + deletes * 2
+        + (runner.row(key, in: base).exists ? 1 : 0)
+    }
+    return signature + [-2] + kinds.distinct.sorted() + [-3] + later.map(\.call.transaction)
+  }
+
+  /// Returns the states after the same calls, if one side runs after the other.
+  func serialStates(_ runner: CallRunner) -> [SearchState] {
+    [sides, sides.reversed()].map { sides in
+      runner.run((sides.dropFirst().flatMap(\.moves) + later).map(\.call), from: sides[0].end)
+    }
+  }
+
+  /// Returns the same calls from another state, and the state that they leave. Returns nil if one of
+  /// them does something else there.
+  func moved(to base: SearchState, _ runner: CallRunner) -> (suspect: Suspect, end: SearchState)? {
+    func repeating(_ moves: [Move], from start: SearchState) -> [Move]? {
+      var repeated: [Move] = []
+      for move in moves {
+        guard let own = runner.run(move.call, on: repeated.last?.next ?? start).move,
+          own.trace.path == move.trace.path
+        else { return nil }
+        repeated.append(own)
+      }
+      return repeated
+    }
+    let sides: [Side] = self.sides.compactMap { repeating($0.moves, from: base).map(Side.init) }
+    guard sides.count == self.sides.count else { return nil }
+    var rest: [ArraySlice<Move>] = sides.map { $0.moves[...] }
+    var suspect: Suspect = Suspect(
+      concurrency, base: base, sides: sides,
+      order: order.map { ($0.side, rest[$0.side].removeFirst()) },
+      collisions: Concurrency.collisions(of: sides))
+    let merged: SearchState = concurrency.merge(
+      sides, into: base, in: suspect.order, collisions: suspect.collisions, runner)
+    guard let later = repeating(later, from: merged) else { return nil }
+    suspect.later = later
+    return (suspect, later.last?.next ?? merged)
+  }
+
+  func steps(_ runner: CallRunner) -> TrialSteps {
+    var steps: TrialSteps = TrialSteps(to: base, runner)
+    for (side, move) in order { steps.add(move, .side(side)) }
+    for move in later { steps.add(move, .after) }
+    return steps
+  }
+}
+
+extension SearchState {
+  /// The work that may go into leaving out calls.
+  private static let workOfShortening: Int = 6_000
+
+  /// Returns a state with fewer calls before it that still passes a test.
+  ///
+  /// - Parameter rows: The rows that the test uses.
+  func shortened(_ runner: CallRunner, keeping rows: [Key], passes: (SearchState) -> Bool)
+    -> SearchState
+  {
+    guard jump == nil, length > 1 else { return self }
+    var best: SearchState = self
+    func accepts(_ calls: [TrialCall]) -> Bool {
+      let state: SearchState = runner.run(calls, from: runner.initialState)
+      guard passes(state) else { return false }
+      best = state
+      return true
+    }
+    var (needed, writers): (Set<Key>, [TrialCall]) = (Set(rows), [])
+    for case .call(let call, let trace, let writes) in steps.reversed()
+    where call.plan.wait > .zero || writes.contains(where: { needed.contains($0.key) }) {
+      needed.formUnion(trace.rows)
+      writers.insert(call, at: 0)
+    }
+    if writers.count < length { _ = accepts(writers) }
+    let limit: Int = runner.work + Self.workOfShortening
+    var size: Int = (best.length + 1) / 2
+    while size > 0 {
+      var (calls, first): ([TrialCall], Int) = (best.calls, 0)
+      while first < calls.count, runner.work < limit {
+        if accepts(Array(calls[..<first]) + calls.dropFirst(first + size)) {
+          calls = best.calls
+        } else {
+          first += size
+        }
+      }
+      size /= 2
+    }
+    return best
+  }
+}

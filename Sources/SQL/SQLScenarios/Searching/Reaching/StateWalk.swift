@@ -1,0 +1,170 @@
+// Walks breadth first through the states that calls reach one after another.
+
+import Histories
+import Relational
+import ScenarioFile
+import Simulation
+
+/// The reachable states of a group of transactions, for one choice of values.
+final class StateWalk {
+  /// A state from which sides can start.
+  struct Start {
+    let state: SearchState
+    /// The number of calls before it. A state before a guard counts as initial.
+    let depth: Int
+    /// For a state before a guard, the transactions of which one must be on a side. Otherwise it is empty.
+    var subjects: Set<Int> = []
+  }
+
+  private static let mostDepth: Int = 6
+  /// The number of other random streams that a call gets, and of the behaviors that it retains of them.
+  private static let lucks: Int = 12
+  private static let mostLuckyMoves: Int = 2
+
+  let group: [SearchedTransaction]
+  let focus: Focus
+  let runner: CallRunner
+  /// Those who make the calls before and after the sides.
+  let callers: [Caller]
+  /// In the order of their depth.
+  private(set) var starts: [Start]
+  /// The depth up to which `starts` has all states.
+  private(set) var depth: Int = 0
+  private var seen: Set<UInt64>
+
+  init(
+    _ group: [SearchedTransaction], _ focus: Focus, _ runner: CallRunner, callers: [Caller],
+    from origin: SearchState
+  ) {
+    (self.group, self.focus, self.runner, self.callers) = (group, focus, runner, callers)
+    // A state retains the moves of one focus.
+    let own: SearchState = SearchState(like: origin)
+    (own.path, own.isSerial) = (origin.path, origin.isSerial)
+    (starts, seen) = ([Start(state: own, depth: 0)], [origin.fingerprint])
+  }
+
+  /// Adds states until the runner's work reaches a limit. The initial state is always expanded.
+  ///
+  /// - Parameter visit: Is called for each move, with whether it leads to a new state.
+  func walk(until limit: Int, visit: (Move, _ isNew: Bool) -> Void) {
+    var next: Int = 0
+    while next < starts.count {
+      let start: Start = starts[next]
+      depth = start.depth
+      guard next == 0 || runner.work < limit, depth < Self.mostDepth else { return }
+      for move in serialMoves(from: start.state) {
+        let isNew: Bool = seen.insert(move.next.fingerprint).inserted
+        if isNew { starts.append(Start(state: move.next, depth: start.depth + 1)) }
+        visit(move, isNew)
+      }
+      next += 1
+    }
+    depth = SearchCoverage.anyDepth
+  }
+
+  func add(beforeGuards added: [Start]) {
+    let near: Set<UInt64> = Set(starts.filter { $0.depth == 0 }.map(\.state.fingerprint))
+    var new: [Start] = added.distinct(by: \.state.fingerprint).filter {
+      !near.contains($0.state.fingerprint)
+    }
+    for index in new.indices {
+      let same: [Start] = added.filter { $0.state.fingerprint == new[index].state.fingerprint }
+      new[index].subjects = Set(same.flatMap(\.subjects))
+    }
+    let moved: Set<UInt64> = Set(new.map(\.state.fingerprint))
+    // The walk knows the shortest way to a state.
+    let known: [Start] = new.map { start in
+      let same: Start? = starts.first { $0.state.fingerprint == start.state.fingerprint }
+      return same.map { Start(state: $0.state, depth: 0) } ?? start
+    }
+    starts =
+      starts.filter { $0.depth == 0 } + known
+      + starts.filter { $0.depth > 0 && !moved.contains($0.state.fingerprint) }
+  }
+
+  func hasReached(_ state: SearchState) -> Bool { seen.contains(state.fingerprint) }
+
+  func serialMoves(from state: SearchState) -> [Move] {
+    callers.flatMap { moves(from: state, by: $0) }
+  }
+
+  /// Returns the calls of a caller that commit with an effect.
+  func moves(from state: SearchState, by caller: Caller) -> [Move] {
+    if let known = state.moves[caller] { return known }
+    var moves: [Move] = []
+    for plan in focus.plans(of: group) {
+      let attempt: Attempt = runner.run(plan, by: caller, on: state)
+      moves += (attempt.move ?? largestAccepted(attempt)).map { [$0] } ?? []
+      moves += variations(of: attempt)
+    }
+    state.moves[caller] = moves
+    return moves
+  }
+
+  /// Returns the moves of the same call that do something else, after a wait or by chance.
+  private func variations(of attempt: Attempt) -> [Move] {
+    let transaction: SearchedTransaction = attempt.plan.transaction
+    var known: [Attempt] = [attempt]
+    func run(_ plan: CallPlan) -> Attempt {
+      runner.run(plan, by: attempt.call.caller, on: attempt.state)
+    }
+    for wait in transaction.waits {
+      let late: Attempt = run(attempt.plan.with(wait: wait))
+      if !known.contains(where: late.isAlike) { known.append(late) }
+    }
+    let most: Int = known.count + Self.mostLuckyMoves
+    for luck in 1...Self.lucks where transaction.usesChance && known.count < most {
+      let other: Attempt = run(attempt.plan.with(luck: luck))
+      let isKnown: Bool = known.contains {
+        $0.trace.behavior == other.trace.behavior && $0.changedRows == other.changedRows
+      }
+      if !isKnown { known.append(other) }
+    }
+    return known.dropFirst().compactMap(\.move)
+  }
+
+  /// If an amount is at its maximum and too large, finds the largest one that is not, such as the
+  /// whole balance of an account.
+  private func largestAccepted(_ refusal: Attempt) -> Move? {
+    let (plan, domains) = (refusal.plan, refusal.plan.transaction.domains)
+    let amounts: [Int] = domains.indices.filter {
+      domains[$0].use == .amount && plan.positions[$0] == domains[$0].count - 1
+        && plan.positions[$0] > 1
+    }
+    for place in amounts {
+      var (accepted, refused, tried): (Int, Int, Int) = (0, plan.positions[place], 1)
+      var best: Move?
+      while refused - accepted > 1 {
+        if let move = runner.run(
+          plan.with(tried, at: place), by: refusal.call.caller, on: refusal.state
+        ).move {
+          (accepted, best) = (tried, move)
+        } else {
+          refused = tried
+        }
+        tried = accepted + (refused - accepted) / 2
+      }
+      if let best { return best }
+    }
+    return nil
+  }
+}
+
+extension CallRunner {
+  /// Returns values from the rows that some calls have used: those of key columns, and all others.
+  func relatedValues(of attempts: [Attempt]) -> (keys: [Datum], amounts: [Datum]) {
+    var (keys, amounts): ([Datum], [Datum]) = ([], [])
+    for attempt in attempts {
+      for row in attempt.trace.rows.prefix(4).map({ row($0, in: attempt.state) }) where row.exists {
+        let table: SQLTable = tables[row.table]
+        let columns: [Int] = table.foreignKeys.flatMap(\.columns) + table.key
+        let others: [Datum] = row.values.indices.filter { !columns.contains($0) }.map {
+          row.values[$0]
+        }
+        keys += columns.map { row.values[$0] } + others
+        amounts += others.reversed()
+      }
+    }
+    return (keys.distinct, amounts.distinct)
+  }
+}

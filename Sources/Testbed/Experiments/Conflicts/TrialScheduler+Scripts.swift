@@ -1,0 +1,121 @@
+// Turns a trial of the search for conflicts and one of its schedules into a script with faults.
+
+import ScenarioFile
+import Simulation
+import Workloads
+
+extension TrialScheduler {
+  /// The turns, the faults and the length of one run.
+  typealias Timetable = (turns: [ClientTurn], faults: [Setting], duration: Duration)
+
+  func timetable(of trial: ConflictTrial, _ schedule: TrialSchedule) -> Timetable {
+    let (gap, pause): (Duration, Duration) = (schedule.pace ?? gap, schedule.pace ?? pause)
+    func rounded(_ time: Duration) -> Duration { schedule.pace == nil ? Self.rounded(time) : time }
+    var turns: [ClientTurn] = []
+    /// Adds a call, and returns when its last statement starts.
+    func add(_ step: ConflictTrial.Step, at time: Duration) -> Duration {
+      let client: Int? =
+        step.needsClient ? nil : step.side.flatMap { schedule.clients[$0] } ?? schedule.serialClient
+      turns.append(step.turn.moved(by: time - step.turn.at, to: client))
+      return turns.last?.laterSteps.last?.at ?? time
+    }
+    func add(_ phase: ConflictTrial.Phase, from start: Duration) -> Duration {
+      let steps: [ConflictTrial.Step] = trial.steps.filter { $0.phase == phase }
+      return steps.indices.reduce(start) { time, index in
+        // A long drive to a guard comes from one client, which sees its own writes.
+        let next: ConflictTrial.Step? = steps.dropFirst(index + 1).first
+        let isRepeated: Bool =
+          steps.count > 8 && next?.name == steps[index].name && next?.turn.sql == nil
+          && steps[index].turn.sql == nil
+        return add(steps[index], at: time) + (isRepeated ? pause : gap)
+      }
+    }
+    let start: Duration = rounded(add(.before, from: .zero))
+    let (steps, sides): ([ConflictTrial.Step], [Int]) = (
+      trial.steps.filter { $0.side != nil }, trial.sides
+    )
+    var (time, faults): (Duration, [Setting]) = (start, [])
+    if let partition = schedule.partition {
+      let isIsolated = { (step: ConflictTrial.Step) in partition.sides.contains { $0 == step.side }
+      }
+      time = time + min(pause, .milliseconds(100))
+      for step in steps.prefix(while: isIsolated) { time = add(step, at: time) + pause }
+      let failure: Duration = time
+      time = time + partition.wait
+      for step in steps.drop(while: isIsolated) { time = add(step, at: time) + pause }
+      time = Self.rounded(time + self.pause - pause)
+      faults = self.faults(of: partition, during: start..<time, failingAt: failure)
+      time =
+        time + self.gap
+        + (trial.steps.last?.phase == .after ? Self.rounded(base.workload.load.timeout) : .zero)
+    } else if trial.hasPause {
+      let first: Int = turns.count
+      for step in steps { time = add(step, at: time) + pause }
+      turns[first].call?.pause?.until = time
+      time = rounded(time + pause) + gap
+    } else if !steps.isEmpty {
+      let earliest: Duration = min(.zero, schedule.offset * (sides.count - 1))
+      for step in steps {
+        let place: Int = sides.firstIndex { $0 == step.side } ?? 0
+        time = max(time, add(step, at: start + schedule.offset * place - earliest))
+      }
+      time = rounded(time + pause) + gap
+    }
+    let end: Duration = add(.after, from: time)
+    return (
+      turns.sorted { $0.at < $1.at }, faults,
+      schedule.pace == nil ? end : Self.rounded(end + self.gap)
+    )
+  }
+
+  private func faults(
+    of partition: TrialSchedule.Partition, during period: Range<Duration>,
+    failingAt failure: Duration
+  ) -> [Setting] {
+    func name(_ region: Region.ID) -> Setting { .word(base.topology.name(of: region)) }
+    func fault(_ kind: String, _ target: Setting, at time: Duration, for length: Duration? = nil)
+      -> Setting
+    {
+      let start: Setting = Setting(.map([])).with("at", .word("\(time)"))
+      return (length.map { start.with("for", .word("\($0)")) } ?? start).with(kind, target)
+    }
+    let (start, length): (Duration, Duration) = (
+      period.lowerBound, period.upperBound - period.lowerBound
+    )
+    let groups: [[Region.ID]] = [
+      partition.regions, base.topology.ids.filter { !partition.regions.contains($0) },
+    ]
+    var faults: [Setting] =
+      partition.isGroup
+      ? [
+        fault(
+          "partition", Setting(list: groups.map { Setting(list: $0.map(name)) }), at: start,
+          for: length)
+      ]
+      : partition.regions.map { fault("isolate", name($0), at: start, for: length) }
+    if partition.isPermanent {
+      faults += partition.regions.map { fault("outage", name($0), at: failure) }
+    }
+    if let promotion, let successor = partition.successor {
+      faults.append(fault(promotion.rawValue, name(successor), at: failure + partition.wait / 2))
+    }
+    return faults
+  }
+}
+
+extension ConflictTrial {
+  /// Whether the first side stops in the middle of its transaction, while the others run.
+  var hasPause: Bool {
+    steps.contains { $0.side != nil && $0.changes != nil && $0.turn.call?.pause != nil }
+  }
+}
+
+extension ClientTurn {
+  /// - Parameter client: Replaces its client.
+  fileprivate func moved(by offset: Duration, to client: Int? = nil) -> ClientTurn {
+    var turn: ClientTurn = client.map { ClientTurn(at: at, client: $0) } ?? self
+    (turn.call, turn.sql, turn.at) = (call, sql, at + offset)
+    turn.laterSteps = laterSteps.map { $0.moved(by: offset) }
+    return turn
+  }
+}
